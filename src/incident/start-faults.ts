@@ -2,11 +2,21 @@ import { z } from 'zod'
 import { counted } from '../lib/text/wording.js'
 
 /**
- * What Kafka does with a fault, worst first. exits: the broker does not start. offline: it runs without the whole
- * directory. empty: it sets a log aside, and serves an empty one. starts: nothing is at stake.
+ * What Kafka does with a fault, worst first.
+ * - destroys: a start can delete or truncate records that may have no other copy.
+ * - exits: the broker does not start.
+ * - offline: it runs without the whole directory.
+ * - empty: it sets a log aside, and serves an empty one.
+ * - unknown: a file of Kafka is not as Kafka leaves it, and what happens then is not known.
+ * - unrecognised: a file is not one of Kafka's. The outcome is not vouched for, but nothing speaks against a start.
+ * - starts: nothing is at stake.
  */
-export const REACTIONS = ['exits', 'offline', 'empty', 'starts'] as const
+export const REACTIONS = ['destroys', 'exits', 'offline', 'empty', 'unknown', 'unrecognised', 'starts'] as const
 export type Reaction = (typeof REACTIONS)[number]
+
+/** The risks of a remedy that is only offered. */
+export const REMEDY_CODES = ['unprovenRemedy', 'deletedRecords'] as const
+export type RemedyCode = (typeof REMEDY_CODES)[number]
 
 const sentence = z.string().max(20_000)
 
@@ -21,29 +31,43 @@ export const startFaultSchema = z.object({
   remedy: sentence.nullable(),
   /** Null: the remedy costs nothing. */
   cost: sentence.nullable(),
-  /** Whether the program can apply the remedy. */
+  /** Whether the program applies the remedy without a risk to accept. */
   isAutomatic: z.boolean(),
+  /** The risk with which the program offers to apply it. Absent: it is automatic, or takes a person. */
+  accept: z.enum(REMEDY_CODES).exactOptional(),
 })
 
 /** One kind of fault in one log directory of a stopped broker. */
 export type StartFault = Readonly<z.output<typeof startFaultSchema>>
 
-/** Whether it has to be remedied before the start. */
-export function isHarmful({ reaction }: StartFault): boolean {
-  return reaction !== 'starts'
+/** Whether the program can apply its remedy, by itself or once the risk is accepted. */
+export function isRemediable({ isAutomatic, accept }: StartFault): boolean {
+  return isAutomatic || accept !== undefined
 }
+
+/** Whether it has to be remedied before the start. */
+export function isHarmful(fault: StartFault): boolean {
+  return isRemediable(fault) || (fault.reaction !== 'starts' && fault.reaction !== 'unrecognised')
+}
+
+export function isDestructive({ reaction }: StartFault): boolean {
+  return reaction === 'destroys'
+}
+
+const HIDING_CODES = ['twin', 'damagedTopicId', 'noTopicId', 'otherTopicId', 'onlyCopy', 'renamedSegment']
 
 /** Whether a log reads as shorter than it is while the fault stands, so that no election may be chosen by it. */
 export function hidesLog({ reaction, code }: StartFault): boolean {
-  return reaction === 'empty' || code === 'twin' || code === 'damagedTopicId'
+  return reaction === 'empty' || HIDING_CODES.includes(code)
 }
 
 /** So many causes fit on the screen with a step. */
 export const MOST_CAUSES = 3
 
-/** A log that Kafka would not load comes first, since no error shows it. */
+/** What a start would destroy or hide comes first, since no error shows it. */
 export function causesOf(faults: readonly StartFault[]): string[] {
-  return faults.toSorted((a, b) => Number(hidesLog(b)) - Number(hidesLog(a))).map(({ cause }) => cause)
+  const isSilent = (fault: StartFault): number => Number(hidesLog(fault) || isDestructive(fault))
+  return faults.toSorted((a, b) => isSilent(b) - isSilent(a)).map(({ cause }) => cause)
 }
 
 /** The first causes, and how many more there are. */

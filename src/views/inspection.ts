@@ -1,4 +1,4 @@
-import { isHarmful, type StartFault } from '../incident/start-faults.js'
+import { isDestructive, isHarmful, isRemediable, type StartFault } from '../incident/start-faults.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { parseHostPath } from '../lib/files/host-path.js'
 import { bytesText } from '../lib/text/bytes.js'
@@ -55,27 +55,42 @@ function epochsText({ epochs }: Offsets): string {
 export function inspectionHeadline(inspection: Inspection): string {
   const logs = logsOf(inspection)
   const damaged = logs.filter(({ damage }) => damage.length > 0).length
-  const worst = inspection.faults?.find(isHarmful)?.reaction
-  const found = damaged > 0 ? `, ${count(damaged)} damaged` : worst === undefined ? ', no damage found' : ''
-  const served = logs.filter((log) => log.served).length
-  const some = `${worst === undefined ? '' : 'ONLY '}${count(served)}`
-  const share = served === logs.length ? 'all' : served === 0 ? 'NONE' : some
-  // The cause of a failed start may lie outside the disks, as with controllers of another cluster.
-  const will =
-    worst === undefined && inspection.lastStart !== undefined ? 'By these files alone, Kafka will' : 'Kafka will'
-  const start =
-    worst === 'exits' ? 'Kafka will NOT START on these directories.' : `${will} start, and serve ${share} of them.`
-  return `Broker ${inspection.broker} has ${counted(logs.length, 'log')}${found}. ${start}`
+  const isFaultless = !inspection.faults?.some(isHarmful) && inspection.start !== 'unknown'
+  const found = damaged > 0 ? `, ${count(damaged)} damaged` : isFaultless ? ', no damage found' : ''
+  return `Broker ${inspection.broker} has ${counted(logs.length, 'log')}${found}. ${startText(inspection, isFaultless)}`
 }
 
-function faultFacts({ cause, remedy, cost, reaction }: StartFault): Document {
-  if (reaction === 'starts' && remedy === null) return sentences([cause], 'muted')
+function startText(inspection: Inspection, isFaultless: boolean): string {
+  const { start, faults = [], lastStart } = inspection
+  if (faults.some(isDestructive)) return 'Do NOT start it: a start can DESTROY RECORDS.'
+  if (start === 'exits') return 'Kafka will NOT START on these directories.'
+  if (start === 'unknown') return 'It is NOT KNOWN whether Kafka will start and serve them.'
+  const logs = logsOf(inspection)
+  const served = logs.filter((log) => log.served).length
+  const share = served === logs.length ? 'all' : served === 0 ? 'NONE' : `${isFaultless ? '' : 'ONLY '}${count(served)}`
+  // The cause of a failed start may lie outside the disks, as with controllers of another cluster.
+  const will = isFaultless && lastStart !== undefined ? 'By these files alone, Kafka will' : 'Kafka will'
+  const isShort = logs.some((log) => log.served && log.damage.length > 0)
+  return `${will} start, and serve ${share} of them${isShort ? ', but a damaged log lacks records' : ''}.`
+}
+
+function faultFacts(fault: StartFault): Document {
+  const { cause, remedy, cost, accept } = fault
+  if (remedy === null && !isHarmful(fault)) return sentences([cause], fault.reaction === 'starts' ? 'muted' : 'warning')
   const rows = facts(
     ['Cause', cause, 'danger'],
     remedy === null ? null : ['Remedy', remedy],
-    cost === null ? null : ['Cost', cost, 'warning'],
+    cost === null ? null : [accept === undefined ? 'Cost' : 'Risk', cost, 'warning'],
   )
   return [{ line: '' }, ...rows]
+}
+
+/** Null: every segment was read whole. */
+function unreadText(inspection: Inspection): string | null {
+  const bytes = logsOf(inspection).reduce((sum, { unreadBytes = 0 }) => sum + unreadBytes, 0)
+  return bytes === 0
+    ? null
+    : `The end of each log was read. Damage in the ${bytesText(bytes)} before the ends would not show.`
 }
 
 /** What a remedy does, file by file. */
@@ -99,7 +114,7 @@ export function inspectionReport(
   const { clusterId, broker, host, inspectedAt, directories, faults = [], lastStart = null } = inspection
   const run = programOn({})
   const isOnHost = directories.some(({ path }) => parseHostPath(path) !== null)
-  const isRemedied = faults.some(({ isAutomatic }) => isAutomatic)
+  const isRemedied = faults.some(isRemediable)
   const again = ['inspect', '--log-dir', ...directories.map(({ path }) => path), '--output', `broker-${broker}.json`]
   const where = 'import it where you run the recovery, with your connection options'
   return [
@@ -107,10 +122,11 @@ export function inspectionReport(
       inspectionHeadline(inspection),
       `Cluster ${clusterId ?? 'unknown'}, read on ${host} at ${utcText(new Date(inspectedAt))}.`,
     ]),
+    ...sentences([unreadText(inspection)], 'muted'),
     ...sentences([lastStart === null ? null : `At its last start: ${lastStart}`], 'warning'),
     ...sentences([checked.isCompared ? null : NOT_COMPARED], 'warning'),
     ...faults.flatMap(faultFacts),
-    ...section('The remedies, file by file', changesTable(checked.changes)),
+    ...section('The automatic remedies, file by file', changesTable(checked.changes)),
     ...directories.flatMap((directory) => directorySection(directory, all)),
     { line: '' },
     ...sentences([

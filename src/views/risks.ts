@@ -27,6 +27,8 @@ const RISKS: Readonly<Record<StepCode, string>> = {
     'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
   supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
   wiped: 'The wiped records are reported no more.',
+  unprovenRemedy: 'The disks do not prove that this remedy is right.',
+  deletedRecords: 'Consumers may read records again that were deleted on purpose.',
 }
 
 /** `partitions`: those that it concerns. Null: they are not counted. */

@@ -90,11 +90,24 @@ export class ModelHosts extends Hosts {
       list: async (path) => localFiles.list(real(path)),
       open: async (path) => localFiles.open(real(path)),
       realPath: async (path) => path,
-      space: async (path) => ({ freeBytes: diskAt(path)?.fault?.is === 'full' ? 0 : 2 ** 30, freeInodes: null }),
+      space: async (path) => ({
+        freeBytes: diskAt(path)?.fault?.is === 'full' ? 0 : 2 ** 30,
+        freeInodes: null,
+        isReadOnly: false,
+      }),
       isLocked: async (path) => world.isLocked(diskAt(path)!),
       layoutOf: async (broker) => ({
         logDirs: world.disksOf(broker).map(({ path }) => hostPath(broker, path)),
-        role: world.cluster.quorum.voters.includes(broker) ? 'voter' : 'broker',
+        config: {
+          mode: world.cluster.usesZookeeper ? 'zookeeper' : 'kraft',
+          isController: world.cluster.quorum.voters.includes(broker),
+          // These disks have no metadata log, without which an only voter would be held.
+          voters: 3,
+          metadataDir: null,
+          isMetadataApart: false,
+          hasRemoteStorage: false,
+          hasNodeId: true,
+        },
         isComplete: true,
         serverLog: null,
       }),

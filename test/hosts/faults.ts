@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** A stopped broker's two log directories. `a` has the metadata log, and `b` the folder `log`, which holds records. */
@@ -11,6 +11,10 @@ export interface Disk {
 export interface Fault {
   readonly code: string
   readonly reaction: 'exits' | 'offline' | 'empty'
+  /** What the program says instead, where it does not vouch for the reaction. */
+  readonly verdict?: 'unknown'
+  /** The risk of a remedy that is only offered. */
+  readonly accept?: string
   readonly make: (disk: Disk) => void
 }
 
@@ -34,7 +38,7 @@ function folder(name: string): Fault {
   return { code: 'foreignFolder', reaction: 'exits', make: ({ b }) => mkdirSync(join(b, name)) }
 }
 
-/** The faults that the program remedies by itself, each with what Kafka 4.4.0 does about it. */
+/** The faults that the program can remedy, each with what Kafka 4.4.0 does about it. */
 export const REMEDIED: Readonly<Record<string, Fault>> = {
   'lost+found': folder('lost+found'),
   'a hidden folder': folder('.snapshot'),
@@ -62,6 +66,7 @@ export const REMEDIED: Readonly<Record<string, Fault>> = {
   'no partition.metadata': { code: 'noTopicId', reaction: 'empty', make: (disk) => rmSync(idFile(disk)) },
   'another topic id': {
     code: 'otherTopicId',
+    accept: 'unprovenRemedy',
     reaction: 'empty',
     make: (disk) => writeFileSync(idFile(disk), `version: 0\ntopic_id: ${OTHER_ID}`),
   },
@@ -71,7 +76,12 @@ export const REMEDIED: Readonly<Record<string, Fault>> = {
     make: ({ b, log }) => renameSync(join(b, log), join(b, `${log}.${'0123456789abcdef'.repeat(2)}-stray`)),
   },
   'no meta.properties': { code: 'noMeta', reaction: 'exits', make: ({ b }) => rmSync(join(b, 'meta.properties')) },
-  'another node id': { code: 'otherNode', reaction: 'exits', make: ({ b }) => setProperty(b, 'node.id', '77') },
+  'another node id': {
+    code: 'otherNode',
+    accept: 'unprovenRemedy',
+    reaction: 'exits',
+    make: ({ b }) => setProperty(b, 'node.id', '77'),
+  },
   'one directory id twice': {
     code: 'sameDirectoryId',
     reaction: 'exits',
@@ -102,6 +112,7 @@ export const REMEDIED: Readonly<Record<string, Fault>> = {
   },
   'a zeroed metadata snapshot': {
     code: 'metadataSnapshot',
+    verdict: 'unknown',
     reaction: 'exits',
     make: ({ a }) => zeros(a, '__cluster_metadata-0', '00000000000000000005-0000000001.checkpoint'),
   },
@@ -121,4 +132,10 @@ export function makeHarmless({ a, b, log }: Disk): void {
 
 export function makeOtherCluster({ b }: Disk): void {
   setProperty(b, 'cluster.id', OTHER_ID)
+}
+
+/** Makes the offsets of a log with one segment go back. */
+export function repeatSegment({ b, log }: Disk): void {
+  const segment = join(b, log, `${'0'.repeat(20)}.log`)
+  appendFileSync(segment, readFileSync(segment))
 }

@@ -1,5 +1,4 @@
 import { execFileSync } from 'node:child_process'
-import { createHash } from 'node:crypto'
 import {
   appendFileSync,
   cpSync,
@@ -10,7 +9,6 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  statSync,
   truncateSync,
   utimesSync,
   writeFileSync,
@@ -25,84 +23,32 @@ import { played, unwrapped } from '../cli/played.js'
 import { PREFIXES } from '../salvage/files/prefixes.js'
 import { salvageFolder } from '../salvage/take/salvage-bench.js'
 import { type Disk, makeHarmless, makeOtherCluster, REMEDIED, setProperty } from './faults.js'
-
-const logOn = (logDir: string, logEndOffset: number) => ({ logDir, logStartOffset: 0, logEndOffset, epochs: [[0, 0]] })
-
-/** Broker 1 led both partitions last, and holds more than broker 2, which runs. */
-const OUTAGE = {
-  clusterId: 'SIMULATED-hosts',
-  brokers: [
-    { id: 1, state: 'down', logDirs: ['/a', '/b'] },
-    { id: 2, logDirs: ['/a'] },
-  ],
-  topics: [
-    {
-      name: 'orders',
-      partitions: ['/b', '/a'].map((logDir, partition) => ({
-        partition,
-        assignment: [1, 2],
-        leader: -1,
-        leaderEpoch: 1,
-        isr: [1],
-        logs: { 1: logOn(logDir, 90), 2: logOn('/a', 60) },
-      })),
-    },
-  ],
-}
-
-/** The hash of every file below a folder, by its path. */
-function contentsOf(folder: string): Record<string, string> {
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()
-  const hashOf = (path: string) =>
-    statSync(path).isDirectory() ? 'folder' : createHash('sha256').update(readFileSync(path)).digest('hex')
-  return Object.fromEntries(names.map((name) => [name, hashOf(join(folder, name))]))
-}
-
-async function onHosts(scenario: object = OUTAGE, prefix = ['env']) {
-  const night = await played(scenario)
-  const host = join(night.folder, 'host-1')
-  const disk: Disk = { a: join(host, 'a'), b: join(host, 'b'), log: 'orders-0' }
-  for (const dir of ['a', 'b']) await night.simulator.writeDisk(1, `/${dir}`, join(host, dir))
-  mkdirSync(join(disk.a, '__cluster_metadata-0'), { recursive: true })
-  writeFileSync(join(host, 'server.properties'), `process.roles=broker\nlog.dirs=${disk.a},${disk.b}\n`)
-  writeFileSync(join(host, 'server.log'), '')
-  const hosts = [
-    ...['--host-prefix', JSON.stringify(prefix)],
-    ...['--server-properties', join(night.folder, 'host-{broker}', 'server.properties')],
-    ...['--server-log', join(night.folder, 'host-{broker}', 'server.log')],
-  ]
-  const run = (...args: string[]) => night.run(...args, ...hosts)
-  const json = async (...args: string[]) => JSON.parse((await run(...args, '--json')).stdout)
-  const open = async () =>
-    (await json('status')).steps
-      .filter(({ state }: { state: string }) => state !== 'done')
-      .map(({ id }: { id: string }) => id)
-  const dirs = () => [contentsOf(disk.a), contentsOf(disk.b)]
-  const remedyFolder = () => {
-    const salvages = join(night.folder, 'home', 'salvages')
-    return join(salvages, readdirSync(salvages).find((name) => name.startsWith('remedy-'))!)
-  }
-  return { night, host, disk, hosts, run, json, open, dirs, remedyFolder }
-}
+import { writeMetadataLog } from './metadata-log.js'
+import { contentsOf, logOn, OUTAGE, onHosts } from './on-hosts.js'
 
 describe.each(PREFIXES)('with %s on the host', (_, prefix) => {
   test.each(Object.entries(REMEDIED))('%s is diagnosed, remedied without a deletion, and undone', async (__, fault) => {
     const { host, disk, run, json, open, dirs, remedyFolder } = await onHosts(OUTAGE, prefix())
+    const { code, accept } = fault
     fault.make(disk)
     const [damaged, files] = [dirs(), Object.values(contentsOf(host))]
     const found = await json('inspect', '--broker', '1')
-    expect(found.faults).toMatchObject([{ code: fault.code, reaction: fault.reaction, isAutomatic: true }])
+    expect(found.faults).toMatchObject([
+      { code, reaction: fault.verdict ?? fault.reaction, isAutomatic: accept === undefined },
+    ])
     const served = found.directories.flatMap(({ logs }: { logs: { served: boolean }[] }) =>
       logs.filter((log) => log.served),
     )
     expect(served).toHaveLength(fault.reaction === 'exits' ? 0 : 1)
 
     expect((await run('recover')).exit).toBe(4)
+    if (accept !== undefined) expect((await run('recover', '--yes')).exit).toBe(1)
     expect(dirs()).toEqual(damaged)
-    const { stopped, performed } = await json('recover', '--yes')
+    const { stopped, performed } = await json('recover', '--yes', ...(accept === undefined ? [] : ['--accept', accept]))
+    const id = accept === undefined ? 'remedy-1' : `remedy-1-${code}`
     expect([stopped, performed[0]]).toMatchObject([
       'byHand',
-      { id: 'remedy-1', done: true, undo: expect.arrayContaining(['undo-remedy', remedyFolder()]) },
+      { id, done: true, undo: expect.arrayContaining(['undo-remedy', remedyFolder()]) },
     ])
     expect(await open()).toEqual(['start-1'])
     const after = await json('inspect', '--broker', '1')
@@ -123,7 +69,8 @@ describe.each(PREFIXES)('with %s on the host', (_, prefix) => {
 test('all faults that do not exclude each other are remedied in one run', async () => {
   const { disk, run, json, open } = await onHosts()
   const names = ['lost+found', 'a zeroed cleaner checkpoint', 'a zeroed epoch checkpoint', 'no partition.metadata']
-  for (const name of [...names, 'another node id', 'a zeroed quorum state', 'a stray']) REMEDIED[name]!.make(disk)
+  for (const name of [...names, 'a zeroed replication checkpoint', 'a zeroed quorum state', 'a stray'])
+    REMEDIED[name]!.make(disk)
   await run('recover')
   const { reason } = (await json('status')).steps.find(({ id }: { id: string }) => id === 'remedy-1')
   expect(reason).toMatch(/^\S+-stray .*, so Kafka exits\. There are \d more faults\.$/)
@@ -287,7 +234,7 @@ test.each([
   const { disk, run, json, dirs, remedyFolder } = await onHosts()
   REMEDIED['another node id']!.make(disk)
   const damaged = dirs()
-  await run('recover', '--yes')
+  await run('recover', '--yes', '--accept', 'unprovenRemedy')
   for (const dir of [disk.a, disk.b]) {
     renameSync(join(dir, 'meta.properties'), join(dir, 'meta.properties.held'))
     if (holding !== null) writeFileSync(join(dir, 'meta.properties'), holding)
@@ -358,7 +305,7 @@ describe('the state of the disks', () => {
       },
       /Mount this broker's own disk/,
     ],
-    ['a directory is missing', ({ b }: Disk) => rmSync(b, { recursive: true }), /no such directory/],
+    ['a directory is missing', ({ b }: Disk) => rmSync(b, { recursive: true }), /\/b does not exist.*Mount its volume/],
   ])('is asked for where %s', async (_, make, says) => {
     const { disk, run, open } = await onHosts()
     make(disk)
@@ -522,7 +469,10 @@ test('with the only node down, the steps go on from its disks', async () => {
       properties,
     ])
   await expect(recover()).rejects.toThrow(/no broker could be reached/i)
-  appendFileSync(properties, 'process.roles=broker,controller\ncontroller.quorum.voters=1@localhost:9093\n')
+  writeMetadataLog(disk)
+  appendFileSync(properties, 'process.roles=broker,controller\ncontroller.quorum.bootstrap.servers=localhost:9093\n')
+  await expect(recover()).rejects.toThrow(/no broker could be reached/i)
+  appendFileSync(properties, 'controller.quorum.voters=1@localhost:9093\n')
   const { exit, stdout } = await recover()
   expect([exit, unwrapped(stdout)]).toEqual([
     3,

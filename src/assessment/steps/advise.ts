@@ -142,7 +142,7 @@ export function checkStart(
 function freeId(action: Action, used: ReadonlySet<string>): string {
   const broker = brokerOf(action)
   const name =
-    action.kind === 'wait' || isPartOfCopy(action)
+    ['wait', 'remedy', 'fix'].includes(action.kind) || isPartOfCopy(action)
       ? stepKey(action)
       : broker === null
         ? action.kind

@@ -2,11 +2,12 @@ import { dirsOfTarget } from '../../incident/copies.js'
 import { hasInspection } from '../../incident/disk-reads.js'
 import { lookAt } from '../../incident/host-reads.js'
 import type { HostRead } from '../../incident/record.js'
-import { hidesLog, type StartFault } from '../../incident/start-faults.js'
+import { hidesLog, isDestructive, isRemediable, type StartFault } from '../../incident/start-faults.js'
 import { hostPath } from '../../lib/files/host-path.js'
+import { groupBy } from '../../lib/groups.js'
 import { missingHosts } from './path.js'
 import { type Draft, stepKey } from './step.js'
-import type { Host, World } from './world.js'
+import { type Host, skippedKeys, type World } from './world.js'
 
 /** Where the hosts can be reached, their disks are looked at before anyone is asked about them. */
 export function lookAtHosts(world: World): Draft[] {
@@ -70,19 +71,41 @@ export function isRemedied(world: World, host: Host, logDir: string): boolean {
   return isIntact && host.disks.mounts.length > 0 && (before?.faults.length ?? 0) > 0 && after?.faults.length === 0
 }
 
-/** A log that Kafka would not load counts as empty, so remedies come before any election is chosen. */
+/**
+ * A log that Kafka would not load counts as empty, so remedies come before any election is chosen. The automatic ones go
+ * first, since they may settle the rest. Each of the others is a step of its own, with the risk to accept.
+ */
 export function remedyFaults(world: World): Draft[] {
   return [...world.hosts.values()].flatMap((host) => {
     const faults = faultsOf(world, host)
-    const automatic = faults.filter(({ isAutomatic }) => isAutomatic)
-    if (automatic.length > 0) return { action: { kind: 'remedy', broker: host.id, faults: automatic }, partitions: [] }
-    return (faults.some(hidesLog) ? fixFirst(world, host) : null) ?? []
+    const kinds = groupBy(faults.filter(isRemediable), ({ code, accept }) =>
+      accept === undefined ? '' : `${code} ${accept}`,
+    )
+    const drafts = [...kinds]
+      .toSorted(([a], [b]) => Number(a !== '') - Number(b !== ''))
+      .map(
+        ([, alike]): Draft => ({
+          action: { kind: 'remedy', broker: host.id, faults: alike },
+          partitions: [],
+          accept: alike.slice(0, 1).flatMap(({ accept }) => accept ?? []),
+        }),
+      )
+    const next = drafts.find(({ action }) => !world.settled.has(stepKey(action)))
+    return next ?? (faults.some(hidesLog) ? fixFirst(world, host) : null) ?? []
   })
 }
 
-/** The work by hand that a start needs. A start that exits can cost the broker its place in the ELR. Null: none is left. */
+/**
+ * The work by hand that a start needs. A start that exits can cost the broker its place in the ELR. Declining a remedy
+ * does not accept what a start would destroy or hide, so such a fault still holds it. Null: none is left.
+ */
 export function fixFirst(world: World, host: Host): Draft | null {
-  const faults = faultsOf(world, host).filter(({ isAutomatic }) => !isAutomatic)
+  const skipped = skippedKeys(world.incident)
+  const isDeclined = (fault: StartFault): boolean =>
+    skipped.has(stepKey({ kind: 'remedy', broker: host.id, faults: [fault] }))
+  const faults = faultsOf(world, host).filter(
+    (fault) => !isRemediable(fault) || (isDeclined(fault) && (isDestructive(fault) || hidesLog(fault))),
+  )
   const action = { kind: 'fix', broker: host.id, faults } as const
   return faults.length === 0 || world.settled.has(stepKey(action)) ? null : { action, partitions: [] }
 }

@@ -1,6 +1,6 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { Progress, StepSummary } from '../../incident/record.js'
-import type { StartFault } from '../../incident/start-faults.js'
+import { isDestructive, REMEDY_CODES, type StartFault } from '../../incident/start-faults.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
@@ -19,6 +19,7 @@ export const STEP_CODES = [
   'endQuorum',
   'supervised',
   'wiped',
+  ...REMEDY_CODES,
 ] as const
 export type StepCode = (typeof STEP_CODES)[number]
 
@@ -136,7 +137,10 @@ export type Action =
       /** Present if nothing is declared yet, and the host is to show it. `logDir` null: of all its directories. */
       readonly look?: { readonly logDir: string | null }
     }
-  /** Faults of a stopped broker's disks. remedy: the program changes files. fix: a person does, and the program checks. */
+  /**
+   * Faults of a stopped broker's disks. remedy: the program changes files, for all automatic faults or for one kind whose
+   * risk is accepted. fix: a person does, and the program checks.
+   */
   | { readonly kind: 'remedy'; readonly broker: number; readonly faults: readonly StartFault[] }
   | { readonly kind: 'fix'; readonly broker: number; readonly faults: readonly StartFault[] }
   | {
@@ -219,7 +223,12 @@ export function stepKey(action: Action): string {
   if (action.kind === 'declare' && action.question === 'copy') return 'copyTarget'
   if (action.kind === 'stop' && action.cause === 'copy') return 'stopForCopy'
   if (action.kind === 'declare') return `declare-${action.broker}-${action.logDir ?? action.question}`
-  if (action.kind === 'remedy' || action.kind === 'fix') return `${action.kind}-${action.broker}`
+  if (action.kind === 'remedy') {
+    const [first] = action.faults
+    return `remedy-${action.broker}${first?.accept === undefined ? '' : `-${first.code}`}`
+  }
+  // A fix that was skipped for a lesser fault must not let a later start destroy records.
+  if (action.kind === 'fix') return `fix-${action.broker}${action.faults.some(isDestructive) ? '-records' : ''}`
   if (action.kind === 'inspect' && action.look !== undefined) return `look-${action.broker}-${action.look.logDir}`
   if (action.kind === 'wait') return `${action.until === 'held' ? 'hold' : 'wait'}-${action.broker ?? action.until}`
   return action.kind === 'stop' && action.cause === 'repair' ? `stop-${action.broker}` : action.kind

@@ -1,5 +1,5 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
-import { causesText, faultText } from '../../incident/start-faults.js'
+import { causesText, faultText, isDestructive } from '../../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/text/wording.js'
@@ -61,13 +61,12 @@ export function stepWords({ action, partitions }: Draft, state: Step['state'] = 
     case 'start':
       return withNodeWords(action, startWords(action, state))
     case 'remedy':
-      return {
-        title: `Remedy ${counted(action.faults.length, 'fault')} on the disks of broker ${action.broker}.`,
-        reason: causesText(action.faults),
-      }
+      return remedyWords(action)
     case 'fix':
       return {
-        title: `Fix by hand what keeps broker ${action.broker} from serving its logs.`,
+        title: action.faults.some(isDestructive)
+          ? `Keep the records that a start of broker ${action.broker} can destroy.`
+          : `Fix by hand what may keep broker ${action.broker} from serving its logs.`,
         reason: action.faults.map(faultText).join(' '),
       }
     case 'inspect':
@@ -230,6 +229,20 @@ export function byHandReason(action: Action): string | null {
   if (action.kind === 'stop' && (action.returns ?? 0) > 1) return "The profile's stop command has not kept it down"
   const changesRoles = action.kind === 'start' && (action.restoreRoles === true || action.controllerOnly !== undefined)
   return changesRoles ? "The profile's commands cannot change process.roles" : null
+}
+
+function remedyWords({ broker, faults }: Action & { readonly kind: 'remedy' }): Words {
+  const [first] = faults
+  if (first?.accept === undefined) {
+    return {
+      title: `Remedy ${counted(faults.length, 'fault')} on the disks of broker ${broker}.`,
+      reason: causesText(faults),
+    }
+  }
+  return {
+    title: `Decide on a remedy with a risk for broker ${broker}.`,
+    reason: `${causesText(faults)} The remedy: ${first.remedy} The risk: ${first.cost}`,
+  }
 }
 
 function declareWords(

@@ -150,7 +150,7 @@ export function sceneOf(view: Reading, incident: Incident, choices: Choices): Sc
  * The id of a step that can be skipped is its key, with a number behind it if the step was done before. Skipping a save
  * gives up its records alone: later saves are still needed.
  */
-function skippedKeys({ progress }: Incident): ReadonlySet<string> {
+export function skippedKeys({ progress }: Incident): ReadonlySet<string> {
   return new Set(
     progress.timeline.flatMap(({ step }) =>
       step?.result === 'skipped' && step.kind !== 'save' ? [step.id.split('.')[0] ?? ''] : [],

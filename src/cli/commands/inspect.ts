@@ -5,11 +5,11 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { expectedBy } from '../../recovery/drive/examine.js'
 import type { Disks } from '../../salvage/files/hosts.js'
-import { changesOf, diagnose, expectedOf, withFindings } from '../../salvage/inspection/diagnose.js'
+import { changesOf, diagnose, expectedOf, withDiagnosis } from '../../salvage/inspection/diagnose.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import { type Inspection, inspectionDocument } from '../../salvage/inspection/inspection.js'
 import { readLastStart } from '../../salvage/inspection/server-log.js'
-import { InUseError, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import { InUseError, openLogDirs, pathsOf, sortOutUnusable } from '../../salvage/log-dir/mounted-log-dir.js'
 import type { Change } from '../../salvage/remedy/changes.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { inspectionHeadline, inspectionReport } from '../../views/inspection.js'
@@ -64,21 +64,21 @@ async function inspected(
   const last = serverLog == null ? null : await readLastStart(disks, serverLog)
   const owner = broker === undefined ? {} : { broker }
   const ifRunning = 'stop the broker first, or read it over the network with replicas'
-  const dirs = await openLogDirs(paths, { disks, ifRunning, ...owner }).catch((error: unknown) => {
+  const named = await pathsOf(disks, paths)
+  // A directory that the operator has named may be mistyped, and is refused.
+  const { usable, unusable } =
+    remote?.path === '' ? await sortOutUnusable(disks, named) : { usable: paths, unusable: [] }
+  const dirs = await openLogDirs(usable, { disks, ifRunning, ...owner }).catch((error: unknown) => {
     if (!(error instanceof InUseError) || typeof last === 'string' || last?.recovery == null) throw error
     throw new InputFileError(`${error.message.replace(`: ${ifRunning}`, '.')} ${last.recovery}`)
   })
   const found = await inspectDirs(dirs, { now: new Date(), stop, ...owner })
-  const role = layout?.role ?? null
-  const expected =
-    assessment === null
-      ? expectedOf(found.broker, role === null ? null : role !== 'broker')
-      : expectedBy(assessment, found.broker, role)
+  const expected = assessment === null ? expectedOf(found.broker, layout) : expectedBy(assessment, found.broker, layout)
   const lastStart = typeof last === 'string' ? last : last?.cause
-  const findings = await diagnose(disks, found, expected, stop)
+  const diagnosis = await diagnose(disks, found, expected, unusable, stop)
   return {
-    inspection: { ...withFindings(found, findings), ...(lastStart != null && { lastStart }) },
-    isCompared: expected.partitions !== null,
-    changes: changesOf(findings),
+    inspection: { ...withDiagnosis(found, diagnosis), ...(lastStart != null && { lastStart }) },
+    isCompared: diagnosis.isCompared,
+    changes: changesOf(diagnosis.findings.filter(({ isAutomatic }) => isAutomatic)),
   }
 }

@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { record } from '../../incident/incident-stores.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { counted } from '../../lib/text/wording.js'
-import { changesToUndo, readRemedy, undoRemedy } from '../../salvage/remedy/remedy.js'
+import { changesToUndo, isInterrupted, readRemedy, undoRemedy } from '../../salvage/remedy/remedy.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { changesTable } from '../../views/inspection.js'
 import { documentText } from '../../views/render.js'
@@ -23,9 +23,14 @@ export const undoRemedyCommand: CommandHandler<UndoRemedyOptions> = async (conte
   const { clusterId, broker, faults } = journal
   return withDisksOf(context, options, [hostPath(broker)], async (disks) => {
     const changes = await interruption.whileReading(changesToUndo(disks, journal))
-    if (changes.length === 0)
+    const wasInterrupted = await isInterrupted(disks, journal)
+    if (changes.length === 0 && !wasInterrupted)
       throw new CliError(EXIT.refused, `${path}: none of its changes is in place; nothing was changed`)
-    output.note(`The remedy made these changes on broker ${broker}. Each is reversed, which brings the faults back:`)
+    if (wasInterrupted)
+      output.note(`The remedy was interrupted. Its unfinished files are removed, and broker ${broker} is released.`)
+    if (changes.length > 0) {
+      output.note(`The remedy made these changes on broker ${broker}. Each is reversed, which brings the faults back:`)
+    }
     for (const line of documentText(changesTable(changes), { width: output.columns, all: options.all === true })) {
       output.note(typeof line === 'string' ? line : line.text)
     }

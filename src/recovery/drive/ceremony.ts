@@ -53,6 +53,7 @@ export function phraseOf(
   if ((!isRisky(forecast) && !isRepeated) || replay?.records === 0) return null
   if (kind === 'stop' || kind === 'start')
     return `${command?.name ?? kind} broker ${step.broker}${isRepeated ? ' again' : ''}`
+  if (kind === 'remedy') return `remedy broker ${step.broker}`
   if (!writesToCluster(step)) return `accept ${counted(accept.length, 'risk')}`
   return electText(partitions.length, savedAs, kind === 'produce' ? 'replay' : kind)
 }

@@ -5,13 +5,21 @@ import { hasRole, isCompacted, partitionName } from '../../kafka/cluster/snapsho
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { unusable } from '../../salvage/files/files.js'
-import type { Disks, Layout } from '../../salvage/files/hosts.js'
-import { diagnose, type Finding, faultOf } from '../../salvage/inspection/diagnose.js'
+import type { Disks } from '../../salvage/files/hosts.js'
+import type { Layout } from '../../salvage/files/layout.js'
+import { type Diagnosis, diagnose, type Finding, faultOf } from '../../salvage/inspection/diagnose.js'
 import { type InspectOptions, inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import type { InspectedLog, Inspection } from '../../salvage/inspection/inspection.js'
 import type { Expected } from '../../salvage/inspection/scene.js'
 import { awaitRelease } from '../../salvage/log-dir/broker-lock.js'
-import { type MountedLogDir, metaIn, openLogDirs, pathsOf } from '../../salvage/log-dir/mounted-log-dir.js'
+import {
+  type MountedLogDir,
+  metaIn,
+  openLogDirs,
+  pathsOf,
+  sortOutUnusable,
+  type UnusableDir,
+} from '../../salvage/log-dir/mounted-log-dir.js'
 import { diskReadOf, faultsNoted, type Joined } from './join-inspection.js'
 import type { StepOutcome } from './operator.js'
 import { disksOf, type Job, type LocalPerformer } from './performing.js'
@@ -23,9 +31,11 @@ export interface BrokerPlace extends Pick<InspectOptions, 'unchanged'> {
   readonly disks: Disks
   /** Those that are declared lost. */
   readonly lost?: readonly string[]
+  /** Those that its settings name, and that are left out of `mounts` since they cannot be listed. */
+  readonly unusable?: readonly UnusableDir[]
 }
 
-export interface Examined {
+export interface Examined extends Pick<Diagnosis, 'writable'> {
   readonly dirs: readonly MountedLogDir[]
   readonly inspection: Inspection
   /** What its logs add to the record, which does not have it yet. */
@@ -42,19 +52,24 @@ export function hasRecords({ offsets }: InspectedLog): boolean {
   return offsets?.logEndOffset !== 0
 }
 
-/** What the cluster knows of a broker, for the checks of its start. `role`: from its server.properties. */
-export function expectedBy({ view, incident }: Assessment, broker: number, role: Layout['role']): Expected {
+/** What the cluster knows of a broker, for the checks of its start. `layout` null: its host is not reached. */
+export function expectedBy({ view, incident }: Assessment, broker: number, layout: Layout | null): Expected {
   const { snapshot, isLive } = view
-  const voters = incident.progress.voters ?? snapshot.quorum?.voters
+  const { partitions: watched, voters = snapshot.quorum?.voters } = incident.progress
   return {
     broker,
+    layout,
     clusterId: snapshot.clusterId,
-    partitions: isLive ? new Map(snapshot.partitions.map((state) => [partitionName(state), state])) : null,
-    knownIds: new Map(snapshot.partitions.map(({ topic, topicId }) => [topic, topicId])),
+    partitions: new Map(snapshot.partitions.map((state) => [partitionName(state), state])),
+    hasAllPartitions: isLive,
+    topicConfigs: snapshot.topicConfigs,
     brokers: isLive ? snapshot.brokers.map(({ id }) => id) : null,
     directoryIds: snapshot.controllers?.history?.brokers.get(broker)?.directories ?? [],
-    isVoter: role === null ? (voters?.some(({ id }) => id === broker) ?? null) : role !== 'broker',
+    voters: voters?.map(({ id }) => id) ?? null,
     spare: new Set(),
+    saved: new Map(
+      watched.map((one) => [partitionName(one), [...one.saved.flatMap(({ ranges }) => ranges), ...one.givenUp]]),
+    ),
   }
 }
 
@@ -74,8 +89,11 @@ export async function placeOnHost(
     .pending.filter((fact) => fact.disks === 'emptied' || fact.disks === 'gone')
     .flatMap((fact) => (logDir === null || fact.logDir === logDir ? hostPath(broker, fact.logDir ?? '') : []))
   const named = [hostPath(broker, logDir ?? '')]
-  if (scopes.length === 0) return { broker, mounts: named, disks }
   const dirs = await pathsOf(disks, named)
+  if (scopes.length === 0) {
+    const { usable, unusable } = await sortOutUnusable(disks, dirs)
+    return { broker, mounts: unusable.length === 0 ? named : usable, disks, unusable }
+  }
   const lost = await pathsOf(disks, scopes)
   const unknown = lost.find((dir) => !dirs.includes(dir))
   if (unknown !== undefined)
@@ -91,7 +109,7 @@ export async function placeOnHost(
 /** Reads the logs of a broker's unavailable replicas, compares them with their leaders', and checks its start. */
 export async function examine(
   assessment: Assessment,
-  { broker, mounts, disks, lost = [], unchanged }: BrokerPlace,
+  { broker, mounts, disks, lost = [], unusable = [], unchanged }: BrokerPlace,
   ports: ExaminePorts,
 ): Promise<Examined> {
   const { view, incident } = assessment
@@ -117,15 +135,16 @@ export async function examine(
   const joined = await diskReadOf(assessment, inspection, mounts, ports)
   const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
   const layout = isOnHost ? await disks.layoutOf(broker) : null
-  const expected = expectedBy(assessment, broker, layout?.role ?? null)
+  const expected = expectedBy(assessment, broker, layout)
   const names = new Set(spare.map(({ state }) => partitionName(state)))
-  const findings = await diagnose(disks, inspection, { ...expected, spare: names }, stop)
+  const { findings, writable } = await diagnose(disks, inspection, { ...expected, spare: names }, unusable, stop)
   // A lost directory that still has records may be about to go, and its faults with it.
   const going = inspection.directories.filter(({ path, logs }) => lost.includes(path) && logs.some(hasRecords))
   return {
     dirs,
     inspection,
     joined,
+    writable,
     findings: findings.filter(({ directory }) => !going.some(({ path }) => path === directory)),
     isComplete: layout?.isComplete === true || joined.event.isPartial !== true,
   }
@@ -143,9 +162,8 @@ export async function inspect({ assessment, action }: Job<'inspect'>, performer:
     throw new InputFileError(`${other.path}: now belongs to ${owner}; mount the disk of broker ${broker} there`)
   }
   // A mount may be an image, whose owner and free space say nothing about the disk.
-  const faults = findings.filter(
-    (one) => isHarmful(one) && one.reaction !== 'empty' && !['denied', 'full'].includes(one.code),
-  )
+  const ofImage: readonly Finding['code'][] = ['denied', 'full', 'noInodes', 'readOnly']
+  const faults = findings.filter((one) => isHarmful(one) && one.reaction !== 'empty' && !ofImage.includes(one.code))
   const isMounted = mounts.every((path) => parseHostPath(path) === null)
   const noted = isMounted ? faultsNoted(assessment, broker, faults.map(faultOf), joined.event.at) : []
   return { isDone: true, text: joined.text, notes: joined.notes, events: [joined.event, ...noted] }

@@ -4,7 +4,14 @@ import { LEAST_EPOCH } from '../../incident/detectors/led-to-read.js'
 import { disksIn } from '../../incident/disks.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
-import { causesText, faultText, hidesLog, isHarmful, type StartFault } from '../../incident/start-faults.js'
+import {
+  causesText,
+  faultText,
+  hidesLog,
+  isHarmful,
+  isRemediable,
+  type StartFault,
+} from '../../incident/start-faults.js'
 import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
@@ -47,7 +54,7 @@ export async function look(
   })
   const faults = examined === null || examined instanceof Error ? [] : examined.findings.filter(isHarmful).map(faultOf)
   const via = performer.hosts?.key ?? null
-  const looked: IncidentEvent = { type: 'hostRead', broker, logDir, faults, via, at: performer.clock.now() }
+  const looked = { type: 'hostRead', broker, logDir, faults, via, at: performer.clock.now() } as const
   if (examined instanceof Error) {
     const cause = examined instanceof InUseError ? await runningText(disks, broker) : examined.message
     return {
@@ -74,14 +81,16 @@ export async function look(
   const declared = state === null ? [] : [declaration(assessment, examined, logDir, state, pending)]
   // Before its remedy, a log that Kafka would not load reads as an empty one.
   const isRead =
-    state === 'intact' && (logDir !== null || !faults.some((fault) => fault.isAutomatic || hidesLog(fault)))
+    state === 'intact' && (logDir !== null || !faults.some((fault) => isRemediable(fault) || hidesLog(fault)))
   const { joined } = examined
   const hasLogs = isRead && faults.length === 0 && joined.event.logs.length > 0
-  // No step restores a stray, which may be of a deleted topic. Yet the start must not pass it over in silence.
-  const strays = examined.findings.filter(({ code }) => code === 'otherStray')
+  // No step is about a stray that may be of a deleted topic, or about a foreign file. Yet neither passes in silence.
+  const unusual = examined.findings.filter(({ code, reaction }) => code === 'otherStray' || reaction === 'unrecognised')
   // Before a question no step names the remedies, which may change the answer.
   const isAsked = state === null && pending.length === 0
-  const named = [...(isAsked ? faults : []), ...strays]
+  const named = [...(isAsked ? faults : []), ...unusual]
+  // The program changes no directory that may be a leftover.
+  const kept = doubt === null ? faults : faults.map(withoutRemedy)
   const text = hasLogs
     ? joined.text
     : `${subject} ${verdictText(state, doubt, examined)}. ${isAsked ? '' : causesText(faults)}`
@@ -89,9 +98,13 @@ export async function look(
     isDone: true,
     text: text.trim(),
     notes: [...(doubt === null ? [] : [placeAdvice(broker)]), ...named.map(faultText), ...(isRead ? joined.notes : [])],
-    events: [...declared, ...(isRead ? [joined.event] : []), looked],
-    faults,
+    events: [...declared, ...(isRead ? [joined.event] : []), { ...looked, faults: kept }],
+    faults: kept,
   }
+}
+
+function withoutRemedy({ accept: _, ...fault }: StartFault): StartFault {
+  return { ...fault, isAutomatic: false }
 }
 
 function verdictText(state: 'intact' | 'emptied' | null, doubt: string | null, { inspection }: Examined): string {

@@ -58,7 +58,8 @@ export interface Reply {
 
 /** What a remedy would change, as the disks are now. */
 export interface RemedyPlan {
-  readonly dirs: readonly string[]
+  /** The directories that are held meanwhile, each with its path without links. */
+  readonly dirs: ReadonlyMap<string, string>
   readonly findings: readonly Finding[]
   readonly changes: readonly Change[]
   /** The folders on the host that take what is moved out. */

@@ -4,7 +4,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { counted } from '../../lib/text/wording.js'
-import { throughHold, withHold } from '../../salvage/copy/held-dirs.js'
+import { releaseHold, throughHold, withHold } from '../../salvage/copy/held-dirs.js'
 import { changesOf, faultOf } from '../../salvage/inspection/diagnose.js'
 import { applyRemedy, asideOf } from '../../salvage/remedy/remedy.js'
 import { type BrokerPlace, type Examined, type ExaminePorts, examine, placeOnHost } from './examine.js'
@@ -21,30 +21,39 @@ export async function planRemedy(
 ): Promise<RemedyPlan | undefined> {
   if (action.kind !== 'remedy') return undefined
   const place = await placeOnHost(assessment, action.broker, disksOf(ports.hosts, assessment))
-  return planOf(await examine(assessment, place, ports))
+  return planOf(await examine(assessment, place, ports), action)
 }
 
-function planOf(examined: Examined): RemedyPlan {
-  const findings = examined.findings.filter(({ isAutomatic }) => isAutomatic)
+/** A step has either all automatic remedies, or one that is offered. */
+function planOf({ findings: all, writable }: Examined, { faults: [first] }: Job<'remedy'>['action']): RemedyPlan {
+  const findings = all.filter(({ isAutomatic, accept, code }) =>
+    first?.accept === undefined ? isAutomatic : accept === first.accept && code === first.code,
+  )
   const moving = findings.filter(({ changes }) => changes.some(({ kind }) => kind === 'aside'))
   return {
-    dirs: examined.inspection.directories.map(({ path }) => path),
+    dirs: writable,
     findings,
     changes: changesOf(findings),
-    asides: [...new Set(moving.map(({ directory }) => asideOf(pathOnHost(directory))))],
+    asides: [...new Set(moving.map(({ directory }) => asideOf(pathOnHost(writable.get(directory) ?? directory))))],
   }
 }
 
 /** Holds the broker down, makes the previewed changes if the disks still call for exactly these, and looks again. */
 export async function remedy({ assessment, action }: Job<'remedy'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { broker } = action
-  const { dirs = [], changes = [] } = performer.remedy ?? {}
-  if (changes.length === 0) return look(assessment, broker, null, performer)
+  if (!performer.remedy?.changes.length) return look(assessment, broker, null, performer)
+  const { dirs, changes } = performer.remedy
   const disks = disksOf(performer.hosts, assessment)
-  return withHold(disks, { broker, dirs }, async (held) => {
+  const target = { broker, dirs: [...dirs.keys()] }
+  if (changes.every(({ kind }) => kind === 'release')) {
+    await releaseHold(disks, target)
+    const after = await look(assessment, broker, null, performer)
+    return { ...after, text: `Released broker ${broker}. ${after.text}` }
+  }
+  return withHold(disks, target, async (held) => {
     const place = await placeOnHost(assessment, broker, throughHold(disks))
     const examined = await examine(assessment, place, performer)
-    const { findings, ...now } = planOf(examined)
+    const { findings, ...now } = planOf(examined, action)
     if (!isDeepStrictEqual([now.dirs, now.changes], [dirs, changes])) {
       return { isDone: false, text: 'The disks have changed since the preview, and nothing was changed.', notes: [] }
     }

@@ -5,6 +5,7 @@ import { recreateEmpty } from '../../election/apply/recreate-empty.js'
 import { readUncleanOverrides, setUncleanOverrides } from '../../election/apply/unclean-setting.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { acknowledgeWiped, type IncidentStores, record } from '../../incident/incident-stores.js'
+import { isDestructive } from '../../incident/start-faults.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -76,6 +77,8 @@ export async function skipStep({ view }: Assessment, step: Step, stores: Inciden
 /** What skipping an optional step costs beyond the step itself, one sentence. Null: nothing. */
 export function skipCost({ kind, action }: Step): string | null {
   if (isPartOfCopy(action)) return 'Without the copy, the records that only the disk holds come back at new offsets.'
+  if (action.kind === 'fix' && action.faults.some(isDestructive))
+    return 'Unless they are saved, the start can then destroy these records for good.'
   if (kind === 'remedy' || kind === 'fix') return 'The broker may then exit, or start without some of its logs.'
   if (kind === 'save') return 'Skipping gives these records up: a later step may truncate them unsaved.'
   return kind === 'produce' ? 'Consumers miss these records until they are replayed.' : null

@@ -1,5 +1,7 @@
 import { record } from '../../incident/incident-stores.js'
 import type { Endpoint } from '../../kafka/config/endpoint.js'
+import { readMetadataLog } from '../../salvage/inspection/metadata-log.js'
+import { roleOf } from '../../salvage/inspection/node.js'
 import { isInUse } from '../../salvage/log-dir/broker-lock.js'
 import { metaIn } from '../../salvage/log-dir/mounted-log-dir.js'
 import type { RecordPorts } from './read-assessment.js'
@@ -17,10 +19,13 @@ export async function recordOnlyNode(ports: RecordPorts, { host, port }: Endpoin
   const { hosts, servers } = ports
   if (hosts?.settings == null || JSON.stringify(hosts.settings).includes('{broker}')) return null
   const disks = hosts.disks(() => host)
-  const { logDirs, role } = await disks.layoutOf(UNNAMED)
-  if (role !== 'onlyVoter' || (await Promise.all(logDirs.map((dir) => isInUse(disks, dir)))).includes(true)) return null
+  const { logDirs, config } = await disks.layoutOf(UNNAMED)
+  if (config?.isController !== true || (await Promise.all(logDirs.map((dir) => isInUse(disks, dir)))).includes(true))
+    return null
   const meta = (await Promise.all(logDirs.map((dir) => metaIn(disks, dir)))).find((found) => found?.clusterId != null)
   if (meta?.clusterId == null) return null
+  const { voters } = await readMetadataLog(disks, config.metadataDir ?? logDirs[0] ?? '', Number.POSITIVE_INFINITY)
+  if (roleOf(meta.broker, config, voters, null) !== 'onlyVoter') return null
   const broker = { id: meta.broker, host, port, rack: null, state: 'down', error: null } as const
   await record(ports, meta.clusterId, { type: 'nodeFound', broker, servers, at })
   return meta.clusterId

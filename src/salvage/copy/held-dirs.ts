@@ -6,7 +6,7 @@ import { errorText } from '../../lib/text/error-text.js'
 import { errorCode, HostError, readEnd, unusable } from '../files/files.js'
 import { type Disks, localDisks } from '../files/hosts.js'
 import { ownershipIn } from '../log-dir/entries.js'
-import { HELD_META, HOLDING_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { HELD_META, HOLDING_LINE, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { ASIDE, type Hold, SCRATCH, stagingName } from './machine.js'
 import { machineOf } from './owned-files.js'
 import type { BrokerDirs } from './request.js'
@@ -36,8 +36,13 @@ export async function withHold<T>(disks: Disks, target: BrokerDirs, work: (held:
   return work({ disks, confirm }).finally(release)
 }
 
+/** Ends a hold that a killed shell has left. @throws RefusedError if its shell still runs */
+export function releaseHold(disks: Disks, target: BrokerDirs): Promise<void> {
+  return withHold(disks, target, async () => {})
+}
+
 /**
- * The same with a scratch directory in each. It also removes the staging folders that a killed run left: they never
+ * `withHold` with a scratch directory in each. It also removes the staging folders that a killed run left: they never
  * hold the only copy of a log.
  * @throws RefusedError also if a directory cannot exchange folders
  */
@@ -62,10 +67,7 @@ export function withHeldDirs<T>(disks: Disks, target: BrokerDirs, work: (held: H
 
 /** Shows a log directory that is held on its host as it is without that hold. */
 export function throughHold(disks: Disks): Disks {
-  const isAway = async (dir: string): Promise<boolean> => {
-    const found = await readEnd(disks, join(dir, META_PROPERTIES), HOLDING_META.length).catch(errorCode)
-    return found === null || String(found) === HOLDING_META
-  }
+  const isAway = async (dir: string): Promise<boolean> => (await metaFileIn(disks, dir)) !== 'own'
   const through =
     <Result>(read: (path: string) => Promise<Result>) =>
     async (path: string): Promise<Result> =>
@@ -78,10 +80,17 @@ export function throughHold(disks: Disks): Disks {
   return { ...disks, open: through(disks.open), stat: through(disks.stat), list }
 }
 
-/** Whether one of these directories is held on its host. */
+/** A file that cannot be read counts as the broker's own. */
+async function metaFileIn(disks: Disks, dir: string): Promise<'own' | 'holding' | 'missing'> {
+  const found = await readEnd(disks, join(dir, META_PROPERTIES)).catch(errorCode)
+  return found === null ? 'missing' : String(found).startsWith(HOLDING_LINE) ? 'holding' : 'own'
+}
+
+/** Whether one of these directories is held on its host. One that had no meta.properties has no HELD_META either. */
 export async function isHeld(disks: Disks, dirs: readonly string[]): Promise<boolean> {
-  const found = await Promise.all(dirs.map((dir) => disks.stat(join(dir, HELD_META)).catch(unusable)))
-  return found.some((file) => file !== null)
+  const isOneHeld = async (dir: string): Promise<boolean> =>
+    (await disks.stat(join(dir, HELD_META)).catch(unusable)) !== null || (await metaFileIn(disks, dir)) === 'holding'
+  return (await Promise.all(dirs.map(isOneHeld))).includes(true)
 }
 
 /**

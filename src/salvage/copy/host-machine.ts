@@ -7,7 +7,7 @@ import { HostError, type Ownership } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
 import { pathWord, quoted, type ScriptOptions, type Shell } from '../files/shell.js'
 import { isInUse } from '../log-dir/broker-lock.js'
-import { HELD_META, HOLDING_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { HELD_META, HOLDING_LINE, HOLDING_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { posixCrc } from './checksums.js'
 import { ASIDE, type Hold, type Machine, SCRATCH, stagingName } from './machine.js'
 import { type BrokerDirs, PartitionRefusal, runningRefusal } from './request.js'
@@ -34,8 +34,10 @@ async function run(shell: Shell, script: string, options?: ScriptOptions): Promi
 }
 
 export interface HostMachine extends Machine {
-  /** Fails where the target exists. Between two file systems it copies. */
+  /** Fails where the target exists. Between two file systems, the source stays until its copy is whole and synced. */
   move(from: string, to: string): Promise<void>
+  /** Writes a new file with the first bytes of another, compares the two, and syncs it. */
+  copyHead(from: string, to: string, bytes: number, owner: Ownership): Promise<void>
   own(path: string, owner: Ownership): Promise<void>
 }
 
@@ -103,9 +105,19 @@ export function hostMachine(disks: Disks, broker: number): HostMachine {
     link: (from, names, to) => change(`(cd ${pathWord(from)} && ln ${inFolder(names)} ${pathWord(to)})`),
     rename: (from, to) => change(`mv -f ${pathWord(from)} ${pathWord(to)}`),
     move(from, to) {
-      const target = pathWord(to)
+      const [source, target, partial] = [from, to, `${to}.partial`].map(pathWord)
       const isFree = `[ ! -e ${target} ] && [ ! -L ${target} ] || ! echo ${target} exists`
-      return change(`{ ${isFree}; } && mv ${pathWord(from)} ${target}`)
+      const devices = [from, to].map((path) => `"$(stat -L -c %d ${pathWord(dirname(path))})"`)
+      const copy = `rm -rf ${partial} && cp -a ${source} ${partial} && sync -f ${partial} && mv ${partial} ${target}`
+      const across = `${copy} && sync -f ${target} && rm -rf ${source}`
+      return change(`{ ${isFree}; } && if [ ${devices.join(' = ')} ]; then mv ${source} ${target}; else ${across}; fi`)
+    },
+    copyHead(from, to, bytes, owner) {
+      const [head, file] = [`head -c ${bytes} ${pathWord(from)}`, pathWord(to)]
+      const isSame = `[ "$(${head} | md5sum)" = "$(md5sum <${file})" ] || ! echo ${file} does not read back as it was written`
+      // Retention goes by the time of the file where records have no timestamps.
+      const finish = `${owned(to, owner, 0o666)} && touch -r ${pathWord(from)} ${file} && sync ${file}`
+      return change(`(set -C && ${head} >${file}) && ${finish} && { ${isSame}; }`)
     },
     own: (path, owner) => change(owned(path, owner)),
     remove: (path) => change(`rm -rf ${pathWord(path)}`),
@@ -137,11 +149,11 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
   const replace = `echo ${text} >${draft} && chmod 644 ${draft} && sync ${draft} && mv ${draft} ${meta} || rm -f ${draft}`
   const single = `isheld || [ ! -e ${held} ] || ! echo "$d has both ${META_PROPERTIES} and ${HELD_META}: keep one"`
   const functions = [
-    `isheld() { [ ! -e ${meta} ] || [ "$(cat ${meta} 2>/dev/null)" = ${text} ]; }`,
+    `isheld() { [ ! -e ${meta} ] || [ "$(head -n 1 ${meta} 2>/dev/null)" = ${quoted(HOLDING_LINE)} ]; }`,
     `rivals() { ${each(rivals)}; }`,
     `repair() { ${each(`${rollBack}; sync "$d"`)}; ${each(single)}; }`,
     `hold() { repair && ${each(`{ isheld || mv ${meta} ${held}; } && { ${replace}; } && sync "$d"`)}; }`,
-    `unhold() { repair && ${each(`if [ -e ${held} ]; then mv -f ${held} ${meta}; elif isheld; then rm -f ${meta}; fi && sync "$d"`)}; }`,
+    `unhold() { repair && ${each(`rm -f ${draft}; if [ -e ${held} ]; then mv -f ${held} ${meta}; elif isheld; then rm -f ${meta}; fi && sync "$d"`)}; }`,
   ]
   const signals = 'HUP INT PIPE TERM'
   const end = `trap - EXIT ${signals}; exec 8<&-`

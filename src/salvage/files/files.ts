@@ -1,3 +1,4 @@
+import { parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { errorText } from '../../lib/text/error-text.js'
 
@@ -28,6 +29,8 @@ export interface Space {
   readonly freeBytes: number
   /** Null: the file system does not count its inodes. */
   readonly freeInodes: number | null
+  /** Whether it is mounted read-only, as Linux does after an error of the disk. */
+  readonly isReadOnly: boolean
 }
 
 /** Reads the disks of this machine or of a broker's host. A failure rejects with the system's `code`, or with HostError. */
@@ -59,6 +62,13 @@ export function errorCode(error: unknown): string {
 export function unusable(error: unknown): null {
   errorCode(error)
   return null
+}
+
+/** A file that is needed cannot be read. */
+export function unreadable(path: string, code: string): InputFileError {
+  const isDenied = code === 'EACCES' && parseHostPath(path) !== null
+  const advice = isDenied ? "; the host prefix must lead to the broker's user or root, as sudo -n does" : ''
+  return new InputFileError(`${path}: cannot be read (${code})${advice}`)
 }
 
 /** Up to `length` bytes, and fewer than `least` only at the end of the file. */

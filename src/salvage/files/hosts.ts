@@ -1,28 +1,14 @@
 import { createHash } from 'node:crypto'
-import { resolve } from 'node:path'
 import { SAFE_HOST } from '../../assessment/repair/repair-commands.js'
 import type { HostSettings } from '../../kafka/config/host-settings.js'
-import { readJavaProperties } from '../../kafka/config/java-properties.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
-import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
-import { errorCode, type Files, HostError, readEnd, unusable } from './files.js'
+import { type Files, HostError, unusable } from './files.js'
+import { configIn, type Layout, readLayout } from './layout.js'
 import { localFiles } from './local-files.js'
 import { pathWord, Shell } from './shell.js'
 import { FILE_FUNCTIONS, shellFiles } from './shell-files.js'
-
-/** Where a broker keeps its files, as `hostPath` gives them. */
-export interface Layout {
-  /** With the directory of the metadata log, if that is a separate one. */
-  readonly logDirs: readonly string[]
-  /** Whether server.properties gave them, so that none is left out. */
-  readonly isComplete: boolean
-  /** Whether the node also votes, and whether it is the only voter. Null: its server.properties is not named. */
-  readonly role: 'broker' | 'voter' | 'onlyVoter' | null
-  /** Null: none is named. */
-  readonly serverLog: string | null
-}
 
 /**
  * The disks of this machine and of the brokers' hosts, for one piece of work. In it a connection that is lost stays
@@ -88,7 +74,7 @@ export class Hosts {
         return remote === null ? real : hostPath(remote.broker, real)
       },
       layoutOf(broker) {
-        const layout = layouts.get(broker) ?? layoutOf(disks, broker, settingsOf(broker))
+        const layout = layouts.get(broker) ?? readLayout(disks, broker, settingsOf(broker))
         layouts.set(broker, layout)
         return layout
       },
@@ -134,32 +120,6 @@ export class Hosts {
 /** This machine alone. */
 export const localDisks: Disks = new Hosts().disks()
 
-/** Kafka's own default of log.dir. */
-const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
-
-async function layoutOf(files: Files, broker: number, settings: HostSettings): Promise<Layout> {
-  const { serverProperties, hostLogDirs, serverLog } = settings
-  const file = serverProperties === undefined ? null : hostPath(broker, serverProperties)
-  const config = file === null ? new Map<string, string>() : await configIn(files, file)
-  const list = (text = ''): string[] => text.split(',').flatMap((item) => item.trim() || [])
-  const paths = [
-    ...list(hostLogDirs ?? config.get('log.dirs') ?? config.get('log.dir') ?? DEFAULT_LOG_DIR),
-    ...(hostLogDirs === undefined ? list(config.get('metadata.log.dir')) : []),
-  ]
-  const relative = paths.find((path) => !path.startsWith('/') || path.includes('${'))
-  if (relative !== undefined) {
-    throw new InputFileError(`${file}: its log directory ${relative} is no absolute path; give --host-log-dirs`)
-  }
-  const voters = list(config.get('controller.quorum.voters') ?? config.get('controller.quorum.bootstrap.servers'))
-  const votes = list(config.get('process.roles')).includes('controller')
-  return {
-    logDirs: [...new Set(paths.map((path) => hostPath(broker, resolve(path))))],
-    isComplete: hostLogDirs === undefined,
-    role: file === null ? null : !votes ? 'broker' : voters.length === 1 ? 'onlyVoter' : 'voter',
-    serverLog: serverLog === undefined ? null : hostPath(broker, serverLog),
-  }
-}
-
 /**
  * Whether the node is set up as a controller only, and the lock's holder has no segment open but of the metadata log.
  * The combined process may still be shutting down after the file was edited. False if no holder is seen.
@@ -171,21 +131,4 @@ async function isControllerLock(disks: Disks, broker: number, settings: HostSett
   const holders = `for f in /proc/[0-9]*/fd/*; do [ ! $f -ef ${pathWord(lock)} ] || ls -l \${f%/*}; done`
   const open = String((await disks.shellOf(broker).run(holders)).output)
   return open.includes('/.lock') && !/(?<!\/__cluster_metadata-0)\/\d{20}\.log/.test(open)
-}
-
-/** The file holds passwords, so no message quotes it. */
-async function configIn(files: Files, file: string): Promise<ReadonlyMap<string, string>> {
-  const bytes = await readEnd(files, file).catch(errorCode)
-  if (bytes === null) throw new InputFileError(`${file}: no such file; correct --server-properties`)
-  if (typeof bytes === 'string') throw unreadable(file, bytes)
-  // Kafka reads it as ISO-8859-1, in which every byte is valid.
-  const { entries } = readJavaProperties(Buffer.from(bytes.toString('latin1')), file)
-  return new Map([...entries].map(([key, { value }]) => [key, value]))
-}
-
-/** A file that is needed cannot be read. */
-export function unreadable(path: string, code: string): InputFileError {
-  const isDenied = code === 'EACCES' && parseHostPath(path) !== null
-  const advice = isDenied ? "; the host prefix must lead to the broker's user or root, as sudo -n does" : ''
-  return new InputFileError(`${path}: cannot be read (${code})${advice}`)
 }

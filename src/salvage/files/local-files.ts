@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
-import { readFile, statfs } from 'node:fs/promises'
+import { access, readFile, statfs } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { realPathOf } from '../../lib/files/log-directories.js'
-import { type Files, isListedAsLocked } from './files.js'
+import { errorCode, type Files, isListedAsLocked } from './files.js'
 
 /** Linux opens a file with this flag without reading it, and without the permission to. */
 const O_PATH = 0o10000000
@@ -36,7 +36,8 @@ export const localFiles: Files = {
   realPath: async (path) => realPathOf(path),
   async space(path) {
     const { bavail, bsize, files, ffree } = await statfs(path)
-    return { freeBytes: bavail * bsize, freeInodes: files === 0 ? null : ffree }
+    const isReadOnly = (await access(path, fs.constants.W_OK).catch(errorCode)) === 'EROFS'
+    return { freeBytes: bavail * bsize, freeInodes: files === 0 ? null : ffree, isReadOnly }
   },
   async isLocked(path) {
     const found = await stat(path, { bigint: true }).catch(() => null)

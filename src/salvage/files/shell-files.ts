@@ -97,9 +97,16 @@ export function shellFiles(shell: Shell): Files {
     },
     realPath: async (path) => (await text(`readlink -f ${quoted(path)}`))?.slice(0, -1) || path,
     async space(path) {
-      const found = (await text(`stat -f -c '%a %S %c %d' ${quoted(path)}`)) ?? (await failure(path))
-      const [blocks = 0, blockBytes = 0, inodes = 0, freeInodes = 0] = found.split(' ').map(Number)
-      return { freeBytes: blocks * blockBytes, freeInodes: inodes === 0 ? null : freeInodes }
+      const [found, mount] = await Promise.all([
+        text(`stat -f -c '%a %S %c %d' ${quoted(path)}`),
+        text(`cat /proc/self/fdinfo/9 /proc/self/mountinfo 9<${quoted(path)}`),
+      ])
+      const numbers = (found ?? (await failure(path))).split(' ').map(Number)
+      const [blocks = 0, blockBytes = 0, inodes = 0, freeInodes = 0] = numbers
+      // A line of mountinfo has the options of the mount, and ends with those of its file system.
+      const id = /^mnt_id:\s*(\d+)$/m.exec(mount ?? '')?.[1]
+      const isReadOnly = new RegExp(`^${id} (\\S+ ){4}(.* - \\S+ \\S* )?ro\\b`, 'm').test(mount ?? '')
+      return { freeBytes: blocks * blockBytes, freeInodes: inodes === 0 ? null : freeInodes, isReadOnly }
     },
     async isLocked(path) {
       const [inode, ...locks] = (await text(`stat -L -c %i ${quoted(path)} && cat /proc/locks`))?.split('\n') ?? []

@@ -9,10 +9,16 @@ import { forEachIn } from '../log-dir/entries.js'
 import { parseFolder } from '../log-dir/folder-names.js'
 import { topicIdIn } from '../log-dir/log-copies.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
-import { StoredLog } from '../log-dir/stored-log.js'
+import type { SegmentFlaw, SegmentsChecked } from '../log-dir/segment-flaws.js'
+import { type Loading, StoredLog } from '../log-dir/stored-log.js'
 import { type InspectedDirectory, type InspectedLog, type Inspection, MOST_LOGS, offsetsSchema } from './inspection.js'
 
 const METADATA_TOPIC = '__cluster_metadata'
+/** What an inspection reads beyond the ends of the logs, shared equally among them. Bytes. */
+const EXTRA_BYTES = 32 * 1024 * 1024
+
+/** The metadata log has a reader of its own. */
+const NOT_CHECKED: SegmentsChecked = { flaws: [], unreadBytes: 0 }
 
 export interface InspectOptions {
   readonly now: Date
@@ -32,7 +38,10 @@ export interface InspectOptions {
 export async function inspectDirs(dirs: readonly MountedLogDir[], options: InspectOptions): Promise<Inspection> {
   const identity = commonOwnerOf(dirs, options.broker)
   const directories: InspectedDirectory[] = []
-  for (const dir of dirs) directories.push(await inspectDir({ ...dir, path: absolutePath(dir.path) }, options))
+  const allowance = EXTRA_BYTES / dirs.reduce((sum, { folders }) => sum + folders.size, 1)
+  for (const dir of dirs) {
+    directories.push(await inspectDir({ ...dir, path: absolutePath(dir.path) }, options, allowance))
+  }
   for (const { files, path } of dirs) {
     if (await isInUse(files, path)) throw new InputFileError(`${path}: a broker has started with it while it was read`)
   }
@@ -55,7 +64,7 @@ function commonOwnerOf(dirs: readonly MountedLogDir[], given?: number): Pick<Ins
 
 type NamedFolder = Pick<InspectedLog, 'folder' | 'role' | 'topic' | 'partition'>
 
-async function inspectDir(dir: MountedLogDir, options: InspectOptions): Promise<InspectedDirectory> {
+async function inspectDir(dir: MountedLogDir, options: InspectOptions, allowance: number): Promise<InspectedDirectory> {
   const { path, directoryId, cleanShutdown, missingLogs, warnings } = dir
   const named = [...dir.folders.values()]
     .flat()
@@ -65,7 +74,7 @@ async function inspectDir(dir: MountedLogDir, options: InspectOptions): Promise<
       return name === null ? [] : [{ folder, ...name }]
     })
   if (named.length > MOST_LOGS) throw new InputFileError(`${path}: has more than ${count(MOST_LOGS)} logs`)
-  const read = await forEachIn(path, named, (name) => inspectLog(dir, name, options), options.stop)
+  const read = await forEachIn(path, named, (name) => inspectLog(dir, name, options, allowance), options.stop)
   const found = read.filter((log) => log !== null)
   const metadata = found.find(({ topic, role }) => topic === METADATA_TOPIC && role === 'current')
   // Kafka creates the recovery point checkpoint in each of log.dirs, before it loads any log.
@@ -87,6 +96,7 @@ async function inspectLog(
   dir: MountedLogDir,
   name: NamedFolder,
   options: InspectOptions,
+  allowance: number,
 ): Promise<InspectedLog | null> {
   const path = join(dir.path, name.folder)
   const known = options.unchanged?.get(path)
@@ -100,15 +110,44 @@ async function inspectLog(
     for (const { path: segment } of stored.hasDamagedTail ? stored.files.segments.slice(-1) : []) {
       if (!stored.files.absent.includes(segment)) await (await dir.files.open(segment)).close()
     }
-    const { damage: found, ...loaded } = await stored.loading()
+    const { flaws, unreadBytes } =
+      name.topic === METADATA_TOPIC ? NOT_CHECKED : await stored.check(dir.checkpointsOf(name), allowance)
+    const { damage: found, ...loaded } = withFlaws(await stored.loading(), flaws, stored)
     const offsets = offsetsSchema.safeParse(offsetsOf(stored)).data ?? null
     const damage = offsets === null ? [...found, `${path} has offsets that no log can have`] : [...found]
-    return { ...identity, offsets, damage, ...(offsets === null || damage.length === 0 ? {} : { loaded }), warnings }
+    return {
+      ...identity,
+      offsets,
+      damage,
+      ...(offsets === null || damage.length === 0 ? {} : { loaded }),
+      warnings,
+      ...(flaws.length > 0 && { flaws: [...flaws] }),
+      ...(unreadBytes > 0 && { unreadBytes }),
+    }
   } catch (error) {
     const code = errorCode(error)
     return code === 'ENOTDIR'
       ? null
       : { ...identity, offsets: null, damage: [`${path} cannot be read (${code})`], warnings }
+  }
+}
+
+/** Adds the damage that lies before the ends of the segments, and what Kafka truncates for it. */
+function withFlaws(loading: Loading, flaws: readonly SegmentFlaw[], { files, log }: StoredLog): Loading {
+  const inner = flaws.filter(({ rest, leavesGap }) => leavesGap === true || rest === 'records')
+  const lines = inner
+    .map(({ file, rest, intactBytes }) => [join(files.folder, file), rest, intactBytes] as const)
+    .filter(([path]) => !loading.damage.some((line) => line.includes(path)))
+    .map(([path, rest, at]) => `${path} ${rest === 'none' ? 'ends too early,' : 'is damaged'} at byte ${at}`)
+  const cuts = flaws.flatMap(({ file, rest, recovery, endOffset }) => {
+    if (recovery !== 'log' || rest === 'none') return []
+    // Where offsets go back, Kafka empties the whole segment.
+    return rest === 'repeats' ? Number.parseInt(file, 10) : endOffset
+  })
+  return {
+    damage: [...loading.damage, ...lines],
+    endOffset: Math.max(log.logStartOffset, Math.min(loading.endOffset, ...cuts)),
+    isIntact: loading.isIntact && inner.length === 0,
   }
 }
 

@@ -5,6 +5,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { tooLargeText } from '../../lib/limits.js'
 import { isJsonObject, pathText, readStrictJson } from '../../lib/strict-json.js'
 import { FOLDER_ROLES } from '../log-dir/folder-names.js'
+import { segmentFlawSchema } from '../log-dir/segment-flaws.js'
 
 /** Maximum logs of one broker. */
 export const MOST_LOGS = 200_000
@@ -52,8 +53,12 @@ const log = z.strictObject({
   loaded: z.strictObject({ endOffset: whole, isIntact: z.boolean() }).exactOptional(),
   /** One line each: what a crash leaves and Kafka repairs. */
   warnings: lines,
-  /** Whether Kafka will serve it after a start. Absent: the start was not checked. */
+  /** Whether Kafka will serve it after a start. Absent: that is not known. */
   served: z.boolean().exactOptional(),
+  /** Its segments that are neither as Kafka closes one nor as a crash leaves one. Absent: none was found. */
+  flaws: z.array(segmentFlawSchema).exactOptional(),
+  /** What was not read of its segments. Absent: all was. */
+  unreadBytes: whole.exactOptional(),
 })
 
 const directory = z.strictObject({
@@ -70,6 +75,8 @@ const directory = z.strictObject({
   /** The logs that its checkpoint lists, and that have no folder. Absent: none. */
   missingLogs: lines.exactOptional(),
   logs: z.array(log).max(MOST_LOGS),
+  /** Whether Kafka will use it after a start. Absent: that is not known. */
+  online: z.boolean().exactOptional(),
 })
 
 /** What the log directories of one stopped broker hold. */
@@ -85,6 +92,8 @@ const inspectionSchema = z.strictObject({
   faults: z.array(startFaultSchema).exactOptional(),
   /** The error of the broker's last start, from server.log. Absent: none was read. */
   lastStart: z.string().max(20_000).exactOptional(),
+  /** Whether the broker starts on these directories. Absent: it was not checked. */
+  start: z.enum(['starts', 'exits', 'unknown']).exactOptional(),
 })
 
 export type Inspection = z.output<typeof inspectionSchema>

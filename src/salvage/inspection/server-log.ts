@@ -1,6 +1,7 @@
 import { count } from '../../lib/text/wording.js'
 import { errorCode, type Files, readEnd } from '../files/files.js'
-import { START_CHECKS, type StartCheck } from './start-checks.js'
+import type { StartCheck } from './checks/check.js'
+import { START_CHECKS } from './start-checks.js'
 
 /** What the end of server.log shows of the broker's last start. */
 export interface LastStart {
@@ -50,10 +51,12 @@ function causeIn(text: string): string | null {
   }
   const errors = entries.filter(([first = '']) => /^(ERROR|FATAL)$/.test(ENTRY.exec(first)?.[1] ?? ''))
   const lines = errors.flat()
-  for (const { phrase, byHand } of Object.values<StartCheck>(START_CHECKS)) {
-    const line = lines.find((one) => phrase?.test(one))
+  for (const check of Object.values<StartCheck>(START_CHECKS)) {
+    const line = lines.find((one) => check.phrase?.test(one))
     if (line === undefined) continue
-    const advice = typeof byHand === 'string' ? byHand : 'The check of its disks gives the remedy.'
+    // A phrase does not show which file is at fault. Only controllers of another cluster leave no trace on the disks.
+    const { otherCluster } = START_CHECKS
+    const advice = check === otherCluster ? otherCluster.byHand : 'The check of its disks gives the remedy.'
     return `${quoted(line)} ${advice}`
   }
   const last = errors.at(-1) ?? []

@@ -1,62 +1,107 @@
 import { dirname, join } from 'node:path'
-import { AT } from '../../kafka/records/layout.js'
 import { type Files, type Ownership, readEnd, type Space, unusable } from '../files/files.js'
-import { EPOCH_ENTRY, entriesOf, OFFSET_ENTRY } from '../log-dir/checkpoints.js'
-import { DiskFile, PAGE_BYTES } from '../log-dir/disk-file.js'
-import { CHECKPOINT, type Entry, entriesIn, forEachIn, isLogFolder, mostCommonOwner } from '../log-dir/entries.js'
+import type { Layout } from '../files/layout.js'
+import { type CheckpointState, checkpointState, EPOCH_ENTRY, entriesOf, OFFSET_ENTRY } from '../log-dir/checkpoints.js'
+import { CHECKPOINT, type Entry, entriesIn, forEachIn, isLogFolder } from '../log-dir/entries.js'
+import { parseFolder } from '../log-dir/folder-names.js'
 import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
-import { type Identity, metaIn } from '../log-dir/mounted-log-dir.js'
+import { type Identity, META_PROPERTIES, metaIn } from '../log-dir/mounted-log-dir.js'
 import type { InspectedDirectory, InspectedLog, Inspection } from './inspection.js'
+import { isWholeSnapshot, METADATA_FOLDER, type MetadataLog, QUORUM_STATE, readMetadataLog } from './metadata-log.js'
+import { type User, userOf } from './node.js'
 
-export const METADATA_FOLDER = '__cluster_metadata-0'
+export const BOOTSTRAP_FILE = 'bootstrap.checkpoint'
 /** The one folder of a log directory that Kafka does not take for a log. */
 const REMOTE_INDEX_CACHE = 'remote-log-index-cache'
+/** What is read of a metadata log that other nodes have too. Bytes. */
+const METADATA_COPY_BYTES = 4 * 1024 * 1024
 
-export interface LogFacts extends InspectedLog {
+/** The files that Kafka writes into the folder of a log, with the names that they have while it replaces them. */
+const LOG_FILE =
+  /^(\d{20}\.(log|index|timeindex|txnindex|snapshot)(\.(deleted|cleaned|swap))?|(leader-epoch-checkpoint|partition\.metadata)(\.tmp)?)$/
+/** Those that it adds to the metadata log. */
+const METADATA_FILE = /^(\d{20}-\d{10}(\.checkpoint(\.deleted)?|\d*\.checkpoint\.part)|quorum-state(\.tmp)?)$/
+
+/** An entry of a log's folder that Kafka did not write. */
+export interface OddFile extends Entry {
+  /** The segment whose offset its name begins with. Null: none. `size` null: only its index files are left. */
+  readonly segment: { readonly path: string; readonly size: number | null } | null
+}
+
+/** What the folder of any log holds, that of the metadata log too. */
+interface FolderFacts {
   readonly path: string
   /** Of partition.metadata. Null: it is missing. Undefined: it cannot be read. */
   readonly idText: string | null | undefined
-  readonly epochsFile: 'damaged' | 'empty' | 'other'
+  readonly epochsFile: CheckpointState | 'missing'
+  /** Where leader-epoch-checkpoint begins, which Kafka moves with the log start. Null: unknown. */
+  readonly firstEpochStart: number | null
   readonly hasSegment: boolean
+  readonly oddFiles: readonly OddFile[]
+}
+
+export interface LogFacts extends InspectedLog, FolderFacts {}
+
+export interface MetadataFacts extends MetadataLog, FolderFacts {
+  /** Null: it is missing, or cannot be read. */
+  readonly quorumState: string | null
 }
 
 /** What decides whether Kafka starts on a log directory. */
 export interface DirFacts {
   readonly path: string
-  readonly names: readonly string[]
+  /** Without links. */
+  readonly realPath: string
+  readonly entries: readonly Entry[]
   /** Null: meta.properties is missing, or names no broker. */
   readonly meta: Identity | null
+  /** Null: it is missing. */
+  readonly metaText: string | null
+  /** False: it is only the directory of the metadata log, and Kafka looks for no partition in it. */
+  readonly isScanned: boolean
   readonly logs: readonly LogFacts[]
-  /** Folders that Kafka cannot take for a log. */
-  readonly foreign: readonly (Entry & { readonly isEmpty: boolean })[]
-  readonly damagedCheckpoints: readonly Entry[]
+  /** partitionName of the logs that its checkpoint lists, and that have no folder here. */
+  readonly missingLogs: readonly string[]
+  /** Folders whose name is not that of a partition. `names` null: it cannot be listed. */
+  readonly foreign: readonly (Entry & { readonly names: readonly string[] | null })[]
+  readonly checkpoints: readonly (Entry & { readonly state: CheckpointState })[]
   /** The entries that the broker's user may not use, each with the permissions that it needs. */
   readonly denied: readonly (Entry & { readonly needs: number })[]
-  readonly metadata: { readonly isQuorumStateDamaged: boolean; readonly damagedSnapshot: string | null } | null
+  readonly metadata: MetadataFacts | null
+  readonly isBootstrapDamaged: boolean
   readonly space: Space
+  readonly device: number
   /** Whether its parent is on another file system, as that of a volume's root is. */
   readonly isMountPoint: boolean
 }
 
 export interface StartFacts {
   readonly dirs: readonly DirFacts[]
-  /** The broker's user, as the owners of the logs show it, with the mode of a new file. */
-  readonly owner: Ownership
+  readonly user: User
 }
 
-/** Reads what an inspection of the logs leaves out. It writes nothing. */
-export async function readStartFacts(files: Files, inspection: Inspection, stop?: AbortSignal): Promise<StartFacts> {
+interface Reading {
+  readonly files: Files
+  readonly layout: Layout | null
+  readonly user: Ownership
+  readonly stop: AbortSignal | undefined
+}
+
+/** Reads what an inspection of the logs leaves out. It writes nothing. `layout` null: no host is reached. */
+export async function readStartFacts(
+  files: Files,
+  inspection: Inspection,
+  layout: Layout | null,
+  stop?: AbortSignal,
+): Promise<StartFacts> {
   const tops = await Promise.all(inspection.directories.map(({ path }) => entriesIn(files, path)))
-  const users = tops.flatMap((entries) => mostCommonOwner(entries) ?? [])
-  // A restore by root leaves a whole directory to root, and a broker that runs as root may use anything.
-  const { uid = 0, gid = 0 } = users.find((user) => user.uid !== 0) ?? {}
-  const owner = { uid, gid, mode: 0o644 }
+  const user = await userOf(files, tops, layout)
   const dirs: DirFacts[] = []
   for (const [index, dir] of inspection.directories.entries()) {
-    dirs.push(await readDir(files, dir, tops[index] ?? [], owner, stop))
+    dirs.push(await readDir({ files, layout, user, stop }, dir, tops[index] ?? []))
   }
-  return { dirs, owner }
+  return { dirs, user }
 }
 
 /** Kafka opens these files for writing. It only reads the others, and replaces them by a rename. */
@@ -80,69 +125,118 @@ async function textIn(files: Files, entries: readonly Entry[], name: string): Pr
   return entry === undefined ? null : (await readEnd(files, entry.path).catch(unusable))?.toString()
 }
 
-async function readDir(
-  files: Files,
-  { path, logs }: InspectedDirectory,
-  entries: readonly Entry[],
-  owner: Ownership,
-  stop?: AbortSignal,
-): Promise<DirFacts> {
-  const info = await files.stat(path)
-  const parent = await files.stat(dirname(await files.realPath(path))).catch(unusable)
-  const used = entries.filter(
-    (entry) => isLogFolder(entry) || /-checkpoint$|^meta\.properties$|^\.lock$/.test(entry.name),
-  )
-  const denied = [deniedTo(owner, [{ path, name: '', info }, ...used])]
+async function readDir(reading: Reading, directory: InspectedDirectory, entries: readonly Entry[]): Promise<DirFacts> {
+  const { files, layout, user, stop } = reading
+  const { path, logs } = directory
+  const [info, realPath, space] = await Promise.all([files.stat(path), files.realPath(path), files.space(path)])
+  const parent = await files.stat(dirname(realPath)).catch(unusable)
+  const has = (name: string): boolean => entries.some((entry) => entry.name === name)
+  const config = layout?.config
+  const isScanned =
+    config?.metadataDir == null
+      ? directory.isMetadataOnly !== true
+      : !config.isMetadataApart || config.metadataDir !== path
+  const isUsed = (entry: Entry): boolean =>
+    [METADATA_FOLDER, META_PROPERTIES, BOOTSTRAP_FILE, '.lock'].includes(entry.name) ||
+    (isScanned && (isLogFolder(entry) || CHECKPOINT.test(entry.name)))
+  const denied = [deniedTo(user, [{ path, name: '', info }, ...entries.filter(isUsed)])]
   const inside = async (folder: string): Promise<Entry[]> => {
     const found = await entriesIn(files, join(path, folder))
-    denied.push(deniedTo(owner, found))
+    denied.push(deniedTo(user, found))
     return found
   }
+  const checkpoints = await Promise.all(
+    entries
+      .filter(({ name }) => isScanned && CHECKPOINT.test(name))
+      .map(async (entry) => ({
+        ...entry,
+        state: checkpointState(await textIn(files, entries, entry.name), OFFSET_ENTRY),
+      })),
+  )
+  const isLogStartLost = checkpoints.some(({ name, state }) => name.startsWith('log-start') && state !== 'sound')
   const readLog = async (log: InspectedLog): Promise<LogFacts> => {
-    const found = await inside(log.folder)
-    // The inspection has read both files, and only one that it found fault with is read again.
-    const idText = log.topicId?.length === 22 ? topicIdText(log.topicId) : await textIn(files, found, TOPIC_ID_FILE)
-    const isSound = log.offsets !== null && log.warnings.length === 0
-    const isDamaged = !isSound && entriesOf((await textIn(files, found, EPOCH_CHECKPOINT)) ?? '', EPOCH_ENTRY) === null
-    const isEmpty = found.some(({ name, info }) => name === EPOCH_CHECKPOINT && info.size === 0)
-    const epochsFile = isEmpty ? 'empty' : isDamaged ? 'damaged' : 'other'
-    const hasSegment = found.some(({ name }) => name.endsWith('.log'))
-    return { ...log, path: join(path, log.folder), idText, epochsFile, hasSegment }
-  }
-  const damagedCheckpoints: Entry[] = []
-  for (const entry of entries.filter(({ name }) => CHECKPOINT.test(name))) {
-    const text = await textIn(files, entries, entry.name)
-    if (entriesOf(text ?? '', OFFSET_ENTRY) === null) damagedCheckpoints.push(entry)
+    // The inspection has read the two small files of each log, and they are read again only where more is at stake.
+    const isPlain = log.role === 'current' && log.offsets !== null && log.warnings.length === 0
+    const known = isPlain && !isLogStartLost && config?.hasRemoteStorage !== true ? log : null
+    return { ...log, ...(await readFolder(files, join(path, log.folder), await inside(log.folder), known)) }
   }
   const foreign = entries.filter(
-    (entry) => entry.info.kind === 'directory' && !isLogFolder(entry) && entry.name !== REMOTE_INDEX_CACHE,
+    ({ name, info }) =>
+      isScanned && info.kind === 'directory' && name !== REMOTE_INDEX_CACHE && parseFolder(name) === null,
   )
-  const names = entries.map(({ name }) => name)
   return {
     path,
-    names,
+    realPath,
+    entries,
     meta: await metaIn(files, path),
+    metaText: (await textIn(files, entries, META_PROPERTIES)) ?? null,
+    isScanned,
     logs: await forEachIn(path, logs, readLog, stop),
+    missingLogs: directory.missingLogs ?? [],
     foreign: await forEachIn(path, foreign, async (entry) => ({
       ...entry,
-      isEmpty: (await files.list(entry.path).catch(unusable))?.length === 0,
+      names: await files.list(entry.path).catch(unusable),
     })),
-    damagedCheckpoints,
-    metadata: names.includes(METADATA_FOLDER) ? await readMetadata(files, await inside(METADATA_FOLDER)) : null,
+    checkpoints,
+    metadata: has(METADATA_FOLDER) ? await readMetadata(reading, path, await inside(METADATA_FOLDER)) : null,
+    isBootstrapDamaged: has(BOOTSTRAP_FILE) && !(await isWholeSnapshot(files, join(path, BOOTSTRAP_FILE))),
     denied: denied.flat().sort((a, b) => (a.path < b.path ? -1 : 1)),
-    space: await files.space(path),
+    space,
+    device: info.device,
     isMountPoint: parent?.device !== info.device,
   }
 }
 
-async function readMetadata(files: Files, entries: readonly Entry[]): Promise<DirFacts['metadata']> {
-  const state = await textIn(files, entries, 'quorum-state')
-  // Kafka loads the newest snapshot, whose first batch has magic 2.
-  const newest = entries.findLast(({ name }) => /^\d{20}-\d{10}\.checkpoint$/.test(name))?.path
-  const magicOf = async (file: DiskFile): Promise<number | undefined> => (await file.bytes(0, AT.records))[AT.magic]
-  const magic = newest === undefined ? null : await DiskFile.use(files, newest, magicOf, PAGE_BYTES).catch(unusable)
+/** @param known an inspection of it that found no fault with its small files. Null: they are read. */
+async function readFolder(
+  files: Files,
+  path: string,
+  entries: readonly Entry[],
+  known: InspectedLog | null,
+): Promise<FolderFacts> {
+  const sizes = new Map(entries.map(({ name, info }) => [name, info.size]))
+  const sizeOf = (name: string): number | undefined => sizes.get(name)
+  const plainId = topicIdText(known?.topicId ?? '')
+  const isIdKnown = known?.topicId != null && sizeOf(TOPIC_ID_FILE) === plainId.length
+  const areEpochsKnown = known !== null && (sizeOf(EPOCH_CHECKPOINT) ?? 0) > 0
+  const epochs = areEpochsKnown ? undefined : await textIn(files, entries, EPOCH_CHECKPOINT)
+  const epochsFile = epochs === null ? 'missing' : areEpochsKnown ? 'sound' : checkpointState(epochs, EPOCH_ENTRY)
+  const firstStart = epochsFile === 'sound' ? entriesOf(epochs ?? '', EPOCH_ENTRY)?.[0]?.[1] : undefined
+  const isKafkas = ({ name, info }: Entry): boolean => {
+    if (info.kind !== 'file' || isLostSegment(name)) return false
+    return LOG_FILE.test(name) || (path.endsWith(METADATA_FOLDER) && METADATA_FILE.test(name))
+  }
+  // Kafka deletes a file with these suffixes at its start. It gives them to a segment only together with its indexes.
+  const isLostSegment = (name: string): boolean => {
+    const base = /^(\d{20})\.log\.(deleted|cleaned)$/.exec(name)?.[1]
+    const has = (suffix: string): boolean => sizeOf(`${base}.${suffix}`) !== undefined
+    return base !== undefined && !has('log') && !has('log.swap') && has('index') && has('timeindex')
+  }
+  const segmentOf = ({ name }: Entry): OddFile['segment'] => {
+    const base = /^\d{20}/.exec(name)?.[0]
+    const isThere = ['log', 'index', 'timeindex'].some((suffix) => sizeOf(`${base}.${suffix}`) !== undefined)
+    return isThere ? { path: join(path, `${base}.log`), size: sizeOf(`${base}.log`) ?? null } : null
+  }
   return {
-    isQuorumStateDamaged: typeof state === 'string' && !/^\s*\{.*\}\s*$/s.test(state),
-    damagedSnapshot: magic === null || magic === 2 ? null : (newest ?? null),
+    path,
+    idText: isIdKnown ? plainId : await textIn(files, entries, TOPIC_ID_FILE),
+    epochsFile,
+    firstEpochStart: firstStart === undefined ? null : Number(firstStart),
+    hasSegment: entries.some(({ name }) => name.endsWith('.log')),
+    oddFiles: entries.filter((entry) => !isKafkas(entry)).map((entry) => ({ ...entry, segment: segmentOf(entry) })),
+  }
+}
+
+async function readMetadata(
+  { files, layout }: Reading,
+  dir: string,
+  entries: readonly Entry[],
+): Promise<MetadataFacts> {
+  const config = layout?.config
+  const isCopy = config?.mode != null && (!config.isController || (config.voters ?? 1) > 1)
+  return {
+    ...(await readMetadataLog(files, dir, isCopy ? METADATA_COPY_BYTES : Number.POSITIVE_INFINITY)),
+    ...(await readFolder(files, join(dir, METADATA_FOLDER), entries, null)),
+    quorumState: (await textIn(files, entries, QUORUM_STATE)) ?? null,
   }
 }

@@ -38,9 +38,24 @@ async function readEntries(files: Files, path: string, entry: RegExp, warn: Warn
 export function entriesOf(text: string, entry: RegExp): string[][] | null {
   // Kafka creates its checkpoints as empty files.
   if (text === '') return []
-  const [, count, ...lines] = text.trim().split(/\s*[\r\n]\s*/)
-  const isWhole = Number(count) === lines.length && lines.every((line) => entry.test(line))
+  const [version, count, ...lines] = text
+    .replace(/\r?\n$/, '')
+    .split(/\r?\n/)
+    .map((line) => line.trimEnd())
+  const isWhole = version === '0' && count === String(lines.length) && lines.every((line) => entry.test(line))
   return isWhole ? lines.map((line) => line.split(/\s+/)) : null
+}
+
+/** refused: Kafka fails on it. odd: Kafka did not write it, and may read less from it than it once had. */
+export type CheckpointState = 'sound' | 'empty' | 'refused' | 'odd'
+
+/** @param text undefined: the file cannot be read */
+export function checkpointState(text: string | null | undefined, entry: RegExp): CheckpointState {
+  if (text === '') return 'empty'
+  // Kafka takes a file that ends after its version for an empty one, and does not notice a last number that is cut off.
+  if (text == null || /^0\s*$/.test(text)) return 'odd'
+  if (entriesOf(text, entry) === null) return 'refused'
+  return text.endsWith('\n') ? 'sound' : 'odd'
 }
 
 /** Kafka's checkpoint format: a version, a count, and one line for each entry. */

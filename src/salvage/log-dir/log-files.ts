@@ -18,6 +18,10 @@ export interface LogFiles {
   readonly isHeadDeleted: boolean
   /** The paths of the segments whose file is missing. */
   readonly absent: readonly string[]
+  /** The names of the files that belong to segments. */
+  readonly names: ReadonlySet<string>
+  /** Of each segment. Bytes. */
+  readonly sizes: readonly number[]
   readonly bytes: number
 }
 
@@ -63,6 +67,8 @@ export async function listLogFiles(files: Files, folder: string, warn: Warn): Pr
     ],
     isHeadDeleted: [...deleted].some((base) => base < (bases[0] ?? 0)),
     absent: segments.filter(({ baseOffset, isSwap }) => !isSwap && !logs.has(baseOffset)).map(({ path }) => path),
+    names: new Set(names),
+    sizes,
     bytes: sizes.reduce((sum, size) => sum + size, 0),
   }
 }

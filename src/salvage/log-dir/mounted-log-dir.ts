@@ -4,8 +4,8 @@ import { readJavaProperties } from '../../kafka/config/java-properties.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import { errorCode, type Files, readEnd, unusable } from '../files/files.js'
-import { type Disks, localDisks, unreadable } from '../files/hosts.js'
+import { errorCode, type Files, readEnd, unreadable, unusable } from '../files/files.js'
+import { type Disks, localDisks } from '../files/hosts.js'
 import { isInUse } from './broker-lock.js'
 import { readOffsetCheckpoint, type Warn } from './checkpoints.js'
 import { parseFolder, withoutSuffix } from './folder-names.js'
@@ -84,6 +84,27 @@ export async function pathsOf(disks: Disks, lists: readonly string[]): Promise<s
     paths.push(...named)
   }
   return paths
+}
+
+/** A log directory that cannot be listed, with the system's code. */
+export interface UnusableDir {
+  readonly path: string
+  readonly code: string
+}
+
+/** Sorts out the directories that are missing or cannot be listed, so that the others are still read. */
+export async function sortOutUnusable(
+  files: Files,
+  paths: readonly string[],
+): Promise<{ readonly usable: readonly string[]; readonly unusable: readonly UnusableDir[] }> {
+  const codes = await Promise.all(paths.map((path) => files.list(path).then(() => null, errorCode)))
+  const usable = paths.filter((_, index) => codes[index] === null || codes[index] === 'EACCES')
+  // With no other directory to show, opening the first one says what is wrong.
+  if (usable.length === 0) return { usable: paths, unusable: [] }
+  return {
+    usable,
+    unusable: paths.flatMap((path, index) => (usable.includes(path) ? [] : { path, code: codes[index] ?? '' })),
+  }
 }
 
 /** A comma separates two paths, unless it is part of a path that exists. */
@@ -221,8 +242,11 @@ async function propertiesIn(files: Files, path: string): Promise<ReadonlyMap<str
 /** What meta.properties is called while a copy or a remedy holds a broker on its host. */
 export const HELD_META = 'meta.properties.held'
 
+/** The first line of the file that holds a broker. Every release recognises a hold by it. */
+export const HOLDING_LINE = `# kafka-recovery holds this broker down; its own file is ${HELD_META}`
+
 /**
  * What stands in its place meanwhile. No node has this id, so Kafka exits before it registers, and a start script cannot
- * format the directory either.
+ * format the directory either. A broker that generates its id would take this one, and exits on the cluster id.
  */
-export const HOLDING_META = `# kafka-recovery holds this broker down; its own file is ${HELD_META}\nversion=0\nbroker.id=-2\n`
+export const HOLDING_META = `${HOLDING_LINE}\nversion=0\nbroker.id=-2\ncluster.id=held-by-kafka-recovery\n`

@@ -1,5 +1,7 @@
+import { basename } from 'node:path'
 import { type Files, unusable } from '../files/files.js'
 import { DiskFile, PAGE_BYTES } from './disk-file.js'
+import { headerAt } from './intact-batches.js'
 
 /** A file that shows that a log once reached `endOffset` (exclusive). */
 export interface EndEvidence {
@@ -11,6 +13,8 @@ export interface EndEvidence {
 const OFFSET_ENTRY_BYTES = 8
 /** Timestamp (int64) and relative offset. */
 const TIME_ENTRY_BYTES = 12
+/** An aborted transaction: a version (int16), and producer id, first offset, last offset and last stable offset (int64). */
+const ABORT_BYTES = 34
 
 /**
  * How far a segment reached according to its indexes. An index that is missing or unreadable gives no evidence.
@@ -65,6 +69,58 @@ export function fromLastEntry<T>(
     return null
   }
   return DiskFile.use(files, indexPath(segmentPath, '.index'), search, PAGE_BYTES).catch(unusable)
+}
+
+/** Whether the batches at an index entry reach exactly its offset. That vouches for base offsets, which no CRC covers. */
+export async function confirms(file: DiskFile, { offset, position }: IndexEntry, baseOffset: number): Promise<boolean> {
+  let header = await headerAt(file, position)
+  while (header !== null && header.to < baseOffset + offset) header = await headerAt(file, header.end)
+  return header?.to === baseOffset + offset
+}
+
+/**
+ * The names of a segment's index files that do not fit its batches. Kafka trusts each one that it finds: it takes the
+ * log end from the last entry of the offset index, and the age of a closed segment from that of the time index. So a
+ * time index of zeros dates a segment to 1970, and retention deletes it.
+ * @param names the files of the log. `endOffset`: after its intact batches. `next`: the next segment's base offset.
+ */
+export async function unsoundIndexes(
+  { files, path, baseOffset }: { readonly files: Files; readonly path: string; readonly baseOffset: number },
+  names: ReadonlySet<string>,
+  endOffset: number,
+  next: number | undefined,
+): Promise<string[]> {
+  const isHeld = (offset: number): boolean => offset >= baseOffset && offset < endOffset
+  const checks: Readonly<Record<string, (file: DiskFile) => Promise<boolean>>> = {
+    async '.index'(file) {
+      // Kafka ignores part of an entry at the end, and reads a segment from its beginning after an entry of zeros.
+      const entries = Math.floor(file.size / OFFSET_ENTRY_BYTES)
+      const last = await file.bytes(Math.max(0, entries - 1) * OFFSET_ENTRY_BYTES, OFFSET_ENTRY_BYTES)
+      if (entries === 0 || last.every((byte) => byte === 0)) return true
+      const entry = { offset: last.readInt32BE(0), position: last.readInt32BE(4) }
+      if (!isHeld(baseOffset + entry.offset) || entry.position < 0) return false
+      return DiskFile.use(files, path, (segment) => confirms(segment, entry, baseOffset), PAGE_BYTES)
+    },
+    async '.timeindex'(file) {
+      const last = await lastEntry(file, TIME_ENTRY_BYTES)
+      if (last !== null) return isHeld(baseOffset + last.readInt32BE(8))
+      return file.size === 0 || (next === undefined && file.size % TIME_ENTRY_BYTES === 0)
+    },
+    async '.txnindex'(file) {
+      for (let at = 0; at + ABORT_BYTES <= file.size; at += ABORT_BYTES) {
+        const entry = await file.bytes(at, ABORT_BYTES)
+        const lastOffset = Number(entry.readBigInt64BE(18))
+        if (entry.readInt16BE(0) !== 0 || !isHeld(lastOffset) || entry.every((byte) => byte === 0)) return false
+      }
+      return file.size % ABORT_BYTES === 0
+    },
+  }
+  const unsound = Object.entries(checks).map(async ([suffix, isSound]) => {
+    const file = indexPath(path, suffix)
+    if (!names.has(basename(file))) return []
+    return (await DiskFile.use(files, file, isSound, PAGE_BYTES).catch(unusable)) === false ? [basename(file)] : []
+  })
+  return (await Promise.all(unsound)).flat()
 }
 
 /**

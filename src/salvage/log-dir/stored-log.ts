@@ -8,6 +8,7 @@ import type { Warn } from './checkpoints.js'
 import { NO_EPOCH } from './intact-batches.js'
 import { type LogFiles, listLogFiles } from './log-files.js'
 import { type LogCheckpoints, type MountedLogDir, NO_CHECKPOINTS } from './mounted-log-dir.js'
+import { checkSegments, type SegmentsChecked } from './segment-flaws.js'
 import type { SegmentScan } from './stored-segment.js'
 import { type Damage, type Depth, StoredSegment } from './stored-segment.js'
 
@@ -145,6 +146,14 @@ export class StoredLog {
       endOffset: Math.max(this.log.logStartOffset, Math.min(...cuts)),
       isIntact: inner.length === 0 && !this.hasDamagedTail,
     }
+  }
+
+  /**
+   * What a starting broker meets in the segments.
+   * @param checkpoints of its partition, which Kafka applies to a stray too. `allowance`: see `checkSegments`.
+   */
+  check(checkpoints: LogCheckpoints, allowance: number): Promise<SegmentsChecked> {
+    return checkSegments(this.segments, this.files, checkpoints, this.context.isCompacted === true, allowance)
   }
 
   private async findInSegments(offset: number): Promise<Finding> {

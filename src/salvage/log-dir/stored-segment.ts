@@ -12,7 +12,7 @@ import {
   tailFrom,
   WHOLE_FILE,
 } from './intact-batches.js'
-import { type EndEvidence, fromLastEntry, type IndexEntry, indexedEnds } from './segment-index.js'
+import { confirms, type EndEvidence, fromLastEntry, type IndexEntry, indexedEnds } from './segment-index.js'
 
 export interface SegmentName extends OffsetBounds {
   readonly files: Files
@@ -192,13 +192,6 @@ export class StoredSegment {
   }
 }
 
-/** Whether the batches at an index entry reach exactly its offset. That vouches for base offsets, which no CRC covers. */
-async function confirms(file: DiskFile, { offset, position }: IndexEntry, baseOffset: number): Promise<boolean> {
-  let header = await headerAt(file, position)
-  while (header !== null && header.to < baseOffset + offset) header = await headerAt(file, header.end)
-  return header?.to === baseOffset + offset
-}
-
 /** Takes no DiskFile: the returned function outlives the scan, and would keep the file's read window in memory. */
 function describeDamage(
   path: string,
@@ -214,7 +207,7 @@ function describeDamage(
   }
 }
 
-function oldFormatOf(head: Buffer): number | null {
+export function oldFormatOf(head: Buffer): number | null {
   const magic = head[AT.magic]
   return (magic === 0 || magic === 1) && head.readInt32BE(AT.length) > 0 ? magic : null
 }

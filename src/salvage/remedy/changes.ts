@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { z } from 'zod'
 import { pathOnHost } from '../../lib/files/host-path.js'
+import { counted } from '../../lib/text/wording.js'
 
 const path = z.string().regex(/^broker-\d+:\//, "is not a path on a broker's host")
 const id = z.int().min(0)
@@ -14,10 +15,23 @@ export const changeSchema = z.discriminatedUnion('kind', [
   /** Creates a file. */
   z.strictObject({ kind: z.literal('write'), path, text: z.string(), owner }),
   z.strictObject({ kind: z.literal('own'), path, owner, before: owner }),
+  /** Creates a file with the first bytes of the one that the change before it moves out. */
+  z.strictObject({ kind: z.literal('cut'), path, bytes: z.int().min(0), owner }),
+  /** Ends a hold that a killed shell has left. It is no change of the broker's own files, and has no undo. */
+  z.strictObject({ kind: z.literal('release'), path }),
 ])
 
 /** One change of a remedy to a stopped broker's disk. */
 export type Change = Readonly<z.output<typeof changeSchema>>
+
+/** Where a remedy of this name prepares a new file. Kafka ignores it there, so one that a kill leaves does no harm. */
+export function draftOf(path: string, remedy: string): string {
+  return `${path}.${remedy}`
+}
+
+export function isDraft(name: string): boolean {
+  return /\.remedy-\d{8}T\d{6}Z(-\d+)?$/.test(name)
+}
 
 /** A verb, the file as its host spells it, and what it becomes. */
 export function changeWords(change: Change): readonly [verb: string, file: string, result: string] {
@@ -36,6 +50,10 @@ export function changeWords(change: Change): readonly [verb: string, file: strin
           .split('\n')
           .findLast((line) => /^(topic_id|directory\.id)/.test(line)) ?? '',
       ]
+    case 'cut':
+      return ['copy back', file, `its first ${counted(change.bytes, 'byte')}`]
+    case 'release':
+      return ['restore', file, '']
     case 'own':
       return ['chown', file, `${change.owner.uid}:${change.owner.gid}, mode ${change.owner.mode.toString(8)}`]
   }

@@ -147,10 +147,19 @@ test('server.properties gives the directories and the role, and is never quoted'
   }
   expect(await layoutWith('log.dirs=/a, /b/\nmetadata.log.dir=/m\nprocess.roles=broker')).toMatchObject({
     logDirs: ['broker-1:/a', 'broker-1:/b', 'broker-1:/m'],
-    role: 'broker',
+    config: { mode: 'kraft', isController: false, metadataDir: 'broker-1:/m', isMetadataApart: true },
   })
   const single = 'log.dir=/a\nprocess.roles=broker,controller\ncontroller.quorum.voters=1@h:1'
-  expect(await layoutWith(single)).toMatchObject({ logDirs: ['broker-1:/a'], role: 'onlyVoter' })
+  expect(await layoutWith(single)).toMatchObject({
+    logDirs: ['broker-1:/a'],
+    config: { isController: true, voters: 1, isMetadataApart: false },
+  })
+  const dynamic = single.replace('voters=1@', 'bootstrap.servers=')
+  expect((await layoutWith(dynamic)).config).toMatchObject({ isController: true, voters: null })
+  expect((await layoutWith('log.dir=/a\nzookeeper.connect=h')).config).toMatchObject({
+    mode: 'zookeeper',
+    metadataDir: null,
+  })
   const ofOneStep = hosts.disks()
   await ofOneStep.layoutOf(1)
   expect((await layoutWith('log.dir=/b')).logDirs).toEqual(['broker-1:/b'])

@@ -197,8 +197,15 @@ describe('the end of a log', () => {
     expect(await logWith({ ...converted, ...change })).toMatchObject({ offsets: { ...WHOLE, epochs }, damage: [] })
   })
 
-  it('does not show damage before the last index entry', async () => {
-    expect((await logWith({ [LOG]: changed((bytes) => bytes.fill(0, 100 * SIZE, 101 * SIZE)) })).damage).toEqual([])
+  it('shows damage before the last index entry on a small disk, and counts the unread bytes of a large one', async () => {
+    const holed = { [LOG]: changed((bytes) => bytes.fill(0, 100 * SIZE, 101 * SIZE)) }
+    expect(await logWith(holed)).toMatchObject({
+      damage: [expect.stringContaining(`is damaged at byte ${100 * SIZE}`)],
+      loaded: { endOffset: 110, isIntact: false },
+    })
+    const others = Object.fromEntries(offsets(1, 40).map((partition) => [fileAt(0, '.log', `u-${partition}`), '']))
+    const unread = await logWith({ ...holed, ...others })
+    expect([unread.damage, unread.unreadBytes]).toEqual([[], 996 * SIZE])
   })
 
   it('is the base offset of a log that a follower has just begun there', async () => {

@@ -1,0 +1,88 @@
+import { resolve } from 'node:path'
+import type { HostSettings } from '../../kafka/config/host-settings.js'
+import { readJavaProperties } from '../../kafka/config/java-properties.js'
+import { hostPath } from '../../lib/files/host-path.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { errorCode, type Files, readEnd, unreadable } from './files.js'
+
+/** Where a broker keeps its files, as `hostPath` gives them. */
+export interface Layout {
+  /** With the directory of the metadata log, if that is a separate one. */
+  readonly logDirs: readonly string[]
+  /** Whether server.properties gave them, so that none is left out. */
+  readonly isComplete: boolean
+  /** Null: its server.properties is not named. */
+  readonly config: NodeConfig | null
+  /** Null: none is named. */
+  readonly serverLog: string | null
+}
+
+/** The settings of server.properties that decide what Kafka does with a disk. */
+export interface NodeConfig {
+  /** Null: the file has neither process.roles nor zookeeper.connect, so the start script sets them. */
+  readonly mode: 'kraft' | 'zookeeper' | null
+  readonly isController: boolean
+  /**
+   * The number of nodes in controller.quorum.voters. Null: the file lists none. The addresses of
+   * controller.quorum.bootstrap.servers do not count, since one of them is enough to find any number of voters.
+   */
+  readonly voters: number | null
+  /** Where the metadata log belongs. Null: in ZooKeeper mode, and where the log directories are named by hand. */
+  readonly metadataDir: string | null
+  /** Whether `metadataDir` is none of log.dirs, so that Kafka looks for no partition in it. */
+  readonly isMetadataApart: boolean
+  readonly hasRemoteStorage: boolean
+  /** False: in ZooKeeper mode, a broker without meta.properties then generates a new id. */
+  readonly hasNodeId: boolean
+}
+
+/** Kafka's own default of log.dir. */
+const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
+
+/** @throws InputFileError in one line */
+export async function readLayout(files: Files, broker: number, settings: HostSettings): Promise<Layout> {
+  const { serverProperties, hostLogDirs, serverLog } = settings
+  const file = serverProperties === undefined ? null : hostPath(broker, serverProperties)
+  const config = file === null ? new Map<string, string>() : await configIn(files, file)
+  const placed = (path: string): string => {
+    if (path.startsWith('/') && !path.includes('${')) return hostPath(broker, resolve(path))
+    throw new InputFileError(`${file}: its log directory ${path} is no absolute path; give --host-log-dirs`)
+  }
+  const isComplete = hostLogDirs === undefined
+  const dataDirs = listOf(hostLogDirs ?? config.get('log.dirs') ?? config.get('log.dir') ?? DEFAULT_LOG_DIR).map(placed)
+  const ownDirs = isComplete ? listOf(config.get('metadata.log.dir')).map(placed) : []
+  const roles = listOf(config.get('process.roles'))
+  const usesZookeeper = roles.length === 0 && config.has('zookeeper.connect')
+  const metadataDir = isComplete && !usesZookeeper ? (ownDirs[0] ?? dataDirs[0] ?? null) : null
+  const node: NodeConfig = {
+    mode: usesZookeeper ? 'zookeeper' : roles.length > 0 ? 'kraft' : null,
+    isController: roles.includes('controller'),
+    voters: listOf(config.get('controller.quorum.voters')).length || null,
+    metadataDir,
+    isMetadataApart: metadataDir !== null && !dataDirs.includes(metadataDir),
+    hasRemoteStorage: ['remote.log.storage.system.enable', 'confluent.tier.feature'].some(
+      (key) => config.get(key)?.trim().toLowerCase() === 'true',
+    ),
+    hasNodeId: Number(config.get('node.id') ?? config.get('broker.id') ?? -1) >= 0,
+  }
+  return {
+    logDirs: [...new Set([...dataDirs, ...ownDirs])],
+    isComplete,
+    config: file === null ? null : node,
+    serverLog: serverLog === undefined ? null : hostPath(broker, serverLog),
+  }
+}
+
+function listOf(text = ''): string[] {
+  return text.split(',').flatMap((item) => item.trim() || [])
+}
+
+/** The file holds passwords, so no message quotes it. */
+export async function configIn(files: Files, file: string): Promise<ReadonlyMap<string, string>> {
+  const bytes = await readEnd(files, file).catch(errorCode)
+  if (bytes === null) throw new InputFileError(`${file}: no such file; correct --server-properties`)
+  if (typeof bytes === 'string') throw unreadable(file, bytes)
+  // Kafka reads it as ISO-8859-1, in which every byte is valid.
+  const { entries } = readJavaProperties(Buffer.from(bytes.toString('latin1')), file)
+  return new Map([...entries].map(([key, { value }]) => [key, value]))
+}

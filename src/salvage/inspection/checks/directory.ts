@@ -1,0 +1,163 @@
+import { basename } from 'node:path'
+import { partitionName, someNames } from '../../../kafka/cluster/snapshot.js'
+import { bytesText } from '../../../lib/text/bytes.js'
+import { isLogFolder } from '../../log-dir/entries.js'
+import { META_PROPERTIES } from '../../log-dir/mounted-log-dir.js'
+import { isDraft } from '../../remedy/changes.js'
+import { holdsRecords, mayRevealDeleted, type Scene } from '../scene.js'
+import type { DirFacts, LogFacts } from '../start-facts.js'
+import {
+  aside,
+  everywhere,
+  type Hit,
+  ifRecordsMayMove,
+  MOVE,
+  provenIf,
+  type Remedy,
+  type StartCheck,
+  when,
+} from './check.js'
+
+/** Kafka needs room for checkpoints and for the metadata log before it serves anything. */
+const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
+
+/** The file system of a log directory, and the entries beside its logs. */
+export const DIRECTORY_CHECKS = {
+  readOnly: {
+    reactions: everywhere('offline'),
+    is: 'is mounted read-only',
+    phrase: /Read-only file system/,
+    byHand:
+      'See the kernel log for errors of the disk, check the file system, and mount it writable. If the disk is failing, save its records first.',
+    isMetFirst: true,
+    find: ({ path, space }) => when(space.isReadOnly, path, null),
+  },
+  full: {
+    // After a clean stop, Kafka may start in the room that its own files free, and fail later.
+    reactions: everywhere('unknown'),
+    is: 'is on a full disk',
+    phrase: /No space left on device|Disk quota exceeded|InternalError: a fault occurred/,
+    byHand: waysToMakeRoom,
+    isMetFirst: true,
+    find: ({ path, space }) => when(space.freeBytes < LEAST_FREE.bytes && !space.isReadOnly, path, null),
+  },
+  noInodes: {
+    reactions: everywhere('unknown'),
+    is: 'is on a file system without free inodes',
+    byHand: "Remove files that are not Kafka's, or grow the volume; df -i counts the inodes. Delete no segment.",
+    isMetFirst: true,
+    find: ({ path, space }) =>
+      when((space.freeInodes ?? LEAST_FREE.inodes) < LEAST_FREE.inodes && !space.isReadOnly, path, null),
+  },
+  denied: {
+    reactions: everywhere('offline'),
+    is: "may not be used by the broker's user",
+    phrase: /AccessDeniedException|Permission denied|Could not read file/,
+    remedy: "Give it to the broker's user.",
+    risk: (_, { user }) =>
+      `The files do not show which user the broker runs as. If it is not ${user.uid}, the broker cannot use them afterwards.`,
+    isMetFirst: true,
+    find({ path: dir, denied }, { user: { uid, gid, isCertain } }) {
+      // Kafka opens its lock and the segments at once, and the other files when it first needs them.
+      const isMetAtOnce = denied.some(({ path, name }) => path === dir || /^(\.lock|\d{20}\.log)$/.test(name))
+      return denied.flatMap(({ path, info, needs }) => {
+        const before = { uid: info.uid, gid: info.gid, mode: info.mode }
+        const owner = { uid, gid, mode: info.mode | (needs << 6) }
+        const remedy = provenIf(isCertain, [{ kind: 'own', path, before, owner }])
+        return when(true, path, remedy, isMetAtOnce && isCertain ? undefined : 'unknown')
+      })
+    },
+  },
+  foreignFolder: {
+    reactions: everywhere('exits'),
+    is: 'is not the folder of a partition',
+    phrase: /is not in the form of topic-partition/,
+    remedy: MOVE,
+    risk: 'The folder is not empty. If the broker or another program needs its files, they are missing afterwards.',
+    byHand: (_, { missingLogs: [missing] }) =>
+      missing === undefined
+        ? 'Move it out of the log directory, to a file system that lasts. If it is a log or metadata directory of its own, change the setting that names it too.'
+        : `No directory has the log of ${missing}. If this folder is that log, rename it back. Otherwise move it out of the log directory.`,
+    find: (dir, scene) =>
+      dir.foreign.flatMap((folder) =>
+        // Kafka takes any name that ends with a number for a partition.
+        when(true, folder.path, moveForeign(folder, dir, scene), isLogFolder(folder) ? 'unknown' : undefined),
+      ),
+  },
+  logStartCheckpoint: {
+    reactions: everywhere('offline'),
+    is: 'is damaged',
+    phrase: /Error while reading checkpoint file .*log-start-offset-checkpoint/,
+    remedy: MOVE,
+    find(dir, scene) {
+      const isAtRisk = dir.logs.some((log) => holdsRecords(log) && mayRevealDeleted(log, scene))
+      return checkpointHits(dir, true, isAtRisk ? { accept: 'deletedRecords' } : {})
+    },
+  },
+  checkpoint: {
+    reactions: everywhere('offline'),
+    is: 'is damaged',
+    phrase: /Error while reading checkpoint file .*-offset-checkpoint/,
+    remedy: MOVE,
+    cost: 'Kafka writes it again; the start, replication or compaction may take longer once.',
+    find: (dir) => checkpointHits(dir, false, {}),
+  },
+  leftover: {
+    reactions: everywhere('starts'),
+    is: 'is left from an interrupted remedy',
+    remedy: MOVE,
+    find: ({ entries, logs }) =>
+      [...entries, ...logs.flatMap(({ oddFiles }) => oddFiles.filter(({ segment }) => segment?.size !== null))]
+        .filter(({ name }) => isDraft(name))
+        .map(({ path }) => ({ path, remedy: { changes: [aside(path)] } })),
+  },
+} as const satisfies Record<string, StartCheck>
+
+/** Only an empty folder, and what a check of the file system has found, can be of no use where they are. */
+function moveForeign(
+  { path, name, names, info }: DirFacts['foreign'][number],
+  dir: DirFacts,
+  scene: Scene,
+): Remedy | null {
+  const changes = [aside(path)]
+  const mayBeLog = scene.missingLogs.length > 0 && names?.some((one) => one.endsWith('.log')) === true
+  if (info.device !== dir.device || names?.includes(META_PROPERTIES) === true || mayBeLog) return null
+  return names?.length === 0 ? { changes } : ifRecordsMayMove(dir, provenIf(name === 'lost+found', changes))
+}
+
+function checkpointHits({ checkpoints, logs }: DirFacts, isOfLogStart: boolean, risk: Omit<Remedy, 'changes'>): Hit[] {
+  return checkpoints
+    .filter(
+      ({ name, state }) => name.startsWith('log-start') === isOfLogStart && state !== 'sound' && state !== 'empty',
+    )
+    .flatMap(({ path, name, state }) => {
+      // Kafka reads the high watermarks only once it has a replica in the directory.
+      const isReadAtOnce = !name.startsWith('replication') || logs.length > 0
+      return when(
+        true,
+        path,
+        { changes: [aside(path)], ...risk },
+        state === 'refused' && isReadAtOnce ? undefined : 'unknown',
+      )
+    })
+}
+
+/** None of them removes the only copy of a record. */
+function waysToMakeRoom({ logs, space }: DirFacts, { dirs, spare }: Scene): string {
+  const bytesOf = (some: readonly LogFacts[]): string =>
+    bytesText(some.reduce((sum, { offsets }) => sum + (offsets?.sizeBytes ?? 0), 0))
+  const deleted = logs.filter(({ role }) => role === 'delete')
+  const copies = logs.filter((log) => log.role === 'current' && spare.has(partitionName(log)))
+  const roomy = dirs.find(
+    (other) => other.isScanned && other.space.freeBytes > Math.max(space.freeBytes, 10 * LEAST_FREE.bytes),
+  )
+  const ways = [
+    "grow the volume, or remove files that are not Kafka's",
+    deleted.length > 0 &&
+      `move the -delete folders, such as ${basename(deleted[0]?.path ?? '')}, to another disk (${bytesOf(deleted)})`,
+    roomy !== undefined && `move whole partition folders to ${roomy.path} (${bytesText(roomy.space.freeBytes)} free)`,
+    copies.length > 0 &&
+      `move ${someNames(copies)} to another disk (${bytesOf(copies)}): a running leader holds all of it, and it is copied back, so lower its retention first`,
+  ]
+  return `Make room: ${ways.filter(Boolean).join('; or ')}. Delete no segment: it may be the only copy.`
+}

@@ -1,0 +1,46 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { encodeMetadataRecord, metadataRecord } from '../../src/kafka/protocol/metadata-log/record-frame.js'
+import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
+import type { Disk } from './faults.js'
+
+function batchAt(offset: number, value: Buffer, controlType?: number): Buffer {
+  const key = controlType === undefined ? null : Buffer.from([0, 0, 0, controlType])
+  const records = [{ offset, timestamp: 1, key, value, headers: [] }]
+  return encodeBatch({ records, leaderEpoch: 1, isControl: controlType !== undefined })
+}
+
+/** The batches of a metadata log in which broker 1 is the only replica of each partition, one record in each. */
+export function metadataBatches(
+  name: string,
+  topicId: string,
+  partitions: number,
+  voters?: readonly number[],
+): Buffer[] {
+  const roles = { replicas: [1], isr: [1], removingReplicas: [], addingReplicas: [], leader: 1 }
+  const records = [
+    metadataRecord('Topic', { name, topicId }),
+    ...Array.from({ length: partitions }, (_, partitionId) =>
+      metadataRecord('Partition', {
+        partitionId,
+        topicId,
+        ...roles,
+        leaderEpoch: 5,
+        partitionEpoch: 5,
+        directories: [],
+      }),
+    ),
+  ]
+  const batches = records.map((record, offset) => batchAt(offset, encodeMetadataRecord(record)))
+  if (voters === undefined) return batches
+  return [...batches, batchAt(batches.length, Buffer.from([0, 0, voters.length + 1, 0, 0, 0, voters[0]!]), 6)]
+}
+
+/** Gives the disk the metadata log of an only voter that knows its topic. */
+export function writeMetadataLog({ a, b, log }: Disk, voters?: readonly number[]): void {
+  const [, topicId] = /topic_id: (.*)/.exec(readFileSync(join(b, log, 'partition.metadata'), 'utf8'))!
+  const topic = log.replace(/-\d+$/, '')
+  const partitions = [a, b].flatMap((dir) => readdirSync(dir)).filter((name) => name.startsWith(`${topic}-`)).length
+  const segment = join(a, '__cluster_metadata-0', `${'0'.repeat(20)}.log`)
+  writeFileSync(segment, Buffer.concat(metadataBatches(topic, topicId!, partitions, voters)))
+}
