@@ -32,8 +32,9 @@ const OPTIONS = [
   '-Dzookeeper.preAllocSize=64',
   '-Dzookeeper.forceSync=no',
 ]
-/** It is only reached when the JVM is stuck. ms */
-const ANSWER_MS = 180_000
+/** These are only reached when the JVM is stuck, as on a lock that a killed thread held. ms */
+const ANSWER_MS = 70_000
+const KILL_MS = 5_000
 
 /** Puts Kafka's jars and our classes into a folder that the brokers' user can read, and gives the classpath. */
 export async function installKafka({ version, isTiered }: Setup, folder: string): Promise<string> {
@@ -69,7 +70,7 @@ export class Jvm {
 
   /** @throws if the command fails, or the JVM has ended */
   async ask(...words: readonly (string | number)[]): Promise<string> {
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), ANSWER_MS)
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), words[0] === 'kill' ? KILL_MS : ANSWER_MS)
     this.#child.stdin.write(`${words.join('\t')}\n`)
     const { done, value } = await this.#lines.next().finally(() => clearTimeout(timer))
     const command = words.slice(0, 4).join(' ')

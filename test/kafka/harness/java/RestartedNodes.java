@@ -219,10 +219,11 @@ public final class RestartedNodes {
     private static String kill() throws Exception {
         for (Node node : NODES.values()) node.isKilled = true;
         long deadline = System.nanoTime() + 3_000_000_000L;
+        Set<Object> ended = new HashSet<>();
         for (List<Thread> left; !(left = allThreads()).isEmpty(); Thread.sleep(2)) {
             if (System.nanoTime() > deadline) return "survived " + left;
+            for (Thread thread : left) endPoolOf(thread, ended);
             for (Thread thread : left) {
-                endPoolOf(thread);
                 thread.stop();
                 thread.interrupt();
             }
@@ -234,11 +235,12 @@ public final class RestartedNodes {
         return "done";
     }
 
-    /** A pool would replace each thread that dies. */
-    private static void endPoolOf(Thread thread) throws ReflectiveOperationException {
+    /** A pool would replace each thread that dies. It is ended only once, since a stopped thread may keep its lock. */
+    private static void endPoolOf(Thread thread, Set<Object> ended) throws ReflectiveOperationException {
         Object target = field(Thread.class, "target").get(thread);
         if (target == null || !target.getClass().getName().endsWith("ThreadPoolExecutor$Worker")) return;
-        ((ExecutorService) field(target.getClass(), "this$0").get(target)).shutdownNow();
+        ExecutorService pool = (ExecutorService) field(target.getClass(), "this$0").get(target);
+        if (ended.add(pool)) pool.shutdownNow();
     }
 
     /** Frees ports and locks. Each number stays taken, since the collector may still close it for its dead owner. */
