@@ -14,6 +14,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/cluster/throttled.test.ts',
   'test/config/tls-settings.test.ts',
   'test/guide/dry-run.property.test.ts',
+  'test/hosts/cut-remedy.property.test.ts',
   'test/recovery/auto.test.ts',
   'test/console/app/palette.test.ts',
   'test/console/keys/hints.test.ts',

@@ -1,6 +1,6 @@
 import { count } from '../../lib/text/wording.js'
 import { errorCode, type Files, readEnd } from '../files/files.js'
-import type { StartCheck } from './checks/check.js'
+import type { StartCheck } from './check.js'
 import { START_CHECKS } from './start-checks.js'
 
 /** What the end of server.log shows of the broker's last start. */

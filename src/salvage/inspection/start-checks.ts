@@ -1,9 +1,9 @@
-import type { StartCheck } from './checks/check.js'
-import { DIRECTORY_CHECKS } from './checks/directory.js'
-import { FOLDER_CHECKS } from './checks/folders.js'
-import { IDENTITY_CHECKS } from './checks/identity.js'
-import { METADATA_CHECKS } from './checks/metadata.js'
-import { SEGMENT_CHECKS } from './checks/segments.js'
+import type { StartCheck } from './check.js'
+import { DIRECTORY_CHECKS } from './directory-checks.js'
+import { FOLDER_CHECKS } from './folder-checks.js'
+import { IDENTITY_CHECKS } from './identity-checks.js'
+import { METADATA_CHECKS } from './metadata-checks.js'
+import { SEGMENT_CHECKS } from './segment-checks.js'
 
 /** What Kafka meets at a start, by the code of each fault. No remedy deletes a file. */
 export const START_CHECKS = {

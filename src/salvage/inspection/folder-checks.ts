@@ -1,9 +1,22 @@
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import type { Reaction } from '../../../incident/start-faults.js'
-import { partitionName } from '../../../kafka/cluster/snapshot.js'
-import { parseFolder } from '../../log-dir/folder-names.js'
-import { TOPIC_ID_FILE, topicIdText } from '../../log-dir/log-copies.js'
+import type { Reaction } from '../../incident/start-faults.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { parseFolder } from '../log-dir/folder-names.js'
+import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
+import {
+  aside,
+  eachLog,
+  everywhere,
+  ifRecordsMayMove,
+  ofEachLog,
+  provenIf,
+  type Remedy,
+  rewrite,
+  type StartCheck,
+  saveAdvice,
+  when,
+} from './check.js'
 import {
   endOf,
   hasOtherId,
@@ -20,21 +33,8 @@ import {
   namesakesOf,
   type Scene,
   stateOf,
-} from '../scene.js'
-import type { DirFacts, LogFacts } from '../start-facts.js'
-import {
-  aside,
-  eachLog,
-  everywhere,
-  ifRecordsMayMove,
-  ofEachLog,
-  provenIf,
-  type Remedy,
-  rewrite,
-  type StartCheck,
-  saveAdvice,
-  when,
-} from './check.js'
+} from './scene.js'
+import type { DirFacts, LogFacts } from './start-facts.js'
 
 const WRITE_TOPIC_ID = `Write the topic's id into it, as "version: 0" and "topic_id: ID".`
 const FIND_TOPIC_ID = `Write the id that kafka-topics --describe shows into the file, as "version: 0" and "topic_id: ID". With connection options, inspect looks it up.`

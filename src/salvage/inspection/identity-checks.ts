@@ -1,9 +1,9 @@
 import { join } from 'node:path'
-import { HELD_META, HOLDING_LINE, META_PROPERTIES } from '../../log-dir/mounted-log-dir.js'
-import type { Change } from '../../remedy/changes.js'
-import { clusterOf, hasPresentId, isCountedOn, mayBeAssigned, type Scene } from '../scene.js'
-import type { DirFacts, LogFacts } from '../start-facts.js'
+import { HELD_META, HOLDING_LINE, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import type { Change } from '../remedy/changes.js'
 import { everywhere, type Hit, provenIf, type Remedy, rewrite, type StartCheck, when } from './check.js'
+import { clusterOf, hasPresentId, isCountedOn, mayBeAssigned, type Scene } from './scene.js'
+import type { DirFacts, LogFacts } from './start-facts.js'
 
 const NEW_ID =
   'Kafka assigns a new directory id, and its partitions may stay without a leader until you restart the broker again.'

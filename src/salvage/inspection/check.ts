@@ -1,10 +1,10 @@
 import { join } from 'node:path'
-import type { Reaction, RemedyCode } from '../../../incident/start-faults.js'
-import { shellWord } from '../../../lib/text/command-text.js'
-import type { Change } from '../../remedy/changes.js'
-import type { Line } from '../node.js'
-import type { Scene } from '../scene.js'
-import type { DirFacts, LogFacts } from '../start-facts.js'
+import type { Reaction, RemedyCode } from '../../incident/start-faults.js'
+import { shellWord } from '../../lib/text/command-text.js'
+import type { Change } from '../remedy/changes.js'
+import type { Line } from './node.js'
+import type { Scene } from './scene.js'
+import type { DirFacts, LogFacts } from './start-facts.js'
 
 /** What the program can do about one file or folder. */
 export interface Remedy {

@@ -1,11 +1,9 @@
 import { basename, join } from 'node:path'
-import type { Reaction } from '../../../incident/start-faults.js'
-import { epochsText } from '../../log-dir/checkpoints.js'
-import { EPOCH_CHECKPOINT } from '../../log-dir/log-files.js'
-import type { SegmentFlaw } from '../../log-dir/segment-flaws.js'
-import { type Change, isDraft } from '../../remedy/changes.js'
-import { holdsRecords, isLedElsewhere, isOnlyReplica, isSaved, isTiered, mayBeAssigned, type Scene } from '../scene.js'
-import type { DirFacts, LogFacts, OddFile } from '../start-facts.js'
+import type { Reaction } from '../../incident/start-faults.js'
+import { epochsText } from '../log-dir/checkpoints.js'
+import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
+import type { SegmentFlaw } from '../log-dir/segment-flaws.js'
+import { type Change, isDraft } from '../remedy/changes.js'
 import {
   aside,
   eachLog,
@@ -21,6 +19,8 @@ import {
   saveAdvice,
   when,
 } from './check.js'
+import { holdsRecords, isLedElsewhere, isOnlyReplica, isSaved, isTiered, mayBeAssigned, type Scene } from './scene.js'
+import type { DirFacts, LogFacts, OddFile } from './start-facts.js'
 
 const WRITE_EPOCHS = 'Write it again from the leader epochs of the batches.'
 const MAY_BE_TIERED =

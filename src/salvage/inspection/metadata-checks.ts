@@ -1,10 +1,10 @@
 import { join } from 'node:path'
-import { TOPIC_ID_FILE, topicIdText } from '../../log-dir/log-copies.js'
-import { EPOCH_CHECKPOINT } from '../../log-dir/log-files.js'
-import { METADATA_FOLDER, QUORUM_STATE } from '../metadata-log.js'
-import { holdsRecords, type Scene, stateOf } from '../scene.js'
-import { BOOTSTRAP_FILE, type DirFacts, type LogFacts, type MetadataFacts } from '../start-facts.js'
+import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
+import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { aside, type Hit, inKraft, MOVE, provenIf, type StartCheck, saveAdvice, when } from './check.js'
+import { METADATA_FOLDER, QUORUM_STATE } from './metadata-log.js'
+import { holdsRecords, type Scene, stateOf } from './scene.js'
+import { BOOTSTRAP_FILE, type DirFacts, type LogFacts, type MetadataFacts } from './start-facts.js'
 
 const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 

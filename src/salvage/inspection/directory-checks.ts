@@ -1,11 +1,9 @@
 import { basename } from 'node:path'
-import { partitionName, someNames } from '../../../kafka/cluster/snapshot.js'
-import { bytesText } from '../../../lib/text/bytes.js'
-import { isLogFolder } from '../../log-dir/entries.js'
-import { META_PROPERTIES } from '../../log-dir/mounted-log-dir.js'
-import { isDraft } from '../../remedy/changes.js'
-import { holdsRecords, mayRevealDeleted, type Scene } from '../scene.js'
-import type { DirFacts, LogFacts } from '../start-facts.js'
+import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
+import { bytesText } from '../../lib/text/bytes.js'
+import { isLogFolder } from '../log-dir/entries.js'
+import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { isDraft } from '../remedy/changes.js'
 import {
   aside,
   everywhere,
@@ -17,6 +15,8 @@ import {
   type StartCheck,
   when,
 } from './check.js'
+import { holdsRecords, mayRevealDeleted, type Scene } from './scene.js'
+import type { DirFacts, LogFacts } from './start-facts.js'
 
 /** Kafka needs room for checkpoints and for the metadata log before it serves anything. */
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
