@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { inMemory, OPTIONS } from './environment.js'
+import { namedCasesOf } from './named-cases.js'
 import { lineOf, violationsText } from './report.js'
 import { SETUPS } from './setups.js'
 import { Trial } from './trial.js'
@@ -36,13 +37,16 @@ const SAMPLE: Readonly<Record<string, readonly string[]>> = {
 }
 
 describe.each(Object.entries(SAMPLE))('Kafka agrees with the program on %s', (name, seeds) => {
+  const setup = SETUPS.find((one) => one.name === name)!
+  // A case that changes an owner fits only under root.
+  const fitting = seeds.filter((seed) => /^\d+$/.test(seed) || namedCasesOf(setup).includes(seed))
   let trial: Trial
   beforeAll(async () => {
-    trial = await inMemory(() => Trial.open(SETUPS.find((setup) => setup.name === name)!, OPTIONS))
+    trial = await inMemory(() => Trial.open(setup, OPTIONS))
   })
   afterAll(() => trial?.close())
 
-  test.each([...CONTROLS, ...seeds])('in case %s', async (seed) => {
+  test.each([...CONTROLS, ...fitting])('in case %s', async (seed) => {
     const line = lineOf(await trial.run(trial.caseOf(seed)), 0)
     expect(line.violations, violationsText(line)).toEqual([])
   })
