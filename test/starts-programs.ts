@@ -10,6 +10,8 @@ export const STARTS_PROGRAMS: readonly string[] = [
   'test/hostile/broker.test.ts',
   'test/hostile/shown-names.test.ts',
   'test/secrets/**',
+  'test/hosts/cut-remedy.property.test.ts',
+  'test/salvage/inspection/diagnose.test.ts',
   'test/cluster/designated-refused.test.ts',
   'test/console/applying/runs.test.ts',
   'test/console/applying/save-first.test.ts',

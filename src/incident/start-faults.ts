@@ -8,7 +8,7 @@ import { counted } from '../lib/text/wording.js'
  * - offline: it runs without the whole directory.
  * - empty: it sets a log aside, and serves an empty one.
  * - unknown: a file of Kafka is not as Kafka leaves it, and what happens then is not known.
- * - unrecognised: a file is not one of Kafka's. The outcome is not vouched for, but nothing speaks against a start.
+ * - unrecognised: something is unusual, such as a foreign file. The outcome is not known, but no record is at stake.
  * - starts: nothing is at stake.
  */
 export const REACTIONS = ['destroys', 'exits', 'offline', 'empty', 'unknown', 'unrecognised', 'starts'] as const

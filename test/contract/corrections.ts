@@ -14,6 +14,10 @@ export const CORRECTIONS: readonly Correction[] = [
     reason: '`start` listed a broker whose start wipes a partition.',
     matches: /^\w+: remembered emptied logs.*: \$\.start\.\*/,
   },
+  {
+    reason: 'A broker exits when its only log directory goes offline.',
+    matches: /^456514c2: an inspection with faults: .*: \$\.faults\.\*\.reaction=offline$/,
+  },
 ]
 
 /**

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { HELD_META, HOLDING_LINE, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
 import { everywhere, type Hit, provenIf, type Remedy, rewrite, type StartCheck, when } from './check.js'
-import { clusterOf, hasPresentId, isCountedOn, mayBeAssigned, type Scene } from './scene.js'
+import { clusterOf, hasPresentId, holdsRecords, isCountedOn, mayBeAssigned, type Scene } from './scene.js'
 import type { DirFacts, LogFacts } from './start-facts.js'
 
 const NEW_ID =
@@ -94,6 +94,16 @@ export const IDENTITY_CHECKS = {
         isSecond && isOwn && isWhole(dir),
         provenIf(!hasTwins, writeMeta(dir, scene, unclaimedId(scene))),
       )
+    },
+  },
+  newDirectoryId: {
+    reactions: { kraft: 'unrecognised', earlyKraft: null, zookeeper: null },
+    is: 'does not have the directory id that the cluster has for its logs',
+    byHand: 'If its partitions have no leader after the start, restart the broker a second time.',
+    find(dir, { directoryIds }) {
+      const id = dir.meta?.directoryId ?? null
+      const isNew = id === null || (directoryIds.length > 0 && !directoryIds.includes(id))
+      return inMeta(dir, isNew && isWhole(dir) && dir.isScanned && dir.logs.some(holdsRecords), null)
     },
   },
 } as const satisfies Record<string, StartCheck>
