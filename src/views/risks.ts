@@ -28,6 +28,7 @@ const RISKS: Readonly<Record<StepCode, string>> = {
   supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
   wiped: 'The wiped records are reported no more.',
   unprovenRemedy: 'The disks do not prove that this remedy is right.',
+  destructiveStart: 'Unless you have remedied its disks or saved their records, this start can destroy records.',
   deletedRecords: 'Consumers may read records again that were deleted on purpose.',
 }
 

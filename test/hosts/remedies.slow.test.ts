@@ -86,7 +86,7 @@ test('what Kafka starts with needs no remedy, and no question is asked', async (
   const { stopped, steps } = await json('recover', '--yes')
   expect([stopped, steps.map(({ kind }: { kind: string }) => kind)]).toEqual(['byHand', ['save', 'inspect', 'start']])
   expect(unwrapped((await run('inspect', '--broker', '1')).stdout)).toMatch(
-    /Kafka will start, and serve 2 of them.*orders-0 is no replica.*backup-1/,
+    /Kafka will start, and serve 2 of them.*orders-0 does not count as a replica.*backup-1/,
   )
   expect(dirs()).toEqual(before)
 })

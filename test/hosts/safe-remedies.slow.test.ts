@@ -12,6 +12,7 @@ import {
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { writeJournal } from '../../src/salvage/sealed-file.js'
+import { runInProcess } from '../cli/in-process.js'
 import { unwrapped } from '../cli/played.js'
 import { PREFIXES } from '../salvage/files/prefixes.js'
 import { type Disk, REMEDIED, repeatSegment } from './faults.js'
@@ -35,9 +36,7 @@ describe('a remedy without proof', () => {
     const before = dirs()
     const { exit, stdout } = await run('recover', '--yes')
     expect([exit, dirs()]).toEqual([1, before])
-    expect(unwrapped(stdout)).toMatch(
-      /may lack the newest records.*--step remedy-1-onlyCopy --yes.*--accept unprovenRemedy/,
-    )
+    expect(unwrapped(stdout)).toMatch(/may lack the newest records.*remedy-1-onlyCopy.*--accept.*unprovenRemedy/)
     await run('recover', '--step', 'remedy-1-onlyCopy', '--yes', ...ACCEPT)
     expect(await open()).toEqual(['remedy-1-foreignFolder', 'start-1'])
   })
@@ -48,6 +47,26 @@ describe('a remedy without proof', () => {
     for (const id of ['remedy-1-onlyCopy', 'remedy-1-foreignFolder']) await run('recover', '--step', id, '--skip')
     expect((await open())[0]).toBe('fix-1-records')
   })
+})
+
+test("a profile's command does not start a broker whose imported inspection shows a destructive fault", async () => {
+  const { night, disk, host } = await onHosts()
+  renameSync(join(disk.b, disk.log), join(disk.b, `${disk.log}.${'0'.repeat(32)}-future`))
+  const [file, begun] = [join(host, 'inspection.json'), join(host, 'begun')]
+  await runInProcess(['kafka-recovery', 'inspect', '--log-dir', disk.a, '--log-dir', disk.b, '--output', file])
+  await night.run('declare', '--broker', '1', '--disks', 'intact')
+  await night.run('incident', 'import', file)
+  await night.run('profiles', 'add', 'site', '--repair-start', `touch ${begun}`)
+  const { stdout } = await runInProcess([
+    'kafka-recovery',
+    'recover',
+    '--yes',
+    '--profile',
+    'site',
+    '--time-limit-ms',
+    '500',
+  ])
+  expect([existsSync(begun), stdout]).toEqual([false, expect.stringContaining('destructiveStart')])
 })
 
 test.each(PREFIXES)('with %s, a segment whose offsets go back is cut, and kept whole', async (_, prefix) => {
@@ -90,6 +109,17 @@ test.each([
     true,
     expect.stringContaining('inner is not the folder'),
   ])
+})
+
+test('a hold is released on a metadata directory that has the log directory below it', async () => {
+  const { disk, host, run, open } = await onHosts()
+  const data = join(disk.a, 'data')
+  renameSync(disk.b, data)
+  renameSync(join(disk.a, 'orders-1'), join(data, 'orders-1'))
+  appendFileSync(join(host, 'server.properties'), `log.dirs=${data}\nmetadata.log.dir=${disk.a}\n`)
+  renameSync(join(disk.a, 'meta.properties'), join(disk.a, 'meta.properties.held'))
+  expect((await run('recover', '--yes')).stdout).toContain('Released broker 1.')
+  expect(await open()).toEqual(['start-1'])
 })
 
 test('a log directory that a remedy of format 1 has moved away returns, without its hold', async () => {

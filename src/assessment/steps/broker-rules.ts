@@ -1,5 +1,6 @@
 import { costOfStopping } from '../../incident/detectors/stopping-cost.js'
 import { hasInspection } from '../../incident/disk-reads.js'
+import { isDestructive } from '../../incident/start-faults.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { addTo } from '../../lib/groups.js'
@@ -183,7 +184,11 @@ function bringBack(world: World, host: Host): Draft {
       }),
     },
     partitions: [...led, ...electable, ...emptied].map((partition) => partition.state),
-    accept: failedDirs.some((dir) => !isRemedied(world, host, dir)) ? ['repairDisk'] : [],
+    accept: [
+      ...(failedDirs.some((dir) => !isRemedied(world, host, dir)) ? (['repairDisk'] as const) : []),
+      // Without a host to look at again, no step can check a fix, so the start itself asks.
+      ...(faults.some(isDestructive) ? (['destructiveStart'] as const) : []),
+    ],
   }
 }
 

@@ -20,6 +20,7 @@ export const STEP_CODES = [
   'supervised',
   'wiped',
   ...REMEDY_CODES,
+  'destructiveStart',
 ] as const
 export type StepCode = (typeof STEP_CODES)[number]
 

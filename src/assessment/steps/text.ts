@@ -241,7 +241,7 @@ function remedyWords({ broker, faults }: Action & { readonly kind: 'remedy' }): 
   }
   return {
     title: `Decide on a remedy with a risk for broker ${broker}.`,
-    reason: `${causesText(faults)} The remedy: ${first.remedy} The risk: ${first.cost}`,
+    reason: `${causesText(faults)} The remedy: ${first.remedy}`,
   }
 }
 

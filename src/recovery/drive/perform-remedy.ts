@@ -2,6 +2,7 @@ import { basename, dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
+import { isRemediable } from '../../incident/start-faults.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { counted } from '../../lib/text/wording.js'
 import { releaseHold, throughHold, withHold } from '../../salvage/copy/held-dirs.js'
@@ -89,6 +90,8 @@ function unchangedBy(changes: RemedyPlan['changes'], { inspection }: Examined): 
 /** Looks whether the operator has remedied what only a person can. */
 export async function checkFix({ assessment, action }: Job<'fix'>, performer: LocalPerformer): Promise<StepOutcome> {
   const looked = await look(assessment, action.broker, null, performer)
-  const isLeft = looked.faults.some(({ isAutomatic }) => !isAutomatic)
+  const isLeft = looked.faults.some(
+    (left) => !isRemediable(left) || action.faults.some(({ cause }) => cause === left.cause),
+  )
   return { ...looked, isDone: looked.isDone && !isLeft }
 }

@@ -24,7 +24,7 @@ export async function recordOnlyNode(ports: RecordPorts, { host, port }: Endpoin
     return null
   const meta = (await Promise.all(logDirs.map((dir) => metaIn(disks, dir)))).find((found) => found?.clusterId != null)
   if (meta?.clusterId == null) return null
-  const { voters } = await readMetadataLog(disks, config.metadataDir ?? logDirs[0] ?? '', Number.POSITIVE_INFINITY)
+  const { voters } = await readMetadataLog(disks, config.metadataDir ?? logDirs[0] ?? '', (config.voters ?? 1) > 1)
   if (roleOf(meta.broker, config, voters, null) !== 'onlyVoter') return null
   const broker = { id: meta.broker, host, port, rack: null, state: 'down', error: null } as const
   await record(ports, meta.clusterId, { type: 'nodeFound', broker, servers, at })

@@ -27,7 +27,8 @@ const owned = (path: string, { uid, gid, mode }: Ownership, bits = 0o7777): stri
 
 /** @returns its output. @throws its last line as the system's error if it fails */
 async function run(shell: Shell, script: string, options?: ScriptOptions): Promise<string> {
-  const { status, output } = await shell.run(`{ ${script}; } 2>&1`, { silenceMs: SILENCE_MS, ...options })
+  // Without the first command, dash drops this redirection from a group that holds only a subshell.
+  const { status, output } = await shell.run(`{ :; ${script}; } 2>&1`, { silenceMs: SILENCE_MS, ...options })
   const text = String(output).trim()
   if (status === 0) return text
   throw Object.assign(new Error(text.split('\n').at(-1) || `a command ended with ${status}`), { code: 'EIO' })

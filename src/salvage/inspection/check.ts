@@ -94,8 +94,9 @@ export function eachLog(isFound: OfLog<boolean>, file = '', remedyOf?: OfLog<Rem
 }
 
 /** How to keep the records of a broker's disks before a start that can destroy them. */
-export function saveAdvice({ dirs }: Scene, logs: readonly LogFacts[] = []): string {
+export function saveAdvice({ dirs, layout }: Scene, logs: readonly LogFacts[] = []): string {
   const paths = dirs.filter(({ isScanned }) => isScanned).flatMap(({ path }) => ['--log-dir', path])
   const topics = [...new Set(logs.map(({ topic }) => topic))].flatMap((topic) => ['--topic', topic])
-  return `salvage take ${[...paths, ...topics].map(shellWord).join(' ')} --output FOLDER`
+  const command = `"salvage take ${[...paths, ...topics].map(shellWord).join(' ')} --output FOLDER"`
+  return layout === null ? command : `${command} and the same options as here`
 }

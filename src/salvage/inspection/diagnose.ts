@@ -1,5 +1,5 @@
 import { dirname, join, relative } from 'node:path'
-import { REACTIONS, type Reaction, type StartFault } from '../../incident/start-faults.js'
+import { isDestructive, isRemediable, REACTIONS, type Reaction, type StartFault } from '../../incident/start-faults.js'
 import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
 import type { Files } from '../files/files.js'
@@ -98,13 +98,20 @@ function noDirectory({ path, code }: UnusableDir): Finding {
 }
 
 function findingsIn(dir: DirFacts, scene: Scene): Finding[] {
-  const all = CHECKS.flatMap(([code, check]) => {
-    const hits = check.find(dir, scene).flatMap((hit) => judged(hit, check, dir, scene) ?? [])
+  const all = findingsBy(dir, scene, true)
+  if (!all.some(isForeign)) return all
+  // Nothing else is changed on a disk that may belong elsewhere. What a start on it would destroy still holds the start.
+  const destructive = all.some((one) => isForeign(one) && isRemediable(one)) ? findingsBy(dir, scene, false) : []
+  return [...all.filter((one) => isForeign(one) || one.code === 'held'), ...destructive.filter(isDestructive)]
+}
+
+function findingsBy(dir: DirFacts, scene: Scene, hasRemedies: boolean): Finding[] {
+  return CHECKS.flatMap(([code, check]) => {
+    const found = check.find(dir, scene).map((hit) => (hasRemedies ? hit : { ...hit, remedy: null }))
+    const hits = found.flatMap((hit) => judged(hit, check, dir, scene) ?? [])
     const alike = groupBy(hits, ({ reaction, remedy }) => `${reaction} ${remedy === null} ${remedy?.accept}`)
     return [...alike.values()].flatMap(([first, ...more]) => (first ? findingOf(code, first, more, dir, scene) : []))
   })
-  // Nothing else is changed on a disk that may belong elsewhere.
-  return all.some(isForeign) ? all.filter((one) => isForeign(one) || one.code === 'held') : all
 }
 
 /** Whether the directory is not shown to be this broker's, so that its logs say nothing about the broker's replicas. */
@@ -123,11 +130,16 @@ function judged(hit: Hit, { reactions }: StartCheck, dir: DirFacts, scene: Scene
   }
   if (usual === null) return null
   const reaction = hit.reaction ?? usual
+  return { ...hit, reaction: reaction === 'offline' ? reactionToFailure(dir, scene) : reaction, remedy }
+}
+
+/** What becomes of a broker if this directory fails while it starts. */
+function reactionToFailure(dir: DirFacts, { layout, dirs, metadataDir, line }: Scene): Reaction {
   // A broker halts without the directory of its metadata log, and without its last log directory.
-  const isOnlyDir =
-    scene.layout !== null && scene.layout.logDirs.length - scene.dirs.filter(({ isScanned }) => !isScanned).length === 1
-  const isVital = (dir === scene.metadataDir && scene.line !== 'zookeeper') || isOnlyDir
-  return { ...hit, reaction: reaction === 'offline' && isVital ? 'exits' : reaction, remedy }
+  const isOnlyDir = layout?.logDirs.length === dirs.filter(({ isScanned }) => !isScanned).length + 1
+  if (isOnlyDir || (dir === metadataDir && line !== 'zookeeper')) return 'exits'
+  // In ZooKeeper mode 3.9 goes on without the directory and 2.8 exits, and the disks do not tell the two apart.
+  return line === 'zookeeper' ? 'unknown' : 'offline'
 }
 
 /** No remedy writes to a read-only mount, or moves a directory that a setting names, or a folder above one. */

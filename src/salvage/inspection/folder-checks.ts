@@ -185,20 +185,19 @@ export const FOLDER_CHECKS = {
   },
   setAside: {
     reactions: everywhere('starts'),
-    is: 'is no replica of this broker, and Kafka does not serve it',
+    is: 'does not count as a replica of this broker, and Kafka does not serve it',
     find: (dir, scene) =>
       dir.logs
-        .filter((log) => {
-          if (log.role !== 'current' || isMisnamed(log, scene)) return false
-          return !dir.isScanned || !mayBeAssigned(log, scene) || !loadsAsReplica(log, scene, isSuperseded(log, scene))
-        })
+        .filter((log) => log.role === 'current' && (!dir.isScanned || isRightlySetAside(log, scene)))
         .map(({ path }) => ({ path, remedy: null })),
   },
 } as const satisfies Record<string, StartCheck>
 
-/** A log without a topic id that has a remedy, or holds nothing, is not reported as set aside. */
-function loadsAsReplica(log: LogFacts, scene: Scene, isReplaced: boolean): boolean {
-  return !hasOtherId(log, scene) && !(isReplaced && log.idText === null && scene.line === 'kraft')
+/** Whether Kafka leaves a current log unserved, and no other check has a reason to object. */
+function isRightlySetAside(log: LogFacts, scene: Scene): boolean {
+  if (!mayBeAssigned(log, scene)) return true
+  if (hasOtherId(log, scene)) return !isMisnamed(log, scene)
+  return scene.line === 'kraft' && log.idText === null && (!holdsRecords(log) || isSuperseded(log, scene))
 }
 
 /** The current logs of that name which Kafka does not set aside before it looks for twins. */

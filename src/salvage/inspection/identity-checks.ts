@@ -120,17 +120,16 @@ function isBlank({ logs, metadata }: DirFacts): boolean {
   return logs.length === 0 && metadata === null
 }
 
-/** Whether meta.properties has the keys that Kafka writes and no others, and is not cut off. */
+/** Whether meta.properties has the keys that Kafka needs, nothing but settings, and is not cut off. */
 function isWhole({ meta, metaText }: DirFacts): boolean {
   if (meta === null || metaText === null) return false
   const lines = metaText.split(/\r?\n/).filter((line) => !/^\s*(#|$)/.test(line))
-  const isKafkas = (line: string): boolean =>
-    /^\s*((node|broker|cluster|directory)\.id|version)\s*[=:][ -~]+$/.test(line)
+  const isSetting = (line: string): boolean => /^\s*[\w.]+\s*[=:][ -~]+$/.test(line)
   const isCutOff = /(cluster|directory)\.id=[\w-]{0,21}$/.test(metaText)
   const hasKeys = /^\s*node\.id/m.test(metaText)
     ? /^\s*version\s*[=:]\s*1/m.test(metaText) && meta.clusterId !== null
     : true
-  return lines.every(isKafkas) && !isCutOff && hasKeys
+  return lines.every(isSetting) && !isCutOff && hasKeys
 }
 
 /**

@@ -6,14 +6,13 @@ import { count } from '../../lib/text/wording.js'
 import { errorCode } from '../files/files.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { forEachIn } from '../log-dir/entries.js'
-import { parseFolder } from '../log-dir/folder-names.js'
+import { METADATA_TOPIC, parseFolder } from '../log-dir/folder-names.js'
 import { topicIdIn } from '../log-dir/log-copies.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 import type { SegmentFlaw, SegmentsChecked } from '../log-dir/segment-flaws.js'
 import { type Loading, StoredLog } from '../log-dir/stored-log.js'
 import { type InspectedDirectory, type InspectedLog, type Inspection, MOST_LOGS, offsetsSchema } from './inspection.js'
 
-const METADATA_TOPIC = '__cluster_metadata'
 /** What an inspection reads beyond the ends of the logs, shared equally among them. Bytes. */
 const EXTRA_BYTES = 32 * 1024 * 1024
 

@@ -16,9 +16,18 @@ export const METADATA_CHECKS = {
     byHand: (_, scene) =>
       `Kafka sets aside or deletes each log whose topic it does not know. Restore the folder from a backup, or from a broker that has a copy. If the metadata is lost for good, save the disks with ${saveAdvice(scene)}, and replay them into a new cluster.`,
     find(dir, scene) {
-      const isItsPlace = dir === (scene.metadataDir ?? scene.dirs.find(hasBootstrap))
-      const isLost = isItsPlace && mayBeOnlyCopy(scene) && isMetadataLost(dir.metadata, scene)
+      const isLost = dir === scene.metadataDir && mayBeOnlyCopy(scene) && isMetadataLost(dir.metadata, scene)
       return when(isLost, dir.metadata?.damage?.path ?? join(dir.path, METADATA_FOLDER), null)
+    },
+  },
+  noMetadata: {
+    reactions: inKraft('unrecognised'),
+    is: 'has no metadata log, nor has any other directory that was read',
+    byHand: `If metadata.log.dir is a separate directory, name it too. If ${METADATA_FOLDER} is lost on the only controller, do not start it: Kafka would set every log aside, or delete it.`,
+    find(dir, scene) {
+      const isUnseen =
+        dir === scene.dirs[0] && scene.metadataDir === undefined && scene.layout?.config?.metadataDir == null
+      return when(isUnseen && mayBeOnlyCopy(scene), dir.path, null, scene.role === 'onlyVoter' ? 'unknown' : undefined)
     },
   },
   metadataSnapshot: {
@@ -88,11 +97,6 @@ function inMetadata(
   find: (metadata: MetadataFacts, scene: Scene, dir: DirFacts) => readonly Hit[],
 ): StartCheck['find'] {
   return (dir, scene) => (dir === scene.metadataDir && dir.metadata !== null ? find(dir.metadata, scene, dir) : [])
-}
-
-/** Formatting leaves this file, so the node has a metadata log in one of its directories. */
-function hasBootstrap({ entries }: DirFacts): boolean {
-  return entries.some(({ name }) => name === BOOTSTRAP_FILE)
 }
 
 /** Without its role, only a cluster that answers shows that other nodes have the metadata. */

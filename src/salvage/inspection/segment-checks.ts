@@ -73,6 +73,7 @@ export const SEGMENT_CHECKS = {
       (log, scene, dir) =>
         (log.epochsFile === 'missing' || log.epochsFile === 'empty') &&
         lacksEpochs(log) &&
+        log.offsets?.sizeBytes !== 0 &&
         mayBeAssigned(log, scene) &&
         mayWriteEpochs(log, scene, dir),
       EPOCH_CHECKPOINT,
@@ -268,7 +269,7 @@ function mayWriteEpochs(log: LogFacts, scene: Scene, { checkpoints }: DirFacts):
  */
 function writeEpochs(log: LogFacts, scene: Scene): Remedy | null {
   const { offsets, epochsFile, path } = log
-  if (offsets === null || (epochsFile !== 'refused' && epochsFile !== 'odd' && offsets.epochs.length === 0)) return null
+  if (offsets === null) return null
   const changes = rewrite(join(path, EPOCH_CHECKPOINT), epochsText(offsets.epochs), epochsFile !== 'missing', scene)
   return provenIf(hasRemoteEpochs(log, scene) === false, changes)
 }

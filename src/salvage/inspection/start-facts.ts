@@ -14,8 +14,6 @@ import { type User, userOf } from './node.js'
 export const BOOTSTRAP_FILE = 'bootstrap.checkpoint'
 /** The one folder of a log directory that Kafka does not take for a log. */
 const REMOTE_INDEX_CACHE = 'remote-log-index-cache'
-/** What is read of a metadata log that other nodes have too. Bytes. */
-const METADATA_COPY_BYTES = 4 * 1024 * 1024
 
 /** The files that Kafka writes into the folder of a log, with the names that they have while it replaces them. */
 const LOG_FILE =
@@ -97,10 +95,8 @@ export async function readStartFacts(
 ): Promise<StartFacts> {
   const tops = await Promise.all(inspection.directories.map(({ path }) => entriesIn(files, path)))
   const user = await userOf(files, tops, layout)
-  const dirs: DirFacts[] = []
-  for (const [index, dir] of inspection.directories.entries()) {
-    dirs.push(await readDir({ files, layout, user, stop }, dir, tops[index] ?? []))
-  }
+  const reading = { files, layout, user, stop }
+  const dirs = await Promise.all(inspection.directories.map((dir, index) => readDir(reading, dir, tops[index] ?? [])))
   return { dirs, user }
 }
 
@@ -129,7 +125,6 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
   const { files, layout, user, stop } = reading
   const { path, logs } = directory
   const [info, realPath, space] = await Promise.all([files.stat(path), files.realPath(path), files.space(path)])
-  const parent = await files.stat(dirname(realPath)).catch(unusable)
   const has = (name: string): boolean => entries.some((entry) => entry.name === name)
   const config = layout?.config
   const isScanned =
@@ -164,22 +159,29 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
     ({ name, info }) =>
       isScanned && info.kind === 'directory' && name !== REMOTE_INDEX_CACHE && parseFolder(name) === null,
   )
+  // On a host, what is asked for at the same time shares its commands.
+  const [parent, meta, metaText = null, logFacts, folders, metadata, isBootstrapWhole] = await Promise.all([
+    files.stat(dirname(realPath)).catch(unusable),
+    metaIn(files, path),
+    textIn(files, entries, META_PROPERTIES),
+    forEachIn(path, logs, readLog, stop),
+    forEachIn(path, foreign, async (entry) => ({ ...entry, names: await files.list(entry.path).catch(unusable) })),
+    has(METADATA_FOLDER) ? inside(METADATA_FOLDER).then((found) => readMetadata(reading, path, found)) : null,
+    !has(BOOTSTRAP_FILE) || isWholeSnapshot(files, join(path, BOOTSTRAP_FILE)),
+  ])
   return {
     path,
     realPath,
     entries,
-    meta: await metaIn(files, path),
-    metaText: (await textIn(files, entries, META_PROPERTIES)) ?? null,
+    meta,
+    metaText,
     isScanned,
-    logs: await forEachIn(path, logs, readLog, stop),
+    logs: logFacts,
     missingLogs: directory.missingLogs ?? [],
-    foreign: await forEachIn(path, foreign, async (entry) => ({
-      ...entry,
-      names: await files.list(entry.path).catch(unusable),
-    })),
+    foreign: folders,
     checkpoints,
-    metadata: has(METADATA_FOLDER) ? await readMetadata(reading, path, await inside(METADATA_FOLDER)) : null,
-    isBootstrapDamaged: has(BOOTSTRAP_FILE) && !(await isWholeSnapshot(files, join(path, BOOTSTRAP_FILE))),
+    metadata,
+    isBootstrapDamaged: !isBootstrapWhole,
     denied: denied.flat().sort((a, b) => (a.path < b.path ? -1 : 1)),
     space,
     device: info.device,
@@ -235,7 +237,7 @@ async function readMetadata(
   const config = layout?.config
   const isCopy = config?.mode != null && (!config.isController || (config.voters ?? 1) > 1)
   return {
-    ...(await readMetadataLog(files, dir, isCopy ? METADATA_COPY_BYTES : Number.POSITIVE_INFINITY)),
+    ...(await readMetadataLog(files, dir, isCopy)),
     ...(await readFolder(files, join(dir, METADATA_FOLDER), entries, null)),
     quorumState: (await textIn(files, entries, QUORUM_STATE)) ?? null,
   }

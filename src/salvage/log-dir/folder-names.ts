@@ -1,5 +1,7 @@
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 
+export const METADATA_TOPIC = '__cluster_metadata'
+
 /** Kafka shortens the topic in a suffixed folder name to stay within this length. */
 const MAX_NAME_LENGTH = 255
 const SUFFIXED = /^(.+-\d+)\.[^.]+-(stray|future|delete)$/

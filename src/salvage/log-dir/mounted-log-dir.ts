@@ -8,7 +8,7 @@ import { errorCode, type Files, readEnd, unreadable, unusable } from '../files/f
 import { type Disks, localDisks } from '../files/hosts.js'
 import { isInUse } from './broker-lock.js'
 import { readOffsetCheckpoint, type Warn } from './checkpoints.js'
-import { parseFolder, withoutSuffix } from './folder-names.js'
+import { METADATA_TOPIC, parseFolder, withoutSuffix } from './folder-names.js'
 import type { EndEvidence } from './segment-index.js'
 
 /** A log directory of a broker that does not run. */
@@ -176,12 +176,14 @@ export async function identityOf(files: Files, path: string, broker?: number): P
   const meta = await metaIn(files, path)
   if (meta !== null) return meta
   const names = (await files.list(path).catch(unusable)) ?? []
-  for (const name of names.toSorted().slice(0, MOST_BELOW)) {
+  const logs = names.toSorted().flatMap((name) => parseFolder(name) ?? [])
+  // A directory of the metadata log may have a log directory below it.
+  const isMetadataDir = logs.some(({ topic }) => topic === METADATA_TOPIC) || names.includes(HELD_META)
+  for (const name of isMetadataDir ? [] : names.toSorted().slice(0, MOST_BELOW)) {
     if ((await files.stat(join(path, name, META_PROPERTIES)).catch(unusable)) === null) continue
     throw new InputFileError(`${path}: is no log directory, but ${join(path, name)} below it is one: name that`)
   }
   if (broker !== undefined) return { broker, clusterId: null, directoryId: null }
-  const logs = names.toSorted().flatMap((name) => parseFolder(name) ?? [])
   throw new InputFileError(
     logs.length === 0
       ? `${path}: is no log directory of a Kafka broker: it has no meta.properties that names one`

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { AT } from '../../kafka/records/layout.js'
 import { unusable } from '../files/files.js'
 import { DiskFile } from './disk-file.js'
+import { forEachIn } from './entries.js'
 import { intactBatches, type Tail, tailFrom, WHOLE_FILE } from './intact-batches.js'
 import type { LogFiles } from './log-files.js'
 import type { LogCheckpoints } from './mounted-log-dir.js'
@@ -46,8 +47,19 @@ interface Walk extends Pick<SegmentFlaw, 'intactBytes' | 'endOffset' | 'rest'> {
   readonly showsCompaction: boolean
 }
 
-/** As `Walk.from`: the segment begins with messages from before Kafka 0.11, which Kafka loads and this program does not. */
-const OLD_FORMAT = Number.POSITIVE_INFINITY
+/** A segment in its log. */
+interface Placed {
+  readonly segment: StoredSegment
+  /** The base offset of the next segment. Undefined: it is the last one. */
+  readonly next: number | undefined
+  /** Bytes. */
+  readonly size: number
+  /** Whether it reaches beyond the recovery point, after an unclean stop. */
+  readonly isUnflushed: boolean
+  /** Whether it may be read whole although nothing suggests damage. */
+  readonly isAllowed: boolean
+}
+
 /** Opening a segment and its indexes costs about as much as reading this much. Bytes. */
 const OPENING_BYTES = 16 * 1024
 
@@ -67,51 +79,48 @@ export async function checkSegments(
   isCompacted: boolean,
   allowance: number,
 ): Promise<SegmentsChecked> {
-  const flaws: SegmentFlaw[] = []
-  let [left, unreadBytes] = [allowance, 0]
-  for (const [index, segment] of [...segments.entries()].reverse()) {
-    const { name } = segment
-    if (name.isSwap || files.absent.includes(name.path)) continue
+  let left = allowance
+  const newestFirst = [...segments.entries()].reverse().flatMap(([index, segment]): Placed[] => {
+    const { path, isSwap } = segment.name
+    if (isSwap || files.absent.includes(path)) return []
     const [next, size] = [segments[index + 1]?.name.baseOffset, files.sizes[index] ?? 0]
     const isUnflushed = !isCleanShutdown && (next === undefined || next > (recoveryPoint ?? 0))
-    const hasIndex = files.names.has(basename(name.path).replace(/log$/, 'index'))
-    const recovery = !hasIndex ? 'segment' : isUnflushed ? 'log' : 'none'
-    const isNormal = ({ rest }: Walk): boolean =>
-      rest === 'none' || (next === undefined && recovery !== 'none' && ['zeros', 'torn', 'damaged'].includes(rest))
     const isAllowed = size === 0 || size + OPENING_BYTES <= left
     if (isAllowed) left -= size + OPENING_BYTES
-    else if (next !== undefined && !isUnflushed) {
-      unreadBytes += size
-      continue
-    }
-    const ending = next === undefined || isUnflushed ? walkOf(await segment.ending(), name) : null
-    const isEnough = ending?.from === 0 ? ending.rest === 'none' : !isAllowed && ending !== null && isNormal(ending)
-    let walk = isEnough && ending !== null ? ending : await walkWhole(name)
-    if (walk.from === OLD_FORMAT) {
-      unreadBytes += size
-      continue
-    }
-    const unsound = recovery === 'none' ? await unsoundIndexes(name, files.names, walk.endOffset, next) : []
-    // Kafka reads the whole segment to rebuild an index, and truncates it at any damage.
-    if (unsound.length > 0 && walk.from > 0) walk = await walkWhole(name)
-    unreadBytes += walk.from
-    const leavesGap = next !== undefined && walk.endOffset < next
-    const isShort = leavesGap && !isCompacted && !walk.showsCompaction
-    if (isNormal(walk) && unsound.length === 0 && !isShort) continue
-    const { intactBytes, endOffset, rest } = walk
-    const gap = next === undefined ? {} : { leavesGap }
-    flaws.unshift({
-      file: basename(name.path),
-      intactBytes,
-      endOffset,
-      rest,
-      restBytes: size - intactBytes,
-      ...gap,
-      recovery,
-      unsoundIndexes: unsound,
-    })
+    return [{ segment, next, size, isUnflushed, isAllowed }]
+  })
+  const checked = await forEachIn(files.folder, newestFirst.reverse(), (one) => checkSegment(one, files, isCompacted))
+  return {
+    flaws: checked.flatMap(({ flaws }) => flaws),
+    unreadBytes: checked.reduce((sum, { unreadBytes }) => sum + unreadBytes, 0),
   }
-  return { flaws, unreadBytes }
+}
+
+async function checkSegment(placed: Placed, { names }: LogFiles, isCompacted: boolean): Promise<SegmentsChecked> {
+  const { segment, next, size, isUnflushed, isAllowed } = placed
+  const { name } = segment
+  const isEndRead = next === undefined || isUnflushed
+  const unread = { flaws: [], unreadBytes: size }
+  if (!isAllowed && !isEndRead) return unread
+  const hasIndex = names.has(basename(name.path).replace(/log$/, 'index'))
+  const recovery = !hasIndex ? 'segment' : isUnflushed ? 'log' : 'none'
+  const isAsAfterCrash = next === undefined && recovery !== 'none'
+  const isNormal = ({ rest }: Walk): boolean =>
+    rest === 'none' || (isAsAfterCrash && rest !== 'repeats' && rest !== 'records')
+  const ending = isEndRead ? walkOf(await segment.ending(), name) : null
+  const isWhole = ending?.from === 0 && ending.rest === 'none'
+  let walk = ending !== null && (isWhole || (!isAllowed && isNormal(ending))) ? ending : await walkWhole(name)
+  if (walk === null) return unread
+  const unsound = recovery === 'none' ? await unsoundIndexes(name, names, walk.endOffset, next) : []
+  // Kafka reads the whole segment to rebuild an index, and truncates it at any damage.
+  if (unsound.length > 0 && walk.from > 0) walk = (await walkWhole(name)) ?? walk
+  const { from, intactBytes, endOffset, rest, showsCompaction } = walk
+  const leavesGap = next !== undefined && endOffset < next
+  const isShort = leavesGap && !isCompacted && !showsCompaction
+  if (isNormal(walk) && unsound.length === 0 && !isShort) return { flaws: [], unreadBytes: from }
+  const found = { file: basename(name.path), intactBytes, endOffset, rest, restBytes: size - intactBytes }
+  const gap = next === undefined ? {} : { leavesGap }
+  return { flaws: [{ ...found, ...gap, recovery, unsoundIndexes: unsound }], unreadBytes: from }
 }
 
 /** Null: the scan has found damage, which only a walk through the whole segment tells apart. */
@@ -121,11 +130,14 @@ function walkOf({ from, runs, tail, showsCompaction }: SegmentScan, { baseOffset
   return { from, intactBytes: end, endOffset: to + 1, rest: tail, showsCompaction }
 }
 
-/** A file that cannot be opened counts as damaged from its first byte. */
-async function walkWhole(name: SegmentName): Promise<Walk> {
+/**
+ * A file that cannot be opened counts as damaged from its first byte. Null: it begins with messages from before Kafka
+ * 0.11, which Kafka loads and this program cannot check.
+ */
+async function walkWhole(name: SegmentName): Promise<Walk | null> {
   const start = { from: 0, intactBytes: 0, endOffset: name.baseOffset, showsCompaction: false }
-  const read = async (file: DiskFile): Promise<Walk> => {
-    if (oldFormatOf(await file.bytes(0, AT.records)) !== null) return { ...start, from: OLD_FORMAT, rest: 'none' }
+  const read = async (file: DiskFile): Promise<Walk | null> => {
+    if (oldFormatOf(await file.bytes(0, AT.records)) !== null) return null
     const walk = { ...start }
     let rest: Tail | 'repeats' | null = null
     for await (const { at, end, from, to, records } of intactBatches(file, name, WHOLE_FILE)) {
@@ -138,5 +150,7 @@ async function walkWhole(name: SegmentName): Promise<Walk> {
     }
     return { ...walk, rest: rest ?? (await tailFrom(file, walk.intactBytes)) }
   }
-  return (await DiskFile.use(name.files, name.path, read).catch(unusable)) ?? { ...start, rest: 'damaged' }
+  return DiskFile.use(name.files, name.path, read).catch(
+    (error: unknown) => unusable(error) ?? { ...start, rest: 'damaged' },
+  )
 }

@@ -67,11 +67,15 @@ describe('a broker that does not start', () => {
     const robot = await operator(stage, true)
     fault.make(disk)
     if (fault.code !== 'denied') execFileSync('chown', ['-R', `${BROKER_USER}:${BROKER_USER}`, disk.a, disk.b])
-    expect((await inspected(robot)).faults).toMatchObject([{ code: fault.code, reaction: fault.reaction }])
+    expect((await inspected(robot)).faults).toMatchObject([
+      { code: fault.code, reaction: fault.verdict ?? fault.reaction },
+    ])
     // Once Kafka has set a log with another id aside, it cannot be told from that of a deleted topic.
     if (fault.code !== 'otherTopicId') expect(await reactionOf(stage, disk.log)).toBe(fault.reaction)
     if (fault.reaction !== 'empty') expect((await inspected(robot)).lastStart).toMatch(/^server\.log says: .*"\. [A-Z]/)
-    await robot.succeed('recover', '--yes')
+    // A stray that Kafka has made of a log without a topic id may be of a deleted topic.
+    const isOffered = fault.code === 'otherTopicId' || fault.code === 'noTopicId'
+    await robot.succeed('recover', '--yes', ...(isOffered ? ['--accept', 'unprovenRemedy'] : []))
     await expectRecords()
   })
 
@@ -95,7 +99,7 @@ describe('a broker that does not start', () => {
     }
     truncateSync(join(disk.b, disk.log, 'leader-epoch-checkpoint'))
     expect((await inspected(robot)).faults).toMatchObject([{ code: 'noEpochs', reaction: 'starts' }])
-    expect(await robot.succeed('recover', '--yes')).not.toContain('Remedy')
+    expect(await robot.succeed('recover', '--yes')).toContain('Made 1 change')
     await expectRecords()
   })
 

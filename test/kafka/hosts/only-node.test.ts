@@ -21,6 +21,7 @@ describe('the only node is down, and the steps go on from its disks', () => {
     ['lost+found', 'is not the folder of a partition'],
     ['a zeroed topic id', 'partition.metadata is damaged'],
     ['no partition.metadata', 'partition.metadata is missing'],
+    ['a stray', 'holds the records of a replica that Kafka has set aside'],
   ])('with a fresh state folder and %s', async (fault, cause) => {
     const stage = current()
     const { disk, expectRecords } = await stoppedWithRecords(stage, fault.replace(/\W/g, '_'))
@@ -31,22 +32,13 @@ describe('the only node is down, and the steps go on from its disks', () => {
     expect(await kindsDone(robot)).toEqual(['inspect', 'remedy', 'start'])
   })
 
-  test('with a fresh state folder and no meta.properties, whose directory id nothing gives', async () => {
+  test('with a fresh state folder and no meta.properties, whose directory id its metadata log gives', async () => {
     const stage = current()
     const { disk, expectRecords } = await stoppedWithRecords(stage, 'no-meta')
     damage(disk, 'no meta.properties')
     const robot = await operator(stage)
-    expect(unwrapped(await robot.succeed('recover', '--yes'))).toContain('Kafka assigns a new directory id')
+    expect(unwrapped(await robot.succeed('recover', '--yes'))).not.toContain('Kafka assigns a new directory id')
     await expectRecords()
-  })
-
-  test('with a fresh state folder, a stray is named, since nothing shows whether its topic was deleted', async () => {
-    const stage = current()
-    const { disk } = await stoppedWithRecords(stage, 'strayed')
-    damage(disk, 'a stray')
-    const { stdout, stderr } = await (await operator(stage)).run('recover', '--yes')
-    expect(unwrapped(stdout + stderr)).toMatch(/-stray holds records that Kafka has set aside.*rename the stray back/)
-    expect(stdout).not.toMatch(/Read 0 logs|as a follower/)
   })
 
   test('with the record of a finished incident', async () => {

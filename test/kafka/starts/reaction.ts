@@ -33,7 +33,8 @@ function steadyMs({ setup }: Stand, { alive, offlineDirs, partitions }: View): n
   const problems = Object.values(partitions).flatMap(({ problem }) => problem ?? [])
   if (!alive.includes(1) || Object.keys(partitions).length === 0) return PATIENT_MS
   const mayPass = problems.some((problem) => MAY_PASS.test(problem)) || (setup.isTiered && problems.length > 0)
-  if (mayPass && offlineDirs.length === 0) return PATIENT_MS
+  // An offline directory explains a partition without a leader, but not a leader that does not know it yet.
+  if (mayPass && (offlineDirs.length === 0 || problems.includes('error 6'))) return PATIENT_MS
   // The leader has to get its turn at deleting remote segments.
   if (setup.isTiered) return 5 * REMOTE_TASK_MS
   return problems.length > 0 || offlineDirs.length > 0 ? STEADY_MS : 0

@@ -56,6 +56,12 @@ describe('leader epochs', () => {
   const tiered = { hasRemoteStorage: true }
   judge([
     ['are written from the batches', { b: { [EPOCHS]: zeros() } }, 'starts', 'epochCheckpoint: offline: automatic'],
+    [
+      'that are damaged may end a start in ZooKeeper mode',
+      { line: 'zookeeper', b: { [EPOCHS]: zeros() } },
+      'unknown',
+      'epochCheckpoint: unknown: automatic',
+    ],
     ['that are missing are written too', { b: { [EPOCHS]: null } }, 'starts', 'noEpochs: starts: automatic'],
     ...[zeros(), '', null, '0\n1\n5 0'].map(
       (text): Row => [
@@ -126,6 +132,15 @@ describe('a topic id', () => {
       'starts',
       'noTopicId: empty: unprovenRemedy',
     ],
+    [
+      'is missed in a folder that was emptied, which Kafka sets aside',
+      {
+        b: { ...ALL, 'recovery-point-offset-checkpoint': '', 'replication-offset-checkpoint': '' },
+        prepare: (_, b) => mkdirSync(join(b, 't-0')),
+      },
+      'starts',
+      'setAside: starts: no remedy',
+    ],
     ['is not needed in ZooKeeper mode', { line: 'zookeeper', b: { [ID]: null } }, 'starts'],
     ['of another topic is never corrected by itself', { b: old }, 'starts', 'otherTopicId: empty: unprovenRemedy'],
     [
@@ -171,6 +186,13 @@ describe('meta.properties', () => {
       { b: missing, state: { replicas: [2, 3], ...FOLLOWER } },
       'exits',
       'noMeta: exits: no remedy',
+    ],
+    [
+      'that is only offered does not hide what a start would destroy',
+      { line: 'zookeeper', b: { ...missing, ...KILLED, [fileAt(10)]: holed(10) }, state: { isr: [2] } },
+      'unknown',
+      'damagedSegment: destroys: no remedy',
+      'noMeta: unknown: unprovenRemedy',
     ],
     ['is left to a broker in ZooKeeper mode', { line: 'zookeeper', b: missing }, 'starts'],
     [
@@ -327,10 +349,10 @@ describe('the metadata log', () => {
       'setAside: starts: no remedy',
     ],
     [
-      'holds a node of unknown role without a cluster',
-      { a: { 'bootstrap.checkpoint': '' }, config: null, state: null },
+      'is missed on a node of unknown role without a cluster',
+      { config: null, state: null },
       'unknown',
-      lost,
+      'noMetadata: unrecognised: no remedy',
     ],
     ['of a broker is fetched again', { a: hole }, 'unknown', 'metadataSnapshot: unknown: automatic'],
     [
