@@ -55,8 +55,7 @@ export function knowledgeOf(incident: Incident, view: Reading): Knowledge {
   return {
     disks: disksIn(incident),
     wasEmptied: (broker, partition, log) =>
-      isSurelyEmpty(emptyLog(broker, partition)) ||
-      (emptied.has(broker) && (log === null || (log.logStartOffset === 0 && !hasOlderThan(LEAST_EPOCH, log)))),
+      isSurelyEmpty(emptyLog(broker, partition)) || (emptied.has(broker) && (log === null || mayHaveBegunAgain(log))),
     isOriginal: (log, partition) => (intact.has(log.broker) && !emptied.has(log.broker)) || hasHistory(log, partition),
     hasHistory,
     isInLostDir: (log) =>
@@ -86,11 +85,17 @@ function directoryOf({ broker, logDir }: ReplicaLog, partition: TopicPartition):
   return `${broker} ${logDir?.endsWith(folder) === true ? logDir.slice(0, -folder.length) : logDir}`
 }
 
+/** Whether the log may be that of a new disk, which led from offset 0 after an earlier outage. */
+function mayHaveBegunAgain(log: ReplicaLog): boolean {
+  return log.logStartOffset === 0 && !hasOlderThan(LEAST_EPOCH, log)
+}
+
 /** A follower's records prove nothing: a new disk copies them from the leader. */
 function directoriesWithHistory({ progress }: Incident, { logs }: Reading): ReadonlySet<string> {
   const found = new Set<string>()
   const note = (state: PartitionState, log: ReplicaLog | null): void => {
-    if (log !== null && hasOlderThan(state.leaderEpoch, log)) found.add(directoryOf(log, state))
+    const isOld = log !== null && hasOlderThan(state.leaderEpoch, log) && !mayHaveBegunAgain(log)
+    if (isOld) found.add(directoryOf(log, state))
   }
   for (const evidence of logs.values()) note(evidence.state, leadingLog(evidence.state, evidence, []))
   for (const { state, logs: seen } of progress.partitions)

@@ -116,6 +116,8 @@ export function inspectionReport(
   const isOnHost = directories.some(({ path }) => parseHostPath(path) !== null)
   const isRemedied = faults.some(isRemediable)
   const again = ['inspect', '--log-dir', ...directories.map(({ path }) => path), '--output', `broker-${broker}.json`]
+  const purpose = isRemedied ? 'preview the remedies, and apply them' : 'go on'
+  const hasCluster = connection.bootstrapServer !== undefined || connection.profile !== undefined
   const where = 'import it where you run the recovery, with your connection options'
   return [
     ...sentences([
@@ -133,7 +135,7 @@ export function inspectionReport(
       isRemedied && !isOnHost ? 'With --host-prefix, recover previews these remedies and applies them.' : null,
     ]),
     ...(file === null && isOnHost
-      ? nextCommand(isRemedied ? 'preview the remedies, and apply them' : 'go on', programOn(connection)(['recover']))
+      ? nextCommand(hasCluster ? purpose : `add --bootstrap-server to ${purpose}`, programOn(connection)(['recover']))
       : file === null
         ? nextCommand('write this to a file for the recovery', run(again))
         : [

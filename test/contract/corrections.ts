@@ -18,6 +18,12 @@ export const CORRECTIONS: readonly Correction[] = [
     reason: 'A broker exits when its only log directory goes offline.',
     matches: /^456514c2: an inspection with faults: .*: \$\.faults\.\*\.reaction=offline$/,
   },
+  {
+    reason:
+      'Without its metadata log, the only voter serves no log. `served` was optional, and is left out if unknown.',
+    matches:
+      /^456514c2: (an inspection|host options in a profile): \S+ inspect --log-dir \S*disks\/3 .*\.served:boolean$/,
+  },
 ]
 
 /**

@@ -32,6 +32,8 @@ export interface Incident {
   readonly readsControllers: boolean
   /** Whether the program has a shell on the brokers' hosts. Only then do `faults` exist, since nothing else shows them. */
   readonly reachesHosts?: boolean
+  /** See World. Absent: every second seed has them. */
+  readonly hasRecordedDirs?: boolean
   readonly faults?: readonly (Pick<Disk, 'broker' | 'path'> & NonNullable<Disk['fault']>)[]
   readonly hasProducers: boolean
   /** Whether they also write between any two requests of the program. */
@@ -154,7 +156,7 @@ export async function played(incident: Incident, world = new World(incident.scen
   world.story.push('history')
   for (const move of history) await world.play(move)
   world.reachesHosts = incident.reachesHosts === true
-  world.hasRecordedDirs = world.reachesHosts && seed % 2 === 1
+  world.hasRecordedDirs = world.reachesHosts && (incident.hasRecordedDirs ?? seed % 2 === 1)
   for (const { broker, path, ...fault } of world.reachesHosts ? (incident.faults ?? []) : []) {
     world.disksOf(broker, path)[0]!.fault = fault
   }

@@ -62,8 +62,10 @@ const RARE_WITH_HOSTS = {
 
 test.each(sampleOf(Object.entries(RARE_WITH_HOSTS)))('the steps recover an incident in which %s', async (_, seed) => {
   const incident = await incidentOf(seed)
-  const { failures, story } = await judge(incident, modelProgram)
-  expect([incident.reachesHosts, failures], story).toEqual([true, []])
+  for (const hasRecordedDirs of [true, false]) {
+    const { failures, story } = await judge({ ...incident, hasRecordedDirs }, modelProgram)
+    expect([incident.reachesHosts, failures], story).toEqual([true, []])
+  }
 })
 
 test.each([

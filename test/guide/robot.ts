@@ -115,6 +115,7 @@ class Robot {
       (this.incident.readsControllers && this.world.hasQuorum) || this.world.brokers.some(({ isUp }) => isUp)
     if (answers && this.mishaps.take('lostState', this.done.length)) {
       this.program.loseState()
+      this.world.hasRecordedDirs = false
       this.oracle.noteLostState()
     }
     const steps = await this.mishaps.around(this.done.length, () => this.program.steps())
@@ -169,7 +170,7 @@ class Robot {
 
   /**
    * Its host answers a question about a disk, except: whether empty logs were ever written, if nothing beside them
-   * shows the disk's age; whether a blank directory is the broker's, which the cluster may never have reported; and
+   * shows the disk's age; whether a blank directory is the broker's, if its directories were never recorded; and
    * what becomes of a directory that has failed without a fault.
    */
   #guardQuestion({ broker, question, logDir, title }: RobotStep): void {
@@ -191,7 +192,9 @@ class Robot {
       return replicas.some(isAtStake) && !replicas.some(isOld)
     })
     const isShown = {
-      down: hasRecords && !mayBeNew && !disks.some(({ isBlank }) => isBlank),
+      down: world.hasRecordedDirs
+        ? (hasRecords && !mayBeNew) || disks.every(({ isBlank }) => isBlank)
+        : hasRecords && !mayBeNew && !disks.some(({ isBlank }) => isBlank),
       directory: hasRecords && !mayBeNew && disks.some(({ fault }) => fault !== null),
       mount: hasRecords,
     }[question as string]

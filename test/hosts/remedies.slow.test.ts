@@ -53,9 +53,11 @@ describe.each(PREFIXES)('with %s on the host', (_, prefix) => {
     expect(await open()).toEqual(['start-1'])
     const after = await json('inspect', '--broker', '1')
     const logs = after.directories.flatMap((directory: { logs: object[] }) => directory.logs)
+    // Only the controllers know the id that a directory has lost, and they are not read here.
+    const left = ['noMeta', 'sameDirectoryId'].includes(code) ? [{ code: 'newDirectoryId' }] : []
     expect([after.faults, logs]).toMatchObject([
-      [],
-      [1, 2].map(() => ({ served: true, offsets: { logEndOffset: 90 } })),
+      left,
+      [1, 2].map(() => ({ ...(left.length === 0 && { served: true }), offsets: { logEndOffset: 90 } })),
     ])
     expect(Object.values(contentsOf(host))).toEqual(expect.arrayContaining(files))
 
@@ -73,9 +75,12 @@ test('all faults that do not exclude each other are remedied in one run', async 
     REMEDIED[name]!.make(disk)
   await run('recover')
   const { reason } = (await json('status')).steps.find(({ id }: { id: string }) => id === 'remedy-1')
-  expect(reason).toMatch(/^\S+-stray .*, so Kafka exits\. There are \d more faults\.$/)
+  expect(reason).toMatch(/^\S+quorum-state is damaged, so Kafka exits\..* There is 1 more fault\.$/)
   expect(reason.match(/broker-1:/g)).toHaveLength(3)
-  expect((await json('recover', '--yes')).stopped).toBe('byHand')
+  // Nothing proves that a stray without a topic id is of the present topic.
+  await run('recover', '--yes')
+  expect((await open())[0]).toBe('remedy-1-stray')
+  expect((await json('recover', '--yes', '--accept', 'unprovenRemedy')).stopped).toBe('byHand')
   expect([await open(), (await json('inspect', '--broker', '1')).faults]).toEqual([['start-1'], []])
 })
 
@@ -140,7 +145,9 @@ test('inspect without a cluster says what it could not check, and names a stray'
   const { disk } = await onHosts()
   REMEDIED['a stray']!.make(disk)
   const { stdout } = await runInProcess(['kafka-recovery', 'inspect', '--log-dir', disk.b])
-  expect(unwrapped(stdout)).toMatch(/serve NONE of them.*were not compared with the cluster.*rename the stray back/)
+  expect(unwrapped(stdout)).toMatch(
+    /NOT KNOWN.*were not compared with the cluster.*no metadata log.*rename the stray back/,
+  )
 })
 
 test('a remedy is not undone once the broker has run', async () => {

@@ -74,8 +74,10 @@ export function laterLog(
   const isFlushed = kindOfStop(view.snapshot, inspection, false).isFlushed === true
   const imported = disks.find((disk) => disk.broker === broker)?.inspectedAt
   const isEarlier = imported !== undefined && new Date(inspection.inspectedAt) < imported
-  for (const { state, log } of replicas.flatMap(({ state, current }) => current.map((log) => ({ state, log })))) {
-    if (log.offsets === null || log.damage.length > 0) continue
+  for (const { state, current } of replicas) {
+    // Of two folders with one name, the shorter may be an old copy beside the replica.
+    const [log] = current.toSorted((a, b) => (b.offsets?.logEndOffset ?? 0) - (a.offsets?.logEndOffset ?? 0))
+    if (log?.offsets == null || log.damage.length > 0) continue
     const { logEndOffset, latestEpoch } = log.offsets
     const name = partitionName(state)
     const isLater = (epoch: number | undefined): boolean => epoch !== undefined && epoch > (latestEpoch ?? -1)

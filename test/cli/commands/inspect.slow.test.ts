@@ -1,6 +1,7 @@
 import {
   appendFileSync,
   existsSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -29,6 +30,7 @@ import {
   parseInspection,
 } from '../../../src/salvage/inspection/inspection.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
+import { writeMetadataLog } from '../../hosts/metadata-log.js'
 import { bin } from '../harness.js'
 import { contextOf, runInProcess } from '../in-process.js'
 import { played, unwrapped } from '../played.js'
@@ -69,6 +71,8 @@ async function incident() {
 describe('inspect', () => {
   test('prints each log and the next command, and writes a file only its owner can read', async () => {
     const { disk, file } = await incident()
+    mkdirSync(join(disk, '__cluster_metadata-0'))
+    writeMetadataLog({ a: disk, b: disk, log: 'orders-0' })
     const { stdout } = await offline('inspect', '--log-dir', disk)
     expect(unwrapped(stdout)).toMatch(/^Broker 3 has 2 logs, no damage found.* orders-0 0 1,190 1,180 .* 0@0 5@1000 /)
     expect(unwrapped(stdout)).toMatch(/next: .* inspect --log-dir \S+ --output broker-3.json$/)
