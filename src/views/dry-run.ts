@@ -1,6 +1,6 @@
 import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
 import { type Phase, type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
-import { STEP_CODES } from '../assessment/steps/step.js'
+import { STEP_CODES, type Step } from '../assessment/steps/step.js'
 import { ANSWERS, partitionsText } from '../assessment/steps/text.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
@@ -19,6 +19,8 @@ export interface Confirmable {
   readonly summary: Document
   readonly details: Document
 }
+
+const UNREAD_DISKS = 'This assumes that the disks have no fault. The look at them can add remedies and saves.'
 
 /** The whole path, with the reason of each step and the leader of each partition. */
 export function dryRunView({ dryRun, onHosts }: PathPreview): Confirmable {
@@ -63,6 +65,7 @@ export function dryRunView({ dryRun, onHosts }: PathPreview): Confirmable {
       ...sentences(
         [
           isOpen ? 'This assumes that undeclared disks are intact, and none of them is mounted.' : null,
+          steps.some(({ step }) => isLook(step.action)) ? UNREAD_DISKS : null,
           isCutShort ? 'The later steps and their losses are unknown until the controllers have a quorum.' : null,
         ],
         'unknown',
@@ -75,6 +78,10 @@ export function dryRunView({ dryRun, onHosts }: PathPreview): Confirmable {
   }
 }
 
+function isLook(action: Step['action']): boolean {
+  return action.kind === 'inspect' && action.look !== undefined
+}
+
 /** Why a path that truncates no known offset may still truncate many. Null: its leaders and their logs are known. */
 function undecidedText({ steps, totals }: DryRun): string | null {
   const actions = steps.map(({ step }) => step.action)
@@ -82,6 +89,7 @@ function undecidedText({ steps, totals }: DryRun): string | null {
   const difference = differing === 0 ? '' : `; the logs that were read differ by ${offsetsText(differing)}`
   if (actions.some((action) => action.kind === 'declare' && action.question in ANSWERS))
     return `not known until the disks are declared${difference}`
+  if (actions.some(isLook)) return `not known until the disks are read${difference}`
   const hasUnreadLeader = ({ recovers, leader, unknownOn }: PartitionEffect): boolean =>
     recovers && (leader === null || unknownOn.includes(leader))
   const isOpen =

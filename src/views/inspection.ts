@@ -132,12 +132,14 @@ export function inspectionReport(
     ...directories.flatMap((directory) => directorySection(directory, all)),
     { line: '' },
     ...sentences([
-      isRemedied && !isOnHost ? 'With --host-prefix, recover previews these remedies and applies them.' : null,
+      isRemedied && !isOnHost
+        ? 'To preview these remedies and apply them, run recover here with --bootstrap-server, --host-prefix env and --server-properties.'
+        : null,
     ]),
     ...(file === null && isOnHost
       ? nextCommand(hasCluster ? purpose : `add --bootstrap-server to ${purpose}`, programOn(connection)(['recover']))
       : file === null
-        ? nextCommand('write this to a file for the recovery', run(again))
+        ? nextCommand('for a recovery that does not reach this host, write this to a file', run(again))
         : [
             { sentence: `Wrote ${file}. It holds only while broker ${broker} stays stopped.` },
             ...nextCommand(where, run(['incident', 'import', file])),
@@ -150,8 +152,9 @@ function directorySection(directory: InspectedDirectory, all: boolean): Document
   const epoch = cleanShutdown?.brokerEpoch == null ? '' : ` in broker epoch ${cleanShutdown.brokerEpoch}`
   const shutdown = cleanShutdown === null ? 'No clean shutdown' : `Clean shutdown${epoch}`
   const bytes = logs.reduce((sum, { offsets }) => sum + (offsets?.sizeBytes ?? 0), 0)
+  // In a directory that does not come online, no log is served.
   const isNotable = ({ damage, role, served }: InspectedLog): boolean =>
-    damage.length > 0 || role !== 'current' || served === false
+    damage.length > 0 || role !== 'current' || (served === false && directory.online === true)
   const listed = listsEach(logs.length, all) ? logs : logs.filter(isNotable).slice(0, EXAMPLES)
   const remarks = [
     ...logs.flatMap(({ damage }) => damage.map((text) => `damage: ${text}`)),

@@ -51,7 +51,7 @@ function remedySummary({ findings, changes, asides }: RemedyPlan): Document {
       findings.flatMap(({ cost, paths }) => (cost === null ? [] : `${basename(paths[0] ?? '')}: ${cost}`)),
     ),
     ...sentences([
-      `${counted(changes.length, 'change')}. Nothing is deleted, and undo-remedy reverses them until the broker starts.${kept}`,
+      `${counted(changes.length, 'change')}. Nothing is deleted, and undo-remedy reverses the remedy until the broker starts.${kept}`,
     ]),
   ]
 }

@@ -20,7 +20,7 @@ export const CORRECTIONS: readonly Correction[] = [
   },
   {
     reason:
-      'Without its metadata log, the only voter serves no log. `served` was optional, and is left out if unknown.',
+      'Directories without a metadata log may be those of an only voter, which then serves nothing. So the optional `served` is left out.',
     matches:
       /^456514c2: (an inspection|host options in a profile): \S+ inspect --log-dir \S*disks\/3 .*\.served:boolean$/,
   },

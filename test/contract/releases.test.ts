@@ -95,7 +95,10 @@ describe.each(RELEASES)('release %s', (release) => {
         )
         expect.soft(breaks, `${step.line}\n${stderr}`).toEqual([])
         const values = Object.fromEntries(Object.keys(step.values).map((path) => [path, valueAt(document, path)]))
-        expect.soft(values, step.line).toMatchObject(step.values)
+        // A key that is gone has no value to compare. Unless it is corrected, it has failed above.
+        const gone = differences.flatMap((found) => /\.(\w+):\w+$/.exec(found)?.[1] ?? [])
+        const recorded = JSON.stringify(step.values, (key, value) => (gone.includes(key) ? undefined : value))
+        expect.soft(values, step.line).toMatchObject(JSON.parse(recorded))
       }
       expect(stage.cluster()).toEqual(story.cluster)
       expect(stage.segments()).toEqual(story.segments ?? {})

@@ -58,6 +58,7 @@ const RARE_WITH_HOSTS = {
   'a disk that is declared emptied has taken records since': 1982,
   'an emptied follower of an unwritten partition is looked at twice': 1165,
   'a follower of an unwritten partition has lost one of two directories': 1740,
+  'a topic id is missing beside a blank directory': 416,
 }
 
 test.each(sampleOf(Object.entries(RARE_WITH_HOSTS)))('the steps recover an incident in which %s', async (_, seed) => {

@@ -91,7 +91,9 @@ export function remedyFaults(world: World): Draft[] {
         }),
       )
     const next = drafts.find(({ action }) => !world.settled.has(stepKey(action)))
-    return next ?? (faults.some(hidesLog) ? fixFirst(world, host) : null) ?? []
+    // An open question about the disks comes before work by hand: its answer may let a step do that work.
+    const isAnswered = host.disks.pending.length > 0
+    return next ?? (isAnswered && faults.some(hidesLog) ? fixFirst(world, host) : null) ?? []
   })
 }
 

@@ -26,12 +26,15 @@ interface InspectOptions extends JsonOption, ConnectionOptions {
   readonly all?: boolean
 }
 
+const WHAT_TO_READ =
+  "give --broker ID with --server-properties and --host-prefix, which is env on the broker's own host; or --log-dir DIR for each directory"
+
 /** Damage and faults are findings and no failure: with exit 0 the inspection is complete. */
 export const inspect: CommandHandler<InspectOptions> = async (context, options) => {
   const { output, interruption } = context
   const { logDir, broker } = options
   const paths = logDir ?? (broker === undefined ? [] : [hostPath(broker)])
-  if (paths.length === 0) throw new CliError(EXIT.usage, 'give --log-dir DIR, or --broker ID with --host-prefix')
+  if (paths.length === 0) throw new CliError(EXIT.usage, WHAT_TO_READ)
   const isPiped = options.output === STANDARD_STREAM
   const file = isPiped ? null : (options.output ?? null)
   if (file !== null) await checkNewFile(file)

@@ -94,7 +94,9 @@ function refuseUnfit(assessment: Assessment, inspection: Inspection, source: str
   if (clusterId === null && found.every(({ current }) => current.length === 0))
     throw refusal('holds no log of a partition of this cluster')
   if (!assessment.view.isLive && found.length === 0 && logsOf(inspection).length > 0) {
-    throw refusal('holds no log of a partition in the record')
+    throw refusal(
+      'holds no log of a partition that was seen before the outage. With --host-prefix, recover reads the disks itself',
+    )
   }
   const foreign = inspection.faults?.find(({ code }) => code === 'otherCluster' || code === 'otherNode')
   if (foreign !== undefined) throw refusal(`has a directory of another broker or cluster, ${foreign.directory}`)

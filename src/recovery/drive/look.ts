@@ -93,7 +93,7 @@ export async function look(
   const kept = doubt === null ? faults : faults.map(withoutRemedy)
   const text = hasLogs
     ? joined.text
-    : `${subject} ${verdictText(state, doubt, examined)}. ${isAsked ? '' : causesText(faults)}`
+    : `${subject} ${verdictText(state, doubt, examined)}${isAsked || faults.length === 0 ? '.' : `, and are not sound: ${causesText(faults)}`}`
   return {
     isDone: true,
     text: text.trim(),

@@ -23,7 +23,7 @@ export const METADATA_CHECKS = {
   noMetadata: {
     reactions: inKraft('unrecognised'),
     is: 'has no metadata log, nor has any other directory that was read',
-    byHand: `If metadata.log.dir is a separate directory, name it too. If ${METADATA_FOLDER} is lost on the only controller, do not start it: Kafka would set every log aside, or delete it.`,
+    byHand: `If metadata.log.dir is a separate directory, add it with --log-dir: other faults may show only then. If ${METADATA_FOLDER} is lost on the only controller, do not start it: Kafka would set every log aside, or delete it.`,
     find(dir, scene) {
       const isUnseen =
         dir === scene.dirs[0] && scene.metadataDir === undefined && scene.layout?.config?.metadataDir == null

@@ -143,7 +143,7 @@ export const SEGMENT_CHECKS = {
   },
   misnamedFile: {
     reactions: everywhere('exits'),
-    is: 'ends like a file of a segment, and is not named by an offset',
+    is: 'has the extension of a segment or an index, but its name is no offset',
     phrase: /NumberFormatException: For input string/,
     remedy: MOVE,
     risk: 'It may hold records that no segment of the log has.',
