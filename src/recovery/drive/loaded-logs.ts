@@ -10,7 +10,7 @@ import {
   type Inspection,
   logDirsOf,
 } from '../../salvage/inspection/inspection.js'
-import { foldersOf, withoutSuffix } from '../../salvage/log-dir/folder-names.js'
+import { CHECK_AFTER_RENAME, foldersOf, withoutSuffix } from '../../salvage/log-dir/folder-names.js'
 import { replicaLogOn, upTo } from '../../salvage/log-dir/stored-log.js'
 
 /** An inspected folder, with its directory. */
@@ -127,7 +127,7 @@ function unloadedFolders({ state, current, rejected, aside }: Replica, isRecreat
     ),
     ...aside.map((log) =>
       isRecreated && log.role === 'stray'
-        ? `Kafka does not load a stray. Its records are still in ${log.path}${size(log)}; to use it, rename it to ${partitionName(state)}`
+        ? `Kafka does not load a stray. Its records are still in ${log.path}${size(log)}; to use it, rename it to ${partitionName(state)}. ${CHECK_AFTER_RENAME}`
         : `it has a -${log.role} folder, ${log.path}: save that with salvage take --log-dir`,
     ),
     ...(isRecreated && rejected.length + aside.length === 0 ? ['no log directory has its folder'] : []),

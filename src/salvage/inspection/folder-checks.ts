@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Reaction } from '../../incident/start-faults.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { parseFolder } from '../log-dir/folder-names.js'
+import { CHECK_AFTER_RENAME, parseFolder } from '../log-dir/folder-names.js'
 import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
 import {
   aside,
@@ -39,7 +39,7 @@ import type { DirFacts, LogFacts } from './start-facts.js'
 const WRITE_TOPIC_ID = `Write the topic's id into it, as "version: 0" and "topic_id: ID".`
 const FIND_TOPIC_ID = `Write the id that kafka-topics --describe shows into the file, as "version: 0" and "topic_id: ID". With connection options, inspect looks it up.`
 const OLD_TOPIC = 'If the topic was deleted and created again, this is a log of the old one, and its records return.'
-const RENAME_BACK = 'Move the empty log of that partition out, if there is one, and rename this folder back.'
+const RENAME_BACK = `Move the empty log of that partition out, if there is one, and rename this folder back. ${CHECK_AFTER_RENAME}`
 
 /** Which folder Kafka takes for a replica, and what becomes of the others. */
 export const FOLDER_CHECKS = {
@@ -175,8 +175,7 @@ export const FOLDER_CHECKS = {
   otherStray: {
     reactions: everywhere('starts'),
     is: 'holds records that Kafka has set aside, and does not serve',
-    byHand:
-      "If they are not of a deleted topic or a moved replica, move the new empty folder out, rename the stray back, and see that its partition.metadata has the topic's id.",
+    byHand: `If they are not of a deleted topic or a moved replica, move the new empty folder out, rename the stray back, and see that its partition.metadata has the topic's id. ${CHECK_AFTER_RENAME}`,
     find: eachLog((log, scene) => {
       if (log.role !== 'stray' || endOf(log) === 0 || !mayBeAssigned(log, scene)) return false
       const isReplaced = namesakesOf(log, scene).some(holdsRecords)

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { HELD_META, HOLDING_LINE, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
 import { everywhere, type Hit, provenIf, type Remedy, rewrite, type StartCheck, when } from './check.js'
-import { clusterOf, hasPresentId, holdsRecords, isCountedOn, mayBeAssigned, type Scene } from './scene.js'
+import { clusterOf, hasPresentId, hasWholeId, holdsRecords, isCountedOn, mayBeAssigned, type Scene } from './scene.js'
 import type { DirFacts, LogFacts } from './start-facts.js'
 
 const NEW_ID =
@@ -142,7 +142,9 @@ function ownership(dir: DirFacts, scene: Scene): 'proven' | 'possible' | 'none' 
   const logs = dir.logs.filter(({ role }) => role === 'current')
   const own = logs.filter((log) => isOwnReplica(log, scene))
   if (own.length === 0) {
-    const isUnknown = logs.length === 0 || (!scene.hasAllPartitions && logs.some((log) => mayBeAssigned(log, scene)))
+    const mayBeOwn = (log: LogFacts): boolean =>
+      mayBeAssigned(log, scene) && !(scene.hasAllPartitions && hasWholeId(log, scene))
+    const isUnknown = logs.length === 0 || logs.some(mayBeOwn)
     return isUnknown && scene.dirs.some((other) => isWhole(other) && other.meta?.broker === scene.broker)
       ? 'possible'
       : 'none'

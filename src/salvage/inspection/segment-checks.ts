@@ -95,11 +95,16 @@ export const SEGMENT_CHECKS = {
     reactions: everywhere('unknown'),
     is: 'does not fit its segment',
     remedy: "Move it out with the segment's offset index, and Kafka rebuilds them.",
-    find: eachFlaw((flaw, path, log) =>
-      flaw.unsoundIndexes.flatMap((name, index) =>
-        when(flaw.rest === 'none', join(log.path, name), { changes: index === 0 ? rebuildIndexes(flaw, path) : [] }),
-      ),
-    ),
+    find: eachFlaw((flaw, path, log) => {
+      // Kafka never closes a stray or a log that it is about to delete, so their time indexes stay padded with zeros.
+      // That matters only once such a folder is renamed back, and the next look then finds it.
+      const isLeftOpen = log.role === 'stray' || log.role === 'delete'
+      const names = flaw.unsoundIndexes.filter((name) => !(isLeftOpen && isTimeIndex(name)))
+      return names.flatMap((name, index) => {
+        const remedy = { changes: index === 0 ? rebuildIndexes(flaw, path) : [] }
+        return when(flaw.rest === 'none', join(log.path, name), remedy, isTimeIndex(name) ? 'destroys' : undefined)
+      })
+    }),
   },
   damagedSegment: {
     reactions: everywhere('destroys'),
@@ -191,6 +196,10 @@ function foldersIn({
   if (metadata === null) return ofLogs
   const oddFiles = metadata.oddFiles.filter((file) => !isRenamedSegment(file))
   return [...ofLogs, { oddFiles, isSound: metadata.damage === null, isServed: true }]
+}
+
+function isTimeIndex(name: string): boolean {
+  return name.endsWith('.timeindex')
 }
 
 function isRenamedSegment({ name, info, segment }: OddFile): boolean {

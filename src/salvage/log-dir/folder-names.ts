@@ -38,3 +38,7 @@ export function foldersOf(
     .filter(({ length }) => length === MAX_NAME_LENGTH)
   return [...new Set([...(folders.get(name) ?? []), ...longest])]
 }
+
+/** Kafka does not close a log that it has set aside, and the padding of its time index dates it to 1970. */
+export const CHECK_AFTER_RENAME =
+  'Inspect the disk again before the start: retention can delete a renamed log that still has its old indexes.'

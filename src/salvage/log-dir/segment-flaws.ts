@@ -111,7 +111,7 @@ async function checkSegment(placed: Placed, { names }: LogFiles, isCompacted: bo
   const isWhole = ending?.from === 0 && ending.rest === 'none'
   let walk = ending !== null && (isWhole || (!isAllowed && isNormal(ending))) ? ending : await walkWhole(name)
   if (walk === null) return unread
-  const unsound = recovery === 'none' ? await unsoundIndexes(name, names, walk.endOffset, next) : []
+  const unsound = recovery === 'none' ? await unsoundIndexes(name, names, walk.endOffset) : []
   // Kafka reads the whole segment to rebuild an index, and truncates it at any damage.
   if (unsound.length > 0 && walk.from > 0) walk = (await walkWhole(name)) ?? walk
   const { from, intactBytes, endOffset, rest, showsCompaction } = walk

@@ -80,15 +80,14 @@ export async function confirms(file: DiskFile, { offset, position }: IndexEntry,
 
 /**
  * The names of a segment's index files that do not fit its batches. Kafka trusts each one that it finds: it takes the
- * log end from the last entry of the offset index, and the age of a closed segment from that of the time index. So a
- * time index of zeros dates a segment to 1970, and retention deletes it.
- * @param names the files of the log. `endOffset`: after its intact batches. `next`: the next segment's base offset.
+ * log end from the last entry of the offset index, and the age of a segment from that of the time index. So a time
+ * index that ends with zeros dates a segment to 1970, and retention deletes it, even if it is the active one.
+ * @param names the files of the log. `endOffset`: after its intact batches.
  */
 export async function unsoundIndexes(
   { files, path, baseOffset }: { readonly files: Files; readonly path: string; readonly baseOffset: number },
   names: ReadonlySet<string>,
   endOffset: number,
-  next: number | undefined,
 ): Promise<string[]> {
   const isHeld = (offset: number): boolean => offset >= baseOffset && offset < endOffset
   const checks: Readonly<Record<string, (file: DiskFile) => Promise<boolean>>> = {
@@ -103,8 +102,7 @@ export async function unsoundIndexes(
     },
     async '.timeindex'(file) {
       const last = await lastEntry(file, TIME_ENTRY_BYTES)
-      if (last !== null) return isHeld(baseOffset + last.readInt32BE(8))
-      return file.size === 0 || (next === undefined && file.size % TIME_ENTRY_BYTES === 0)
+      return last === null ? file.size === 0 : isHeld(baseOffset + last.readInt32BE(8))
     },
     async '.txnindex'(file) {
       for (let at = 0; at + ABORT_BYTES <= file.size; at += ABORT_BYTES) {

@@ -99,7 +99,7 @@ describe('a broker that does not start', () => {
     }
     truncateSync(join(disk.b, disk.log, 'leader-epoch-checkpoint'))
     expect((await inspected(robot)).faults).toMatchObject([{ code: 'noEpochs', reaction: 'starts' }])
-    expect(await robot.succeed('recover', '--yes')).toContain('Made 1 change')
+    expect(await robot.succeed('recover', '--yes')).toContain('Made 2 changes')
     await expectRecords()
   })
 

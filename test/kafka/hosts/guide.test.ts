@@ -41,9 +41,11 @@ describe('with ssh to the hosts, no question about a disk is asked', () => {
     ]
     for (const name of faults) REMEDIED[name]!.make(disk)
     execFileSync('chown', ['-R', '0:0', disk.b])
-    await robot.succeed('recover', '--yes')
+    // With its only topic id and its epochs damaged too, nothing proves whose directory it is, or where the log starts.
+    expect((await robot.run('recover', '--yes')).stdout).toContain('--accept unprovenRemedy')
+    await robot.succeed('recover', '--yes', '--accept', 'unprovenRemedy,deletedRecords')
     await expectRecords()
-    expect(await kindsDone(robot)).toEqual(['inspect', 'inspect', 'remedy', 'start'])
+    expect([...new Set(await kindsDone(robot))]).toEqual(['inspect', 'remedy', 'start'])
   })
 
   test('the last leader has lost its tail: every acknowledged record keeps its offset', async () => {

@@ -31,6 +31,13 @@ const firstDir = ({ setup }: Damage) => realLogDirs(setup)[0]!
 const lastDir = ({ setup }: Damage) => realLogDirs(setup).at(-1)!
 const zero = (damage: Damage, path: string) => damage.rewrite(path, 'zero', (bytes) => bytes.fill(0))
 
+/** Leaves one segment, with the time index of a log that Kafka has not closed. */
+function leaveOpen(damage: Damage): string[] {
+  const index = filesOf(damage, 'reborn-0', '.timeindex').at(-1)!
+  const older = filesOf(damage, 'reborn-0', '').filter((path) => basename(path) < basename(index).slice(0, 20))
+  return [...older.map((path) => damage.remove(path)), damage.append(index, 'zeros', Buffer.alloc(1_200))]
+}
+
 /** The two controls without a fault, and the inputs on which a release did harm or promised too much. */
 export const NAMED_CASES: Readonly<Record<string, NamedCase>> = {
   'healthy-clean': { stop: 'clean', make: () => [] },
@@ -92,6 +99,17 @@ export const NAMED_CASES: Readonly<Record<string, NamedCase>> = {
   'copied-segment': {
     stop: 'clean',
     make: (damage) => [damage.copy(lastSegment(damage), lastSegment(damage).replace(/\.log$/, ' - Copy.log'))],
+  },
+  'stray-left-open': {
+    stop: 'clean',
+    make(damage) {
+      const path = folder(damage, 'reborn-0')
+      return [...leaveOpen(damage), damage.rename(path, `${path}${FUTURE.replace('future', 'stray')}`)]
+    },
+  },
+  'padded-time-index': {
+    stop: 'clean',
+    make: leaveOpen,
   },
   unmounted: { stop: 'clean', make: (damage) => [damage.rename(lastDir(damage), `${lastDir(damage)}.unmounted`)] },
   'unknown-topic-id': {

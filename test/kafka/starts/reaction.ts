@@ -21,7 +21,7 @@ export interface Reaction {
   readonly errors: readonly string[]
 }
 
-/** A view with a problem counts once it has stayed the same for this long, since no event says that it is final. ms */
+/** A view counts once it has stayed the same for this long, and retention has run: no event says that it is final. ms */
 const STEADY_MS = 250
 /** The same for problems that a healthy broker also has while it takes up its partitions. ms */
 const PATIENT_MS = 2_500
@@ -37,7 +37,7 @@ function steadyMs({ setup }: Stand, { alive, offlineDirs, partitions }: View): n
   if (mayPass && (offlineDirs.length === 0 || problems.includes('error 6'))) return PATIENT_MS
   // The leader has to get its turn at deleting remote segments.
   if (setup.isTiered) return 5 * REMOTE_TASK_MS
-  return problems.length > 0 || offlineDirs.length > 0 ? STEADY_MS : 0
+  return STEADY_MS
 }
 
 /** Null: the broker has exited after all. */

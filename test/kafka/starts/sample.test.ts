@@ -17,6 +17,8 @@ const SAMPLE: Readonly<Record<string, readonly string[]>> = {
     'offsets-go-back',
     'zero-tail',
     'copied-segment',
+    'stray-left-open',
+    'padded-time-index',
     '1',
     '2',
   ],

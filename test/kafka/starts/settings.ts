@@ -26,6 +26,10 @@ const QUICK: Settings = {
   'num.io.threads': '2',
   'log.index.size.max.bytes': '4096',
   'log.index.interval.bytes': '300',
+  // No record is this old, but a damaged time index can say so. Before 3.8, the first check comes only after 30 s.
+  'log.retention.ms': String(10 * 365 * 86_400_000),
+  'log.initial.task.delay.ms': '0',
+  'log.retention.check.interval.ms': '100',
   'log.cleaner.dedupe.buffer.size': '2097152',
   'log.cleaner.backoff.ms': '200',
   'replica.high.watermark.checkpoint.interval.ms': '200',
@@ -46,8 +50,6 @@ function tiered(root: string): Settings {
     'rlmm.config.remote.log.metadata.consumer.fetch.max.wait.ms': '20',
     'remote.fetch.max.wait.ms': '3000',
     'remote.log.manager.task.interval.ms': String(REMOTE_TASK_MS),
-    'log.initial.task.delay.ms': '0',
-    'log.retention.check.interval.ms': '300',
   }
 }
 

@@ -49,6 +49,15 @@ describe.each(LINES)('healthy disks of %s', (line) => {
     const { start, faults, logs } = await judged({ line, b })
     expect([start, faults, logs]).toMatchObject(['starts', [], [{ served: true, damage: [] }]])
   })
+
+  test.each(['delete', 'stray'])('have no fault with a -%s folder that Kafka has left open', async (suffix) => {
+    const folder = `old-0${SUFFIX}-${suffix}`
+    const padded = { [fileAt(20, '.index', folder)]: zeros(80), [fileAt(20, '.timeindex', folder)]: zeros(120) }
+    expect(await judged({ line, b: { ...logFiles(folder, OTHER_ID), ...padded } })).toMatchObject({
+      start: 'starts',
+      faults: [],
+    })
+  })
 })
 
 describe('leader epochs', () => {
@@ -182,6 +191,12 @@ describe('meta.properties', () => {
       'noMeta: exits: unprovenRemedy',
     ],
     [
+      'is only offered where the topic ids are damaged too',
+      { b: { ...missing, [ID]: zeros() } },
+      'exits',
+      'noMeta: exits: unprovenRemedy',
+    ],
+    [
       'is refused where none is its replica',
       { b: missing, state: { replicas: [2, 3], ...FOLLOWER } },
       'exits',
@@ -303,7 +318,6 @@ describe('a segment', () => {
     ),
     ...[
       ['.index', Buffer.alloc(16, 3)],
-      ['.timeindex', zeros(24)],
       ['.txnindex', zeros(34)],
     ].map(
       ([suffix, bytes]): Row => [
@@ -311,6 +325,14 @@ describe('a segment', () => {
         { b: { [fileAt(10, suffix as string)]: bytes as Buffer } },
         'unknown',
         'damagedIndex: unknown: automatic',
+      ],
+    ),
+    ...[10, 20].map(
+      (base): Row => [
+        `whose time index ends with zeros would expire (segment ${base})`,
+        { b: { [fileAt(base, '.timeindex')]: zeros(24) } },
+        'unknown',
+        'damagedIndex: destroys: automatic',
       ],
     ),
     [
