@@ -111,7 +111,7 @@ export const FOLDER_CHECKS = {
     reactions: everywhere('destroys'),
     is: 'is the only folder with records of its partition, and has a suffix that lets Kafka delete it',
     remedy: RENAME_BACK,
-    risk: 'A move between directories may not have finished, so this log may lack the newest records.',
+    risk: 'A -future folder may be an unfinished move, which lacks the newest records. A -delete folder may have been deleted on purpose.',
     find: eachLog(
       (log, scene) =>
         (log.role === 'future' || log.role === 'delete') &&

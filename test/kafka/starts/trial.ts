@@ -110,8 +110,9 @@ export class Trial {
     const { others } = written.images[stop]
     const observe = async () => {
       const reaction = await reactionTo(stand, own, others)
-      if (reaction.start !== 'hangs' || options.isFresh) return reaction
-      // The cause of a hang may be a lock that a killed thread held.
+      const isDoubtful = reaction.start === 'hangs' || reaction.errors.some((line) => line.includes('OutOfMemoryError'))
+      if (!isDoubtful || options.isFresh) return reaction
+      // The cause may be a lock or the heap of a node that was killed in this JVM.
       await stand.replaceJvm()
       return reactionTo(stand, own, others)
     }
