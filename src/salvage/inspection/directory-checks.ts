@@ -57,9 +57,12 @@ export const DIRECTORY_CHECKS = {
     risk: (_, { user }) =>
       `The files do not show which user the broker runs as. If it is not ${user.uid}, the broker cannot use them afterwards.`,
     isMetFirst: true,
-    find({ path: dir, denied }, { user: { uid, gid, isCertain } }) {
+    find({ path: dir, denied, isScanned }, { user: { uid, gid, isCertain } }) {
       // Kafka opens its lock and the segments at once, and the other files when it first needs them.
-      const isMetAtOnce = denied.some(({ path, name }) => path === dir || /^(\.lock|\d{20}\.log)$/.test(name))
+      // It may never write to a directory that holds only the metadata log.
+      const isMetAtOnce = denied.some(
+        ({ path, name }) => (path === dir && isScanned) || /^(\.lock|\d{20}\.log)$/.test(name),
+      )
       return denied.flatMap(({ path, info, needs }) => {
         const before = { uid: info.uid, gid: info.gid, mode: info.mode }
         const owner = { uid, gid, mode: info.mode | (needs << 6) }
@@ -101,6 +104,12 @@ export const DIRECTORY_CHECKS = {
     remedy: MOVE,
     cost: 'Kafka writes it again; the start, replication or compaction may take longer once.',
     find: (dir) => checkpointHits(dir, false, {}),
+  },
+  cachedIndex: {
+    reactions: everywhere('unknown'),
+    is: 'is not an intact index of a remote segment',
+    remedy: 'Move it out: Kafka fetches the indexes from remote storage again.',
+    find: ({ oddCachedIndexes }) => oddCachedIndexes.map((path) => ({ path, remedy: { changes: [aside(path)] } })),
   },
   leftover: {
     reactions: everywhere('starts'),

@@ -7,6 +7,7 @@ import { parseFolder } from '../log-dir/folder-names.js'
 import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { type Identity, META_PROPERTIES, metaIn } from '../log-dir/mounted-log-dir.js'
+import { isSoundCachedIndex } from '../log-dir/segment-index.js'
 import type { InspectedDirectory, InspectedLog, Inspection } from './inspection.js'
 import { isWholeSnapshot, METADATA_FOLDER, type MetadataLog, QUORUM_STATE, readMetadataLog } from './metadata-log.js'
 import { type User, userOf } from './node.js'
@@ -68,6 +69,8 @@ export interface DirFacts {
   readonly denied: readonly (Entry & { readonly needs: number })[]
   readonly metadata: MetadataFacts | null
   readonly isBootstrapDamaged: boolean
+  /** The paths in remote-log-index-cache that Kafka may fail to load. */
+  readonly oddCachedIndexes: readonly string[]
   readonly space: Space
   readonly device: number
   /** Whether its parent is on another file system, as that of a volume's root is. */
@@ -133,7 +136,7 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
       : !config.isMetadataApart || config.metadataDir !== path
   const isUsed = (entry: Entry): boolean =>
     [METADATA_FOLDER, META_PROPERTIES, BOOTSTRAP_FILE, '.lock'].includes(entry.name) ||
-    (isScanned && (isLogFolder(entry) || CHECKPOINT.test(entry.name)))
+    (isScanned && (isLogFolder(entry) || CHECKPOINT.test(entry.name) || entry.name === REMOTE_INDEX_CACHE))
   const denied = [deniedTo(user, [{ path, name: '', info }, ...entries.filter(isUsed)])]
   const inside = async (folder: string): Promise<Entry[]> => {
     const found = await entriesIn(files, join(path, folder))
@@ -159,8 +162,13 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
     ({ name, info }) =>
       isScanned && info.kind === 'directory' && name !== REMOTE_INDEX_CACHE && parseFolder(name) === null,
   )
+  const readCache = async (): Promise<string[]> => {
+    const cached = await inside(REMOTE_INDEX_CACHE)
+    const areSound = await forEachIn(path, cached, (entry) => isSoundCachedIndex(files, entry.path), stop)
+    return cached.filter((_, index) => !areSound[index]).map((entry) => entry.path)
+  }
   // On a host, what is asked for at the same time shares its commands.
-  const [parent, meta, metaText = null, logFacts, folders, metadata, isBootstrapWhole] = await Promise.all([
+  const [parent, meta, metaText = null, logFacts, folders, metadata, isBootstrapWhole, oddCached] = await Promise.all([
     files.stat(dirname(realPath)).catch(unusable),
     metaIn(files, path),
     textIn(files, entries, META_PROPERTIES),
@@ -168,6 +176,7 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
     forEachIn(path, foreign, async (entry) => ({ ...entry, names: await files.list(entry.path).catch(unusable) })),
     has(METADATA_FOLDER) ? inside(METADATA_FOLDER).then((found) => readMetadata(reading, path, found)) : null,
     !has(BOOTSTRAP_FILE) || isWholeSnapshot(files, join(path, BOOTSTRAP_FILE)),
+    isScanned && has(REMOTE_INDEX_CACHE) ? readCache() : [],
   ])
   return {
     path,
@@ -182,6 +191,7 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
     checkpoints,
     metadata,
     isBootstrapDamaged: !isBootstrapWhole,
+    oddCachedIndexes: oddCached,
     denied: denied.flat().sort((a, b) => (a.path < b.path ? -1 : 1)),
     space,
     device: info.device,

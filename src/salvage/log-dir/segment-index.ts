@@ -122,6 +122,20 @@ export async function unsoundIndexes(
 }
 
 /**
+ * Whether Kafka can load this file of remote-log-index-cache. It parses each name there and checks each index, and
+ * exits at the first that fails. It deletes unfinished files unread.
+ */
+export async function isSoundCachedIndex(files: Files, path: string): Promise<boolean> {
+  if (/\.(tmp|deleted)$/.test(path)) return true
+  const kind = /\/\d+_[\w-]{22}\.(index|timeindex|txnindex)$/.exec(path)?.[1]
+  if (kind === undefined) return false
+  const entryBytes = kind === 'index' ? OFFSET_ENTRY_BYTES : kind === 'timeindex' ? TIME_ENTRY_BYTES : ABORT_BYTES
+  const isWhole = async (file: DiskFile): Promise<boolean> =>
+    file.size === 0 || (await lastEntry(file, entryBytes)) !== null
+  return (await DiskFile.use(files, path, isWhole, PAGE_BYTES).catch(unusable)) === true
+}
+
+/**
  * The number of the last entry that points into the segment, or -1. Entries are spread evenly over a segment, so
  * interpolation mostly finds the page at once. Every third probe bisects, which bounds the search where they are not.
  */

@@ -16,7 +16,7 @@ export const BROKER_OWNER = IS_ROOT
 
 const OPTIONS = [
   '-Xms400m',
-  '-Xmx900m',
+  '-Xmx1500m',
   '-XX:+UseSerialGC',
   '-XX:TieredStopAtLevel=1',
   '-XX:-UsePerfData',

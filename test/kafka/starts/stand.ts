@@ -22,7 +22,7 @@ const START_MS = 12_000
 /** The first start in a JVM loads all classes. ms */
 const COLD_START_MS = 40_000
 /** Each kill leaks some descriptors and memory. */
-const KILLS_PER_JVM = 150
+const KILLS_PER_JVM = 60
 
 /** The cluster of one setup: its folder, its ports and the JVM that runs its nodes. */
 export class Stand {

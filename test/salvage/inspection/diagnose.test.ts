@@ -422,6 +422,19 @@ describe('a foreign folder', () => {
   ])
 })
 
+describe('the cache of remote indexes', () => {
+  const cached = (name: string, bytes: Buffer | string): Case => ({ b: { [`remote-log-index-cache/${name}`]: bytes } })
+  const name = `14_${OTHER_ID}`
+  const damaged = ['unknown', 'cachedIndex: unknown: automatic'] as const
+  judge([
+    ['is no fault with a whole index', cached(`${name}.index`, Buffer.alloc(16, 1)), 'starts'],
+    ['is no fault with an unfinished file', cached(`${name}.index.tmp`, 'x'), 'starts'],
+    ['loses a file with another name', cached(`${name} - Copy.index`, ''), ...damaged],
+    ['loses an index that is cut', cached(`${name}.timeindex`, Buffer.alloc(20, 1)), ...damaged],
+    ['loses an index of zeros', cached(`${name}.txnindex`, zeros(34)), ...damaged],
+  ])
+})
+
 describe.runIf(process.getuid?.() === 0)('the owner', () => {
   const chown = (uid: number, ...paths: string[]) => execFileSync('chown', ['-R', `${uid}:${uid}`, ...paths])
   const a = logFiles('u-0', OTHER_ID)
@@ -429,6 +442,25 @@ describe.runIf(process.getuid?.() === 0)('the owner', () => {
 
   test('of the other logs gets a directory of root', async () => {
     expect(await faultsOf((first) => chown(999, first))).toEqual(['denied: offline: automatic'])
+  })
+
+  test('of the cache of remote indexes is checked too', async () => {
+    const prepare = (first: string, second: string) => {
+      chown(999, first, second)
+      chown(0, join(second, 'remote-log-index-cache'))
+    }
+    const { faults } = await judged({ b: { [`remote-log-index-cache/0_${OTHER_ID}.txnindex`]: '' }, prepare })
+    expect(faults).toEqual(['denied: unknown: automatic'])
+  })
+
+  test('of a separate metadata directory may not matter', async () => {
+    const prepare = (first: string, second: string) => {
+      chown(999, first, second)
+      execFileSync('chown', ['0:0', first])
+    }
+    expect((await judged({ config: { isMetadataApart: true }, prepare })).faults).toEqual([
+      'denied: unknown: automatic',
+    ])
   })
 
   test('is asked for where two users own directories', async () => {
