@@ -134,12 +134,14 @@ function judged(hit: Hit, { reactions }: StartCheck, dir: DirFacts, scene: Scene
 }
 
 /** What becomes of a broker if this directory fails while it starts. */
-function reactionToFailure(dir: DirFacts, { layout, dirs, metadataDir, line }: Scene): Reaction {
+function reactionToFailure(dir: DirFacts, { layout, dirs, metadataDir, line, role }: Scene): Reaction {
   // A broker halts without the directory of its metadata log, and without its last log directory.
   const isOnlyDir = layout?.logDirs.length === dirs.filter(({ isScanned }) => !isScanned).length + 1
   if (isOnlyDir || (dir === metadataDir && line !== 'zookeeper')) return 'exits'
   // In ZooKeeper mode 3.9 goes on without the directory and 2.8 exits, and the disks do not tell the two apart.
-  return line === 'zookeeper' ? 'unknown' : 'offline'
+  if (line === 'zookeeper') return 'unknown'
+  // A combined node of 3.9 that was killed then refuses the partitions of its other directories too.
+  return role !== 'broker' && !dir.isCleanShutdown ? 'unknown' : 'offline'
 }
 
 /** No remedy writes to a read-only mount, or moves a directory that a setting names, or a folder above one. */

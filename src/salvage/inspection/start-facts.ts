@@ -59,6 +59,7 @@ export interface DirFacts {
   readonly metaText: string | null
   /** False: it is only the directory of the metadata log, and Kafka looks for no partition in it. */
   readonly isScanned: boolean
+  readonly isCleanShutdown: boolean
   readonly logs: readonly LogFacts[]
   /** partitionName of the logs that its checkpoint lists, and that have no folder here. */
   readonly missingLogs: readonly string[]
@@ -185,6 +186,7 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
     meta,
     metaText,
     isScanned,
+    isCleanShutdown: directory.cleanShutdown !== null,
     logs: logFacts,
     missingLogs: directory.missingLogs ?? [],
     foreign: folders,

@@ -71,6 +71,12 @@ describe('leader epochs', () => {
       'unknown',
       'epochCheckpoint: unknown: automatic',
     ],
+    [
+      'that are damaged may cost a combined node all of its logs after a kill',
+      { b: { ...KILLED, [EPOCHS]: zeros() }, config: { isController: true, voters: 3 } },
+      'unknown',
+      'epochCheckpoint: unknown: automatic',
+    ],
     ['that are missing are written too', { b: { [EPOCHS]: null } }, 'starts', 'noEpochs: starts: automatic'],
     ...[zeros(), '', null, '0\n1\n5 0'].map(
       (text): Row => [
