@@ -1,4 +1,4 @@
-import { basename } from 'node:path'
+import { basename, join } from 'node:path'
 import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { isLogFolder } from '../log-dir/entries.js'
@@ -20,6 +20,8 @@ import type { DirFacts, LogFacts } from './start-facts.js'
 
 /** Kafka needs room for checkpoints and for the metadata log before it serves anything. */
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
+
+const LOG_START = 'log-start-offset-checkpoint'
 
 /** The file system of a log directory, and the entries beside its logs. */
 export const DIRECTORY_CHECKS = {
@@ -97,6 +99,18 @@ export const DIRECTORY_CHECKS = {
       return checkpointHits(dir, true, isAtRisk ? { accept: 'deletedRecords' } : {})
     },
   },
+  noLogStart: {
+    reactions: everywhere('unknown'),
+    is: 'is missing or empty, and records that DeleteRecords had removed are still in a segment',
+    byHand: ({ logs }) => {
+      const starts = logs.filter(beginsWithinSegment).map((log) => `${partitionName(log)} below ${log.firstEpochStart}`)
+      return `They reappear at the start: ${starts.slice(0, 3).join(', ')}${starts.length > 3 ? ' and more' : ''}. Go on without this step, and delete them again with kafka-delete-records before consumers read them.`
+    },
+    find({ path, checkpoints, logs, isScanned }) {
+      const isLost = checkpoints.every(({ name, state }) => name !== LOG_START || state === 'empty')
+      return when(isScanned && isLost && logs.some(beginsWithinSegment), join(path, LOG_START), null)
+    },
+  },
   checkpoint: {
     reactions: everywhere('offline'),
     is: 'is damaged',
@@ -132,6 +146,15 @@ function moveForeign(
   const mayBeLog = scene.missingLogs.length > 0 && names?.some((one) => one.endsWith('.log')) === true
   if (info.device !== dir.device || names?.includes(META_PROPERTIES) === true || mayBeLog) return null
   return names?.length === 0 ? { changes } : ifRecordsMayMove(dir, provenIf(name === 'lost+found', changes))
+}
+
+/** Kafka moves the first leader epoch with the log start, so that file still shows a deletion. */
+function beginsWithinSegment(log: LogFacts): boolean {
+  return (
+    holdsRecords(log) &&
+    log.offsets?.sizeBytes !== 0 &&
+    (log.firstEpochStart ?? 0) > (log.offsets?.firstSegmentOffset ?? 0)
+  )
 }
 
 function checkpointHits({ checkpoints, logs }: DirFacts, isOfLogStart: boolean, risk: Omit<Remedy, 'changes'>): Hit[] {

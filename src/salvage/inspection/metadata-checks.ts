@@ -43,7 +43,8 @@ export const METADATA_CHECKS = {
     }),
   },
   quorumState: {
-    reactions: inKraft('exits'),
+    // 3.6 discards a file that it cannot parse.
+    reactions: { kraft: 'exits', earlyKraft: 'unknown', zookeeper: null },
     is: 'is damaged',
     phrase: /Error while reading the Quorum status/,
     remedy: MOVE,

@@ -1,4 +1,4 @@
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import type { Reaction } from '../../incident/start-faults.js'
 import { epochsText } from '../log-dir/checkpoints.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
@@ -88,20 +88,20 @@ export const SEGMENT_CHECKS = {
     find: eachFlaw((flaw, path) => {
       if (!endsAsAfterCrash(flaw) || flaw.recovery !== 'none') return []
       const exits = flaw.rest === 'zeros' && flaw.restBytes > HEADER_BYTES && flaw.unsoundIndexes.length === 0
-      return when(true, path, { changes: rebuildIndexes(flaw, path) }, exits ? 'exits' : undefined)
+      return when(true, path, { changes: rebuildIndexes(path) }, exits ? 'exits' : undefined)
     }),
   },
   damagedIndex: {
     reactions: everywhere('unknown'),
     is: 'does not fit its segment',
-    remedy: "Move it out with the segment's offset index, and Kafka rebuilds them.",
+    remedy: "Move the segment's offset index out, and Kafka rebuilds all of its indexes.",
     find: eachFlaw((flaw, path, log) => {
       // Kafka never closes a stray or a log that it is about to delete, so their time indexes stay padded with zeros.
       // That matters only once such a folder is renamed back, and the next look then finds it.
       const isLeftOpen = log.role === 'stray' || log.role === 'delete'
       const names = flaw.unsoundIndexes.filter((name) => !(isLeftOpen && isTimeIndex(name)))
       return names.flatMap((name, index) => {
-        const remedy = { changes: index === 0 ? rebuildIndexes(flaw, path) : [] }
+        const remedy = { changes: index === 0 ? rebuildIndexes(path) : [] }
         return when(flaw.rest === 'none', join(log.path, name), remedy, isTimeIndex(name) ? 'destroys' : undefined)
       })
     }),
@@ -219,10 +219,8 @@ function endsAsAfterCrash({ rest, leavesGap }: SegmentFlaw): boolean {
 }
 
 /** Kafka recovers a segment that has no offset index, and writes all of its indexes again. It loses no intact batch here. */
-function rebuildIndexes({ unsoundIndexes }: SegmentFlaw, segment: string): Change[] {
-  const index = segment.replace(/log$/, 'index')
-  const others = unsoundIndexes.filter((name) => name !== basename(index))
-  return [index, ...others.map((name) => join(index, '..', name))].map(aside)
+function rebuildIndexes(segment: string): Change[] {
+  return [aside(segment.replace(/log$/, 'index'))]
 }
 
 /** Null: another check has this flaw, or Kafka removes only bytes that are no batch. */

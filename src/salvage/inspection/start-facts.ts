@@ -152,7 +152,7 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
         state: checkpointState(await textIn(files, entries, entry.name), OFFSET_ENTRY),
       })),
   )
-  const isLogStartLost = checkpoints.some(({ name, state }) => name.startsWith('log-start') && state !== 'sound')
+  const isLogStartLost = !checkpoints.some(({ name, state }) => name.startsWith('log-start') && state === 'sound')
   const readLog = async (log: InspectedLog): Promise<LogFacts> => {
     // The inspection has read the two small files of each log, and they are read again only where more is at stake.
     const isPlain = log.role === 'current' && log.offsets !== null && log.warnings.length === 0

@@ -403,6 +403,11 @@ describe('the metadata log', () => {
     const { faults } = await judged({ a, config: { isController: true, voters: null }, state: null })
     expect(faults).toEqual([`quorumState: exits: ${remedy}`])
   })
+
+  test('may be started on with a damaged quorum state before 3.7', async () => {
+    const { faults } = await judged({ line: 'earlyKraft', a: { '__cluster_metadata-0/quorum-state': zeros() } })
+    expect(faults).toEqual(['quorumState: unknown: automatic'])
+  })
 })
 
 describe('a foreign folder', () => {
@@ -426,6 +431,23 @@ describe('a foreign folder', () => {
       'starts',
     ],
   ])
+})
+
+describe('a log-start checkpoint that is lost', () => {
+  judge(
+    [null, ''].flatMap((text): Row[] => {
+      const lost = { 'log-start-offset-checkpoint': text }
+      return [
+        [`is no fault if nothing was deleted (${JSON.stringify(text)})`, { b: lost }, 'starts'],
+        [
+          `holds the start if deleted records would reappear (${JSON.stringify(text)})`,
+          { b: { ...lost, [EPOCHS]: checkpoint('5 4') } },
+          'unknown',
+          'noLogStart: unknown: no remedy',
+        ],
+      ]
+    }),
+  )
 })
 
 describe('the cache of remote indexes', () => {
