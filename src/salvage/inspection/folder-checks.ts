@@ -36,7 +36,7 @@ import {
 } from './scene.js'
 import type { DirFacts, LogFacts } from './start-facts.js'
 
-const WRITE_TOPIC_ID = `Write the topic's id into it, as "version: 0" and "topic_id: ID".`
+const WRITE_TOPIC_ID = `Write the topic's id into it, as "version: 0" and "topic_id: ID". In ZooKeeper mode, only move it out.`
 const FIND_TOPIC_ID = `Write the id that kafka-topics --describe shows into the file, as "version: 0" and "topic_id: ID". With connection options, inspect looks it up.`
 const OLD_TOPIC = 'If the topic was deleted and created again, this is a log of the old one, and its records return.'
 const RENAME_BACK = `Move the empty log of that partition out, if there is one, and rename this folder back. ${CHECK_AFTER_RENAME}`
@@ -257,7 +257,10 @@ function writeTopicId(log: LogFacts, scene: Scene): Remedy | null {
   const isAllRead = scene.layout === null || scene.dirs.length >= scene.layout.logDirs.length
   const isOnly = isAllRead && namesakesOf(log, scene).length === 1
   const fitsEpochs = (log.offsets?.latestEpoch ?? 0) <= (state?.leaderEpoch ?? -1)
-  const changes = rewrite(join(log.path, TOPIC_ID_FILE), topicIdText(topicId), log.idText !== null, scene)
+  const path = join(log.path, TOPIC_ID_FILE)
+  // In ZooKeeper mode, Kafka writes the present id into a missing file by itself.
+  const changes =
+    scene.line === 'zookeeper' ? [aside(path)] : rewrite(path, topicIdText(topicId), log.idText !== null, scene)
   return provenIf(isEmpty(log) || (isCountedOn(log, scene) && isOnly && fitsEpochs), changes)
 }
 

@@ -433,6 +433,11 @@ describe('a foreign folder', () => {
   ])
 })
 
+test('a damaged topic id is only moved out in ZooKeeper mode', async () => {
+  const { findings } = await judged({ line: 'zookeeper', b: { [ID]: '' } })
+  expect(findings).toMatchObject([{ code: 'damagedTopicId', changes: [{ kind: 'aside' }] }])
+})
+
 describe('a log-start checkpoint that is lost', () => {
   judge(
     [null, ''].flatMap((text): Row[] => {
