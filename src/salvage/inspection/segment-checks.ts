@@ -161,7 +161,8 @@ export const SEGMENT_CHECKS = {
             const isSegment = /\.log(\.|$)/.test(name) && info.size > 0
             const isCopy = (segment?.size ?? -1) >= info.size && folder.isSound
             const remedy = provenIf(!isSegment || isCopy, [aside(path)])
-            const mayParse = /^[+-]?\d+\./.test(name) || info.kind !== 'file'
+            // Versions differ in whether they parse the name of a temporary file.
+            const mayParse = /^[+-]?\d+\.|\.(swap|cleaned)$/.test(name) || info.kind !== 'file'
             return when(
               true,
               path,

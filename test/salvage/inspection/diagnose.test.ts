@@ -342,6 +342,12 @@ describe('a segment', () => {
       ],
     ),
     [
+      'with the suffix of a temporary file may be passed over',
+      { b: { [`${EPOCHS}.swap`]: 'x' } },
+      'unknown',
+      'misnamedFile: unknown: automatic',
+    ],
+    [
       'of another distribution is named, and stays',
       { b: { [fileAt(0, '.tierstate')]: 'x' } },
       'unknown',
