@@ -70,6 +70,12 @@ export function propertiesOf(setup: Setup, id: 1 | 2, root: string, ports: Ports
     }),
     ...(id === 1 && metadataDir !== null && { 'metadata.log.dir': join(root, metadataDir) }),
     ...(isTiered && tiered(root)),
+    // The witness would wait a minute at its stop, for a metadata topic that broker 1 has.
+    ...(isTiered &&
+      id === 2 && {
+        'rlmm.config.remote.log.metadata.common.client.default.api.timeout.ms': '3000',
+        'rlmm.config.remote.log.metadata.common.client.request.timeout.ms': '2000',
+      }),
   }
   const controller = { id: voter, host: '127.0.0.1', port: ports.controller }
   return brokerProperties({ id, port, logDirs, controller, config })
