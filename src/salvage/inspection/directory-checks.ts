@@ -1,6 +1,7 @@
 import { basename, join } from 'node:path'
 import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../lib/text/bytes.js'
+import { isDamagedCheckpoint, LOG_START_CHECKPOINT } from '../log-dir/checkpoints.js'
 import { isLogFolder } from '../log-dir/entries.js'
 import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { isDraft } from '../remedy/changes.js'
@@ -20,8 +21,6 @@ import type { DirFacts, LogFacts } from './start-facts.js'
 
 /** Kafka needs room for checkpoints and for the metadata log before it serves anything. */
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
-
-const LOG_START = 'log-start-offset-checkpoint'
 
 /** The file system of a log directory, and the entries beside its logs. */
 export const DIRECTORY_CHECKS = {
@@ -107,8 +106,8 @@ export const DIRECTORY_CHECKS = {
       return `They reappear at the start: ${starts.slice(0, 3).join(', ')}${starts.length > 3 ? ' and more' : ''}. Go on without this step, and delete them again with kafka-delete-records before consumers read them.`
     },
     find({ path, checkpoints, logs, isScanned }) {
-      const isLost = checkpoints.every(({ name, state }) => name !== LOG_START || state === 'empty')
-      return when(isScanned && isLost && logs.some(beginsWithinSegment), join(path, LOG_START), null)
+      const isLost = checkpoints.every(({ name, state }) => name !== LOG_START_CHECKPOINT || state === 'empty')
+      return when(isScanned && isLost && logs.some(beginsWithinSegment), join(path, LOG_START_CHECKPOINT), null)
     },
   },
   checkpoint: {
@@ -159,9 +158,7 @@ function beginsWithinSegment(log: LogFacts): boolean {
 
 function checkpointHits({ checkpoints, logs }: DirFacts, isOfLogStart: boolean, risk: Omit<Remedy, 'changes'>): Hit[] {
   return checkpoints
-    .filter(
-      ({ name, state }) => name.startsWith('log-start') === isOfLogStart && state !== 'sound' && state !== 'empty',
-    )
+    .filter(({ name, state }) => (name === LOG_START_CHECKPOINT) === isOfLogStart && isDamagedCheckpoint(state))
     .flatMap(({ path, name, state }) => {
       // Kafka reads the high watermarks only once it has a replica in the directory.
       const isReadAtOnce = !name.startsWith('replication') || logs.length > 0

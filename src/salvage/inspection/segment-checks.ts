@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import type { Reaction } from '../../incident/start-faults.js'
-import { epochsText } from '../log-dir/checkpoints.js'
+import { epochsText, isDamagedCheckpoint, LOG_START_CHECKPOINT } from '../log-dir/checkpoints.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import type { SegmentFlaw } from '../log-dir/segment-flaws.js'
 import { type Change, isDraft } from '../remedy/changes.js'
@@ -265,9 +265,7 @@ function hasRemoteEpochs(log: LogFacts, scene: Scene): boolean | null {
 
 /** A lost log start has to be settled first: the first epoch is the evidence for it, and must not be our own. */
 function mayWriteEpochs(log: LogFacts, scene: Scene, { checkpoints }: DirFacts): boolean {
-  const isStartLost = checkpoints.some(
-    ({ name, state }) => name.startsWith('log-start') && state !== 'sound' && state !== 'empty',
-  )
+  const isStartLost = checkpoints.some(({ name, state }) => name === LOG_START_CHECKPOINT && isDamagedCheckpoint(state))
   return hasRemoteEpochs(log, scene) !== true && !(isStartLost && holdsRecords(log))
 }
 

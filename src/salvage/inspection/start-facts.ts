@@ -1,7 +1,14 @@
 import { dirname, join } from 'node:path'
 import { type Files, type Ownership, readEnd, type Space, unusable } from '../files/files.js'
 import type { Layout } from '../files/layout.js'
-import { type CheckpointState, checkpointState, EPOCH_ENTRY, entriesOf, OFFSET_ENTRY } from '../log-dir/checkpoints.js'
+import {
+  type CheckpointState,
+  checkpointState,
+  EPOCH_ENTRY,
+  entriesOf,
+  LOG_START_CHECKPOINT,
+  OFFSET_ENTRY,
+} from '../log-dir/checkpoints.js'
 import { CHECKPOINT, type Entry, entriesIn, forEachIn, isLogFolder } from '../log-dir/entries.js'
 import { parseFolder } from '../log-dir/folder-names.js'
 import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
@@ -152,7 +159,7 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
         state: checkpointState(await textIn(files, entries, entry.name), OFFSET_ENTRY),
       })),
   )
-  const isLogStartLost = !checkpoints.some(({ name, state }) => name.startsWith('log-start') && state === 'sound')
+  const isLogStartLost = !checkpoints.some(({ name, state }) => name === LOG_START_CHECKPOINT && state === 'sound')
   const readLog = async (log: InspectedLog): Promise<LogFacts> => {
     // The inspection has read the two small files of each log, and they are read again only where more is at stake.
     const isPlain = log.role === 'current' && log.offsets !== null && log.warnings.length === 0

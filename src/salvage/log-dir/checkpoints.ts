@@ -71,3 +71,10 @@ function ignored(path: string, problem: string, warn: Warn): never[] {
   warn(`${path} ${problem}: the segments are not checked against it`)
   return []
 }
+
+export const LOG_START_CHECKPOINT = 'log-start-offset-checkpoint'
+
+/** Kafka reads an empty file as one without entries. */
+export function isDamagedCheckpoint(state: CheckpointState): boolean {
+  return state !== 'sound' && state !== 'empty'
+}
