@@ -1,13 +1,11 @@
 import { record } from '../../incident/incident-stores.js'
 import type { Endpoint } from '../../kafka/config/endpoint.js'
+import { UNNAMED_NODE } from '../../salvage/files/hosts.js'
 import { readMetadataLog } from '../../salvage/inspection/metadata-log.js'
 import { roleOf } from '../../salvage/inspection/node.js'
 import { isInUse } from '../../salvage/log-dir/broker-lock.js'
 import { metaIn } from '../../salvage/log-dir/mounted-log-dir.js'
 import type { RecordPorts } from './read-assessment.js'
-
-/** Stands for the node until its disks name it. */
-const UNNAMED = 0
 
 /**
  * Opens an incident for a cluster that has never answered, from the disks behind its one address. With other voters,
@@ -19,7 +17,7 @@ export async function recordOnlyNode(ports: RecordPorts, { host, port }: Endpoin
   const { hosts, servers } = ports
   if (hosts?.settings == null || JSON.stringify(hosts.settings).includes('{broker}')) return null
   const disks = hosts.disks(() => host)
-  const { logDirs, config } = await disks.layoutOf(UNNAMED)
+  const { logDirs, config } = await disks.layoutOf(UNNAMED_NODE)
   if (config?.isController !== true || (await Promise.all(logDirs.map((dir) => isInUse(disks, dir)))).includes(true))
     return null
   const meta = (await Promise.all(logDirs.map((dir) => metaIn(disks, dir)))).find((found) => found?.clusterId != null)

@@ -4,10 +4,11 @@ import type { HostSettings } from '../../kafka/config/host-settings.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
-import { type Files, HostError, unusable } from './files.js'
-import { configIn, type Layout, readLayout } from './layout.js'
+import { isControllerLock } from './controller-only.js'
+import { type Files, HostError } from './files.js'
+import { type Layout, layoutOf, type NodeSettings, readSettings } from './layout.js'
 import { localFiles } from './local-files.js'
-import { pathWord, Shell } from './shell.js'
+import { Shell } from './shell.js'
 import { FILE_FUNCTIONS, shellFiles } from './shell-files.js'
 
 /**
@@ -16,11 +17,15 @@ import { FILE_FUNCTIONS, shellFiles } from './shell-files.js'
  */
 export interface Disks extends Files {
   layoutOf(broker: number): Promise<Layout>
+  settingsOf(broker: number): Promise<NodeSettings>
   /** The shell on a broker's host, for scripts that only read. */
   shellOf(broker: number): Shell
   /** The same for those that write. @throws RefusedError if nothing may be changed */
   writerOf(broker: number): Shell
 }
+
+/** Stands for the node at an address until its settings or its disks name it. No node has so high an id. */
+export const UNNAMED_NODE = 2 ** 31
 
 interface Connection {
   readonly shell: Shell
@@ -46,10 +51,10 @@ export class Hosts {
   /** @param addressOf the host name of a broker. Null: it is not known. */
   disks(addressOf: (broker: number) => string | null = () => null): Disks {
     const used = new Map<number, Connection>()
-    const layouts = new Map<number, Promise<Layout>>()
-    const settingsOf = (broker: number): HostSettings => this.#filled(broker, addressOf(broker))
+    const nodes = new Map<number, Promise<NodeSettings>>()
+    const accessTo = (broker: number): HostSettings => this.#filled(broker, addressOf(broker))
     const connectionTo = (broker: number): Connection => {
-      const connection = used.get(broker) ?? this.#connect(broker, settingsOf(broker))
+      const connection = used.get(broker) ?? this.#connect(broker, accessTo(broker))
       used.set(broker, connection)
       return connection
     }
@@ -67,16 +72,17 @@ export class Hosts {
       async isLocked(path) {
         const broker = parseHostPath(path)?.broker
         if (!(await routed((files, own) => files.isLocked(own))(path))) return false
-        return broker === undefined || !(await isControllerLock(disks, broker, settingsOf(broker), path))
+        return broker === undefined || !(await isControllerLock(disks.shellOf(broker), disks.settingsOf(broker), path))
       },
       async realPath(path) {
         const [remote, real] = [parseHostPath(path), await routed((files, own) => files.realPath(own))(path)]
         return remote === null ? real : hostPath(remote.broker, real)
       },
-      layoutOf(broker) {
-        const layout = layouts.get(broker) ?? readLayout(disks, broker, settingsOf(broker))
-        layouts.set(broker, layout)
-        return layout
+      layoutOf: async (broker) => layoutOf(broker, await disks.settingsOf(broker), accessTo(broker)),
+      settingsOf(broker) {
+        const settings = nodes.get(broker) ?? readSettings(disks, broker, accessTo(broker))
+        nodes.set(broker, settings)
+        return settings
       },
       shellOf: (broker) => connectionTo(broker).shell,
       writerOf: (broker) => {
@@ -119,16 +125,3 @@ export class Hosts {
 
 /** This machine alone. */
 export const localDisks: Disks = new Hosts().disks()
-
-/**
- * Whether the node is set up as a controller only, and the lock's holder has no segment open but of the metadata log.
- * The combined process may still be shutting down after the file was edited. False if no holder is seen.
- */
-async function isControllerLock(disks: Disks, broker: number, settings: HostSettings, lock: string): Promise<boolean> {
-  if (settings.serverProperties === undefined) return false
-  const config = await configIn(disks, hostPath(broker, settings.serverProperties)).catch(unusable)
-  if (config?.get('process.roles')?.trim() !== 'controller') return false
-  const holders = `for f in /proc/[0-9]*/fd/*; do [ ! $f -ef ${pathWord(lock)} ] || ls -l \${f%/*}; done`
-  const open = String((await disks.shellOf(broker).run(holders)).output)
-  return open.includes('/.lock') && !/(?<!\/__cluster_metadata-0)\/\d{20}\.log/.test(open)
-}

@@ -39,11 +39,25 @@ export interface NodeConfig {
 /** Kafka's own default of log.dir. */
 const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
 
+/** What a node starts with. The values include passwords, so they are never stored or printed. */
+export interface NodeSettings {
+  /** Its server.properties, as `hostPath` gives it. Null: none is known. */
+  readonly file: string | null
+  /** Those of the file, and on top of them those of its command line. */
+  readonly values: ReadonlyMap<string, string>
+  /** The keys that its command line sets with --override, so that a change of the file does not reach them. */
+  readonly overridden: readonly string[]
+}
+
 /** @throws InputFileError in one line */
-export async function readLayout(files: Files, broker: number, settings: HostSettings): Promise<Layout> {
-  const { serverProperties, hostLogDirs, serverLog } = settings
-  const file = serverProperties === undefined ? null : hostPath(broker, serverProperties)
-  const config = file === null ? new Map<string, string>() : await configIn(files, file)
+export async function readSettings(files: Files, broker: number, settings: HostSettings): Promise<NodeSettings> {
+  const file = settings.serverProperties === undefined ? null : hostPath(broker, settings.serverProperties)
+  return { file, values: file === null ? new Map() : await configIn(files, file), overridden: [] }
+}
+
+/** @throws InputFileError in one line */
+export function layoutOf(broker: number, { file, values: config }: NodeSettings, settings: HostSettings): Layout {
+  const { hostLogDirs, serverLog } = settings
   const placed = (path: string): string => {
     if (path.startsWith('/') && !path.includes('${')) return hostPath(broker, resolve(path))
     throw new InputFileError(`${file}: its log directory ${path} is no absolute path; give --host-log-dirs`)
@@ -73,12 +87,13 @@ export async function readLayout(files: Files, broker: number, settings: HostSet
   }
 }
 
-function listOf(text = ''): string[] {
+/** The items of a setting that is a comma-separated list. */
+export function listOf(text = ''): string[] {
   return text.split(',').flatMap((item) => item.trim() || [])
 }
 
 /** The file holds passwords, so no message quotes it. */
-export async function configIn(files: Files, file: string): Promise<ReadonlyMap<string, string>> {
+async function configIn(files: Files, file: string): Promise<ReadonlyMap<string, string>> {
   const bytes = await readEnd(files, file).catch(errorCode)
   if (bytes === null) throw new InputFileError(`${file}: no such file; correct --server-properties`)
   if (typeof bytes === 'string') throw unreadable(file, bytes)
