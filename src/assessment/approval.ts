@@ -32,6 +32,8 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
       return action.moves.map((move) => `${partitionName(move)} ${move.to.join()}`)
     case 'fix':
       return [`${broker}`]
+    case 'restoreQuorum':
+      return [`${broker}`, ...(action.start?.stops ?? []).map((id) => `stop ${id}`)]
     case 'disableUnclean':
       return [...action.topics]
     case 'save':

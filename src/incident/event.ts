@@ -1,5 +1,5 @@
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
-import type { Broker, ClusterSnapshot, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
+import type { ClusterSnapshot, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import type { Examined } from './detectors/alarms.js'
 import type { Declaration } from './detectors/declarations.js'
@@ -94,8 +94,6 @@ export type IncidentEvent = { readonly at: Date } & (
   | ({ readonly type: 'hostRead' } & HostRead)
   /** The broker's disks were changed, so no look at its host holds. */
   | { readonly type: 'hostChanged'; readonly broker: number }
-  /** The only node of a cluster that does not answer was found by its disks. */
-  | { readonly type: 'nodeFound'; readonly broker: Broker; readonly servers: readonly string[] }
   | { readonly type: 'diskGivenUp'; readonly broker: number }
   | { readonly type: 'copyNamed'; readonly target: Omit<CopyTarget, 'phase'> }
   /** Recorded before a copy, or its undo, changes these logs of a stopped broker. */

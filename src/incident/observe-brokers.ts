@@ -1,3 +1,4 @@
+import { brokersToFence } from '../kafka/cluster/nodes.js'
 import { findPartition } from '../kafka/cluster/partition-map.js'
 import {
   type BrokerState,
@@ -10,7 +11,7 @@ import { afterTargetsStarted } from './copies.js'
 import type { AlarmCode } from './detectors/alarm.js'
 import type { Declaration } from './detectors/declarations.js'
 import { declaredBrokers } from './detectors/declarations.js'
-import { hasNoQuorum, observeNodes } from './observe-nodes.js'
+import { hasNoQuorum, observeNodes, startedVoters } from './observe-nodes.js'
 import type { Reading } from './reading.js'
 import { type FailedDir, type Incident, isSameDir, isUntruncated, type Progress, type TimelineEntry } from './record.js'
 
@@ -58,6 +59,7 @@ export function observeBrokers({ remembered, progress }: Incident, view: Reading
   const newlyFailed = failedDirs.filter((dir) => !progress.failedDirs.some((known) => isSameDir(known, dir)))
   const entries: TimelineEntry[] = [
     ...(finished === null ? [] : [{ at, text: finished.title, step: { ...finished, result: 'done' as const } }]),
+    ...startedVoters(progress, snapshot).map((step) => ({ at, text: step.title, step })),
     ...snapshot.brokers.flatMap(({ id, state }) => {
       const before = progress.brokers.find((broker) => broker.id === id)?.state ?? 'up'
       const isNews = view.isLive && id !== finished?.broker && isCountedOn(before) !== isCountedOn(state)
@@ -73,7 +75,7 @@ export function observeBrokers({ remembered, progress }: Incident, view: Reading
     remembered: declarations.length === 0 ? remembered : { ...remembered, declarations },
     progress: {
       ...afterTargetsStarted(progress, new Set([...started, ...ranUnseen])),
-      brokers: view.isLive ? withKnownAddresses(snapshot, progress) : progress.brokers,
+      brokers: view.isLive || snapshot.nodes !== undefined ? withKnownAddresses(snapshot, progress) : progress.brokers,
       failedDirs,
       disks,
       ...(progress.looks && { looks: progress.looks.filter(({ broker }) => !ranUnseen.includes(broker)) }),
@@ -86,9 +88,9 @@ export function observeBrokers({ remembered, progress }: Incident, view: Reading
   }
 }
 
-/** The offline partitions that the broker led last; null while no broker answers. */
+/** The offline partitions that the broker led last; null while the metadata does not show them. */
 export function ledLastBy(broker: number, { snapshot, isLive }: Reading): Declaration['lastLed'] {
-  if (!isLive) return null
+  if (!isLive || brokersToFence(snapshot.nodes).length > 0) return null
   return snapshot.partitions
     .filter((state) => state.leader === null && lastLeader(state) === broker)
     .map(({ topic, partition, leaderEpoch }) => ({ topic, partition, leaderEpoch }))

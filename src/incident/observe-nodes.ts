@@ -1,7 +1,7 @@
 import { type ClusterSnapshot, isCountedOn } from '../kafka/cluster/snapshot.js'
 import type { AdvisedNodes } from './event.js'
 import type { Reading } from './reading.js'
-import type { Hold, Progress, Voter } from './record.js'
+import type { Hold, Progress, TimelineEntry, Voter } from './record.js'
 
 type Nodes = Pick<Progress, 'voters' | 'holds'>
 
@@ -71,4 +71,17 @@ export function advisedNodes({ voters, holds = [] }: Progress, { toHold, control
     ...(voters === undefined ? {} : { voters: voters.map(asked) }),
     ...(holds.length + added.length === 0 ? {} : { holds: [...kept, ...added] }),
   }
+}
+
+/** The steps that were begun to start a voter, and whose effect the view shows for the first time. */
+export function startedVoters(
+  { timeline }: Progress,
+  { nodes, quorum }: ClusterSnapshot,
+): NonNullable<TimelineEntry['step']>[] {
+  const running =
+    nodes?.filter(({ process }) => process === 'controller') ?? quorum?.voters.filter(({ caughtUp }) => caughtUp) ?? []
+  return running.flatMap(({ id }) => {
+    const last = timeline.findLast(({ step }) => step?.kind === 'restoreQuorum' && step.broker === id)?.step
+    return last?.result === 'begun' ? { ...last, result: 'done' as const } : []
+  })
 }

@@ -9,7 +9,7 @@ import type { DirectoryReading } from './directories.js'
 /** What is known of a cluster at one moment. The steps follow from this and the incident record alone. */
 export interface Reading {
   readonly snapshot: ClusterSnapshot
-  /** False: no broker answers, and the snapshot is what the incident record remembers, with every broker down. */
+  /** False: every broker is down and no metadata can be read. The snapshot has only the partitions that the record remembers. */
   readonly isLive: boolean
   /** By partitionName: the logs of all offline partitions, and of the watched or suspect ones that have a leader. */
   readonly logs: ReadonlyMap<string, PartitionEvidence>

@@ -153,6 +153,7 @@ const look = z.object({
   logDir: z.string().nullable(),
   faults: z.array(startFaultSchema),
   via: z.string().nullable(),
+  isProvisional: z.literal(true).exactOptional(),
   at: date,
 } satisfies Fields<HostRead>)
 

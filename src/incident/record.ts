@@ -88,6 +88,8 @@ export interface HostRead {
   readonly faults: readonly StartFault[]
   /** `Hosts.key` of the settings that reached it. Null: the faults are known from a mount, an inspection or an undo. */
   readonly via: string | null
+  /** It was made before a quorum had fenced the brokers, and so only for the faults. */
+  readonly isProvisional?: true
   readonly at: Date
 }
 

@@ -90,12 +90,6 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return { remembered, progress: withHostRead(progress, event) }
     case 'hostChanged':
       return withProgress({ looks: (progress.looks ?? []).filter(({ broker }) => broker !== event.broker) })
-    case 'nodeFound': {
-      const opened = begun(incident, event.at).progress
-      const others = opened.brokers.filter(({ id }) => id !== event.broker.id)
-      const servers = [...new Set([...opened.servers, ...event.servers])].sort()
-      return { remembered, progress: { ...opened, finishedAt: null, servers, brokers: [event.broker, ...others] } }
-    }
     case 'diskSaved': {
       const partitions = changed(progress, event.partitions, (watched) =>
         withoutUnknown(watched, event.broker, progress),
@@ -179,11 +173,18 @@ function begun(incident: Incident, at: Date): Incident {
 export function* observing(incident: Incident, { view, servers, at }: EventOf<'observed'>): Generator<void, Incident> {
   const before = begun(incident, at)
   const withBrokers = withoutOutdatedReads(before, observeBrokers(before, view, at), view, at)
-  if (!view.isLive) return withBrokers
-  const { remembered, progress } = yield* observingPartitions(withBrokers, view)
+  if (!view.isLive && view.snapshot.nodes === undefined) return withBrokers
+  const { remembered, progress } = view.isLive ? yield* observingPartitions(withBrokers, view) : withBrokers
   const addresses = progress.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
   const offline = view.snapshot.partitions.filter(({ leader }) => leader === null).length
-  const first = { at, text: `Partitions offline: ${offline} of ${view.snapshot.partitions.length}.`, step: null }
+  const first = {
+    at,
+    text:
+      view.snapshot.brokers.every(({ state }) => state === 'down') && view.snapshot.nodes !== undefined
+        ? 'Every broker is down.'
+        : `Partitions offline: ${offline} of ${view.snapshot.partitions.length}.`,
+    step: null,
+  }
   return {
     remembered,
     progress: {

@@ -11,7 +11,7 @@ import { replicaLogInfoKey } from './server/api-table.js'
 import { BrokerServer } from './server/broker-server.js'
 import { Faults } from './server/faults.js'
 import { type OnRequest, RequestLog } from './server/request-log.js'
-import { writeDisk } from './write-disk.js'
+import { writeDisk, writeMetadataLog } from './write-disk.js'
 
 /** Kafka's default (unclean.leader.election.interval.ms). */
 const UNCLEAN_ELECTION_INTERVAL_MS = 300_000
@@ -44,6 +44,8 @@ export interface RunningSimulator {
    * @throws RangeError for an unknown broker or directory, or a folder with contents; the system's error
    */
   writeDisk(broker: number, logDir: string, into: string): Promise<void>
+  /** Adds the controllers' metadata log to such a folder. @throws the system's error */
+  writeMetadataLog(into: string): Promise<void>
   /** Gives a stopped broker the logs that such a folder holds now. @throws the system's error */
   loadDisk(broker: number, logDir: string, from: string): Promise<void>
   /** One more fault from now on. */
@@ -160,6 +162,7 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
       return events.apply(happening)
     },
     writeDisk: (broker, logDir, into) => events.settled().then(() => writeDisk(cluster, broker, logDir, into)),
+    writeMetadataLog: (into) => events.settled().then(() => writeMetadataLog(cluster, into)),
     loadDisk: (broker, logDir, from) => events.settled().then(() => loadDisk(cluster, broker, logDir, from)),
     addFault: (fault) => faults.add(fault),
     addControllerFault: (fault) => controllerFaults.add(fault),

@@ -1,7 +1,10 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { encodeBatch } from '../kafka/records/encode-batch.js'
+import { batchesIn } from '../kafka/records/read-batches.js'
 import { makeAnyFolder } from '../lib/files/make-folder.js'
 import type { SimulatedCluster } from './model/cluster.js'
+import { batchesOf, EPOCH, snapshotBytes } from './model/metadata-batches.js'
 import type { SimulatedPartition } from './model/partition.js'
 import type { ReplicaLog } from './model/replica-log.js'
 import { START_FAULTS } from './model/start-faults.js'
@@ -50,6 +53,21 @@ export async function writeDisk(cluster: SimulatedCluster, id: number, logDir: s
   for (const fault of new Set(logDir === broker.logDirs[0] ? broker.startFaults : [])) {
     START_FAULTS[fault].make(join(into, START_FAULTS[fault].name))
   }
+}
+
+/** The key of the control record that ends a snapshot: a version and the type. */
+const SNAPSHOT_FOOTER = Buffer.from([0, 0, 0, 4])
+
+/** Writes the controllers' snapshot and log into a directory, as a voter keeps them. @throws the system's error */
+export async function writeMetadataLog({ metadataLog: log }: SimulatedCluster, into: string): Promise<void> {
+  const [folder, base] = [join(into, '__cluster_metadata-0'), String(log.start).padStart(20, '0')]
+  const snapshot = snapshotBytes(log)
+  const offset = ([...batchesIn(snapshot)].at(-1)?.lastOffset ?? 0) + 1
+  const records = [{ offset, timestamp: 0, key: SNAPSHOT_FOOTER, value: Buffer.alloc(3), headers: [] }]
+  const footer = encodeBatch({ records, leaderEpoch: EPOCH, isControl: true })
+  await mkdir(folder, { recursive: true })
+  await writeFile(join(folder, `${base}-${String(EPOCH).padStart(10, '0')}.checkpoint`), [snapshot, footer])
+  await writeFile(join(folder, `${base}.log`), batchesOf(log.read().log, log.start))
 }
 
 async function writeReplica({ partition, log }: Replica, into: string): Promise<void> {

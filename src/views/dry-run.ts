@@ -5,7 +5,7 @@ import { ANSWERS, partitionsText } from '../assessment/steps/text.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
-import type { PathPreview } from '../recovery/drive/operator.js'
+import { argvsOf, type PathPreview } from '../recovery/drive/operator.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
 import type { Column } from './layout/columns.js'
 import { span } from './layout/line.js'
@@ -38,7 +38,7 @@ export function dryRunView({ dryRun, onHosts }: PathPreview): Confirmable {
       figures === null ? null : ['', figures, forecast.totals.lost > 0 ? 'danger' : 'warning'],
       how === null ? null : ['', how],
     )
-    return typeof by === 'string' ? lines : [...lines, { command: by.argv }]
+    return typeof by === 'string' ? lines : [...lines, ...argvsOf(by).map((command) => ({ command }))]
   }
   const effects = steps.flatMap((forecast) => forecast.effects).sort(worstFirst)
   const stepColumn: Column<PartitionEffect> = {
@@ -52,14 +52,15 @@ export function dryRunView({ dryRun, onHosts }: PathPreview): Confirmable {
     return `${at.length === 1 ? 'Step' : 'Steps'} ${where}: ${stepRiskText(code, at, assessment)}`
   })
   const isOpen = steps.some(({ step: { action } }) => action.kind === 'declare' && action.question !== 'copy')
-  const isCutShort = steps.at(-1)?.step.kind === 'restoreQuorum'
+  const last = steps.at(-1)?.step
+  const isCutShort = last?.kind === 'restoreQuorum' || last?.id.startsWith('wait-fenced') === true
   return {
     summary: [
       ...facts(
         dryRun.assessment.view.snapshot.partitions.every(({ leader }) => leader !== null) && totals.recovers === 0
           ? null
           : ['Recovers', counted(totals.recovers, 'partition')],
-        ...totalFacts(totals, { noAmount: undecidedText(dryRun) }),
+        ...totalFacts(totals, { noAmount: isCutShort ? 'not known yet' : undecidedText(dryRun) }),
       ),
       ...riskSentences([...risks, ...unreplicatedText(effects)]),
       ...sentences(

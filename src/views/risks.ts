@@ -29,6 +29,8 @@ const RISKS: Readonly<Record<StepCode, string>> = {
   wiped: 'The wiped records are reported no more.',
   unprovenRemedy: 'The disks do not prove that this remedy is right.',
   destructiveStart: 'Unless you have remedied its disks or saved their records, this start can destroy records.',
+  staleMetadata:
+    'Most voters have lost their metadata log, so the best one may lack the last changes. Brokers set aside or delete the logs of topics that it lacks.',
   deletedRecords: 'Consumers may read records again that were deleted on purpose.',
 }
 

@@ -14,6 +14,7 @@ import type { ConnectionOptions } from './command-line.js'
 import { plainText, type TextLine, wrapLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
+import { voterLines } from './voters.js'
 
 export interface ScreenOptions {
   /** Of the saved profile; null: connected without one. */
@@ -41,7 +42,12 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
     status === null
       ? labelled('Brokers', 'none answers; these steps come from the incident state', LABEL_WIDTH, width)
       : factLines(status, assessment, width)
-  const top = [...headingOf(assessment.view.snapshot, options, width), ...lossLines(assessment, width), ...facts]
+  const top = [
+    ...headingOf(assessment.view.snapshot, options, width),
+    ...lossLines(assessment, width),
+    ...facts,
+    ...voterLines(assessment.view.snapshot, width),
+  ]
   if (assessment.steps.length === 0)
     return [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width))]
   const next = nextStepLines(assessment, options.connection, options.columns)
@@ -130,8 +136,10 @@ export function factLines(status: ClusterStatus, { incident, steps }: Assessment
   ]
   const stuck = offline.filter(({ topic }) => topic === '__consumer_offsets').length
   const isAlarmShown = alarms.length === 0 || steps.some(({ isUrgent }) => isUrgent)
+  // Until a quorum fences them, the metadata on the disks names dead leaders.
+  const isAllDown = snapshot.nodes !== undefined && snapshot.brokers.every(({ state }) => state === 'down')
   const rows = [
-    ['Partitions', partitions.join('; ')],
+    ['Partitions', isAllDown ? (total === 0 ? 'not known' : `all ${count(total)} OFFLINE`) : partitions.join('; ')],
     ['Brokers', [...brokers, ...(snapshot.controller === 'none' ? ['NO CONTROLLER'] : [])].join('; ')],
     ['Source', fromControllersText(snapshot) ?? ''],
     ['Disks', disks.join('; ')],
@@ -140,7 +148,7 @@ export function factLines(status: ClusterStatus, { incident, steps }: Assessment
       stuck === 0 ? '' : `some groups are stuck: ${counted(stuck, 'partition')} of __consumer_offsets offline`,
     ],
     ['Alarms', isAlarmShown ? '' : `${[...new Set(alarms.map(alarmSubject))].join(', ')} (--all explains)`],
-    ['Unsure', reachability.viewIsOld ?? ''],
+    ['Unsure', isAllDown ? '' : (reachability.viewIsOld ?? '')],
   ]
   return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
 }

@@ -21,6 +21,7 @@ import type { TextLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { type OfflineRow, partitionColumns, startsOf } from './partitions.js'
 import { documentText } from './render.js'
+import { voterLines } from './voters.js'
 
 export interface StatusTextOptions {
   /** Of the terminal; null: a pipe. */
@@ -48,6 +49,7 @@ export function statusText(
     ...alarmText(status.alarms),
     '',
     ...brokerLines(status.snapshot, width),
+    ...voterLines(status.snapshot, width),
     '',
     ...offlineLines(status, assessment, width),
     ...unsureLeaderLines(status),

@@ -8,6 +8,7 @@ import { causesOf, MOST_CAUSES } from '../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count, counted } from '../lib/text/wording.js'
+import { ROLES_TEXT } from '../recovery/drive/host-command.js'
 import type { Preview, RemedyPlan } from '../recovery/drive/operator.js'
 import { skipCost } from '../recovery/drive/perform.js'
 import { type Document, facts, section, sentences, table } from './document.js'
@@ -17,10 +18,11 @@ import type { Column } from './layout/columns.js'
 import { replayPreview } from './produce-text.js'
 import { riskSentences, stepRiskText } from './risks.js'
 import { nodeAdvice } from './steps-text.js'
+import { votersTable } from './voters.js'
 
 /** What a step changes, and each of its risks. `all`: lists of names are whole. */
 export function stepView(preview: Preview, all: boolean): Confirmable {
-  const { step, assessment, forecast, replay, remedy, copying } = preview
+  const { step, assessment, forecast, replay, remedy, copying, command } = preview
   const { totals, effects } = forecast
   const hasTotals = step.kind === 'elect' || totals.truncated + totals.lostEntirely.length > 0
   return {
@@ -31,6 +33,7 @@ export function stepView(preview: Preview, all: boolean): Confirmable {
       ...(replay === undefined ? [] : replayPreview(replay, all)),
       ...sentences([
         ...changeTexts(step, assessment),
+        command?.roles === undefined ? null : ROLES_TEXT[command.roles],
         ...copying,
         keepingText(step, assessment),
         step.kind === 'save' && step.isOptional ? skipCost(step) : null,
@@ -38,6 +41,7 @@ export function stepView(preview: Preview, all: boolean): Confirmable {
     ],
     details: [
       ...changeTable(step),
+      ...(step.kind === 'restoreQuorum' ? votersTable(assessment.view.snapshot.nodes) : []),
       ...(remedy === undefined ? [] : remedyDetails(remedy)),
       ...(hasTotals && step.kind !== 'recreate' ? table(EFFECT_COLUMNS, effects) : []),
     ],

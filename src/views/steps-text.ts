@@ -2,6 +2,7 @@ import type { Assessment } from '../assessment/assessment.js'
 import { lastHostOf } from '../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../assessment/steps/step.js'
 import { ANSWERS, CONTROLLER_ONLY } from '../assessment/steps/text.js'
+import { pathOnHost } from '../lib/files/host-path.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, count, counted } from '../lib/text/wording.js'
 import type { ConnectionOptions } from './command-line.js'
@@ -98,8 +99,19 @@ export function hostAdvice(
   { action, accept }: Step,
   { view, incident }: Pick<Assessment, 'view' | 'incident'>,
 ): string {
-  if (action.kind === 'restoreQuorum')
-    return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY}`
+  if (action.kind === 'restoreQuorum') {
+    const { start, held, controllerOnly, others } = action
+    if (held !== undefined) return ''
+    if (start === undefined)
+      return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY}`
+    const { host, rolesFile } = start.node
+    const where = `Its host is ${host}${rolesFile === null ? '' : `, and its settings are in ${pathOnHost(rolesFile)}`}.`
+    const unseen =
+      rolesFile === null && others.length > 0
+        ? ` If the host prefix cannot see its process, start node ${others.join(' and node ')} in the same way, and go on with --bootstrap-controller.`
+        : ''
+    return `${where}${controllerOnly.length === 0 ? '' : ` ${CONTROLLER_ONLY}`}${unseen}`
+  }
   if (action.kind !== 'stop' && action.kind !== 'start') return ''
   const host = lastHostOf(action.broker, view, incident.progress)
   const where = [...(host ? [`Its host is ${host}.`] : []), ...nodeAdvice(action, view)].join(' ')
@@ -131,7 +143,7 @@ export function nodeAdvice(
     ...roles,
     ...(roles.length > 0 && action.cause === 'copy' ? [lock] : []),
     ...(action.returns === undefined ? [] : [hold]),
-    ...(isLive && snapshot.controller === null ? [unknown] : []),
+    ...(isLive && snapshot.controller === null && snapshot.nodes === undefined ? [unknown] : []),
   ]
 }
 

@@ -125,6 +125,34 @@ export async function incidentOf(
   }
 }
 
+/**
+ * All nodes lose power, with unflushed tails and faults on their disks, and up to two voters' disks are emptied. The
+ * program has a shell on the hosts, and no record of the time before.
+ */
+export async function blackoutOf(seed: number): Promise<Incident> {
+  const random = new Random(seed + 2 ** 22)
+  const mode = random.weighted({ elr: 2, noElr: 1 })
+  const scenario = { ...clusterOf(random, seed, mode), quorum: { voters: [1, 2, 3] } }
+  const world = new World(scenario)
+  const past = await new History(world, random, true, ['lostTails'], random).drawBlackout()
+  return {
+    seed,
+    mode,
+    scenario,
+    ...past,
+    ...PLAIN_OPERATOR,
+    // Only the controllers can switch unclean elections off while no broker runs.
+    readsControllers: true,
+    mountsIntact: false,
+    reachesHosts: true,
+    hasRecordedDirs: false,
+    faults: faultsIn(world, random),
+    hasProducers: random.chance(0.6),
+    balancesLeaders: random.chance(0.5),
+    mishaps: random.chance(0.3) ? [{ kind: 'killedRun', afterSteps: random.between(1, 12), atRequest: 0 }] : [],
+  }
+}
+
 /** A directory that has failed under a running broker can only have the fault that does not end the process. */
 function faultsIn(world: World, random: Random): NonNullable<Incident['faults']> {
   const unused = world.disks.filter((disk) => !world.isLive(disk) && world.fateOf(disk) === 'intact')
@@ -224,6 +252,27 @@ class History {
     if (world.disks.every((disk) => world.isLive(disk))) await this.#stop()
     while (!this.mayAllBeDown && !world.brokers.some(({ isUp }) => isUp)) await this.#return()
     await this.#sealFates()
+    return this.#drawn()
+  }
+
+  async drawBlackout(): Promise<Pick<Incident, 'history' | 'offlineRecords'>> {
+    const { world, random } = this
+    await this.#play({ keepsVoters: true })
+    await this.#write(1)
+    if (random.chance(0.4)) await this.#stop()
+    await this.#write(1)
+    const up = random.shuffled(world.brokers.filter(({ isUp }) => isUp).map(({ id }) => id))
+    await this.#play({ blackout: up })
+    for (const id of up) await this.#loseTails(id)
+    await this.#play({ keepsVoters: false })
+    for (const broker of random.shuffled([1, 2, 3]).slice(0, random.pick([0, 0, 1, 1, 2]))) {
+      await this.#play({ fate: { broker, is: 'emptied' } })
+    }
+    return this.#drawn()
+  }
+
+  #drawn(): Pick<Incident, 'history' | 'offlineRecords'> {
+    const { world } = this
     const offline = world.partitions.filter(({ registration }) => registration.current.leader < 0)
     const existing = new Set(world.records())
     const offlineRecords = offline

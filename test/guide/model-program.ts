@@ -28,6 +28,7 @@ import { modelCluster } from './model-cluster.js'
 import { withModelControllers } from './model-controllers.js'
 import { ModelHosts } from './model-hosts.js'
 import { inspectionOf } from './model-inspection.js'
+import { withModelNodes } from './model-nodes.js'
 import { ModelSalvages, mountOf } from './model-salvages.js'
 import type { BeforeRequest, Program } from './program.js'
 import { Stuck } from './robot.js'
@@ -47,7 +48,8 @@ export async function modelProgram(
 ): Promise<Program & { read(): Promise<Assessment> }> {
   const { clusterId } = world.cluster
   const brokers = modelCluster(world, beforeRequest, readsControllers)
-  const cluster = readsControllers ? withModelControllers(world, brokers) : brokers
+  const asked = readsControllers ? withModelControllers(world, brokers) : brokers
+  const cluster = world.unfencedImage === null ? asked : withModelNodes(world, asked)
 
   const salvages = new ModelSalvages(world)
   const clock: Clock = {
@@ -157,7 +159,10 @@ export async function modelProgram(
       }
       ports.journals.processes.restart()
     },
-    wait: () => clock.sleep(60_000),
+    wait() {
+      if (world.hasQuorum) world.unfencedImage = null
+      return clock.sleep(60_000)
+    },
     loseState() {
       ports = newPorts()
     },

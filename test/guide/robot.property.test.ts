@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { sampleOf } from '../runs.js'
-import { incidentOf, PLAIN_OPERATOR } from './incident.js'
+import { blackoutOf, incidentOf, PLAIN_OPERATOR } from './incident.js'
 import { judge } from './judge.js'
 import { modelProgram } from './model-program.js'
 import { runRobot } from './robot.js'
@@ -79,5 +79,11 @@ test.each([
 
 test('the first ready step recovers each incident', { timeout: 90_000 + 2_000 * SEEDS.length }, async () => {
   const survey = await checkIncidents(SEEDS, async (seed) => judge(await incidentOf(seed), modelProgram))
+  expect(survey.failed).toBe(0)
+})
+
+test('the first ready step recovers each blackout', { timeout: 90_000 + 2_000 * SEEDS.length }, async () => {
+  const seeds = SEEDS.slice(0, Math.ceil(SEEDS.length / 4))
+  const survey = await checkIncidents(seeds, async (seed) => judge(await blackoutOf(seed), modelProgram))
   expect(survey.failed).toBe(0)
 })

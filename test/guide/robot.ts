@@ -257,6 +257,11 @@ class Robot {
       if (this.world.dead.has(node)) throw new Stuck('starts a controller that cannot start', `node ${node}`)
       if (this.world.cluster.quorum.running.has(node) && !this.world.broker(node).isUp) continue
       this.#guardQuorum(node, step)
+      const { running, voters } = this.world.cluster.quorum
+      const blank = [...running, node].filter((id) => !this.world.hasMetadata(id))
+      if (this.world.unfencedImage !== null && blank.length * 2 > voters.length) {
+        throw new Stuck('starts a majority without the metadata', step.title)
+      }
       await this.world.play({ controllerOnly: node })
     }
   }
@@ -264,6 +269,7 @@ class Robot {
   async #start(broker: number, step: RobotStep): Promise<void> {
     const { world } = this
     const { disks: changed = [] } = step
+    if (world.unfencedImage !== null) throw new Stuck('starts a broker before the quorum has fenced all', step.title)
     // A supervisor that is already at work comes first.
     world.clock.advance(BOOT_MS)
     await this.mishaps.noticeRestarts()

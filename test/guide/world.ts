@@ -1,3 +1,4 @@
+import type { MetadataImage } from '../../src/kafka/cluster/controllers/replay/image.js'
 import type { Timers } from '../../src/lib/clock.js'
 import { buildCluster } from '../../src/simulator/build.js'
 import { Controller } from '../../src/simulator/controller/controller.js'
@@ -14,6 +15,7 @@ import {
   withAppended,
 } from '../../src/simulator/model/replica-log.js'
 import type { Scenario, ScenarioEvent } from '../../src/simulator/scenario.js'
+import { replayMetadata } from '../cluster/controllers/replay-whole.js'
 import { idsIn, nameOf, placesIn, type RecordId } from './records.js'
 
 /** What only the operator knows about a down broker or a failed directory. */
@@ -32,6 +34,8 @@ export type Move =
   | { readonly unreplicated: Records }
   /** All end before the controller fences the first. */
   | { readonly killTogether: readonly number[] }
+  /** Every node loses power. The next quorum will fence the brokers in this order, which nothing shows before. */
+  | { readonly blackout: readonly number[] }
   /** A killed broker had not flushed the last records of this log. The first one stays. */
   | { readonly loseTail: Records }
   /** Rewrites how a down broker has stopped. */
@@ -113,6 +117,8 @@ export class World {
   reachesHosts = false
   /** Whether the brokers' directories were recorded while they ran, so that a look knows a blank one for theirs. */
   hasRecordedDirs = false
+  /** The metadata after a blackout, until a quorum has had the time to fence the brokers. */
+  unfencedImage: MetadataImage | null = null
   #keepsVoters = false
   /** A transport with sockets sets its own. */
   ports: BrokerPorts = NO_PORTS
@@ -171,6 +177,11 @@ export class World {
     return this.isLive(disk)
   }
 
+  /** Whether the node has its metadata log: a blank disk gets it from a quorum that it runs in. */
+  hasMetadata(node: number): boolean {
+    return !this.disksOf(node)[0]!.isBlank || (this.hasQuorum && this.cluster.quorum.running.has(node))
+  }
+
   hasFault(broker: number): boolean {
     return this.disksOf(broker).some(({ fault }) => fault !== null)
   }
@@ -219,7 +230,10 @@ export class World {
     } else if ('fate' in move) await this.#seal(move.fate.broker, move.fate.path, move.fate.is)
     else if ('unreplicated' in move) this.#appendAlone(move.unreplicated)
     else if ('killTogether' in move) await this.#killTogether(move.killTogether)
-    else if ('loseTail' in move) this.#loseTail(move.loseTail)
+    else if ('blackout' in move) {
+      this.unfencedImage = replayMetadata(this.cluster.decodedMetadataLog()!, false)
+      await this.#killTogether(move.blackout)
+    } else if ('loseTail' in move) this.#loseTail(move.loseTail)
     else if ('stopWas' in move) this.broker(move.stopWas.broker).stoppedCleanly = move.stopWas.isClean
     else if ('wasIn' in move) {
       const { broker, topic, partition, path } = move.wasIn

@@ -33,7 +33,13 @@ export function metadataBatches(
   ]
   const batches = records.map((record, offset) => batchAt(offset, encodeMetadataRecord(record)))
   if (voters === undefined) return batches
-  return [...batches, batchAt(batches.length, Buffer.from([0, 0, voters.length + 1, 0, 0, 0, voters[0]!]), 6)]
+  return [...batches, votersBatch(batches.length, voters)]
+}
+
+/** The control record of a dynamic quorum. Each directory id is the voter's id in all of its bytes, and no voter has an endpoint. */
+export function votersBatch(offset: number, voters: readonly number[]): Buffer {
+  const each = voters.flatMap((id) => [0, 0, 0, id, ...Array(16).fill(id), 1, 0, 0, 0, 1, 0, 0])
+  return batchAt(offset, Buffer.from([0, 0, voters.length + 1, ...each, 0]), 6)
 }
 
 /** Gives the disk the metadata log of an only voter that knows its topic. */

@@ -224,7 +224,8 @@ describe('named scenarios', () => {
   test.each(listNamedScenarios())('$name loads and starts', async ({ name }) => {
     const scenario = loadNamedScenario(name)
     const running = await start(scenario)
-    expect(scenario.bootstrapController ? running.bootstrapControllers : running.bootstrapServers).toMatch(/:\d+/)
+    const isFoundByVoters = scenario.bootstrapController === true || scenario.quorum !== undefined
+    expect(isFoundByVoters ? running.bootstrapControllers : running.bootstrapServers).toMatch(/:\d+/)
     // There is something to do at once, or something fails while one looks on.
     const offline = [...running.inspect().partitions()].some(({ leader }) => leader === -1)
     const fails = scenario.events?.some(({ failLogDir }) => failLogDir !== undefined) === true

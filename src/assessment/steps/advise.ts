@@ -2,12 +2,12 @@ import type { Declaration } from '../../incident/detectors/declarations.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Incident, StepSummary } from '../../incident/record.js'
 import { update } from '../../incident/update.js'
-import { alarmOf, type Blocker, blockersOf } from './check-start.js'
+import { type Blocker, blockersOf } from './check-start.js'
 import { indexing } from './findings.js'
 import { after, afterStop } from './forecast.js'
 import { isFetch } from './inspect-rules.js'
 import { mayHold, type Partition } from './partition.js'
-import { nodesAfter, nodesOf, safeDrafts, unheldFor, unheldIn } from './safeguards.js'
+import { endsForecast, nodesAfter, nodesOf, safeDrafts, unheldFor, unheldIn } from './safeguards.js'
 import {
   type Action,
   type Advice,
@@ -82,8 +82,7 @@ export function* stepsFrom(scene: Scene): Generator<void, Advice> {
       nodes = nodesAfter(world, nodes, draft)
       world = after(world, draft)
     }
-    // Without a quorum the metadata may be stale, and no forecast can rest on it.
-    if (alarmOf(world, 'noQuorum') !== undefined) break
+    if (drafts.some(({ action }) => endsForecast(world, action))) break
   }
   return { done, steps }
 }
@@ -161,14 +160,18 @@ function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boole
     kind,
     state,
     ...stepWords(draft, state),
-    broker: kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : brokerOf(action),
+    broker: brokerOf(action) ?? (kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : null),
     partitions: draft.partitions,
     action,
     // A second attempt gives up what still cannot be read: else one bad segment would stop the recovery for good.
     accept: kind === 'save' && hasFailed ? [...accept, 'salvageIncomplete'] : accept,
     args: PERFORMED.has(kind) ? ['recover', '--step', id] : null,
     isOptional:
-      OPTIONAL.has(kind) || isRepair || isFetch(action) || isPartOfCopy(action) || accept.includes('readFailingBroker'),
+      (OPTIONAL.has(kind) && stepKey(action) !== 'wait-fenced') ||
+      isRepair ||
+      isFetch(action) ||
+      isPartOfCopy(action) ||
+      accept.includes('readFailingBroker'),
     isUrgent:
       (mustHold(action) && !isPartOfCopy(action)) ||
       (kind === 'disableUnclean' && action.isKnownOn) ||

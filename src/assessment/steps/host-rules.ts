@@ -3,6 +3,7 @@ import { hasInspection } from '../../incident/disk-reads.js'
 import { lookAt } from '../../incident/host-reads.js'
 import type { HostRead } from '../../incident/record.js'
 import { hidesLog, isDestructive, isRemediable, type StartFault } from '../../incident/start-faults.js'
+import { brokersToFence } from '../../kafka/cluster/nodes.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
 import { missingHosts } from './path.js'
@@ -49,7 +50,8 @@ function isToLookAt(world: World, { id, disks }: Host): boolean {
     (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
   if (isGivenUp || isGone || isReadElsewhere) return false
   const last = lastLook(world, id, null)
-  return last === undefined || pending.some(({ at }) => at > last.at)
+  const isSettled = brokersToFence(world.view.snapshot.nodes).length === 0
+  return last === undefined || (last.isProvisional === true && isSettled) || pending.some(({ at }) => at > last.at)
 }
 
 /** The faults that are known of a stopped broker that is to start again. */

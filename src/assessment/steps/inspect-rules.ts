@@ -50,7 +50,11 @@ export function withInspectable(
 
 /** The metadata of older clusters has no address for a broker that is down, and the record may. Null: neither has. */
 export function lastHostOf(broker: number, { snapshot }: Reading, progress: Progress): string | null {
-  return [...snapshot.brokers, ...progress.brokers].find(({ id, host }) => id === broker && host !== null)?.host ?? null
+  return (
+    [...snapshot.brokers, ...progress.brokers, ...(snapshot.nodes ?? [])].find(
+      ({ id, host }) => id === broker && host !== null,
+    )?.host ?? null
+  )
 }
 
 /** A fenced broker runs, and holds every directory that has not failed. */

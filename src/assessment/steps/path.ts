@@ -13,11 +13,18 @@ export function brokersToRepair({ hosts, settled }: World): Host[] {
   )
 }
 
-/** Brokers that are down or fenced and hold replicas, or are needed for those of a broker that will not return. */
-export function missingHosts({ hosts, view }: World): Host[] {
+/**
+ * Brokers that are down or fenced and hold replicas, or are needed for those of a broker that will not return.
+ * A node that a step has started as a controller only counts too, since a later one has to restore its roles.
+ */
+export function missingHosts({ hosts, view, incident }: World): Host[] {
   const missing = [...hosts.values()].filter(({ state }) => state === 'down' || state === 'fenced')
-  if (!view.isLive || missing.some(({ disks }) => !disks.returns)) return missing
-  return missing.filter(({ id }) => view.snapshot.partitions.some(({ replicas }) => replicas.includes(id)))
+  if (!view.isLive || view.snapshot.nodes !== undefined || missing.some(({ disks }) => !disks.returns)) return missing
+  const isAsked = (id: number): boolean =>
+    incident.progress.voters?.some((one) => one.id === id && one.isAsked) === true
+  return missing.filter(
+    ({ id }) => isAsked(id) || view.snapshot.partitions.some(({ replicas }) => replicas.includes(id)),
+  )
 }
 
 /**

@@ -69,7 +69,8 @@ export function restoreQuorum(world: World, voters: Voters, problem: string): Dr
       kind: 'restoreQuorum',
       problem,
       controllerOnly: nodes.slice(0, lacking),
-      others: nodes.slice(lacking),
+      // An emptied voter votes for any log, so it is no substitute.
+      others: nodes.slice(lacking).filter((id) => !world.declared.emptied.has(id)),
       survivors,
     },
     partitions: [],

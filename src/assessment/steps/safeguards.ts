@@ -13,6 +13,7 @@ import {
 } from './quorum-rules.js'
 import { nextDrafts } from './rules.js'
 import { type Action, type Draft, mustHold, type Step } from './step.js'
+import { quorumSteps } from './voter-rules.js'
 import type { World } from './world.js'
 
 /** The processes on the brokers' hosts. The rules choose stops and starts by the logs; these decide how they are done. */
@@ -37,13 +38,28 @@ export function safeDrafts(world: World, { voters, unheld }: Nodes): readonly Dr
     // Starts that wait for a hold, or bring a voter back, are not independent.
     return drafts[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
   }
+  const { nodes, brokers } = world.view.snapshot
   const lost = alarmOf(world, 'noQuorum')
+  const alarms = world.view.alarms.filter((alarm) => alarm !== lost)
+  const asIfRestored = lost === undefined ? world : { ...world, view: { ...world.view, alarms } }
+  if (nodes !== undefined && brokers.every(({ state }) => state !== 'up')) {
+    const first = quorumSteps(world, nodes)
+    return first.length > 0 ? first : guarded(asIfRestored)
+  }
   if (lost === undefined) return guarded(world)
   const node = nodeAtWork(world, voters)
-  const alarms = world.view.alarms.filter((alarm) => alarm !== lost)
-  const work = node === null ? [] : guarded({ ...world, view: { ...world.view, alarms } })
-  const goesOn = work.length > 0 && work.every(({ action }) => isWorkOn(node, action))
-  return goesOn ? work : [restoreQuorum(world, voters, lost.text)]
+  const work = node === null ? [] : guarded(asIfRestored)
+  if (work.length > 0 && work.every(({ action }) => isWorkOn(node, action))) return work
+  const onHosts = nodes === undefined ? [] : quorumSteps(world, nodes)
+  return onHosts.length > 0 ? onHosts : [restoreQuorum(world, voters, lost.text)]
+}
+
+/** Without a quorum the metadata may be stale, so no forecast goes beyond the steps that bring the quorum back. */
+export function endsForecast(world: World, action: Action): boolean {
+  if (action.kind === 'wait' && (action.until === 'fenced' || action.until === 'started')) return true
+  if (action.kind === 'restoreQuorum') return action.start === undefined
+  const isPreparing = world.view.snapshot.nodes !== undefined && ['inspect', 'remedy'].includes(action.kind)
+  return alarmOf(world, 'noQuorum') !== undefined && !isPreparing
 }
 
 function isPlainStart({ action }: Draft): boolean {

@@ -1,6 +1,7 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { Progress, StepSummary } from '../../incident/record.js'
 import { isDestructive, REMEDY_CODES, type StartFault } from '../../incident/start-faults.js'
+import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
@@ -21,6 +22,7 @@ export const STEP_CODES = [
   'wiped',
   ...REMEDY_CODES,
   'destructiveStart',
+  'staleMetadata',
 ] as const
 export type StepCode = (typeof STEP_CODES)[number]
 
@@ -70,6 +72,12 @@ export interface CopiedLog extends TopicPartition {
  */
 export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy'
 
+/**
+ * metadataLost: no voter has a whole log. betterCopy: most voters have lost theirs, and a broker's copy is later than the
+ * rest. unreadVoter: one that cannot be read may have the best. staleMajority: voters without the best log run as a majority.
+ */
+export type QuorumObstacle = 'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'tooFewVoters'
+
 /** What a step does. Front ends show it and perform it, and decide nothing. */
 export type Action =
   | { readonly kind: 'fixRecord' | 'chooseLeader'; readonly problem: string }
@@ -81,6 +89,14 @@ export type Action =
       readonly others: readonly number[]
       /** The brokers that run, and would not come back from a restart. */
       readonly survivors: readonly number[]
+      /** The one voter to start, where the hosts are read. `stops`: the brokers that wait for a quorum, and stop first. */
+      readonly start?: { readonly node: NodeOnHost; readonly stops: readonly number[] }
+      /** Why the hosts show that no voter may start. `faults`: those that keep a controller from starting. */
+      readonly held?: {
+        readonly obstacle: QuorumObstacle
+        readonly nodes: readonly NodeOnHost[]
+        readonly faults: readonly StartFault[]
+      }
     }
   | { readonly kind: 'restoreAssignments' | 'acknowledgeWiped' }
   | { readonly kind: 'disableUnclean'; readonly topics: readonly string[]; readonly isKnownOn: boolean }
@@ -186,7 +202,7 @@ export type Action =
   | { readonly kind: 'recreate' | 'reassign'; readonly moves: readonly Move[] }
   | {
       readonly kind: 'wait'
-      readonly until: 'answers' | 'caughtUp' | 'minIsr' | 'freshView' | 'vote'
+      readonly until: 'answers' | 'caughtUp' | 'minIsr' | 'freshView' | 'vote' | 'started' | 'fenced'
       readonly broker: number | null
     }
   | { readonly kind: 'wait'; readonly until: 'held'; readonly broker: number; readonly seconds: number }
@@ -231,6 +247,7 @@ export function stepKey(action: Action): string {
   // A fix that was skipped for a lesser fault must not let a later start destroy records.
   if (action.kind === 'fix') return `fix-${action.broker}${action.faults.some(isDestructive) ? '-records' : ''}`
   if (action.kind === 'inspect' && action.look !== undefined) return `look-${action.broker}-${action.look.logDir}`
+  if (action.kind === 'restoreQuorum' && action.start !== undefined) return `restoreQuorum-${action.start.node.id}`
   if (action.kind === 'wait') return `${action.until === 'held' ? 'hold' : 'wait'}-${action.broker ?? action.until}`
   return action.kind === 'stop' && action.cause === 'repair' ? `stop-${action.broker}` : action.kind
 }
@@ -238,6 +255,7 @@ export function stepKey(action: Action): string {
 /** The broker whose process or disk the step is about. */
 export function brokerOf(action: Action): number | null {
   if (action.kind === 'save') return action.disk?.broker ?? null
+  if (action.kind === 'restoreQuorum') return action.start?.node.id ?? null
   return 'broker' in action ? action.broker : null
 }
 

@@ -5,6 +5,7 @@ import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/text/wording.js'
 import type { Blocker } from './check-start.js'
 import { FREE, type Harm, isCheaper, worstOf } from './cost.js'
+import { controllersText, quorumWords } from './quorum-text.js'
 import type { Action, ChangedDisk, Draft, StateQuestion, Step } from './step.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
@@ -184,23 +185,6 @@ function sentence(text: string): string {
   return `${capitalized(text).replace(/\.$/, '')}.`
 }
 
-/** "node 1 as a controller only", "nodes 1, 2 as controllers only". */
-function controllersText(ids: readonly number[]): string {
-  return ids.length === 1 ? `node ${ids.join()} as a controller only` : `nodes ${ids.join(', ')} as controllers only`
-}
-
-function quorumWords({ problem, controllerOnly, others, survivors }: ActionOf<'restoreQuorum'>): Words {
-  const keep =
-    survivors.length === 0 ? '' : ` Do not restart ${brokerList(survivors)}: no broker starts without a quorum.`
-  if (controllerOnly.length === 0)
-    return { title: 'Bring the controller quorum back.', reason: sentence(problem) + keep }
-  const instead = others.length === 0 ? '' : ` Node ${others.join(' or ')} would do as well.`
-  return {
-    title: `Start ${controllersText(controllerOnly)}, to bring the quorum back.`,
-    reason: `Without a quorum the metadata is stale, and a start with the broker role could wipe records.${instead}${keep}`,
-  }
-}
-
 /** Adds what a stop or a start means for the node's vote, and what has undone an earlier stop. */
 function withNodeWords(action: ActionOf<'stop' | 'start'>, { title, reason }: Words): Words {
   const { broker, controllerOnly } = action
@@ -222,12 +206,16 @@ function withNodeWords(action: ActionOf<'stop' | 'start'>, { title, reason }: Wo
 }
 
 export const CONTROLLER_ONLY =
-  'For a controller only, set process.roles=controller and keep only the controller listener in listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
+  'For a controller only, set process.roles=controller and keep only the controller listener in listeners and advertised.listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
 
-/** Why the profile's plain command does not do a step. Null: it does. */
-export function byHandReason(action: Action): string | null {
+/** Why the profile's commands do not do a step. Null: they do. `setsRoles`: this program changes the node's roles. */
+export function byHandReason(action: Action, setsRoles: boolean): string | null {
   if (action.kind === 'stop' && (action.returns ?? 0) > 1) return "The profile's stop command has not kept it down"
-  const changesRoles = action.kind === 'start' && (action.restoreRoles === true || action.controllerOnly !== undefined)
+  const isOwn =
+    action.kind === 'start'
+      ? action.restoreRoles === true
+      : action.kind === 'restoreQuorum' && action.controllerOnly.length > 0
+  const changesRoles = (isOwn && !setsRoles) || (action.kind === 'start' && action.controllerOnly !== undefined)
   return changesRoles ? "The profile's commands cannot change process.roles" : null
 }
 
@@ -382,6 +370,17 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
       return {
         title: `Wait to see whether node ${broker} still runs as a controller.`,
         reason: 'It votes while its broker is down. If it has only just stopped, that ends within 10 s.',
+      }
+    case 'started':
+      return {
+        title: `Wait for broker ${broker}, which is starting.`,
+        reason: 'Its process runs, and its port is still closed. A restart would begin the recovery of its logs again.',
+      }
+    case 'fenced':
+      return {
+        title: 'Wait for the controllers to elect a leader and fence the stopped brokers.',
+        reason:
+          'That takes about 10 s. Only then does the metadata show which broker Kafka would elect for each partition.',
       }
     case 'freshView':
       return {

@@ -14,7 +14,7 @@ import type { JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { whileConnected } from '../tasks/connected.js'
-import { demoHands, demoHosts } from '../tasks/demo-operator.js'
+import { demoHands, demoHosts, reachesHosts } from '../tasks/demo-operator.js'
 import { scenarioNamed } from '../tasks/scenario-file.js'
 import { consoleOn, linesToCopy, type ScreenOptions } from './console.js'
 import { playRecovery } from './demo-walk.js'
@@ -33,7 +33,10 @@ export const demo: CommandHandler<DemoOptions> = async (context, options) => {
   const isPlayed = process.stdin.isTTY !== true || process.stdout.isTTY !== true || context.output.json
   // The played recovery applies the failures itself, and no timer may act behind its steps.
   const simulator = await startSimulator(isPlayed ? { ...scenario, events: [] } : scenario)
-  const { bootstrapServers } = simulator
+  // A cluster of which nothing runs is found on its hosts, by the addresses that do not answer.
+  const all = [...simulator.ports.values()].map((port) => `127.0.0.1:${port}`)
+  const bootstrapServers =
+    simulator.bootstrapServers || (reachesHosts(scenario) && scenario.quorum !== undefined ? all.join() : '')
   const controllers = scenario.bootstrapController === true ? simulator.bootstrapControllers : null
   if (bootstrapServers === '' && controllers === null) {
     await simulator.stop()

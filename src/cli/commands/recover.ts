@@ -11,6 +11,7 @@ import type { TextLine } from '../../views/lines.js'
 import { endLines, isServed, stoppedLines } from '../../views/recover-text.js'
 import { headingOf, lossLines } from '../../views/status-screen.js'
 import { labelled, nextStepLines, screenWidth } from '../../views/steps-text.js'
+import { voterLines } from '../../views/voters.js'
 import { dryRunToJson } from '../json/dry-run-json.js'
 import { type StepJson, stepsToJson } from '../json/steps-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
@@ -63,7 +64,8 @@ async function drive(
   if (first.assessment.steps.length > 0) say(output, ...lossLines(first.assessment, width))
   if (first.connected === null) say(output, 'No broker answers. These steps come from the incident state.')
   const source = fromControllersText(first.assessment.view.snapshot)
-  if (source !== null) say(output, source)
+  if (source !== null) say(output, ...labelled('', source, 0, width))
+  say(output, ...voterLines(first.assessment.view.snapshot, width))
   const path = options.dryRun === true ? runAtOnce(previewingPath(first.assessment, driven, false)) : null
   const driving = async (): Promise<Ended> => {
     if (path !== null) return dryRun(context, path, first, options.all === true)

@@ -69,6 +69,16 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
     wiped: remembered.wiped,
     fromControllers: fromControllersText(snapshot) !== null,
     controllers: controllersToJson(snapshot),
+    ...(snapshot.nodes && {
+      nodes: snapshot.nodes.map(({ id, host, isVoter, process, log, isCurrent, problem }) => ({
+        id,
+        host,
+        voter: isVoter,
+        process,
+        metadataLog: log && { epoch: log.epoch, endOffset: log.offset, damaged: log.isDamaged, best: isCurrent },
+        problem,
+      })),
+    }),
     problems: snapshot.problems,
     readAt: snapshot.readAt.toISOString(),
   }

@@ -1,4 +1,5 @@
 import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import { progressAt } from '../../incident/store.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { type ConnectedCluster, connectCluster } from '../../kafka/cluster/connect.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
@@ -158,11 +159,23 @@ export async function resolveTarget(
   }
 }
 
-async function open(settings: ConnectionSettings, options: ConnectOptions): Promise<ConnectedCluster> {
+async function open(
+  settings: ConnectionSettings,
+  options: ConnectOptions,
+  { hosts, recordFolder, servers }: Omit<Target, 'connect'>,
+): Promise<ConnectedCluster> {
   const brokers = sessionOptions(settings, options)
-  if (settings.controllers === undefined) return connectCluster(brokers)
+  const { controllers } = settings
+  if (controllers === undefined && hosts.settings === null) return connectCluster(brokers)
   const { connectWithControllers } = await import('../../kafka/cluster/with-controllers/connect.js')
-  return connectWithControllers(brokers, sessionOptions({ ...settings, ...settings.controllers }, options))
+  const named = controllers === undefined ? null : sessionOptions({ ...settings, ...controllers }, options)
+  if (hosts.settings === null) return connectWithControllers(brokers, named)
+  const reader = new (await import('../../recovery/read/read-nodes.js')).NodeReader(hosts)
+  return connectWithControllers(brokers, named, async (leads) => {
+    const seen = (await progressAt(recordFolder, servers)).flatMap(({ progress }) => progress.brokers)
+    const ofControllers = controllers?.bootstrapServers.map(({ host }) => ({ id: null, host })) ?? []
+    return reader.read([...leads, ...ofControllers, ...seen])
+  })
 }
 
 async function connect(
@@ -187,6 +200,7 @@ async function connect(
           }
         : {}),
     },
+    local,
   )
   const cluster = await interruption.whileReading(connecting)
   const wholeReadMs = WHOLE_READ_TIMEOUTS * settings.requestTimeoutMs

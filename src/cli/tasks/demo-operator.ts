@@ -1,5 +1,7 @@
+import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { appendFile, mkdtemp, open, rm, writeFile } from 'node:fs/promises'
+import type { Socket } from 'node:net'
 import { basename, join } from 'node:path'
 import type { Step } from '../../assessment/steps/step.js'
 import type { DemoHands } from '../../console/model/services.js'
@@ -79,21 +81,40 @@ function trueState({ id, disks }: ScenarioBroker, asked: Question): DiskState | 
   return isEmpty ? 'emptied' : 'intact'
 }
 
-function reachesHosts({ scenario }: Stage): boolean {
+export function reachesHosts(scenario: Scenario): boolean {
   return scenario.brokers.some(({ startFaults }) => startFaults !== undefined)
 }
 
 /** Makes this machine the host of every broker, if the scenario asks for it. @returns the options that reach them */
 export async function demoHosts(stage: Stage): Promise<HostOptions> {
-  if (!reachesHosts(stage)) return {}
-  for (const { id, logDirs, state, disks = 'intact' } of stage.scenario.brokers) {
-    const dirs = logDirs.map((path) => hostDisk(stage, id, path))
-    await writeFile(hostFile(stage, id, 'properties'), `process.roles=broker\nlog.dirs=${dirs.join()}\n`)
+  if (!reachesHosts(stage.scenario)) return {}
+  for (const { id, state, disks = 'intact' } of stage.scenario.brokers) {
+    await writeProperties(stage, id, isVoter(stage, id) ? 'broker,controller' : 'broker')
     await writeFile(hostFile(stage, id, 'log'), '')
     if (state === 'down' && disks === 'intact') await writeHostDisks(stage, id)
   }
   const serverProperties = hostFile(stage, '{broker}', 'properties')
   return { hostPrefix: 'env', serverProperties, serverLog: hostFile(stage, '{broker}', 'log') }
+}
+
+function isVoter({ scenario }: Stage, id: number): boolean {
+  return scenario.quorum?.voters?.includes(id) === true
+}
+
+async function writeProperties(stage: Stage, id: number, roles: string): Promise<void> {
+  const dirs = brokerOf(stage, id).logDirs.map((path) => hostDisk(stage, id, path))
+  const voters = (stage.scenario.quorum?.voters ?? []).map((voter) => `${voter}@127.0.0.1:9093`)
+  const settings = `process.roles=${roles}\nnode.id=${id}\ncontroller.quorum.voters=${voters}\nlog.dirs=${dirs}\n`
+  await writeFile(hostFile(stage, id, 'properties'), settings)
+}
+
+/** On its host, a controller is a process that has the lock file open. This one ends with the demo. */
+async function runAsController(stage: Stage, id: number): Promise<void> {
+  await writeProperties(stage, id, 'controller')
+  const lock = await open(join(hostDisk(stage, id, brokerOf(stage, id).logDirs[0] ?? ''), '.lock'), 'w')
+  const holder = spawn('cat', { stdio: ['pipe', lock.fd, 'ignore'] })
+  for (const handle of [holder, holder.stdin as Socket]) handle.unref()
+  await lock.close()
 }
 
 function hostFile({ folder }: Stage, broker: number | string, kind: 'properties' | 'log'): string {
@@ -110,6 +131,8 @@ async function writeHostDisks(stage: Stage, broker: number): Promise<string[]> {
   const { logDirs } = brokerOf(stage, broker)
   await rm(hostDisk(stage, broker, ''), { recursive: true, force: true })
   for (const path of logDirs) await stage.simulator.writeDisk(broker, path, hostDisk(stage, broker, path))
+  if (isVoter(stage, broker) && reachesHosts(stage.scenario))
+    await stage.simulator.writeMetadataLog(hostDisk(stage, broker, logDirs[0] ?? ''))
   return logDirs.map((path) => hostDisk(stage, broker, path))
 }
 
@@ -130,10 +153,12 @@ async function onHost(stage: Stage, { action }: Step): Promise<void> {
   if (action.kind === 'stop') {
     await simulator.apply({ supervise: { broker: action.broker } })
     await simulator.apply({ brokerDown: action.broker })
-    if (action.cause === 'copy' || reachesHosts(stage)) await writeHostDisks(stage, action.broker)
+    if (action.cause === 'copy' || reachesHosts(stage.scenario)) await writeHostDisks(stage, action.broker)
   }
-  for (const node of 'controllerOnly' in action ? action.controllerOnly : [])
+  for (const node of 'controllerOnly' in action ? action.controllerOnly : []) {
     await simulator.apply({ controllerOnly: node })
+    if (existsSync(hostDisk(stage, node, '')) && reachesHosts(stage.scenario)) await runAsController(stage, node)
+  }
   if (action.kind === 'restoreQuorum') return simulator.apply({ controllerUp: true })
   if (action.kind !== 'start') return
   const { broker, changed } = action

@@ -3,7 +3,14 @@ import { commandLines } from '../../lib/text/command-text.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 import { counted, isTyped } from '../../lib/text/wording.js'
 import { isOnHost } from '../../recovery/drive/ceremony.js'
-import type { Answer, Confirmation, DriveEvent, Operator, StepOutcome } from '../../recovery/drive/operator.js'
+import {
+  type Answer,
+  argvsOf,
+  type Confirmation,
+  type DriveEvent,
+  type Operator,
+  type StepOutcome,
+} from '../../recovery/drive/operator.js'
 import { writesToCluster } from '../../recovery/drive/perform.js'
 import { type Confirmable, dryRunView, phasedTitle } from '../../views/dry-run.js'
 import { EXAMPLES, listsEach } from '../../views/grouping.js'
@@ -170,7 +177,11 @@ class Printer {
       case 'preview':
         if (!this.#isBrief) this.#preview(stepView(event, all))
         if (event.command === null) return
-        say(output, '  Your profile runs, on this machine:', ...commandLines(event.command.argv, this.#width))
+        say(
+          output,
+          '  Your profile runs, on this machine:',
+          ...argvsOf(event.command).flatMap((argv) => commandLines(argv, this.#width)),
+        )
         return
       case 'performing':
         this.#performing = event.step

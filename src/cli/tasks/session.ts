@@ -8,10 +8,9 @@ import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/conne
 import type { Broker } from '../../kafka/cluster/snapshot.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { MAX_ADDED } from '../../kafka/cluster/tool-connection.js'
-import { type Endpoint, endpointText, parseEndpoint } from '../../kafka/config/endpoint.js'
+import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
 import { configuredHoldMs } from '../../kafka/config/hold-time.js'
 import { inStateFolder } from '../../kafka/config/state-folder.js'
-import { InputFileError } from '../../lib/input-file-error.js'
 import { savedChoices } from '../../recovery/draft-store.js'
 import type { HostCommand } from '../../recovery/drive/operator.js'
 import type { DeclarePorts } from '../../recovery/drive/statement.js'
@@ -71,6 +70,9 @@ export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & De
   }
 }
 
+const WITHOUT_HOSTS =
+  "if the cluster is down, add --host-prefix 'ssh {host}' to recover it from its hosts, or run 'kafka-recovery inspect --host-prefix env' on each of them before you start a node"
+
 /** `stateFolder`: for journals and the record, instead of this user's. `own` replaces the ports of this machine. */
 export async function withSession<T>(
   context: CommandContext,
@@ -103,12 +105,13 @@ export async function withSession<T>(
     const second = addresses.length === 0 ? first : await readLive(addresses).catch(onlyIfAllDown)
     if (!(second instanceof NoBrokerReachableError)) return second
     await disconnect()
-    const clusterId =
-      known === undefined ? await onlyNodeOf(context, target, ports) : others.length > 0 ? null : known.clusterId
-    const assessment = clusterId === null ? null : await assessFromRecord(ports, clusterId, new Date())
+    const isKnown = known !== undefined && others.length === 0
+    const assessment = isKnown ? await assessFromRecord(ports, known.clusterId, new Date()) : null
     if (assessment === null) {
       await noteRemembered(context, target.servers, stateFolder)
-      throw first
+      throw target.hosts.settings === null
+        ? new NoBrokerReachableError(first.attempts, [first.advice, WITHOUT_HOSTS].filter(Boolean).join('; '))
+        : first
     }
     return { assessment, connected: null, connection: withServers(options, addresses), error: first }
   }
@@ -118,22 +121,6 @@ export async function withSession<T>(
     target.hosts.close()
     await disconnect()
   }
-}
-
-/** The cluster of a single address that does not answer, by the disks on its host. Null: they do not show it. */
-async function onlyNodeOf(
-  { output }: CommandContext,
-  { servers, hosts }: Target,
-  ports: RecordPorts,
-): Promise<string | null> {
-  const [address, ...others] = servers.map(parseEndpoint)
-  if (hosts.settings === null || address === undefined || typeof address === 'string' || others.length > 0) return null
-  const { recordOnlyNode } = await import('../../recovery/read/only-node.js')
-  return recordOnlyNode(ports, address, new Date()).catch((error: unknown) => {
-    if (!(error instanceof InputFileError)) throw error
-    output.note(`warning: ${error.message}`)
-    return null
-  })
 }
 
 /** Printed commands then reach whichever broker starts first, also from a machine without the record. */

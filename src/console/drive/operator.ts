@@ -6,6 +6,7 @@ import { isPlayable } from '../../recovery/drive/ceremony.js'
 import { Meter, measuredText } from '../../recovery/drive/meter.js'
 import {
   type Answer,
+  argvsOf,
   type Confirmation,
   type DriveEvent,
   type HostCommand,
@@ -285,7 +286,7 @@ class Dialogs {
   ): Promise<Answer> {
     const body = [...rest]
     if (command !== null) {
-      const line = { sentence: commandText(command.argv), token: 'input', hanging: '  ' } as const
+      const line = { sentence: argvsOf(command).map(commandText).join(' && '), token: 'input', hanging: '  ' } as const
       if (wrapSentence(line.sentence, NARROWEST, line.hanging).length > QUESTION_SHOWS) {
         const why = `repair.commands.${command.name} is too long to be shown whole before it is confirmed`
         this.control.notice(`${why}: run it by hand; nothing was run`, 'danger')

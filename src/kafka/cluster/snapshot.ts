@@ -1,6 +1,7 @@
 import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
 import type { ControllerFacts } from './controllers/facts.js'
+import type { NodeOnHost } from './nodes.js'
 
 /**
  * What a cluster looks like at one moment, as this program read it. Immutable. Offsets and sizes are numbers here: a reader
@@ -146,6 +147,7 @@ export interface ReadProblem {
     | 'unsupported'
     | 'controllers'
     | 'fromControllers'
+    | 'noMetadata'
   readonly broker: number | null
   /** One line: what, where, what to do. */
   readonly text: string
@@ -194,10 +196,12 @@ export interface ClusterSnapshot {
   readonly controllerHeardAt?: Date | null
   /** Absent: no controller was named, or none answered. */
   readonly controllers?: ControllerFacts
+  /** What the hosts show of the brokers and voters. They are read only while no broker answers, or there is no quorum. */
+  readonly nodes?: readonly NodeOnHost[]
   readonly problems: readonly ReadProblem[]
 }
 
-/** The sentences that say that no broker answered, and that the snapshot is the controllers' metadata. Null: one did. */
+/** The sentences that say that no broker answered, and that the snapshot is the controllers' metadata, asked for or read on their disks. Null: one did. */
 export function fromControllersText({ problems }: Pick<ClusterSnapshot, 'problems'>): string | null {
   return problems.find(({ code }) => code === 'fromControllers')?.text ?? null
 }

@@ -16,8 +16,10 @@ export function isOnHost({ action, args, kind }: Step): boolean {
 }
 
 /** Whether a demo can do the step on its simulated hosts. */
-export function isPlayable({ kind }: Step): boolean {
-  return kind === 'stop' || kind === 'start' || kind === 'restoreQuorum'
+export function isPlayable({ action }: Step): boolean {
+  return (
+    action.kind === 'stop' || action.kind === 'start' || (action.kind === 'restoreQuorum' && action.held === undefined)
+  )
 }
 
 /** `step`: one of the assessment's. */
@@ -53,6 +55,7 @@ export function phraseOf(
   if ((!isRisky(forecast) && !isRepeated) || replay?.records === 0) return null
   if (kind === 'stop' || kind === 'start')
     return `${command?.name ?? kind} broker ${step.broker}${isRepeated ? ' again' : ''}`
+  if (kind === 'restoreQuorum') return `start node ${step.broker}${isRepeated ? ' again' : ''}`
   if (kind === 'remedy') return `remedy broker ${step.broker}`
   if (!writesToCluster(step)) return `accept ${counted(accept.length, 'risk')}`
   return electText(partitions.length, savedAs, kind === 'produce' ? 'replay' : kind)

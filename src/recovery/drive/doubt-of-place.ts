@@ -2,6 +2,9 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { unusable } from '../../salvage/files/files.js'
+import type { Disks } from '../../salvage/files/hosts.js'
+import { listOf } from '../../salvage/files/layout.js'
+import { pathWord } from '../../salvage/files/shell.js'
 import { logDirsOf } from '../../salvage/inspection/inspection.js'
 import { metaIn } from '../../salvage/log-dir/mounted-log-dir.js'
 import { loadOrNothing } from '../read/read-directories.js'
@@ -13,7 +16,7 @@ import { laterLog } from './outdated-inspection.js'
  * Why the directories that were read on a host may not be those that the broker starts with, as a clause. Null: nothing
  * says so. The process may override log.dirs, and a leftover at the configured path looks like a new disk or an old one.
  * A directory with logs counts until the cluster contradicts it. A blank one stands for lost logs only if the cluster
- * has reported its id or its path.
+ * has reported its id or its path, or the broker has logged that it ran with this path.
  */
 export async function doubtOfPlace(
   assessment: Assessment,
@@ -28,7 +31,7 @@ export async function doubtOfPlace(
   const real = async (path: string) => (await disks.realPath(path).catch(unusable)) ?? path
   const read = await Promise.all(dirs.map(({ path }) => real(path)))
   const reported = new Set<string>()
-  for (const path of await reportedPaths(assessment, broker, stores)) {
+  for (const path of [...(await reportedPaths(assessment, broker, stores)), ...(await loggedPaths(disks, broker))]) {
     const own = await real(hostPath(broker, path))
     reported.add(own)
     // A container has its directories under other paths than its host, so the path alone contradicts nothing.
@@ -56,4 +59,16 @@ async function reportedPaths({ view, incident }: Assessment, broker: number, sto
     logs.flatMap(({ log, source }) => (source === 'broker' ? { broker: log.broker, path: log.logDir } : [])),
   )
   return new Set([...directories, ...failedDirs, ...ofLogs].flatMap((dir) => (dir.broker === broker && dir.path) || []))
+}
+
+/** The log.dirs of the last start as a broker that succeeded. Kafka logs its settings, overrides included, at each start. */
+async function loggedPaths(disks: Disks, broker: number): Promise<string[]> {
+  const { serverLog } = await disks.layoutOf(broker)
+  if (serverLog === null) return []
+  const wanted = `'^[[:space:]]+(log[.]dirs|process[.]roles) = |Kafka Server started'`
+  const { output } = await disks.shellOf(broker).run(`grep -a -E ${wanted} ${pathWord(serverLog)} | tail -n 1000`)
+  const starts = [
+    ...String(output).matchAll(/log\.dirs = \[?(\/.*?)\]?\n.*process\.roles = (.*)\n.*Kafka Server started/g),
+  ]
+  return listOf(starts.findLast(([, , roles]) => roles !== '[controller]')?.[1])
 }

@@ -158,7 +158,10 @@ export class Driver<R extends Read> {
     if (action.kind === 'declare') return this.#ask(step, [], reading)
     if (isFetch(action)) return this.#onHost(step, reading)
     if (step.args !== null) return this.#perform(step, reading)
-    if (isOnHost(step) && !this.#awaited.has(step.id)) {
+    const hasExited =
+      step.kind === 'restoreQuorum' &&
+      this.performed.some((done) => done.step.id !== step.id && watchKey(done.step) === watchKey(step))
+    if (isOnHost(step) && !this.#awaited.has(step.id) && !(hasExited && this.#watches.has(watchKey(step)))) {
       const ran = awaitedCommand(step, assessment)
       if (ran === null) return this.#onHost(step, reading)
       // A script that was killed names the step again, and means no second command while the first may still work.
@@ -313,11 +316,13 @@ export class Driver<R extends Read> {
 
   /** Null: the step is no start, or no host can be reached. */
   #watchOf(step: Step, reading: R): { readonly watch: StartWatch; said: string } | null {
-    const { action, id } = step
+    const { broker, kind } = step
     const { assessment } = reading
-    if (action.kind !== 'start' || assessment.view.hostsVia === undefined) return null
+    if (!['start', 'restoreQuorum'].includes(kind) || broker === null || assessment.view.hostsVia === undefined)
+      return null
+    const id = watchKey(step)
     const disks = (): Disks => disksOf(this.session.portsAt(reading).hosts, assessment)
-    const watched = this.#watches.get(id) ?? { watch: new StartWatch(action.broker, disks), said: '' }
+    const watched = this.#watches.get(id) ?? { watch: new StartWatch(broker, disks), said: '' }
     this.#watches.set(id, watched)
     return watched
   }
@@ -372,12 +377,15 @@ export class Driver<R extends Read> {
       reading = confirmed.reading
     }
     this.#approved?.approval.spend(step)
-    this.#watches.delete(step.id)
-    await this.#watchOf(step, reading)?.watch.begin()
-    if (command !== null) {
-      const job = { step, assessment: reading.assessment, command, timeLimitMs: session.timeLimitMs }
+    this.#watches.delete(watchKey(step))
+    const beforeStart = async (): Promise<void> => this.#watchOf(step, reading)?.watch.begin()
+    if (command === null) await beforeStart()
+    else {
+      const job = { step, assessment: reading.assessment, command, timeLimitMs: session.timeLimitMs, beforeStart }
       const outcome = await runHostStep(job, session.portsAt(reading), operator)
       this.performed.push({ step, outcome })
+      // A later start of the same node as a controller follows this one's end as a broker.
+      if (step.kind === 'start') this.#watches.delete(`restoreQuorum-${step.broker}`)
       operator.progress(isFetch(step.action) ? { type: 'performed', outcome } : { type: 'result', ...outcome })
       operator.stop.throwIfAborted()
       // An inspection has no effect to wait for, and the recovery goes on whether or not it arrives.
@@ -428,6 +436,11 @@ export class Driver<R extends Read> {
     this.#shown = null
     return this.performed.filter((earlier) => earlier.step.id === step.id).length > 1 ? 'failed' : 'next'
   }
+}
+
+/** A voter that exits after it was seen to run gets a step with another id, which still belongs to the same start. */
+function watchKey({ id, kind, broker }: Step): string {
+  return kind === 'restoreQuorum' ? `${kind}-${broker}` : id
 }
 
 /** Between the stop and the start of a repair, someone has to work on the disk. */

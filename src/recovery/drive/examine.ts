@@ -66,6 +66,9 @@ export function expectedBy({ view, incident }: Assessment, broker: number, layou
     brokers: isLive ? snapshot.brokers.map(({ id }) => id) : null,
     directoryIds: snapshot.controllers?.history?.brokers.get(broker)?.directories ?? [],
     voters: voters?.map(({ id }) => id) ?? null,
+    ranToTheEnd:
+      snapshot.nodes?.some(({ id, isUnfenced, process }) => id === broker && isUnfenced && process === 'stopped') ===
+      true,
     spare: new Set(),
     saved: new Map(
       watched.map((one) => [partitionName(one), [...one.saved.flatMap(({ ranges }) => ranges), ...one.givenUp]]),
@@ -125,7 +128,9 @@ export async function examine(
   const mayBeStopping = !isOnHost || (disksIn(incident)(broker).isAsLastRead && votes !== true)
   if (mayBeStopping && !isStarting) await awaitRelease(disks, await pathsOf(disks, mounts), clock, stop)
   const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'if it is starting, go on once it is up' })
+  const layout = isOnHost ? await disks.layoutOf(broker) : null
   const inspection = await inspectDirs(dirs, {
+    areLogDirs: layout?.config?.metadataDir != null && !layout.config.isMetadataApart,
     now: clock.now(),
     broker,
     isCompacted: (topic) => isCompacted(view.snapshot.topicConfigs.get(topic)),
@@ -134,7 +139,6 @@ export async function examine(
   })
   const joined = await diskReadOf(assessment, inspection, mounts, ports)
   const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
-  const layout = isOnHost ? await disks.layoutOf(broker) : null
   const expected = expectedBy(assessment, broker, layout)
   const names = new Set(spare.map(({ state }) => partitionName(state)))
   const { findings, writable } = await diagnose(disks, inspection, { ...expected, spare: names }, unusable, stop)

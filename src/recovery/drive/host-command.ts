@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { fillCommand } from '../../assessment/repair/repair-commands.js'
+import { type FilledCommand, fillCommand } from '../../assessment/repair/repair-commands.js'
 import { isFetch, lastHostOf } from '../../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../../assessment/steps/step.js'
 import { byHandReason } from '../../assessment/steps/text.js'
@@ -10,9 +10,12 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { utcText } from '../../lib/text/wording.js'
+import { setRoles } from '../../salvage/files/controller-only.js'
 import { INSPECTION_BYTES, parseInspection } from '../../salvage/inspection/inspection.js'
+import { EXIT_MS, POLL_MS } from '../../salvage/log-dir/broker-lock.js'
 import { type JoinPorts, joinInspection } from './join-inspection.js'
 import type { Confirmation, HostCommand, Operator, StepOutcome } from './operator.js'
+import { type DrivePorts, disksOf } from './performing.js'
 import { type CommandResult, endText, type RunOptions, runCommand, succeeded } from './run-command.js'
 
 /** What the profile allows on the brokers' hosts. */
@@ -30,14 +33,52 @@ export function hostCommandOf(
 ): HostCommand | string | null {
   const name = commandNameOf(action)
   if (name === null || broker === null || readOnly) return null
-  const place = { broker, host: lastHostOf(broker, view, progress), logDir: onlyDirectoryOf(action, progress) }
-  const filled = fillCommand(repairCommands, name, place)
-  if (filled.kind === 'impossible') return filled.reason
-  return filled.kind === 'command' ? (byHandReason(action) ?? { name, argv: filled.argv }) : null
+  const filled = (which: HostCommand['name'], id: number): FilledCommand => {
+    const host = lastHostOf(id, view, progress)
+    return fillCommand(repairCommands, which, { broker: id, host, logDir: onlyDirectoryOf(action, progress) })
+  }
+  const own = filled(name, broker)
+  if (own.kind !== 'command') return own.kind === 'none' ? null : own.reason
+  const roles = rolesOf(action, view, progress)
+  const start = action.kind === 'restoreQuorum' ? action.start : undefined
+  const isRestart = action.kind === 'start' && action.restoreRoles === true
+  const stops = (start?.stops ?? (isRestart ? [broker] : [])).map((id) => filled('stop', id))
+  const refusal = byHandReason(action, roles !== null)
+  if (refusal !== null) return refusal
+  if (stops.some(({ kind }) => kind !== 'command')) return 'The profile has no stop command that fits this step'
+  // The command is written for brokers, and on a host that has both it would start the broker.
+  const isShared = start?.node.isBroker === false && view.snapshot.brokers.some(({ host }) => host === start.node.host)
+  if (isShared && repairCommands?.start?.some((word) => word.includes('{broker}')) !== true)
+    return "The profile's start command would also fit the broker on the host of this controller"
+  return {
+    name,
+    argv: own.argv,
+    ...(stops.length > 0 && { stops: stops.flatMap((stop) => (stop.kind === 'command' ? [stop.argv] : [])) }),
+    ...(roles !== null && { roles }),
+  }
+}
+
+/** The program takes the broker role only from a node whose file it can change, and gives back only what it has taken. */
+function rolesOf(
+  action: Action,
+  view: Assessment['view'],
+  { timeline }: Progress,
+): NonNullable<HostCommand['roles']> | null {
+  if (action.kind === 'restoreQuorum')
+    return action.start?.node.isBroker && action.start.node.rolesFile ? 'controller' : null
+  if (action.kind !== 'start' || view.hostsVia === undefined) return null
+  const last = timeline.findLast(
+    ({ step }) =>
+      step?.broker === action.broker &&
+      step.result === (step.kind === 'start' ? 'done' : 'begun') &&
+      ['start', 'restoreQuorum'].includes(step.kind),
+  )
+  return last?.step?.kind === 'restoreQuorum' ? 'own' : null
 }
 
 function commandNameOf(action: Action): HostCommand['name'] | null {
   if (action.kind === 'start') return action.isFenced ? 'restart' : 'start'
+  if (action.kind === 'restoreQuorum') return action.start === undefined ? null : 'start'
   return action.kind === 'stop' ? 'stop' : isFetch(action) ? 'inspect' : null
 }
 
@@ -61,7 +102,7 @@ export function awaitedCommand(
   { incident }: Assessment,
 ): { readonly at: Date; readonly text: string } | null {
   const last = incident.progress.timeline.findLast(
-    ({ step }) => step?.broker === broker && (step.kind === 'stop' || step.kind === 'start'),
+    ({ step }) => step?.broker === broker && ['stop', 'start', 'restoreQuorum'].includes(step.kind),
   )
   if (last?.step?.kind !== kind || last.step.result !== 'begun') return null
   return { at: last.at, text: `The profile's command for this step ran at ${utcText(last.at)}.` }
@@ -93,6 +134,8 @@ function execute(
   return runCommand(command.argv, { signal: operator.stop, onLine, ...options })
 }
 
+type HostPorts = JoinPorts & Pick<DrivePorts, 'hosts'>
+
 /** A confirmed step, with the command that does it. */
 interface HostJob {
   readonly step: Step
@@ -100,27 +143,69 @@ interface HostJob {
   readonly command: HostCommand
   /** ms */
   readonly timeLimitMs: number
+  /** Called once the stop commands have run, so that the end of the old process does not count as a failed start. */
+  beforeStart(): Promise<void>
 }
 
 /**
  * Runs a step's command, with its beginning and its failure in the incident record. The cluster shows the success of a
  * stop or a start. Rejects only if the record cannot be kept.
  */
-export async function runHostStep(job: HostJob, ports: JoinPorts, operator: Operator): Promise<StepOutcome> {
+export async function runHostStep(job: HostJob, ports: HostPorts, operator: Operator): Promise<StepOutcome> {
   const { step, assessment, command, timeLimitMs } = job
   const note = (result: 'begun' | 'failed', text: string): Promise<unknown> =>
     record(ports, assessment.view.snapshot.clusterId, { type: 'step', step, result, text, at: ports.clock.now() })
-  await note('begun', `Running the profile's ${command.name} command for broker ${step.broker}.`)
+  const roles = command.roles === undefined ? '' : ` ${ROLES_TEXT[command.roles]}`
+  await note('begun', `Running the profile's ${command.name} command for broker ${step.broker}.${roles}`)
   if (command.name === 'inspect') {
     const outcome = await fetchInspection(job, ports, operator)
     // The recovery goes on without a failed inspection. An interrupted one is offered again.
     if (!outcome.isDone && !operator.stop.aborted) await note('failed', outcome.text)
     return outcome
   }
-  const result = await execute(operator, command, { timeLimitMs })
-  const text = `The ${command.name} command: ${endText(result)}.`
-  if (!succeeded(result)) await note('failed', text)
-  return { isDone: succeeded(result), text, notes: [] }
+  const run = async (one: HostCommand): Promise<StepOutcome> => {
+    const result = await execute(operator, one, { timeLimitMs })
+    return { isDone: succeeded(result), text: `The ${one.name} command: ${endText(result)}.`, notes: [] }
+  }
+  const inTurn = async (): Promise<StepOutcome> => {
+    for (const argv of command.stops ?? []) {
+      const stopped = await run({ name: 'stop', argv })
+      if (!stopped.isDone) return stopped
+    }
+    const problem = await changeRoles(job, ports)
+    if (problem !== null) return { isDone: false, text: problem, notes: [] }
+    await job.beforeStart()
+    return run(command)
+  }
+  const outcome = await inTurn()
+  if (!outcome.isDone) await note('failed', outcome.text)
+  return outcome
+}
+
+/** The change of server.properties, for the preview and the timeline. */
+export const ROLES_TEXT = {
+  controller:
+    "Before the start, this program turns the broker's settings in its server.properties into comments. The step that starts the broker restores them.",
+  own: "Before the start, this program restores the broker's settings in its server.properties.",
+} as const
+
+/** Waits for the stopped process to end, since a stop command need not. @returns why the node must not start. Null: it may. */
+async function changeRoles({ step, assessment, command }: HostJob, ports: HostPorts): Promise<string | null> {
+  const { broker } = step
+  if (command.roles === undefined || broker === null) return null
+  const disks = disksOf(ports.hosts, assessment)
+  try {
+    const deadline = ports.clock.monotonicMs() + EXIT_MS
+    while (command.stops !== undefined && (await disks.processOf(broker)) !== 'stopped') {
+      if (ports.clock.monotonicMs() > deadline) return `Node ${broker} still runs after its stop command.`
+      await ports.clock.sleep(POLL_MS)
+    }
+    await setRoles(disks, broker, command.roles)
+    return null
+  } catch (error) {
+    if (error instanceof InputFileError) return error.message
+    throw error
+  }
 }
 
 const SOURCE = 'its output'

@@ -12,6 +12,7 @@ import {
   isRemediable,
   type StartFault,
 } from '../../incident/start-faults.js'
+import { brokersToFence } from '../../kafka/cluster/nodes.js'
 import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
@@ -54,7 +55,10 @@ export async function look(
   })
   const faults = examined === null || examined instanceof Error ? [] : examined.findings.filter(isHarmful).map(faultOf)
   const via = performer.hosts?.key ?? null
-  const looked = { type: 'hostRead', broker, logDir, faults, via, at: performer.clock.now() } as const
+  // Whose logs count is known only once the brokers are fenced, and a supervisor may start this one until then.
+  const isProvisional = brokersToFence(assessment.view.snapshot.nodes).length > 0
+  const at = performer.clock.now()
+  const looked = { type: 'hostRead', broker, logDir, faults, via, at, ...(isProvisional && { isProvisional }) } as const
   if (examined instanceof Error) {
     const cause = examined instanceof InUseError ? await runningText(disks, broker) : examined.message
     return {
@@ -68,6 +72,10 @@ export async function look(
   const subject = logDir === null ? `The disks of broker ${broker}` : `The files in ${logDir} on broker ${broker}`
   if (examined === null)
     return { isDone: true, text: `${subject} have no record to save.`, notes: [], events: [looked], faults }
+  if (isProvisional) {
+    const found = faults.length === 0 ? 'show no fault.' : `are not sound: ${causesText(faults)}`
+    return { isDone: true, text: `${subject} ${found}`, notes: [], events: [looked], faults }
+  }
   const pending = disksIn(assessment.incident)(broker).pending.filter(
     (fact) => logDir === null || fact.logDir === logDir,
   )

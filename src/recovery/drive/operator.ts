@@ -70,6 +70,15 @@ export interface RemedyPlan {
 export interface HostCommand {
   readonly name: RepairCommandName
   readonly argv: readonly [string, ...string[]]
+  /** The stop commands that run before it. Absent: none. */
+  readonly stops?: readonly HostCommand['argv'][]
+  /** The roles that the program gives the node in its server.properties, between those and this one. */
+  readonly roles?: 'controller' | 'own'
+}
+
+/** The command lines in the order in which they run. */
+export function argvsOf({ stops = [], argv }: HostCommand): readonly HostCommand['argv'][] {
+  return [...stops, argv]
 }
 
 /** `phrase` is what a person types to say yes. */

@@ -110,7 +110,7 @@ export async function readAssessment(
     .map(({ id }) => id)
   const view: Reading = {
     snapshot,
-    isLive: true,
+    isLive: snapshot.problems.every(({ code }) => code !== 'noMetadata'),
     ...(returned.length > 0 && { returned }),
     logs: new Map(logs.map((evidence) => [partitionName(evidence.state), evidence])),
     alarms,

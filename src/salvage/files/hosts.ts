@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto'
 import { SAFE_HOST } from '../../assessment/repair/repair-commands.js'
+import type { NodeProcess } from '../../kafka/cluster/nodes.js'
 import type { HostSettings } from '../../kafka/config/host-settings.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
-import { isControllerLock } from './controller-only.js'
-import { type Files, HostError } from './files.js'
+import { type Files, HostError, unusable } from './files.js'
 import { type Layout, layoutOf, type NodeSettings, readSettings } from './layout.js'
 import { localFiles } from './local-files.js'
+import { processOf, runsAsController } from './node-process.js'
 import { Shell } from './shell.js'
 import { FILE_FUNCTIONS, shellFiles } from './shell-files.js'
 
@@ -18,6 +19,7 @@ import { FILE_FUNCTIONS, shellFiles } from './shell-files.js'
 export interface Disks extends Files {
   layoutOf(broker: number): Promise<Layout>
   settingsOf(broker: number): Promise<NodeSettings>
+  processOf(broker: number): Promise<NodeProcess>
   /** The shell on a broker's host, for scripts that only read. */
   shellOf(broker: number): Shell
   /** The same for those that write. @throws RefusedError if nothing may be changed */
@@ -34,8 +36,8 @@ interface Connection {
 
 /** Keeps one shell for each broker's host, from its first use on. */
 export class Hosts {
-  /** By broker. */
-  readonly #connections = new Map<number, Connection>()
+  /** By broker and prefix: a node may be looked for at several addresses. */
+  readonly #connections = new Map<string, Connection>()
 
   /** @param settings null: only this machine is reached */
   constructor(
@@ -72,7 +74,8 @@ export class Hosts {
       async isLocked(path) {
         const broker = parseHostPath(path)?.broker
         if (!(await routed((files, own) => files.isLocked(own))(path))) return false
-        return broker === undefined || !(await isControllerLock(disks.shellOf(broker), disks.settingsOf(broker), path))
+        if (broker === undefined) return true
+        return !(await runsAsController(disks.shellOf(broker), await disks.settingsOf(broker).catch(unusable), [path]))
       },
       async realPath(path) {
         const [remote, real] = [parseHostPath(path), await routed((files, own) => files.realPath(own))(path)]
@@ -84,6 +87,8 @@ export class Hosts {
         nodes.set(broker, settings)
         return settings
       },
+      processOf: async (broker) =>
+        processOf(disks, disks.shellOf(broker), await disks.settingsOf(broker), (await disks.layoutOf(broker)).logDirs),
       shellOf: (broker) => connectionTo(broker).shell,
       writerOf: (broker) => {
         if (this.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
@@ -98,11 +103,12 @@ export class Hosts {
   }
 
   #connect(broker: number, { hostPrefix }: HostSettings): Connection {
-    const known = this.#connections.get(broker)
+    const key = JSON.stringify([broker, hostPrefix])
+    const known = this.#connections.get(key)
     if (known !== undefined && !known.shell.isLost) return known
     const shell = new Shell(hostPrefix, `the host of broker ${broker}`, FILE_FUNCTIONS)
     const connection = { shell, files: shellFiles(shell) }
-    this.#connections.set(broker, connection)
+    this.#connections.set(key, connection)
     return connection
   }
 

@@ -47,12 +47,31 @@ export interface NodeSettings {
   readonly values: ReadonlyMap<string, string>
   /** The keys that its command line sets with --override, so that a change of the file does not reach them. */
   readonly overridden: readonly string[]
+  /** Whether this program has set the file up for a controller only. `values` are the node's own nevertheless. */
+  readonly isControllerOnly: boolean
+}
+
+/** Turns a line of server.properties into a comment while its node runs as a controller only. */
+export const ROLES_MARK = '#kafka-recovery# '
+/** Begins the lines that stand in for those. The empty line ends a value that the file's last line continues. */
+export const ROLES_BLOCK = `\n\n# kafka-recovery runs this node as a controller only. To undo that, delete this line and the settings below it, and each "${ROLES_MARK}" above.\n`
+
+/** The text of server.properties as it was before its node was set up as a controller only. Later additions stay. */
+export function withOwnRoles(text: string): string {
+  const [own = '', added] = text.split(ROLES_BLOCK)
+  if (added === undefined) return text
+  const later = added.replace(/^((process\.roles|listeners|advertised\.listeners|log\.dirs)=.*\n)+/, '')
+  return `${own.replaceAll(ROLES_MARK, '')}${later === '' ? '' : `\n${later}`}`
 }
 
 /** @throws InputFileError in one line */
 export async function readSettings(files: Files, broker: number, settings: HostSettings): Promise<NodeSettings> {
   const file = settings.serverProperties === undefined ? null : hostPath(broker, settings.serverProperties)
-  return { file, values: file === null ? new Map() : await configIn(files, file), overridden: [] }
+  return {
+    file,
+    overridden: [],
+    ...(file === null ? { values: new Map(), isControllerOnly: false } : await configIn(files, file)),
+  }
 }
 
 /** @throws InputFileError in one line */
@@ -93,11 +112,19 @@ export function listOf(text = ''): string[] {
 }
 
 /** The file holds passwords, so no message quotes it. */
-async function configIn(files: Files, file: string): Promise<ReadonlyMap<string, string>> {
+async function configIn(files: Files, file: string): Promise<Pick<NodeSettings, 'values' | 'isControllerOnly'>> {
   const bytes = await readEnd(files, file).catch(errorCode)
   if (bytes === null) throw new InputFileError(`${file}: no such file; correct --server-properties`)
   if (typeof bytes === 'string') throw unreadable(file, bytes)
   // Kafka reads it as ISO-8859-1, in which every byte is valid.
-  const { entries } = readJavaProperties(Buffer.from(bytes.toString('latin1')), file)
-  return new Map([...entries].map(([key, { value }]) => [key, value]))
+  const text = bytes.toString('latin1')
+  const { entries } = readJavaProperties(Buffer.from(withOwnRoles(text)), file)
+  const values = new Map([...entries].map(([key, { value }]) => [key, value]))
+  return { values, isControllerOnly: text.includes(ROLES_BLOCK) }
+}
+
+/** The entries of a list of listeners that are the controller's, or those that are not. */
+export function listenersIn(values: NodeSettings['values'], key: string, ofController: boolean): string[] {
+  const names = listOf(values.get('controller.listener.names')?.toUpperCase())
+  return listOf(values.get(key)).filter((one) => names.includes(one.toUpperCase().split(':')[0] ?? '') === ofController)
 }

@@ -43,6 +43,7 @@ export function expectedOf(broker: number, layout: Layout | null): Expected {
     brokers: null,
     directoryIds: [],
     voters: null,
+    ranToTheEnd: false,
     spare: new Set(),
     saved: new Map(),
   }

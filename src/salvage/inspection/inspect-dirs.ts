@@ -25,6 +25,8 @@ export interface InspectOptions {
   readonly broker?: number
   /** What the cluster knows of a topic. Without it, only the cleaner's checkpoint and the batches show compaction. */
   readonly isCompacted?: (topic: string) => boolean
+  /** The settings say that each of them is one of log.dirs, even if it holds only the metadata log. */
+  readonly areLogDirs?: boolean
   /** By path: logs that were read while the broker was held down, as it still is. They are not read again. */
   readonly unchanged?: ReadonlyMap<string, InspectedLog> | undefined
   readonly stop?: AbortSignal
@@ -77,7 +79,8 @@ async function inspectDir(dir: MountedLogDir, options: InspectOptions, allowance
   const found = read.filter((log) => log !== null)
   const metadata = found.find(({ topic, role }) => topic === METADATA_TOPIC && role === 'current')
   // Kafka creates the recovery point checkpoint in each of log.dirs, before it loads any log.
-  const isLogDir = cleanShutdown !== null || dir.folders.has('recovery-point-offset-checkpoint')
+  const isLogDir =
+    options.areLogDirs === true || cleanShutdown !== null || dir.folders.has('recovery-point-offset-checkpoint')
   return {
     path,
     directoryId,

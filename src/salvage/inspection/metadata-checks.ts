@@ -16,8 +16,14 @@ export const METADATA_CHECKS = {
     byHand: (_, scene) =>
       `Kafka sets aside or deletes each log whose topic it does not know. Restore the folder from a backup, or from a broker that has a copy. If the metadata is lost for good, save the disks with ${saveAdvice(scene)}, and replay them into a new cluster.`,
     find(dir, scene) {
-      const isLost = dir === scene.metadataDir && mayBeOnlyCopy(scene) && isMetadataLost(dir.metadata, scene)
-      return when(isLost, dir.metadata?.damage?.path ?? join(dir.path, METADATA_FOLDER), null)
+      const isLost = mayBeOnlyCopy(scene)
+        ? isMetadataLost(dir.metadata, scene)
+        : scene.ranToTheEnd && hasNewerLog(scene)
+      return when(
+        isLost && dir === scene.metadataDir,
+        dir.metadata?.damage?.path ?? join(dir.path, METADATA_FOLDER),
+        null,
+      )
     },
   },
   noMetadata: {
@@ -110,18 +116,24 @@ function isDamaged(damage: MetadataFacts['damage']): damage is NonNullable<Metad
   return damage !== null && damage.of !== 'end'
 }
 
-/** A node makes the folder of a partition, and notes a leader epoch in it, only after the metadata log has them. */
+function logsWithRecords({ dirs }: Scene): LogFacts[] {
+  return dirs.flatMap((dir) => dir.logs.filter(holdsRecords))
+}
+
 function isMetadataLost(metadata: MetadataFacts | null, scene: Scene): boolean {
-  const logs = scene.dirs.flatMap((dir) => dir.logs.filter(holdsRecords))
-  if (metadata === null || !metadata.hasSegment) return logs.length > 0
-  if (isDamaged(metadata.damage)) return true
+  if (metadata === null || !metadata.hasSegment) return logsWithRecords(scene).length > 0
+  return isDamaged(metadata.damage) || (scene.role === 'onlyVoter' && hasNewerLog(scene))
+}
+
+/** A node makes the folder of a partition, and notes a leader epoch in it, only after the metadata log has them. */
+function hasNewerLog(scene: Scene): boolean {
   const isAhead = (log: LogFacts): boolean => {
     const state = stateOf(log, scene)
     if (state === undefined)
       return log.offsets?.highWatermark != null || (log.topicId !== null && !scene.topicIds.has(log.topicId))
     return log.topicId === state.topicId && (log.offsets?.latestEpoch ?? 0) > state.leaderEpoch
   }
-  return scene.role === 'onlyVoter' && scene.hasAllPartitions && logs.some(isAhead)
+  return scene.hasAllPartitions && logsWithRecords(scene).some(isAhead)
 }
 
 function isJson(text: string): boolean {

@@ -1,15 +1,17 @@
 import { join } from 'node:path'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import { MetadataReplay } from '../../kafka/cluster/controllers/replay/replay.js'
-import { decodeMetadataRecord } from '../../kafka/protocol/metadata-log/record-frame.js'
+import type { LogEnd } from '../../kafka/cluster/nodes.js'
+import { decodeMetadataRecord, decodeVoters } from '../../kafka/protocol/metadata-log/record-frame.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
 import { recordsOf } from '../../kafka/records/read-records.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { type Files, readEnd, unusable } from '../files/files.js'
-import { DiskFile, WINDOW_BYTES } from '../log-dir/disk-file.js'
+import { DiskFile, PAGE_BYTES, WINDOW_BYTES } from '../log-dir/disk-file.js'
 import { headerAt, type Tail, tailFrom } from '../log-dir/intact-batches.js'
+import { fromLastEntry } from '../log-dir/segment-index.js'
 
 export const METADATA_FOLDER = '__cluster_metadata-0'
 export const QUORUM_STATE = 'quorum-state'
@@ -32,33 +34,58 @@ export interface MetadataLog {
   readonly damage: { readonly path: string; readonly of: 'snapshot' | 'segment' | 'end' } | null
   /** The cluster up to that damage. Null: other nodes have the log too, or it has records of a newer Kafka. */
   readonly image: MetadataImage | null
-  /** The voters that the log or quorum-state names last. Null: neither does. */
-  readonly voters: { readonly count: number; readonly first: number } | null
+  /** The voters that the log or quorum-state names last. Only a dynamic quorum gives more than ids. Null: neither does. */
+  readonly voters:
+    | readonly { readonly id: number; readonly host: string | null; readonly directoryId: string | null }[]
+    | null
+  /** Of what was read. Null: it has no record. */
+  readonly end: LogEnd | null
+  /** When the last batch was written, ms since 1970. 0: the snapshot is the end. */
+  readonly writtenAt: number
 }
 
 /**
- * Reads the newest snapshot and every segment. Kafka recovers all segments of this log at each start, and truncates it
- * at the first bad batch, even one that is older than the snapshot. Of a log that other nodes have too, only the first
- * few megabytes are read.
- * @param isCopy whether the node's settings show that others have it
+ * How much of a metadata log is read beside its newest snapshot.
+ * - whole: every segment. Kafka recovers all of them at each start, and truncates the log at the first bad batch, even
+ *   one that is older than the snapshot. If the log turns out to name other voters, it is read as a copy.
+ * - copy: the first few megabytes, and without an image, since other nodes have the log too.
+ * - recent: what follows the snapshot, which is enough for the image and the end.
  */
-export async function readMetadataLog(files: Files, dir: string, isCopy: boolean): Promise<MetadataLog> {
+type Reach = 'whole' | 'copy' | 'recent'
+
+/** @param unclean the controllers' own unclean.leader.election.enable, for the image. Null: unknown. */
+export async function readMetadataLog(
+  files: Files,
+  dir: string,
+  reach: Reach,
+  unclean: boolean | null = null,
+): Promise<MetadataLog> {
   const folder = join(dir, METADATA_FOLDER)
   const names = ((await files.list(folder).catch(unusable)) ?? []).sort()
   const state = String(await readEnd(files, join(folder, QUORUM_STATE)).catch(unusable))
-  const ids = [...state.matchAll(/"voterId":\s*(\d+)/g)].map(([, id]) => Number(id))
-  const reader = new LogReader(files, isCopy, ids[0] === undefined ? null : { count: ids.length, first: ids[0] })
+  const voters = [...state.matchAll(/"voterId":\s*(\d+)/g)].map(([, id]) => ({
+    id: Number(id),
+    host: null,
+    directoryId: null,
+  }))
+  const reader = new LogReader(files, reach, voters.length === 0 ? null : voters)
   const snapshot = names.findLast((name) => SNAPSHOT.test(name))
-  const segments = names.filter((name) => SEGMENT.test(name)).map((name) => join(folder, name))
+  const [offset = 0, epoch = 0] = snapshot?.split('-').map((part) => Number.parseInt(part, 10)) ?? []
+  const segments = names.filter((name) => SEGMENT.test(name))
+  const skipped = reach === 'recent' ? segments.findLastIndex((name) => Number.parseInt(name, 10) <= offset) : 0
+  if (offset > 0) reader.end = { epoch, offset }
   const damage =
     (snapshot === undefined ? null : await reader.snapshot(join(folder, snapshot))) ??
-    (await reader.segments(segments, Number.parseInt(snapshot ?? '0', 10)))
-  return { damage, image: reader.image(), voters: reader.voters }
+    (await reader.segments(
+      segments.slice(Math.max(0, skipped)).map((name) => join(folder, name)),
+      offset,
+    ))
+  return { damage, image: reader.image(unclean), voters: reader.voters, end: reader.end, writtenAt: reader.writtenAt }
 }
 
 /** Whether a file is a whole snapshot, as bootstrap.checkpoint is too. */
 export async function isWholeSnapshot(files: Files, path: string): Promise<boolean> {
-  return (await new LogReader(files, true, null).snapshot(path)) === null
+  return (await new LogReader(files, 'copy', null).snapshot(path)) === null
 }
 
 /** The intact batches at the beginning of these bytes. */
@@ -73,25 +100,33 @@ function* leadingBatches(bytes: Buffer): Generator<RecordBatch> {
   }
 }
 
+/** Where a batch begins in its file, and its first offset. */
+interface Place {
+  readonly at: number
+  readonly offset: number
+}
+
 class LogReader {
   #replay: MetadataReplay | null
   #bytesRead = 0
+  end: LogEnd | null = null
+  writtenAt = 0
 
   constructor(
     private readonly files: Files,
-    private readonly isCopy: boolean,
+    private readonly reach: Reach,
     public voters: MetadataLog['voters'],
   ) {
-    this.#replay = isCopy ? null : new MetadataReplay()
+    this.#replay = reach === 'copy' ? null : new MetadataReplay()
   }
 
-  image(): MetadataImage | null {
-    return this.#replay && runAtOnce(this.#replay.image(null))
+  image(unclean: boolean | null): MetadataImage | null {
+    return this.#replay && runAtOnce(this.#replay.image(unclean))
   }
 
   async snapshot(path: string): Promise<MetadataLog['damage']> {
     let lastControl: number | null = null
-    const tail = await this.#read(path, 0, (batch) => {
+    const tail = await this.#read(path, { at: 0, offset: 0 }, (batch) => {
       lastControl = this.#apply(batch, null)
     })
     return tail === null || (tail === 'none' && lastControl === SNAPSHOT_FOOTER) ? null : { path, of: 'snapshot' }
@@ -105,9 +140,13 @@ class LogReader {
       // Kafka deletes old segments only up to a snapshot.
       if (base > Math.max(next ?? 0, appliedTo)) return { path, of: 'segment' }
       next = base
-      const tail = await this.#read(path, base, (batch) => {
+      const start = (this.reach === 'recent' && (await this.#before(path, base, appliedTo))) || { at: 0, offset: base }
+      const tail = await this.#read(path, start, (batch) => {
         next = batch.lastOffset + 1
-        if (next > appliedTo) this.#apply(batch, batch.maxTimestamp ?? 0)
+        if (next <= appliedTo) return
+        this.end = { epoch: batch.leaderEpoch, offset: next }
+        this.writtenAt = batch.maxTimestamp ?? 0
+        this.#apply(batch, this.writtenAt)
       })
       if (tail === null) return null
       if (tail !== 'none') return { path, of: tail !== 'damaged' && path === paths.at(-1) ? 'end' : 'segment' }
@@ -115,12 +154,26 @@ class LogReader {
     return null
   }
 
-  /** Passes on the batches that follow each other from this offset on. @returns what follows them. Null: unread. */
-  async #read(path: string, firstOffset: number, use: (batch: RecordBatch) => void): Promise<Tail | null> {
+  /** A batch of the segment at or before this offset, by its index. Null: the index gives none. */
+  async #before(path: string, base: number, offset: number): Promise<Place | null> {
+    const find = (file: DiskFile): Promise<Place | null> =>
+      fromLastEntry(this.files, path, file.size, async ({ position: at, offset: relative }) => {
+        const header = base + relative < offset ? await headerAt(file, at) : null
+        return header !== null && header.from >= base && header.from < offset ? { at, offset: header.from } : null
+      })
+    return offset <= base ? null : DiskFile.use(this.files, path, find, PAGE_BYTES).catch(unusable)
+  }
+
+  /** Passes on the batches that follow each other from this place on. @returns what follows them. Null: unread. */
+  async #read(path: string, start: Place, use: (batch: RecordBatch) => void): Promise<Tail | null> {
     const read = async (file: DiskFile): Promise<Tail | null> => {
-      let [at, offset] = [0, firstOffset]
+      let { at, offset } = start
       for (let from = -1; from < at && at < file.size; ) {
-        if (this.#bytesRead > COPY_BYTES && (this.isCopy || (this.voters?.count ?? 1) > 1)) {
+        if (
+          this.#bytesRead > COPY_BYTES &&
+          this.reach !== 'recent' &&
+          (this.reach === 'copy' || (this.voters?.length ?? 1) > 1)
+        ) {
           this.#replay = null
           return null
         }
@@ -147,8 +200,13 @@ class LogReader {
       if (value === null) continue
       if (batch.isControl) {
         type = key?.readInt16BE(2) ?? null
-        // The value is a version, the number of voters plus one, and the first voter's id.
-        if (type === VOTERS) this.voters = { count: value.readUInt8(2) - 1, first: value.readInt32BE(3) }
+        if (type === VOTERS) {
+          this.voters = decodeVoters(value).map(({ id, directoryId, endpoints }) => ({
+            id,
+            directoryId,
+            host: endpoints[0]?.host ?? null,
+          }))
+        }
         continue
       }
       try {

@@ -49,11 +49,11 @@ export function roleOf(
   onDisk: MetadataLog['voters'],
   clusterVoters: readonly number[] | null,
 ): Role | null {
-  const byDisk = onDisk?.count === 1 ? onDisk.first === broker : undefined
+  const byDisk = onDisk?.length === 1 ? onDisk[0]?.id === broker : undefined
   const votes = config?.mode == null ? (clusterVoters?.includes(broker) ?? byDisk) : config.isController
   if (votes === undefined) return null
   if (!votes) return 'broker'
-  const counts = [config?.voters, onDisk?.count, clusterVoters?.length].filter((count) => count != null)
+  const counts = [config?.voters, onDisk?.length, clusterVoters?.length].filter((count) => count != null)
   if (counts.length === 0) return null
   return counts.every((count) => count === 1) ? 'onlyVoter' : 'voter'
 }

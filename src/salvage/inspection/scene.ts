@@ -30,6 +30,8 @@ export interface Expected {
   readonly directoryIds: readonly string[]
   /** The ids of the controllers. Null: unknown. */
   readonly voters: readonly number[] | null
+  /** Whether the partitions are from the voters' disks, whose metadata ends while this broker still runs. */
+  readonly ranToTheEnd: boolean
   /** partitionName of the logs whose every record a running leader holds. */
   readonly spare: ReadonlySet<string>
   /** By partitionName: the offsets that are saved, or that the operator has given up. */

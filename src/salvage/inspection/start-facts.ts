@@ -256,7 +256,7 @@ async function readMetadata(
   const config = layout?.config
   const isCopy = config?.mode != null && (!config.isController || (config.voters ?? 1) > 1)
   return {
-    ...(await readMetadataLog(files, dir, isCopy)),
+    ...(await readMetadataLog(files, dir, isCopy ? 'copy' : 'whole')),
     ...(await readFolder(files, join(dir, METADATA_FOLDER), entries, null)),
     quorumState: (await textIn(files, entries, QUORUM_STATE)) ?? null,
   }

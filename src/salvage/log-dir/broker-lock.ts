@@ -5,8 +5,8 @@ import type { Files } from '../files/files.js'
 /** A running broker holds a lock on this file; a stopped one leaves the file (kafka.utils.FileLock). */
 const LOCK = '.lock'
 /** A broker is fenced early in its shutdown, and then flushes all its logs. ms */
-const EXIT_MS = 120_000
-const POLL_MS = 200
+export const EXIT_MS = 120_000
+export const POLL_MS = 200
 
 /** Whether a broker uses a log directory now. Of one in a container that the reader cannot see, it is not known: false. */
 export function isInUse(files: Files, logDir: string): Promise<boolean> {

@@ -2,6 +2,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import type { Scenario } from '../scenario/scenario-schema.js'
 import { checkScenario } from '../scenario.js'
 import { allBrokersDown } from './all-brokers-down.js'
+import { blackout } from './blackout.js'
 import { failingDirectory } from './failing-directory.js'
 import { keepOffsets } from './keep-offsets.js'
 import {
@@ -26,6 +27,7 @@ const NAMED: readonly NamedScenario[] = [
   keepOffsets,
   allBrokersDown,
   willNotStart,
+  blackout,
   waitForTheReturn,
   emptiedLeader,
   failingDirectory,

@@ -47,7 +47,10 @@ export async function dataOf(
       requestTimeoutMs: 5_000,
       replicaLogInfoApiKey: 93,
     })
-    const cluster = await (scenario.bootstrapController === true
+    // Where nothing runs, the screens first have partitions to judge once the voters run as controllers.
+    const isBlackout = simulator.bootstrapServers === '' && scenario.bootstrapController !== true
+    for (const id of isBlackout ? scenario.quorum!.voters! : []) await simulator.apply({ controllerOnly: id })
+    const cluster = await (scenario.bootstrapController === true || isBlackout
       ? connectWithControllers(at(simulator.bootstrapServers), at(simulator.bootstrapControllers))
       : connectCluster(at(simulator.bootstrapServers)))
     const watcher = watchCluster(cluster, { refreshMs: 60_000, fullReadMs: 60_000, clock: monotonicTimers })

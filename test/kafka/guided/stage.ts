@@ -72,7 +72,7 @@ export class Stage {
 }
 
 /** Gives each test of the suite a stage. They share one cluster, which is only replaced after a failure. */
-export function sharedCluster(options: Omit<ClusterOptions, 'version'>): () => Stage {
+export function sharedCluster(options: Partial<ClusterOptions>): () => Stage {
   let java: JavaClients
   let site: Site | null = null
   let stage: Stage

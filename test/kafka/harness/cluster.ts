@@ -30,6 +30,8 @@ export interface ClusterOptions {
   readonly controllers?: number
   /** The brokers are the voters, each with a metadata directory apart from its log.dirs. No other controller runs. */
   readonly combined?: boolean
+  /** Combined nodes keep the metadata log in their first log directory, as Kafka does by default. */
+  readonly metadataInLogDir?: boolean
   /** Put on top of `config` on one controller: controllerLogins of controller-logins.ts, say. */
   readonly controllerConfig?: (controller: { readonly id: number; readonly port: number }) => Settings
   /** Put on top of the harness's own server.properties, on brokers and controller. */
@@ -101,7 +103,7 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
     for (const dir of logDirs) await mkdir(dir, { recursive: true })
     const voter = combined ? voters.find((one) => one.id === id) : undefined
     const own = {
-      ...(voter && combinedSettings(port, voter.port, join(home, 'metadata'))),
+      ...(voter && combinedSettings(port, voter.port, join(home, options.metadataInLogDir ? 'disk1' : 'metadata'))),
       ...(kind === 'broker' ? options.brokerConfig : options.controllerConfig)?.({ id, port }),
     }
     const layout = { id, port, logDirs, controller: controllerAt, otherControllers, config: { ...config, ...own } }

@@ -1,6 +1,7 @@
 import type { AclOperation, AllowedOperations, Permissions, RefreshedSnapshot } from '../answers.js'
 import type { Capabilities, Cluster, PartitionsRead, PendingMove, SnapshotOptions } from '../cluster.js'
 import { type ConnectedCluster, clusterOf, recordsOf } from '../connect.js'
+import { NoBrokerReachableError } from '../connections.js'
 import type { ControllerFacts } from '../controllers/facts.js'
 import type { Controllers, ControllersRead } from '../controllers/reader/controllers.js'
 import { pickPartitions } from '../read-partitions.js'
@@ -18,22 +19,24 @@ import {
   type TopicPartition,
 } from '../snapshot.js'
 import { ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
+import { fromDisksText, type ReadNodes } from './from-hosts.js'
 import { type Outage, Sources } from './sources.js'
 
 /**
- * Connects to a cluster whose controllers are named. `brokers` may have no bootstrap server.
+ * Connects to a cluster whose controllers are named, or whose hosts are reached. `brokers` may have no bootstrap server.
  * @throws NoBrokerReachableError if neither a broker nor the metadata log answers, MixedClustersError
  */
 export async function connectWithControllers(
   brokers: SessionOptions,
-  controllers: SessionOptions,
+  controllers: SessionOptions | null,
+  readNodes: ReadNodes | null = null,
 ): Promise<ConnectedCluster> {
   const session = new ClusterSession(brokers)
-  const reads = new ControllerReads(controllers)
-  const sources = new Sources(reads)
-  const cluster = decorated(session, sources, reads.controllers)
+  const reads = controllers && new ControllerReads(controllers)
+  const sources = new Sources(reads, readNodes)
+  const cluster = decorated(session, sources, reads?.controllers ?? null)
   // The metadata log is fetched while the brokers are being connected.
-  void reads.read()
+  void reads?.read()
   try {
     await sources.either<unknown>(
       session,
@@ -46,23 +49,36 @@ export async function connectWithControllers(
   }
   return {
     ...cluster,
-    within: (timeMs) => decorated(session.within(timeMs), sources, reads.controllers),
+    within: (timeMs) => decorated(session.within(timeMs), sources, reads?.controllers ?? null),
     records: recordsOf(session),
   }
 }
 
 /** What is not listed here needs a broker, and fails as it does without controllers. */
-function decorated(session: ClusterSession, sources: Sources, controllers: Controllers): Cluster {
+function decorated(session: ClusterSession, sources: Sources, controllers: Controllers | null): Cluster {
   const brokers = clusterOf(session)
   const either = <T>(fromBrokers: () => Promise<T>, fromControllers: (outage: Outage) => T | Promise<T>): Promise<T> =>
     sources.either(session, fromBrokers, fromControllers)
   // Asked after the brokers: facts older than the snapshot would miss a broker that has just returned emptied.
-  const beside = (): Promise<ControllersAnswer> => sources.besideBrokers(session)
-  const snapshot: Cluster['snapshot'] = (options) =>
-    either(
-      async () => withFacts(await brokers.snapshot(options), await beside()),
+  const beside = (): Promise<ControllersAnswer | null> => sources.besideBrokers(session)
+  const withNodes = async ({ nodes: _, ...read }: ClusterSnapshot): Promise<ClusterSnapshot> => {
+    const nodes = read.problems.some(({ code }) => code === 'noQuorum') ? await sources.nodesOf(session) : undefined
+    return nodes === undefined ? read : { ...read, nodes }
+  }
+  const snapshot: Cluster['snapshot'] = (options) => {
+    sources.renew()
+    return either(
+      async () => withNodes(withFacts(await brokers.snapshot(options), await beside())),
       (outage) => snapshotOf(outage, options),
     )
+  }
+  const named = (): Controllers => {
+    if (controllers !== null) return controllers
+    throw new NoBrokerReachableError(
+      [],
+      'this step needs a broker or the controllers: name them with --bootstrap-controller',
+    )
+  }
   const pendingMoves: Cluster['pendingMoves'] = (partitions) =>
     either(
       () => brokers.pendingMoves(partitions),
@@ -74,8 +90,12 @@ function decorated(session: ClusterSession, sources: Sources, controllers: Contr
     async refresh(previous): Promise<RefreshedSnapshot> {
       const whole = { logDirs: previous.logDirs !== null, elr: true, configs: true, quorum: true, previous }
       if (fromControllersText(previous) !== null) return { snapshot: await snapshot(whole), fullReadNeeded: false }
+      sources.renew()
       return either(
-        async () => refreshedWith(await brokers.refresh(previous), await beside()),
+        async () => {
+          const refreshed = refreshedWith(await brokers.refresh(previous), await beside())
+          return { ...refreshed, snapshot: await withNodes(refreshed.snapshot) }
+        },
         async (outage) => ({ snapshot: await snapshotOf(outage, whole), fullReadNeeded: false }),
       )
     },
@@ -100,22 +120,25 @@ function decorated(session: ClusterSession, sources: Sources, controllers: Contr
     uncleanOverrides: (topics) =>
       either(
         () => brokers.uncleanOverrides(topics),
-        () => controllers.uncleanOverrides(topics),
+        () => named().uncleanOverrides(topics),
       ),
     alterUncleanOverrides: (values, timeoutMs) =>
       either(
         () => brokers.alterUncleanOverrides(values, timeoutMs),
-        () => controllers.alterUncleanOverrides(values, timeoutMs),
+        () => named().alterUncleanOverrides(values, timeoutMs),
       ),
     refuseMixedClusters: () => either(brokers.refuseMixedClusters, () => undefined),
     async close(): Promise<void> {
-      await Promise.all([brokers.close(), controllers.close()])
+      await Promise.all([brokers.close(), controllers?.close()])
     },
   }
 }
 
 /** A refresh keeps the topics' settings, so those that came from the controllers are read again when theirs changes. */
-function refreshedWith({ snapshot, fullReadNeeded }: RefreshedSnapshot, answer: ControllersAnswer): RefreshedSnapshot {
+function refreshedWith(
+  { snapshot, fullReadNeeded }: RefreshedSnapshot,
+  answer: ControllersAnswer | null,
+): RefreshedSnapshot {
   const unclean = ({ controllers }: ClusterSnapshot): boolean | null => controllers?.uncleanLeaderElection ?? null
   const now = withFacts(snapshot, answer)
   return { snapshot: now, fullReadNeeded: fullReadNeeded || unclean(now) !== unclean(snapshot) }
@@ -137,7 +160,8 @@ function capabilitiesOf({ image }: Outage, { replicaLogInfoApiKey }: SessionOpti
   return { mode: 'kraft', brokers: [], replicaLogInfoApiKey, method: 'reorder', mayElect: null, elr: image.elr }
 }
 
-function withPermissions(permissions: Permissions, answer: ControllersAnswer): Permissions {
+function withPermissions(permissions: Permissions, answer: ControllersAnswer | null): Permissions {
+  if (answer === null) return permissions
   return { ...permissions, controllers: typeof answer === 'string' ? new Map() : allowedBy(answer) }
 }
 
@@ -164,7 +188,8 @@ function only<Value>(all: ReadonlyMap<string, Value>, keys: readonly string[]): 
 }
 
 /** The brokers' snapshot with what the controllers add. Facts and problems of an earlier answer are dropped. */
-export function withFacts(snapshot: ClusterSnapshot, answer: ControllersAnswer): ClusterSnapshot {
+export function withFacts(snapshot: ClusterSnapshot, answer: ControllersAnswer | null): ClusterSnapshot {
+  if (answer === null) return snapshot
   const { controllers: _earlier, ...rest } = snapshot
   const controllers = factsOf(answer)
   return {
@@ -176,8 +201,8 @@ export function withFacts(snapshot: ClusterSnapshot, answer: ControllersAnswer):
 }
 
 /** Controllers whose cluster is unconfirmed give no facts: they may be those of another. */
-function factsOf(answer: ControllersAnswer): ControllerFacts | null {
-  return typeof answer === 'string' || answer.clusterId === null ? null : answer.facts
+function factsOf(answer: ControllersAnswer | null): ControllerFacts | null {
+  return answer === null || typeof answer === 'string' || answer.clusterId === null ? null : answer.facts
 }
 
 /** Where a topic has only a broker's default, the controllers elect by their own. */
@@ -203,7 +228,8 @@ export async function snapshotOf(
   { logDirs, previous }: Pick<SnapshotOptions, 'logDirs' | 'previous'>,
 ): Promise<ClusterSnapshot> {
   const what = brokers.every(({ state }) => state === 'down') ? 'Every broker is down' : 'No broker answers'
-  const text = brokers.length === 0 ? NO_BROKER : `${what}. This state comes from the controllers.`
+  const source = 'nodes' in read ? fromDisksText(read.nodes) : `${what}. This state comes from the controllers.`
+  const text = brokers.length === 0 && !('nodes' in read) ? NO_BROKER : source
   const doubt = `no broker of cluster ${clusterId} has registered the bootstrap servers' addresses, so no other is tried: check the cluster id, or name only the controllers`
   const readAt = new Date()
   return {
@@ -217,11 +243,11 @@ export async function snapshotOf(
     logDirs: logDirs ? [] : null,
     topicConfigs: image.topicConfigs,
     quorum: read.quorum,
-    controllerHeardAt: readAt,
+    ...('nodes' in read ? { nodes: read.nodes } : { controllerHeardAt: readAt }),
     controllers: read.facts,
     problems: [
       { code: 'fromControllers', broker: null, text },
-      ...problemsOf(troubleOf(read)),
+      ...('nodes' in read ? read.problems : problemsOf(troubleOf(read))),
       ...problemsOf(isConfirmed ? null : doubt),
     ],
   }

@@ -4,11 +4,13 @@ import { TransportError } from '../../protocol/transport/transport-error.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../connections.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage, RegisteredBroker } from '../controllers/replay/image.js'
+import type { NodeOnHost } from '../nodes.js'
 import { PROBE_TIMEOUT_MS } from '../read-brokers.js'
 import { MixedClustersError } from '../servers-by-cluster.js'
 import type { ClusterSession } from '../session.js'
 import type { Broker } from '../snapshot.js'
 import { type ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
+import { type NodesRead, type ReadNodes, type ReadOnDisks, readOnDisks } from './from-hosts.js'
 
 /** One reading makes several calls, and hosts without power would cost each a timeout. ms */
 const ASK_BROKERS_AGAIN_MS = 1_000
@@ -16,7 +18,7 @@ const ASK_BROKERS_AGAIN_MS = 1_000
 /** What the controllers show while no broker answers. */
 export interface Outage {
   readonly clusterId: string
-  readonly read: ControllersRead
+  readonly read: ControllersRead | ReadOnDisks
   readonly image: MetadataImage
   readonly brokers: readonly Broker[]
   /** False: nothing shows that the given servers belong to this cluster. */
@@ -32,13 +34,59 @@ interface Silence {
   readonly unfenced: string | null
 }
 
-/** Decides whether the brokers or the controllers answer a question, and keeps them from being two clusters. */
+/** Decides whether the brokers, the controllers or the voters' disks answer a question, and keeps them from being two clusters. */
 export class Sources {
   #silence: Silence | null = null
   #brokersId: string | undefined
   #controllersId: string | undefined
 
-  constructor(private readonly reads: ControllerReads) {}
+  /** What the hosts have shown in the present reading. */
+  #onHosts: NodesRead | string | null = null
+  #hasBegun = false
+
+  /** `reads` null: no controller is named. `readNodes` null: no host is reached. */
+  constructor(
+    private readonly reads: ControllerReads | null,
+    private readonly readNodes: ReadNodes | null,
+  ) {}
+
+  /** Begins a reading, all of whose questions get the same answer from the hosts. Connecting is part of the first. */
+  renew(): void {
+    if (this.#hasBegun && this.#onHosts !== null) {
+      this.#onHosts = null
+      this.#silence &&= { ...this.#silence, at: Number.NEGATIVE_INFINITY }
+    }
+    this.#hasBegun = true
+  }
+
+  /** The nodes of a cluster whose brokers answer without a quorum. Undefined: its voters' hosts cannot be read. */
+  async nodesOf(session: ClusterSession): Promise<readonly NodeOnHost[] | undefined> {
+    const read = await this.#hosts(session)
+    const isOwn = typeof read === 'object' && read?.clusterId === this.#brokersId
+    return isOwn ? read?.nodes : undefined
+  }
+
+  async #hosts({ options, connections }: ClusterSession): Promise<ReadOnDisks | string | null> {
+    if (this.readNodes === null) return null
+    const leads = [
+      ...(connections.greeting?.brokers ?? []),
+      ...options.bootstrapServers.map(({ host }) => ({ id: null, host })),
+      ...[...options.endpoints].map(([id, { host }]) => ({ id, host })),
+    ]
+    const read = this.#onHosts ?? (await this.readNodes(leads))
+    this.#onHosts = read
+    return typeof read === 'string' ? read : readOnDisks(read)
+  }
+
+  /** The controllers are asked first. Until they have fenced every broker, only the hosts show whether one still runs. */
+  async #answer(session: ClusterSession): Promise<ControllersAnswer | ReadOnDisks> {
+    const asked = (await this.reads?.read(this.#brokersId)) ?? null
+    if (typeof asked === 'object' && asked?.image?.brokers.every(({ fenced }) => fenced) === true) return asked
+    const onDisks = await this.#hosts(session)
+    if (onDisks !== null && typeof onDisks !== 'string') return onDisks
+    if (asked !== null && typeof asked !== 'string') return asked
+    return [asked, onDisks].filter(Boolean).join('; ')
+  }
 
   /** @throws NoBrokerReachableError if neither answers, MixedClustersError */
   async either<T>(
@@ -60,21 +108,29 @@ export class Sources {
     }
   }
 
-  /** The controllers' answer beside brokers that answer. @throws MixedClustersError */
-  async besideBrokers(session: ClusterSession): Promise<ControllersAnswer> {
+  /** The controllers' answer beside brokers that answer. Null: none is named. @throws MixedClustersError */
+  async besideBrokers(session: ClusterSession): Promise<ControllersAnswer | null> {
+    if (this.reads === null) return null
     return this.#checked(await this.reads.readPromptly(await session.clusterId(), session.timeLeftMs))
   }
 
   /** Null: a broker answers again. */
   async #outage(session: ClusterSession, before: Silence): Promise<Outage | null> {
-    const answer = this.#checked(await this.reads.read(this.#brokersId))
+    const answer = this.#checked(await this.#answer(session))
     const image = typeof answer === 'string' ? null : answer.image
     const listeners = image === null ? null : introduce(session, image)
     this.#silence = await askBrokers(session, image, before)
-    if (this.#silence === null) return null
+    if (this.#silence === null) {
+      this.#onHosts = null
+      return null
+    }
     const { attempts } = this.#silence.error
     if (typeof answer === 'string' || answer.clusterId === null || image === null || listeners === null) {
       throw new NoBrokerReachableError(attempts, troubleOf(answer) ?? undefined)
+    }
+    const nodes = 'nodes' in answer ? answer.nodes : []
+    if (!listeners.isTrusted && nodes.some(({ process }) => process === 'serving')) {
+      throw new NoBrokerReachableError(attempts, 'on the hosts, brokers run that have registered other addresses')
     }
     if (attempts.length === 0) {
       const reason = noListenerText(image.brokers, session.options.transport)
@@ -82,16 +138,17 @@ export class Sources {
     }
     const brokers = image.brokers.map((broker): Broker => {
       const { id, rack, fenced } = broker
+      const node = nodes.find((one) => one.id === id)
       const [{ host = null, port = null } = {}] = [...addressesOn(listeners, broker), ...broker.listeners]
-      const state = fenced ? 'down' : 'unreachable'
+      const state = fenced || (node?.process ?? 'serving') !== 'serving' ? 'down' : 'unreachable'
       session.setBrokerState(id, session.connections.link(id) === null ? 'down' : state)
-      return { id, host, port, rack, state, error: null }
+      return { id, host: node?.process == null ? host : node.host, port, rack, state, error: null }
     })
-    const isConfirmed = listeners.isTrusted || this.#brokersId !== undefined
+    const isConfirmed = listeners.isTrusted || this.#brokersId !== undefined || nodes.length > 0
     return { clusterId: answer.clusterId, read: answer, image, brokers, isConfirmed }
   }
 
-  #checked(answer: ControllersAnswer): ControllersAnswer {
+  #checked<Answer extends ControllersAnswer>(answer: Answer): Answer {
     if (typeof answer === 'string') return answer
     const isOther = answer.problems.some(({ code }) => code === 'mixedClusters')
     this.#controllersId = answer.clusterId ?? (isOther ? 'another cluster' : this.#controllersId)

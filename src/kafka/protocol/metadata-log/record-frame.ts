@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter } from '../schema/bytes.js'
 import { type Codec, compileStruct } from '../schema/codec.js'
+import { arrayOf, int16, int32, type OutputOf, string, struct, uint16, uuid } from '../schema/types.js'
 import {
   type MetadataRecord,
   RECORD_SCHEMAS,
@@ -85,4 +86,20 @@ export function snapshotHeader(at: number): ControlRecord {
   const value = Buffer.alloc(11)
   value.writeBigInt64BE(BigInt(at), 2)
   return { key: Buffer.from([0, 0, 0, SNAPSHOT_HEADER]), value }
+}
+
+/** VotersRecord, the control record that lists a dynamic quorum (KIP-853). */
+const VOTERS = {
+  version: int16,
+  voters: arrayOf({
+    id: int32,
+    directoryId: uuid,
+    endpoints: arrayOf({ name: string, host: string, port: uint16 }),
+    kraftVersions: struct({ min: int16, max: int16 }),
+  }),
+}
+
+/** @throws MalformedMessageError */
+export function decodeVoters(value: Buffer): OutputOf<typeof VOTERS>['voters'] {
+  return (compileStruct(VOTERS, 0, true, 'ignore').decode(value) as OutputOf<typeof VOTERS>).voters
 }

@@ -1,17 +1,11 @@
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
-import { encodeMetadataRecord, snapshotHeader } from '../../../kafka/protocol/metadata-log/record-frame.js'
-import type { MetadataRecord } from '../../../kafka/protocol/metadata-log/record-schemas.js'
 import { METADATA_TOPIC } from '../../../kafka/protocol/rpc/describe-quorum.js'
 import { FetchMetadataLog, METADATA_TOPIC_ID } from '../../../kafka/protocol/rpc/fetch.js'
 import { FetchSnapshot } from '../../../kafka/protocol/rpc/fetch-snapshot.js'
-import type { KafkaRecord } from '../../../kafka/records/batch.js'
-import { encodeBatch } from '../../../kafka/records/encode-batch.js'
+import { batchesOf, EPOCH, snapshotBytes } from '../../model/metadata-batches.js'
 import type { MetadataLog } from '../../model/metadata-log.js'
 import { api, type RequestContext } from './api.js'
 
-/** The epoch of every batch and snapshot: simulated controllers never write diverging logs. */
-const EPOCH = 1
-const RECORDS_PER_BATCH = 1_000
 const BATCHES_PER_FETCH = 20
 
 /** Only the active controller serves its log, and only to a client that names its epoch. */
@@ -70,41 +64,8 @@ export const fetchSnapshot = api({
   refuse: (_request, { code }) => ({ throttleTimeMs: 0, errorCode: code, topics: [] }),
 })
 
-/** Records of one moment share a batch, as a batch has one time of appending. */
-function* batchesOf(entries: Iterable<{ at: number; record: MetadataRecord }>, firstOffset: number): Generator<Buffer> {
-  let records: KafkaRecord[] = []
-  let offset = firstOffset
-  for (const { at, record } of entries) {
-    const timestamp = Math.floor(at)
-    if (records.length === RECORDS_PER_BATCH || (records[0] !== undefined && records[0].timestamp !== timestamp)) {
-      yield encodeBatch({ records, leaderEpoch: EPOCH })
-      records = []
-    }
-    records.push({ offset: offset++, timestamp, key: null, value: encodeMetadataRecord(record), headers: [] })
-  }
-  if (records.length > 0) yield encodeBatch({ records, leaderEpoch: EPOCH })
-}
-
 function logBatches(log: MetadataLog, offset: number): Buffer {
   const batches: Buffer[] = []
   for (const batch of batchesOf(log.read(offset).log, offset)) if (batches.push(batch) === BATCHES_PER_FETCH) break
   return Buffer.concat(batches)
-}
-
-const encoded = new WeakMap<MetadataLog, { readonly endOffset: number; readonly bytes: Buffer }>()
-
-function snapshotBytes(log: MetadataLog): Buffer {
-  const known = encoded.get(log)
-  if (known?.endOffset === log.start) return known.bytes
-  const { at, records } = log.read().snapshot
-  function* entries(): Generator<{ at: number; record: MetadataRecord }> {
-    for (const record of records) yield { at, record }
-  }
-  const header = { offset: 0, timestamp: Math.floor(at), ...snapshotHeader(Math.floor(at)), headers: [] }
-  const bytes = Buffer.concat([
-    encodeBatch({ records: [header], leaderEpoch: EPOCH, isControl: true }),
-    ...batchesOf(entries(), 1),
-  ])
-  encoded.set(log, { endOffset: log.start, bytes })
-  return bytes
 }

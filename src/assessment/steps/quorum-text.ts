@@ -1,0 +1,92 @@
+import { faultText } from '../../incident/start-faults.js'
+import { byLogEnd, isRunning, majorityOf, type NodeOnHost } from '../../kafka/cluster/nodes.js'
+import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
+import { brokerList, capitalized } from '../../lib/text/wording.js'
+import type { Action, Step } from './step.js'
+
+type Words = Pick<Step, 'title' | 'reason'>
+type Restore = Action & { readonly kind: 'restoreQuorum' }
+
+/** "node 1 as a controller only", "nodes 1, 2 as controllers only". */
+export function controllersText(ids: readonly number[]): string {
+  return ids.length === 1 ? `node ${ids.join()} as a controller only` : `nodes ${ids.join(', ')} as controllers only`
+}
+
+export function quorumWords({ problem, controllerOnly, others, survivors, start, held }: Restore): Words {
+  const keep =
+    survivors.length === 0 ? '' : ` Do not restart ${brokerList(survivors)}: no broker starts without a quorum.`
+  if (start !== undefined) return startWords(start)
+  if (held !== undefined) {
+    const { title, reason } = heldWords(held)
+    return { title, reason: reason + keep }
+  }
+  if (controllerOnly.length === 0)
+    return { title: 'Bring the controller quorum back.', reason: `${capitalized(problem).replace(/\.$/, '')}.${keep}` }
+  const instead = others.length === 0 ? '' : ` Node ${others.join(' or ')} would do as well.`
+  return {
+    title: `Start ${controllersText(controllerOnly)}, to bring the quorum back.`,
+    reason: `Without a quorum the metadata is stale, and a start with the broker role could wipe records.${instead}${keep}`,
+  }
+}
+
+function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
+  const { id, isBroker, isCurrent, log } = node
+  const what = isBroker ? controllersText([id]) : `controller ${id}`
+  const reasons = [
+    isCurrent
+      ? 'No voter has a better metadata log.'
+      : `Its metadata log is ${log === null ? 'empty' : 'behind'}, and it copies the best one, which runs by then.`,
+    isBroker && 'With the broker role, it could be elected for partitions of which another broker has more records.',
+    stops.length > 0 &&
+      `${capitalized(brokerList(stops))} would start as soon as a quorum runs, and could then lead with a short log.`,
+  ]
+  return {
+    title: stops.length === 0 ? `Start ${what}.` : `Stop ${brokerList(stops)}, and start ${what}.`,
+    reason: reasons.filter(Boolean).join(' '),
+  }
+}
+
+function heldWords({ obstacle, nodes, faults }: NonNullable<Restore['held']>): Words {
+  const voters = nodes.filter(({ isVoter }) => isVoter)
+  const names = (some: readonly NodeOnHost[]): string => `node ${some.map(({ id }) => id).join(' and node ')}`
+  const problems = voters.flatMap(({ id, problem, log }) => {
+    if (problem !== null) return `Node ${id}: ${problem}.`
+    return log?.isDamaged === true ? `The metadata log of node ${id} is damaged.` : []
+  })
+  const dirs = nodes.flatMap(({ id, isBroker }) => (isBroker ? `--log-dir ${hostPath(id)}` : []))
+  const save = `If the metadata is lost for good, start no node. Save the disks with "salvage take ${dirs.join(' ')} --output FOLDER" and the same options as here, and replay them into a new cluster.`
+  switch (obstacle) {
+    case 'metadataLost':
+      return {
+        title: 'Restore the metadata, or save the disks for a new cluster.',
+        reason: `No voter has a whole metadata log. A new quorum would know no topic, and each broker would set its logs aside or delete them. ${[...problems, 'If you have a backup of __cluster_metadata-0, put it back on a voter.', save].join(' ')}`,
+      }
+    case 'betterCopy': {
+      const [best] = nodes.filter(({ log }) => log?.isDamaged === false).toSorted((a, b) => byLogEnd(b.log, a.log))
+      return {
+        title: 'Restore the metadata, or save the disks for a new cluster.',
+        reason: `Most voters have lost their metadata log, and broker ${best?.id} has a later copy in ${pathOnHost(best?.metadataDir ?? '')} than any of them. This program does not move it to a voter. ${save}`,
+      }
+    }
+    case 'unreadVoter':
+      return {
+        title: `Make the disk of ${names(voters.filter(({ process }) => process === null))} readable.`,
+        reason: `It may have the only copy of the latest metadata, since the other voters have no majority of whole logs. ${problems.join(' ')} If the disk of such a broker is lost, run "declare --broker ID --disks gone". If the controllers run, name them with --bootstrap-controller.`,
+      }
+    case 'staleMajority':
+      return {
+        title: `Stop ${names(voters.filter(isRunning))} now.`,
+        reason: `They are a majority without the best metadata log, which ${names(voters.filter(({ isCurrent }) => isCurrent))} has. Do not start that node before: it would truncate its log to theirs.`,
+      }
+    case 'tooFewVoters':
+      return {
+        title: 'Repair a voter, so that a majority with the best metadata log can run.',
+        reason: [
+          `A quorum takes ${majorityOf(nodes)} of the ${voters.length} voters.`,
+          ...problems,
+          ...faults.map(faultText),
+          save,
+        ].join(' '),
+      }
+  }
+}

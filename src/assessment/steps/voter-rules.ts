@@ -1,0 +1,167 @@
+import { declaredBrokers } from '../../incident/detectors/declarations.js'
+import type { StepResult } from '../../incident/record.js'
+import { isRemediable, type StartFault } from '../../incident/start-faults.js'
+import {
+  brokersToFence,
+  byLogEnd,
+  hasMajorityRunning,
+  hasWholeLog,
+  isRunning,
+  majorityOf,
+  type NodeOnHost,
+} from '../../kafka/cluster/nodes.js'
+import { fixFirst, knownFaults, lookAtHosts, remedyFaults } from './host-rules.js'
+import { brokerOf, type Draft, type QuorumObstacle, stepKey } from './step.js'
+import type { World } from './world.js'
+
+/** The faults of a metadata directory that a controller meets too. It opens no partition. */
+const OF_CONTROLLER: readonly string[] = [
+  ...['held', 'otherCluster', 'otherNode', 'unformatted', 'noMeta'],
+  ...['noDirectory', 'readOnly', 'full', 'noInodes', 'denied'],
+  ...['quorumState', 'metadataFile', 'metadataSnapshot'],
+]
+
+/**
+ * The steps that bring the quorum back, from what the hosts show. Empty: it is back, and the usual rules apply.
+ *
+ * Every voter starts as a controller only. With both roles, it would lead each partition of which it happens to be
+ * fenced last, whatever its log holds. Example: nodes 1, 2 and 3 lose power together, and the log of 2 is torn. If the
+ * new quorum fences 1, 3 and 2, then broker 2 is elected as it registers, and the others truncate their logs to its own.
+ *
+ * The remedies of partitions come after that, since a supervisor would start the remedied nodes with both roles.
+ */
+export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonly Draft[] {
+  const nodes = found.map((node) => (world.settled.has(`restoreQuorum-${node.id}`) ? asStarted(node) : node))
+  const asked = world.incident.progress.asked?.step
+  // The start of a broker takes its vote away for a moment, and nothing else is done about that node meanwhile.
+  const atWork = nodes.length === 1 ? nodes[0] : nodes.find(({ id }) => asked?.kind === 'start' && asked.broker === id)
+  const isStarting = (node: NodeOnHost): boolean => node.process === 'starting' && asked?.broker !== node.id
+  const hasMajority = hasMajorityRunning(nodes)
+  const starting = hasMajority ? nodes.find(isStarting) : undefined
+  if (starting !== undefined && !world.settled.has(`wait-${starting.id}`)) {
+    return [{ action: { kind: 'wait', until: 'started', broker: starting.id }, partitions: [] }]
+  }
+  if (nodes.length === 1) return []
+
+  const voters = nodes.filter(({ isVoter }) => isVoter)
+  const counted = voters.filter(
+    (node) => node.problem === null && (node === atWork || (isRunning(node) && !isStarting(node))),
+  )
+  const isBack = counted.filter(({ isCurrent }) => isCurrent).length >= majorityOf(nodes)
+  const stopped = voters
+    .filter((node) => node.process === 'stopped' && node !== atWork && lastStartOf(world, node) !== 'begun')
+    .map(({ id }) => id)
+  const isAboutStopped = ({ action }: Draft): boolean => stopped.includes(brokerOf(action) ?? -1)
+  const looks = lookAtHosts(world).filter((draft) => isAboutStopped(draft) && !world.settled.has(stepKey(draft.action)))
+  if (looks.length > 0) return looks
+  const held = isBack ? [] : stopped.flatMap((id) => holdForMetadata(world, id) ?? [])
+  if (held.length > 0) return held.slice(0, 1)
+
+  const next = nextVoter(world, nodes, counted)
+  if (typeof next !== 'string') {
+    const remedy = remedyFaults(world).find(({ action }) => action.kind === 'remedy' && action.broker === next.id)
+    if (remedy !== undefined && obstaclesOf(world, next).length > 0) return [remedy]
+    const stops = hasMajority ? [] : nodes.filter(isStarting).map(({ id }) => id)
+    return [startOf(next, nodes, stops)]
+  }
+  if (counted.length < majorityOf(nodes) || next === 'staleMajority') return [byHand(world, nodes, next)]
+  const wait: Draft = { action: { kind: 'wait', until: 'fenced', broker: null }, partitions: [] }
+  // A broker that answers still reports no quorum. Unless a voter has just started, the hosts do not show why.
+  if (world.view.snapshot.brokers.some(({ state }) => state === 'up'))
+    return nodes.some((node) => lastStartOf(world, node) !== undefined) || world.isForecast ? [wait] : []
+  const isElected = hasMajorityRunning(found) || atWork !== undefined
+  return isElected && (isBack || atWork?.isVoter === true) && brokersToFence(nodes).length === 0 ? [] : [wait]
+}
+
+/** A forecast expects a voter that it has started to catch up. */
+function asStarted(node: NodeOnHost): NodeOnHost {
+  return { ...node, process: 'controller', isCurrent: true }
+}
+
+/** What became of the last command that started it as a voter. Undefined: there was none. */
+function lastStartOf({ incident }: World, { id }: NodeOnHost): StepResult | undefined {
+  return incident.progress.timeline.findLast(({ step }) => step?.kind === 'restoreQuorum' && step.broker === id)?.step
+    ?.result
+}
+
+/** Logs that are newer than the best metadata would be set aside or deleted, once a quorum confirms that metadata. */
+function holdForMetadata(world: World, id: number): Draft | null {
+  const host = world.hosts.get(id)
+  if (host === undefined || !knownFaults(world, host).some(({ code }) => code === 'metadataLost')) return null
+  return fixFirst(world, host)
+}
+
+function obstaclesOf(world: World, { id, metadataDir }: NodeOnHost): readonly StartFault[] {
+  const host = world.hosts.get(id)
+  const faults = host === undefined ? [] : knownFaults(world, host)
+  return faults.filter(({ code, directory }) => directory === metadataDir && OF_CONTROLLER.includes(code))
+}
+
+/**
+ * The voter to start next, or why none may start.
+ *
+ * Raft keeps all committed metadata only if each majority has a voter that holds it, and an emptied or restored disk
+ * breaks that. So the best log starts first, and the voters that lack some of it never run as a majority of their own.
+ * Example: of three voters, 1 has the best log, and 2 and 3 were emptied. Node 2 can elect only node 1. Node 3 waits until
+ * node 2 has copied the log, or the two could elect each other, and node 1 would truncate its log to nothing.
+ */
+function nextVoter(
+  world: World,
+  nodes: readonly NodeOnHost[],
+  counted: readonly NodeOnHost[],
+): NodeOnHost | QuorumObstacle {
+  const needed = majorityOf(nodes)
+  const voters = nodes.filter(({ isVoter }) => isVoter)
+  const [best] = voters.filter(({ isCurrent }) => isCurrent)
+  const behind = counted.filter(({ isCurrent }) => !isCurrent).length
+  const isBestCounted = counted.some(({ isCurrent }) => isCurrent)
+  if (behind >= needed && !isBestCounted) return 'staleMajority'
+  const { withoutRecords, emptied } = declaredBrokers(world.incident.remembered.declarations)
+  const isUnread = ({ id, process }: NodeOnHost): boolean =>
+    process === null && !withoutRecords.has(id) && !emptied.has(id)
+  const isProven = voters.filter(hasWholeLog).length >= needed
+  if (!isProven && voters.some(isUnread)) return 'unreadVoter'
+  const isBetterCopy = ({ isVoter, log, problem }: NodeOnHost): boolean =>
+    !isVoter && problem === null && log?.isDamaged === false && byLogEnd(log, best?.log ?? null) > 0
+  if (!isProven && nodes.some(isBetterCopy)) return 'betterCopy'
+  if (best === undefined) return 'metadataLost'
+  const isRemedyLeft = (node: NodeOnHost): boolean =>
+    remedyFaults(world).some(({ action }) => action.kind === 'remedy' && action.broker === node.id)
+  const canStart = (node: NodeOnHost): boolean => {
+    const obstacles = obstaclesOf(world, node)
+    const isFit = obstacles.length === 0 || (obstacles.every(isRemediable) && isRemedyLeft(node))
+    const returns = world.hosts.get(node.id)?.disks.returns !== false
+    return isFit && returns && node.problem === null && node.log?.isDamaged !== true && !counted.includes(node)
+  }
+  if (counted.length + voters.filter(canStart).length < needed) return 'tooFewVoters'
+  // Once a majority runs, a voter that has failed to start is left to the usual steps.
+  const hasFailed = (node: NodeOnHost): boolean => lastStartOf(world, node) === 'failed'
+  const isWanted = (node: NodeOnHost): boolean =>
+    counted.length < needed || (node.process === 'stopped' && !hasFailed(node))
+  const mayVote = ({ isCurrent }: NodeOnHost): boolean => isCurrent || (isBestCounted && behind + 1 < needed)
+  const [next] = voters
+    .filter((node) => canStart(node) && isWanted(node) && mayVote(node))
+    .toSorted((a, b) => Number(hasFailed(a)) - Number(hasFailed(b)) || byLogEnd(b.log, a.log))
+  return next ?? 'tooFewVoters'
+}
+
+function startOf(node: NodeOnHost, nodes: readonly NodeOnHost[], stops: readonly number[]): Draft {
+  const isProven = nodes.filter(hasWholeLog).length >= majorityOf(nodes)
+  const controllerOnly = node.isBroker ? [node.id] : []
+  const others = nodes.filter((other) => isProven && other !== node && hasWholeLog(other)).map(({ id }) => id)
+  return {
+    action: { kind: 'restoreQuorum', problem: '', controllerOnly, others, survivors: [], start: { node, stops } },
+    partitions: [],
+    accept: isProven || hasWholeLog(node) ? [] : ['staleMetadata'],
+  }
+}
+
+function byHand(world: World, nodes: readonly NodeOnHost[], obstacle: QuorumObstacle): Draft {
+  const faults = nodes.flatMap((node) => (node.isVoter ? obstaclesOf(world, node) : []))
+  const survivors = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
+  const held = { obstacle, nodes, faults }
+  return {
+    action: { kind: 'restoreQuorum', problem: '', controllerOnly: [], others: [], survivors, held },
+    partitions: [],
+  }
+}

@@ -1,0 +1,63 @@
+/** The end of a metadata log. `epoch`: of the controller that wrote its last batch. */
+export interface LogEnd {
+  readonly epoch: number
+  readonly offset: number
+}
+
+/** starting: it runs with the broker role, and its port is still closed. serving: that port is open. */
+export type NodeProcess = 'stopped' | 'controller' | 'starting' | 'serving'
+
+/** A broker or controller as its host shows it. */
+export interface NodeOnHost {
+  readonly id: number
+  readonly host: string | null
+  readonly isVoter: boolean
+  readonly isBroker: boolean
+  /** Whether the metadata has it as an unfenced broker, which it does until a quorum misses its heartbeats. */
+  readonly isUnfenced: boolean
+  /** Null: its host cannot be read. */
+  readonly process: NodeProcess | null
+  /** Its metadata log, up to any damage. Null: it has no record, or was not read. */
+  readonly log: (LogEnd & { readonly isDamaged: boolean }) | null
+  /** Whether that log has all that the best one of the voters has. */
+  readonly isCurrent: boolean
+  /** Why its host cannot be read, or why its vote does not count, as a clause. */
+  readonly problem: string | null
+  /** As `hostPath` gives it. Null: unknown. */
+  readonly metadataDir: string | null
+  /** The server.properties in which its roles can be changed. Null: none is known, or its command line overrides them. */
+  readonly rolesFile: string | null
+}
+
+/** Orders metadata logs as Raft does: by the epoch of the last batch, and then by length. No log is the worst. */
+export function byLogEnd(a: LogEnd | null, b: LogEnd | null): number {
+  return (a?.epoch ?? -1) - (b?.epoch ?? -1) || (a?.offset ?? -1) - (b?.offset ?? -1)
+}
+
+/** Whether the node votes with a metadata log that has lost nothing, as far as its disk shows. */
+export function hasWholeLog({ isVoter, log, problem }: Pick<NodeOnHost, 'isVoter' | 'log' | 'problem'>): boolean {
+  return isVoter && problem === null && log?.isDamaged === false
+}
+
+export function isRunning({ process }: Pick<NodeOnHost, 'process'>): boolean {
+  return process !== null && process !== 'stopped'
+}
+
+/** The number of voters that is a quorum. */
+export function majorityOf(nodes: readonly Pick<NodeOnHost, 'isVoter'>[]): number {
+  return Math.floor(nodes.filter(({ isVoter }) => isVoter).length / 2) + 1
+}
+
+export function hasMajorityRunning(nodes: readonly NodeOnHost[]): boolean {
+  return nodes.filter((node) => node.isVoter && node.problem === null && isRunning(node)).length >= majorityOf(nodes)
+}
+
+/**
+ * The brokers that the metadata still counts on, although they do not run. After a blackout it names them as leaders and
+ * in the ISR until a new quorum fences them one by one, and the last one stays a partition's last leader. No one can
+ * foresee that order, so no start is forecast before. A cluster of one node has no other replica to lose to.
+ */
+export function brokersToFence(nodes: readonly NodeOnHost[] = []): NodeOnHost[] {
+  const isAbsent = ({ process }: NodeOnHost): boolean => process !== 'starting' && process !== 'serving'
+  return nodes.length === 1 ? [] : nodes.filter((node) => node.isUnfenced && isAbsent(node))
+}

@@ -1,0 +1,83 @@
+import { brokerList } from '../../../lib/text/wording.js'
+import type { ControllersRead } from '../controllers/reader/controllers.js'
+import type { MetadataImage } from '../controllers/replay/image.js'
+import { hasMajorityRunning, isRunning, majorityOf, type NodeOnHost } from '../nodes.js'
+import type { ReadProblem } from '../snapshot.js'
+
+/** A cluster as the disks of its nodes show it. */
+export interface NodesRead {
+  readonly clusterId: string
+  /** By id. */
+  readonly nodes: readonly NodeOnHost[]
+  /** From the best metadata log. Null: no voter has a whole one that this program can read. */
+  readonly image: MetadataImage | null
+  /** The voters' own unclean.leader.election.enable. Null: unknown. */
+  readonly uncleanLeaderElection: boolean | null
+}
+
+/** Where a node may be. `id` null: only its address is known. `host` null: only its id is. */
+export interface Lead {
+  readonly id: number | null
+  readonly host: string | null
+}
+
+/** Reads a cluster on its hosts. A string: why none was found. */
+export type ReadNodes = (leads: readonly Lead[]) => Promise<NodesRead | string>
+
+/** The controllers' answer as their disks give it. */
+export interface ReadOnDisks extends ControllersRead {
+  readonly nodes: readonly NodeOnHost[]
+}
+
+/** A string: why the disks cannot stand in for the controllers. */
+export function readOnDisks({ clusterId, nodes, image, uncleanLeaderElection }: NodesRead): ReadOnDisks | string {
+  const voters = nodes.filter(({ isVoter }) => isVoter)
+  const unread = voters.filter(({ process }) => process === null)
+  const name = 'if the controllers run, name them with --bootstrap-controller'
+  if (
+    unread.length === voters.length ||
+    (unread.length >= majorityOf(nodes) && voters.every(({ isBroker }) => !isBroker))
+  )
+    return `the host of controller ${unread[0]?.id} cannot be read (${unread[0]?.problem}); ${name}`
+  const hasMajority = hasMajorityRunning(nodes)
+  if (image === null && hasMajority && nodes.length > 1) return `the metadata log on the disks cannot be read; ${name}`
+  const text = `the controller quorum is down: ${voters.filter(isRunning).length} of its ${voters.length} voters run`
+  // The only node brings its own quorum.
+  const problems: ReadProblem[] = hasMajority || nodes.length === 1 ? [] : [{ code: 'noQuorum', broker: null, text }]
+  const votes = voters.map(({ id, log, process }) => ({
+    id,
+    logEndOffset: log?.offset ?? null,
+    caughtUp: process === 'controller' || process === 'serving',
+  }))
+  const highWatermark = voters.find(({ isCurrent }) => isCurrent)?.log?.offset ?? 0
+  return {
+    clusterId,
+    nodes,
+    active: null,
+    quorum: { leader: null, highWatermark, voters: votes, observers: new Map() },
+    authorizedOperations: null,
+    image: image ?? withoutTopics(nodes),
+    facts: { uncleanLeaderElection, history: image?.history ?? null },
+    problems: image === null ? [...problems, { code: 'noMetadata', broker: null, text: NO_METADATA }] : problems,
+  }
+}
+
+const NO_METADATA = 'no voter has a whole metadata log that can be read, so the partitions are not known'
+
+function withoutTopics(nodes: readonly NodeOnHost[]): MetadataImage {
+  return {
+    brokers: nodes.flatMap(({ id, isBroker }) => (isBroker ? { id, listeners: [], rack: null, fenced: true } : [])),
+    partitions: [],
+    topicConfigs: new Map(),
+    elr: false,
+    pendingMoves: new Map(),
+    history: { since: null, brokers: new Map(), partitions: new Map() },
+  }
+}
+
+/** Says where a snapshot is from, and which brokers run although they do not answer. */
+export function fromDisksText(nodes: readonly NodeOnHost[]): string {
+  const serving = nodes.flatMap(({ id, process }) => (process === 'serving' ? id : []))
+  const cutOff = ` The port of ${brokerList(serving)} is open on its host, so check the addresses and the firewall.`
+  return `No broker answers. This state comes from the metadata log on the voters' disks.${serving.length === 0 ? '' : cutOff}`
+}

@@ -1,0 +1,231 @@
+import { join } from 'node:path'
+import { byLogEnd, hasWholeLog, isRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
+import { UNCLEAN_SETTING } from '../../kafka/cluster/override-requests.js'
+import type { Lead, NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
+import { ConfigError } from '../../kafka/config/config-error.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { throughHold } from '../../salvage/copy/held-dirs.js'
+import { ROLE_KEYS } from '../../salvage/files/controller-only.js'
+import { HostError, unusable } from '../../salvage/files/files.js'
+import { type Disks, type Hosts, UNNAMED_NODE } from '../../salvage/files/hosts.js'
+import { listOf, type NodeSettings } from '../../salvage/files/layout.js'
+import { METADATA_FOLDER, type MetadataLog, readMetadataLog } from '../../salvage/inspection/metadata-log.js'
+import { type Identity, metaIn } from '../../salvage/log-dir/mounted-log-dir.js'
+
+/** What one host shows of its node. */
+interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir'> {
+  readonly disks: Disks
+  readonly settings: NodeSettings
+  readonly process: NonNullable<NodeOnHost['process']>
+  /** Of the directory of its metadata log, or else of another one. */
+  readonly meta: Identity | null
+  readonly log: MetadataLog
+}
+
+/** A host that does not answer costs a timeout, so it is not tried at each reading. ms */
+const RETRY_HOST_MS = 30_000
+/** A follower has fetched its leader's last batch by then. ms */
+const FOLLOWED_MS = 600
+/** A log whose last batch is older is not being written, even by a clock that is somewhat off. ms */
+const RECENT_MS = 60_000
+
+/** Finds the nodes of a KRaft cluster on their hosts, and reads their processes and metadata logs. It writes nothing. */
+export class NodeReader {
+  /** By id and host. */
+  readonly #unreachable = new Map<string, { readonly error: Error; readonly at: number }>()
+
+  constructor(private readonly hosts: Hosts) {}
+
+  /** Each node that is found names others, in its settings and its metadata. A string: why no cluster was found. */
+  async read(first: readonly Lead[]): Promise<NodesRead | string> {
+    const found = new Map<number, Found>()
+    const problems = new Map<number, string>()
+    const tried = new Set<string>()
+    for (let leads = await this.#named(first, problems); leads.length > 0; ) {
+      const due = new Map(leads.toReversed().map((lead) => [lead.id, lead]))
+      const round = [...due.values()].map(async ({ id, host }) => {
+        tried.add(`${id} ${host}`)
+        const node = await this.#attempt(id, host, (disks) => readNode(disks, id, host))
+        if (typeof node !== 'string') found.set(id, node)
+        else if (!problems.has(id)) problems.set(id, node)
+      })
+      await Promise.all(round)
+      const all = [...leads, ...[...found.values()].flatMap(leadsOf)]
+      leads = all.filter(({ id, host }) => !found.has(id) && !tried.has(`${id} ${host}`))
+    }
+    if (found.size === 0)
+      return `no node was found on the hosts: ${[...new Set(problems.values())][0] ?? 'none is named'}`
+    const unseen = await runsUnseen([...found.values()])
+    if (unseen === undefined) return clusterOf(await caughtUp([...found.values()]), problems)
+    return `node ${unseen.id} writes its metadata log, so it runs where the host prefix cannot see it; name the controllers with --bootstrap-controller`
+  }
+
+  /** Gives each address an id. Settings with {broker} reach no host without one, so likely ids are tried for those. */
+  async #named(leads: readonly Lead[], problems: Map<number, string>): Promise<(Lead & { readonly id: number })[]> {
+    const needsId = JSON.stringify(this.hosts.settings).includes('{broker}')
+    const known = leads.flatMap(({ id, host }) => (id === null ? [] : { id, host }))
+    const hosts = new Set(leads.flatMap(({ id, host }) => (id === null && host !== null ? host : [])))
+    const named = [...hosts].map(async (host) => {
+      if (known.some((lead) => lead.host === host)) return []
+      const inName = /^[a-z][^.]*?(\d{1,9})(\.|$)/i.exec(host)?.[1]
+      const likely = new Set([...(inName ? [Number(inName)] : []), ...Array(leads.length + 1).keys()])
+      for (const guess of needsId ? likely : [UNNAMED_NODE]) {
+        const id = await this.#attempt(guess, host, (disks) => idOf(disks, guess))
+        if (typeof id === 'number' && (id === guess || !needsId)) return { id, host }
+        if (typeof id === 'string') problems.set(UNNAMED_NODE, needsId ? `${id}; ${NAME_A_NODE}` : id)
+      }
+      return []
+    })
+    return [...known, ...(await Promise.all(named)).flat()]
+  }
+
+  /** A string: why the host or its files cannot be read. */
+  async #attempt<T>(id: number, host: string | null, read: (disks: Disks) => Promise<T>): Promise<T | string> {
+    const key = `${id} ${host}`
+    const last = this.#unreachable.get(key)
+    try {
+      if (last !== undefined && performance.now() - last.at < RETRY_HOST_MS) throw last.error
+      return await read(throughHold(this.hosts.disks(() => host)))
+    } catch (error) {
+      if (!(error instanceof InputFileError || error instanceof ConfigError)) throw error
+      if (error instanceof HostError && error !== last?.error)
+        this.#unreachable.set(key, { error, at: performance.now() })
+      const place = new RegExp(`broker-${UNNAMED_NODE}|(the host of )?broker ${UNNAMED_NODE}`, 'g')
+      return error.message.replace(place, host ?? 'its host').replace(/\.$/, '')
+    }
+  }
+}
+
+const NAME_A_NODE = 'if the ids of the nodes are others, name one with --broker-endpoint ID=HOST:PORT'
+
+/** The id in the node's settings, or else in its directories. */
+async function idOf(disks: Disks, node: number): Promise<number> {
+  const { values, file } = await disks.settingsOf(node)
+  const given = (values.get('node.id') ?? values.get('broker.id'))?.trim() ?? ''
+  if (/^\d+$/.test(given)) return Number(given)
+  const { logDirs } = await disks.layoutOf(node)
+  const meta = (await Promise.all(logDirs.map((dir) => metaIn(disks, dir)))).find((one) => one !== null)
+  if (meta === undefined) throw new InputFileError(`${file ?? logDirs.join(', ')}: names no node`)
+  return meta.broker
+}
+
+async function readNode(disks: Disks, id: number, host: string | null): Promise<Found> {
+  const [settings, { logDirs, config }] = [await disks.settingsOf(id), await disks.layoutOf(id)]
+  const own = await idOf(disks, id)
+  if (own !== id) throw new InputFileError(`the host settings lead to node ${own} instead`)
+  const holders = await Promise.all(logDirs.map((dir) => disks.stat(join(dir, METADATA_FOLDER)).catch(unusable)))
+  const metadataDir = config?.metadataDir ?? logDirs.find((_, index) => holders[index] !== null) ?? null
+  const dirs = [...new Set([metadataDir ?? [], logDirs].flat())]
+  const [process, metas, log] = await Promise.all([
+    disks.processOf(id),
+    Promise.all(dirs.map((dir) => metaIn(disks, dir).catch(unusable))),
+    readRecent({ disks, settings, metadataDir: dirs[0] ?? '' }),
+  ])
+  return { id, host, disks, settings, metadataDir, process, log, meta: metas.find((one) => one !== null) ?? null }
+}
+
+function readRecent({ disks, settings, metadataDir }: Pick<Found, 'disks' | 'settings' | 'metadataDir'>) {
+  return readMetadataLog(disks, metadataDir ?? '', 'recent', uncleanIn(settings))
+}
+
+function uncleanIn({ file, values }: NodeSettings): boolean | null {
+  return file === null ? null : values.get(UNCLEAN_SETTING)?.trim().toLowerCase() === 'true'
+}
+
+/** Those in its metadata log come first: a dynamic quorum ignores controller.quorum.voters. Empty: it names none. */
+function votersOf({ log, settings }: Found): NonNullable<MetadataLog['voters']> {
+  const configured = listOf(settings.values.get('controller.quorum.voters')).flatMap((entry) => {
+    const [, id, host = null] = /^(\d+)@\[?(.*?)\]?:\d+$/.exec(entry) ?? []
+    return id === undefined ? [] : { id: Number(id), host, directoryId: null }
+  })
+  const isDynamic = log.voters?.some(({ directoryId }) => directoryId !== null) === true
+  return isDynamic || configured.length === 0 ? (log.voters ?? []) : configured
+}
+
+function leadsOf(node: Found): (Lead & { readonly id: number })[] {
+  const brokers = node.log.image?.brokers ?? []
+  return [...brokers.flatMap(({ id, listeners }) => listeners.map(({ host }) => ({ id, host }))), ...votersOf(node)]
+}
+
+function isWhole({ damage, end }: MetadataLog): boolean {
+  return end !== null && (damage === null || damage.of === 'end')
+}
+
+function bestOf(found: readonly Found[]): Found | undefined {
+  return found.filter(({ log }) => isWhole(log)).toSorted((a, b) => byLogEnd(b.log.end, a.log.end))[0]
+}
+
+/** A shell in another container sees no process, and a cluster that runs must not be taken for one that is down. */
+async function runsUnseen(found: readonly Found[]): Promise<Found | undefined> {
+  const node = bestOf(found)
+  if (node === undefined || found.some(isRunning) || Date.now() - node.log.writtenAt > RECENT_MS) return undefined
+  await new Promise((resolve) => setTimeout(resolve, FOLLOWED_MS))
+  const hasGrown = byLogEnd((await readRecent(node)).end, node.log.end) > 0
+  return hasGrown && (await node.disks.processOf(node.id)) === 'stopped' ? node : undefined
+}
+
+/**
+ * A quorum appends twice a second, so a follower may seem to lag only because it was read first. It is read again, and
+ * counts as equal to the best log once it has all that this log had.
+ */
+async function caughtUp(found: readonly Found[]): Promise<readonly Found[]> {
+  const end = bestOf(found.filter(isRunning))?.log.end ?? null
+  const lags = (node: Found): boolean => isRunning(node) && byLogEnd(node.log.end, end) < 0
+  if (!found.some(lags)) return found
+  await new Promise((resolve) => setTimeout(resolve, FOLLOWED_MS))
+  const again = found.map(async (node) => {
+    const log = lags(node) ? await readRecent(node).catch(unusable) : null
+    return log === null || byLogEnd(log.end, end) < 0 ? node : { ...node, log: { ...log, end } }
+  })
+  return Promise.all(again)
+}
+
+function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string>): NodesRead | string {
+  const named = found.filter(({ meta }) => meta?.clusterId != null)
+  // A node that was formatted again has a short log, so the best one names the cluster and its voters.
+  const witness = bestOf(named) ?? named.find((node) => votersOf(node).length > 0)
+  const [clusterId, voters] = [witness?.meta?.clusterId, witness === undefined ? [] : votersOf(witness)]
+  if (witness === undefined || clusterId == null || voters.length === 0) {
+    return 'the disks on the hosts name no KRaft quorum; in ZooKeeper mode, run inspect --broker ID for each broker'
+  }
+  const problemOf = (node: Found): string | null => {
+    const { clusterId: own = null, directoryId } = node.meta ?? {}
+    if (own !== null && own !== clusterId) return `its disk is of cluster ${own}`
+    const expected = voters.find(({ id }) => id === node.id)?.directoryId ?? null
+    const isReplaced = expected !== null && (node.log.end === null || (directoryId ?? expected) !== expected)
+    return isReplaced ? 'its disk was replaced, and a dynamic quorum counts no vote of the new one' : null
+  }
+  const isVoter = (id: number): boolean => voters.some((voter) => voter.id === id)
+  const voting = found.filter((node) => isVoter(node.id) && problemOf(node) === null)
+  const best = bestOf(voting)
+  const image = best?.log.image ?? null
+  const leads = [...voters, ...leadsOf(best ?? witness)]
+  const ids = new Set([...leads, ...found.filter((node) => image === null && hasBrokerRole(node))].map(({ id }) => id))
+  const nodes = [...ids].map((id): NodeOnHost => {
+    const node = found.find((one) => one.id === id)
+    const registered = image?.brokers.find((broker) => broker.id === id)
+    const { end = null } = node?.log ?? {}
+    const isOwn =
+      node !== undefined && hasBrokerRole(node) && !ROLE_KEYS.some((key) => node.settings.overridden.includes(key))
+    const seen = {
+      id,
+      host: node?.host ?? leads.find((lead) => lead.id === id)?.host ?? null,
+      isVoter: isVoter(id),
+      isBroker: registered !== undefined || (node === undefined ? image === null : hasBrokerRole(node)),
+      isUnfenced: registered?.fenced === false,
+      process: node?.process ?? null,
+      log: node === undefined || end === null ? null : { ...end, isDamaged: !isWhole(node.log) },
+      problem: node === undefined ? (problems.get(id) ?? 'its host is not known') : problemOf(node),
+      metadataDir: node?.metadataDir ?? null,
+      rolesFile: isOwn && node.metadataDir !== null ? node.settings.file : null,
+    }
+    return { ...seen, isCurrent: hasWholeLog(seen) && byLogEnd(end, best?.log.end ?? null) >= 0 }
+  })
+  const unclean = voting.map(({ settings }) => uncleanIn(settings))
+  const uncleanLeaderElection = unclean.includes(true) || (unclean.includes(null) ? null : false)
+  return { clusterId, nodes: nodes.sort((a, b) => a.id - b.id), image, uncleanLeaderElection }
+}
+
+function hasBrokerRole({ settings }: Found): boolean {
+  return settings.values.get('process.roles')?.trim() !== 'controller'
+}

@@ -1,0 +1,85 @@
+import { chmodSync, lstatSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import fc from 'fast-check'
+import { expect, onTestFinished, test } from 'vitest'
+import { readJavaProperties } from '../../src/kafka/config/java-properties.js'
+import { asControllerOnly, setRoles } from '../../src/salvage/files/controller-only.js'
+import { Hosts } from '../../src/salvage/files/hosts.js'
+import { withOwnRoles } from '../../src/salvage/files/layout.js'
+
+const valuesOf = (text: string) =>
+  new Map([...readJavaProperties(Buffer.from(text), 'test').entries].map(([key, { value }]) => [key, value]))
+
+const OWN = [
+  'process.roles=broker,controller',
+  'controller.listener.names=CONTROLLER',
+  'listeners = PLAINTEXT://:9092,\\\n  CONTROLLER://:9093',
+  'log.dirs=/a,/b',
+]
+const OTHERS = [
+  'advertised.listeners=PLAINTEXT://kafka-1:9092',
+  'advertised.listeners: PLAINTEXT://old:9092',
+  'early.start.listeners=PLAINTEXT',
+  'ssl.key.password=s\u00e9cret\\\n  listeners=x',
+  '# listeners=COMMENT://:1',
+  '',
+]
+
+test('a controller only has no setting of a broker, and gets its file back byte for byte', () => {
+  const files = fc
+    .tuple(fc.subarray(OTHERS), fc.constantFrom('\n', '\r\n'), fc.constantFrom('', '\n', '\nlast=continued\\'))
+    .chain(([others, newline, end]) => {
+      const all = [...OWN, ...others]
+      const shuffled = fc.shuffledSubarray(all, { minLength: all.length })
+      return shuffled.map((lines) => `${lines.join('\n')}${end}`.replaceAll('\n', newline))
+    })
+  fc.assert(
+    fc.property(files, (text) => {
+      const values = valuesOf(text)
+      const changed = asControllerOnly(text, { values }, 'broker-1:/m\u00e9ta data')
+      const expected = new Map(values)
+      for (const key of ['advertised.listeners', 'early.start.listeners']) expected.delete(key)
+      expected
+        .set('process.roles', 'controller')
+        .set('listeners', 'CONTROLLER://:9093')
+        .set('log.dirs', '/m\u00e9ta data')
+      expect(valuesOf(changed)).toEqual(expected)
+      expect(withOwnRoles(changed)).toBe(text)
+      expect(valuesOf(withOwnRoles(`${changed}added=meanwhile\n`)).has('process.roles')).toBe(true)
+    }),
+  )
+})
+
+async function node(readOnly = false) {
+  const folder = await mkdtemp(join(tmpdir(), 'roles-'))
+  const [file, link] = [join(folder, 'real.properties'), join(folder, 'server.properties')]
+  const bytes = Buffer.from([...OWN, ...OTHERS].join('\n'), 'latin1')
+  writeFileSync(file, bytes)
+  chmodSync(file, 0o640)
+  symlinkSync(file, link)
+  const hosts = new Hosts({ hostPrefix: ['env'], serverProperties: link }, readOnly)
+  onTestFinished(async () => {
+    hosts.close()
+    await rm(folder, { recursive: true })
+  })
+  return { folder, file, link, bytes, hosts }
+}
+
+test('the file keeps its link and mode, and the layout stays that of the broker', async () => {
+  const { folder, file, link, bytes, hosts } = await node()
+  const before = await hosts.disks().layoutOf(1)
+  for (const _ of ['once', 'again']) await setRoles(hosts.disks(), 1, 'controller')
+  expect(valuesOf(readFileSync(file, 'latin1')).get('log.dirs')).toBe('/a')
+  expect(await hosts.disks().layoutOf(1)).toEqual(before)
+  expect([lstatSync(link).isSymbolicLink(), statSync(file).mode & 0o777]).toEqual([true, 0o640])
+  await setRoles(hosts.disks(), 1, 'own')
+  expect([readFileSync(file), readdirSync(folder).length]).toEqual([bytes, 2])
+})
+
+test('a read-only session changes no roles', async () => {
+  const { file, bytes, hosts } = await node(true)
+  await expect(setRoles(hosts.disks(), 1, 'controller')).rejects.toThrow('nothing is changed')
+  expect(readFileSync(file)).toEqual(bytes)
+})

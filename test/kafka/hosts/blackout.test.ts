@@ -1,0 +1,93 @@
+import { execFileSync } from 'node:child_process'
+import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { unwrapped } from '../../cli/played.js'
+import { type Stage, sharedCluster } from '../guided/stage.js'
+import type { TestBroker } from '../harness/broker.js'
+import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
+import { BROKER_USER, kindsDone, operatorsOverSsh } from './reached.js'
+
+const ALL = [1, 2, 3]
+/** Neither a disk nor metadata may be given up. */
+const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic'
+const SETUPS = [
+  { version: '4.4.0', metadataInLogDir: true },
+  { version: '3.9.2', metadataInLogDir: false },
+].slice(0, process.env.KAFKA_NEWEST_ONLY === '1' ? 1 : undefined)
+
+const homeOf = (node: TestBroker): string => dirname(node.logDirs[0]!)
+const propertiesOf = ({ kafka }: Stage): string[] =>
+  kafka.brokers.map((node) => readFileSync(join(homeOf(node), 'server.properties'), 'latin1'))
+
+/** Ends all three nodes at once, while the clients write to a topic of which each has a replica. */
+async function powerLoss(stage: Stage, name: string): Promise<LiveLoad> {
+  const topic = stage.topic(name, ALL, { 'min.insync.replicas': '2' })
+  await stage.kafka.createTopics([topic])
+  const load = await startLoad(stage.kafka, [topic])
+  await load.untilFlowing(200)
+  for (const node of stage.kafka.brokers) node.freeze()
+  await Promise.all(stage.kafka.brokers.map((node) => node.kill()))
+  return load
+}
+
+function tear(node: TestBroker, topic: string, partition: number, share: number): void {
+  const segment = join(node.logDirOf(topic, partition), `${topic}-${partition}`, '00000000000000000000.log')
+  truncateSync(segment, Math.floor(statSync(segment).size * share))
+}
+
+describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => {
+  const config = { ...REPLICATED_OFFSETS, 'broker.session.timeout.ms': '5000' }
+  const current = sharedCluster({ ...setup, brokers: 3, combined: true, uid: BROKER_USER, config })
+  const operator = operatorsOverSsh()
+
+  test('two have zeroed checkpoints and torn logs, and one waits for a quorum', async () => {
+    const stage = current()
+    const { kafka } = stage
+    const before = propertiesOf(stage)
+    const load = await powerLoss(stage, 'torn')
+    // Kafka fences the highest id last, and would elect it.
+    for (const id of [2, 3]) {
+      const node = kafka.broker(id)
+      for (const dir of node.logDirs) {
+        for (const kind of ['replication', 'recovery-point']) {
+          writeFileSync(join(dir, `${kind}-offset-checkpoint`), Buffer.alloc(80))
+        }
+      }
+      for (const partition of [0, 1]) tear(node, 'torn', partition, id === 2 ? 0.7 : 0.5)
+      execFileSync('chown', ['-R', `${BROKER_USER}:${BROKER_USER}`, homeOf(node)])
+    }
+    const robot = await operator(stage)
+    const { exit, stdout } = await robot.run('status')
+    expect([exit, stdout]).toEqual([3, expect.stringMatching(/VOTER .*METADATA LOG/)])
+    await robot.run('recover', '--dry-run')
+    expect(await robot.succeed('inspect', '--broker', '2')).toContain('replication-offset-checkpoint')
+    await kafka.broker(1).launch()
+    const fresh = await operator(stage)
+    const processes = async () => JSON.parse((await robot.run('status', '--json')).stdout).nodes[0].process
+    await expect.poll(processes, { timeout: 60_000 }).toBe('starting')
+
+    expect(unwrapped(await fresh.succeed('recover', '--yes', '--accept', RISKS))).toContain('Stop broker 1, and start')
+    expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0, unprocessed: 0, moved: 0 })
+    expect(await kindsDone(fresh)).not.toContain('declare')
+    expect(propertiesOf(stage)).toEqual(before)
+  })
+
+  test("one voter's disks are emptied, and each of the others has the only whole copy of a partition", async () => {
+    const stage = current()
+    const { kafka } = stage
+    const before = propertiesOf(stage)
+    const load = await powerLoss(stage, 'emptied')
+    const emptied = kafka.broker(3)
+    for (const dir of emptied.logDirs) await emptied.emptyLogDir(dir)
+    execFileSync('rm', ['-rf', join(homeOf(emptied), 'metadata')])
+    await emptied.formatMissingDirs()
+    for (const partition of [0, 1]) tear(kafka.broker(partition + 1), 'emptied', partition, 0.6)
+
+    const robot = await operator(stage)
+    await robot.succeed('recover', '--yes', '--accept', RISKS)
+    expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0 })
+    expect(await kindsDone(robot)).not.toContain('declare')
+    expect(propertiesOf(stage)).toEqual(before)
+  })
+})
