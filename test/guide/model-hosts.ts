@@ -111,6 +111,7 @@ export class ModelHosts extends Hosts {
         isComplete: true,
         serverLog: null,
       }),
+      settingsOf: async () => ({ file: null, values: new Map(), overridden: [] }),
       shellOf,
       writerOf: shellOf,
     }
