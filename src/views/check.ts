@@ -3,7 +3,8 @@ import type { ReplicaLogInfoState } from '../kafka/cluster/answers.js'
 import type { Capabilities } from '../kafka/cluster/cluster.js'
 import { groupBy } from '../lib/groups.js'
 import type { ClusterCheck, PermissionCheck } from '../recovery/read/check-cluster.js'
-import { type Document, section, sentences, table } from './document.js'
+import type { HostCheck } from '../recovery/read/check-hosts.js'
+import { type Document, facts, section, sentences, table } from './document.js'
 import type { Column } from './layout/columns.js'
 
 const STATES: Readonly<Record<ReplicaLogInfoState, string>> = {
@@ -13,6 +14,8 @@ const STATES: Readonly<Record<ReplicaLogInfoState, string>> = {
   proven: 'used',
   refused: 'refused, not asked again',
 }
+
+const NO_HOSTS = "With --host-prefix 'ssh {host} sudo -n', check also tests the hosts and remembers their settings."
 
 const COLUMNS: readonly Column<PermissionCheck>[] = [
   { title: 'PERMISSION', cell: ({ name }) => name },
@@ -36,6 +39,17 @@ export function checkReport({ capabilities, permissions, problems }: ClusterChec
     ...section('To add what is missing:', fixes),
     ...sentences([...new Set(problems.map(({ text }) => `problem: ${text}`))], 'warning'),
   ]
+}
+
+/** Brokers with the same result share a line. */
+export function hostsReport(checks: readonly HostCheck[]): Document {
+  if (checks.length === 0) return sentences([NO_HOSTS])
+  const lines = [...groupBy(checks, ({ name }) => name)].flatMap(([name, all]) =>
+    [
+      ...groupBy(all, ({ works, detail }) => `${works ? 'ok' : works === null ? 'not tested' : 'FAILS'}: ${detail}`),
+    ].map(([text, alike]) => [`${name} ${alike.map(({ broker }) => broker).join(',')}`, text] as const),
+  )
+  return section('Hosts, by broker:', facts(...lines), sentences(['No start or stop command was run.']))
 }
 
 function idsOf(brokers: Capabilities['brokers']): string {

@@ -133,7 +133,7 @@ export function inspectionReport(
     { line: '' },
     ...sentences([
       isRemedied && !isOnHost
-        ? 'To preview these remedies and apply them, run recover here with --bootstrap-server, --host-prefix env and --server-properties.'
+        ? 'To preview these remedies and apply them, run recover here with --bootstrap-server and --host-prefix env.'
         : null,
     ]),
     ...(file === null && isOnHost

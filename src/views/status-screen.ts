@@ -31,7 +31,7 @@ const LABEL_WIDTH = 12
 /** The path keeps this many rows however long the rest is. */
 const LEAST_ROWS = 2
 const LOOK_HINT =
-  "Add --host-prefix 'ssh {host}' --server-properties PATH, and they look at the disks instead of asking, and save what a start would truncate."
+  "Add --host-prefix 'ssh {host}', and they look at the disks instead of asking, and save what a start would truncate."
 /** Beyond this many, brokers are counted and not named. */
 const NAMED_BROKERS = 6
 

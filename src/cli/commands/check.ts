@@ -1,7 +1,10 @@
+import { lastHostOf } from '../../assessment/steps/inspect-rules.js'
+import { disksOf } from '../../recovery/drive/performing.js'
 import { checkCluster } from '../../recovery/read/check-cluster.js'
+import { checkHost } from '../../recovery/read/check-hosts.js'
 import { readAssessment } from '../../recovery/read/read-assessment.js'
 import { closingLines } from '../../views/advice-text.js'
-import { checkReport } from '../../views/check.js'
+import { checkReport, hostsReport } from '../../views/check.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { documentText } from '../../views/render.js'
@@ -21,13 +24,21 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, o
     const assessment = await context.interruption.whileReading(
       readAssessment(cluster, recordPortsOf(connected), { durationMs: requestTimeoutMs, snapshot: checked.snapshot }),
     )
-    if (output.json) output.document(checkToJson(checked, assessment.view.alarms))
+    const { snapshot } = checked
+    const disks = disksOf(connected.hosts, assessment)
+    const onHosts = (connected.hosts.settings === null ? [] : snapshot.brokers).map((broker) => {
+      const host = lastHostOf(broker.id, assessment.view, assessment.incident.progress)
+      return checkHost(disks, snapshot, { ...broker, host }, connected.repairCommands)
+    })
+    const hosts = (await context.interruption.whileReading(Promise.all(onHosts))).flat()
+    if (output.json) output.document({ ...checkToJson(checked, assessment.view.alarms), hosts })
     else {
       output.text([
         clusterHeading(checked.snapshot, name, readOnly),
-        ...documentText(checkReport(checked), { width: output.columns, all: true }),
+        ...documentText([...checkReport(checked), ...hostsReport(hosts)], { width: output.columns, all: true }),
         ...closingLines(assessment, connected.connection, output.columns),
       ])
     }
-    return checked.permissions.every(({ granted }) => granted !== false) ? EXIT.done : EXIT.failed
+    const isSound = checked.permissions.every(({ granted }) => granted !== false)
+    return isSound && hosts.every(({ works }) => works !== false) ? EXIT.done : EXIT.failed
   })

@@ -4,7 +4,8 @@ import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { expectedBy } from '../../recovery/drive/examine.js'
-import type { Disks } from '../../salvage/files/hosts.js'
+import { nodeIdIn } from '../../salvage/files/find-node.js'
+import { type Disks, UNNAMED_NODE } from '../../salvage/files/hosts.js'
 import { changesOf, diagnose, expectedOf, withDiagnosis } from '../../salvage/inspection/diagnose.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import { type Inspection, inspectionDocument } from '../../salvage/inspection/inspection.js'
@@ -27,20 +28,22 @@ interface InspectOptions extends JsonOption, ConnectionOptions {
 }
 
 const WHAT_TO_READ =
-  "give --broker ID with --server-properties and --host-prefix, which is env on the broker's own host; or --log-dir DIR for each directory"
+  "give --broker ID with --host-prefix, which is env on the broker's own host; or --log-dir DIR for each directory"
 
 /** Damage and faults are findings and no failure: with exit 0 the inspection is complete. */
 export const inspect: CommandHandler<InspectOptions> = async (context, options) => {
   const { output, interruption } = context
   const { logDir, broker } = options
   const paths = logDir ?? (broker === undefined ? [] : [hostPath(broker)])
-  if (paths.length === 0) throw new CliError(EXIT.usage, WHAT_TO_READ)
+  // A prefix with a placeholder leads to no one host.
+  if (paths.length === 0 && /\{(host|broker)\}|^$/.test(options.hostPrefix ?? ''))
+    throw new CliError(EXIT.usage, WHAT_TO_READ)
   const isPiped = options.output === STANDARD_STREAM
   const file = isPiped ? null : (options.output ?? null)
   if (file !== null) await checkNewFile(file)
   // The server.log of directories on this machine is here too.
   const { serverLog: _, ...withoutLog } = options
-  const isLocal = paths.every((path) => parseHostPath(path) === null)
+  const isLocal = paths.length > 0 && paths.every((path) => parseHostPath(path) === null)
   const { inspection, ...checked } = await withDisks(context, isLocal ? withoutLog : options, (disks, assessment) =>
     interruption.whileReading(inspected(disks, assessment, paths, options, interruption.signal)),
   )
@@ -53,13 +56,24 @@ export const inspect: CommandHandler<InspectOptions> = async (context, options) 
   return EXIT.done
 }
 
+async function onlyNodeOn(disks: Disks): Promise<number> {
+  const { found, values } = await disks.settingsOf(UNNAMED_NODE)
+  const [id = nodeIdIn(values), ...others] = found?.ids ?? []
+  if (id !== undefined && others.length === 0) return id
+  throw new CliError(
+    EXIT.usage,
+    id === undefined ? WHAT_TO_READ : `the host has nodes ${id}, ${others.join(', ')}: give --broker ID`,
+  )
+}
+
 async function inspected(
   disks: Disks,
   assessment: Assessment | null,
-  paths: readonly string[],
+  given: readonly string[],
   options: InspectOptions,
   stop: AbortSignal,
 ): Promise<{ readonly inspection: Inspection; readonly isCompared: boolean; readonly changes: readonly Change[] }> {
+  const paths = given.length > 0 ? given : [hostPath(await onlyNodeOn(disks))]
   const remote = parseHostPath(paths[0] ?? '')
   const broker = options.broker ?? remote?.broker
   const layout = remote === null ? null : await disks.layoutOf(remote.broker)

@@ -17,6 +17,7 @@ import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { EXIT, messageOf } from '../process/exit.js'
 import { watch } from '../process/watch.js'
+import { learnHosts } from '../tasks/learn-hosts.js'
 import { hasBroker, liveAssessmentOf, type Session, type SessionRead, withSession } from '../tasks/session.js'
 
 export interface StatusOptions extends ConnectionOptions, JsonOption, AllOption {
@@ -38,7 +39,11 @@ export const status: CommandHandler<StatusOptions> = (context, options) =>
     return watch(context, async () => {
       // A watch outlives a cluster that is unavailable for a while, but not one that never answered.
       const current = await readOnce(context, session, watching && shown !== null)
+      const isFirst = shown === null
       if (current !== null) shown = show(context, session, current, shown, options)
+      // After the output, which waits for no host.
+      if (isFirst && current?.status != null)
+        await learnHosts(context, session.target.hosts, current.reading.assessment)
       const healthy = current?.status?.healthy === true
       if (watching && !context.output.closed && !(options.untilHealthy === true && healthy)) return null
       if (current !== null && !hasBroker(current.reading)) return EXIT.unreachable

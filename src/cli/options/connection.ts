@@ -70,10 +70,10 @@ export function withHosts(command: Command): Command {
   return command
     .addOption(option('--host-prefix <command>', "reach a broker's disks through this prefix, as 'ssh {host} sudo -n'"))
     .addOption(
-      option('--server-properties <path>', 'find the log directories in this file; host paths may hold {broker}'),
+      option('--server-properties <path>', 'use this file instead of finding it; host paths may hold {broker}'),
     )
     .addOption(option('--host-log-dirs <path,...>', 'use these log directories on the host'))
-    .addOption(option('--server-log <path>', 'read why a start fails from this server.log on the host'))
+    .addOption(option('--server-log <path>', 'read why a start fails from this log, instead of finding it'))
 }
 
 export function withJson(command: Command): Command {

@@ -184,7 +184,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
   )
   run(
     withJson(withConnection(program.command('check'))).description(
-      'check what the cluster supports, and which permissions are missing',
+      'check what the cluster supports, the permissions and the host access',
     ),
     async () => (await import('../commands/check.js')).check,
   )

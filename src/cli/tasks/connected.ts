@@ -146,7 +146,10 @@ export async function resolveTarget(
     journals,
     memory: seenEmptyIn(servers, journalFolder),
     repairCommands,
-    hosts: new Hosts(resolveHosts(options, profile), settings.readOnly),
+    hosts: new Hosts(resolveHosts(options, profile), settings.readOnly, {
+      folder: journalFolder ?? seenFolder(),
+      servers,
+    }),
     servers,
     recordFolder: journalFolder ?? seenFolder(),
   }

@@ -7,6 +7,7 @@ import { type Disks, Hosts } from '../../salvage/files/hosts.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { namesCluster } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
+import { seenFolder } from './journals.js'
 import { withSession } from './session.js'
 
 /**
@@ -25,7 +26,9 @@ export async function withDisks<T>(
       return use(disksOf(hosts, reading.assessment), reading.assessment)
     })
   }
-  const hosts = new Hosts(resolveHosts(options), options.readOnly === true)
+  const settings = resolveHosts(options)
+  const hosts = new Hosts(settings, options.readOnly === true, settings && { folder: seenFolder(), servers: [] })
+  hosts.note = context.output.note
   return use(hosts.disks(), null).finally(() => hosts.close())
 }
 

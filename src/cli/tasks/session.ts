@@ -82,6 +82,7 @@ export async function withSession<T>(
   own: Partial<RecordPorts> = {},
 ): Promise<T> {
   const target = await resolveTarget(context, options, stateFolder)
+  target.hosts.note = context.output.note
   const ports = { ...recordPortsOf(target), ...own }
   const folder = target.recordFolder
   let connected: Connected | null = null

@@ -49,9 +49,6 @@ export function resolveHosts(options: HostOptions, profile: StoredProfile = {}):
     if (Object.keys(given).length === 0) return null
     throw new ConfigError("these paths are on a broker's host: add --host-prefix 'ssh {host}', or env for this machine")
   }
-  if ((serverProperties ?? hostLogDirs) === undefined) {
-    throw new ConfigError('--host-prefix needs the place of the logs: add --server-properties or --host-log-dirs')
-  }
   return {
     hostPrefix,
     ...(serverProperties !== undefined && { serverProperties }),

@@ -36,8 +36,7 @@ const HOW_TO_CHECK =
 const HOW_TO_MOUNT =
   'Keep the broker stopped, and mount or copy its disk here, read-only. Then its start truncates nothing unsaved. If you cannot, run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.'
 
-export const LOOK_INSTEAD =
-  "To have the disks looked at instead, add --host-prefix 'ssh {host}' --server-properties PATH."
+export const LOOK_INSTEAD = "To have the disks looked at instead, add --host-prefix 'ssh {host}'."
 
 const ADVICE: Readonly<Record<Exclude<StateQuestion, 'down'>, string>> = {
   directory:

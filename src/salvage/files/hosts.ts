@@ -6,7 +6,9 @@ import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
 import { type Files, HostError, unusable } from './files.js'
-import { type Layout, layoutOf, type NodeSettings, readSettings } from './layout.js'
+import { findSettings } from './find-node.js'
+import { knownNodesFile } from './known-nodes.js'
+import { assumedText, type Layout, layoutOf, type NodeSettings } from './layout.js'
 import { localFiles } from './local-files.js'
 import { processOf, runsAsController } from './node-process.js'
 import { Shell } from './shell.js'
@@ -38,11 +40,18 @@ interface Connection {
 export class Hosts {
   /** By broker and prefix: a node may be looked for at several addresses. */
   readonly #connections = new Map<string, Connection>()
+  readonly #noted = new Set<number>()
+  /** Gets one line for each node whose settings were found and not given. */
+  note: (line: string) => void = () => {}
 
-  /** @param settings null: only this machine is reached */
+  /**
+   * @param settings null: only this machine is reached
+   * @param known the folder in which running nodes are remembered, and the `host:port` by which the cluster is named
+   */
   constructor(
     readonly settings: HostSettings | null = null,
     private readonly readOnly = false,
+    private readonly known: { readonly folder: string; readonly servers: readonly string[] } | null = null,
   ) {}
 
   /** Tells one set of settings from another. Null: there are none. */
@@ -50,8 +59,8 @@ export class Hosts {
     return this.settings && createHash('sha256').update(JSON.stringify(this.settings)).digest('hex').slice(0, 16)
   }
 
-  /** @param addressOf the host name of a broker. Null: it is not known. */
-  disks(addressOf: (broker: number) => string | null = () => null): Disks {
+  /** @param addressOf the host name of a broker. Null, here and for `clusterId`: it is not known. */
+  disks(addressOf: (broker: number) => string | null = () => null, clusterId: string | null = null): Disks {
     const used = new Map<number, Connection>()
     const nodes = new Map<number, Promise<NodeSettings>>()
     const accessTo = (broker: number): HostSettings => this.#filled(broker, addressOf(broker))
@@ -59,6 +68,16 @@ export class Hosts {
       const connection = used.get(broker) ?? this.#connect(broker, accessTo(broker))
       used.set(broker, connection)
       return connection
+    }
+    const find = async (broker: number): Promise<NodeSettings> => {
+      const [settings, shell, id] = [accessTo(broker), disks.shellOf(broker), broker === UNNAMED_NODE ? null : broker]
+      const memory = this.known && knownNodesFile(this.known.folder, settings.hostPrefix)
+      const servers = this.known?.servers ?? []
+      const node = await findSettings({ files: disks, shell, broker, id, settings, clusterId, servers, memory })
+      if (node.found === undefined || this.#noted.has(node.found.id)) return node
+      this.#noted.add(node.found.id)
+      this.note(`assumed for node ${node.found.id}: ${assumedText(node)}`)
+      return node
     }
     const routed =
       <Result>(call: (files: Files, path: string) => Promise<Result>) =>
@@ -83,7 +102,7 @@ export class Hosts {
       },
       layoutOf: async (broker) => layoutOf(broker, await disks.settingsOf(broker), accessTo(broker)),
       settingsOf(broker) {
-        const settings = nodes.get(broker) ?? readSettings(disks, broker, accessTo(broker))
+        const settings = nodes.get(broker) ?? find(broker)
         nodes.set(broker, settings)
         return settings
       },

@@ -1,9 +1,10 @@
 import { resolve } from 'node:path'
 import type { HostSettings } from '../../kafka/config/host-settings.js'
 import { readJavaProperties } from '../../kafka/config/java-properties.js'
-import { hostPath } from '../../lib/files/host-path.js'
+import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { errorCode, type Files, readEnd, unreadable } from './files.js'
+import type { Launch } from './launches.js'
 
 /** Where a broker keeps its files, as `hostPath` gives them. */
 export interface Layout {
@@ -15,6 +16,8 @@ export interface Layout {
   readonly config: NodeConfig | null
   /** Null: none is named. */
   readonly serverLog: string | null
+  /** The broker's user, by its process or its service. Absent or null: only its files show it. */
+  readonly user?: Launch['user']
 }
 
 /** The settings of server.properties that decide what Kafka does with a disk. */
@@ -49,6 +52,30 @@ export interface NodeSettings {
   readonly overridden: readonly string[]
   /** Whether this program has set the file up for a controller only. `values` are the node's own nevertheless. */
   readonly isControllerOnly: boolean
+  /** Absent: the host showed no process or service of it, and only the options count. */
+  readonly found?: FoundNode
+}
+
+export interface FoundNode extends Pick<Launch, 'cwd' | 'user' | 'unit'> {
+  readonly id: number
+  /** Of all nodes that fit the search. */
+  readonly ids: readonly number[]
+  readonly source: 'process' | 'memory' | 'service'
+  /** As `hostPath` gives it. Null: it logs to no file, or --server-log names one. */
+  readonly log: string | null
+}
+
+/** What was found and not given, as part of a line. Null: nothing was. */
+export function assumedText({ file, overridden, found }: NodeSettings): string | null {
+  if (file === null || found === undefined) return null
+  const { source, log, user, unit } = found
+  const parts = [
+    overridden.length > 0 && `--override of ${overridden.join(' ')}`,
+    log !== null && `log ${pathOnHost(log)}`,
+    user !== null && `user ${user.uid}`,
+  ]
+  const from = { process: 'from its process', memory: 'as it last ran', service: `from ${unit}` }[source]
+  return `${[pathOnHost(file), ...parts.filter(Boolean)].join(', ')} (${from})`
 }
 
 /** Turns a line of server.properties into a comment while its node runs as a controller only. */
@@ -75,10 +102,15 @@ export async function readSettings(files: Files, broker: number, settings: HostS
 }
 
 /** @throws InputFileError in one line */
-export function layoutOf(broker: number, { file, values: config }: NodeSettings, settings: HostSettings): Layout {
+export function layoutOf(
+  broker: number,
+  { file, values: config, found }: NodeSettings,
+  settings: HostSettings,
+): Layout {
   const { hostLogDirs, serverLog } = settings
   const placed = (path: string): string => {
-    if (path.startsWith('/') && !path.includes('${')) return hostPath(broker, resolve(path))
+    const base = path.startsWith('/') ? '/' : found?.cwd
+    if (base !== undefined && !path.includes('${')) return hostPath(broker, resolve(base, path))
     throw new InputFileError(`${file}: its log directory ${path} is no absolute path; give --host-log-dirs`)
   }
   const isComplete = hostLogDirs === undefined
@@ -102,7 +134,8 @@ export function layoutOf(broker: number, { file, values: config }: NodeSettings,
     logDirs: [...new Set([...dataDirs, ...ownDirs])],
     isComplete,
     config: file === null ? null : node,
-    serverLog: serverLog === undefined ? null : hostPath(broker, serverLog),
+    serverLog: serverLog === undefined ? (found?.log ?? null) : hostPath(broker, serverLog),
+    user: found?.user ?? null,
   }
 }
 
@@ -112,7 +145,7 @@ export function listOf(text = ''): string[] {
 }
 
 /** The file holds passwords, so no message quotes it. */
-async function configIn(files: Files, file: string): Promise<Pick<NodeSettings, 'values' | 'isControllerOnly'>> {
+export async function configIn(files: Files, file: string): Promise<Pick<NodeSettings, 'values' | 'isControllerOnly'>> {
   const bytes = await readEnd(files, file).catch(errorCode)
   if (bytes === null) throw new InputFileError(`${file}: no such file; correct --server-properties`)
   if (typeof bytes === 'string') throw unreadable(file, bytes)

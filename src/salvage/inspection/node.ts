@@ -59,14 +59,18 @@ export function roleOf(
 }
 
 /**
- * Kafka itself writes a file called server.log, so its owner is the broker's user. Without one, the owners of the log
- * directories have to agree. Root counts in neither case: a restore leaves a whole directory to root, and a broker that
- * does run as root may use anything. Example: directories of root and of 999 give 999; those of 1001 and of 999 leave
- * the user uncertain.
+ * The broker's process or service names it. Otherwise it is the owner of server.log, which Kafka itself writes. Without
+ * one, the owners of the log directories have to agree. Root counts as an owner in neither case: a restore leaves a whole
+ * directory to root, and a broker that does run as root may use anything. Example: directories of root and of 999 give
+ * 999; those of 1001 and of 999 leave the user uncertain.
  * @param tops the entries of each log directory
  */
 export async function userOf(files: Files, tops: readonly (readonly Entry[])[], layout: Layout | null): Promise<User> {
   const owners = tops.flatMap((entries) => mostCommonOwner(entries) ?? []).filter(({ uid }) => uid !== 0)
+  if (layout?.user != null) {
+    const { uid, gid } = owners.find((owner) => owner.uid === layout.user?.uid) ?? layout.user
+    return { uid, gid, mode: 0o644, isCertain: true }
+  }
   const log = layout?.serverLog ?? ''
   const writer = basename(log) === 'server.log' ? await files.stat(log).catch(unusable) : null
   if (writer !== null && writer.uid !== 0) {

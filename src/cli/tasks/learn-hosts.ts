@@ -1,0 +1,25 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { answeredWithin } from '../../lib/deadline.js'
+import { groupBy } from '../../lib/groups.js'
+import { disksOf } from '../../recovery/drive/performing.js'
+import type { Hosts } from '../../salvage/files/hosts.js'
+import { assumedText } from '../../salvage/files/layout.js'
+import type { CommandContext } from '../process/context.js'
+
+/** For a host that does not answer. ms */
+const PATIENCE_MS = 2_000
+
+/** Has the running brokers' settings found, so that they are remembered. Brokers that are alike share one note. */
+export async function learnHosts({ output, interruption }: CommandContext, hosts: Hosts, assessment: Assessment) {
+  // With --host-log-dirs the prefix often leads to a helper that exists only beside a stopped broker.
+  if (hosts.settings === null || hosts.settings.hostLogDirs !== undefined) return
+  const [disks, note] = [disksOf(hosts, assessment), hosts.note]
+  const ids = assessment.view.snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? id : []))
+  hosts.note = () => {}
+  const asked = ids.map((id) => answeredWithin(PATIENCE_MS, disks.settingsOf(id).then(assumedText)))
+  const texts = await interruption.whileReading(Promise.all(asked))
+  hosts.note = note
+  for (const [text, alike] of groupBy(ids, (id) => texts[ids.indexOf(id)])) {
+    if (text != null) output.note(`assumed for node ${alike.join(', ')}: ${text}`)
+  }
+}

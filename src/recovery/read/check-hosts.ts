@@ -1,0 +1,91 @@
+import { access, constants } from 'node:fs/promises'
+import { delimiter, resolve } from 'node:path'
+import { fillCommand } from '../../assessment/repair/repair-commands.js'
+import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import type { RepairCommands } from '../../kafka/config/profile-schema.js'
+import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { readEnd } from '../../salvage/files/files.js'
+import type { Disks } from '../../salvage/files/hosts.js'
+import { assumedText } from '../../salvage/files/layout.js'
+import { pathWord } from '../../salvage/files/shell.js'
+import { isInUse } from '../../salvage/log-dir/broker-lock.js'
+import { metaIn } from '../../salvage/log-dir/mounted-log-dir.js'
+
+export interface HostCheck {
+  readonly broker: number
+  readonly name: 'shell' | 'settings' | 'directories' | 'lock' | 'log' | 'start' | 'stop'
+  /** Null: it is not set, or cannot be tested now. */
+  readonly works: boolean | null
+  readonly detail: string
+}
+
+type Result = readonly [works: HostCheck['works'], detail: string]
+
+/** Tests what a recovery needs of a broker's host. It writes nothing there, and runs none of the profile's commands. */
+export async function checkHost(
+  disks: Disks,
+  snapshot: ClusterSnapshot,
+  { id: broker, host, state }: Broker,
+  commands: RepairCommands | null,
+): Promise<HostCheck[]> {
+  const checks: HostCheck[] = []
+  const test = async (name: HostCheck['name'], run: () => Promise<Result>): Promise<boolean> => {
+    const [works, detail] = await run().catch((error: unknown): Result => [false, errorText(error)])
+    checks.push({ broker, name, works, detail })
+    return works !== false
+  }
+  const shell = async (): Promise<Result> => [true, `user ${(await disks.shellOf(broker).run('id -u')).output}`.trim()]
+  const settings = async (): Promise<Result> =>
+    disks.layoutOf(broker).then(async () => [true, assumedText(await disks.settingsOf(broker)) ?? 'as given'])
+  if ((await test('shell', shell)) && (await test('settings', settings))) {
+    const { logDirs, serverLog } = await disks.layoutOf(broker)
+    await test('directories', () => checkDirectories(disks, snapshot, broker))
+    await test('lock', async () => {
+      if (state !== 'up') return [null, `the broker is ${state}`]
+      if ((await Promise.all(logDirs.map((dir) => isInUse(disks, dir)))).includes(true)) return [true, 'it is visible']
+      return [false, 'it is not visible, so this running broker would pass for a stopped one']
+    })
+    await test('log', async () => {
+      if (serverLog === null) return [null, 'none was found; name it with --server-log']
+      const isThere = (await readEnd(disks, serverLog, 1)) !== null
+      return [isThere, `${pathOnHost(serverLog)}${isThere ? '' : ' does not exist'}`]
+    })
+  }
+  for (const name of ['start', 'stop'] as const) {
+    await test(name, async () => {
+      const filled = fillCommand(commands, name, { broker, host, logDir: null })
+      if (filled.kind === 'none') return [null, `no profile has --repair-${name}, so you would do it by hand`]
+      if (filled.kind === 'impossible') return [false, filled.reason]
+      const [program] = filled.argv
+      const dirs = program.includes('/') ? [''] : (process.env.PATH ?? '').split(delimiter)
+      return Promise.any(dirs.map((dir) => access(resolve(dir, program), constants.X_OK))).then(
+        () => [true, `${program} was found; the command was not run`],
+        () => [false, `${program} was not found on this machine`],
+      )
+    })
+  }
+  return checks
+}
+
+async function checkDirectories(disks: Disks, snapshot: ClusterSnapshot, broker: number): Promise<Result> {
+  const { logDirs, isComplete } = await disks.layoutOf(broker)
+  for (const dir of logDirs) {
+    const { status } = await disks.shellOf(broker).run(`[ -r ${pathWord(dir)}/. ] && [ -w ${pathWord(dir)} ]`)
+    if (status !== 0) return [false, `${pathOnHost(dir)} is missing, or cannot be read and written`]
+    const meta = await metaIn(disks, dir)
+    if (meta?.broker === broker && (meta.clusterId ?? snapshot.clusterId) === snapshot.clusterId) continue
+    const owner = meta === null ? 'no broker' : `broker ${meta.broker} of cluster ${meta.clusterId}`
+    return [false, `${pathOnHost(dir)} belongs to ${owner}`]
+  }
+  const real = await Promise.all(logDirs.map((dir) => disks.realPath(dir)))
+  const reported = snapshot.logDirs?.filter((dir) => dir.broker === broker) ?? []
+  for (const { path } of reported) {
+    if (real.includes(await disks.realPath(hostPath(broker, path)))) continue
+    // A container has its directories under other paths than its host.
+    const mayBeMapped = !isComplete && logDirs.length >= reported.length
+    return [mayBeMapped ? null : false, `the broker reports ${path}, which the settings do not name`]
+  }
+  const paths = logDirs.map(pathOnHost).join(', ')
+  return reported.length === 0 ? [null, `${paths}; the broker reports none to compare`] : [true, paths]
+}

@@ -1,0 +1,119 @@
+import { posix } from 'node:path'
+import { z } from 'zod'
+import { quoted, type Shell } from './shell.js'
+
+/** How a program that may be Kafka is started. The paths are absolute, as its host spells them. */
+export const launch = z.object({
+  file: z.string(),
+  /** Only those of `NEEDED`. */
+  overrides: z.record(z.string(), z.string()),
+  cwd: z.string(),
+  /** The files that may be its server log, the best first. */
+  logs: z.array(z.string()),
+  user: z.object({ uid: z.number(), gid: z.number() }).nullable(),
+  /** Its systemd unit. */
+  unit: z.string().nullable(),
+})
+export type Launch = Readonly<z.infer<typeof launch>>
+
+/** A command line can hold passwords, so every other override is dropped as it is read. */
+const NEEDED =
+  /^(log\.dirs?|metadata\.log\.dir|process\.roles|(node|broker)\.id|zookeeper\.connect|controller\.quorum\.(voters|bootstrap\.servers)|(advertised\.)?listeners|(controller|inter\.broker)\.listener\.names?|remote\.log\.storage\.system\.enable|confluent\.tier\.feature|unclean\.leader\.election\.enable)=(?<value>.*)/s
+
+/** A process with another root is in a container, where the same path names another file. */
+const PROCESSES = `for p in /proc/[0-9]*; do
+  read -r name <$p/comm && [ "$name" = java ] && { [ $p/root/. -ef / ] || [ ! -e $p/root/. ]; } || continue
+  for link in cwd fd/1; do printf '%s\\0' "$(readlink $p/$link)"; done
+  printf '%s\\0' "$(cat $p/status $p/cgroup; tr '\\0' '\\n' <$p/environ | while read -r v; do case $v in LOG_DIR=*) echo "$v"; esac; done)"
+  cat $p/cmdline; printf '\\0\\1\\0'
+done`
+
+/** It reads the files, since systemctl shows nothing of a masked unit. A mask is empty, so the unit behind it is taken. */
+const UNITS = `dirs=$(IFS=:; echo \${SYSTEMD_UNIT_PATH:-/etc/systemd/system:/run/systemd/system:/usr/local/lib/systemd/system:/usr/lib/systemd/system:/lib/systemd/system})
+first() { test=$1; shift; for f; do for d in $dirs; do [ ! $test $d/$f ] || { cat $d/$f; echo; return; }; done; done; }
+names() { while read -r f; do f=\${f%.d/*}; echo \${f##*/}; done | sort -u; }
+for n in $(for d in $dirs; do grep -ilE 'kafka|[.]properties' $d/*.service $d/*.service.d/*.conf $d/*.wants/*@*.service; done | names); do
+  case $n in *@.service) continue;; *@*) t=\${n%%@*}@.service;; *) t=$n;; esac
+  echo $n; first -s $n $t
+  for c in $(for d in $dirs; do ls $d/$n.d; ls $d/$t.d; done | sort -u); do case $c in *.conf) first -e $n.d/$c $t.d/$c; esac; done
+  printf '\\0'
+done`
+
+async function printed(shell: Shell, script: string): Promise<string> {
+  return String((await shell.run(`(eval ${quoted(script)})`)).output)
+}
+
+/** The Java processes that are given a properties file. @throws HostError */
+export async function runningLaunches(shell: Shell): Promise<Launch[]> {
+  return (await printed(shell, PROCESSES)).split('\0\x01\0').flatMap((process) => {
+    const [cwd = '', stdout, facts = '', ...argv] = process.split('\0')
+    const [uid, gid] = [/^Uid:\t\d+\t(\d+)/m, /^Gid:\t\d+\t(\d+)/m].map((line) => Number(line.exec(facts)?.[1]))
+    const user = uid !== undefined && gid !== undefined && uid + gid >= 0 ? { uid, gid } : null
+    const unit = /:\/system\.slice\/(?:.*\/)?(.+\.service)$/m.exec(facts)?.[1] ?? null
+    return launchOf(argv, { cwd: cwd || '/', user, unit }, /^LOG_DIR=(.+)/m.exec(facts)?.[1], stdout)
+  })
+}
+
+/** The same of the systemd units, whether they run or not. @throws HostError */
+export async function serviceLaunches(shell: Shell): Promise<Launch[]> {
+  const units = (await printed(shell, UNITS)).split('\0').slice(0, -1)
+  return (await Promise.all(units.map((text) => launchesOfUnit(shell, text)))).flat()
+}
+
+/** @param text the unit's name, and then the lines of its file and its drop-ins */
+async function launchesOfUnit(shell: Shell, text: string): Promise<Launch[]> {
+  const [unit = ''] = text.split('\n', 1)
+  const lines = assignmentsIn(text.replaceAll('%i', /@(.*)\.service$/.exec(unit)?.[1] ?? ''))
+  const all = (key: string): string[] => {
+    const values = lines.flatMap(([name, value]) => (name === key ? value.replace(/^-/, '') : []))
+    // An empty value resets the setting.
+    return values.slice(values.lastIndexOf('') + 1)
+  }
+  const name = all('User').at(-1)
+  const [files, ids] = await Promise.all([
+    printed(shell, `for f in ${all('EnvironmentFile').map(quoted).join(' ')}; do cat $f; echo; done`),
+    name === undefined ? '' : printed(shell, `id -u ${quoted(name)} && id -g ${quoted(name)}`),
+  ])
+  const environment = new Map([
+    ...assignmentsIn(all('Environment').flatMap(wordsOf).join('\n')),
+    ...assignmentsIn(files).map(([key, value]) => [key, wordsOf(value).join(' ')] as const),
+  ])
+  const [uid, gid] = ids.split('\n').map(Number)
+  const user = uid === undefined || gid === undefined ? null : { uid, gid }
+  return all('ExecStart').flatMap((line) => {
+    const words = wordsOf(line.replace(/\$\{?(\w+)\}?/g, (_, key: string) => environment.get(key) ?? `\${${key}}`))
+    const argv = words.flatMap((word, at) => (/^-l?c$/.test(words[at - 1] ?? '') ? wordsOf(word) : word))
+    const script = argv.find((word) => word.includes('kafka-server-start'))
+    const stdout = /(?<!2)>>? ?(\/\S+)/.exec(argv.join(' '))?.[1] ?? all('StandardOutput').at(-1)?.split(':')[1]
+    // Without LOG_DIR, Kafka's script logs to a folder of its installation.
+    const logDir = environment.get('LOG_DIR') ?? (script && posix.join(script, '../../logs'))
+    return launchOf(argv, { cwd: all('WorkingDirectory').at(-1) ?? '/', user, unit }, logDir, stdout)
+  })
+}
+
+function assignmentsIn(text: string): (readonly [key: string, value: string])[] {
+  const joined = text.replace(/^\s*[#;].*\n/gm, '').replaceAll('\\\n', ' ')
+  return [...joined.matchAll(/^[ \t]*(\w+)[ \t]*=(.*)/gm)].map(([, key = '', value = '']) => [key, value.trim()])
+}
+
+function wordsOf(line: string): string[] {
+  return (line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'))
+}
+
+function launchOf(argv: string[], how: Pick<Launch, 'cwd' | 'user' | 'unit'>, logDir = '', stdout = ''): Launch[] {
+  const words = argv.filter((word) => word !== '-daemon').flatMap((word) => word.split(/(?<=^--override)=/))
+  const after = (before: RegExp): string[] => words.filter((_, at) => before.test(words[at - 1] ?? ''))
+  // Vendors have their own main classes. Kafka's tools take the same file, but as the value of an option.
+  const [file = after(/^[^-]/).find((word) => /^[^-].*\.properties$/.test(word))] = after(
+    /^kafka\.Kafka$|kafka-server-start(\.sh)?$/,
+  )
+  if (file === undefined) return []
+  const needed = after(/^--override$/).flatMap((word) => {
+    const match = NEEDED.exec(word)
+    return match === null ? [] : [[match[1], match.groups?.value]]
+  })
+  const dirs = [words.findLast((word) => word.startsWith('-Dkafka.logs.dir='))?.replace(/.*?=/, ''), logDir]
+  const logs = dirs.flatMap((dir) => (dir ? posix.resolve(how.cwd, dir, 'server.log') : []))
+  const overrides: Launch['overrides'] = Object.fromEntries(needed)
+  return [{ ...how, file: posix.resolve(how.cwd, file), overrides, logs: stdout[0] === '/' ? [...logs, stdout] : logs }]
+}
