@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { CuttingPrefix } from '../kafka/starts/cutting-prefix.js'
@@ -42,3 +42,16 @@ describe.each(['HUP', 'KILL'] as const)('a remedy whose shell gets SIG%s before 
     }
   })
 })
+
+test.each([[[]], [['index']], [['index', 'timeindex']]])(
+  'the draft of a segment that was moved out takes its place, with the indexes %j',
+  async (suffixes) => {
+    const { disk, run, open } = await onHosts()
+    const base = join(disk.b, disk.log, '0'.repeat(20))
+    const records = readFileSync(`${base}.log`)
+    renameSync(`${base}.log`, `${base}.log.remedy-20260101T000000Z`)
+    for (const suffix of suffixes) writeFileSync(`${base}.${suffix}`, '')
+    await run('recover', '--yes')
+    expect([existsSync(`${base}.log`) && readFileSync(`${base}.log`), await open()]).toEqual([records, ['start-1']])
+  },
+)

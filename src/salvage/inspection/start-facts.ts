@@ -15,6 +15,7 @@ import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { type Identity, META_PROPERTIES, metaIn } from '../log-dir/mounted-log-dir.js'
 import { isSoundCachedIndex } from '../log-dir/segment-index.js'
+import { isDraft } from '../remedy/changes.js'
 import type { InspectedDirectory, InspectedLog, Inspection } from './inspection.js'
 import { isWholeSnapshot, METADATA_FOLDER, type MetadataLog, QUORUM_STATE, readMetadataLog } from './metadata-log.js'
 import { type User, userOf } from './node.js'
@@ -31,7 +32,7 @@ const METADATA_FILE = /^(\d{20}-\d{10}(\.checkpoint(\.deleted)?|\d*\.checkpoint\
 
 /** An entry of a log's folder that Kafka did not write. */
 export interface OddFile extends Entry {
-  /** The segment whose offset its name begins with. Null: none. `size` null: only its index files are left. */
+  /** The segment whose offset its name begins with. Null: none. `size` null: its own file is missing. */
   readonly segment: { readonly path: string; readonly size: number | null } | null
 }
 
@@ -235,7 +236,10 @@ async function readFolder(
   }
   const segmentOf = ({ name }: Entry): OddFile['segment'] => {
     const base = /^\d{20}/.exec(name)?.[0]
-    const isThere = ['log', 'index', 'timeindex'].some((suffix) => sizeOf(`${base}.${suffix}`) !== undefined)
+    // The draft of a remedy stands for its segment even where the indexes are gone too.
+    const isThere =
+      (isDraft(name) && name.startsWith(`${base}.log.`)) ||
+      ['log', 'index', 'timeindex'].some((suffix) => sizeOf(`${base}.${suffix}`) !== undefined)
     return isThere ? { path: join(path, `${base}.log`), size: sizeOf(`${base}.log`) ?? null } : null
   }
   return {
