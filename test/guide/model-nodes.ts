@@ -11,6 +11,7 @@ export function withModelNodes(world: World, brokers: Cluster): Cluster {
   const { cluster, clock } = world
   const isAllDown = () => world.brokers.every(({ isUp }) => !isUp)
   const imageNow = () => world.unfencedImage ?? replayMetadata(cluster.decodedMetadataLog()!, false)
+  let shown = imageNow()
   return {
     ...brokers,
     async snapshot(options) {
@@ -28,6 +29,7 @@ export function withModelNodes(world: World, brokers: Cluster): Cluster {
           isVoter,
           isBroker: true,
           isUnfenced: image.brokers.some((broker) => broker.id === id && !broker.fenced),
+          isFencedSoon: image.fencesUnasked,
           process: isDead ? null : cluster.quorum.running.has(id) ? 'controller' : 'stopped',
           log: hasLog ? { epoch: 1, offset: 100, isDamaged: false } : null,
           isCurrent: isVoter && hasLog,
@@ -39,17 +41,18 @@ export function withModelNodes(world: World, brokers: Cluster): Cluster {
       const { clusterId } = cluster
       const read = readOnDisks({ clusterId, nodes, image, uncleanLeaderElection: false })
       if (typeof read === 'string') throw new Error(read)
+      shown = read.image!
       const down = nodes.map(({ id, host, process, isUnfenced }) => {
         const state = process === null && isUnfenced ? 'unreachable' : 'down'
         return { id, host, port: 9092, rack: null, state, error: null } as const
       })
-      const outage = { clusterId, read, image, brokers: down, isConfirmed: true }
+      const outage = { clusterId, read, image: read.image!, brokers: down, isConfirmed: true }
       return { ...(await snapshotOf(outage, options)), readAt: new Date(clock.now()) }
     },
     async readPartitions(partitions, options) {
       if (!isAllDown()) return brokers.readPartitions(partitions, options)
       const names = new Set(partitions.map(partitionName))
-      const found = imageNow().partitions.filter((state) => names.has(partitionName(state)))
+      const found = shown.partitions.filter((state) => names.has(partitionName(state)))
       return { found, missing: [], clusterId: cluster.clusterId, brokersUp: new Set() }
     },
   }

@@ -160,7 +160,7 @@ export async function modelProgram(
       ports.journals.processes.restart()
     },
     wait() {
-      if (world.hasQuorum) world.unfencedImage = null
+      if (world.hasQuorum && world.unfencedImage?.fencesUnasked) world.unfencedImage = null
       return clock.sleep(60_000)
     },
     loseState() {

@@ -269,7 +269,8 @@ class Robot {
   async #start(broker: number, step: RobotStep): Promise<void> {
     const { world } = this
     const { disks: changed = [] } = step
-    if (world.unfencedImage !== null) throw new Stuck('starts a broker before the quorum has fenced all', step.title)
+    if (world.unfencedImage?.fencesUnasked)
+      throw new Stuck('starts a broker before the quorum has fenced all', step.title)
     // A supervisor that is already at work comes first.
     world.clock.advance(BOOT_MS)
     await this.mishaps.noticeRestarts()
@@ -288,6 +289,7 @@ class Robot {
       }
     }
     if (world.hasFault(broker)) throw new Stuck('starts a broker with a fault', step.title)
+    world.fenceAllBut(broker)
     await world.play({ brokerUp: broker })
   }
 }

@@ -177,6 +177,17 @@ export class World {
     return this.isLive(disk)
   }
 
+  /** Before Kafka 4.0, the first broker to register after a blackout is left alone in each ISR that it was in. */
+  fenceAllBut(broker: number): void {
+    for (const { topic, partition, isr } of this.unfencedImage?.partitions ?? []) {
+      const one = this.cluster.partition(topic, partition)!
+      const { current } = one.registration
+      const registration = { ...current, isr: [broker], partitionEpoch: current.partitionEpoch + 1 }
+      if (isr.includes(broker)) this.cluster.register(one, registration)
+    }
+    this.unfencedImage = null
+  }
+
   /** Whether the node has its metadata log: a blank disk gets it from a quorum that it runs in. */
   hasMetadata(node: number): boolean {
     return !this.disksOf(node)[0]!.isBlank || (this.hasQuorum && this.cluster.quorum.running.has(node))

@@ -31,6 +31,7 @@ function follow(drawn) {
       isVoter: true,
       isBroker: true,
       isUnfenced: !isFenced,
+      isFencedSoon: !isFenced,
       process: one.isRead ? (one.runs ? 'controller' : 'stopped') : null,
       log: one.isRead && one.length > 0 ? { epoch: 1, offset: one.length, isDamaged: one.isDamaged } : null,
       isCurrent: isWhole(one) && one.length === best,

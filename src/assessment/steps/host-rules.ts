@@ -3,7 +3,7 @@ import { hasInspection } from '../../incident/disk-reads.js'
 import { lookAt } from '../../incident/host-reads.js'
 import type { HostRead } from '../../incident/record.js'
 import { hidesLog, isDestructive, isRemediable, type StartFault } from '../../incident/start-faults.js'
-import { brokersToFence } from '../../kafka/cluster/nodes.js'
+import { awaitsFencing } from '../../kafka/cluster/nodes.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
 import { missingHosts } from './path.js'
@@ -50,7 +50,7 @@ function isToLookAt(world: World, { id, disks }: Host): boolean {
     (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
   if (isGivenUp || isGone || isReadElsewhere) return false
   const last = lastLook(world, id, null)
-  const isSettled = brokersToFence(world.view.snapshot.nodes).length === 0
+  const isSettled = !awaitsFencing(world.view.snapshot.nodes)
   return last === undefined || (last.isProvisional === true && isSettled) || pending.some(({ at }) => at > last.at)
 }
 

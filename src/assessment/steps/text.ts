@@ -378,9 +378,9 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
       }
     case 'fenced':
       return {
-        title: 'Wait for the controllers to elect a leader and fence the stopped brokers.',
+        title: 'Wait for the new quorum to settle.',
         reason:
-          'That takes about 10 s. Only then does the metadata show which broker Kafka would elect for each partition.',
+          'The controllers elect a leader, and from Kafka 4.0 on they fence the stopped brokers. That takes about 10 s, and decides which broker Kafka would elect for each partition.',
       }
     case 'freshView':
       return {

@@ -2,7 +2,7 @@ import { declaredBrokers } from '../../incident/detectors/declarations.js'
 import type { StepResult } from '../../incident/record.js'
 import { isRemediable, type StartFault } from '../../incident/start-faults.js'
 import {
-  brokersToFence,
+  awaitsFencing,
   byLogEnd,
   hasMajorityRunning,
   hasWholeLog,
@@ -25,7 +25,8 @@ const OF_CONTROLLER: readonly string[] = [
  * The steps that bring the quorum back, from what the hosts show. Empty: it is back, and the usual rules apply.
  *
  * Every voter starts as a controller only. With both roles, it would lead each partition of which it happens to be
- * fenced last, whatever its log holds. Example: nodes 1, 2 and 3 lose power together, and the log of 2 is torn. If the
+ * fenced last, or before Kafka 4.0 to register first, whatever its log holds.
+ * Example: nodes 1, 2 and 3 lose power together, and the log of 2 is torn. If the
  * new quorum fences 1, 3 and 2, then broker 2 is elected as it registers, and the others truncate their logs to its own.
  *
  * The remedies of partitions come after that, since a supervisor would start the remedied nodes with both roles.
@@ -70,7 +71,7 @@ export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonl
   if (world.view.snapshot.brokers.some(({ state }) => state === 'up'))
     return nodes.some((node) => lastStartOf(world, node) !== undefined) || world.isForecast ? [wait] : []
   const isElected = hasMajorityRunning(found) || atWork !== undefined
-  return isElected && (isBack || atWork?.isVoter === true) && brokersToFence(nodes).length === 0 ? [] : [wait]
+  return isElected && (isBack || atWork?.isVoter === true) && !awaitsFencing(nodes) ? [] : [wait]
 }
 
 /** A forecast expects a voter that it has started to catch up. */

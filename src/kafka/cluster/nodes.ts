@@ -15,6 +15,8 @@ export interface NodeOnHost {
   readonly isBroker: boolean
   /** Whether the metadata has it as an unfenced broker, which it does until a quorum misses its heartbeats. */
   readonly isUnfenced: boolean
+  /** Whether it is unfenced, and a quorum will fence it even if no other broker starts. */
+  readonly isFencedSoon: boolean
   /** Null: its host cannot be read. */
   readonly process: NodeProcess | null
   /** Its metadata log, up to any damage. Null: it has no record, or was not read. */
@@ -52,12 +54,17 @@ export function hasMajorityRunning(nodes: readonly NodeOnHost[]): boolean {
   return nodes.filter((node) => node.isVoter && node.problem === null && isRunning(node)).length >= majorityOf(nodes)
 }
 
-/**
- * The brokers that the metadata still counts on, although they do not run. After a blackout it names them as leaders and
- * in the ISR until a new quorum fences them one by one, and the last one stays a partition's last leader. No one can
- * foresee that order, so no start is forecast before. A cluster of one node has no other replica to lose to.
- */
+/** The brokers that the metadata still has as leaders and in the ISR, although they do not run. */
 export function brokersToFence(nodes: readonly NodeOnHost[] = []): NodeOnHost[] {
   const isAbsent = ({ process }: NodeOnHost): boolean => process !== 'starting' && process !== 'serving'
+  // A cluster of one node has no other replica to lose to.
   return nodes.length === 1 ? [] : nodes.filter((node) => node.isUnfenced && isAbsent(node))
+}
+
+/**
+ * Whether a quorum is about to fence them. It does so one by one, and the last one stays a partition's last leader. No
+ * one can foresee that order, so no start is forecast before.
+ */
+export function awaitsFencing(nodes?: readonly NodeOnHost[]): boolean {
+  return brokersToFence(nodes).some(({ isFencedSoon }) => isFencedSoon)
 }

@@ -291,3 +291,19 @@ export function someNames(partitions: readonly TopicPartition[]): string {
   const more = partitions.length - names.length
   return `${names.join(' ')}${more === 0 ? '' : ` and ${count(more)} more`}`
 }
+
+/**
+ * A partition once all of its brokers are down. Any replica that was in sync or eligible may lead when it returns, since the order of the stops is unknown. The ELR is
+ * not read while there is a leader: a broker that a step has stopped may have entered it.
+ */
+export function withoutLeader(state: PartitionState, stopped: ReadonlySet<number>): PartitionState {
+  const offline = { ...state, offlineReplicas: state.replicas }
+  if (state.leader === null) return offline
+  const eligible = state.elr ?? state.replicas.filter((id) => stopped.has(id))
+  return {
+    ...offline,
+    leader: null,
+    leaderEpoch: state.leaderEpoch + 1,
+    isr: [...new Set([...state.isr, ...eligible])],
+  }
+}

@@ -12,7 +12,7 @@ import {
   isRemediable,
   type StartFault,
 } from '../../incident/start-faults.js'
-import { brokersToFence } from '../../kafka/cluster/nodes.js'
+import { awaitsFencing } from '../../kafka/cluster/nodes.js'
 import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
@@ -56,7 +56,7 @@ export async function look(
   const faults = examined === null || examined instanceof Error ? [] : examined.findings.filter(isHarmful).map(faultOf)
   const via = performer.hosts?.key ?? null
   // Whose logs count is known only once the brokers are fenced, and a supervisor may start this one until then.
-  const isProvisional = brokersToFence(assessment.view.snapshot.nodes).length > 0
+  const isProvisional = awaitsFencing(assessment.view.snapshot.nodes)
   const at = performer.clock.now()
   const looked = { type: 'hostRead', broker, logDir, faults, via, at, ...(isProvisional && { isProvisional }) } as const
   if (examined instanceof Error) {

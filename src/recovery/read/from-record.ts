@@ -3,7 +3,7 @@ import { loadIncident } from '../../incident/incident-stores.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Incident } from '../../incident/record.js'
 import { isOpen } from '../../incident/update.js'
-import type { ClusterSnapshot, PartitionState } from '../../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, withoutLeader } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { observeAndAssess, type RecordPorts } from './read-assessment.js'
 
@@ -52,21 +52,5 @@ function rememberedView(incident: Incident, clusterId: string, readAt: Date): Re
     ordersLeft: [],
     hasUnfinishedJournal: false,
     missingFolders: none,
-  }
-}
-
-/**
- * Any replica that was in sync or eligible may lead when it returns, since the order of the stops is unknown. The ELR is
- * not read while there is a leader: a broker that a step has stopped may have entered it.
- */
-function withoutLeader(state: PartitionState, stopped: ReadonlySet<number>): PartitionState {
-  const offline = { ...state, offlineReplicas: state.replicas }
-  if (state.leader === null) return offline
-  const eligible = state.elr ?? state.replicas.filter((id) => stopped.has(id))
-  return {
-    ...offline,
-    leader: null,
-    leaderEpoch: state.leaderEpoch + 1,
-    isr: [...new Set([...state.isr, ...eligible])],
   }
 }

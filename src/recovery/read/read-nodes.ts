@@ -7,6 +7,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { throughHold } from '../../salvage/copy/held-dirs.js'
 import { ROLE_KEYS } from '../../salvage/files/controller-only.js'
 import { HostError, unusable } from '../../salvage/files/files.js'
+import { nodeIdIn } from '../../salvage/files/find-node.js'
 import { type Disks, type Hosts, UNNAMED_NODE } from '../../salvage/files/hosts.js'
 import { listOf, type NodeSettings } from '../../salvage/files/layout.js'
 import { METADATA_FOLDER, type MetadataLog, readMetadataLog } from '../../salvage/inspection/metadata-log.js'
@@ -101,8 +102,8 @@ const NAME_A_NODE = 'if the ids of the nodes are others, name one with --broker-
 /** The id in the node's settings, or else in its directories. */
 async function idOf(disks: Disks, node: number): Promise<number> {
   const { values, file } = await disks.settingsOf(node)
-  const given = (values.get('node.id') ?? values.get('broker.id'))?.trim() ?? ''
-  if (/^\d+$/.test(given)) return Number(given)
+  const given = nodeIdIn(values)
+  if (given !== undefined) return given
   const { logDirs } = await disks.layoutOf(node)
   const meta = (await Promise.all(logDirs.map((dir) => metaIn(disks, dir)))).find((one) => one !== null)
   if (meta === undefined) throw new InputFileError(`${file ?? logDirs.join(', ')}: names no node`)
@@ -213,6 +214,7 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
       isVoter: isVoter(id),
       isBroker: registered !== undefined || (node === undefined ? image === null : hasBrokerRole(node)),
       isUnfenced: registered?.fenced === false,
+      isFencedSoon: registered?.fenced === false && image?.fencesUnasked === true,
       process: node?.process ?? null,
       log: node === undefined || end === null ? null : { ...end, isDamaged: !isWhole(node.log) },
       problem: node === undefined ? (problems.get(id) ?? 'its host is not known') : problemOf(node),

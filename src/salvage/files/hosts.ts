@@ -94,7 +94,9 @@ export class Hosts {
         const broker = parseHostPath(path)?.broker
         if (!(await routed((files, own) => files.isLocked(own))(path))) return false
         if (broker === undefined) return true
-        return !(await runsAsController(disks.shellOf(broker), await disks.settingsOf(broker).catch(unusable), [path]))
+        return !(await runsAsController(disks, disks.shellOf(broker), await disks.settingsOf(broker).catch(unusable), [
+          path,
+        ]))
       },
       async realPath(path) {
         const [remote, real] = [parseHostPath(path), await routed((files, own) => files.realPath(own))(path)]

@@ -1,6 +1,6 @@
 import type { NodeProcess } from '../../kafka/cluster/nodes.js'
-import type { Files } from './files.js'
-import { listenersIn, type NodeSettings } from './layout.js'
+import { type Files, unusable } from './files.js'
+import { configIn, listenersIn, type NodeSettings } from './layout.js'
 import { pathWord, type Shell } from './shell.js'
 
 /** What the processes that have one of these lock files open show: their open files, threads and listening sockets. */
@@ -15,12 +15,15 @@ async function holdersOf(shell: Shell, locks: readonly string[]): Promise<string
  * open but of the metadata log. A process that began before the file was edited has both roles. False if none is seen.
  */
 export async function runsAsController(
+  files: Files,
   shell: Shell,
   settings: NodeSettings | null,
   locks: readonly string[],
 ): Promise<boolean> {
-  if (settings?.isControllerOnly !== true && settings?.values.get('process.roles')?.trim() !== 'controller')
-    return false
+  // The roles may have been changed since the settings were read.
+  const now = settings?.file == null ? null : await configIn(files, settings.file).catch(unusable)
+  const roles = (settings?.overridden.includes('process.roles') ? settings : now)?.values.get('process.roles')
+  if (now?.isControllerOnly !== true && roles?.trim() !== 'controller') return false
   const seen = await holdersOf(shell, locks)
   return seen.includes('/.lock') && !/^broker-\d|(?<!\/__cluster_metadata-0)\/\d{20}\.log/m.test(seen)
 }
@@ -33,7 +36,7 @@ export async function processOf(
   logDirs: readonly string[],
 ): Promise<NodeProcess> {
   const locks = logDirs.map((dir) => `${dir}/.lock`)
-  if (await runsAsController(shell, settings, locks)) return 'controller'
+  if (await runsAsController(files, shell, settings, locks)) return 'controller'
   if (!(await Promise.all(locks.map((lock) => files.isLocked(lock)))).includes(true)) return 'stopped'
   // Kafka opens a broker's ports only once it is unfenced. If they are unknown, it is never taken for one that waits.
   const ports = listenersIn(settings.values, 'listeners', false).map((one) => Number(/\d+$/.exec(one)))

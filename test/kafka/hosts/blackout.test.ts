@@ -46,7 +46,6 @@ describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => 
     const { kafka } = stage
     const before = propertiesOf(stage)
     const load = await powerLoss(stage, 'torn')
-    // Kafka fences the highest id last, and would elect it.
     for (const id of [2, 3]) {
       const node = kafka.broker(id)
       for (const dir of node.logDirs) {

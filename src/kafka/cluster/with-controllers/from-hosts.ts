@@ -1,8 +1,8 @@
 import { brokerList } from '../../../lib/text/wording.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage } from '../controllers/replay/image.js'
-import { hasMajorityRunning, isRunning, majorityOf, type NodeOnHost } from '../nodes.js'
-import type { ReadProblem } from '../snapshot.js'
+import { brokersToFence, hasMajorityRunning, isRunning, majorityOf, type NodeOnHost } from '../nodes.js'
+import { type ReadProblem, withoutLeader } from '../snapshot.js'
 
 /** A cluster as the disks of its nodes show it. */
 export interface NodesRead {
@@ -56,10 +56,21 @@ export function readOnDisks({ clusterId, nodes, image, uncleanLeaderElection }: 
     active: null,
     quorum: { leader: null, highWatermark, voters: votes, observers: new Map() },
     authorizedOperations: null,
-    image: image ?? withoutTopics(nodes),
+    image: image === null ? withoutTopics(nodes) : asFirstStartFindsIt(image, nodes),
     facts: { uncleanLeaderElection, history: image?.history ?? null },
     problems: image === null ? [...problems, { code: 'noMetadata', broker: null, text: NO_METADATA }] : problems,
   }
+}
+
+/**
+ * Before Kafka 4.0, the controllers fence no dead broker until one registers. That one stays in each ISR while the others
+ * leave it, and so leads. Example: with an ISR of 1, 2 and 3, the broker that starts first is elected, whatever its log.
+ */
+function asFirstStartFindsIt(image: MetadataImage, nodes: readonly NodeOnHost[]): MetadataImage {
+  const isServed = nodes.some(({ process }) => process === 'serving')
+  if (image.fencesUnasked || isServed || brokersToFence(nodes).length === 0) return image
+  const none = new Set<number>()
+  return { ...image, partitions: image.partitions.map((state) => withoutLeader(state, none)) }
 }
 
 const NO_METADATA = 'no voter has a whole metadata log that can be read, so the partitions are not known'
@@ -70,6 +81,7 @@ function withoutTopics(nodes: readonly NodeOnHost[]): MetadataImage {
     partitions: [],
     topicConfigs: new Map(),
     elr: false,
+    fencesUnasked: false,
     pendingMoves: new Map(),
     history: { since: null, brokers: new Map(), partitions: new Map() },
   }

@@ -144,7 +144,8 @@ export class Sources {
       session.setBrokerState(id, session.connections.link(id) === null ? 'down' : state)
       return { id, host: node?.process == null ? host : node.host, port, rack, state, error: null }
     })
-    const isConfirmed = listeners.isTrusted || this.#brokersId !== undefined || nodes.length > 0
+    const isConfirmed =
+      listeners.isTrusted || this.#brokersId !== undefined || (nodes.length > 0 && listeners.names.length === 0)
     return { clusterId: answer.clusterId, read: answer, image, brokers, isConfirmed }
   }
 

@@ -12,6 +12,8 @@ export interface MetadataImage {
   readonly topicConfigs: ReadonlyMap<string, TopicConfig>
   /** The feature eligible.leader.replicas.version is above 0. */
   readonly elr: boolean
+  /** The features show Kafka 4.0 or later. Earlier controllers fence a dead broker only once another one has registered. */
+  readonly fencesUnasked: boolean
   /** By partitionName. */
   readonly pendingMoves: ReadonlyMap<string, PendingMove>
   readonly history: MetadataHistory

@@ -12,6 +12,8 @@ import { ReplayedPartition } from './replayed-partition.js'
 const ELR_FEATURE = 'eligible.leader.replicas.version'
 /** A broker reports a replica's new directory within seconds of being unfenced. After this long it will not. ms */
 const REPORTED_WITHIN_MS = 60_000
+/** The first level of the feature metadata.version that only Kafka 4.0 has. */
+const KAFKA_4_LEVEL = 22
 const PARTITIONS_BETWEEN_PAUSES = 256
 
 interface ReplayedTopic {
@@ -35,6 +37,7 @@ export class MetadataReplay {
     return index
   })
   #elr = false
+  #metadataVersion = 0
   /** The time of the last change. The changes of one batch share this object. */
   #changedAt = new Date(0)
   /** The records of an open metadata transaction (KIP-868): they count only once it ends. */
@@ -106,6 +109,7 @@ export class MetadataReplay {
       partitions,
       topicConfigs,
       elr: this.#elr,
+      fencesUnasked: this.#elr || this.#metadataVersion >= KAFKA_4_LEVEL,
       pendingMoves,
       history: {
         since: this.since === null ? null : new Date(this.since),
@@ -157,6 +161,7 @@ export class MetadataReplay {
         break
       case 'FeatureLevel':
         if (data.name === ELR_FEATURE) this.#elr = data.featureLevel > 0
+        if (data.name === 'metadata.version') this.#metadataVersion = data.featureLevel
     }
   }
 
