@@ -46,13 +46,8 @@ export function connectionWords(options: ConnectionOptions): string[] {
 }
 
 /** The options that reach the brokers' hosts as this command did. */
-export function hostWords({ hostPrefix, serverProperties, hostLogDirs, serverLog }: HostOptions): string[] {
-  const given = [
-    [HOST_FLAGS.hostPrefix, hostPrefix],
-    [HOST_FLAGS.serverProperties, serverProperties],
-    [HOST_FLAGS.hostLogDirs, hostLogDirs],
-    [HOST_FLAGS.serverLog, serverLog],
-  ] as const
+export function hostWords(options: HostOptions): string[] {
+  const given = Object.entries(HOST_FLAGS).map(([key, flag]) => [flag, options[key as keyof HostOptions]] as const)
   return given.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]))
 }
 

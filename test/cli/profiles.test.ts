@@ -24,6 +24,7 @@ const PROD = {
   serverProperties: '/etc/kafka/server.properties',
   hostLogDirs: '/data/a,/data/b',
   serverLog: '/var/log/kafka/server.log',
+  serverLogCommand: ['docker', 'logs', 'kafka-{broker}'],
   repair: { commands: COMMANDS },
 }
 const LAB = { bootstrapServers: 'lab:9092' }

@@ -41,6 +41,7 @@ const SAMPLES: Readonly<Record<string, readonly string[]>> = {
   '--host-prefix': ["'ssh {host} sudo -n'", `'["docker","exec","-i","kafka-{broker}"]'`],
   '--refresh-ms': ['200'],
   '--server-log': ['/var/log/kafka/server.log'],
+  '--server-log-command': ["'kubectl logs kafka-{broker} --tail 5000'"],
   '--server-properties': ['/etc/kafka/{broker}.properties'],
   '--then': ["'start 1'", "'start 1 empty'", "'start 1 killed'", "'stop 1'"],
   '--wait-for-better': ['90s', '10m', '1h'],

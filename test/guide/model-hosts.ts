@@ -110,6 +110,7 @@ export class ModelHosts extends Hosts {
         },
         isComplete: true,
         serverLog: null,
+        logCommand: null,
       }),
       settingsOf: async () => ({ file: null, values: new Map(), overridden: [] }),
       shellOf,

@@ -74,6 +74,7 @@ export function withHosts(command: Command): Command {
     )
     .addOption(option('--host-log-dirs <path,...>', 'use these log directories on the host'))
     .addOption(option('--server-log <path>', 'read why a start fails from this log, instead of finding it'))
+    .addOption(option('--server-log-command <command>', "read the log from this command, as 'docker logs k{broker}'"))
 }
 
 export function withJson(command: Command): Command {

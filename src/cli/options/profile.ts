@@ -17,6 +17,7 @@ export const PROFILE_SETTINGS = {
   'server-properties': 'serverProperties',
   'host-log-dirs': 'hostLogDirs',
   'server-log': 'serverLog',
+  'server-log-command': 'serverLogCommand',
   'repair-check-disk': 'checkDisk',
   'repair-inspect': 'inspect',
   'repair-stop': 'stop',

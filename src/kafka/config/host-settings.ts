@@ -3,7 +3,10 @@ import { problemsOfProfile, type StoredProfile } from './profile-schema.js'
 import { parseRepairCommand } from './repair-command.js'
 
 /** How a shell on a broker's host is reached, and where Kafka's files are there. Every value may hold {host} and {broker}. */
-export type HostSettings = Pick<StoredProfile, 'serverProperties' | 'hostLogDirs' | 'serverLog'> & {
+export type HostSettings = Pick<
+  StoredProfile,
+  'serverProperties' | 'hostLogDirs' | 'serverLog' | 'serverLogCommand'
+> & {
   readonly hostPrefix: readonly string[]
 }
 
@@ -13,6 +16,7 @@ export interface HostOptions {
   readonly serverProperties?: string
   readonly hostLogDirs?: string
   readonly serverLog?: string
+  readonly serverLogCommand?: string
 }
 
 export const HOST_FLAGS: Readonly<Record<keyof HostOptions, string>> = {
@@ -20,16 +24,18 @@ export const HOST_FLAGS: Readonly<Record<keyof HostOptions, string>> = {
   serverProperties: '--server-properties',
   hostLogDirs: '--host-log-dirs',
   serverLog: '--server-log',
+  serverLogCommand: '--server-log-command',
 }
 
 /** The options as a profile stores them. @throws ConfigError */
 export function givenHostSettings(options: HostOptions): Partial<HostSettings> {
-  const { hostPrefix, serverProperties, hostLogDirs, serverLog } = options
+  const { hostPrefix, serverProperties, hostLogDirs, serverLog, serverLogCommand: command } = options
   const given = {
     ...(hostPrefix !== undefined && { hostPrefix: parseRepairCommand(hostPrefix, HOST_FLAGS.hostPrefix) }),
     ...(serverProperties !== undefined && { serverProperties }),
     ...(hostLogDirs !== undefined && { hostLogDirs }),
     ...(serverLog !== undefined && { serverLog }),
+    ...(command !== undefined && { serverLogCommand: parseRepairCommand(command, HOST_FLAGS.serverLogCommand) }),
   }
   const problems = Object.entries(HOST_FLAGS).flatMap(([key, flag]) =>
     Object.entries(given)
@@ -44,7 +50,7 @@ export function givenHostSettings(options: HostOptions): Partial<HostSettings> {
 /** An option comes before the profile. Null: neither reaches the hosts. @throws ConfigError */
 export function resolveHosts(options: HostOptions, profile: StoredProfile = {}): HostSettings | null {
   const given = givenHostSettings(options)
-  const { hostPrefix, serverProperties, hostLogDirs, serverLog } = { ...profile, ...given }
+  const { hostPrefix, serverProperties, hostLogDirs, serverLog, serverLogCommand } = { ...profile, ...given }
   if (hostPrefix === undefined) {
     if (Object.keys(given).length === 0) return null
     throw new ConfigError("these paths are on a broker's host: add --host-prefix 'ssh {host}', or env for this machine")
@@ -54,5 +60,7 @@ export function resolveHosts(options: HostOptions, profile: StoredProfile = {}):
     ...(serverProperties !== undefined && { serverProperties }),
     ...(hostLogDirs !== undefined && { hostLogDirs }),
     ...(serverLog !== undefined && { serverLog }),
+    // The command comes before the file, so the profile's command must not outrank --server-log.
+    ...(serverLogCommand !== undefined && (given.serverLogCommand || !given.serverLog) && { serverLogCommand }),
   }
 }

@@ -54,7 +54,7 @@ const command = z
     }
   })
 
-const hostPrefix = command.refine(
+const hostCommand = command.refine(
   (argv) => !argv.some((word) => word.includes('{logDir}')),
   '{logDir} has no value here; use {host} or {broker}',
 )
@@ -113,13 +113,15 @@ const storedProfile = fields({
     .readonly()
     .exactOptional(),
   /** The command that `sh` is appended to, to get a shell on a broker's host. */
-  hostPrefix: hostPrefix.exactOptional(),
+  hostPrefix: hostCommand.exactOptional(),
   /** Path of server.properties on a broker's host. */
   serverProperties: pathOnHost.exactOptional(),
   /** `path,path` of the log directories there. */
   hostLogDirs: pathsOnHost.exactOptional(),
   /** Path of server.log there. */
   serverLog: pathOnHost.exactOptional(),
+  /** Prints the end of a broker's log. It runs on this machine. */
+  serverLogCommand: hostCommand.exactOptional(),
   repair: fields({ commands: repairCommands.readonly().exactOptional() }).readonly().exactOptional(),
 }).readonly()
 

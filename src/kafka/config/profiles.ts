@@ -15,7 +15,8 @@ export type Profile = StoredProfile & { readonly name: string }
 
 /** A profile as it may be shown: what looks like a secret in its commands is not. */
 export function maskedProfile(stored: Profile): Profile {
-  const profile = { ...stored, ...(stored.hostPrefix && { hostPrefix: maskedCommand(stored.hostPrefix) }) }
+  const profile = { ...stored }
+  for (const key of ['hostPrefix', 'serverLogCommand'] as const) profile[key] &&= maskedCommand(profile[key])
   const commands = profile.repair?.commands
   if (commands === undefined) return profile
   const masked = Object.entries(commands).map(([name, argv]) => [name, maskedCommand(argv)])

@@ -144,9 +144,9 @@ export class Hosts {
           `The host name of broker ${broker} is not known: write it, or {broker}, in place of {host}.`,
         )
       })
-    const { hostPrefix, ...paths } = this.settings
-    const filled = Object.entries(paths).map(([key, path]) => [key, fill(path)])
-    return { hostPrefix: hostPrefix.map(fill), ...Object.fromEntries(filled) }
+    const entries = Object.entries(this.settings)
+    const filled = entries.map(([key, value]) => [key, typeof value === 'string' ? fill(value) : value.map(fill)])
+    return Object.fromEntries(filled)
   }
 }
 

@@ -18,6 +18,8 @@ export interface Layout {
   readonly serverLog: string | null
   /** The broker's user, by its process or its service. Absent or null: only its files show it. */
   readonly user?: Launch['user']
+  /** Runs on this machine, and prints the end of the log. It is used in place of `serverLog`. Null: none is named. */
+  readonly logCommand: readonly string[] | null
 }
 
 /** The settings of server.properties that decide what Kafka does with a disk. */
@@ -41,6 +43,8 @@ export interface NodeConfig {
 
 /** Kafka's own default of log.dir. */
 const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
+/** Prints the end of a unit's journal, for a service that logs to no file. */
+const JOURNAL = ['journalctl', '--no-pager', '-n', '5000', '-u']
 
 /** What a node starts with. The values include passwords, so they are never stored or printed. */
 export interface NodeSettings {
@@ -130,12 +134,16 @@ export function layoutOf(
     ),
     hasNodeId: Number(config.get('node.id') ?? config.get('broker.id') ?? -1) >= 0,
   }
+  // The name passes through the host's shell.
+  const unit = /^\w[\w@.-]*$/.exec(found?.unit ?? '')?.[0]
+  const isInJournal = unit !== undefined && (serverLog ?? found?.log) == null
   return {
     logDirs: [...new Set([...dataDirs, ...ownDirs])],
     isComplete,
     config: file === null ? null : node,
     serverLog: serverLog === undefined ? (found?.log ?? null) : hostPath(broker, serverLog),
     user: found?.user ?? null,
+    logCommand: settings.serverLogCommand ?? (isInJournal ? [...settings.hostPrefix, ...JOURNAL, unit] : null),
   }
 }
 

@@ -79,7 +79,13 @@ export async function judged({ line = 'kraft', config = {}, state = {}, ...given
     ...{ mode: line === 'zookeeper' ? 'zookeeper' : 'kraft', isController: false, voters: 1, hasNodeId: true },
     ...{ metadataDir: line === 'zookeeper' ? null : a, isMetadataApart: false, hasRemoteStorage: false },
   } as NodeConfig
-  const layout = { logDirs: [a, b], isComplete: true, serverLog: null, config: config && { ...usual, ...config } }
+  const layout = {
+    logDirs: [a, b],
+    isComplete: true,
+    serverLog: null,
+    logCommand: null,
+    config: config && { ...usual, ...config },
+  }
   const partition = {
     ...{ topic: 't', partition: 0, topicId: TOPIC_ID, leader: null, leaderEpoch: 6, replicas: [1, 2], isr: [1] },
     ...{ elr: null, lastKnownElr: null, offlineReplicas: [1], ...state },
