@@ -30,7 +30,7 @@ function clusterWith(fault: object, tolls = 1, others = 1): object {
   }
 }
 
-test.each(['KAFKA_STORAGE_ERROR', 'UNKNOWN_SERVER_ERROR'] as const)(
+test.each(['KAFKA_STORAGE_ERROR', 'UNKNOWN_SERVER_ERROR', 'NOT_LEADER_OR_FOLLOWER'] as const)(
   'a leader that answers %s is reported by status, recover and the console',
   async (reason) => {
     const scenario = clusterWith({ error: ErrorCode[reason] })
@@ -67,9 +67,48 @@ test('a leader that does not answer leaves it unknown whether it serves', async 
 test.each([
   ['a follower refuses', { broker: 2 }],
   ['the user may not describe the topic', { error: ErrorCode.TOPIC_AUTHORIZATION_FAILED }],
-  ['the partition is on its way to another broker', { error: ErrorCode.NOT_LEADER_OR_FOLLOWER }],
+  ['the partition is on its way to another broker', { error: ErrorCode.NOT_LEADER_OR_FOLLOWER, times: 3 }],
+  ['the topic is just being created', { error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, times: 3 }],
 ])('the leader is not blamed if %s', async (_, fault) => {
   const { run } = await played(clusterWith(fault))
   const { exit, stdout } = await run('status', '--exit-code')
   expect([exit, stdout]).toEqual([0, expect.stringContaining('all is well')])
+})
+
+test('a leader that keeps saying that it knows no such partition is reported', async () => {
+  const { run } = await played(clusterWith({ error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }))
+  expect(JSON.parse((await run('status', '--json')).stdout).leaderCannotServe).toMatchObject([{ topic: 'tolls' }])
+})
+
+test.each([
+  ['has lost the partition to another broker', { brokerFenced: 1 }],
+  ['refuses a topic that is being deleted', { deleteTopic: 'tolls' }],
+])('a leader is not blamed that %s', async (_, event) => {
+  const { run, simulator, beforeEachRequest } = await played(clusterWith({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER }))
+  const events = [event]
+  beforeEachRequest(async (api) => {
+    if (api === 'ListOffsets') for (const one of events.splice(0)) await simulator.apply(one)
+  })
+  expect(JSON.parse((await run('status', '--json')).stdout).leaderCannotServe ?? []).toEqual([])
+})
+
+test('a leader is not blamed while it creates the logs of a topic one after the other', async () => {
+  const error = ErrorCode.NOT_LEADER_OR_FOLLOWER
+  const faults = Array.from({ length: 20 }, (_, partition) => ({
+    api: 'ListOffsets',
+    topic: 'tolls',
+    partition,
+    error,
+    times: 2 * (partition + 1),
+  }))
+  const { run } = await played({ ...clusterWith({}, 20), faults })
+  expect((await run('status', '--exit-code')).exit).toBe(0)
+})
+
+test('a healthy leader is asked once', async () => {
+  const { run, beforeEachRequest } = await played({ ...clusterWith({}), faults: [] })
+  const asked: string[] = []
+  beforeEachRequest(async (api) => void asked.push(api))
+  await run('status')
+  expect(asked.filter((api) => api === 'ListOffsets')).toHaveLength(1)
 })

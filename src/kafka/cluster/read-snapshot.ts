@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import pLimit from 'p-limit'
 import { addTo } from '../../lib/groups.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
@@ -29,6 +30,7 @@ import {
   type ReadProblem,
   servedReplicas,
   type TopicConfig,
+  type TopicPartition,
 } from './snapshot.js'
 
 /** Brokers that are asked for all their directories at once: each answer takes memory for every replica it names. */
@@ -67,7 +69,7 @@ export async function readSnapshot(session: ClusterSession, options: SnapshotOpt
   const reported = { names: onDisk.names, complete: onDisk.brokers.size === answered.size }
   const [hidden, refused] = await Promise.all([
     hiddenTopicsProblem(view.link, metadata, reported, session.requestTimeoutMs),
-    logDirs === null ? [] : readRefusals(session, states, logDirs, problems),
+    logDirs === null ? [] : readRefusals(session, view.link, states, logDirs, problems),
   ])
   if (hidden !== null) problems.push(hidden)
   for (const broker of answered.values()) {
@@ -314,11 +316,10 @@ const SAMPLE = 256
 const RUN = 16
 /** A leader answers from memory. One that takes longer must not hold up the snapshot. ms */
 const ANSWER_MS = 3_000
-/** A healthy broker gives these for a moment, while a partition is created, moved or deleted. */
-const IN_TRANSIT: ReadonlySet<number> = new Set([
-  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  ErrorCode.NOT_LEADER_OR_FOLLOWER,
-])
+/** A healthy broker gives these while a partition is created, moved or deleted; one without the log, for ever. */
+const IN_TRANSIT = ['UNKNOWN_TOPIC_OR_PARTITION', 'NOT_LEADER_OR_FOLLOWER']
+/** Such refusals count once none has ended for `quiet` rounds. A leader gets on if some end in `progress` rounds. */
+const ROUNDS = { ms: 500, quiet: 6, progress: 3 }
 
 /**
  * The partitions whose leaders answer with an error, which the metadata does not show. Only brokers that have reported
@@ -326,6 +327,7 @@ const IN_TRANSIT: ReadonlySet<number> = new Set([
  */
 async function readRefusals(
   session: ClusterSession,
+  view: BrokerLink,
   partitions: readonly PartitionState[],
   logDirs: readonly LogDir[],
   problems: ReadProblem[],
@@ -336,11 +338,11 @@ async function readRefusals(
     const link = session.connections.link(leader)
     const dirs = logDirs.filter(({ broker }) => broker === leader)
     if (link === null || dirs.length === 0) return []
-    const refusedOf = async (asked: readonly PartitionState[]): Promise<UnservedPartition[]> => {
+    const refusedOf = async (asked: readonly TopicPartition[]): Promise<UnservedPartition[]> => {
       const refused: UnservedPartition[] = []
       const timeoutMs = (): number => Math.min(ANSWER_MS, session.requestTimeoutMs)
       await listOffsets(link, asked, EARLIEST_TIMESTAMP, timeoutMs, ({ partition, errorCode }) => {
-        if (errorCode === 0 || IN_TRANSIT.has(errorCode) || isNotAllowed(errorCode)) return
+        if (errorCode === 0 || isNotAllowed(errorCode)) return
         refused.push({ ...partition, leader, reason: errorName(errorCode) })
       })
       return refused
@@ -348,7 +350,8 @@ async function readRefusals(
     try {
       const sample = dirs.every(({ state }) => state === 'online') ? sampleOf(all) : all
       const refused = await refusedOf(sample)
-      return refused.length > 0 && sample.length < all.length ? await refusedOf(all) : refused
+      const first = refused.length > 0 && sample.length < all.length ? await refusedOf(all) : refused
+      return await lasting(first, async (asked) => refusedOf(await stillLed(session, view, asked)))
     } catch (error) {
       if (!(error instanceof TransportError)) throw error
       const text = `whether broker ${leader} serves the partitions that it leads is unknown: ${error.message}`
@@ -357,6 +360,32 @@ async function readRefusals(
     }
   })
   return (await Promise.all(found)).flat()
+}
+
+/** Leaves out the refusals of partitions in transit. It takes no time if there are none. */
+async function lasting(
+  first: UnservedPartition[],
+  again: (asked: readonly UnservedPartition[]) => Promise<UnservedPartition[]>,
+): Promise<UnservedPartition[]> {
+  const isFirm = ({ reason }: UnservedPartition): boolean => !IN_TRANSIT.includes(reason)
+  let refused = first
+  for (let quiet = 0, progress = 0; quiet < ROUNDS.quiet; ) {
+    if (refused.every(isFirm) || progress === ROUNDS.progress) return refused.filter(isFirm)
+    await sleep(ROUNDS.ms)
+    const left = await again(refused)
+    quiet = left.length < refused.length ? 0 : quiet + 1
+    if (quiet === 0) progress++
+    refused = left
+  }
+  return refused
+}
+
+/** Those that the metadata still gives to the same leader. */
+async function stillLed(session: ClusterSession, view: BrokerLink, refused: readonly UnservedPartition[]) {
+  const { topics } = await readMetadata(view, [...new Set(refused.map(({ topic }) => topic))], session.requestTimeoutMs)
+  const now = new PartitionMap<PartitionState>()
+  for (const state of topics.flatMap(({ partitions }) => partitions)) now.set(state, state)
+  return refused.filter((refusal) => now.get(refusal)?.leader === refusal.leader)
 }
 
 function sampleOf<T>(all: readonly T[]): readonly T[] {
