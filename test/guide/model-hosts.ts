@@ -95,7 +95,8 @@ export class ModelHosts extends Hosts {
         freeInodes: null,
         isReadOnly: false,
       }),
-      isLocked: async (path) => world.isLocked(diskAt(path)!),
+      lockHolder: async (path) => (world.isLocked(diskAt(path)!) ? 'process 1 (java)' : null),
+      settingsOf: async () => ({ file: null, values: new Map(), overridden: [] }),
       layoutOf: async (broker) => ({
         logDirs: world.disksOf(broker).map(({ path }) => hostPath(broker, path)),
         config: {

@@ -120,7 +120,7 @@ async function compareAfterRestart(inspection: Inspection): Promise<string[]> {
 
 it('refuses the directories of a running broker', async () => {
   const ran = await runInspect()
-  expect([ran.exit, ran.stdout]).toEqual([2, expect.stringContaining('a running broker uses it')])
+  expect([ran.exit, ran.stdout]).toEqual([2, expect.stringContaining('holds its .lock')])
 })
 
 it('after a kill, reports the logs that the broker recovers, also the damaged ones', async () => {

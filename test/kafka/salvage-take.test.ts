@@ -160,7 +160,7 @@ it("what a dead broker alone held is saved from its disk; a running broker's is 
     recovery('salvage', 'take', '--log-dir', disk, '--report', report, '--output', saved(`disk-${broker}`), '--json')
   const refused = await take(2, kafka.broker(2).logDirOf(MANY, 0))
   expect(refused.exit).toBe(2)
-  expect(refused.stderr + refused.stdout).toContain('a running broker uses it')
+  expect(refused.stderr + refused.stdout).toContain('holds its .lock')
   for (const disk of kafka.broker(1).logDirs) {
     const ran = await take(1, disk)
     expect(ran.exit, ran.stderr).toBe(0)

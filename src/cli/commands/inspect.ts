@@ -87,7 +87,7 @@ async function inspected(
     remote?.path === '' ? await sortOutUnusable(disks, named) : { usable: paths, unusable: [] }
   const dirs = await openLogDirs(usable, { disks, ifRunning, ...owner }).catch((error: unknown) => {
     if (!(error instanceof InUseError) || typeof last === 'string' || last?.recovery == null) throw error
-    throw new InputFileError(`${error.message.replace(`: ${ifRunning}`, '.')} ${last.recovery}`)
+    throw new InputFileError(`${error.fact}. ${last.recovery}`)
   })
   const found = await inspectDirs(dirs, { now: new Date(), stop, ...owner })
   const expected = assessment === null ? expectedOf(found.broker, layout) : expectedBy(assessment, found.broker, layout)

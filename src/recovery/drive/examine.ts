@@ -127,7 +127,7 @@ export async function examine(
   )
   const mayBeStopping = !isOnHost || (disksIn(incident)(broker).isAsLastRead && votes !== true)
   if (mayBeStopping && !isStarting) await awaitRelease(disks, await pathsOf(disks, mounts), clock, stop)
-  const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'if it is starting, go on once it is up' })
+  const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'go on once it is up or has stopped' })
   const layout = isOnHost ? await disks.layoutOf(broker) : null
   const inspection = await inspectDirs(dirs, {
     areLogDirs: layout?.config?.metadataDir != null && !layout.config.isMetadataApart,

@@ -60,7 +60,7 @@ export async function look(
   const at = performer.clock.now()
   const looked = { type: 'hostRead', broker, logDir, faults, via, at, ...(isProvisional && { isProvisional }) } as const
   if (examined instanceof Error) {
-    const cause = examined instanceof InUseError ? await runningText(disks, broker) : examined.message
+    const cause = examined instanceof InUseError ? await runningText(disks, broker, examined) : examined.message
     return {
       isDone: false,
       text: `The disks of broker ${broker} stay unread. ${cause}`,
@@ -190,9 +190,9 @@ function declaration(
   return { type: 'declared', declarations, isOldDiskBack: false, at }
 }
 
-async function runningText(disks: Disks, broker: number): Promise<string> {
+async function runningText(disks: Disks, broker: number, { fact }: InUseError): Promise<string> {
   const { serverLog } = await disks.layoutOf(broker)
   const last = serverLog === null ? null : await readLastStart(disks, serverLog)
   const doing = typeof last === 'string' ? last : (last?.recovery ?? last?.cause)
-  return `Its process runs, though the cluster does not see it. ${doing ?? ''}`.trim()
+  return `${fact}, though the cluster does not see the broker. ${doing ?? ''}`.trim()
 }

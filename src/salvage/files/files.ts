@@ -42,8 +42,8 @@ export interface Files {
   /** Without links. A path that does not exist is returned as it is. */
   realPath(path: string): Promise<string>
   space(path: string): Promise<Space>
-  /** Whether a process holds a lock on the file. Of one in a container that the reader cannot see, it is not known: false. */
-  isLocked(path: string): Promise<boolean>
+  /** Who holds a lock on the file, as `process 4711 (java)`. Null: no one, or a container that the reader cannot see. */
+  lockHolder(path: string): Promise<string | null>
 }
 
 /** A host cannot be reached, or its connection has ended. The message is one line. */
@@ -90,19 +90,29 @@ export async function readEnd(files: Files, path: string, most = Number.POSITIVE
 }
 
 /**
- * Whether /proc/locks lists the inode.
+ * The process for which /proc/locks lists the inode. Its command line may hold secrets, so only its program is named.
  * @param mountOf /proc/self/fdinfo of the open file, and /proc/self/mountinfo: on btrfs and overlayfs, stat gives
  * another device than the list has
  */
-export async function isListedAsLocked(locks: string, inode: string, mountOf: () => Promise<string>): Promise<boolean> {
-  const devices = [...locks.matchAll(new RegExp(` ([0-9a-f]+):([0-9a-f]+):${inode} `, 'g'))].map(
-    ([, major = '', minor = '']) => `${Number.parseInt(major, 16)}:${Number.parseInt(minor, 16)}`,
-  )
-  if (devices.length === 0) return false
+export async function holderIn(
+  locks: string,
+  inode: string,
+  mountOf: () => Promise<string | null>,
+  read: (path: string) => Promise<string | null>,
+): Promise<string | null> {
+  // A process that waits for a lock is listed after its holder.
+  const listed = [...locks.matchAll(new RegExp(` (-?\\d+) ([0-9a-f]+):([0-9a-f]+):${inode} `, 'g'))]
+  if (listed.length === 0) return null
   const info = (await mountOf().catch(unusable)) ?? ''
   const mount = /^mnt_id:\s*(\d+)$/m.exec(info)?.[1]
   const device = new RegExp(`^${mount} \\d+ (\\d+:\\d+) `, 'm').exec(info)?.[1]
-  return device === undefined || devices.includes(device)
+  const isOnDevice = ([, , major, minor]: string[]) => device === `${Number(`0x${major}`)}:${Number(`0x${minor}`)}`
+  const pid = (device === undefined ? listed[0] : listed.find(isOnDevice))?.[1]
+  if (pid === undefined) return null
+  // The lock of an open file description has no process id.
+  if (Number(pid) <= 0) return 'a process'
+  const program = (await read(`/proc/${pid}/comm`).catch(unusable))?.trim().replace(/[^ -~]/g, '?')
+  return program ? `process ${pid} (${program})` : `process ${pid}`
 }
 
 /** An owner and a mode. A copy gives files those of their directory, without the execute bits. */

@@ -90,13 +90,12 @@ export class Hosts {
       list: routed((files, path) => files.list(path)),
       open: routed((files, path) => files.open(path)),
       space: routed((files, path) => files.space(path)),
-      async isLocked(path) {
+      async lockHolder(path) {
         const broker = parseHostPath(path)?.broker
-        if (!(await routed((files, own) => files.isLocked(own))(path))) return false
-        if (broker === undefined) return true
-        return !(await runsAsController(disks, disks.shellOf(broker), await disks.settingsOf(broker).catch(unusable), [
-          path,
-        ]))
+        const holder = await routed((files, own) => files.lockHolder(own))(path)
+        if (holder === null || broker === undefined) return holder
+        const settings = await disks.settingsOf(broker).catch(unusable)
+        return (await runsAsController(disks, disks.shellOf(broker), settings, [path])) ? null : holder
       },
       async realPath(path) {
         const [remote, real] = [parseHostPath(path), await routed((files, own) => files.realPath(own))(path)]

@@ -3,7 +3,7 @@ import fs from 'node:fs'
 import { access, readFile, statfs } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { realPathOf } from '../../lib/files/log-directories.js'
-import { errorCode, type Files, isListedAsLocked } from './files.js'
+import { errorCode, type Files, holderIn } from './files.js'
 
 /** Linux opens a file with this flag without reading it, and without the permission to. */
 const O_PATH = 0o10000000
@@ -39,13 +39,14 @@ export const localFiles: Files = {
     const isReadOnly = (await access(path, fs.constants.W_OK).catch(errorCode)) === 'EROFS'
     return { freeBytes: bavail * bsize, freeInodes: files === 0 ? null : ffree, isReadOnly }
   },
-  async isLocked(path) {
+  async lockHolder(path) {
     const found = await stat(path, { bigint: true }).catch(() => null)
-    if (found === null) return false
-    const locks = await readFile('/proc/locks', 'utf8').catch(() => null)
-    if (locks !== null) return isListedAsLocked(locks, String(found.ino), () => mountOf(path))
+    if (found === null) return null
+    const text = (file: string) => readFile(file, 'utf8').catch(() => null)
+    const locks = await text('/proc/locks')
+    if (locks !== null) return holderIn(locks, String(found.ino), () => mountOf(path), text)
     const { stdout } = spawnSync('lsof', ['-t', '--', path], { encoding: 'utf8', timeout: 10_000 })
-    return (stdout ?? '').trim() !== ''
+    return stdout?.trim() ? `process ${Number.parseInt(stdout, 10)}` : null
   },
 }
 

@@ -1,5 +1,5 @@
 import { constants } from 'node:fs'
-import { type FileInfo, type Files, isListedAsLocked } from './files.js'
+import { type FileInfo, type Files, holderIn } from './files.js'
 import { quoted, type Shell } from './shell.js'
 
 /**
@@ -108,11 +108,10 @@ export function shellFiles(shell: Shell): Files {
       const isReadOnly = new RegExp(`^${id} (\\S+ ){4}(.* - \\S+ \\S* )?ro\\b`, 'm').test(mount ?? '')
       return { freeBytes: blocks * blockBytes, freeInodes: inodes === 0 ? null : freeInodes, isReadOnly }
     },
-    async isLocked(path) {
+    async lockHolder(path) {
       const [inode, ...locks] = (await text(`stat -L -c %i ${quoted(path)} && cat /proc/locks`))?.split('\n') ?? []
-      const mountOf = async (): Promise<string> =>
-        (await text(`cat /proc/self/fdinfo/9 /proc/self/mountinfo 9<${quoted(path)}`)) ?? ''
-      return inode !== undefined && isListedAsLocked(locks.join('\n'), inode, mountOf)
+      const mountOf = () => text(`cat /proc/self/fdinfo/9 /proc/self/mountinfo 9<${quoted(path)}`)
+      return inode === undefined ? null : holderIn(locks.join('\n'), inode, mountOf, (file) => text(`cat ${file}`))
     },
   }
 }

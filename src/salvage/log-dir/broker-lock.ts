@@ -8,9 +8,14 @@ const LOCK = '.lock'
 export const EXIT_MS = 120_000
 export const POLL_MS = 200
 
+/** Who holds the lock of a log directory, as `process 4711 (java)`. It need not be a broker. */
+export function holderOf(files: Files, logDir: string): Promise<string | null> {
+  return files.lockHolder(join(logDir, LOCK))
+}
+
 /** Whether a broker uses a log directory now. Of one in a container that the reader cannot see, it is not known: false. */
-export function isInUse(files: Files, logDir: string): Promise<boolean> {
-  return files.isLocked(join(logDir, LOCK))
+export async function isInUse(files: Files, logDir: string): Promise<boolean> {
+  return (await holderOf(files, logDir)) !== null
 }
 
 /** Waits for a stopping broker to release its log directories, for a limited time. @throws if asked to stop */

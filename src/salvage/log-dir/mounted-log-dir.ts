@@ -6,7 +6,7 @@ import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { errorCode, type Files, readEnd, unreadable, unusable } from '../files/files.js'
 import { type Disks, localDisks } from '../files/hosts.js'
-import { isInUse } from './broker-lock.js'
+import { holderOf } from './broker-lock.js'
 import { readOffsetCheckpoint, type Warn } from './checkpoints.js'
 import { METADATA_TOPIC, parseFolder, withoutSuffix } from './folder-names.js'
 import type { EndEvidence } from './segment-index.js'
@@ -121,8 +121,15 @@ async function pathsIn(files: Files, list: string): Promise<string[]> {
   return paths.filter((path) => path !== '')
 }
 
-/** A broker holds the lock of a log directory. */
-export class InUseError extends InputFileError {}
+/** A process holds the lock of a log directory. `fact` says which. */
+export class InUseError extends InputFileError {
+  constructor(
+    readonly fact: string,
+    ifRunning: string,
+  ) {
+    super(`${fact}; if that is the broker, ${ifRunning}`)
+  }
+}
 
 /** @throws InputFileError in one line: it is no log directory, or in use */
 async function openLogDir(files: Disks, path: string, options: OpenOptions): Promise<MountedLogDir> {
@@ -132,7 +139,8 @@ async function openLogDir(files: Disks, path: string, options: OpenOptions): Pro
   if (typeof found === 'string') throw unreadable(path, found)
   if (found.kind !== 'directory')
     throw new InputFileError(`${path}: is no directory, the log directory of a broker is expected`)
-  if (await isInUse(files, path)) throw new InUseError(`${path}: a running broker uses it: ${ifRunning}`)
+  const holder = await holderOf(files, path)
+  if (holder !== null) throw new InUseError(`${path}: ${holder} holds its .lock`, ifRunning)
   const identity = await identityOf(files, path, broker)
   const names = await files.list(path).catch((error: unknown) => Promise.reject(unreadable(path, errorCode(error))))
   const warnings: string[] = []

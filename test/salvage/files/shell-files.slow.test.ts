@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
+import { execa } from 'execa'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { hostPath } from '../../../src/lib/files/host-path.js'
 import { systemCalls } from '../../../src/salvage/copy/system-calls.js'
@@ -169,6 +170,23 @@ test('server.properties gives the directories and the role, and is never quoted'
 })
 
 test.runIf(process.platform === 'linux').each(PREFIXES)(
+  'with %s, and on this machine, the holder of a lock is named without its arguments',
+  async (_, prefix) => {
+    const lock = join(madeDisk({ '.lock': '' }), '.lock')
+    const hosts = new Hosts({ hostPrefix: prefix(), hostLogDirs: '/data' })
+    const holders = () => Promise.all([lock, hostPath(1, lock)].map((path) => hosts.disks().lockHolder(path)))
+    expect(await holders()).toEqual([null, null])
+    const holder = execa('flock', [lock, 'env', 'PASSWORD=hunter2', 'cat'], { reject: false })
+    onTestFinished(async () => {
+      hosts.close()
+      holder.stdin.end()
+      await holder
+    })
+    await expect.poll(holders).toEqual(Array(2).fill(`process ${holder.pid} (flock)`))
+  },
+)
+
+test.runIf(process.platform === 'linux').each(PREFIXES)(
   'with %s, a lock does not count once its holder runs as a controller only',
   async (_, prefix) => {
     const [segment, metadata] = [fileAt(0), fileAt(0, '.log', '__cluster_metadata-0')]
@@ -181,10 +199,9 @@ test.runIf(process.platform === 'linux').each(PREFIXES)(
       for (const handle of handles) await handle.close()
     })
     systemCalls().tryLock(handles[0]!.fd)
-    const disks = hosts.disks()
-    const isLockedAs = (roles: string) => {
+    const isLockedAs = async (roles: string) => {
       writeFileSync(serverProperties, `process.roles=${roles}`)
-      return disks.isLocked(hostPath(1, join(disk, '.lock')))
+      return (await hosts.disks().lockHolder(hostPath(1, join(disk, '.lock')))) !== null
     }
     expect(await isLockedAs('controller')).toBe(true)
     await handles[1]!.close()

@@ -293,7 +293,7 @@ describe('a log directory', () => {
       holder.stdin.end()
       await holder
     })
-    await vi.waitFor(() => expect(openLogDirs([disk])).rejects.toThrow('a running broker uses it'), 30_000)
+    await vi.waitFor(() => expect(openLogDirs([disk])).rejects.toThrow('holds its .lock'), 30_000)
     await expect(inspectDirs(dirs, { now: new Date() })).rejects.toThrow('a broker has started with it')
   })
 
