@@ -402,13 +402,16 @@ describe('a start that fails', () => {
   const exits = (error: string) =>
     `${STARTED}[2026-01-01 03:00:01,000] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)\n${error}\n\tat kafka.Kafka.main(Kafka.scala)\n`
 
-  async function startedBy(output: string) {
+  async function startedBy(output: string, isByCommand = false) {
     const staged = await onHosts()
     const { night, host, hosts } = staged
     appendFileSync(join(host, 'server.log'), exits('java.io.IOException: an earlier failure'))
     writeFileSync(join(host, 'output'), output)
     const start = JSON.stringify(['sh', '-c', `cat ${host}/output >> ${host}/server.log`])
     await night.run('profiles', 'add', 'site', '--repair-start', start, ...hosts)
+    const command = `cat ${night.folder}/host-{broker}/server.log`
+    const byCommand = ['--server-log', '/missing.log', '--server-log-command', command]
+    if (isByCommand) await runInProcess(['kafka-recovery', 'profiles', 'set', 'site', ...byCommand])
     const recover = () =>
       runInProcess(['kafka-recovery', 'recover', '--yes', '--profile', 'site', '--time-limit-ms', '1500'])
     return { ...staged, recover }
@@ -419,13 +422,22 @@ describe('a start that fails', () => {
     ['java.lang.RuntimeException: Received INCONSISTENT_CLUSTER_ID', 'Do not edit the id'],
     [
       'java.lang.IllegalArgumentException: JAAS config password="hunter2"',
-      'an error about a login; read it there. Stopped',
+      'an error about a login; read it there. Correct its JAAS settings. Stopped',
     ],
   ])('by %s gives its cause, and is tried again after a look', async (error, says) => {
     const { recover, open } = await startedBy(exits(error))
     const { exit, stdout } = await recover()
     expect([exit, unwrapped(stdout)]).toEqual([1, expect.stringContaining(says)])
     expect(await open()).toEqual([expect.stringMatching(/^inspect-1/), 'start-1'])
+  })
+
+  test("is read from the profile's command, unless --server-log is given", async () => {
+    const { recover, night } = await startedBy(exits('java.io.IOException: Too many open files'), true)
+    expect(unwrapped((await recover()).stdout)).toContain('Raise its limit of open files')
+    const inspect = ['inspect', '--broker', '1', '--profile', 'site', '--json']
+    const lastStart = async (...more: string[]) => JSON.parse((await night.run(...inspect, ...more)).stdout).lastStart
+    expect(await lastStart()).toContain('Raise its limit of open files')
+    expect(await lastStart('--server-log', '/other.log')).toContain('other.log cannot be read')
   })
 
   test('is not concluded from the end of an earlier run', async () => {

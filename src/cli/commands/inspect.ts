@@ -1,15 +1,16 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { parseRepairCommand } from '../../kafka/config/repair-command.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { expectedBy } from '../../recovery/drive/examine.js'
+import { readLastStart } from '../../recovery/drive/read-last-start.js'
 import { nodeIdIn } from '../../salvage/files/find-node.js'
 import { type Disks, UNNAMED_NODE } from '../../salvage/files/hosts.js'
 import { changesOf, diagnose, expectedOf, withDiagnosis } from '../../salvage/inspection/diagnose.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import { type Inspection, inspectionDocument } from '../../salvage/inspection/inspection.js'
-import { readLastStart } from '../../salvage/inspection/server-log.js'
 import { InUseError, openLogDirs, pathsOf, sortOutUnusable } from '../../salvage/log-dir/mounted-log-dir.js'
 import type { Change } from '../../salvage/remedy/changes.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -41,8 +42,8 @@ export const inspect: CommandHandler<InspectOptions> = async (context, options) 
   const isPiped = options.output === STANDARD_STREAM
   const file = isPiped ? null : (options.output ?? null)
   if (file !== null) await checkNewFile(file)
-  // The server.log of directories on this machine is here too.
-  const { serverLog: _, ...withoutLog } = options
+  // The log of directories on this machine is here too.
+  const { serverLog: _, serverLogCommand: __, ...withoutLog } = options
   const isLocal = paths.length > 0 && paths.every((path) => parseHostPath(path) === null)
   const { inspection, ...checked } = await withDisks(context, isLocal ? withoutLog : options, (disks, assessment) =>
     interruption.whileReading(inspected(disks, assessment, paths, options, interruption.signal)),
@@ -66,6 +67,12 @@ async function onlyNodeOn(disks: Disks): Promise<number> {
   )
 }
 
+function localLog({ serverLog, serverLogCommand }: InspectOptions): Parameters<typeof readLastStart>[1] {
+  const logCommand =
+    serverLogCommand === undefined ? null : parseRepairCommand(serverLogCommand, '--server-log-command')
+  return { serverLog: serverLog ?? null, logCommand }
+}
+
 async function inspected(
   disks: Disks,
   assessment: Assessment | null,
@@ -77,8 +84,7 @@ async function inspected(
   const remote = parseHostPath(paths[0] ?? '')
   const broker = options.broker ?? remote?.broker
   const layout = remote === null ? null : await disks.layoutOf(remote.broker)
-  const serverLog = layout === null ? options.serverLog : layout.serverLog
-  const last = serverLog == null ? null : await readLastStart(disks, serverLog)
+  const last = await readLastStart(disks, layout ?? localLog(options))
   const owner = broker === undefined ? {} : { broker }
   const ifRunning = 'stop the broker first, or read it over the network with replicas'
   const named = await pathsOf(disks, paths)

@@ -19,12 +19,12 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import type { Disks } from '../../salvage/files/hosts.js'
 import { faultOf, isForeign } from '../../salvage/inspection/diagnose.js'
 import { type InspectedLog, logDirsOf, logsOf } from '../../salvage/inspection/inspection.js'
-import { readLastStart } from '../../salvage/inspection/server-log.js'
 import { InUseError } from '../../salvage/log-dir/mounted-log-dir.js'
 import { doubtOfPlace } from './doubt-of-place.js'
 import { type BrokerPlace, type Examined, examine, hasRecords, placeOnHost } from './examine.js'
 import type { StepOutcome } from './operator.js'
 import { disksOf, type LocalPerformer } from './performing.js'
+import { readLastStart } from './read-last-start.js'
 
 /** A look, with the faults that it found. */
 export interface Looked extends StepOutcome {
@@ -191,8 +191,7 @@ function declaration(
 }
 
 async function runningText(disks: Disks, broker: number, { fact }: InUseError): Promise<string> {
-  const { serverLog } = await disks.layoutOf(broker)
-  const last = serverLog === null ? null : await readLastStart(disks, serverLog)
+  const last = await readLastStart(disks, await disks.layoutOf(broker))
   const doing = typeof last === 'string' ? last : (last?.recovery ?? last?.cause)
   return `${fact}, though the cluster does not see the broker. ${doing ?? ''}`.trim()
 }

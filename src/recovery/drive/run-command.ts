@@ -32,6 +32,7 @@ export interface RunOptions {
   readonly onLine: (line: string) => void
   /** Takes stdout as data. The lines are then those of stderr alone. */
   readonly onStdout?: (chunk: Buffer) => void
+  readonly onStderr?: (chunk: Buffer) => void
 }
 
 /** Shown as it comes; what comes after it is counted. bytes */
@@ -70,7 +71,7 @@ export async function runCommand(argv: readonly [string, ...string[]], options: 
   const streams = [running.stdout, running.stderr]
   const ends = streams.map((stream) => {
     const take = lines.stream()
-    const onData = (stream === running.stdout ? options.onStdout : undefined) ?? take.data
+    const onData = (stream === running.stdout ? options.onStdout : options.onStderr) ?? take.data
     stream.on('data', (chunk: Buffer) => {
       if (!over) onData(chunk)
     })

@@ -1,7 +1,8 @@
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Disks } from '../../salvage/files/hosts.js'
-import { type LastStart, readLastStart } from '../../salvage/inspection/server-log.js'
+import type { LastStart } from '../../salvage/inspection/server-log.js'
 import { isInUse } from '../../salvage/log-dir/broker-lock.js'
+import { readLastStart } from './read-last-start.js'
 
 /** What a starting broker's host shows. */
 export interface StartState {
@@ -13,9 +14,11 @@ export interface StartState {
 
 interface Sight {
   readonly isRunning: boolean
-  /** Null: no server.log is named, or it cannot be read. */
-  readonly log: LastStart | null
+  /** A string: why it was not read. */
+  readonly log: LastStart | string
 }
+
+const NO_LOG = 'Its log says why; name it with --server-log or --server-log-command.'
 
 /** Follows a start on the broker's host. The cluster shows only its success. */
 export class StartWatch {
@@ -36,7 +39,8 @@ export class StartWatch {
   async state(): Promise<StartState | null> {
     const sight = await this.#sight().catch(unreachable)
     if (sight === null) return null
-    const { isRunning, log } = sight
+    const { isRunning } = sight
+    const log = typeof sight.log === 'string' ? null : sight.log
     if (isRunning) {
       // The process that a restart ends is not the one that it starts.
       this.#hasRun ||= this.#before?.isRunning !== true
@@ -47,16 +51,17 @@ export class StartWatch {
     if (!hasExited) {
       return { kind: 'waiting', text: `No process uses the log directories of broker ${this.broker} yet.` }
     }
-    const cause = log === null ? 'Its server.log says why; name it with --server-log.' : log.cause
+    const cause = typeof sight.log === 'string' ? sight.log : sight.log.cause
     return { kind: 'failed', text: `Broker ${this.broker} has exited. ${cause ?? 'Its server.log has no error.'}` }
   }
 
   async #sight(): Promise<Sight> {
     const disks = this.disks()
-    const { logDirs, serverLog } = await disks.layoutOf(this.broker)
-    const log = serverLog === null ? null : await readLastStart(disks, serverLog, this.#before?.log?.end)
-    const locks = await Promise.all(logDirs.map((dir) => isInUse(disks, dir)))
-    return { isRunning: locks.includes(true), log: typeof log === 'string' ? null : log }
+    const layout = await disks.layoutOf(this.broker)
+    // The locks come first: the log of a process that has ended is complete.
+    const isRunning = (await Promise.all(layout.logDirs.map((dir) => isInUse(disks, dir)))).includes(true)
+    const after = typeof this.#before?.log === 'object' ? this.#before.log.end : ''
+    return { isRunning, log: (await readLastStart(disks, layout, after)) ?? NO_LOG }
   }
 }
 

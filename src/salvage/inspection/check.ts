@@ -30,8 +30,6 @@ export interface StartCheck {
   readonly reactions: Readonly<Record<Line, Reaction | null>>
   /** Follows the path in a sentence. */
   readonly is: string
-  /** What Kafka writes to server.log. Absent: nothing that sets it apart. */
-  readonly phrase?: RegExp
   /** What the changes do. Absent: there are never any. */
   readonly remedy?: string
   /** The other explanation, under which an unproven remedy is wrong. */

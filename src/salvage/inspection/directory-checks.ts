@@ -27,7 +27,6 @@ export const DIRECTORY_CHECKS = {
   readOnly: {
     reactions: everywhere('offline'),
     is: 'is mounted read-only',
-    phrase: /Read-only file system/,
     byHand:
       'See the kernel log for errors of the disk, check the file system, and mount it writable. If the disk is failing, save its records first.',
     isMetFirst: true,
@@ -37,7 +36,6 @@ export const DIRECTORY_CHECKS = {
     // After a clean stop, Kafka may start in the room that its own files free, and fail later.
     reactions: everywhere('unknown'),
     is: 'is on a full disk',
-    phrase: /No space left on device|Disk quota exceeded|InternalError: a fault occurred/,
     byHand: waysToMakeRoom,
     isMetFirst: true,
     find: ({ path, space }) => when(space.freeBytes < LEAST_FREE.bytes && !space.isReadOnly, path, null),
@@ -53,7 +51,6 @@ export const DIRECTORY_CHECKS = {
   denied: {
     reactions: everywhere('offline'),
     is: "may not be used by the broker's user",
-    phrase: /AccessDeniedException|Permission denied|Could not read file/,
     remedy: "Give it to the broker's user.",
     risk: (_, { user }) =>
       `The files do not show which user the broker runs as. If it is not ${user.uid}, the broker cannot use them afterwards.`,
@@ -75,7 +72,6 @@ export const DIRECTORY_CHECKS = {
   foreignFolder: {
     reactions: everywhere('exits'),
     is: 'is not the folder of a partition',
-    phrase: /is not in the form of topic-partition/,
     remedy: MOVE,
     risk: 'The folder is not empty. If the broker or another program needs its files, they are missing afterwards.',
     byHand: (_, { missingLogs: [missing] }) =>
@@ -91,7 +87,6 @@ export const DIRECTORY_CHECKS = {
   logStartCheckpoint: {
     reactions: everywhere('offline'),
     is: 'is damaged',
-    phrase: /Error while reading checkpoint file .*log-start-offset-checkpoint/,
     remedy: MOVE,
     find(dir, scene) {
       const isAtRisk = dir.logs.some((log) => holdsRecords(log) && mayRevealDeleted(log, scene))
@@ -113,7 +108,6 @@ export const DIRECTORY_CHECKS = {
   checkpoint: {
     reactions: everywhere('offline'),
     is: 'is damaged',
-    phrase: /Error while reading checkpoint file .*-offset-checkpoint/,
     remedy: MOVE,
     cost: 'Kafka writes it again; the start, replication or compaction may take longer once.',
     find: (dir) => checkpointHits(dir, false, {}),

@@ -46,7 +46,6 @@ export const FOLDER_CHECKS = {
   twin: {
     reactions: everywhere('exits'),
     is: 'is also in another log directory',
-    phrase: /Duplicate log directories/,
     remedy: 'Move it out: it is empty, or of a deleted topic, or the other folder has the same records.',
     byHand: 'Save both with salvage take --log-dir, and move the one with the older epoch or the shorter log out.',
     find: ofEachLog((log, scene, dir) => {
@@ -64,7 +63,6 @@ export const FOLDER_CHECKS = {
   damagedTopicId: {
     reactions: everywhere('exits'),
     is: 'is damaged',
-    phrase: /Error while reading partition metadata file|base64-encoded UUID|PartitionMetadataReadBuffer/,
     remedy: WRITE_TOPIC_ID,
     risk: OLD_TOPIC,
     byHand: `${FIND_TOPIC_ID} If the topic was deleted, or the folder has a suffix, move the whole folder out.`,

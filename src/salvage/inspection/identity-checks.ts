@@ -20,7 +20,6 @@ export const IDENTITY_CHECKS = {
   otherCluster: {
     reactions: everywhere('exits'),
     is: 'names another cluster',
-    phrase: /Invalid cluster\.id|INCONSISTENT_CLUSTER_ID/,
     byHand:
       'Mount the right disk, restore meta.properties from a backup, or point the broker at its old controllers. Do not edit the id or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.',
     find: (dir, scene) =>
@@ -29,7 +28,6 @@ export const IDENTITY_CHECKS = {
   otherNode: {
     reactions: everywhere('exits'),
     is: 'names another node',
-    phrase: /Stored node id|Stored broker\.id/,
     remedy: "Write this broker's node id into it.",
     risk: OTHER_DISK,
     byHand: "Mount this broker's own disk. Only if this is it, correct node.id in the file.",
@@ -47,7 +45,6 @@ export const IDENTITY_CHECKS = {
   unformatted: {
     reactions: { kraft: 'exits', earlyKraft: 'exits', zookeeper: 'empty' },
     is: 'has neither meta.properties nor a log',
-    phrase: /No readable meta\.properties files found/,
     byHand: (_, { line }) =>
       line === 'zookeeper'
         ? 'Mount its volume. Only if it is a new disk, go on without this step.'
@@ -59,7 +56,6 @@ export const IDENTITY_CHECKS = {
     // In ZooKeeper mode, Kafka writes a missing file by itself.
     reactions: { kraft: 'exits', earlyKraft: 'exits', zookeeper: 'unknown' },
     is: 'is missing or damaged',
-    phrase: /No `meta\.properties` found/,
     remedy: 'Write it again. If you moved it to hold the broker down, this releases the broker.',
     risk: OTHER_DISK,
     cost: (dir, scene) => (scene.line === 'kraft' && directoryIdOf(dir, scene) === null ? NEW_ID : null),
@@ -80,7 +76,6 @@ export const IDENTITY_CHECKS = {
   sameDirectoryId: {
     reactions: { kraft: 'exits', earlyKraft: null, zookeeper: 'unknown' },
     is: 'has the directory id of another directory',
-    phrase: /Duplicate directory ID/,
     remedy: 'Write it again without that id.',
     risk: 'If this directory is a copy of the other one, its logs are old copies.',
     cost: (_, scene) => (unclaimedId(scene) === null ? NEW_ID : null),

@@ -52,7 +52,6 @@ export const METADATA_CHECKS = {
     // 3.6 discards a file that it cannot parse.
     reactions: { kraft: 'exits', earlyKraft: 'unknown', zookeeper: null },
     is: 'is damaged',
-    phrase: /Error while reading the Quorum status/,
     remedy: MOVE,
     byHand:
       'On a broker without the controller role, move it out. A controller keeps its vote there: first see that the other voters have a leader.',
@@ -88,7 +87,6 @@ export const METADATA_CHECKS = {
   misplacedMetadata: {
     reactions: inKraft('exits'),
     is: 'is a metadata log outside the directory of the metadata log',
-    phrase: /Found unexpected metadata location/,
     byHand:
       'If it is the real one, correct metadata.log.dir or the order of log.dirs, or move it back. Otherwise move it out of the log directory.',
     find: (dir, { metadataDir }) =>

@@ -54,7 +54,6 @@ export const SEGMENT_CHECKS = {
   epochCheckpoint: {
     reactions: everywhere('offline'),
     is: 'is damaged',
-    phrase: /Error while reading checkpoint file .*leader-epoch-checkpoint/,
     remedy: WRITE_EPOCHS,
     risk: MAY_BE_TIERED,
     byHand: OTHER_EPOCHS,
@@ -83,7 +82,6 @@ export const SEGMENT_CHECKS = {
   segmentEnd: {
     reactions: everywhere('unknown'),
     is: 'ends with bytes that are no batch, although the broker stopped cleanly',
-    phrase: /CorruptRecordException/,
     remedy: 'Move its offset index out, and Kafka recovers this segment as after a crash.',
     find: eachFlaw((flaw, path) => {
       if (!endsAsAfterCrash(flaw) || flaw.recovery !== 'none') return []
@@ -149,7 +147,6 @@ export const SEGMENT_CHECKS = {
   misnamedFile: {
     reactions: everywhere('exits'),
     is: 'has the extension of a segment or an index, but its name is no offset',
-    phrase: /NumberFormatException: For input string/,
     remedy: MOVE,
     risk: 'It may hold records that no segment of the log has.',
     byHand: 'Move it out of the log directory, to a file system that lasts.',

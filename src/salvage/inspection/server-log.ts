@@ -1,76 +1,83 @@
 import { count } from '../../lib/text/wording.js'
-import { errorCode, type Files, readEnd } from '../files/files.js'
-import type { StartCheck } from './check.js'
-import { START_CHECKS } from './start-checks.js'
+import { LOG_CAUSES, LOGIN } from './log-causes.js'
+import { ENDED, entriesIn, type LogEntry, NO_JVM } from './log-formats.js'
 
-/** What the end of server.log shows of the broker's last start. */
+/** What the end of a broker's log shows of its last start. */
 export interface LastStart {
-  /** The last characters of the file. */
+  /** The last characters of the log. */
   readonly end: string
   /** The process has given up. */
   readonly hasExited: boolean
-  /** Sentences: its error, and the remedy if the error is known. Null: it logged none. */
+  /** Sentences: the root cause, and what to do if it is a known one. Null: nothing has failed. */
   readonly cause: string | null
   /** One sentence, while the broker loads its logs. Null: it does not. */
   readonly recovery: string | null
 }
 
-/** A failed start with its stack traces, after the configuration has been printed twice. Bytes. */
-const END_BYTES = 512 * 1024
+/** Longer than a stack trace, since two attempts can end with the same one. Characters. */
+const END_LENGTH = 32_000
 const QUOTED_LENGTH = 240
 
-const STARTED = /Registered .?kafka:type=kafka\.Log4jController|Transition from SHUTDOWN to STARTING/g
-/** The beginning of an entry, up to its level, in any usual layout. */
-const ENTRY = /^\S.{0,120}?\b(TRACE|DEBUG|INFO|WARN|ERROR|FATAL) /
-const EXITED =
-  /Exiting Kafka|Encountered fatal fault|Shutdown broker because|Fatal error during \w+ startup|App info kafka\.server for \d+ unregistered/
-/** An error about a login can quote the configuration. */
-const MAY_HOLD_SECRET = /jaas|sasl|password|secret|token|credential/i
+const BEGUN = /Registered .?kafka:type=kafka\.Log4jController|Transition from SHUTDOWN to STARTING/
+const REGISTERED = /Successfully registered broker|Kafka ?Server (id=\d+\] )?started/
+const EXITED = /Exiting Kafka|Encountered fatal fault|Shutdown broker because/
+const FATAL = [EXITED, NO_JVM, ENDED, /Fatal error during \w+ startup/]
+/** With these a broker may run on, without a directory or a thread. */
+const HARMED = /Error while .*(log dir|in dir|checkpoint file|metadata file)|OutOfMemoryError/
+const STOPPED = /App info kafka\.server for \d+ unregistered/
+const EXCEPTION = /^\s*(Caused by: )?[\w.$]+(Exception|Error)\b/
+const MAY_HOLD_SECRET = /jaas|sasl|passw|passphrase|secret|token|credential|(api|access|private).?key|:\/\/\S*@/i
 
-/** `after`: the `end` of an earlier reading, up to which nothing counts. A string: why the file cannot be read. */
-export async function readLastStart(files: Files, path: string, after = ''): Promise<LastStart | string> {
-  const bytes = await readEnd(files, path, END_BYTES).catch(errorCode)
-  if (bytes === null || typeof bytes === 'string') return `${path} cannot be read (${bytes ?? 'ENOENT'}).`
-  const log = String(bytes)
+/** `after`: the `end` of an earlier reading, up to which nothing counts. Null: the format is not understood. */
+export function lastStartIn(log: string, after = ''): LastStart | null {
   const known = after === '' ? -1 : log.lastIndexOf(after)
-  return lastStartIn(known < 0 ? log : log.slice(known + after.length))
+  const entries = entriesIn(known < 0 ? log : log.slice(known + after.length))
+  if (entries.length === 0 && known < 0 && !/^\s*(-- No entries --\s*)?$/.test(log)) return null
+  const begun = entries.findLastIndex((entry) => has(BEGUN)(entry) || has(NO_JVM)(entry))
+  // A log without INFO shows only where the attempt before the last one has ended.
+  const afterExits = entries.flatMap((entry, index) => (has(EXITED)(entry) ? index + 1 : []))
+  const attempt = entries.slice(begun < 0 ? afterExits.at(-2) : begun)
+  const hasExited = attempt.some((entry) => isFatal(entry) || has(STOPPED)(entry))
+  const recovery = hasExited ? null : recoveryIn(attempt.map(({ lines }) => lines[0]).join('\n'))
+  return { end: log.slice(-END_LENGTH), hasExited, cause: causeIn(attempt), recovery }
 }
 
-function lastStartIn(log: string): LastStart {
-  const text = log.slice([...log.matchAll(STARTED)].at(-1)?.index ?? 0)
-  const hasExited = EXITED.test(text)
-  return { end: log.slice(-1_000), hasExited, cause: causeIn(text), recovery: hasExited ? null : recoveryIn(text) }
+function has(phrase: RegExp): (entry: LogEntry) => boolean {
+  return ({ lines }) => lines.some((line) => phrase.test(line))
 }
 
-function causeIn(text: string): string | null {
-  // A warning about a corrupt segment, for instance, is part of a normal recovery.
-  const entries: string[][] = []
-  for (const line of text.split('\n')) {
-    if (ENTRY.test(line)) entries.push([line])
-    else entries.at(-1)?.push(line)
+function isFatal({ isError, lines: [message = ''] }: LogEntry): boolean {
+  return isError && FATAL.some((phrase) => phrase.test(message))
+}
+
+/** The first failure is the root, and later ones follow from it. Other errors do not count: a good start has them too. */
+function causeIn(attempt: readonly LogEntry[]): string | null {
+  const failures = attempt.filter((entry) => isFatal(entry) || (entry.isError && has(HARMED)(entry)))
+  const fatal = failures.find(isFatal)
+  // An exit with an exception of its own is not explained by a directory that failed before it.
+  const roots = fatal && has(EXCEPTION)(fatal) && !has(/KafkaStorageException/)(fatal) ? [fatal] : failures
+  // A failure to register shows only as a wait that was given up. Its reason was logged earlier, in part as INFO.
+  const isWaiting = !attempt.some(has(REGISTERED)) && roots.every(has(/(Cancellation|Timeout)Exception/))
+  const evidence = [...roots, ...(isWaiting ? attempt.filter(has(/nable to register|INCONSISTENT_CLUSTER_ID/)) : [])]
+  for (const [phrase, advice] of LOG_CAUSES) {
+    const entry = evidence.find(has(phrase))
+    const line = entry?.lines.find((one) => phrase.test(one))
+    if (entry && line) return `${said(has(LOGIN)(entry) ? null : quotable(line))} ${advice}`
   }
-  const errors = entries.filter(([first = '']) => /^(ERROR|FATAL)$/.test(ENTRY.exec(first)?.[1] ?? ''))
-  const lines = errors.flat()
-  for (const check of Object.values<StartCheck>(START_CHECKS)) {
-    const line = lines.find((one) => check.phrase?.test(one))
-    if (line === undefined) continue
-    // A phrase does not show which file is at fault. Only controllers of another cluster leave no trace on the disks.
-    const { otherCluster } = START_CHECKS
-    const advice = check === otherCluster ? otherCluster.byHand : 'The check of its disks gives the remedy.'
-    return `${quoted(line)} ${advice}`
-  }
-  const last = errors.at(-1) ?? []
-  const line = last.findLast((one) => /^(Caused by: )?[\w.$]+(Exception|Error)\b/.test(one)) ?? last[0]
-  return line === undefined ? null : quoted(line)
+  const lines = roots[0]?.lines.filter((line, index) => index === 0 || EXCEPTION.test(line)).map(quotable)
+  return lines === undefined ? null : said(lines.includes(null) ? null : lines.at(-1))
 }
 
-function quoted(line: string): string {
-  if (MAY_HOLD_SECRET.test(line)) return 'server.log has an error about a login; read it there.'
-  const text = line
-    .replace(ENTRY, '')
-    .replace(/^\s*(at |Caused by: )/, '')
-    .trim()
-  return `server.log says: "${text.length > QUOTED_LENGTH ? `${text.slice(0, QUOTED_LENGTH)}...` : text}".`
+function said(text?: string | null): string {
+  return text == null ? 'server.log has an error about a login; read it there.' : `server.log says: "${text}".`
+}
+
+/** A line as a message may quote it. Null: it may hold a secret. A path such as /etc/secrets/a.p12 is none. */
+export function quotable(line: string): string | null {
+  if (MAY_HOLD_SECRET.test(line.replace(/(?<=^|\s)\/[\w./-]+/g, ''))) return null
+  // Kafka's own advice for another node id ends with removing all data.
+  const text = line.replace(/^\s*(Caused by:|at) |\. If you moved .*| \([\w.$]+\.[\w$]+\)$/g, '').trim()
+  return text.length > QUOTED_LENGTH ? `${text.slice(0, QUOTED_LENGTH)}...` : text
 }
 
 function recoveryIn(text: string): string | null {

@@ -1,0 +1,37 @@
+import { IDENTITY_CHECKS } from './identity-checks.js'
+
+/** An error about a login can quote a part of its settings, such as the second word of a password. */
+export const LOGIN = /jaas|LoginModule|LoginException/i
+
+/** A phrase does not show which file is at fault, or whether it still is. */
+const CHECK_DISKS = 'The check of its disks gives the remedy.'
+
+/**
+ * What ends a start, by its phrase in the log, and what to do. The first row that matches counts. The host's limits
+ * come first, since Kafka reports them as an error of whichever healthy file it was opening.
+ */
+export const LOG_CAUSES: readonly (readonly [phrase: RegExp, advice: string])[] = [
+  [/Too many open files/, 'Raise its limit of open files (LimitNOFILE or ulimit -n). The file is not at fault.'],
+  [/Map failed/, 'Raise vm.max_map_count, or its limit of address space (ulimit -v). The file is not at fault.'],
+  [/OutOfMemoryError: (Java heap|GC overhead)/, 'Give it a larger heap, with -Xmx in KAFKA_HEAP_OPTS.'],
+  [/OutOfMemoryError|OOM killer|insufficient memory|not reserve enough/, 'Free memory, or raise its limits.'],
+  [/No space left|quota exceeded|InternalError: a fault/, 'Make room: see df and df -i (inodes). Delete no segment.'],
+  [
+    /Input\/output error|Structure needs cleaning|Stale file handle|Read-only file system/,
+    'Check the mount, and the kernel log for errors of the disk. If the disk is failing, save its records first.',
+  ],
+  [/Failed to acquire lock on file/, 'End the process that holds the lock; inspect names it. Do not delete .lock.'],
+  [/failed to bind to|BindException/, 'End the process that has the port (ss -ltnp), or correct listeners.'],
+  [/load (PEM )?SSL keystore|NoSuchFile.*\.(p12|jks|pem)\b/, "Check that store's path, owner, type and password."],
+  [LOGIN, 'Correct its JAAS settings.'],
+  [/Invalid cluster\.id|INCONSISTENT_CLUSTER_ID|InconsistentClusterId/, IDENTITY_CHECKS.otherCluster.byHand],
+  [/DUPLICATE_BROKER_REG|NodeExists/, 'Another process has its id. End that one, or wait until its session expires.'],
+  [/controller returned error/, "The controllers refuse it; the active controller's log says why."],
+  [/nable to register (with|the broker)/, 'Start a majority of the controllers, or let the broker reach them.'],
+  [/ZooKeeperClientTimeoutException/, 'Start ZooKeeper, or correct zookeeper.connect.'],
+  [/ConfigException/, 'Correct that setting.'],
+  [/AccessDeniedException|Permission denied/, "Check that the broker's user may read and write it."],
+  [/Error while reading (checkpoint|partition metadata|the Quorum)|base64-encoded UUID|MetadataReadBuff/, CHECK_DISKS],
+  [/meta\.properties|Stored (node id|broker\.id)|Duplicate (directory ID|log directories)|Could not read/, CHECK_DISKS],
+  [/form of topic-partition|unexpected metadata location|CorruptRecordException|NumberFormatException/, CHECK_DISKS],
+]

@@ -1,0 +1,59 @@
+/** One event of a log. */
+export interface LogEntry {
+  readonly isError: boolean
+  /** Its message without time and level, and then its stack trace. */
+  readonly lines: string[]
+}
+
+/** What collectors put before each line, in their order: compose or kubectl; a time or CRI; syslog or journald. */
+const PREFIXES = [
+  /^([\w.-]+ +\||\[pod\/\S+\]) ?/,
+  /^\d{4}-\d\d-\d\dT\S+ ((stdout|stderr) [FP] |[\w.-]+ [\w.@-]+\[\d+\]: )?/,
+  /^[A-Z][a-z]{2} [ \d]\d [\d:.]+ \S+ [\w.@-]+(\[\d+\])?: /,
+]
+/** The level follows at most a time and a thread in the layouts of log4j, log4j2 and slf4j-simple. */
+const HEAD = /^(?:[\d[].{0,160}?[ []|\[)??(TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\]?:? +/
+/** The JVM cannot start. It says so without a level. */
+export const NO_JVM = /^(Error occurred during init|Error: (Could not find|Exception thrown)|Unrecognized (VM )?option)/
+/** The JVM or systemd reports the end of the process, also without a level. */
+export const ENDED = /^(Exception in thread "main"|# There is insufficient|Terminating due to|\S+: .* the OOM killer)/
+
+/** The entries of a log in any usual format. It has none in a format that is not understood. */
+export function entriesIn(log: string): LogEntry[] {
+  const entries: LogEntry[] = []
+  for (const line of log.split(/\r?\n/).flatMap(unwrapped)) {
+    const [head, level = ''] = HEAD.exec(line) ?? []
+    if (head !== undefined) entries.push({ isError: /ERROR|FATAL/.test(level), lines: [line.slice(head.length)] })
+    else if (NO_JVM.test(line) || ENDED.test(line)) entries.push({ isError: true, lines: [line] })
+    else entries.at(-1)?.lines.push(line)
+  }
+  return entries
+}
+
+/** The lines that Kafka would have written in its own layout. */
+function unwrapped(raw: string): string[] {
+  const line = PREFIXES.reduce((rest, prefix) => rest.replace(prefix, ''), raw)
+  const event = line.startsWith('{') ? parsed(line) : null
+  if (event === null) return [line]
+  const field = (...names: string[]) => names.map((name) => textAt(event, name)).find((text) => text !== undefined)
+  const level = field('log.level', 'level')
+  // Docker's json-file and the journal's JSON wrap one line of any format.
+  if (level === undefined) return field('log', 'MESSAGE')?.trimEnd().split('\n').flatMap(unwrapped) ?? []
+  const trace = field('error.stack_trace', 'exception.stacktrace', 'stack_trace') ?? ''
+  return `${level.toUpperCase()} ${field('message') ?? ''}\n${trace}`.split('\n')
+}
+
+function parsed(line: string): unknown {
+  try {
+    return JSON.parse(line)
+  } catch {
+    return null
+  }
+}
+
+/** A dotted name is one key, or a path of nested keys. */
+function textAt(event: unknown, name: string): string | undefined {
+  const at = (value: unknown, key: string): unknown => Reflect.get(Object(value), key)
+  const value = at(event, name) ?? name.split('.').reduce(at, event)
+  return typeof value === 'string' ? value : undefined
+}
