@@ -35,7 +35,10 @@ let asked: string | null = null
 beforeAll(async () => {
   const { events: _, topics, ...rest } = loadNamedScenario('emptied-leader')
   // Elected by hand below, the first in the assignment leads: only where that is the best, too.
-  const best = topics.map((topic) => ({ ...topic, partitions: topic.partitions?.filter((one) => one.partition !== 1) }))
+  const best = topics.map((topic) => ({
+    ...topic,
+    partitions: topic.partitions?.filter((one) => one.partition !== 1).map((one, partition) => ({ ...one, partition })),
+  }))
   const scenario = { ...rest, topics: best }
   data = await dataOf(scenario)
   simulator = await startSimulator({ ...scenario, catchUpOffsetsPerSecond: 20 })
