@@ -88,6 +88,9 @@ function hasRunUnseen(
   isStarting: boolean,
 ): boolean {
   const { snapshot, isLive } = view
+  // This run is seen: its host shows the start that a step has asked for.
+  if (isStarting && snapshot.nodes?.some(({ id, process }) => id === broker && process === 'starting') === true)
+    return false
   const epoch = snapshot.controllers?.history?.brokers.get(broker)?.epoch
   if (epoch !== undefined && brokerEpoch !== undefined && !isStarting) return epoch > brokerEpoch
   const hasExpired = (before.remembered.declarations ?? []).some(

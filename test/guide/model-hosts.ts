@@ -96,7 +96,6 @@ export class ModelHosts extends Hosts {
         isReadOnly: false,
       }),
       lockHolder: async (path) => (world.isLocked(diskAt(path)!) ? 'process 1 (java)' : null),
-      settingsOf: async () => ({ file: null, values: new Map(), overridden: [] }),
       layoutOf: async (broker) => ({
         logDirs: world.disksOf(broker).map(({ path }) => hostPath(broker, path)),
         config: {

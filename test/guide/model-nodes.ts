@@ -10,7 +10,10 @@ import type { World } from './world.js'
 export function withModelNodes(world: World, brokers: Cluster): Cluster {
   const { cluster, clock } = world
   const isAllDown = () => world.brokers.every(({ isUp }) => !isUp)
-  const imageNow = () => world.unfencedImage ?? replayMetadata(cluster.decodedMetadataLog()!, false)
+  const imageNow = () => {
+    const now = replayMetadata(cluster.decodedMetadataLog()!, false)
+    return { ...(world.unfencedImage ?? now), topicConfigs: now.topicConfigs }
+  }
   let shown = imageNow()
   return {
     ...brokers,

@@ -130,7 +130,7 @@ export async function examine(
   const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'go on once it is up or has stopped' })
   const layout = isOnHost ? await disks.layoutOf(broker) : null
   const inspection = await inspectDirs(dirs, {
-    areLogDirs: layout?.config?.metadataDir != null && !layout.config.isMetadataApart,
+    config: layout?.config ?? null,
     now: clock.now(),
     broker,
     isCompacted: (topic) => isCompacted(view.snapshot.topicConfigs.get(topic)),

@@ -22,11 +22,12 @@ import {
 import { hasNoQuorum } from '../../incident/observe-nodes.js'
 import { WATCH_LIMIT } from '../../incident/observe-partitions.js'
 import type { Reading } from '../../incident/reading.js'
-import { type Incident, NO_PROGRESS, type Progress } from '../../incident/record.js'
+import { type Incident, NO_PROGRESS, type Progress, type WatchedPartition } from '../../incident/record.js'
 import { isOpen, observing, update } from '../../incident/update.js'
 import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
 import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
 import { takeSnapshot } from '../../kafka/cluster/cluster.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
 import {
   type Broker,
   type ClusterSnapshot,
@@ -94,6 +95,7 @@ export async function readAssessment(
   const { examined, logs, remembered } = await readLogs(cluster, first, facts, {
     ...options,
     expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
+    holdsNothing: (broker, state) => wasReadEmpty(findPartition(stored.progress.partitions, state), broker),
     alsoRead: (snapshot) => [...ledToRead(snapshot, stored.progress), ...(options.alsoRead?.(snapshot) ?? [])],
   })
   const { snapshot, offline } = examined
@@ -133,6 +135,12 @@ export async function readAssessment(
   const assessment = await observeAndAssess(view, { remembered, progress: stored.progress }, ports, stored.trouble)
   const { directories, durationMs } = options
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
+}
+
+/** Whether no replica was ever seen with a record, and this broker's disk shows an empty log without any damage. */
+function wasReadEmpty(watched: WatchedPartition | undefined, broker: number): boolean {
+  const seen = watched?.held.length === 0 ? watched.logs.find(({ log }) => log.broker === broker) : undefined
+  return seen?.source === 'disk' && seen.log.logEndOffset === 0 && watched?.unknownOn.includes(broker) === false
 }
 
 const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()

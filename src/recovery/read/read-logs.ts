@@ -11,6 +11,7 @@ import {
   leadersToAsk,
   recordsOnDisks,
   rememberedAndLed,
+  unavailable,
 } from '../../incident/detectors/led-to-read.js'
 import { NOTHING_REMEMBERED, type Remembered, withReplacedDisks } from '../../incident/detectors/remembered.js'
 import type { FactEvent } from '../../incident/event.js'
@@ -34,6 +35,8 @@ export interface LogOptions {
   readonly expected?: readonly PartitionEvidence[]
   /** Partitions whose leaders need not be asked again for the start of their logs. */
   readonly wellLed?: WellLed
+  /** Whether this unavailable replica's disk is known to have no record, so that no leader can truncate it. */
+  readonly holdsNothing?: (broker: number, state: PartitionState) => boolean
   /** Partitions with a leader whose logs are wanted, too. */
   readonly alsoRead?: (snapshot: ClusterSnapshot) => readonly PartitionState[]
   readonly onProgress?: (progress: LogReadProgress) => void
@@ -80,7 +83,14 @@ export async function readLogs(
     const reading = { durationMs, history: true, expected, offlinePlacements, ...(onProgress && { onProgress }) }
     const [read, leaders] = await Promise.all([
       missing.length === 0 ? [] : cluster.readReplicaLogs(missing, reading),
-      readLedLogs(cluster, snapshot, withReplacedDisks(remembered, snapshot), durationMs, wellLed),
+      readLedLogs(
+        cluster,
+        snapshot,
+        withReplacedDisks(remembered, snapshot),
+        durationMs,
+        wellLed,
+        options.holdsNothing,
+      ),
     ])
     const all = [...known.filter(({ state }) => state.leader === null), ...read]
     const { overtaken, brokersUp } = await findOvertaken(cluster, all)
@@ -217,10 +227,13 @@ async function readLedLogs(
   { seenEmpty }: Pick<Remembered, 'seenEmpty'>,
   durationMs: number,
   well: WellLed = new WeakSet(),
+  holdsNothing: LogOptions['holdsNothing'] = () => false,
 ): Promise<LedReading> {
   const { brokers } = clusterContext(snapshot)
   const inQuestion = leadersToAsk(snapshot, brokers)
-  const unasked = inQuestion.filter((state) => !well.has(state))
+  const isAtStake = (state: PartitionState): boolean =>
+    !unavailable(state, brokers).every((id) => holdsNothing(id, state))
+  const unasked = inQuestion.filter((state) => !well.has(state) && isAtStake(state))
   const starts = unasked.length === 0 ? null : await cluster.leaderStarts(unasked, durationMs)
   const suspects = new Map<string, PartitionState>()
   for (const state of unasked) {

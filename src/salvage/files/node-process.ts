@@ -37,7 +37,8 @@ export async function processOf(
 ): Promise<NodeProcess> {
   const locks = logDirs.map((dir) => `${dir}/.lock`)
   if (await runsAsController(files, shell, settings, locks)) return 'controller'
-  if ((await Promise.all(locks.map((lock) => files.lockHolder(lock)))).every((holder) => holder === null)) return 'stopped'
+  if ((await Promise.all(locks.map((lock) => files.lockHolder(lock)))).every((holder) => holder === null))
+    return 'stopped'
   // Kafka opens a broker's ports only once it is unfenced. If they are unknown, it is never taken for one that waits.
   const ports = listenersIn(settings.values, 'listeners', false).map((one) => Number(/\d+$/.exec(one)))
   const seen = await holdersOf(shell, locks)

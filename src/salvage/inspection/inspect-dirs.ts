@@ -4,6 +4,7 @@ import { absolutePath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { count } from '../../lib/text/wording.js'
 import { errorCode } from '../files/files.js'
+import type { NodeConfig } from '../files/layout.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { forEachIn } from '../log-dir/entries.js'
 import { METADATA_TOPIC, parseFolder } from '../log-dir/folder-names.js'
@@ -25,8 +26,8 @@ export interface InspectOptions {
   readonly broker?: number
   /** What the cluster knows of a topic. Without it, only the cleaner's checkpoint and the batches show compaction. */
   readonly isCompacted?: (topic: string) => boolean
-  /** The settings say that each of them is one of log.dirs, even if it holds only the metadata log. */
-  readonly areLogDirs?: boolean
+  /** The node's settings, which say whether a directory is one of log.dirs. Without them, its contents do. */
+  readonly config?: NodeConfig | null
   /** By path: logs that were read while the broker was held down, as it still is. They are not read again. */
   readonly unchanged?: ReadonlyMap<string, InspectedLog> | undefined
   readonly stop?: AbortSignal
@@ -79,14 +80,18 @@ async function inspectDir(dir: MountedLogDir, options: InspectOptions, allowance
   const found = read.filter((log) => log !== null)
   const metadata = found.find(({ topic, role }) => topic === METADATA_TOPIC && role === 'current')
   // Kafka creates the recovery point checkpoint in each of log.dirs, before it loads any log.
-  const isLogDir =
-    options.areLogDirs === true || cleanShutdown !== null || dir.folders.has('recovery-point-offset-checkpoint')
+  const isLogDir = cleanShutdown !== null || dir.folders.has('recovery-point-offset-checkpoint')
+  const { metadataDir = null, isMetadataApart = false } = options.config ?? {}
+  const isMetadataOnly =
+    metadataDir === null
+      ? metadata !== undefined && found.length === 1 && !isLogDir
+      : isMetadataApart && path === metadataDir
   return {
     path,
     directoryId,
     cleanShutdown,
     metadataEndOffset: metadata?.damage.length === 0 ? (metadata.offsets?.logEndOffset ?? null) : null,
-    ...(metadata !== undefined && found.length === 1 && !isLogDir && { isMetadataOnly: true }),
+    ...(isMetadataOnly && { isMetadataOnly }),
     warnings: [...warnings],
     ...(missingLogs.length === 0 ? {} : { missingLogs: [...missingLogs] }),
     logs: found.filter(({ topic }) => topic !== METADATA_TOPIC),

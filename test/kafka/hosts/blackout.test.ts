@@ -23,7 +23,7 @@ const propertiesOf = ({ kafka }: Stage): string[] =>
 /** Ends all three nodes at once, while the clients write to a topic of which each has a replica. */
 async function powerLoss(stage: Stage, name: string): Promise<LiveLoad> {
   const topic = stage.topic(name, ALL, { 'min.insync.replicas': '2' })
-  await stage.kafka.createTopics([topic])
+  await stage.kafka.createTopics([topic, stage.topic(`unwritten-${name}`, [3, 1, 2])])
   const load = await startLoad(stage.kafka, [topic])
   await load.untilFlowing(200)
   for (const node of stage.kafka.brokers) node.freeze()
