@@ -195,7 +195,9 @@ test('the result of a remedy is read only from the logs that it has changed', as
   REMEDIED['no partition.metadata']!.make(disk)
   await run('recover')
   await run('recover', '--step', 'remedy-1', '--yes')
-  const opens = (name: string) => readFileSync(sent, 'utf8').match(new RegExp(`-r \\S+/${name}'`, 'g'))?.length
+  const reads = () => readFileSync(sent, 'utf8').match(/.*; head -q .*/g) ?? []
+  const opens = (name: string) =>
+    reads().filter((line) => new RegExp(`${name}'`).test(line.replaceAll(`'; set -- "$p"'`, ''))).length
   expect([0, 1].map((partition) => opens(`orders-${partition}/0+.log`))).toEqual([3, 2])
   expect([opens('server.properties'), await open()]).toEqual([2, ['start-1']])
 })

@@ -1,10 +1,10 @@
 import { constants } from 'node:fs'
 import { type FileInfo, type Files, holderIn } from './files.js'
-import { quoted, type Shell } from './shell.js'
+import { BATCH, given, quoted, type Shell } from './shell.js'
 
 /**
- * What `shellFiles` needs in its shell. `why` gives the code of a failure without parsing a message. `names` lists a
- * directory with globs, since no output of `ls` is unambiguous for every name.
+ * What `shellFiles` needs in its shell. `why` gives the code of a failure without parsing a message, and `whys` that of
+ * each unreadable path. `names` lists a directory with globs, since no output of `ls` is unambiguous for every name.
  */
 export const FILE_FUNCTIONS = `
 why() {
@@ -15,11 +15,10 @@ why() {
   elif [ -x "$p/" ]; then printf ENOENT
   else printf EACCES; fi
 }
+whys() { for f; do [ -r "$f" ] || why "$f"; printf /; done; }
 matches() { case $1 in *'*') [ -e "$1" ] || return 0;; esac; printf '%s/' "$@"; }
 names() { cd "$1" && matches * && matches .[!.]* && matches ..?* && cd / && printf '\\0'; }`
 
-/** Paths in one command: with the longest paths that is still below the limit of a command line. */
-const BATCH = 256
 /** The ends of files are read in batches of these sizes. Bytes. */
 const END_SIZES = [4096, 65_536]
 /** No name contains a slash, so two of them end a path. */
@@ -39,18 +38,19 @@ export function shellFiles(shell: Shell): Files {
     const { status, output } = await shell.run(script)
     return status === 0 ? String(output) : null
   }
-  const failure = async (path: string): Promise<never> => {
-    const code = (await text(`why ${quoted(path)}`)) ?? 'EIO'
+  const failure = async (path: string, known?: string): Promise<never> => {
+    const code = known || ((await text(`why ${quoted(path)}`)) ?? 'EIO')
     throw Object.assign(new Error(`${code}: ${path}`), { code })
   }
   const infoOf = batched(async (paths: readonly string[]) => {
-    const { output } = await shell.run(`stat -L -c ${STAT_FORMAT} ${words(paths)}`)
-    const found = new Map(String(output).split('//\n').map(parseInfo))
-    return paths.map((path) => found.get(path) ?? null)
+    const { output } = await shell.run(`${given(paths)}; whys "$@"; printf '\\0'; stat -L -c ${STAT_FORMAT} "$@"`)
+    const [whys = '', lines = ''] = String(output).split('\0')
+    const [codes, found] = [whys.split('/'), new Map(lines.split('//\n').map(parseInfo))]
+    return paths.map((path, index) => ({ info: found.get(path), code: codes[index] }))
   })
   const namesIn = batched(async (paths: readonly string[]) => {
     // A glob takes a directory that cannot be read for an empty one, and `ls` does not.
-    const listed = await text(`ls -A ${words(paths)} >/dev/null && for d in ${words(paths)}; do names "$d"; done`)
+    const listed = await text(`${given(paths)}; ls -A "$@" >/dev/null && for d; do names "$d"; done`)
     const lists = listed?.split('\0').slice(0, -1)
     return lists?.length === paths.length ? lists.map((names) => names.split('/').slice(0, -1)) : null
   })
@@ -58,7 +58,8 @@ export function shellFiles(shell: Shell): Files {
     END_SIZES.map((most) => ({
       most,
       read: batched(async (files: readonly Span[]) => {
-        const { status, output } = await shell.run(`${program} -q -c ${most} ${words(files.map(({ path }) => path))}`)
+        const paths = given(files.map(({ path }) => path))
+        const { status, output } = await shell.run(`${paths}; ${program} -q -c ${most} "$@"`)
         let end = 0
         const parts = files.map(({ size }) => {
           const start = end
@@ -81,14 +82,14 @@ export function shellFiles(shell: Shell): Files {
     const { status, output } = await shell.run(`dd if=${quoted(file.path)} ${blocks}`)
     return status !== 0 && output.length <= before ? failure(file.path) : output.subarray(before)
   }
-  const stat = async (path: string): Promise<FileInfo> => (await infoOf(path)) ?? failure(path)
   return {
-    stat,
+    stat: (path) => infoOf(path).then((found) => found?.info ?? failure(path, found?.code)),
     list: async (path) => (await namesIn(path)) ?? failure(`${path}/.`),
     async open(path) {
-      const [{ size, kind }, mayRead] = await Promise.all([stat(path), text(`[ -r ${quoted(path)} ]`)])
+      const found = await infoOf(path)
       // Reading a named pipe would hold up the shell.
-      if (mayRead === null || kind !== 'file') return failure(path)
+      if (found?.code !== '' || found.info?.kind !== 'file') return failure(path, found?.code)
+      const { size } = found.info
       return {
         size,
         read: async (at, length) => (await readAt({ path, size }, at, length)).subarray(0, length),
@@ -114,11 +115,6 @@ export function shellFiles(shell: Shell): Files {
       return inode === undefined ? null : holderIn(locks.join('\n'), inode, mountOf, (file) => text(`cat ${file}`))
     },
   }
-}
-
-/** The paths are absolute, so none is taken for an option. */
-function words(paths: readonly string[]): string {
-  return paths.map(quoted).join(' ')
 }
 
 function parseInfo(line: string): [string, FileInfo] {

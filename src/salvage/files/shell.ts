@@ -1,6 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { Socket } from 'node:net'
+import { dirname } from 'node:path'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { HostError } from './files.js'
 
@@ -17,6 +18,8 @@ export interface ScriptOptions {
   readonly onOutput?: (bytes: number) => void
 }
 
+/** Paths in one command: with the longest paths that is still below the limit of a command line. */
+export const BATCH = 256
 /** For the login. ms */
 const GREETING_MS = 20_000
 /** A read from a failing disk can take a minute. ms */
@@ -37,6 +40,16 @@ export function pathWord(path: string): string {
 /** A value as one word of a script, whatever it contains. */
 export function quoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`).replaceAll('\n', `'"$nl"'`)}'`
+}
+
+/**
+ * A command that makes these paths "$@". They are absolute, so none is taken for an option. A shell reads its input
+ * byte by byte, so the folder that they have in common is sent once.
+ */
+export function given(paths: readonly string[]): string {
+  let common = `${dirname(paths[0] ?? '')}/`
+  while (common !== '' && !paths.every((path) => path.startsWith(common))) common = common.replace(/[^/]*.$/, '')
+  return `p=${quoted(common)}; set -- ${paths.map((path) => `"$p"${quoted(path.slice(common.length))}`).join(' ')}`
 }
 
 interface Pending extends ScriptOptions {

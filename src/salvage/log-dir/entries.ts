@@ -6,8 +6,8 @@ import { withoutSuffix } from './folder-names.js'
 
 /** Logs that are read at once: enough to keep a disk's queue busy, and far below any limit on open files. */
 const AT_ONCE = 16
-/** The same on a host, where what is read at once shares its commands. */
-const AT_ONCE_ON_HOST = 256
+/** The same on a host, where what is read at once shares its commands and its round trips. */
+const AT_ONCE_ON_HOST = 1024
 export const CHECKPOINT = /^(replication|recovery-point|cleaner|log-start)-offset-checkpoint$/
 
 export interface Entry {
@@ -24,6 +24,7 @@ export async function forEachIn<Entry, Result>(
   stop?: AbortSignal,
 ): Promise<Result[]> {
   const results: Result[] = []
+  const atOnce = parseHostPath(dir) === null ? AT_ONCE : AT_ONCE_ON_HOST
   const queue = entries.entries()
   const work = async (): Promise<void> => {
     for (const [index, entry] of queue) {
@@ -31,7 +32,7 @@ export async function forEachIn<Entry, Result>(
       results[index] = await read(entry)
     }
   }
-  await Promise.all(Array.from({ length: parseHostPath(dir) === null ? AT_ONCE : AT_ONCE_ON_HOST }, work))
+  await Promise.all(Array.from({ length: Math.min(entries.length, atOnce) }, work))
   return results
 }
 

@@ -52,8 +52,8 @@ export async function listLogFiles(files: Files, folder: string, warn: Warn): Pr
     swaps.has(base) && !logs.has(base) ? named(base, true) : named(base, false, bases[index + 1]),
   )
   const checkpoint = join(folder, EPOCH_CHECKPOINT)
-  const epochs = await readEpochCheckpoint(files, checkpoint, warn)
-  const sizes = await Promise.all(segments.map(async ({ path }) => (await files.stat(path).catch(unusable))?.size ?? 0))
+  const sizeOf = async ({ path }: SegmentName) => (await files.stat(path).catch(unusable))?.size ?? 0
+  const [epochs, ...sizes] = await Promise.all([readEpochCheckpoint(files, checkpoint, warn), ...segments.map(sizeOf)])
   return {
     folder,
     segments,

@@ -31,15 +31,10 @@ export async function indexedEnds(
     const relative = await DiskFile.use(files, file, read).catch(unusable)
     return relative === null || relative < 0 ? [] : [{ file, endOffset: baseOffset + relative + 1 }]
   }
-  return [
-    ...(await evidence('.index', async (file) => {
-      return (await lastEntry(file, OFFSET_ENTRY_BYTES))?.readInt32BE(0) ?? lastOffsetWithin(file, tail.at, tail.end)
-    })),
-    ...(await evidence(
-      '.timeindex',
-      async (file) => (await lastEntry(file, TIME_ENTRY_BYTES))?.readInt32BE(8) ?? null,
-    )),
-  ]
+  const ofOffsets = async (file: DiskFile) =>
+    (await lastEntry(file, OFFSET_ENTRY_BYTES))?.readInt32BE(0) ?? lastOffsetWithin(file, tail.at, tail.end)
+  const ofTimes = async (file: DiskFile) => (await lastEntry(file, TIME_ENTRY_BYTES))?.readInt32BE(8) ?? null
+  return (await Promise.all([evidence('.index', ofOffsets), evidence('.timeindex', ofTimes)])).flat()
 }
 
 /** An entry of the offset index: a batch that ends with this relative offset begins at this byte, or soon after it. */

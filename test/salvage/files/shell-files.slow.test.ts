@@ -79,7 +79,7 @@ test('many logs take few commands', async () => {
   const sent = `${disk}.sent`
   const disks = hostsBehind(['sh', '-c', `tee ${sent} | "$0"`], disk).disks()
   await inspectDirs(await openLogDirs([hostPath(1)], { disks }), { now: new Date(0) })
-  const started = readFileSync(sent, 'utf8').match(/\{ (stat|ls|head|tail|dd) /g) ?? []
+  const started = readFileSync(sent, 'utf8').match(/[{;] (stat|ls|head|tail|dd) /g) ?? []
   expect(started.length).toBeGreaterThan(5)
   expect(started.length).toBeLessThan(100)
 })
