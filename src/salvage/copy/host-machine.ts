@@ -6,7 +6,7 @@ import { errorText } from '../../lib/text/error-text.js'
 import { HostError, type Ownership } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
 import { pathWord, quoted, type ScriptOptions, type Shell } from '../files/shell.js'
-import { isInUse } from '../log-dir/broker-lock.js'
+import { isInUse, LOCK } from '../log-dir/broker-lock.js'
 import { HELD_META, HOLDING_LINE, HOLDING_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { posixCrc } from './checksums.js'
 import { ASIDE, type Hold, type Machine, SCRATCH, stagingName } from './machine.js'
@@ -22,28 +22,22 @@ const HAS_CKSUM = 'command -v cksum >/dev/null'
 
 const inFolder = (names: readonly string[]): string => names.map((name) => quoted(`./${name}`)).join(' ')
 /** Only with five digits does chmod clear the setgid bit of a directory. */
+export const modeWord = (mode: number): string => mode.toString(8).padStart(5, '0')
 const owned = (path: string, { uid, gid, mode }: Ownership, bits = 0o7777): string =>
-  `chown ${uid}:${gid} ${pathWord(path)} && chmod ${(mode & bits).toString(8).padStart(5, '0')} ${pathWord(path)}`
+  `chown ${uid}:${gid} ${pathWord(path)} && chmod ${modeWord(mode & bits)} ${pathWord(path)}`
 
-/** @returns its output. @throws its last line as the system's error if it fails */
-async function run(shell: Shell, script: string, options?: ScriptOptions): Promise<string> {
+/** @returns its output. @throws its last line as the system's error if it fails, with all of its `output` */
+export async function run(shell: Shell, script: string, options?: ScriptOptions): Promise<string> {
   // Without the first command, dash drops this redirection from a group that holds only a subshell.
   const { status, output } = await shell.run(`{ :; ${script}; } 2>&1`, { silenceMs: SILENCE_MS, ...options })
   const text = String(output).trim()
   if (status === 0) return text
-  throw Object.assign(new Error(text.split('\n').at(-1) || `a command ended with ${status}`), { code: 'EIO' })
-}
-
-export interface HostMachine extends Machine {
-  /** Fails where the target exists. Between two file systems, the source stays until its copy is whole and synced. */
-  move(from: string, to: string): Promise<void>
-  /** Writes a new file with the first bytes of another, compares the two, and syncs it. */
-  copyHead(from: string, to: string, bytes: number, owner: Ownership): Promise<void>
-  own(path: string, owner: Ownership): Promise<void>
+  const message = text.split(/[\n\0]/).at(-1) || `a command ended with ${status}`
+  throw Object.assign(new Error(message), { code: 'EIO', output })
 }
 
 /** The host of a broker. It needs only `sh`, and coreutils or busybox. */
-export function hostMachine(disks: Disks, broker: number): HostMachine {
+export function hostMachine(disks: Disks, broker: number): Machine {
   const read = (script: string, options?: ScriptOptions) => run(disks.shellOf(broker), script, options)
   const change = async (script: string) => void (await run(disks.writerOf(broker), script))
   return {
@@ -105,22 +99,6 @@ export function hostMachine(disks: Disks, broker: number): HostMachine {
     },
     link: (from, names, to) => change(`(cd ${pathWord(from)} && ln ${inFolder(names)} ${pathWord(to)})`),
     rename: (from, to) => change(`mv -f ${pathWord(from)} ${pathWord(to)}`),
-    move(from, to) {
-      const [source, target, partial] = [from, to, `${to}.partial`].map(pathWord)
-      const isFree = `[ ! -e ${target} ] && [ ! -L ${target} ] || ! echo ${target} exists`
-      const devices = [from, to].map((path) => `"$(stat -L -c %d ${pathWord(dirname(path))})"`)
-      const copy = `rm -rf ${partial} && cp -a ${source} ${partial} && sync -f ${partial} && mv ${partial} ${target}`
-      const across = `${copy} && sync -f ${target} && rm -rf ${source}`
-      return change(`{ ${isFree}; } && if [ ${devices.join(' = ')} ]; then mv ${source} ${target}; else ${across}; fi`)
-    },
-    copyHead(from, to, bytes, owner) {
-      const [head, file] = [`head -c ${bytes} ${pathWord(from)}`, pathWord(to)]
-      const isSame = `[ "$(${head} | md5sum)" = "$(md5sum <${file})" ] || ! echo ${file} does not read back as it was written`
-      // Retention goes by the time of the file where records have no timestamps.
-      const finish = `${owned(to, owner, 0o666)} && touch -r ${pathWord(from)} ${file} && sync ${file}`
-      return change(`(set -C && ${head} >${file}) && ${finish} && { ${isSame}; }`)
-    },
-    own: (path, owner) => change(owned(path, owner)),
     remove: (path) => change(`rm -rf ${pathWord(path)}`),
     sync: (folder) => change(`sync ${pathWord(folder)}`),
     exchange(current, staged) {
@@ -141,7 +119,8 @@ export function hostMachine(disks: Disks, broker: number): HostMachine {
  */
 async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): Promise<Hold> {
   const each = (script: string): string => `for d in ${dirs.map(pathWord).join(' ')}; do ${script} || return; done`
-  const [meta, held, draft] = [META_PROPERTIES, HELD_META, `${HELD_META}.new`].map((name) => `"$d/${name}"`)
+  const [meta, held, draft, lock] = [META_PROPERTIES, HELD_META, `${HELD_META}.new`, LOCK].map((name) => `"$d/${name}"`)
+  const started = `broker ${broker} was started meanwhile`
   const asides = `"$d"/${stagingName('*')}/${SCRATCH}/${ASIDE}/*-[0-9]*`
   const rollBack = `for a in ${asides}; do [ ! -e "$a" ] || [ -e "$d/\${a##*/}" ] || mv "$a" "$d" || return; done`
   const rivals = `for f in /proc/[0-9]*/fd/8; do [ $f = /proc/$$/fd/8 ] || [ ! $f -ef "$d" ] || echo $f; done`
@@ -150,7 +129,11 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
   const replace = `echo ${text} >${draft} && chmod 644 ${draft} && sync ${draft} && mv ${draft} ${meta} || rm -f ${draft}`
   const single = `isheld || [ ! -e ${held} ] || ! echo "$d has both ${META_PROPERTIES} and ${HELD_META}: keep one"`
   const functions = [
-    `isheld() { [ ! -e ${meta} ] || [ "$(head -n 1 ${meta} 2>/dev/null)" = ${quoted(HOLDING_LINE)} ]; }`,
+    `isheld() { h=; IFS= read -r h 2>/dev/null <${meta}; [ ! -e ${meta} ] || [ "$h" = ${quoted(HOLDING_LINE)} ]; }`,
+    `locker() { l=; while read -r x; do case $x in *":$inode "*) l=\${x#* };; esac; done 2>/dev/null </proc/locks; }`,
+    // Repeats the last `confirm` without a process or a round trip: the lock has not appeared, and has no new holder.
+    `samelock() { if [ -z "$inode" ]; then [ ! -e ${lock} ]; else locker; [ "\${l:-$holder}" = "$holder" ]; fi; }`,
+    `stillheld() { isheld && samelock || ! echo ${started}; }`,
     `rivals() { ${each(rivals)}; }`,
     `repair() { ${each(`${rollBack}; sync "$d"`)}; ${each(single)}; }`,
     `hold() { repair && ${each(`{ isheld || mv ${meta} ${held}; } && { ${replace}; } && sync "$d"`)}; }`,
@@ -180,8 +163,9 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
   return {
     async confirm(dir) {
       // A start script may write a meta.properties of its own.
-      const isHeld = (await shell.run(`d=${pathWord(dir)}; isheld`)).status === 0
-      if (!isHeld || (await isInUse(disks, dir))) throw new PartitionRefusal(`broker ${broker} was started meanwhile`)
+      const note = `d=${pathWord(dir)}; inode=$(stat -L -c %i ${lock}); locker; holder=$l`
+      const isHeld = (await shell.run(`${note}; isheld`)).status === 0
+      if (!isHeld || (await isInUse(disks, dir))) throw new PartitionRefusal(started)
     },
     release: () =>
       release().then(

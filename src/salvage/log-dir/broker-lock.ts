@@ -3,7 +3,7 @@ import type { Clock } from '../../lib/clock.js'
 import type { Files } from '../files/files.js'
 
 /** A running broker holds a lock on this file; a stopped one leaves the file (kafka.utils.FileLock). */
-const LOCK = '.lock'
+export const LOCK = '.lock'
 /** A broker is fenced early in its shutdown, and then flushes all its logs. ms */
 export const EXIT_MS = 120_000
 export const POLL_MS = 200

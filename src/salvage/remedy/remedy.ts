@@ -2,19 +2,21 @@ import { dirname, join, relative } from 'node:path'
 import { z } from 'zod'
 import { startFaultSchema } from '../../incident/start-faults.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
+import { addTo, chunks } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Held, isHeld, releaseHold, throughHold, withHold } from '../copy/held-dirs.js'
-import { type HostMachine, hostMachine } from '../copy/host-machine.js'
-import { writeText } from '../copy/owned-files.js'
+import { run } from '../copy/host-machine.js'
 import { type BrokerDirs, runningRefusal } from '../copy/request.js'
 import { HostError, readEnd, unusable } from '../files/files.js'
 import type { Disks } from '../files/hosts.js'
+import { BATCH, given, pathWord } from '../files/shell.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { readJournal, startJournal } from '../sealed-file.js'
 import { type Change, changeSchema, changeWords, draftOf } from './changes.js'
+import { isShared, ownerWords, scriptOf, WORK_FUNCTIONS, type Work } from './host-work.js'
 
 const JOURNAL = 'remedy.json'
 
@@ -92,26 +94,35 @@ export async function applyRemedy(
   const places = { dirs: Object.fromEntries(runs), realDirs: Object.fromEntries(dirs) }
   const journal: RemedyJournal = { format: 2, ...rest, ...places, changes: [...changes] }
   await startJournal(folder, JOURNAL, journal)
-  const unprepared = await eachChange(held, journal, changes.filter(isNewFile), async (change, path, machine) => {
-    const draft = draftOf(change.path, journal.name)
-    if (change.kind === 'write') await writeText({ disks, owner: change.owner }, draft, change.text)
-    if (change.kind === 'cut') await machine.copyHead(path, draft, change.bytes, change.owner)
-  })
-  const problem =
-    unprepared ??
-    (await eachChange(held, journal, changes, async (change, path, machine, index) => {
-      if (change.kind === 'aside') await moveOut(machine, path, asidePath(journal, change.path))
-      else if (change.kind === 'rename') await machine.move(path, change.to)
-      else if (change.kind === 'own') await machine.own(path, change.owner)
-      else if (isNewFile(change)) await machine.move(draftOf(change.path, journal.name), path)
-      onProgress(index + 1)
-    }))
-  if (unprepared !== null) await removeDrafts(disks, journal)
-  return problem
+  const unprepared = await writeDrafts(held, journal)
+  if (unprepared !== null) return removeDrafts(disks, journal).then(() => unprepared)
+  const workOf = (change: Change, path: string): Work => {
+    if (change.kind === 'aside') return ['out', [path, asidePath(journal, change.path)]]
+    if (change.kind === 'rename') return ['move', [path, change.to]]
+    if (change.kind === 'own') return ['own', [path], ownerWords(change.owner)]
+    return isNewFile(change) ? ['move', [draftOf(change.path, journal.name), path]] : [':', []]
+  }
+  return eachChange(held, journal, changes, workOf, onProgress)
 }
 
-function isNewFile({ kind }: Change): boolean {
-  return kind === 'write' || kind === 'cut'
+/** Writes each new file under another name, gives it its owner, syncs it and reads it back. */
+async function writeDrafts(held: Held, journal: RemedyJournal): Promise<string | null> {
+  const files = journal.changes.filter(isNewFile)
+  const draft = ({ path }: Change): string => draftOf(path, journal.name)
+  const write = (file: NewFile, path: string): Work =>
+    file.kind === 'write' ? ['draft', [draft(file)], file.text] : ['copyhead', [path, draft(file)], String(file.bytes)]
+  const seal = (file: NewFile): Work => ['seal', [draft(file)], ownerWords(file.owner, 0o666)]
+  const problem = (await eachChange(held, journal, files, write)) ?? (await eachChange(held, journal, files, seal))
+  if (problem !== null) return problem
+  const areWhole = files.map((file) => file.kind === 'cut' || hasText(held.disks, draft(file), file.text))
+  const bad = files[(await Promise.all(areWhole)).indexOf(false)]
+  return bad === undefined ? null : failureText(bad, 'it does not read back as it was written: check that disk')
+}
+
+type NewFile = Extract<Change, { kind: 'write' | 'cut' }>
+
+function isNewFile(change: Change): change is NewFile {
+  return change.kind === 'write' || change.kind === 'cut'
 }
 
 async function draftsLeft(disks: Disks, { changes, name }: RemedyJournal): Promise<string[]> {
@@ -121,35 +132,59 @@ async function draftsLeft(disks: Disks, { changes, name }: RemedyJournal): Promi
 }
 
 async function removeDrafts(disks: Disks, journal: RemedyJournal): Promise<void> {
-  for (const path of await draftsLeft(disks, journal)) await hostMachine(disks, journal.broker).remove(path)
+  const batches = [...chunks((await draftsLeft(disks, journal)).map(pathOnHost), BATCH)]
+  await Promise.all(batches.map((paths) => run(disks.writerOf(journal.broker), `${given(paths)}; rm -f "$@"`)))
 }
 
 async function exists(disks: Disks, path: string): Promise<boolean> {
   return (await disks.stat(path).catch(unusable)) !== null
 }
 
-async function moveOut(machine: HostMachine, path: string, to: string): Promise<void> {
-  await machine.makeDir(dirname(to), null)
-  await machine.move(path, to)
+async function hasText(disks: Disks, path: string, text: string): Promise<boolean> {
+  return String(await readEnd(disks, path).catch(unusable)) === text
 }
 
-/** `make` gets the path that the file has during the hold. */
-async function eachChange(
+function failureText(change: Change, cause: string): string {
+  return `Could not ${changeWords(change).slice(0, 2).join(' ')}: ${cause}`
+}
+
+/**
+ * Changes that follow each other in one directory are sent at once, after one confirmation of its hold. The host repeats
+ * that before each file, and runs no script after one that has failed. `workOf` gets the path during the hold.
+ */
+async function eachChange<One extends Change>(
   { disks, confirm }: Held,
   journal: RemedyJournal,
-  changes: readonly Change[],
-  make: (change: Change, path: string, machine: HostMachine, index: number) => Promise<void>,
+  changes: readonly One[],
+  workOf: (change: One, path: string) => Work,
+  onProgress: (done: number) => void = () => {},
 ): Promise<string | null> {
-  for (const [index, change] of changes.entries()) {
+  const groups = new Map<string, { change: One; dir: string; work: Work }[]>()
+  let [turn, last, done] = [0, '', 0]
+  for (const change of changes) {
     const dir = dirOf(journal, change.path)
-    const path = change.path === join(dir, META_PROPERTIES) ? join(dir, HELD_META) : change.path
+    const work = workOf(change, change.path === join(dir, META_PROPERTIES) ? join(dir, HELD_META) : change.path)
+    // A log directory that returns as a whole brings its lock, and has to be confirmed anew.
+    const place = isShared(work) ? '' : `${dir} ${change.path === dir}`
+    if (place !== last) [turn, last] = [turn + 1, place]
+    addTo(groups, `${turn} ${isShared(work) && work[2]} ${dir}`, { change, dir, work })
+  }
+  for (const group of groups.values()) {
+    const [dir, before] = [group[0]?.dir ?? '', done]
+    const send = async (batch: readonly { work: Work }[], index: number): Promise<void> => {
+      const script = `going=false; d=${pathWord(dir)}; ${scriptOf(batch.map(({ work }) => work))} && going=true`
+      await run(disks.writerOf(journal.broker), `${index === 0 ? WORK_FUNCTIONS : '$going'} && { ${script}; }`)
+      done += batch.length
+      onProgress(done)
+    }
     try {
-      // A chown does a running broker no harm, and there may be one for each file.
-      if (change.kind !== 'own') await confirm(dir)
-      await make(change, path, hostMachine(disks, journal.broker), index)
+      await confirm(dir)
+      await Promise.all([...chunks(group, BATCH)].map(send))
     } catch (error) {
-      if (error instanceof HostError) throw error
-      return `Could not ${changeWords(change).slice(0, 2).join(' ')}: ${errorText(error)}`
+      const made = error instanceof Error && 'output' in error ? String(error.output).split('\0').length - 1 : 0
+      const failed = group[done - before + made] ?? group.at(-1)
+      if (error instanceof HostError || failed === undefined) throw error
+      return failureText(failed.change, errorText(error))
     }
   }
   return null
@@ -185,7 +220,7 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
     const { path } = change
     if (change.kind === 'aside') return isMovedOut(path)
     if (change.kind === 'rename') return !(await exists(disks, path)) && exists(disks, change.to)
-    if (change.kind === 'write') return String(await readEnd(disks, path).catch(unusable)) === change.text
+    if (change.kind === 'write') return hasText(disks, path, change.text)
     if (change.kind === 'cut') return (await isMovedOut(path)) && exists(disks, path)
     if (change.kind === 'release') return false
     // A file that was moved since gets its owner back after its return.
@@ -203,13 +238,11 @@ export async function isInterrupted(disks: Disks, journal: RemedyJournal): Promi
 
 /** Undoes what `changesToUndo` gives now. A file that the remedy wrote is moved out. @returns as `applyRemedy` does */
 export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<string | null> {
-  const undo = async (change: Change, path: string, machine: HostMachine): Promise<void> => {
-    if (change.kind === 'own') return machine.own(path, change.before)
-    if (change.kind === 'rename') return machine.move(change.to, path)
-    // A move between file systems that was cut leaves the file in both places, and a later start may write an index.
-    const isInTheWay = isNewFile(change) || (await disks.stat(path).catch(unusable))?.kind === 'file'
-    if (isInTheWay) await moveOut(machine, path, asidePath(journal, change.path, 'written'))
-    if (change.kind === 'aside') await machine.move(asidePath(journal, change.path), path)
+  const undo = (change: Change, path: string): Work => {
+    if (change.kind === 'own') return ['own', [path], ownerWords(change.before)]
+    if (change.kind === 'rename') return ['move', [change.to, path]]
+    const written = asidePath(journal, change.path, 'written')
+    return isNewFile(change) ? ['out', [path, written]] : ['back', [asidePath(journal, change.path), path, written]]
   }
   const target = async (): Promise<BrokerDirs> => {
     const dirs = Object.keys(journal.dirs)
