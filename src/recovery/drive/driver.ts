@@ -15,13 +15,14 @@ import type { Disks } from '../../salvage/files/hosts.js'
 import { forecastOf, isOnHost, isPlayable, phraseOf, phraseOfPath, previewingPath } from './ceremony.js'
 import { declare } from './declare.js'
 import { awaitedCommand, type HostAccess, hostCommandOf, runHostStep } from './host-command.js'
+import { type EarlyLooks, isLook, lookAhead } from './look.js'
 import type { StepOutcome } from './operator.js'
 import { type HostCommand, type Operator, type Preview, type Question, untilStopped } from './operator.js'
 import { isLocal, performStep, skipStep, writesToCluster } from './perform.js'
 import { previewOfCopy } from './perform-copy.js'
 import { previewOfReplay } from './perform-produce.js'
 import { planRemedy } from './perform-remedy.js'
-import { type DrivePorts, disksOf, type Local } from './performing.js'
+import { type DrivePorts, disksOf, type Local, type LocalPerformer } from './performing.js'
 import { type StartState, StartWatch } from './start-watch.js'
 import { type DeclarePorts, questionOf, statementOf } from './statement.js'
 
@@ -69,6 +70,7 @@ export class Driver<R extends Read> {
   readonly #awaited = new Set<string>()
   /** By the id of a start: what its broker's host shows, and the last note about it. */
   readonly #watches = new Map<string, { readonly watch: StartWatch; said: string }>()
+  readonly #looks: EarlyLooks = new Map()
   #isAuto = false
   /** The dry run that the operator confirmed last, and the profile's commands that it showed. */
   #approved: { readonly approval: Approval; readonly commands: readonly HostCommand[] } | null = null
@@ -157,7 +159,7 @@ export class Driver<R extends Read> {
     this.#announce(step, assessment)
     if (action.kind === 'declare') return this.#ask(step, [], reading)
     if (isFetch(action)) return this.#onHost(step, reading)
-    if (step.args !== null) return this.#perform(step, reading)
+    if (step.args !== null) return this.#perform(step, reading, isNamed)
     const hasExited =
       step.kind === 'restoreQuorum' &&
       this.performed.some((done) => done.step.id !== step.id && watchKey(done.step) === watchKey(step))
@@ -224,6 +226,8 @@ export class Driver<R extends Read> {
   }
 
   #announce(step: Step, assessment: Assessment): void {
+    // Any other step may change a disk, or take long.
+    if (!isLook(step)) this.#looks.clear()
     const last = this.#shown?.step
     if (last?.id === step.id) return
     const wasAwaited = last !== undefined && this.#awaited.delete(last.id)
@@ -399,7 +403,7 @@ export class Driver<R extends Read> {
     return 'next'
   }
 
-  async #perform(shown: Step, first: R): Promise<Turn> {
+  async #perform(shown: Step, first: R, isNamed: boolean): Promise<Turn> {
     const { operator, session } = this
     const preview = await this.preview(shown, first)
     const { replay } = preview
@@ -419,18 +423,20 @@ export class Driver<R extends Read> {
       throw reading.error ?? new RefusedError('step', 'No broker answers, and nothing was sent.')
     }
     operator.progress({ type: 'performing', step })
-    const outcome = await performStep(reading.assessment, step, {
+    const performer: LocalPerformer = {
       ...ports,
       previewed: replay,
       remedy: preview.remedy,
       stop: operator.stop,
       onEvent: (event) => operator.progress(event),
-    })
+    }
+    const looked = isNamed ? undefined : lookAhead(this.#looks, reading.assessment, step, performer)
+    const outcome = await performStep(reading.assessment, step, { ...performer, looked })
     this.performed.push({ step, outcome })
     operator.progress({ type: 'performed', outcome })
     operator.stop.throwIfAborted()
     // The questions take over from a look that has failed.
-    if (outcome.isDone || (step.action.kind === 'inspect' && step.action.look !== undefined)) return 'next'
+    if (outcome.isDone || isLook(step)) return 'next'
     if (step.kind === 'fix' && !operator.deliberates) return 'byHand'
     // A partition that changed meanwhile is no failure, and the next reading shows it. A second time it is one.
     this.#shown = null

@@ -1,4 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import type { Step } from '../../assessment/steps/step.js'
 import type { Declaration } from '../../incident/detectors/declarations.js'
 import { LEAST_EPOCH } from '../../incident/detectors/led-to-read.js'
 import { disksIn } from '../../incident/disks.js'
@@ -29,6 +30,29 @@ import { readLastStart } from './read-last-start.js'
 /** A look, with the faults that it found. */
 export interface Looked extends StepOutcome {
   readonly faults: readonly StartFault[]
+}
+
+/** By the id of their step. They are recorded only in its turn. */
+export type EarlyLooks = Map<string, NonNullable<LocalPerformer['looked']>>
+
+/** Each look holds the ends of many logs in memory. */
+const HOSTS_AT_ONCE = 8
+
+export function isLook({ action }: Step): boolean {
+  return action.kind === 'inspect' && action.look !== undefined
+}
+
+/** Begins the looks at the other stopped brokers that are as due as this one. @returns its own, if that has begun */
+export function lookAhead(early: EarlyLooks, assessment: Assessment, step: Step, performer: LocalPerformer) {
+  const own = early.get(step.id)
+  early.delete(step.id)
+  for (const { id, state, action } of isLook(step) ? assessment.steps : []) {
+    if (id === step.id || state !== step.state || early.has(id) || early.size + 1 >= HOSTS_AT_ONCE) continue
+    if (action.kind !== 'inspect' || action.look?.logDir !== null) continue
+    const begun = look(assessment, action.broker, null, performer).catch(() => null)
+    early.set(id, begun)
+  }
+  return own
 }
 
 /**

@@ -95,7 +95,7 @@ async function run(assessment: Assessment, step: Step, local: LocalPerformer): P
   const job = { assessment, step }
   if (action.kind === 'giveUp') return giveUp(action.broker, local.clock.now())
   if (action.kind === 'inspect' && action.look !== undefined)
-    return look(assessment, action.broker, action.look.logDir, local)
+    return (await local.looked) ?? look(assessment, action.broker, action.look.logDir, local)
   if (action.kind === 'remedy') return remedy({ ...job, action }, local)
   if (action.kind === 'fix') return checkFix({ ...job, action }, local)
   if (action.kind === 'inspect') return inspect({ ...job, action }, local)

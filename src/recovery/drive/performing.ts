@@ -9,7 +9,7 @@ import { type Disks, type Hosts, localDisks } from '../../salvage/files/hosts.js
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ClusterToProduce } from '../../salvage/produce/target.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
-import type { DriveEvent, RemedyPlan } from './operator.js'
+import type { DriveEvent, RemedyPlan, StepOutcome } from './operator.js'
 
 /** The cluster and this machine, as steps and elections use them. */
 export interface DrivePorts extends IncidentStores {
@@ -53,6 +53,8 @@ export interface Performer extends DrivePorts {
   readonly previewed?: ProducePlan | undefined
   /** What the operator was shown of a remedy: nothing else is changed. */
   readonly remedy?: RemedyPlan | undefined
+  /** The result of a look that has begun before its turn. Null: it has to be repeated. */
+  readonly looked?: Promise<StepOutcome | null> | undefined
   readonly stop: AbortSignal
   readonly onEvent: (event: DriveEvent) => void
 }
