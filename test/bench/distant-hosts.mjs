@@ -1,5 +1,6 @@
 // Looks, remedies and their undo on hosts with a round trip of 50 ms, through the command line (npm run build first). Each stopped broker was killed
 // with 5,000 partitions, whose indexes are still padded. Arguments choose among the cases. The chown and the count of processes need root.
+// BENCH_PARTITIONS sets another size, and BENCH_PROGRAM names the bin/kafka-recovery.js of another build.
 import { execFile, execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { loadavg, tmpdir } from 'node:os'
