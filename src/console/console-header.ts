@@ -1,4 +1,5 @@
 import type { Alarm } from '../incident/detectors/alarm.js'
+import { isBlackout } from '../kafka/cluster/snapshot.js'
 import { viewIsOld } from '../kafka/replication/reachability.js'
 import { count, counted } from '../lib/text/wording.js'
 import { clockText } from '../views/layout/amounts.js'
@@ -39,7 +40,7 @@ export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: 
     missing: missingBrokers(current?.brokers ?? [])
       .map(({ state, ids }) => `${state} ${ids.join(' ')}`)
       .join(', '),
-    online: current && { led: countsOf(current).led, total: countsOf(current).partitions },
+    online: current && { led: isBlackout(current) ? 0 : countsOf(current).led, total: countsOf(current).partitions },
     read: snapshot && {
       ageMs,
       stale: failure !== null || ageMs > STALE_AFTER * watched.refreshMs + 1000,

@@ -53,7 +53,8 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
   const found = new Set(whole.map(partitionName))
   const isAllRead =
     !isPartial &&
-    whole.length === logs.length &&
+    // Damage leaves the loss of its own partition unknown, which that partition's account says.
+    logs.every(({ state }) => found.has(partitionName(state))) &&
     isUntruncated(progress, broker) &&
     !declaredBrokers(incident.remembered.declarations).emptied.has(broker) &&
     progress.partitions.every(

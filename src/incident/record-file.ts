@@ -172,6 +172,7 @@ const progressFields = {
   silent: z.array(z.object({ broker: z.int(), since: date })),
   settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
   isUncleanOffByDefault: flag,
+  isBlackout: flag,
   voters: z.array(voter).exactOptional(),
   holds: z.array(hold).exactOptional(),
   looks: z.array(look).exactOptional(),

@@ -47,6 +47,8 @@ export interface Progress {
   readonly settings: readonly { readonly topic: string; readonly before: boolean | null }[]
   /** An offline partition had a live replica, which shows that the controllers' own default allows no unclean election. */
   readonly isUncleanOffByDefault?: true
+  /** No broker has answered since the cluster was read on its hosts, so the record alone cannot order the starts. */
+  readonly isBlackout?: true
   /** The voters of the controller quorum. Absent: unknown, or ZooKeeper mode. */
   readonly voters?: readonly Voter[]
   /** The protective stops that were advised. Absent: none. */

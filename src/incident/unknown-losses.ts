@@ -128,7 +128,11 @@ export function isUnwritten(
   { disks, wasEmptied, isOriginal, hasHistory, isInLostDir, hasTruncated }: Knowledge,
 ): boolean {
   if (held.length > 0 || hasRecords(evidence === undefined ? [] : [evidence])) return false
-  const log = leadingLog(state, evidence, logs)
+  const onDiskOf = (id: number): ReplicaLog | undefined =>
+    logs.find(({ log, source }) => log.broker === id && source === 'disk')?.log
+  // After a blackout no last leader is known yet, and any replica in sync has all that was committed.
+  const inSync = state.leader === null && state.isr.length > 1 ? state.isr.flatMap((id) => onDiskOf(id) ?? []) : []
+  const log = leadingLog(state, evidence, logs) ?? inSync.find((one) => isOriginal(one, state)) ?? null
   if (log === null || log.logEndOffset > 0) return false
   const isOnDisk = readLog(log.broker, evidence) === null
   // An inspection comes before the declaration that vouches for its disk, and is in doubt until then.
@@ -145,7 +149,7 @@ export function isUnwritten(
   }
   // A running broker may have refilled its directory, so a replica that is away and may hold records keeps the doubt.
   const isSettled = (id: number): boolean =>
-    readLog(id, evidence) !== null || disks(id).fateOf(state, undefined) === 'lost'
+    readLog(id, evidence) !== null || onDiskOf(id) !== undefined || disks(id).fateOf(state, undefined) === 'lost'
   return state.replicas.every(isSettled) && !isPassed(log, state, evidence) && hasHistory(log, state)
 }
 

@@ -175,20 +175,17 @@ export function* observing(incident: Incident, { view, servers, at }: EventOf<'o
   const withBrokers = withoutOutdatedReads(before, observeBrokers(before, view, at), view, at)
   if (!view.isLive && view.snapshot.nodes === undefined) return withBrokers
   const { remembered, progress } = view.isLive ? yield* observingPartitions(withBrokers, view) : withBrokers
+  const { isBlackout: _, ...known } = progress
+  const { nodes, brokers, partitions } = view.snapshot
+  const isAllDown = nodes !== undefined && brokers.every(({ state }) => state !== 'up')
   const addresses = progress.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
-  const offline = view.snapshot.partitions.filter(({ leader }) => leader === null).length
-  const first = {
-    at,
-    text:
-      view.snapshot.brokers.every(({ state }) => state === 'down') && view.snapshot.nodes !== undefined
-        ? 'Every broker is down.'
-        : `Partitions offline: ${offline} of ${view.snapshot.partitions.length}.`,
-    step: null,
-  }
+  const offline = isAllDown ? partitions.length : partitions.filter(({ leader }) => leader === null).length
+  const first = { at, text: `Partitions offline: ${offline} of ${partitions.length}.`, step: null }
   return {
     remembered,
     progress: {
-      ...progress,
+      ...known,
+      ...(isAllDown && nodes.length > 1 && { isBlackout: true }),
       servers: [...new Set([...progress.servers, ...servers, ...addresses])].sort(),
       timeline: progress.servers.length === 0 ? [first, ...progress.timeline] : progress.timeline,
       ...(showsUncleanOff(view) ? { isUncleanOffByDefault: true } : {}),

@@ -176,7 +176,11 @@ function unknownTexts(totals: IncidentTotals): string[] {
   const unread = `what ${brokerList(unreadBrokers)} held before the outage was never read; after an earlier unclean election or a lost log end, the leaders may lack some of it`
   return [
     ...mayHaveLost(({ lostOn = [] }) => lostOn, ' when % lost its disk', ' when % lost their disks'),
-    ...mayHaveLost(unreadOn, ': the log on % was not read', ': the logs on % were not read'),
+    ...mayHaveLost(
+      unreadOn,
+      ': the log on % was not read, or is damaged',
+      ': the logs on % were not read, or are damaged',
+    ),
     ...(lostEntirely.length === 0 ? [] : [`nothing shows how many records ${partitionsText(lostEntirely)} held`]),
     ...(unreadBrokers.length === 0 ? [] : [`${unread}, even acknowledged records`]),
   ]

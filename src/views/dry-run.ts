@@ -219,6 +219,7 @@ const NOUNS: Readonly<Record<string, readonly [one: string, many: string]>> = {
   elect: ['election', 'elections'],
   start: ['start', 'starts'],
   stop: ['stop', 'stops'],
+  restoreQuorum: ['start of a voter', 'starts of voters'],
   copy: ['copy', 'copies'],
 }
 

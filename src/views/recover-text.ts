@@ -86,8 +86,12 @@ export function stoppedLines(step: Step, stop: Stop, assessment: Assessment, rer
         ...again,
         ...skipping,
       ]
-    case 'failed':
-      return [...say('Stopped: this step has failed. Fix the cause, then run:'), ...again, ...skipping]
+    case 'failed': {
+      // No look reports a disk that is declared emptied, so only this says that it has to be formatted.
+      const hasNewDisk = step.action.kind === 'start' && step.action.changed.some(({ disks }) => disks !== 'intact')
+      const advice = hasNewDisk ? ` ${hostAdvice(step, assessment)}` : ''
+      return [...say(`Stopped: this step has failed.${advice} Fix the cause, then run:`), ...again, ...skipping]
+    }
     case 'decision':
       // --step, so that these codes acknowledge nothing in a later step that no one has seen.
       return [

@@ -5,7 +5,12 @@ import { partitionsText } from '../assessment/steps/text.js'
 import { alarmSubject } from '../incident/detectors/alarm.js'
 import { declaredBrokers } from '../incident/detectors/declarations.js'
 import { replacedDisks, replacedWhen } from '../incident/detectors/replaced-disks.js'
-import { type ClusterSnapshot, fromControllersText, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  fromControllersText,
+  isBlackout,
+  type TopicPartition,
+} from '../kafka/cluster/snapshot.js'
 import { unservedText } from '../kafka/replication/reachability.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
@@ -136,8 +141,7 @@ export function factLines(status: ClusterStatus, { incident, steps }: Assessment
   ]
   const stuck = offline.filter(({ topic }) => topic === '__consumer_offsets').length
   const isAlarmShown = alarms.length === 0 || steps.some(({ isUrgent }) => isUrgent)
-  // Until a quorum fences them, the metadata on the disks names dead leaders.
-  const isAllDown = snapshot.nodes !== undefined && snapshot.brokers.every(({ state }) => state === 'down')
+  const isAllDown = isBlackout(snapshot)
   const rows = [
     ['Partitions', isAllDown ? (total === 0 ? 'not known' : `all ${count(total)} OFFLINE`) : partitions.join('; ')],
     ['Brokers', [...brokers, ...(snapshot.controller === 'none' ? ['NO CONTROLLER'] : [])].join('; ')],

@@ -7,6 +7,7 @@ import {
   type ClusterSnapshot,
   controllerRole,
   fromControllersText,
+  isBlackout,
   partitionName,
 } from '../kafka/cluster/snapshot.js'
 import { unservedText } from '../kafka/replication/reachability.js'
@@ -92,6 +93,7 @@ function brokerLines(snapshot: ClusterSnapshot, width: number | null): TextLine[
 
 /** The rows of the console's Partitions, with the roles in which the controller looks for a leader. */
 function offlineLines({ offline, snapshot }: ClusterStatus, assessment: Assessment, width: number | null): TextLine[] {
+  if (offline.length === 0 && isBlackout(snapshot)) return ['offline partitions: all, since no broker runs']
   if (offline.length === 0) return [`offline partitions: none of ${count(snapshot.partitions.length)}`]
   const { view, verdicts, choices } = assessment
   const rows = offline.map((state): OfflineRow => {
@@ -206,7 +208,7 @@ function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: n
   const away = snapshot.brokers.filter(({ state }) => state !== 'up').length
   const some = (number: number, what: string): string[] => (number === 0 ? [] : [`${count(number)} ${what}`])
   const parts = [
-    `${times(offline.length, 'partition')} OFFLINE`,
+    `${times((isBlackout(snapshot) ? snapshot.partitions : offline).length, 'partition')} OFFLINE`,
     ...some(unserved.length, 'whose leader cannot serve'),
     ...some(ledByUnreachable.length, 'whose leader does not answer'),
     ...some(notOnListener.length, 'led on another listener'),

@@ -119,11 +119,21 @@ export function hostAdvice(
     const isKept = action.changed.every(({ disks }) => disks === 'intact')
     const first = isKept ? 'Repair the failed disk first, and keep its data.' : 'Replace the failed disk first.'
     const otherwise = action.changed.length === 0 && action.faults === undefined ? 'Leave its disks as they are.' : ''
-    return `${accept.includes('repairDisk') ? first : otherwise} ${where}`.trim()
+    const format = isKept ? '' : formatAdvice(action.broker, view, incident)
+    return [accept.includes('repairDisk') ? first : otherwise, format, where].filter(Boolean).join(' ')
   }
   const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it (docs/recipes.md).'
   const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''
   return `${where} ${hold}${pause}${action.cause === 'repair' || action.cause === 'copy' ? '' : ' Start no other broker.'}`.trim()
+}
+
+/** Kafka exits on a directory that is not formatted. A dynamic quorum knows each voter by the id of its old directory. */
+function formatAdvice(broker: number, { snapshot }: Assessment['view'], { progress }: Assessment['incident']): string {
+  if (progress.voters === undefined) return ''
+  const format = `Unless its start script does, format a new disk first: "kafka-storage format --ignore-formatted --cluster-id ${snapshot.clusterId} --config FILE".`
+  const dynamic =
+    ' If the quorum is dynamic and the metadata directory is new, add --no-initial-controllers; the node then votes only after remove-controller and add-controller of kafka-metadata-quorum.'
+  return progress.voters.some(({ id }) => id === broker) ? format + dynamic : format
 }
 
 /** How to keep the node's vote, and to keep its supervisor from undoing a stop. */

@@ -112,7 +112,8 @@ export class ModelHosts extends Hosts {
         serverLog: null,
         logCommand: null,
       }),
-      settingsOf: async () => ({ file: null, values: new Map(), overridden: [] }),
+      settingsOf: async () => ({ file: null, values: new Map(), overridden: [], isControllerOnly: false }),
+      processOf: async (broker) => (world.broker(broker).isUp ? 'serving' : 'stopped'),
       shellOf,
       writerOf: shellOf,
     }

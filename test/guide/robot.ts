@@ -289,7 +289,6 @@ class Robot {
       }
     }
     if (world.hasFault(broker)) throw new Stuck('starts a broker with a fault', step.title)
-    world.fenceAllBut(broker)
     await world.play({ brokerUp: broker })
   }
 }

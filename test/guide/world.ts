@@ -178,11 +178,12 @@ export class World {
   }
 
   /** Before Kafka 4.0, the first broker to register after a blackout is left alone in each ISR that it was in. */
-  fenceAllBut(broker: number): void {
-    for (const { topic, partition, isr } of this.unfencedImage?.partitions ?? []) {
+  #fenceAllBut(broker: number): void {
+    const unfenced = this.unfencedImage?.fencesUnasked === false ? this.unfencedImage.partitions : []
+    for (const { topic, partition, isr } of unfenced) {
       const one = this.cluster.partition(topic, partition)!
       const { current } = one.registration
-      const registration = { ...current, isr: [broker], partitionEpoch: current.partitionEpoch + 1 }
+      const registration = { ...current, isr: [broker] }
       if (isr.includes(broker)) this.cluster.register(one, registration)
     }
     this.unfencedImage = null
@@ -318,7 +319,8 @@ export class World {
   }
 
   async #apply(event: ScenarioEvent): Promise<void> {
-    const { replaceLogDir } = event
+    const { replaceLogDir, brokerUp } = event
+    if (typeof brokerUp === 'number') this.#fenceAllBut(brokerUp)
     for (const disk of replaceLogDir === undefined ? [] : this.disksOf(replaceLogDir.broker, replaceLogDir.path)) {
       disk.ruin = null
       disk.frozen = null

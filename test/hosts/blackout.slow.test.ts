@@ -18,7 +18,7 @@ async function blackout() {
   const next = async () => {
     const { exit, stdout } = await night.run('recover', '--yes', '--json')
     expect(exit).toBe(3)
-    return JSON.parse(stdout).steps.find(({ state }) => state === 'ready')
+    return JSON.parse(stdout).steps.find(({ state }: { state: string }) => state === 'ready')
   }
   const loseMetadata = (...nodes: number[]) => {
     for (const node of nodes) rmSync(metadataOf(node), { recursive: true })
@@ -42,7 +42,10 @@ test('status shows the metadata logs side by side, and exits with 3', async () =
   const { exit, stdout } = await run('status')
   expect([exit, stdout]).toEqual([3, expect.stringMatching(/1 .*best.*\n.*2 .*EMPTY.*\n.*3 .*DAMAGED/)])
   const { nodes, error } = JSON.parse((await run('status', '--json')).stdout)
-  expect([error.exit, nodes.map(({ metadataLog }) => metadataLog?.best)]).toEqual([3, [true, undefined, false]])
+  expect([error.exit, nodes.map(({ metadataLog }: { metadataLog?: { best: boolean } }) => metadataLog?.best)]).toEqual([
+    3,
+    [true, undefined, false],
+  ])
 })
 
 test('one bootstrap address leads to the other nodes, and gives inspect its host', async () => {
@@ -57,6 +60,12 @@ test('without host access, the error says what to add or to run', async () => {
   await expect(runInProcess(['kafka-recovery', 'recover', ...server.slice(0, 2)])).rejects.toThrow(
     /no broker could be reached.*--host-prefix.*inspect/,
   )
+})
+
+test('a later command without host access does not order the starts from the record', async () => {
+  const { server, next } = await blackout()
+  await next()
+  await expect(runInProcess(['kafka-recovery', 'recover', ...server.slice(0, 2)])).rejects.toThrow('--host-prefix')
 })
 
 test('the voter with the best log starts first, whatever its id', async () => {

@@ -38,7 +38,11 @@ test('a controller only has no setting of a broker, and gets its file back byte 
   fc.assert(
     fc.property(files, (text) => {
       const values = valuesOf(text)
-      const changed = asControllerOnly(text, { values }, 'broker-1:/m\u00e9ta data')
+      const changed = asControllerOnly(
+        text,
+        { values, file: null, overridden: [], isControllerOnly: false },
+        'broker-1:/m\u00e9ta data',
+      )
       const expected = new Map(values)
       for (const key of ['advertised.listeners', 'early.start.listeners']) expected.delete(key)
       expected

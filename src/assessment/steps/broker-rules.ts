@@ -70,6 +70,7 @@ export function startBroker(world: World): Draft | readonly Draft[] | null {
     const host = world.hosts.get(id)
     if (host === undefined || path.awaitCopy.has(id)) continue
     if (place > 0 && isCheaper(path.best.cost, path.starting(id).cost, 'remote')) continue
+    if (place > 0 && path.truncatingFirst.has(id) && !path.truncatingFirst.has(path.best.brokers[0] ?? id)) continue
     const blockers = blockersOf(host.state === 'up' ? afterStop(world, id) : world, id)
     if (blockers.length > 0) {
       if (blockers.every(({ code }) => ABOUT_RECORDS.has(code)))

@@ -1,9 +1,10 @@
+import { brokersToFence } from '../../kafka/cluster/nodes.js'
 import { addTo, countUp } from '../../lib/groups.js'
 import { copyOffers } from './copy-offers.js'
 import { type Cost, FREE, isCheaper, plus } from './cost.js'
 import { findingsOf, indexOf } from './findings.js'
 import { type Outlook, outlookOf } from './outlook.js'
-import type { Partition } from './partition.js'
+import { lacks, type Partition, replicaOn } from './partition.js'
 import type { Host, World } from './world.js'
 
 /** Running brokers with a failed directory, unless the operator has put their repair off. */
@@ -36,6 +37,11 @@ export class Path {
   /** The brokers that must not start before a copy is made or declined, since a leader would end that chance. */
   readonly awaitCopy: ReadonlySet<number>
   readonly best: StartOrder
+  /**
+   * The brokers that would lead with a shorter log as the first start after a blackout. Any other start makes the
+   * controllers fence them, which leaves the choice of those leaders open. The costs of the orders do not show that.
+   */
+  readonly truncatingFirst = new Set<number>()
   readonly #outlooks = new Map<Outlook, number>()
   readonly #orders = new Map<Outlook, readonly number[]>()
   readonly #starting = new Map<number, StartOrder>()
@@ -45,15 +51,30 @@ export class Path {
     this.awaitCopy = new Set([...offered].flatMap(({ state }) => state.replicas))
     this.partitions = indexOf(world).offline.filter((partition) => !offered.has(partition))
     const leads = new Map<number, number>()
+    const isFirstStart =
+      brokersToFence(world.view.snapshot.nodes).length > 0 &&
+      [...world.hosts.values()].every(({ state }) => state !== 'up')
+    const harms = this.truncatingFirst
     for (const partition of this.partitions) {
       countUp(this.#outlooks, outlookOf(world, partition))
-      for (const { broker, leaders } of findingsOf(partition).starts) if (leaders.length > 0) countUp(leads, broker)
+      for (const { broker, leaders } of findingsOf(partition).starts) {
+        if (leaders.length === 0) continue
+        countUp(leads, broker)
+        const log = isFirstStart ? replicaOn(partition.replicas, broker)?.log : null
+        if (log != null && partition.replicas.some((other) => lacks(log, other))) harms.add(broker)
+      }
     }
     // Where the costs are equal: brokers that are down before repairs, intact ones first, then the most useful one.
     const lateness = ({ id, state, disks }: Host): number =>
       this.awaitCopy.has(id) ? 3 : state === 'up' ? 2 : Number(disks.pending.some((fact) => fact.disks !== 'intact'))
     const brokers = [...missingHosts(world).filter(({ disks }) => disks.returns), ...brokersToRepair(world)]
-      .sort((a, b) => lateness(a) - lateness(b) || (leads.get(b.id) ?? 0) - (leads.get(a.id) ?? 0) || a.id - b.id)
+      .sort(
+        (a, b) =>
+          lateness(a) - lateness(b) ||
+          Number(harms.has(a.id)) - Number(harms.has(b.id)) ||
+          (leads.get(b.id) ?? 0) - (leads.get(a.id) ?? 0) ||
+          a.id - b.id,
+      )
       .map(({ id }) => id)
     this.best = cheapestOrder(this.#outlooks, brokers, (outlook, order) => outlook.least(order))
   }

@@ -34,6 +34,7 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): Phase {
   // A stop for a repair protects no partition, and one for a copy has an id of its own.
   if (kind === 'stop' && (partitions.length === 0 || id.startsWith('stopForCopy'))) return 'restore'
   if (kind === 'wait' && id.startsWith(`wait-${broker}`)) return 'ask'
+  if (id.startsWith('wait-fenced')) return 'contain'
   const phases: Readonly<Record<string, Phase>> = PHASE_OF_KIND
   return phases[kind] ?? 'restore'
 }

@@ -206,7 +206,7 @@ function withNodeWords(action: ActionOf<'stop' | 'start'>, { title, reason }: Wo
 }
 
 export const CONTROLLER_ONLY =
-  'For a controller only, set process.roles=controller and keep only the controller listener in listeners and advertised.listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
+  'For a controller only, keep a copy of its settings, set process.roles=controller and keep only the controller listener in listeners and advertised.listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
 
 /** Why the profile's commands do not do a step. Null: they do. `setsRoles`: this program changes the node's roles. */
 export function byHandReason(action: Action, setsRoles: boolean): string | null {

@@ -35,7 +35,9 @@ export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonl
   const nodes = found.map((node) => (world.settled.has(`restoreQuorum-${node.id}`) ? asStarted(node) : node))
   const asked = world.incident.progress.asked?.step
   // The start of a broker takes its vote away for a moment, and nothing else is done about that node meanwhile.
-  const atWork = nodes.length === 1 ? nodes[0] : nodes.find(({ id }) => asked?.kind === 'start' && asked.broker === id)
+  const isAtWork = ({ id, process }: NodeOnHost): boolean =>
+    asked?.kind === 'start' && asked.broker === id && !(process === 'stopped' && awaitsFencing(nodes))
+  const atWork = nodes.length === 1 ? nodes[0] : nodes.find(isAtWork)
   const isStarting = (node: NodeOnHost): boolean => node.process === 'starting' && asked?.broker !== node.id
   const hasMajority = hasMajorityRunning(nodes)
   const starting = hasMajority ? nodes.find(isStarting) : undefined

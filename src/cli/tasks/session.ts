@@ -70,9 +70,6 @@ export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & De
   }
 }
 
-const WITHOUT_HOSTS =
-  "if the cluster is down, add --host-prefix 'ssh {host}' to recover it from its hosts, or run 'kafka-recovery inspect --host-prefix env' on each of them before you start a node"
-
 /** `stateFolder`: for journals and the record, instead of this user's. `own` replaces the ports of this machine. */
 export async function withSession<T>(
   context: CommandContext,
@@ -110,9 +107,7 @@ export async function withSession<T>(
     const assessment = isKnown ? await assessFromRecord(ports, known.clusterId, new Date()) : null
     if (assessment === null) {
       await noteRemembered(context, target.servers, stateFolder)
-      throw target.hosts.settings === null
-        ? new NoBrokerReachableError(first.attempts, [first.advice, WITHOUT_HOSTS].filter(Boolean).join('; '))
-        : first
+      throw first
     }
     return { assessment, connected: null, connection: withServers(options, addresses), error: first }
   }

@@ -27,7 +27,7 @@ export class NoBrokerReachableError extends Error {
   /** @param advice ends the message */
   constructor(
     readonly attempts: readonly ConnectAttempt[],
-    readonly advice?: string,
+    advice?: string,
   ) {
     const what = attempts.some(({ answered }) => !answered) || attempts.length === 0 ? 'reached' : 'read'
     super(

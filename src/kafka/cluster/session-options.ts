@@ -20,7 +20,7 @@ export function sessionOptions(settings: ConnectionSettings, { onExchange }: Con
     replicaLogInfoApiKey: settings.replicaLogInfoApiKey,
     whenAllDown:
       settings.controllers === undefined
-        ? 'with KRaft, --bootstrap-controller shows the state, and inspect why a broker does not start'
+        ? "if the cluster is down, add --host-prefix 'ssh {host}' (or env on its own host), or --bootstrap-controller if the controllers run; without either, run 'kafka-recovery inspect --host-prefix env' on each host before you start a node"
         : 'this needs a broker, and status shows which to start',
     transport: {
       clientId: settings.clientId,

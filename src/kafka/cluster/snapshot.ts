@@ -201,6 +201,11 @@ export interface ClusterSnapshot {
   readonly problems: readonly ReadProblem[]
 }
 
+/** Whether the hosts show that no broker runs. Until a quorum fences them, the metadata on the disks names dead leaders. */
+export function isBlackout({ nodes, brokers }: Pick<ClusterSnapshot, 'nodes' | 'brokers'>): boolean {
+  return nodes !== undefined && brokers.every(({ state }) => state === 'down')
+}
+
 /** The sentences that say that no broker answered, and that the snapshot is the controllers' metadata, asked for or read on their disks. Null: one did. */
 export function fromControllersText({ problems }: Pick<ClusterSnapshot, 'problems'>): string | null {
   return problems.find(({ code }) => code === 'fromControllers')?.text ?? null

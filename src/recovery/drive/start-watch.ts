@@ -24,6 +24,8 @@ const NO_LOG = 'Its log says why; name it with --server-log or --server-log-comm
 export class StartWatch {
   #before: Sight | null = null
   #hasRun = false
+  /** The node ran as a controller only, and that process has not been seen to end. */
+  #isController = false
 
   constructor(
     private readonly broker: number,
@@ -32,11 +34,15 @@ export class StartWatch {
 
   /** Notes how the host is before the start, so that the end of an earlier run does not count as its failure. */
   async begin(): Promise<void> {
+    this.#isController = (await this.disks().processOf(this.broker).catch(unreachable)) === 'controller'
     this.#before = await this.#sight().catch(unreachable)
   }
 
   /** Null: the host cannot be read. */
   async state(): Promise<StartState | null> {
+    // Its shutdown, which is part of the start, must not count as a failure either.
+    if (this.#isController) await this.begin()
+    if (this.#isController) return { kind: 'waiting', text: `Node ${this.broker} still runs as a controller only.` }
     const sight = await this.#sight().catch(unreachable)
     if (sight === null) return null
     const { isRunning } = sight

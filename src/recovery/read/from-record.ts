@@ -9,11 +9,12 @@ import { observeAndAssess, type RecordPorts } from './read-assessment.js'
 
 /**
  * The steps while no broker answers, from the record alone: a step may have stopped the last broker that was up.
- * Null: the cluster has no open incident. Rejects with one line if the record is damaged.
+ * Null: the cluster has no open incident, or its steps need the hosts. Rejects with one line if the record is damaged.
  */
 export async function assessFromRecord(ports: RecordPorts, clusterId: string, now: Date): Promise<Assessment | null> {
   const incident = await loadIncident(ports, clusterId)
-  return isOpen(incident.progress) ? observeAndAssess(rememberedView(incident, clusterId, now), incident, ports) : null
+  const isEnough = isOpen(incident.progress) && incident.progress.isBlackout !== true
+  return isEnough ? observeAndAssess(rememberedView(incident, clusterId, now), incident, ports) : null
 }
 
 function rememberedView(incident: Incident, clusterId: string, readAt: Date): Reading {

@@ -48,7 +48,7 @@ export const IDENTITY_CHECKS = {
     byHand: (_, { line }) =>
       line === 'zookeeper'
         ? 'Mount its volume. Only if it is a new disk, go on without this step.'
-        : 'Mount its volume. Only if it is a new disk, format it with kafka-storage format --ignore-formatted.',
+        : 'Mount its volume. Only if it is a new disk, format it with "kafka-storage format --ignore-formatted --cluster-id ID --config FILE".',
     find: (dir) =>
       when(dir.meta === null && isBlank(dir), dir.path, null, dir.metaText === null ? undefined : 'unknown'),
   },

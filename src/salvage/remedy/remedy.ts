@@ -164,7 +164,7 @@ async function eachChange<One extends Change>(
   for (const change of changes) {
     const dir = dirOf(journal, change.path)
     const work = workOf(change, change.path === join(dir, META_PROPERTIES) ? join(dir, HELD_META) : change.path)
-    // A log directory that returns as a whole brings its lock, and has to be confirmed anew.
+    // A log directory that returns as a whole brings its lock, and has to be confirmed again.
     const place = isShared(work) ? '' : `${dir} ${change.path === dir}`
     if (place !== last) [turn, last] = [turn + 1, place]
     addTo(groups, `${turn} ${isShared(work) && work[2]} ${dir}`, { change, dir, work })

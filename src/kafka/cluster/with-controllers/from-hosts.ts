@@ -56,7 +56,7 @@ export function readOnDisks({ clusterId, nodes, image, uncleanLeaderElection }: 
     active: null,
     quorum: { leader: null, highWatermark, voters: votes, observers: new Map() },
     authorizedOperations: null,
-    image: image === null ? withoutTopics(nodes) : asFirstStartFindsIt(image, nodes),
+    image: withEachBroker(image === null ? NO_TOPICS : asFirstStartFindsIt(image, nodes), nodes),
     facts: { uncleanLeaderElection, history: image?.history ?? null },
     problems: image === null ? [...problems, { code: 'noMetadata', broker: null, text: NO_METADATA }] : problems,
   }
@@ -75,16 +75,22 @@ function asFirstStartFindsIt(image: MetadataImage, nodes: readonly NodeOnHost[])
 
 const NO_METADATA = 'no voter has a whole metadata log that can be read, so the partitions are not known'
 
-function withoutTopics(nodes: readonly NodeOnHost[]): MetadataImage {
-  return {
-    brokers: nodes.flatMap(({ id, isBroker }) => (isBroker ? { id, listeners: [], rack: null, fenced: true } : [])),
-    partitions: [],
-    topicConfigs: new Map(),
-    elr: false,
-    fencesUnasked: false,
-    pendingMoves: new Map(),
-    history: { since: null, brokers: new Map(), partitions: new Map() },
-  }
+const NO_TOPICS: MetadataImage = {
+  brokers: [],
+  partitions: [],
+  topicConfigs: new Map(),
+  elr: false,
+  fencesUnasked: false,
+  pendingMoves: new Map(),
+  history: { since: null, brokers: new Map(), partitions: new Map() },
+}
+
+/** A broker whose registration the metadata lacks has disks to look at nevertheless. */
+function withEachBroker(image: MetadataImage, nodes: readonly NodeOnHost[]): MetadataImage {
+  const brokers = nodes.flatMap(({ id, isBroker }) =>
+    isBroker ? (image.brokers.find((one) => one.id === id) ?? { id, listeners: [], rack: null, fenced: true }) : [],
+  )
+  return { ...image, brokers }
 }
 
 /** Says where a snapshot is from, and which brokers run although they do not answer. */
