@@ -33,8 +33,10 @@ describe('three combined nodes without a quorum', () => {
     mkdirSync(join(node.logDirs[1]!, 'lost+found'))
 
     const robot = await operator(stage)
-    const restore = await untilNext(robot, 'the quorum to be missed', ({ kind }) => kind === 'restoreQuorum')
-    expect(restore.controllerOnly).toEqual([1])
+    await untilNext(robot, 'the hosts to be read', ({ kind }) => kind === 'inspect')
+    const restore = await followUpTo(robot, ({ kind }) => kind === 'restoreQuorum')
+    expect(restore?.controllerOnly).toEqual([3])
+    // Node 2 runs with the best metadata log, so the operator may as well start the other voter.
     const restoreRoles = await node.launchWith((own) => ({
       'process.roles': 'controller',
       listeners: own.listeners!.split(',').find((listener) => listener.startsWith('CONTROLLER:'))!,
