@@ -3,7 +3,6 @@ import { lastLeader, partitionName, type TopicPartition } from '../kafka/cluster
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import { changed } from './change-watched.js'
 import { dirsOfTarget } from './copies.js'
-import { declaredBrokers } from './detectors/declarations.js'
 import { hasOlderThan } from './detectors/held-logs.js'
 import { isSurelyEmpty, type SeenEmpty, seenEmptyIndex } from './detectors/seen-empty.js'
 import { type SeenEmptyPartition, seenPartition } from './detectors/seen-partition.js'
@@ -51,12 +50,15 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
   const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
   const remembered = { ...withoutUnread(incident, broker, whole), seenEmpty: seenEmptyAfter(incident, event) }
   const found = new Set(whole.map(partitionName))
+  const hasLostData = (incident.remembered.declarations ?? []).some(
+    (fact) => fact.broker === broker && (fact.disks === 'emptied' || (fact.disks === 'gone' && fact.logDir !== null)),
+  )
   const isAllRead =
     !isPartial &&
     // Damage leaves the loss of its own partition unknown, which that partition's account says.
     logs.every(({ state }) => found.has(partitionName(state))) &&
     isUntruncated(progress, broker) &&
-    !declaredBrokers(incident.remembered.declarations).emptied.has(broker) &&
+    !hasLostData &&
     progress.partitions.every(
       ({ state }) => state?.offlineReplicas.includes(broker) !== true || found.has(partitionName(state)),
     )

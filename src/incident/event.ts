@@ -8,7 +8,16 @@ import type { ShownEmpty } from './detectors/seen-empty-now.js'
 import type { Election, SavedLog } from './detectors/unread-disks.js'
 import type { DirectoriesRead } from './observe-directories.js'
 import type { Reading } from './reading.js'
-import type { CopyTarget, HandledDisk, HostRead, Incident, Progress, StepResult, StepSummary } from './record.js'
+import type {
+  CopyTarget,
+  HandledDisk,
+  HostRead,
+  Incident,
+  Progress,
+  StepResult,
+  StepSummary,
+  WatchedPartition,
+} from './record.js'
 
 export interface PartitionRanges extends TopicPartition {
   readonly ranges: readonly LostRange[]
@@ -112,4 +121,5 @@ export type IncidentEvent = { readonly at: Date } & (
 interface Counted {
   /** For `produced`: the records of the partition that are in the topic, by this run and earlier ones. */
   readonly records?: number
+  readonly leftWrong?: NonNullable<WatchedPartition['leftWrong']>
 }

@@ -45,7 +45,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
       theirs.filter((broker) => !isReadBy(local, broker)),
     )
   return {
-    ...withoutCopies({ ...earlier, ...later }),
+    ...withoutRoutine(withoutCopies({ ...earlier, ...later })),
     ...(local.copies === undefined ? {} : { copies: local.copies }),
     id: local.id === null || imported.id < local.id ? imported.id : local.id,
     servers: unite(local.servers, imported.servers).sort(),
@@ -80,6 +80,11 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
 
 /** The directories of a copy are paths of the machine that named them. */
 function withoutCopies({ copies: _, ...progress }: Progress): Progress {
+  return progress
+}
+
+/** An incident that two operators share is no routine restart. */
+function withoutRoutine({ isRoutine: _, restartingBrokers: __, ...progress }: Progress): Progress {
   return progress
 }
 

@@ -5,6 +5,7 @@ import {
   type ClusterSnapshot,
   isCountedOn,
   lastLeader,
+  type PartitionState,
   partitionName,
 } from '../kafka/cluster/snapshot.js'
 import { afterTargetsStarted } from './copies.js'
@@ -208,12 +209,32 @@ interface Observed {
   readonly ranUnseen: readonly number[]
 }
 
-/** The brokers that may have lost records that no one saw. */
+/** Whether no partition lacks a leader beside other replicas, no directory has failed, and no alarm is raised. */
+function isCalm({ snapshot, alarms, isLive }: Reading, failedDirs: readonly FailedDir[]): boolean {
+  const isContested = ({ leader, replicas }: PartitionState): boolean => leader === null && replicas.length > 1
+  return isLive && alarms.length + failedDirs.length === 0 && !snapshot.partitions.some(isContested)
+}
+
+/** Whether brokers have only stopped and started: nothing was declared, done or lost. */
+export function isUneventful({ remembered, progress }: Incident, view: Reading): boolean {
+  return (
+    isCalm(view, progress.failedDirs) &&
+    (remembered.declarations ?? []).length === 0 &&
+    progress.timeline.every(({ step }) => step === null) &&
+    progress.partitions.every(({ cut, saved, unknownOn }) => cut.length + saved.length + unknownOn.length === 0)
+  )
+}
+
+/**
+ * The brokers that may have lost records that no one saw. A broker that leaves and returns while all is calm, and that
+ * the operator says nothing about, is not among them: every rolling restart looks like that.
+ */
 function unreadBrokersOf(
   progress: Progress,
-  { snapshot, returned = [] }: Reading,
+  view: Reading,
   { failedDirs, declarations, ranUnseen }: Observed,
-): Pick<Progress, 'unreadBrokers' | 'truncatedBrokers'> {
+): Pick<Progress, 'unreadBrokers' | 'truncatedBrokers' | 'restartingBrokers'> {
+  const { snapshot, returned = [] } = view
   const wasDown = (broker: number): boolean =>
     progress.brokers.some(({ id, state }) => id === broker && state === 'down')
   const lacking = (dirs: readonly FailedDir[], others: readonly FailedDir[]): number[] =>
@@ -232,13 +253,21 @@ function unreadBrokersOf(
     .map(({ id }) => id)
     .filter((id) => wasDown(id) || repaired.includes(id))
   const { emptied } = declaredBrokers(declarations)
+  const mayRestart = [
+    ...(progress.restartingBrokers ?? []),
+    ...left.filter((id) => !progress.unreadBrokers.includes(id)),
+  ]
+  const restarting = (isCalm(view, failedDirs) ? mayRestart : []).filter(
+    (id) => !returned.includes(id) && !declarations.some(({ broker, phase }) => broker === id && phase !== 'past'),
+  )
   const whole = back.filter(
     (id) =>
-      wasDown(id) &&
-      isUntruncated(progress, id) &&
-      !emptied.has(id) &&
-      !failedDirs.some(({ broker }) => broker === id) &&
-      hasFollowedNoOne(id, snapshot, progress),
+      restarting.includes(id) ||
+      (wasDown(id) &&
+        isUntruncated(progress, id) &&
+        !emptied.has(id) &&
+        !failedDirs.some(({ broker }) => broker === id) &&
+        hasFollowedNoOne(id, snapshot, progress)),
   )
   const ascending = (ids: readonly number[]): number[] => [...new Set(ids)].sort((a, b) => a - b)
   const truncated = ascending([
@@ -250,6 +279,9 @@ function unreadBrokersOf(
   return {
     unreadBrokers: ascending([...progress.unreadBrokers.filter((id) => !whole.includes(id)), ...left]),
     ...(truncated.length === 0 ? {} : { truncatedBrokers: truncated }),
+    ...((restarting.length > 0 || progress.restartingBrokers !== undefined) && {
+      restartingBrokers: ascending(restarting.filter((id) => !whole.includes(id))),
+    }),
   }
 }
 

@@ -224,7 +224,15 @@ function withLogs(
   })
   // A reassignment takes a broker out of the partition, and leaves the records on its disk.
   const former = watched.logs.filter(({ log, source }) => source === 'disk' && !state.replicas.includes(log.broker))
-  const held = mergeRanges(watched.held.concat(...read.map(rangesOf)))
+  // Among replicas in sync, a change of leader drops the uncommitted tail, and its producers send it again. That tail
+  // counts only once the partition is offline.
+  const mayBeHandedOver = state.leader !== null && state.isr.length > 1
+  const counted = (log: ReplicaLog): readonly LostRange[] =>
+    mayBeHandedOver && state.isr.includes(log.broker)
+      ? within(rangesOf(log), 0, leaderLog?.highWatermark ?? log.highWatermark ?? log.logEndOffset)
+      : rangesOf(log)
+  const lastSeen = state.leader === null && watched.state?.leader !== null ? watched.logs.map(({ log }) => log) : []
+  const held = mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted)))
   // A follower that is read after its leader may be ahead of it in the present epoch.
   const older = held.filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
   const cut = leaderLog === undefined ? watched.cut : cutFrom(leaderLog, older, watched.cut)

@@ -37,6 +37,10 @@ export interface Progress {
   readonly unreadBrokers: readonly number[]
   /** Of those, the ones that have returned and followed other leaders: no later reading shows what they truncated. */
   readonly truncatedBrokers?: readonly number[]
+  /** Of `unreadBrokers`, those that are down as for a restart: nothing has been offline or in doubt since. */
+  readonly restartingBrokers?: readonly number[]
+  /** Nothing but such restarts has happened. The record is dropped once they end. */
+  readonly isRoutine?: true
   /** Brokers that have run again in this incident: an inspection that was made up to `at` is outdated. */
   readonly ranAfter?: readonly { readonly broker: number; readonly at: Date }[]
   /** The surviving brokers that were named to take logs from a readable disk. Absent: none. */
@@ -203,6 +207,11 @@ export interface WatchedPartition extends TopicPartition {
   readonly produced: readonly LostRange[]
   /** The number of records that were produced again. */
   readonly producedRecords: number
+  /**
+   * What the last replay has left wrong, in offsets. withheld: saved records that it left out although the topic may
+   * need them. overwritten: the application's records that have an older value on top. Absent: nothing.
+   */
+  readonly leftWrong?: { readonly withheld: number; readonly overwritten: number }
   /** Brokers that may have held more than the replica that became leader, and whose logs were not read. */
   readonly unknownOn: readonly number[]
   /** Of those, the brokers whose disk was lost with this log. Declarations end with the incident. Absent: none. */

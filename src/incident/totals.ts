@@ -1,5 +1,5 @@
 import type { TopicPartition } from '../kafka/cluster/snapshot.js'
-import { commonRanges, offsetsIn } from '../kafka/replication/ranges.js'
+import { commonRanges, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
 import type { Progress } from './record.js'
 import { isLostEntirely } from './total-losses.js'
 
@@ -18,6 +18,10 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly unknownOn: readonly number[]
   /** Of those, the brokers that lost their disk. Absent: none. */
   readonly lostOn?: readonly number[]
+  /** Saved offsets that the topic may need, and that no replay has sent. Absent: none. */
+  readonly unreplayed?: number
+  /** The application's records that a replay has left under an older value. Absent: none. */
+  readonly overwritten?: number
   /** The salvages that hold what was cut. */
   readonly folders: readonly string[]
 }
@@ -61,24 +65,40 @@ function totalLossesOf(watched: Progress['partitions']): TotalLoss[] {
     )
 }
 
-export function totalsOf({ partitions: watched, unreadBrokers }: Progress): IncidentTotals {
+export function totalsOf({ partitions: watched, unreadBrokers, restartingBrokers = [] }: Progress): IncidentTotals {
   const partitions = watched
     .filter((entry) => entry.cut.length + entry.unknownOn.length + entry.producedRecords > 0 || isLostEntirely(entry))
-    .map(({ topic, partition, cut, saved, producedRecords, unknownOn, lostOn = [] }): PartitionTotals => {
-      const lost = lostOn.filter((broker) => unknownOn.includes(broker))
-      const holding = saved.filter(({ ranges }) => commonRanges(cut, ranges).length > 0)
-      const savedRanges = holding.flatMap(({ ranges }) => ranges)
-      return {
+    .map(
+      ({
         topic,
         partition,
-        cut: offsetsIn(cut),
-        saved: offsetsIn(commonRanges(cut, savedRanges)),
-        produced: producedRecords,
+        cut,
+        saved,
+        produced,
+        producedRecords,
+        leftWrong,
         unknownOn,
-        ...(lost.length > 0 && { lostOn: lost }),
-        folders: holding.map(({ folder }) => folder),
-      }
-    })
+        lostOn = [],
+      }): PartitionTotals => {
+        const lost = lostOn.filter((broker) => unknownOn.includes(broker))
+        const holding = saved.filter(({ ranges }) => commonRanges(cut, ranges).length > 0)
+        const savedRanges = holding.flatMap(({ ranges }) => ranges)
+        const { withheld = 0, overwritten = 0 } = leftWrong ?? {}
+        const unreplayed = Math.max(withheld, offsetsIn(withoutRanges(commonRanges(cut, savedRanges), produced)))
+        return {
+          topic,
+          partition,
+          cut: offsetsIn(cut),
+          saved: offsetsIn(commonRanges(cut, savedRanges)),
+          produced: producedRecords,
+          unknownOn,
+          ...(lost.length > 0 && { lostOn: lost }),
+          ...(unreplayed > 0 && { unreplayed }),
+          ...(overwritten > 0 && { overwritten }),
+          folders: holding.map(({ folder }) => folder),
+        }
+      },
+    )
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
   return {
     lostEntirely: totalLossesOf(watched),
@@ -87,6 +107,6 @@ export function totalsOf({ partitions: watched, unreadBrokers }: Progress): Inci
     produced: sum('produced'),
     partitions,
     unknown: partitions.filter(({ unknownOn }) => unknownOn.length > 0).length,
-    unreadBrokers,
+    unreadBrokers: unreadBrokers.filter((id) => !restartingBrokers.includes(id)),
   }
 }

@@ -179,7 +179,12 @@ export function passedOver(
   const hasCommitted =
     isTrusted(leader, leaderLog) ||
     logs.some((seen) => isTrusted(seen.log.broker, seen.log) && wasHandedOn(seen, before, now, leaderLog))
-  const rivals = before.replicas.filter((id) => !hasCommitted || (last === null ? hasRole(id, before) : id === last))
+  // A last leader that has left the ELR was killed, so a member of the ELR may have records that it had not flushed.
+  const { elr } = before
+  const mayBeUnflushed = (id: number): boolean => elr?.includes(id) === true && !elr.includes(leader)
+  const rivals = before.replicas.filter(
+    (id) => !hasCommitted || mayBeUnflushed(id) || (last === null ? hasRole(id, before) : id === last),
+  )
   return rivals.filter((id) => {
     const seen = logs.find(({ log }) => log.broker === id)
     // A log that was read while it took writes may have taken more before its broker stopped.

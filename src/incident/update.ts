@@ -14,7 +14,7 @@ import { diskRead, withDisk, withoutUnknown, withoutUnread } from './disk-reads.
 import type { FactEvent, IncidentEvent } from './event.js'
 import { withHostRead } from './host-reads.js'
 import { mergeProgress, mergeRemembered } from './merge.js'
-import { observeBrokers } from './observe-brokers.js'
+import { isUneventful, observeBrokers } from './observe-brokers.js'
 import { observeDirectories } from './observe-directories.js'
 import { advisedNodes } from './observe-nodes.js'
 import { observingPartitions } from './observe-partitions.js'
@@ -78,11 +78,16 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       })
     case 'produced':
       return withProgress({
-        partitions: changed(progress, event.partitions, (watched, { ranges, records = 0 }) => ({
-          ...watched,
-          produced: mergeRanges([...watched.produced, ...ranges]),
-          producedRecords: Math.max(watched.producedRecords, records),
-        })),
+        partitions: changed(
+          progress,
+          event.partitions,
+          ({ leftWrong: _, ...watched }, { ranges, records = 0, leftWrong }) => ({
+            ...watched,
+            ...(leftWrong !== undefined && leftWrong.withheld + leftWrong.overwritten > 0 && { leftWrong }),
+            produced: mergeRanges([...watched.produced, ...ranges]),
+            producedRecords: Math.max(watched.producedRecords, records),
+          }),
+        ),
       })
     case 'diskRead':
       return diskRead(incident, event)
@@ -175,7 +180,7 @@ export function* observing(incident: Incident, { view, servers, at }: EventOf<'o
   const withBrokers = withoutOutdatedReads(before, observeBrokers(before, view, at), view, at)
   if (!view.isLive && view.snapshot.nodes === undefined) return withBrokers
   const { remembered, progress } = view.isLive ? yield* observingPartitions(withBrokers, view) : withBrokers
-  const { isBlackout: _, ...known } = progress
+  const { isBlackout: _, isRoutine = progress.servers.length === 0, ...known } = progress
   const { nodes, brokers, partitions } = view.snapshot
   const isAllDown = nodes !== undefined && brokers.every(({ state }) => state !== 'up')
   const addresses = progress.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
@@ -185,6 +190,7 @@ export function* observing(incident: Incident, { view, servers, at }: EventOf<'o
     remembered,
     progress: {
       ...known,
+      ...(isRoutine && offline === 0 && isUneventful({ remembered, progress }, view) && { isRoutine }),
       ...(isAllDown && nodes.length > 1 && { isBlackout: true }),
       servers: [...new Set([...progress.servers, ...servers, ...addresses])].sort(),
       timeline: progress.servers.length === 0 ? [first, ...progress.timeline] : progress.timeline,
@@ -214,6 +220,7 @@ function imported({ remembered, progress, directories }: Incident, other: Requir
 function advised({ remembered, progress }: Incident, { next, nodes, at }: EventOf<'advised'>): Incident {
   if (next === null) {
     if (!isOpen(progress)) return { remembered, progress }
+    if (progress.isRoutine) return { remembered, progress: NO_PROGRESS }
     const { declarations = [], ...rest } = remembered
     // Only a broker that will not return outlasts the incident.
     const lasting = declarations.filter(isPending)

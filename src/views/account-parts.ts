@@ -123,7 +123,8 @@ function costFacts(totals: IncidentTotals): Fact[] {
   const losing = [...totals.lostEntirely, ...totals.partitions.filter(({ cut }) => cut > 0), ...uncertainOf(totals)]
   return [
     ['Truncated', truncatedText(totals)],
-    ['Replayed', counted(totals.produced, 'record')],
+    ['Replayed', replayedText(totals)],
+    ...overwrittenTexts(totals).map((text): Fact => ['Overwritten', text, 'danger']),
     ...(left === null ? [] : [['Not replayed', left, 'warning'] as const]),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
     ...unknownTexts(totals).map((text): Fact => ['Unknown', text, 'unknown']),
@@ -138,18 +139,40 @@ function truncatedText({ cut, saved, unknown, lostEntirely, partitions }: Incide
   return `${isExact ? '' : 'at least '}${offsetsText(cut)} in ${where}, ${kept} of them saved`
 }
 
-/** The saved offsets of partitions to which nothing was replayed. Null: there are none. */
-function unreplayedText({ partitions }: IncidentTotals): string | null {
-  const left = partitions.filter(({ produced }) => produced === 0)
-  const savedOf = (isInternal: boolean): number =>
-    left.reduce((sum, { topic, saved }) => sum + (INTERNAL_TOPICS.has(topic) === isInternal ? saved : 0), 0)
-  const [ordinary, internal] = [savedOf(false), savedOf(true)]
-  const isOfGroups = left.some(
-    ({ topic, saved }) => saved > 0 && INTERNAL_TOPICS.has(topic) && topic !== REMOTE_METADATA,
+function replayedText({ produced, partitions }: IncidentTotals): string {
+  const needless = partitions.reduce(
+    (sum, { saved, produced: sent, unreplayed = 0 }) => sum + Math.max(0, saved - sent - unreplayed),
+    0,
   )
+  const rest = `; ${counted(needless, 'saved offset')} needed no replay (sent again by a producer, superseded, or without data)`
+  return `${counted(produced, 'record')}${needless === 0 ? '' : rest}`
+}
+
+function overwrittenTexts({ partitions }: IncidentTotals): string[] {
+  const some = partitions.filter(({ overwritten = 0 }) => overwritten > 0)
+  const keys = counted(
+    some.reduce((sum, { overwritten = 0 }) => sum + overwritten, 0),
+    'key',
+  )
+  const how = 'run "salvage produce FOLDER" before the log is compacted, which writes the newest values again'
+  return some.length === 0 ? [] : [`the replay has left an older value on ${keys} of ${someNames(some)}; ${how}`]
+}
+
+/** Null: no saved offset is still to be replayed. */
+function unreplayedText({ partitions }: IncidentTotals): string | null {
+  const left = partitions.filter(({ unreplayed = 0 }) => unreplayed > 0)
+  const savedOf = (isInternal: boolean): number =>
+    left.reduce(
+      (sum, { topic, unreplayed = 0 }) => sum + (INTERNAL_TOPICS.has(topic) === isInternal ? unreplayed : 0),
+      0,
+    )
+  const [ordinary, internal] = [savedOf(false), savedOf(true)]
+  const isOfGroups = left.some(({ topic }) => INTERNAL_TOPICS.has(topic) && topic !== REMOTE_METADATA)
   const effect = isOfGroups ? ', so consumers may read records again' : ''
   const parts = [
-    ...(ordinary === 0 ? [] : [`${counted(ordinary, 'saved offset')} ("salvage produce FOLDER" replays them)`]),
+    ...(ordinary === 0
+      ? []
+      : [`${counted(ordinary, 'saved offset')} ("salvage produce FOLDER" replays them, or says why not)`]),
     ...(internal === 0 ? [] : [`${offsetsText(internal)} of internal topics${effect}`]),
   ]
   return parts.length === 0 ? null : parts.join('; ')
@@ -163,8 +186,13 @@ export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): Parti
 
 /** Each unknown loss with its cause. */
 function unknownTexts(totals: IncidentTotals): string[] {
-  const { lostEntirely, unreadBrokers } = totals
+  const { lostEntirely } = totals
   const uncertain = uncertainOf(totals)
+  const named = new Set([
+    ...uncertain.flatMap(({ unknownOn }) => unknownOn),
+    ...lostEntirely.flatMap(({ brokers }) => brokers),
+  ])
+  const unreadBrokers = totals.unreadBrokers.filter((broker) => !named.has(broker))
   const mayHaveLost = (brokersOf: (entry: PartitionTotals) => readonly number[], one: string, many: string) => {
     const some = uncertain.filter((entry) => brokersOf(entry).length > 0)
     const brokers = [...new Set(some.flatMap(brokersOf))].sort((a, b) => a - b)
@@ -173,15 +201,15 @@ function unknownTexts(totals: IncidentTotals): string[] {
     const named = some.length > 2 ? ` (${someNames(some)})` : ''
     return some.length === 0 ? [] : [`${partitionsText(some)} may have lost ${whose} newest records${cause}${named}`]
   }
-  const unread = `what ${brokerList(unreadBrokers)} held before the outage was never read; after an earlier unclean election or a lost log end, the leaders may lack some of it`
+  const unread = `the logs on ${brokerList(unreadBrokers)} were not compared with the leaders. Nothing shows a loss there, but an earlier unclean election or a killed leader can have caused one`
   return [
     ...mayHaveLost(({ lostOn = [] }) => lostOn, ' when % lost its disk', ' when % lost their disks'),
     ...mayHaveLost(
-      unreadOn,
+      (entry) => (entry.lostOn === undefined ? entry.unknownOn : []),
       ': the log on % was not read, or is damaged',
       ': the logs on % were not read, or are damaged',
     ),
     ...(lostEntirely.length === 0 ? [] : [`nothing shows how many records ${partitionsText(lostEntirely)} held`]),
-    ...(unreadBrokers.length === 0 ? [] : [`${unread}, even acknowledged records`]),
+    ...(unreadBrokers.length === 0 ? [] : [unread]),
   ]
 }

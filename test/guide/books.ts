@@ -38,6 +38,8 @@ export class Books {
   readonly #offline: ReadonlySet<RecordId>
   readonly #declaredIntact: ReadonlySet<number>
   readonly #liveAtFirst: ReadonlySet<Disk>
+  /** The brokers that had lost no disk when the recovery began, and whose unavailable ones the program could read. */
+  readonly #readable: ReadonlySet<number>
 
   constructor(
     private readonly world: World,
@@ -47,6 +49,8 @@ export class Books {
     const isIntact = (id: number) => world.disksOf(id).every((disk) => world.fateOf(disk) === 'intact')
     this.#declaredIntact = new Set(world.brokers.flatMap(({ id, isUp }) => (!isUp && isIntact(id) ? id : [])))
     this.#liveAtFirst = new Set(world.disks.filter((disk) => world.isLive(disk)))
+    const isReadable = (disk: Disk) => !disk.wasReplaced && disk.ruin !== 'gone' && this.#canRead(disk)
+    this.#readable = new Set(world.brokers.flatMap(({ id }) => (world.disksOf(id).every(isReadable) ? id : [])))
     const isEmptyInReach = (partition: SimulatedPartition, broker: number): boolean => {
       const log = partition.log(broker)!
       return log.logEndOffset === 0 && this.#canRead(world.disksOf(broker, log.logDir)[0]!)
@@ -138,6 +142,8 @@ export class Books {
       const isTold = isListed || (mayBeUnwritten && (told?.unknownOn.length ?? 0) > 0)
       if (isLost && !isTold && !hadMishaps) failures.push({ kind: 'summary: a total loss is missing', detail: name })
     }
+    const read = account.unreadBrokers.filter((id) => this.#readable.has(id))
+    if (read.length > 0 && !hadMishaps) failures.push({ kind: 'summary: a read disk is unread', detail: `${read}` })
     return failures
   }
 

@@ -24,8 +24,8 @@ test('the summary gives the totals, what is unknown and where records are saved'
   const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
   expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
     'Truncated: at least 20 offsets in 2 partitions, 12 of them saved. Replayed: 8 records.',
-    'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read.',
-    'Unknown: what broker 3 held before the outage was never read; after an earlier unclean election or a lost log end, the leaders may lack some of it, even acknowledged records.',
+    'Not replayed: 4 saved offsets ("salvage produce FOLDER" replays them, or says why not).',
+    'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read, or is damaged.',
     'Saved in /salvages/first',
   ])
   expect(accountSummary(accountOf(OPEN))).toEqual(['Truncated: nothing. Replayed: 0 records.'])
@@ -41,9 +41,11 @@ test('an unknown loss names the lost disk, and is not shown as a number', () => 
 })
 
 test('saved offsets that were not replayed are named, with the command where there is one', () => {
-  const partitions = ['orders', '__consumer_offsets'].map((topic) => watchedPartition(topic, { producedRecords: 0 }))
+  const partitions = ['orders', '__consumer_offsets'].map((topic) =>
+    watchedPartition(topic, { producedRecords: 0, produced: [] }),
+  )
   expect(accountSummary(accountOf({ ...SAMPLE_PROGRESS, partitions }))).toContain(
-    'Not replayed: 6 saved offsets ("salvage produce FOLDER" replays them); 6 offsets of internal topics, so consumers may read records again.',
+    'Not replayed: 6 saved offsets ("salvage produce FOLDER" replays them, or says why not); 6 offsets of internal topics, so consumers may read records again.',
   )
 })
 
@@ -55,11 +57,25 @@ test('elections and repair commands of its time join the timeline in order', asy
   expect(timeline[2]).toMatchObject({ report: '/reports/7.json', text: expect.stringContaining('1 elected') })
 })
 
+test('saved offsets that a finished replay had no need to send are not called unreplayed', () => {
+  const partitions = [watchedPartition('orders', { producedRecords: 0, produced: CUT, cut: CUT })]
+  const { totals } = accountOf({ ...OPEN, partitions })
+  expect(totals.partitions).toEqual([expect.not.objectContaining({ unreplayed: expect.anything() })])
+  expect(accountSummary(accountOf({ ...OPEN, partitions })).join(' ')).not.toContain('Not replayed')
+})
+
+test('what a replay has withheld or left overwritten stays in the summary', () => {
+  const leftWrong = { withheld: 2, overwritten: 4 }
+  const partitions = [watchedPartition('orders', { produced: CUT, cut: CUT, leftWrong })]
+  const text = accountSummary(accountOf({ ...OPEN, partitions })).join(' ')
+  expect(text).toMatch(/Overwritten: .* 4 keys of orders-0.* Not replayed: 2 saved offsets/)
+})
+
 test('an election that the record has not seen counts, and one that it has seen counts once', async () => {
   const report = await reportAt(7)
   const { evidence } = report.run.plan.partitions[0]!
   expect(accountOf(OPEN, { reports: [report] }).totals.partitions).toEqual([
-    { topic: 't', partition: 0, cut: 20, saved: 20, produced: 0, unknownOn: [1], folders: ['/saved'] },
+    { topic: 't', partition: 0, cut: 20, saved: 20, produced: 0, unknownOn: [1], unreplayed: 20, folders: ['/saved'] },
   ])
   const state = { ...evidence.state, leaderEpoch: evidence.state.leaderEpoch + 1 }
   const seen = watchedPartition('t', { state, cut: CUT, saved: [{ folder: '/saved', leaderEpoch: 1, ranges: CUT }] })

@@ -145,7 +145,10 @@ function exitOf({ reading, turn }: Ended, options: RecoverOptions): number {
   if (turn === 'next' && options.step !== undefined) return EXIT.done
   if (!hasBroker(reading)) return EXIT.unreachable
   if (turn === 'decision' && options.yes !== true && assessment.steps[0]?.kind !== 'declare') return EXIT.refused
-  return turn === 'next' && (options.dryRun === true || isServed(assessment)) ? EXIT.done : EXIT.failed
+  const isOverwritten = assessment.incident.progress.partitions.some(({ leftWrong }) => leftWrong?.overwritten)
+  return turn === 'next' && (options.dryRun === true || (isServed(assessment) && !isOverwritten))
+    ? EXIT.done
+    : EXIT.failed
 }
 
 type Ended = DriverEnded<SessionRead>

@@ -1,6 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { type PartitionState, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
+import { hasRole, type PartitionState, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import { emptyLog } from '../../kafka/replication/return-effect.js'
 import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
@@ -67,9 +68,12 @@ export function hasFolder({ current, rejected, aside }: Replica): boolean {
 export function loadedLogs(assessment: Assessment, inspection: Inspection, replicas: readonly Replica[]): LoadedLog[] {
   const { broker } = inspection
   const isNowhereElse = absenceTest(assessment, inspection)
-  return replicas.map((replica) => {
+  const isNew = noveltyTest(assessment, inspection)
+  return replicas.map((replica): LoadedLog => {
     const { state, current, rejected, aside } = replica
     const [first] = current
+    const isAbsent = first === undefined && (rejected.length > 0 || isNowhereElse(replica, state.leader !== null))
+    if (isAbsent && isNew(replica)) return { state, log: emptyLog(broker), problems: [] }
     // A broker does not start with two folders of one name, so a rejected one needs no other directory to be read.
     const isRecreated =
       first === undefined && state.replicas.includes(broker) && (rejected.length > 0 || isNowhereElse(replica))
@@ -135,11 +139,33 @@ function unloadedFolders({ state, current, rejected, aside }: Replica, isRecreat
 }
 
 /**
+ * Whether a replica without a current folder was assigned while its broker was down: its topic has grown, or was deleted
+ * and created again. Kafka places new replicas on stopped brokers too, but gives them no role. Any sign that the disk
+ * once had the log rules this out.
+ */
+function noveltyTest({ incident }: Assessment, inspection: Inspection): (replica: Replica) => boolean {
+  const [{ broker }, directories] = [inspection, logDirsOf(inspection)]
+  const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))
+  const isAnyBlank = directories.some(({ logs }) => logs.length === 0)
+  return ({ state, rejected, aside }) => {
+    const watched = findPartition(incident.progress.partitions, state)
+    const wasSeen = watched?.logs.some(({ log }) => log.broker === broker && log.logEndOffset > 0) === true
+    const isLost = isAnyBlank || missing.has(partitionName(state)) || aside.length > 0
+    const isOfOtherTopic = rejected.length > 0 && rejected.every(({ topicId }) => topicId !== null)
+    const hasNoTrace = rejected.length === 0 ? !isLost : isOfOtherTopic
+    return state.replicas.includes(broker) && !hasRole(broker, state) && !wasSeen && hasNoTrace
+  }
+}
+
+/**
  * Whether a replica without a current folder is in no directory that was left out, either. Taking it for empty in
  * error would have its records truncated. Only the controllers know a stopped broker's directories: without them, as
  * many must be read as any broker was seen with, and the disks have to show a trace of the loss.
  */
-function absenceTest({ view, incident }: Assessment, inspection: Inspection): (replica: Replica) => boolean {
+function absenceTest(
+  { view, incident }: Assessment,
+  inspection: Inspection,
+): (replica: Replica, needsNoTrace?: boolean) => boolean {
   const [{ broker }, directories] = [inspection, logDirsOf(inspection)]
   const { logDirs, controllers } = view.snapshot
   const registered = controllers?.history?.brokers.get(broker)?.directories.length ?? 0
@@ -161,9 +187,9 @@ function absenceTest({ view, incident }: Assessment, inspection: Inspection): (r
   const isAllRead = read >= (registered > 0 ? registered : Math.max(0, ...counts))
   const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))
   const isAnyBlank = directories.some(({ logs }) => logs.length === 0)
-  return ({ state, aside }) => {
+  return ({ state, aside }, needsNoTrace = false) => {
     // Kafka may promote a future log whose current one is gone.
     if (!isAllRead || aside.some(({ role }) => role === 'future')) return false
-    return registered > 0 || isAnyBlank || aside.length > 0 || missing.has(partitionName(state))
+    return needsNoTrace || registered > 0 || isAnyBlank || aside.length > 0 || missing.has(partitionName(state))
   }
 }
