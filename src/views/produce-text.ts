@@ -160,7 +160,7 @@ function topicNotes(routes: readonly PlannedRoute[]): string[] {
     if (limits.isCompacted && !isOwnTopic) notes.push(`${topic} is compacted: saved values replace those that it holds`)
     if (limits.isCompacted && isOwnTopic) {
       notes.push(
-        `${topic} is compacted: records whose key was written later are left out. Pause its producers, or a value that they write during this run may be replaced`,
+        `${topic} is compacted: records whose key was written later are left out. If a producer writes such a key during this run, its value is written again afterwards, so consumers see the older one for a moment`,
       )
     }
   }

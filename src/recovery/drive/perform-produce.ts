@@ -4,8 +4,10 @@ import { hangingTransactions } from '../../assessment/consumers/hanging-transact
 import { toProduce } from '../../assessment/steps/rules.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
+import { leftWrong } from '../../salvage/produce/findings.js'
 import { rememberedSalvages, rememberSalvage } from '../../salvage/produce/history-folders.js'
 import { findingsIn, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
@@ -81,10 +83,14 @@ export async function produce(job: Job<'produce'>, performer: Performer): Promis
       failure === null ? [[partitionName(to), records]] : [],
     ),
   ])
+  const findings = findingsIn(plan, report)
+  const findingsOf = groupBy(findings, partitionName)
   const partitions = incident.progress.partitions.flatMap((watched) => {
-    const records = stored.get(partitionName(watched))
+    const [records, found] = [stored.get(partitionName(watched)), findingsOf.get(partitionName(watched))]
+    if (records === undefined && found === undefined) return []
     const { topic, partition } = watched
-    return records === undefined ? [] : [{ topic, partition, records, ranges: toProduce(watched, view.missingFolders) }]
+    const ranges = records === undefined ? [] : toProduce(watched, view.missingFolders)
+    return [{ topic, partition, records: records ?? 0, ranges, leftWrong: leftWrong(found ?? []) }]
   })
   const hanging = await hangingTransactions(cluster, job.step.partitions).catch(() => [])
   const open = job.step.partitions.filter((partition) => !stored.has(partitionName(partition)))
@@ -99,6 +105,6 @@ export async function produce(job: Job<'produce'>, performer: Performer): Promis
       ),
     ],
     events: [{ type: 'produced', partitions, at: clock.now() }],
-    produced: { plan, findings: findingsIn(plan, report) },
+    produced: { plan, findings },
   }
 }

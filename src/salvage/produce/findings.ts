@@ -1,5 +1,5 @@
 import { count } from '../../lib/text/wording.js'
-import type { Span } from '../reading/places.js'
+import { type Span, sizeOf } from '../reading/places.js'
 
 /** Records that the operator has to know of by their offsets. */
 export interface Finding {
@@ -29,7 +29,7 @@ const TEXTS = {
   notSaved: (offsets: string) =>
     `no folder at hand holds ${offsets}. If another salvage folder does, name it too. Otherwise save a disk that has them with salvage take --log-dir, before its broker starts`,
   overwritten: (offsets: string) =>
-    `older saved values have replaced the values that an application wrote at ${offsets}. Write those values again before the log is compacted`,
+    `older saved values have replaced the values that an application wrote at ${offsets}. A replay writes those values again, and must do so before the log is compacted`,
   expired: (offsets: string) =>
     `the records at ${offsets} are older than the topic's retention.ms, so Kafka may delete them at once. To keep them, use --to with another topic`,
   unexplainedCopies: (offsets: string) =>
@@ -49,6 +49,15 @@ const UNRESOLVED: ReadonlySet<FindingCode> = new Set([
 /** Whether the partition may still lack committed records. */
 export function isUnresolved({ code }: Finding): boolean {
   return UNRESOLVED.has(code)
+}
+
+const WITHHELD: ReadonlySet<FindingCode> = new Set(['unknownOutcome', 'keyMaybeDeleted', 'belowLogStart'])
+
+/** The offsets that a run has left out although the topic may need them, and those that it has left overwritten. */
+export function leftWrong(findings: readonly Finding[]): { readonly withheld: number; readonly overwritten: number } {
+  const offsetsOf = (has: (code: FindingCode) => boolean): number =>
+    sizeOf(findings.flatMap(({ code, ranges }) => (has(code) ? ranges : [])))
+  return { withheld: offsetsOf((code) => WITHHELD.has(code)), overwritten: offsetsOf((code) => code === 'overwritten') }
 }
 
 /** No finding for empty ranges. */

@@ -73,12 +73,29 @@ export class LeaderTransactions {
   /** Batches that the leader has aborted, and whose true outcome a gap in the salvage hides; base offsets by producer. */
   private readonly undecided = new Map<bigint, number[]>()
   private readonly replaced = new Map<string, Place>()
+  /** The offset of each key's last write outside a transaction, where that write is a copy. */
+  private readonly copiedAt = new Map<string, number>()
 
-  constructor(private readonly survey: Survey) {}
+  /** @param before a reading of the log up to here, whose overwritten keys stay so until they are written again */
+  constructor(
+    private readonly survey: Survey,
+    before?: LeaderTransactions,
+  ) {
+    for (const write of before?.replaced ?? []) {
+      this.replaced.set(...write)
+      this.committedKeys.add([write])
+    }
+  }
 
   /** The newest values of keys that a copy of an older value has replaced. */
   get overwritten(): Span[] {
     return toSpans([...this.replaced.values()].sort(byPlace))
+  }
+
+  /** Whether a copy lies on a write of an open transaction, and so will have replaced it if that commits. */
+  get mayOverwrite(): boolean {
+    const writes = [...this.open.values(), { keys: this.openKeys }].flatMap(({ keys }) => [...keys.writes])
+    return writes.some((write) => this.isUnderCopy(write))
   }
 
   /** Whether a saved marker may end this batch's transaction. */
@@ -93,6 +110,10 @@ export class LeaderTransactions {
     const repeated = batch.isControl ? null : retries.repeatedBy(batch)
     if (!batch.isTransactional || batch.producer === null) {
       this.commit(writes)
+      for (const [key, { epoch, offset }] of writes) {
+        if (epoch === batch.leaderEpoch && offset >= batch.baseOffset) this.copiedAt.delete(key)
+        else this.copiedAt.set(key, batch.baseOffset)
+      }
       repeated?.onLeader.push(placeOf(batch))
       return
     }
@@ -148,9 +169,15 @@ export class LeaderTransactions {
       const newest = this.committedKeys.get(key)
       if (newest === undefined || byPlace(newest, origin) <= 0) {
         this.committedKeys.add([write])
-        this.replaced.delete(key)
+        if (!isInLogOrder && this.isUnderCopy(write)) this.replaced.set(key, origin)
+        else this.replaced.delete(key)
       } else if (isInLogOrder) this.replaced.set(key, newest)
     }
+  }
+
+  /** Compaction keeps the last record of a key, even if an earlier one is committed later. */
+  private isUnderCopy([key, { offset }]: KeyWrite): boolean {
+    return (this.copiedAt.get(key) ?? -1) > offset
   }
 
   private end(producer: bigint, outcome: TransactionOutcome): void {

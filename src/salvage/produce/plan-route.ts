@@ -2,6 +2,7 @@ import { RequestFailedError } from '../../kafka/cluster/cluster.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { sizeOf } from '../reading/places.js'
 import { type SavedPartition, surveyPartition } from '../reading/saved-partition.js'
 import { Copies } from './copies.js'
 import type { Finding } from './findings.js'
@@ -112,7 +113,8 @@ async function preview(target: Target, history: RoutedHistory, nowMs: number): P
   const state = await readTarget(target, history)
   const choice = new RecordChoice(history, state, nowMs)
   const times = { oldest: Number.POSITIVE_INFINITY, newest: Number.NEGATIVE_INFINITY }
-  let records = 0
+  // The run also writes again what an earlier one has overwritten.
+  let records = history.isOwnTopic && limits !== null ? sizeOf(state.leader.overwritten) : 0
   let stop: NeedsChangeError | null = null
   try {
     const missing = missingRecords(target, history, state, choice)

@@ -5,13 +5,14 @@ import type { Clock } from '../../lib/clock.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { count, counted } from '../../lib/text/wording.js'
-import { sizeOf } from '../reading/places.js'
+import { type Span, sizeOf } from '../reading/places.js'
 import { Copies, CopyScan, firstOffsetOf } from './copies.js'
 import type { LeftOut } from './findings.js'
 import { type Finding, finding } from './findings.js'
 import { LeaderTransactions } from './leader-transactions.js'
 import { holds, lastPlaceIn } from './log-places.js'
 import { missingRecords, PartlyCutError, type RoutedHistory } from './missing-records.js'
+import { overwrittenValues, REWRITE_ROUNDS } from './overwritten-values.js'
 import { failureOf, type PlannedRoute } from './plan-route.js'
 import type { Entry } from './produce-journal.js'
 import { keyWrites, readTarget, type TargetState } from './read-target.js'
@@ -61,6 +62,15 @@ const RETRY: RetryPolicy = { retries: 10, firstDelayMs: 250, maxDelayMs: 5000 }
 /** The time that producers get to retry once a partition takes writes. A Java client backs off for a second at most. */
 const PRODUCER_RETRY_MS = 5000
 
+/** Between two looks at a transaction that is still open. */
+const TRANSACTION_POLL_MS = 1000
+
+/** The leader's log after a run's writes, and the writes to its keys since the comparison. */
+interface Verified {
+  readonly log: LeaderLog
+  readonly during: LeaderTransactions
+}
+
 type Numbering = Pick<SentBatch, 'producer' | 'sequence'>
 
 /** Produces what one partition lacks. It compares again, since the topic may have changed, but never sends more than the preview counted. */
@@ -73,6 +83,10 @@ export class PartitionProducer {
   private readonly missing = new Set<string>()
   /** The number of records that an election has cut during this run. */
   private cutRecords = 0
+  /** The number of records in `sent` that are the application's own, written again. */
+  private rewritten = 0
+  /** The values that were overwritten at the last check. Null: none was made. */
+  private overwritten: readonly Span[] | null = null
 
   constructor(
     cluster: ClusterToProduce,
@@ -89,9 +103,14 @@ export class PartitionProducer {
       history === null
         ? { failure: obstacle, canGoOn }
         : await this.produce(history).then(() => ({ failure: null, canGoOn: true }), failureOf)
-    const { leftOut, findings } = this.choice ?? this.planned
+    const { leftOut, findings: before } = this.choice ?? this.planned
+    const { overwritten } = this
+    const findings =
+      overwritten === null
+        ? before
+        : [...before.filter(({ code }) => code !== 'overwritten'), ...finding('overwritten', overwritten)]
     const earlier = this.choice?.restored ?? stored
-    const records = Math.max(0, earlier + recordsIn(this.sent) - this.cutRecords)
+    const records = Math.max(0, earlier + recordsIn(this.sent) - this.rewritten - this.cutRecords)
     const from = { topic: saved.topic, partition: saved.partition }
     return { from, to, records, byEarlierRuns: Math.min(earlier, records), leftOut, findings, ...result }
   }
@@ -111,6 +130,9 @@ export class PartitionProducer {
     const missing = missingRecords(target, history, state, choice)
     let records = 0
     for await (const batch of readyBatches(missing, history.limits?.maxMessageBytes ?? null)) {
+      // What is sent already may have overwritten a value.
+      if (this.options.stop.aborted && this.sent.length > 0 && state.survey.keys !== null)
+        await this.restoreNewest(history, state)
       this.refuseStopped()
       records += batch.records.length
       if (records > this.planned.records) {
@@ -118,19 +140,43 @@ export class PartitionProducer {
           `the topic lacks more than the ${counted(this.planned.records, 'record')} of the preview`,
         )
       }
-      if (await this.send(batch, await this.numberingOf(batch, history))) continue
-      // The leader has forgotten the producer, or has lost its batches: only the first case allows going on.
-      await this.journalCheck('checked', await this.verify(history, state))
-      if (!(await this.send(batch, { producer: await this.options.newProducer(), sequence: 0 }))) {
-        throw new ProduceError('the broker expects another batch')
-      }
+      await this.deliver(batch, history, state)
+      this.options.onStored(batch.records.length)
     }
     const waiting = choice.leftOut.keyInTransaction
-    await this.journalCheck(waiting === 0 ? 'done' : 'checked', await this.verify(history, state))
+    await this.journalCheck(waiting === 0 ? 'done' : 'checked', await this.restoreNewest(history, state))
     if (waiting > 0) {
       throw new ProduceError(
         `an open transaction has written the keys of ${counted(waiting, 'record')}: wait until it ends`,
       )
+    }
+  }
+
+  private async deliver(batch: ReadyBatch, history: RoutedHistory, state: TargetState): Promise<void> {
+    if (await this.send(batch, await this.numberingOf(batch, history))) return
+    // The leader has forgotten the producer, or has lost its batches: only the first case allows going on.
+    await this.journalCheck('checked', (await this.verify(history, state)).log)
+    if (!(await this.send(batch, { producer: await this.options.newProducer(), sequence: 0 }))) {
+      throw new ProduceError('the broker expects another batch')
+    }
+  }
+
+  /** Verifies the run, and leaves no key with an older value on top. A stop does not end this: it finishes a write. */
+  private async restoreNewest(history: RoutedHistory, state: TargetState): Promise<LeaderLog> {
+    for (let round = 1; ; round += 1) {
+      const { log, during } = await this.verify(history, state)
+      this.overwritten = during.overwritten
+      if (this.overwritten.length === 0 && !during.mayOverwrite) return log
+      if (round > REWRITE_ROUNDS || (this.overwritten.length === 0 && this.options.stop.aborted)) {
+        const [found] = finding('overwritten', this.overwritten)
+        throw new ProduceError(found?.text ?? 'an open transaction has written replayed keys: wait until it ends')
+      }
+      if (this.overwritten.length === 0) await this.options.clock.sleep(TRANSACTION_POLL_MS)
+      const values = overwrittenValues(this.target, log, this.overwritten)
+      for await (const batch of readyBatches(values, history.limits?.maxMessageBytes ?? null)) {
+        await this.deliver(batch, history, state)
+        this.rewritten += batch.records.length
+      }
     }
   }
 
@@ -163,17 +209,16 @@ export class PartitionProducer {
   }
 
   /** Checks that no election has cut the copies, or the log on which the choice of records rests. */
-  private async verify(history: RoutedHistory, before: TargetState): Promise<LeaderLog> {
+  private async verify(history: RoutedHistory, before: TargetState): Promise<Verified> {
     const log = await this.target.refresh()
     const copies = new Copies(this.sent)
-    const from = firstOffsetOf(this.sent, log)
     const keys = history.isOwnTopic && history.limits !== null ? before.survey.keys : null
-    const during = new LeaderTransactions(before.survey)
+    const from = Math.min(firstOffsetOf(this.sent, log), keys === null ? log.logEndOffset : before.log.logEndOffset)
+    const during = new LeaderTransactions(before.survey, keys === null ? undefined : before.leader)
     const scan = new CopyScan(copies, log, from)
     for await (const batches of this.target.batches(log, from)) {
       for (const batch of batches) {
         scan.add(batch)
-        // The first copy's `since` is where the comparison stopped, so these are the writes that it did not see.
         if (keys !== null) during.add(batch, keyWrites(batch, copies, keys, false))
       }
     }
@@ -192,8 +237,7 @@ export class PartitionProducer {
     if (last !== null && last.offset >= log.logStartOffset && !holds(log, last)) {
       throw new ProduceError('another election has truncated the log during this run')
     }
-    for (const { text } of finding('overwritten', during.overwritten)) throw new NeedsChangeError(text)
-    return log
+    return { log, during }
   }
 
   /** The last batch of a killed run may still reach the broker. Sent under the same number, it is stored only once. */
@@ -231,7 +275,6 @@ export class PartitionProducer {
     if (!(await this.store(bytes, batch, producer, sequence))) return false
     this.missing.delete(key)
     this.sent.push({ producer, sequence, origins, since, isStored: true, witness: null })
-    this.options.onStored(batch.records.length)
     return true
   }
 

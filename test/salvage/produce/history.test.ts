@@ -7,6 +7,7 @@ import { encodeBatch } from '../../../src/kafka/records/encode-batch.js'
 import { batchesIn } from '../../../src/kafka/records/read-batches.js'
 import { recordsOf } from '../../../src/kafka/records/read-records.js'
 import { rememberedSalvages, rememberSalvage } from '../../../src/salvage/produce/history-folders.js'
+import { REWRITE_ROUNDS } from '../../../src/salvage/produce/overwritten-values.js'
 import type { ProduceReport } from '../../../src/salvage/produce/produce.js'
 import { JOURNAL_NAME } from '../../../src/salvage/produce/produce-journal.js'
 import { planProduce } from '../../../src/salvage/produce/produce-plan.js'
@@ -389,18 +390,47 @@ describe('an application that keeps writing', () => {
     expect(fetches).toBeLessThan(100)
   })
 
-  it('has its replaced value named until it writes the key again', async () => {
-    const { incident, saved } = await twoFolders()
+  /** The application writes just before each of the first batches of the replay reaches the leader. */
+  function racing(incident: Incident, writes: readonly string[], producer = 0): void {
+    const left = [...writes]
     incident.topics.step = (request, isDone) => {
-      if (request === 'producerId' && isDone) incident.write('a=9')
+      if (request === 'produce' && !isDone && left.length > 0) incident.write(left.shift()!, producer)
     }
-    expect(failuresOf(await incident.produce(saved))).toEqual([
-      expect.stringContaining('application wrote at offset 1'),
-    ])
-    expect(findingsOf(await incident.produce(saved))).toEqual(['overwritten 1-1'])
-    incident.write('a=9')
-    expect((await planProduce(incident.topics, 'made-cluster', [saved], CHOICE)).finished).toMatchObject([
-      { findings: [] },
-    ])
+  }
+
+  it.each([[['a=9']], [['a']], [['a=9 c=9', 'a=10', 'a']], [['b=9', 'c=9', 'b=10 c=10']]])(
+    'keeps its newest values although it writes %j during the replay',
+    async (writes) => {
+      const { incident, saved, found } = await twoFolders()
+      racing(incident, writes)
+      const report = await incident.produce([saved, found])
+      expect([failuresOf(report), findingsOf(report), report.records]).toEqual([[null], [], 5])
+      expect(tableOf(incident.consumed)).toEqual(tableOf(incident.truth))
+      expect((await planProduce(incident.topics, 'made-cluster', [saved, found], CHOICE)).routes).toEqual([])
+    },
+  )
+
+  it('has the values named that stay overwritten, until a later run writes them again', async () => {
+    const { incident, saved } = await twoFolders()
+    racing(
+      incident,
+      Array.from({ length: REWRITE_ROUNDS + 1 }, (_, round) => `a=${round + 10}`),
+    )
+    const report = await incident.produce(saved)
+    expect(failuresOf(report)).toEqual([expect.stringContaining('application wrote at offset')])
+    expect(findingsOf(report)).toEqual([expect.stringMatching(/^overwritten /)])
+    expect((await planProduce(incident.topics, 'made-cluster', [saved], CHOICE)).records).toBe(1)
+    const again = await incident.produce(saved)
+    expect([failuresOf(again), findingsOf(again)]).toEqual([[null], []])
+    expect(tableOf(incident.consumed).a).toBe(tableOf(incident.truth).a)
+  })
+
+  it.each([true, false])('has a transaction under a copy awaited (it commits: %s)', async (commits) => {
+    const { incident, saved, found } = await twoFolders()
+    racing(incident, ['a=9'], 7)
+    expect(failuresOf(await incident.produce([saved, found]))).toEqual([expect.stringContaining('open transaction')])
+    incident.end(7, commits)
+    expect(failuresOf(await incident.produce([saved, found]))).toEqual([null])
+    expect(tableOf(incident.consumed)).toEqual(tableOf(incident.truth))
   })
 })
