@@ -1,5 +1,5 @@
 import { PartitionMap } from '../kafka/cluster/partition-map.js'
-import { partitionName } from '../kafka/cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { count } from '../lib/text/wording.js'
 import type { ForecastStep, PartitionEffect } from './dry-run.js'
 import type { Step, StepCode } from './steps/step.js'
@@ -15,8 +15,6 @@ export function isRisky({ step: { action }, totals, risks }: ForecastStep): bool
 /** The changes that a step makes, each as one key. A step is within another if that has all of its keys. */
 function scopeOf({ action, partitions, broker }: Step): string[] {
   switch (action.kind) {
-    case 'elect':
-      return action.leaders.map((at) => `${partitionName(at)} ${at.leader}`)
     case 'start':
       return [
         `${broker}`,
@@ -29,7 +27,7 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
       return action.logs.map((log) => `${partitionName(log)} ${log.source.logEndOffset} ${action.dirs.join()}`)
     case 'recreate':
     case 'reassign':
-      return action.moves.map((move) => `${partitionName(move)} ${move.to.join()}`)
+      return action.moves.map((move) => `${partitionName(move)} ${move.to.toSorted().join()}`)
     case 'fix':
       return [`${broker}`]
     case 'restoreQuorum':
@@ -52,8 +50,10 @@ interface Allowance {
   replayed: number
   isUnknown: boolean
   isLostEntirely: boolean
-  /** The start that passes over a last leader, whose unreplicated records were shown as given up. */
-  passing: PartitionEffect | null
+  /** The leaders that it was shown to get. Null: the best replica, once the logs are read. */
+  readonly leaders: Set<number | null>
+  /** Those of them that Kafka elects by itself at a start. */
+  readonly unaided: Set<number | null>
 }
 
 /** The steps that the operator has confirmed: one, or a whole dry run. Each fresh step is checked against them. */
@@ -63,19 +63,31 @@ export class Approval {
   readonly #hasCommittedLoss: boolean
   readonly #allowances = new PartitionMap<Allowance>()
 
-  constructor(steps: readonly ForecastStep[]) {
-    this.#steps = steps
-    this.#hasCommittedLoss = steps.some(({ risks }) => risks.includes('committedLoss'))
-    for (const { effects, replays } of steps) {
-      for (const effect of effects) {
-        const allowance = this.#allowanceOf(effect)
-        allowance.truncated += effect.truncated
-        allowance.lost += effect.lost
-        allowance.isUnknown ||= effect.unknownOn.length > 0
-        allowance.isLostEntirely ||= effect.isLostEntirely
-        if (effect.unreplicatedOn !== null) allowance.passing = effect
+  /** `ifKilled`: the other outcome that the dry run showed. Each partition may lose as much as in either. */
+  constructor(steps: readonly ForecastStep[], ifKilled: readonly ForecastStep[] = []) {
+    const isRepeated = ({ step }: ForecastStep): boolean =>
+      isSpent(step) && steps.some((one) => one.step.id === step.id && scopeOf(one.step).join() === scopeOf(step).join())
+    this.#steps = [...steps, ...ifKilled.filter((one) => !isRepeated(one))]
+    this.#hasCommittedLoss = [...steps, ...ifKilled].some(({ risks }) => risks.includes('committedLoss'))
+    for (const path of [steps, ifKilled]) {
+      const sums = new PartitionMap<Allowance>()
+      const add = (partition: TopicPartition, key: 'truncated' | 'lost' | 'replayed', offsets: number): void => {
+        const [sum, most] = [allowanceIn(sums, partition), this.#allowanceOf(partition)]
+        sum[key] += offsets
+        most[key] = Math.max(most[key], sum[key])
       }
-      for (const replay of replays) this.#allowanceOf(replay).replayed += replay.offsets
+      for (const { effects, replays } of path) {
+        for (const effect of effects) {
+          add(effect, 'truncated', effect.truncated)
+          add(effect, 'lost', effect.lost)
+          const allowance = this.#allowanceOf(effect)
+          allowance.isUnknown ||= effect.unknownOn.length > 0
+          allowance.isLostEntirely ||= effect.isLostEntirely
+          if (effect.recovers) allowance.leaders.add(effect.leader)
+          if (effect.recovers && effect.step.kind === 'start') allowance.unaided.add(effect.leader)
+        }
+        for (const replay of replays) add(replay, 'replayed', replay.offsets)
+      }
     }
   }
 
@@ -84,15 +96,23 @@ export class Approval {
     const { step, risks, effects, replays } = fresh
     const { action } = step
     const isFree = ['wait', 'inspect', 'save'].includes(step.kind) && risks.length === 0
-    if (isFree || this.#givesUpAsShown(fresh)) return null
+    if (isFree) return null
     const alike = this.#steps.filter((approved) => approved.step.kind === step.kind)
     // The dry run does not show the files that a remedy changes.
-    if (step.kind === 'declare' || step.kind === 'remedy' || alike.length === 0 || !this.#covers(alike, step))
+    if (step.kind === 'declare' || step.kind === 'remedy' || !this.#covers(alike, step))
       return 'the dry run did not have this step'
     // Offsets count where a partition gets its leader, and are truncated again at the start of each replica.
     const isShown = (code: StepCode): boolean =>
-      code === 'committedLoss' ? this.#hasCommittedLoss : alike.some((approved) => approved.risks.includes(code))
-    if (!risks.every(isShown)) return 'it has a new risk'
+      code === 'committedLoss'
+        ? this.#hasCommittedLoss ||
+          (fresh.totals.committed > 0 &&
+            effects.every((one) => one.committed === 0 || this.#allowanceOf(one).isUnknown))
+        : // A forecast does not know whether an election is contested, and the amounts below limit that.
+          (code === 'contested' && this.#hasCommittedLoss) || alike.some((approved) => approved.risks.includes(code))
+    // Where Kafka was expected to elect these very replicas, their election has no risk that the start had not.
+    const isAsExpected =
+      action.kind === 'elect' && action.leaders.every((at) => this.#allowanceOf(at).unaided.has(at.leader))
+    if (!isAsExpected && !risks.every(isShown)) return 'it has a new risk'
     const goOffline = ({ step: { action: shown } }: ForecastStep): number =>
       shown.kind === 'stop' && shown.broker === step.broker ? shown.goOffline : 0
     if (action.kind === 'stop' && !step.isUrgent && action.goOffline > Math.max(...alike.map(goOffline))) {
@@ -110,28 +130,24 @@ export class Approval {
   }
 
   /** Takes a step that is being done out of the approval. */
-  spend({ kind, broker }: Step): void {
-    const index = this.#steps.findIndex(({ step }) => step.kind === kind && step.broker === broker)
-    if (index >= 0 && (kind === 'start' || kind === 'stop')) this.#steps = this.#steps.toSpliced(index, 1)
-  }
-
-  /** Whether the step asks for a disk, or gives it up, only for unreplicated records that the dry run named. */
-  #givesUpAsShown({ step, effects }: ForecastStep): boolean {
-    const isShown = (effect: PartitionEffect): boolean => {
-      const { passing } = this.#allowanceOf(effect)
-      return passing?.unreplicatedOn === step.broker && passing.leader === effect.leader
-    }
-    const isAboutDisk = step.kind === 'giveUp' || step.kind === 'declare'
-    return isAboutDisk && effects.length > 0 && effects.length === step.partitions.length && effects.every(isShown)
+  spend(done: Step): void {
+    const index = this.#steps.findIndex(({ step }) => step.kind === done.kind && step.broker === done.broker)
+    if (index >= 0 && isSpent(done)) this.#steps = this.#steps.toSpliced(index, 1)
   }
 
   #covers(alike: readonly ForecastStep[], step: Step): boolean {
     const { action } = step
-    // The partitions of a replay are known only once they have leaders, and the amounts limit it.
+    // What a replay sends is known only once all logs are read and have leaders, and the amounts limit it.
     if (action.kind === 'produce') return true
+    if (action.kind === 'elect') {
+      return action.leaders.every((at) => {
+        const { leaders, isUnknown } = this.#allowanceOf(at)
+        // A log that was unread may turn out to be the best.
+        return leaders.has(at.leader) || leaders.has(null) || (isUnknown && leaders.size > 0)
+      })
+    }
     const shown = new Set(alike.flatMap((approved) => scopeOf(approved.step)))
-    if (action.kind !== 'elect') return scopeOf(step).every((key) => shown.has(key))
-    return action.leaders.every((at) => [at.leader, null].some((leader) => shown.has(`${partitionName(at)} ${leader}`)))
+    return alike.length > 0 && scopeOf(step).every((key) => shown.has(key))
   }
 
   /** An amount that was shown as unknown may turn out to be anything, as long as all of it is saved. */
@@ -147,11 +163,25 @@ export class Approval {
       : null
   }
 
-  #allowanceOf(partition: Pick<PartitionEffect, 'topic' | 'partition'>): Allowance {
-    const known = this.#allowances.get(partition)
-    if (known !== undefined) return known
-    const none = { truncated: 0, lost: 0, replayed: 0, isUnknown: false, isLostEntirely: false, passing: null }
-    this.#allowances.set(partition, none)
-    return none
+  #allowanceOf(partition: TopicPartition): Allowance {
+    return allowanceIn(this.#allowances, partition)
   }
+}
+
+function isSpent({ kind }: Step): boolean {
+  return kind === 'start' || kind === 'stop'
+}
+
+function allowanceIn(allowances: PartitionMap<Allowance>, partition: TopicPartition): Allowance {
+  const allowance = allowances.get(partition) ?? {
+    truncated: 0,
+    lost: 0,
+    replayed: 0,
+    isUnknown: false,
+    isLostEntirely: false,
+    leaders: new Set(),
+    unaided: new Set(),
+  }
+  allowances.set(partition, allowance)
+  return allowance
 }

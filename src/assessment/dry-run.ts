@@ -5,11 +5,11 @@ import { distinctOffsets, lossOf } from '../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { NONE } from '../lib/shared-lists.js'
-import type { Assessment } from './assessment.js'
-import { committedRanges } from './steps/cost.js'
+import { type Assessment, assessing } from './assessment.js'
+import { committedRanges, isEligible } from './steps/cost.js'
 import { lostByFollowing } from './steps/findings.js'
 import { after } from './steps/forecast.js'
-import { type Partition, type Replica, replicaOn } from './steps/partition.js'
+import { type Partition, type Replica, replicaOn, seemsUnwritten } from './steps/partition.js'
 import { STEP_CODES, type Step, type StepCode } from './steps/step.js'
 import { describing, sceneOf, type World } from './steps/world.js'
 
@@ -39,8 +39,6 @@ export interface PartitionEffect extends TopicPartition, Amounts {
   readonly unknownOn: readonly number[]
   /** Those of them whose data is lost, so that no reading can settle it. */
   readonly lostOn: readonly number[]
-  /** The unread last leader, if a start makes a leader of another replica that has all committed records. */
-  readonly unreplicatedOn: number | null
   /** It begins again without its records, and they are not all saved. */
   readonly isLostEntirely: boolean
 }
@@ -111,6 +109,15 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
   return { assessment, steps, totals: totalsOf(steps.flatMap(({ effects }) => effects)) }
 }
 
+/**
+ * The path if the brokers whose kind of stop is unknown were killed. Kafka trusts no such log, so other replicas can
+ * lead, and partitions can need an election. Null: no start of the assessment depends on that.
+ */
+export function* dryRunningIfKilled({ view, incident, choices, steps }: Assessment): Generator<void, DryRun | null> {
+  if (!steps.some(({ action }) => action.kind === 'start' && action.recoversIfKilled !== undefined)) return null
+  return yield* dryRunning(yield* assessing(view, incident, { ...choices, assumesKills: true }))
+}
+
 class Ledgers {
   readonly #all = new PartitionMap<Ledger>()
   readonly #partitions: TopicPartition[] = []
@@ -150,7 +157,7 @@ class Ledgers {
 }
 
 /** What a step does to a partition, before it is set against what is saved. */
-interface Change extends Pick<PartitionEffect, 'leader' | 'recovers' | 'unknownOn' | 'unreplicatedOn'> {
+interface Change extends Pick<PartitionEffect, 'leader' | 'recovers' | 'unknownOn'> {
   readonly before: Partition
   readonly truncated: readonly LostRange[]
   /** The leader's log is empty, although the partition had records or may have had. */
@@ -171,11 +178,7 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
       case 'start': {
         const started = replicaOn(before.replicas, action.broker)
         if (started?.access !== 'away' || typeof leader !== 'number') return null
-        if (before.state.leader === null)
-          return {
-            ...takeover(before, replicaOn(before.replicas, leader)),
-            unreplicatedOn: passedLastLeader(before, leader),
-          }
+        if (before.state.leader === null) return takeover(before, replicaOn(before.replicas, leader))
         const truncated = lostByFollowing(before, started)
         const unknownOn = started.isOwed ? [started.broker] : NONE
         return truncated.length + unknownOn.length === 0 ? null : { ...kept, truncated, unknownOn }
@@ -204,15 +207,7 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
 
 function unchanged(before: Partition): Change {
   const leader = knownLeader(before.state.leader)
-  return { before, leader, recovers: false, truncated: NONE, unknownOn: NONE, unreplicatedOn: null, beginsAgain: false }
-}
-
-/** Kafka elects a member of the ELR only after a clean stop, so only records that the last leader had alone can be missing. */
-function passedLastLeader({ state, replicas }: Partition, leader: number): number | null {
-  const last = replicaOn(replicas, lastLeader(state))
-  const isEligible = state.elr?.includes(leader) === true && replicaOn(replicas, leader)?.isSuspect === false
-  const isUnread = last?.access === 'away' && last.fate === 'kept' && last.returns && last.held === null
-  return isEligible && isUnread && last.broker !== leader ? last.broker : null
+  return { before, leader, recovers: false, truncated: NONE, unknownOn: NONE, beginsAgain: false }
 }
 
 /** An offline partition gets this leader. Null: the best of replicas that are not read yet. */
@@ -225,9 +220,7 @@ function takeover(before: Partition, leader: Replica | null): Change {
   const last = lastLeader(state)
   // A broker that was killed may have lost records that it had not flushed, whatever its role.
   const isFlushed = leader?.access === 'live' || leader?.isFlushed === true
-  const isEligible =
-    leader !== null && (state.isr.includes(leader.broker) || state.elr?.includes(leader.broker) === true)
-  const hasCommitted = isEligible && isFlushed && !leader.isSuspect
+  const hasCommitted = leader !== null && isEligible(leader.broker, state) && isFlushed && !leader.isSuspect
   // A leader with all committed records can lack only what the last leader took without acknowledging it.
   const isRival = ({ broker }: Replica): boolean =>
     !hasCommitted || (last === null ? hasRole(broker, state) : broker === last)
@@ -235,6 +228,7 @@ function takeover(before: Partition, leader: Replica | null): Change {
     replica.held === null ||
     replica.mayHaveGrown ||
     replica.fate === 'unsure' ||
+    (replica.broker === last && isEmptied(replica)) ||
     (replica.source === 'disk' ? !replica.isExact : replica.isSuspect && replica.broker === last)
   const isWhole = (replica: Replica): boolean =>
     replica.broker === last && !replica.isSuspect && (replica.log !== null || replica.isFlushed)
@@ -250,12 +244,15 @@ function takeover(before: Partition, leader: Replica | null): Change {
     recovers: true,
     truncated,
     unknownOn: replicas.filter(isUnknown).map(({ broker }) => broker),
-    beginsAgain: log !== null && isEmptyLog(log) && (truncated.length > 0 || leader?.isSuspect === true),
+    beginsAgain:
+      log !== null &&
+      isEmptyLog(log) &&
+      (truncated.length > 0 || (leader?.isSuspect === true && !seemsUnwritten(before))),
   }
 }
 
 function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
-  const { before, leader, recovers, unknownOn, unreplicatedOn } = change
+  const { before, leader, recovers, unknownOn } = change
   const { state, replicas } = before
   const truncated = withoutRanges(mergeRanges(change.truncated), ledger.counted)
   ledger.counted = ledger.counted.concat(truncated)
@@ -276,7 +273,6 @@ function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
     savedBySteps: open - lost,
     lost,
     unknownOn,
-    unreplicatedOn,
     lostOn: unknownOn.filter((broker) => isEmptied(replicaOn(replicas, broker))),
     isLostEntirely: change.beginsAgain && (all === 0 || lost > 0),
   }

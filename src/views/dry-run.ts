@@ -62,7 +62,7 @@ export function dryRunView({ dryRun, onHosts }: PathPreview): Confirmable {
           : ['Recovers', counted(totals.recovers, 'partition')],
         ...totalFacts(totals, { noAmount: isCutShort ? 'not known yet' : undecidedText(dryRun) }),
       ),
-      ...riskSentences([...risks, ...unreplicatedText(effects)]),
+      ...riskSentences(risks),
       ...sentences(
         [
           isOpen ? 'This assumes that undeclared disks are intact, and none of them is mounted.' : null,
@@ -96,15 +96,6 @@ function undecidedText({ steps, totals }: DryRun): string | null {
   const isOpen =
     totals.unknown.length > 0 && (differing > 0 || steps.some(({ effects }) => effects.some(hasUnreadLeader)))
   return isOpen ? `not known until the brokers return${difference}` : null
-}
-
-function unreplicatedText(effects: readonly PartitionEffect[]): string[] {
-  const passed = effects.filter(({ unreplicatedOn }) => unreplicatedOn !== null)
-  const brokers = [...new Set(passed.flatMap(({ unreplicatedOn }) => unreplicatedOn ?? []))].sort((a, b) => a - b)
-  if (passed.length === 0) return []
-  return [
-    `Any records of ${partitionsText(passed)} that ${brokerList(brokers)} had not replicated (acks=1) can be lost. To save them, stop here and declare the disk with --log-dir.`,
-  ]
 }
 
 /** "Recovers 9; truncates 1,083: 1,000 saved, 83 LOST; unknown in 2 partitions." Null: the step has no figures. */

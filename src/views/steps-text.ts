@@ -124,7 +124,7 @@ export function hostAdvice(
   }
   const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it (docs/recipes.md).'
   const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''
-  return `${where} ${hold}${pause}${action.cause === 'repair' || action.cause === 'copy' ? '' : ' Start no other broker.'}`.trim()
+  return `${where} ${hold}${pause}${action.cause === 'leads' || action.cause === 'mayLead' ? ' Start no other broker.' : ''}`.trim()
 }
 
 /** Kafka exits on a directory that is not formatted. A dynamic quorum knows each voter by the id of its old directory. */

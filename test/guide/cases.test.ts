@@ -69,13 +69,13 @@ const CASES: Record<string, Case & { readonly steps: string }> = {
     partitions: [[1, 2, 3]],
     history: [...LAGGING, replace(1), start(1), write(4)],
     steps:
-      'declare disableUnclean save stop declare declare start start elect declare giveUp start produce restoreUnclean',
+      'declare disableUnclean save stop declare declare declare start start elect giveUp start produce restoreUnclean',
   },
   'the controllers show that it was emptied, and that unclean election is off': {
     partitions: [[1, 2, 3]],
     history: [...LAGGING, replace(1), start(1), write(4)],
     operator: { readsControllers: true },
-    steps: 'save stop declare declare start start elect declare giveUp start produce',
+    steps: 'save stop declare declare declare start start elect giveUp start produce',
   },
   'the controllers give the start order while every broker is down': {
     partitions: [[1, 2, 3]],

@@ -68,9 +68,10 @@ async function recover(world: World, program: Program, hasPaths: boolean, naming
       if (step.question === 'mount') asked.push(step)
       await program.declare({ broker, disks: 'intact', logDir: null, mounted })
     } else if (step.kind === 'start') await world.play({ brokerUp: broker })
+    else if (step.kind === 'stop') await world.play({ brokerDown: broker })
     else if (step.args === null) throw new Error(`unexpected step: ${step.title}`)
     else await program.run(step, false)
-    if (step.kind === 'start') did.push(`start ${naming[broker - 1]}`)
+    if (step.kind === 'start' || step.kind === 'stop') did.push(`${step.kind} ${naming[broker - 1]}`)
     for (const { topic } of step.kind === 'elect' ? step.partitions : []) {
       did.push(`elect ${naming[world.cluster.partition(topic, 0)!.registration.current.leader - 1]}`)
     }
@@ -98,12 +99,26 @@ const OUTAGES: Record<string, Outage & { hasPaths: boolean; did: RegExp; truncat
     did: /^start ., start .$/,
     truncated: 0,
   },
-  'they do so without paths, too': {
+  'without paths, each is read before the other can lead': {
     stops: ['kill', 'kill'],
     partitions: CROSSED,
     hasPaths: false,
-    did: /^start ., start .$/,
+    did: /^start (.), stop \1, start ., start \1$/,
     truncated: 0,
+  },
+  'an unread last leader starts first, and leads after a clean stop': {
+    stops: ['clean', 'clean'],
+    partitions: [CROSSED[0]!],
+    hasPaths: false,
+    did: /^start a, start b$/,
+    truncated: 0,
+  },
+  'after a kill its tail is saved before the other replica leads': {
+    stops: ['kill', 'clean'],
+    partitions: [CROSSED[0]!],
+    hasPaths: false,
+    did: /^start a, stop a, start b, start a$/,
+    truncated: 4,
   },
   'after clean stops one uncommitted tail is saved, and the stale replica is not elected': {
     stops: ['clean', 'clean'],
@@ -146,12 +161,12 @@ const OUTAGES: Record<string, Outage & { hasPaths: boolean; did: RegExp; truncat
     did: /^start b, elect b, start a$/,
     truncated: 0,
   },
-  'without paths it starts last, when the other log is read and saved': {
+  'without paths it is stopped again, until the other log is read': {
     stops: ['kill', 'kill'],
     partitions: [{ elr: ['a', 'b'], last: 'a', logs: { a: [85, 80], b: [100], c: [20] } }],
     hasPaths: false,
-    did: /^start b, start a$/,
-    truncated: 15,
+    did: /^start a, stop a, start b, elect b, start a$/,
+    truncated: 0,
   },
   'an unread last leader may have lost far more than the first save covers': {
     stops: ['kill', 'clean'],

@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest'
 import { Approval } from '../../src/assessment/approval.js'
 import type { Assessment } from '../../src/assessment/assessment.js'
-import { type DryRun, dryRunning } from '../../src/assessment/dry-run.js'
+import { type DryRun, dryRunning, dryRunningIfKilled } from '../../src/assessment/dry-run.js'
 import { openInquiries } from '../../src/assessment/steps/phases.js'
+import { worldOf } from '../../src/assessment/steps/world.js'
 import { totalsOf } from '../../src/incident/totals.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../src/lib/slices.js'
-import { incidentOf } from './incident.js'
+import { type Incident, incidentOf, UNWRITTEN } from './incident.js'
+import { calmed } from './judge.js'
 import { modelProgram } from './model-program.js'
 import { runRobot } from './robot.js'
 import { selectedSeeds } from './survey.js'
@@ -34,25 +36,79 @@ function emptyRows({ steps }: DryRun): string[] {
     .map((effect) => `${partitionName(effect)}: ${effect.step.id} is shown to truncate nothing`)
 }
 
+function approvalOf(run: DryRun) {
+  const ifKilled = runAtOnce(dryRunningIfKilled(run.assessment))
+  return { run, ifKilled, approval: new Approval(run.steps, ifKilled?.steps) }
+}
+
+/**
+ * The approvals after the first that Auto would ask for. One is due only if the step is about a partition that the
+ * approved dry run showed as unknown, or follows a question that only a later reading could raise.
+ */
+function secondApprovals(runs: readonly DryRun[]): { needless: string[]; due: number } {
+  const found = { needless: [] as string[], due: 0 }
+  let approved: ReturnType<typeof approvalOf> | null = null
+  let wasAsked = false
+  for (const run of runs) {
+    const [first] = run.steps
+    const next = run.assessment.steps.find(({ kind }) => kind !== 'save')
+    if (first === undefined || next?.isUrgent || next?.kind === 'restoreQuorum' || first.step.kind === 'wait') continue
+    const beyond = approved?.approval.exceededBy(first)
+    if (beyond !== null && openInquiries(run.assessment).length > 0) {
+      wasAsked ||= approved !== null && first.step.kind === 'declare'
+      continue
+    }
+    if (approved !== null && beyond !== null) {
+      const unknown = new Set(
+        [approved.run, approved.ifKilled].flatMap((one) => one?.totals.unknown.map(partitionName) ?? []),
+      )
+      if (wasAsked || first.step.partitions.some((one) => unknown.has(partitionName(one)))) found.due += 1
+      else found.needless.push(`${first.step.id}: ${beyond}`)
+    }
+    if (beyond !== null) [approved, wasAsked] = [approvalOf(run), false]
+    approved?.approval.spend(first.step)
+  }
+  return found
+}
+
+/** A total loss needs evidence: some record was seen, or no replica has kept its disk. */
+function falseTotalLosses({ totals, assessment }: DryRun): string[] {
+  const { view, incident } = assessment
+  const world = worldOf(view, incident)
+  return totals.lostEntirely.flatMap((effect) => {
+    const { replicas = [] } = world.cases.find(({ state }) => partitionName(state) === partitionName(effect)) ?? {}
+    const isWitnessed = replicas.some(({ fate, isSuspect, held }) => fate === 'kept' && !isSuspect && held !== null)
+    return effect.topic === UNWRITTEN && isWitnessed ? [`${partitionName(effect)} is said to lose all`] : []
+  })
+}
+
+async function readsOf(incident: Incident) {
+  const read: Assessment[] = []
+  const { mishaps } = await runRobot(incident, (world, beforeRequest, readsControllers) =>
+    modelProgram(world, beforeRequest, readsControllers, (one) => read.push(one)),
+  )
+  return { read, mishaps, runs: read.map((assessment) => runAtOnce(dryRunning(assessment))) }
+}
+
 /** What the last approval, under which the recovery ended without another question, did not show. */
 function surprises(runs: readonly DryRun[], last: Assessment): string[] | null {
-  let approved: { run: DryRun; approval: Approval } | null = null
+  let approved: { run: DryRun; ifKilled: DryRun | null; approval: Approval } | null = null
   for (const run of runs) {
     const [first] = run.steps
     if (first === undefined || approved?.approval.exceededBy(first) === null) continue
-    approved = openInquiries(run.assessment).length > 0 ? null : { run, approval: new Approval(run.steps) }
+    approved = openInquiries(run.assessment).length > 0 ? null : approvalOf(run)
     if (approved?.approval.exceededBy(first) != null) return [`the dry run does not cover its own ${first.step.id}`]
   }
   if (approved === null) return null
-  const effects = approved.run.steps.flatMap((step) => step.effects)
+  const paths = [approved.run, approved.ifKilled].map((run) => run?.steps.flatMap((step) => step.effects) ?? [])
   const before = totalsOf(approved.run.assessment.incident.progress).partitions
   return totalsOf(last.incident.progress).partitions.flatMap((ended) => {
     const name = partitionName(ended)
-    const own = effects.filter((effect) => partitionName(effect) === name)
+    const owns = paths.map((effects) => effects.filter((effect) => partitionName(effect) === name))
     const earlier = before.find((one) => partitionName(one) === name)
-    const sum = (key: 'truncated' | 'lost') => own.reduce((total, effect) => total + effect[key], 0)
-    const isOpen = own.some(({ unknownOn, isLostEntirely }) => unknownOn.length > 0 || isLostEntirely)
-    const shown = (earlier?.cut ?? 0) + sum('truncated')
+    const sums = owns.map((own) => own.reduce((total, effect) => total + effect.truncated, 0))
+    const isOpen = owns.flat().some(({ unknownOn, isLostEntirely }) => unknownOn.length > 0 || isLostEntirely)
+    const shown = (earlier?.cut ?? 0) + Math.max(...sums)
     // The replicas that an approved step passed over when it gave the partition its leader.
     const passed = approved.run.assessment.verdicts.of(ended)?.state.replicas ?? []
     const unread = ended.unknownOn.filter((broker) => passed.includes(broker) && !earlier?.unknownOn.includes(broker))
@@ -67,19 +123,32 @@ test('an approved recovery truncates no more than its dry run showed', {
   const found: string[] = []
   let judged = 0
   for (const seed of SEEDS) {
-    const read: Assessment[] = []
-    const { mishaps } = await runRobot(await incidentOf(seed), (world, beforeRequest, readsControllers) =>
-      modelProgram(world, beforeRequest, readsControllers, (one) => read.push(one)),
-    )
-    const runs = read.map((assessment) => runAtOnce(dryRunning(assessment)))
+    const { read, mishaps, runs } = await readsOf(await incidentOf(seed))
     const surprising = surprises(runs, read.at(-1)!)
     if (surprising !== null) judged += 1
     found.push(
-      ...[...runs.flatMap(disagreements), ...runs.flatMap(emptyRows), ...(surprising ?? [])].map(
-        (line) => `ROBOT_SEED=${seed} [${mishaps}]: ${line}`,
-      ),
+      ...[
+        ...runs.flatMap(disagreements),
+        ...runs.flatMap(emptyRows),
+        ...runs.flatMap(falseTotalLosses),
+        ...(surprising ?? []),
+      ].map((line) => `ROBOT_SEED=${seed} [${mishaps}]: ${line}`),
     )
   }
   expect(found).toEqual([])
   expect(judged).toBeGreaterThan(SEEDS.length / 2)
+})
+
+test('a recovery that nothing disturbs needs one approval', { timeout: 60_000 + 2_000 * SEEDS.length }, async () => {
+  const seeds = SEEDS.slice(0, Math.ceil(SEEDS.length / 2))
+  const found: string[] = []
+  let due = 0
+  for (const seed of seeds) {
+    const second = secondApprovals((await readsOf(await calmed(await incidentOf(seed)))).runs)
+    found.push(...second.needless.map((line) => `ROBOT_SEED=${seed}: ${line}`))
+    due += Math.min(1, second.due)
+  }
+  expect(found).toEqual([])
+  // Those that unread logs make necessary must not grow unseen.
+  expect(due).toBeLessThanOrEqual(Math.ceil(seeds.length * 0.07))
 })

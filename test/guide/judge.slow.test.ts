@@ -11,6 +11,7 @@ import { electNewest, restart } from './runbook.js'
 import { Search } from './search.js'
 import { selectedSeeds } from './survey.js'
 import type { Move, World } from './world.js'
+import { kill } from './written-incident.js'
 
 /** The real guide with one fault put in. */
 function faulty(change: (program: Program, world: World) => Partial<Program>): OpenProgram {
@@ -122,6 +123,16 @@ const OLD_TAIL: Move[] = [
   { brokerDown: 1 },
   { brokerUp: 3 },
 ]
+/** Broker 1 stopped cleanly, and broker 2 took records alone until it was killed. */
+const TAIL_OF_LAST_LEADER: Move[] = [
+  write(10),
+  { brokerDown: 3 },
+  write(5),
+  { brokerDown: 1 },
+  write(2),
+  kill(2),
+  { brokerUp: 3 },
+]
 const LEADER_GONE: Move[] = [
   write(10),
   { brokerDown: 3 },
@@ -135,6 +146,13 @@ const READABLE: Move[] = [{ fate: { broker: 1, is: 'readable' } }, { fate: { bro
 
 test.each([
   ['the cheapest order: committed offsets', 'a reversed start order', reversedStarts, SHORT_LEADER, true],
+  [
+    'an order without hidden facts: uncommitted lost for good',
+    'the last leader starting second',
+    reversedStarts,
+    TAIL_OF_LAST_LEADER,
+    false,
+  ],
   [
     'an order without hidden facts: uncommitted lost for good',
     'a reversed start order',

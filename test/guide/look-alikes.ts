@@ -95,10 +95,15 @@ async function hiddenWrites(incident: Incident, world: World, unread: readonly D
     (place): Write =>
       (records) => ({ appendRecords: { ...place, records } }),
   )
+  // A tail that a later leader has superseded is left out. It could be on any disk, and would excuse any order of starts.
+  const isSuperseded = (broker: number, at: number): boolean => {
+    const { leader, elr, lastKnownElr } = world.partitions[at]!.registration.current
+    return leader < 0 && elr.includes(broker) && lastKnownElr.length > 0 && !lastKnownElr.includes(broker)
+  }
   const tailsOf = (broker: number) =>
     places.map(
-      (place): Write =>
-        (records) => ({ unreplicated: { ...place, broker, records } }),
+      (place, at): Write =>
+        (records) => ({ unreplicated: { ...place, broker, records: isSuperseded(broker, at) ? 0 : records } }),
     )
   const found = new Map<number, Write[]>()
   for (const [index, move] of unread.length === 0 ? [] : incident.history.entries()) {

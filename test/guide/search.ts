@@ -25,7 +25,7 @@ const ELECT_NEWEST: PartitionAct = { kind: 'elect', broker: null }
 /**
  * Tries every order of starts, elections and copies on a world in which the recovery begins. It shares no code with
  * the program's advice. Partitions meet only in the starts and stops, so each order of those is solved for each
- * partition alone. A broker starts once at most.
+ * partition alone. A broker starts once at most, except an unread last leader, which may be started just to be read.
  */
 export class Search {
   readonly #courses: readonly Course[]
@@ -51,7 +51,7 @@ export class Search {
 
   /**
    * Orders that cost less than `limit` here, and are fixed before any hidden fact is seen. For each order of the hosts
-   * there are two: the elections and copies that are best here, and those that are best over all of `others`.
+   * there are three: the elections and copies that are best here, those that are best over all of `others`, and none.
    */
   blindOrders(limit: Cost, others: readonly Search[]): PricedOrder[] {
     const promising = this.#hostOrders().filter((hosts) => compareCosts(this.#cheapestWith(hosts).cost, limit) < 0)
@@ -63,13 +63,18 @@ export class Search {
           elsewhere: sumOf(others.map((other) => costAfter(other.#courses[index]!, hosts, script))),
         })),
       )
-      return (['here', 'elsewhere'] as const).map((first) => {
+      const unaided = choices.map(([none]) => none!)
+      const best = (['here', 'elsewhere'] as const).map((first) => {
         const second = first === 'here' ? 'elsewhere' : 'here'
-        const chosen = choices.map((all) =>
+        return choices.map((all) =>
           leastOf(all, (a, b) => compareCosts(a[first], b[first]) || compareCosts(a[second], b[second])),
         )
-        return { hosts, scripts: chosen.map(({ script }) => script), cost: sumOf(chosen.map(({ here }) => here)) }
       })
+      return [...best, unaided].map((chosen) => ({
+        hosts,
+        scripts: chosen.map(({ script }) => script),
+        cost: sumOf(chosen.map(({ here }) => here)),
+      }))
     })
     return orders.filter(({ cost }) => compareCosts(cost, limit) < 0).sort((a, b) => lengthOf(a) - lengthOf(b))
   }
@@ -133,6 +138,8 @@ export class Search {
       const without = (ids: readonly number[], id: number) => ids.filter((other) => other !== id)
       if (down.length === 0 && running.every((id) => !mustRestart.includes(id))) orders.push(done)
       for (const id of down) extend([...done, start(id)], without(down, id), running)
+      for (const id of done.length === 0 && down.length > 1 ? down.filter((one) => this.#mayBeRead(one)) : [])
+        extend([start(id), stop(id)], down, running)
       for (const id of running) {
         if (mayWait.includes(id)) extend([...done, stop(id)], [...down, id], without(running, id))
         else extend([...done, stop(id), start(id)], down, without(running, id))
@@ -148,6 +155,15 @@ export class Search {
       up.filter((id) => mustRestart.includes(id) || mayWait.includes(id) || takesCopy(id)),
     )
     return orders
+  }
+
+  /** A voter is left out, since the stop of one can end the quorum. */
+  #mayBeRead(broker: number): boolean {
+    const { partitions, cluster } = this.world
+    const ledLast = partitions.some(({ registration: { current } }) => {
+      return current.leader < 0 && current.lastKnownElr[0] === broker && current.elr.length > 1
+    })
+    return ledLast && !cluster.quorum.voters.includes(broker) && this.#unread.some((disk) => disk.broker === broker)
   }
 
   /** Only such a broker is worth keeping down while others start: it leads an emptied log, or is next in line. */

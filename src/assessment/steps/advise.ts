@@ -7,6 +7,7 @@ import { indexing } from './findings.js'
 import { after, afterStop } from './forecast.js'
 import { isFetch } from './inspect-rules.js'
 import { mayHold, type Partition } from './partition.js'
+import { phaseOf } from './phases.js'
 import { endsForecast, nodesAfter, nodesOf, safeDrafts, unheldFor, unheldIn } from './safeguards.js'
 import {
   type Action,
@@ -15,6 +16,7 @@ import {
   type ChangedDisk,
   type Draft,
   isPartOfCopy,
+  isPrecaution,
   mustHold,
   type Step,
   stepKey,
@@ -84,7 +86,28 @@ export function* stepsFrom(scene: Scene): Generator<void, Advice> {
     }
     if (drafts.some(({ action }) => endsForecast(world, action))) break
   }
-  return { done, steps }
+  return { done, steps: withEarlyQuestions(steps, new Set([...scene.world.settled, ...usedIds])) }
+}
+
+/**
+ * Asks for a disk before the first start or election, if a later step will need it. Once another replica leads, the
+ * records that only this disk holds can return at new offsets at best.
+ */
+function withEarlyQuestions(steps: readonly Step[], asked: ReadonlySet<string>): readonly Step[] {
+  const first = steps.findIndex((step) => phaseOf(step) === 'restore')
+  const moved = new Map<Step, Step>()
+  for (const [index, step] of first < 0 ? [] : steps.entries()) {
+    const { action, partitions } = step
+    if (index < first || action.kind !== 'declare' || action.question !== 'mount') continue
+    const early = { action: { ...action, isEarly: true }, partitions } as const
+    const id = stepKey(early.action)
+    // An earlier question about the broker takes the path too, and a start or a stop changes what its disk holds.
+    if (asked.has(id) || steps.slice(0, index).some(({ broker }) => broker === action.broker)) continue
+    moved.set(step, stepOf(early, id, first === 0 ? 'ready' : 'blocked', false))
+  }
+  if (moved.size === 0) return steps
+  const later = steps.slice(first).filter((step) => !moved.has(step))
+  return [...steps.slice(0, first), ...moved.values(), ...later.map((step) => stepOf(step, step.id, 'blocked', false))]
 }
 
 /**
@@ -141,7 +164,7 @@ export function checkStart(
 function freeId(action: Action, used: ReadonlySet<string>): string {
   const broker = brokerOf(action)
   const name =
-    ['wait', 'remedy', 'fix'].includes(action.kind) || isPartOfCopy(action)
+    ['wait', 'remedy', 'fix'].includes(action.kind) || isPartOfCopy(action) || isPrecaution(action)
       ? stepKey(action)
       : broker === null
         ? action.kind
@@ -171,6 +194,7 @@ function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boole
       isRepair ||
       isFetch(action) ||
       isPartOfCopy(action) ||
+      isPrecaution(action) ||
       accept.includes('readFailingBroker'),
     isUrgent:
       (mustHold(action) && !isPartOfCopy(action)) ||

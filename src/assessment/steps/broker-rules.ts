@@ -1,8 +1,9 @@
 import { costOfStopping } from '../../incident/detectors/stopping-cost.js'
 import { hasInspection } from '../../incident/disk-reads.js'
 import { isDestructive } from '../../incident/start-faults.js'
-import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { lastLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
+import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { addTo } from '../../lib/groups.js'
 import {
   type Blocker,
@@ -13,10 +14,11 @@ import {
   onlyOnDisk,
 } from './check-start.js'
 import { FREE, isCheaper, movedIn } from './cost.js'
-import { findingsOf, truncatedUnder } from './findings.js'
-import { afterStop } from './forecast.js'
+import { findingsOf, leaderAfterStart, truncatedUnder } from './findings.js'
+import { after, afterStop } from './forecast.js'
 import { fixFirst, isRemedied, knownFaults } from './host-rules.js'
-import { mayHold, type Partition, type Replica } from './partition.js'
+import { mayStopAgain } from './outlook.js'
+import { mayHold, type Partition, type Replica, replicaOn } from './partition.js'
 import { pathOf } from './path.js'
 import { saveBefore, saveBeforeUnread, saveFromBrokers, saveFromMounts } from './save-rules.js'
 import type { ChangedDisk, Draft, StopCause } from './step.js'
@@ -34,7 +36,9 @@ function stopDraft(world: World, broker: number, cause: StopCause, cases: readon
   const victims = cases.map(({ replicas }) =>
     replicas.filter(
       (replica) =>
-        replica.broker !== broker && replica.fate !== 'lost' && (replica.log === null || !replica.isRefilled),
+        replica.broker !== broker &&
+        replica.fate !== 'lost' &&
+        (replica.log === null || (!replica.isRefilled && cause !== 'unflushed')),
     ),
   )
   const largest = victims.map((replicas) =>
@@ -79,12 +83,36 @@ export function startBroker(world: World): Draft | readonly Draft[] | null {
     }
     const fix = fixFirst(world, host)
     if (fix === null) {
-      const draft = (mayLeadUnread(world, id) ? saveBeforeUnread(world) : null) ?? bringBack(world, host)
+      const draft =
+        (mayLeadUnread(world, id) ? saveBeforeUnread(world) : null) ?? stopAgain(world, id) ?? bringBack(world, host)
       return draft.action.kind === 'start' ? askedFirst(world, [draft, ...independentStarts(world, id)]) : draft
     }
     preparations.push(() => fix)
   }
   return preparations[0]?.() ?? null
+}
+
+/** Stops a killed last leader that a step has started, and that this start could elect (see `mayStopAgain`). */
+function stopAgain(world: World, starting: number): Draft | null {
+  const { view, incident } = world
+  const wasStarted = (broker: number): boolean =>
+    view.planning.brokers.get(broker) !== 'up' ||
+    incident.progress.timeline.some(({ step }) => step?.kind === 'start' && step.broker === broker)
+  const exposed = new Map<number, Partition[]>()
+  for (const partition of pathOf(world).partitions) {
+    const { state, replicas } = partition
+    const last = replicaOn(replicas, lastLeader(state))
+    const isUnread = state.elr?.includes(starting) === true && replicaOn(replicas, starting)?.log === null
+    if (isUnread && last?.access === 'live' && leadersAfter(partition, starting).includes(last.broker))
+      addTo(exposed, last.broker, partition)
+  }
+  for (const [broker, cases] of exposed) {
+    if (!wasStarted(broker) || !mayStopAgain(world, broker)) continue
+    const { cost } = pathOf(after(world, stopDraft(world, broker, 'unflushed', cases))).best
+    if (isCheaper(cost, pathOf(world).best.cost, 'unflushed'))
+      return saveBeforeUnread(world) ?? stopWhenReady(world, broker, 'unflushed', cases)
+  }
+  return null
 }
 
 /** The record follows the first step, so a start that was begun out of turn takes that place. */
@@ -156,6 +184,11 @@ function bringBack(world: World, host: Host): Draft {
   const led = kept.filter((partition) => leadersAfter(partition, broker).length > 0)
   const electable = kept.filter((partition) => leadersAfter(partition, broker).length === 0)
   const emptied = own.filter(isEmptied)
+  const leaderIf = (stop: StopKind, { state: roles, replicas }: Partition): Replica | null => {
+    const [started, alive] = [replicaOn(replicas, broker), replicas.filter(({ access }) => access !== 'away')]
+    return started && leaderAfterStart(roles, alive, started, started.stop ?? stop)
+  }
+  const dependsOnStop = led.some((one) => leaderIf('clean', one) !== leaderIf('unclean', one))
   // With a host prefix, a forecast has remedied them by now.
   const faults = world.isForecast && world.view.hostsVia !== undefined ? [] : knownFaults(world, host)
   const isWiped = disks.pending.some((fact) => fact.logDir === null && fact.disks !== 'intact')
@@ -169,6 +202,7 @@ function bringBack(world: World, host: Host): Draft {
       ...(world.hosts.size === 1 && { isAlone: true }),
       recovers: led.length,
       electable: electable.length,
+      ...(dependsOnStop && { recoversIfKilled: led.filter((one) => leaderIf('unclean', one) !== null).length }),
       emptied: emptied.map((partition) => partition.state),
       followsUnread:
         !isWiped &&

@@ -10,6 +10,8 @@ export interface Choices extends Pick<Draft, 'entries'> {
   readonly problem?: string
   /** Absent: they are being made now. */
   readonly savedAt?: Date
+  /** The forecast takes a stop of unknown kind for a kill. Absent: for a clean stop. */
+  readonly assumesKills?: true
 }
 
 export const NO_CHOICES: Choices = { entries: new Map() }

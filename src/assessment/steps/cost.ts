@@ -35,6 +35,8 @@ const HARMS = [
   'tailMoved',
   /** Partitions: a log that should hold nothing more is not compared, superseded records move, or a mishap could wipe. */
   'remote',
+  /** Partitions: a broker is started twice. */
+  'restarts',
   'elections',
 ] as const
 
@@ -96,6 +98,8 @@ export function leaderCost(partition: Partition, takeover: Takeover): Cost {
     if (other === leader || isCompared || !mayHold(other) || (other.isSuspect && other.fate !== 'unsure')) continue
     const [harm, amount] = presumedHarm(partition, takeover, other, canBeSaved(other))
     amounts[harm] = (amounts[harm] ?? 0) + amount
+    const isTailUnread = other.broker === lastLeader(takeover.state) && other.held === null && !canBeSaved(other)
+    if (isTailUnread) amounts.tailUnread = 1
   }
   return costOf(amounts)
 }
@@ -167,9 +171,15 @@ function presumedHarm(
   // The repair of a disk can take hours, and no partition stays offline that long for a replica that had fallen behind.
   if (other.awaitsRepair && !isTrusted(other)) return ['remote', 0]
   if (canBeSaved) return ['remote', weight / 2]
-  const isFlushed = covered.some((replica) => replica.isFlushed || (replica === leader && isClean))
-  if (!isFlushed) return ['unflushed', weight]
-  return other.broker === lastLeader(state) ? ['tailUnread', 1] : ['remote', 1]
+  const isFlushed = covered.some(
+    (replica) => isEligible(replica.broker, state) && (replica.isFlushed || (replica === leader && isClean)),
+  )
+  return isFlushed ? ['remote', 1] : ['unflushed', weight]
+}
+
+/** Whether Kafka vouches for the replica. One that has left the ELR was killed, even if its latest stop was clean. */
+export function isEligible(broker: number, { isr, elr }: PartitionState): boolean {
+  return isr.includes(broker) || elr?.includes(broker) === true
 }
 
 function holdsAllOf(log: ReplicaLog, replica: Replica): boolean {

@@ -10,7 +10,7 @@ import { type DecidedPartition, isPlanned } from '../plan/plan.js'
 import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
 import { indexOf, truncatedUnder } from './findings.js'
 import { candidateOf } from './outlook.js'
-import { lacks, mayHold, type Partition, type Replica } from './partition.js'
+import { lacks, mayHold, type Partition, type Replica, seemsUnwritten } from './partition.js'
 import { pathOf } from './path.js'
 import { saveBefore } from './save-rules.js'
 import { type Draft, type Move, STEP_CODES, type StepCode } from './step.js'
@@ -72,7 +72,11 @@ export function codesOf(world: World, partition: Partition, leader: Replica | nu
   const plan = planOf(world, partition, leader.broker)
   if (plan !== null && !isPlanned(plan)) return null
   const codes = new Set<StepCode>(plan && acknowledgementsOf(plan, { lost: new Map(), tool: 'kafka-recovery' }))
-  if (plan?.loss.all === true) codes.add('empty')
+  if (plan === null ? leader.log?.logEndOffset === 0 : plan.loss.all === true) codes.add('empty')
+  // An empty log that was in sync once lacks only the newest records, like any stale one. A new replica may lack all.
+  const isHarmless = !replicas.some((one) => mayHold(one) || isUnreadDisk(one))
+  if (isHarmless && seemsUnwritten(partition) && !world.view.moveTargets.has(partitionName(state)))
+    codes.delete('empty')
   if (plan === null && partition.isInternal) codes.add('internalTopic')
   if (replicas.some(({ access }) => access === 'silent')) codes.add('unread')
   // The plan goes by the roles. A role promises more only of a log that still exists, and was not compared.
@@ -84,6 +88,10 @@ export function codesOf(world: World, partition: Partition, leader: Replica | nu
     (replica) => replica.access === 'away' && hasRole(replica.broker, state) && mayHoldMore(replica),
   )
   return orNone(STEP_CODES.filter((code) => (code === 'betterMissing' ? isBetterMissing : codes.has(code))))
+}
+
+function isUnreadDisk({ fate, isExact }: Replica): boolean {
+  return fate === 'readable' && !isExact
 }
 
 /** Those that need no acknowledgement come first, so that an unattended run brings them back. */

@@ -1,10 +1,17 @@
 import { copiesAfterTry } from '../../incident/copies.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
-import { byTopicPartition, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import {
+  byTopicPartition,
+  hasRole,
+  lastLeader,
+  type PartitionState,
+  partitionName,
+} from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
+import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { stateAfterReturn, winnerOfReturn } from '../../kafka/replication/return-effect.js'
 import { brokerLists, NONE } from '../../lib/shared-lists.js'
-import { changed, type Partition, type PartitionClass, type Replica } from './partition.js'
+import { changed, lacks, type Partition, type PartitionClass, type Replica, replicaOn } from './partition.js'
 import { type Draft, stepKey, type WantedRecords } from './step.js'
 import { classOf, type Host, type World } from './world.js'
 
@@ -17,7 +24,7 @@ export function after(before: World, { action, partitions }: Draft): World {
   const settled = (): World => ({ ...world, settled: new Set([...world.settled, stepKey(action)]) })
   switch (action.kind) {
     case 'stop':
-      return afterStop(world, action.broker)
+      return afterStop(action.cause === 'unflushed' ? settled() : world, action.broker)
     case 'start':
       return afterStart(world, action.broker)
     case 'save': {
@@ -38,13 +45,17 @@ export function after(before: World, { action, partitions }: Draft): World {
       const cases = world.cases.map((partition) => {
         const named = leaders.get(partition.state)
         const leader = named === null ? partition.replicas.find(({ access }) => access === 'live')?.broker : named
-        return leader === undefined ? partition : successor(partition, ledBy(partition, leader), leader)
+        return leader === undefined
+          ? partition
+          : successor(partition, ledBy(withOwed(world, partition, leader), leader), leader)
       })
       return { ...world, cases }
     }
     case 'recreate': {
       const names = new Set(partitions.map(partitionName))
-      return { ...settled(), cases: world.cases.filter(({ state }) => !names.has(partitionName(state))) }
+      const cases = world.cases.filter(({ state }) => !names.has(partitionName(state)))
+      const saved = world.cases.flatMap(({ state, secured }) => (names.has(partitionName(state)) ? secured : []))
+      return { ...settled(), cases, expectedCut: world.expectedCut + distinctOffsets(saved) }
     }
     case 'copy': {
       const copied = new Map(action.logs.map((log) => [partitionName(log), { ...log.source, broker: action.broker }]))
@@ -127,6 +138,28 @@ function successors(): (partition: Partition, change: Change, leader?: number) =
 
 function withReplica({ replicas }: Partition, broker: number, change: (replica: Replica) => Replica): Replica[] {
   return replicas.map((replica) => (replica.broker === broker ? change(replica) : replica))
+}
+
+/** Marks the unread replicas that may hold more than the new leader of an offline partition, as the record will. */
+function withOwed({ hosts }: World, { state, replicas, isDoubtful }: Change, leader: number): Change {
+  const isTrusted = (replica: Replica): boolean => hasRole(replica.broker, state) && !replica.isSuspect
+  const own = replicaOn(replicas, leader)
+  const log = own?.log ?? null
+  const hasCommitted = replicas.some(
+    (one) => isTrusted(one) && (one === own || (log !== null && one.log !== null && !lacks(log, one))),
+  )
+  const last = lastLeader(state)
+  const isOwed = ({ broker, access, fate, source, held, mayHaveGrown }: Replica): boolean =>
+    access === 'away' &&
+    fate !== 'lost' &&
+    source !== 'disk' &&
+    // A broker that a step stops is read and saved first.
+    ((held === null && hosts.get(broker)?.disks.isAsLastRead !== true) ||
+      fate === 'unsure' ||
+      (mayHaveGrown && held?.logEndOffset !== 0)) &&
+    (!hasCommitted || (last === null ? hasRole(broker, state) : broker === last))
+  if (!replicas.some(isOwed)) return { state, replicas, isDoubtful }
+  return { state, replicas: replicas.map((one) => (isOwed(one) ? { ...one, isOwed: true } : one)), isDoubtful }
 }
 
 /** Live replicas follow the leader, and are expected to catch up before anything else happens. */
@@ -242,7 +275,7 @@ function afterStart(world: World, broker: number): World {
     const { state, replicas, isDoubtful } = partition
     const away = replicas.find((replica) => replica.broker === broker && replica.access === 'away')
     if (away === undefined) return partition
-    const returning = { broker, stop: away.stop ?? 'clean' }
+    const returning = { broker, stop: away.stop ?? world.assumedStop }
     const back = withReplica(partition, broker, (replica) => ({
       ...replica,
       access: 'live',
@@ -265,7 +298,9 @@ function afterStart(world: World, broker: number): World {
     const winner = winnerOfReturn(state, returning, isLive, 'touch')
     return successor(
       partition,
-      winner.kind === 'broker' && state.leader === null ? ledBy(online, winner.broker) : online,
+      winner.kind === 'broker' && state.leader === null
+        ? ledBy(withOwed(world, online, winner.broker), winner.broker)
+        : online,
     )
   }
   const up = withHost(world, broker, (host) => ({

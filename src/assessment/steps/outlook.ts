@@ -13,6 +13,7 @@ export interface Election {
 }
 
 const ONE_ELECTION = costOf({ elections: 1 })
+const ONE_RESTART = costOf({ restarts: 1 })
 const EXPOSED = costOf({ remote: 1 })
 
 /** What an offline partition costs under each order in which its brokers start. Equal partitions share one. */
@@ -28,8 +29,10 @@ export class Outlook {
 
   constructor(
     private readonly partition: Partition,
-    obeysDesignation: boolean,
+    { view }: Pick<World, 'view'>,
+    private readonly mayStopAgain: boolean,
   ) {
+    const obeysDesignation = view.planning.elections === 'designated'
     const { state, replicas, choice } = partition
     const { starts, touched } = findingsOf(partition)
     this.brokers = starts.map(({ broker }) => broker).sort((a, b) => a - b)
@@ -69,8 +72,16 @@ export class Outlook {
     return best
   }
 
-  /** The mean over the kinds of stop that the first broker may have had, each followed by the best that is left. */
-  #start(state: PartitionState, running: readonly Replica[], [broker, ...later]: readonly number[]): Cost | null {
+  /**
+   * The mean over the kinds of stop that the first broker may have had, each followed by the best that is left.
+   * `saved`: the replicas that have run, and were stopped again.
+   */
+  #start(
+    state: PartitionState,
+    running: readonly Replica[],
+    [broker, ...later]: readonly number[],
+    saved: readonly Replica[] = [],
+  ): Cost | null {
     const { replicas } = this.partition
     const started = replicas.find((replica) => replica.broker === broker)
     if (started === undefined) return null
@@ -79,12 +90,16 @@ export class Outlook {
       const leader = leaderAfterStart(state, alive, started, stop)
       if (leader !== null) {
         const isClean = (leader === started ? stop : leader.stop) === 'clean'
-        return leaderCost(this.partition, { state, leader, running, isClean, isChosen: false })
+        return leaderCost(this.partition, { state, leader, running: [...running, ...saved], isClean, isChosen: false })
       }
       const [next, all] = [stateAfterReturn(state, { broker: started.broker, stop }), [...running, started]]
-      const elected = this.#elect(next, all)?.cost ?? FREE
-      const waiting = this.#start(next, all, later)
-      const cost = waiting !== null && isCheaper(waiting, elected) ? waiting : elected
+      const isUnread = started.log === null && !started.isSuspect
+      const stopsAgain = this.mayStopAgain && isUnread && started.broker === lastLeader(state) && later.length > 0
+      const restarted = stopsAgain ? this.#start(next, running, [...later, started.broker], [started]) : null
+      const cost = [this.#start(next, all, later, saved), restarted && plus(restarted, ONE_RESTART)].reduce<Cost>(
+        (least, other) => (other !== null && isCheaper(other, least) ? other : least),
+        this.#elect(next, all)?.cost ?? FREE,
+      )
       // The last leader is elected as soon as the ELR is empty, which a broker that returns by itself can bring about.
       return started.isSuspect && started.broker === lastLeader(state) ? plus(cost, EXPOSED) : cost
     })
@@ -108,16 +123,36 @@ export function outlookOf(world: World, partition: Partition): Outlook {
     return outlookOf(world, partition)
   }
   if (shared !== null) return shared
-  const own = ofPartitions.get(replicas) ?? new Outlook(partition, world.view.planning.elections === 'designated')
+  const own = ofPartitions.get(replicas) ?? newOutlook(world, partition)
   ofPartitions.set(replicas, own)
   return own
 }
 
-function sharedOutlook({ view, classes }: World, partition: Partition): Outlook {
+function newOutlook(world: World, partition: Partition): Outlook {
+  return new Outlook(partition, world, mayStopAgain(world, lastLeader(partition.state)))
+}
+
+/**
+ * Whether a last leader can be stopped again if its start shows that it was killed. That is offered once, and never for
+ * a voter, whose stop can end the quorum.
+ *
+ * It lets the last leader start first while no disk is read. Say that brokers 1 and 2 are in the ELR, and 2 led last.
+ * If 2 stopped cleanly, it leads with all records. If not, it leaves the ELR, and its log can be saved. But should 1
+ * then return from a kill too, the ELR is empty, Kafka elects 2, and 1 truncates whatever 2 had not flushed. With 2
+ * stopped again, 1 either leads or is read first.
+ */
+export function mayStopAgain({ view, incident, settled }: World, broker: number | null): boolean {
+  const { voters = view.snapshot.quorum?.voters ?? [], timeline } = incident.progress
+  const key = `stopAgain-${broker}`
+  return !voters.some(({ id }) => id === broker) && !settled.has(key) && !timeline.some(({ step }) => step?.id === key)
+}
+
+function sharedOutlook(world: World, partition: Partition): Outlook {
+  const { classes } = world
   const known = ofRoles.get(classes) ?? new Map<string, Outlook>()
   const empty = partition.replicas.map(({ log }) => log !== null && isEmptyLog(log))
-  const key = `${rolesOf(partition)} ${findingsOf(partition).live} ${empty}`
-  const outlook = known.get(key) ?? new Outlook(partition, view.planning.elections === 'designated')
+  const key = `${rolesOf(partition)} ${findingsOf(partition).live} ${empty} ${mayStopAgain(world, lastLeader(partition.state))}`
+  const outlook = known.get(key) ?? newOutlook(world, partition)
   ofRoles.set(classes, known.set(key, outlook))
   return outlook
 }

@@ -224,6 +224,18 @@ export function mayHold({ returns, fate, log }: Replica): boolean {
   return returns && (fate === 'kept' || fate === 'unsure') && (log === null || !isEmptyLog(log))
 }
 
+/**
+ * Whether no replica was seen with a record, and one that kept its disk is empty. Nothing then shows that the partition
+ * was ever written, although an emptied leader may have taken records alone.
+ */
+export function seemsUnwritten({ replicas }: Pick<Partition, 'replicas'>): boolean {
+  const isBlank = ({ held }: Replica): boolean => held?.logEndOffset === 0
+  return (
+    replicas.every((replica) => replica.held === null || isBlank(replica)) &&
+    replicas.some((replica) => isBlank(replica) && (!replica.isSuspect || replica.fate === 'readable'))
+  )
+}
+
 /** Logs without epochs can be compared by their ends alone. */
 function isComparable(log: ReplicaLog, other: ReplicaLog): boolean {
   return log.epochs.length > 0 && other.epochs.length > 0

@@ -31,8 +31,8 @@ const PHASE_OF_KIND: Readonly<Record<Step['kind'], Phase>> = {
 
 /** It goes by what the record keeps of a step, so a step stays in its phase once it is done. */
 export function phaseOf({ kind, id, broker, partitions }: StepSummary): Phase {
-  // A stop for a repair protects no partition, and one for a copy has an id of its own.
-  if (kind === 'stop' && (partitions.length === 0 || id.startsWith('stopForCopy'))) return 'restore'
+  // A stop for a repair protects no partition. Those for a copy and between two starts have ids of their own.
+  if (kind === 'stop' && (partitions.length === 0 || !id.startsWith('stop-'))) return 'restore'
   if (kind === 'wait' && id.startsWith(`wait-${broker}`)) return 'ask'
   if (id.startsWith('wait-fenced')) return 'contain'
   const phases: Readonly<Record<string, Phase>> = PHASE_OF_KIND

@@ -1,6 +1,8 @@
 import { missingFrom } from '../../incident/observe-partitions.js'
 import type { WatchedPartition } from '../../incident/record.js'
-import { INTERNAL_TOPICS, partitionName } from '../../kafka/cluster/snapshot.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { INTERNAL_TOPICS, knownLeader, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { rankOrder } from '../../kafka/replication/rank.js'
@@ -8,11 +10,12 @@ import { addTo } from '../../lib/groups.js'
 import { askForMounts, findReadableDisk, startBroker, stopDangerous } from './broker-rules.js'
 import { alarmOf, brokersToStop, doubtedBrokers, uncleanTopics } from './check-start.js'
 import { openCopy } from './copy-offers.js'
-import { copyLogs } from './copy-rules.js'
+import { askForTarget, copyLogs } from './copy-rules.js'
 import { chooseLeader, electDecided, reassign, recreate } from './elect-rules.js'
 import { indexOf } from './findings.js'
 import { lookAtHosts, remedyFaults } from './host-rules.js'
 import { inspect } from './inspect-rules.js'
+import { replicaOn } from './partition.js'
 import { brokersToRepair, missingHosts } from './path.js'
 import { saveFromBrokers, saveFromDisk } from './save-rules.js'
 import { type Draft, type Question, stepKey } from './step.js'
@@ -37,6 +40,7 @@ const RULES: readonly Rule[] = [
   declare,
   askForMounts,
   inspect,
+  askForTarget,
   // Partitions come back.
   electDecided,
   saveFromDisk,
@@ -78,10 +82,10 @@ function disableUnclean(world: World): Draft | null {
     : { action: { kind: 'disableUnclean', topics, isKnownOn: on.length > 0 }, partitions: [] }
 }
 
-function restoreUnclean({ settings, cases, view }: World): Draft | null {
+function restoreUnclean({ settings, cases, view, isForecast }: World): Draft | null {
   const offline = new Set(cases.filter(({ state }) => state.leader === null).map(({ state }) => state.topic))
   const safe = settings.filter(({ topic }) => !offline.has(topic))
-  return safe.length === 0 || !view.isLive
+  return safe.length === 0 || !(view.isLive || isForecast)
     ? null
     : { action: { kind: 'restoreUnclean', settings: safe }, partitions: [] }
 }
@@ -192,21 +196,34 @@ export function toProduce(
   return withoutRanges(commonRanges(cut, atHand), produced)
 }
 
-/** What is cut is known only once a partition has a leader. Until then the best log stands in for it. */
-function hasSavedDivergence({ state, logs, saved }: WatchedPartition): boolean {
-  if (state?.leader !== null || saved.length === 0 || INTERNAL_TOPICS.has(state.topic)) return false
-  const [best] = logs.map(({ log }) => log).sort(rankOrder(state, 'rank'))
-  return best !== undefined && saved.some(({ ranges }) => missingFrom(best, ranges).length > 0)
+/** Whether the leader that a forecast gives an offline partition lacks saved records. The best log stands in for an unread one. */
+function willLackSaved({ topic, logs, saved }: WatchedPartition, state: PartitionState, leader?: ReplicaLog): boolean {
+  if (state.leader !== null || saved.length === 0 || INTERNAL_TOPICS.has(topic)) return false
+  const log = leader ?? logs.map(({ log }) => log).sort(rankOrder(state, 'rank'))[0]
+  return log !== undefined && saved.some(({ ranges }) => missingFrom(log, ranges).length > 0)
 }
 
 function produce({ incident, view, cases, expectedCut, isForecast }: World): Draft | null {
   const offline = new Set(cases.filter(({ state }) => state.leader === null).map(({ state }) => partitionName(state)))
-  const due = incident.progress.partitions
-    .filter((watched) => !offline.has(partitionName(watched)))
-    .map((watched) => ({ watched, ranges: toProduce(watched, view.missingFolders) }))
+  // The records of a deleted topic have nowhere to go.
+  const existing = incident.progress.partitions.flatMap((watched) => {
+    const state = findPartition(view.snapshot.partitions, watched)
+    return state === undefined ? [] : [{ watched, state }]
+  })
+  const due = existing
+    .filter(({ watched }) => !offline.has(partitionName(watched)))
+    .map(({ watched }) => ({ watched, ranges: toProduce(watched, view.missingFolders) }))
     .filter(({ ranges }) => ranges.length > 0)
-  const isExpected = expectedCut > 0 || (isForecast && incident.progress.partitions.some(hasSavedDivergence))
-  if (!view.isLive || (due.length === 0 && !isExpected)) return null
+  const leaders = new Map<string, ReplicaLog>()
+  for (const { state, replicas } of isForecast ? cases : []) {
+    const log = replicaOn(replicas, knownLeader(state.leader))?.log
+    if (log != null) leaders.set(partitionName(state), log)
+  }
+  const isExpected =
+    expectedCut > 0 ||
+    (isForecast &&
+      existing.some(({ watched, state }) => willLackSaved(watched, state, leaders.get(partitionName(state)))))
+  if (!(view.isLive || isForecast) || (due.length === 0 && !isExpected)) return null
   const folders = due
     .flatMap(({ watched }) => watched.saved.map(({ folder }) => folder))
     .filter((folder) => !view.missingFolders.has(folder))

@@ -68,9 +68,10 @@ export interface CopiedLog extends TopicPartition {
 
 /**
  * mayLead: Kafka may elect its shorter log. leads: it serves a log that was emptied. repair: a directory has failed.
- * copy: it takes the logs of a readable disk.
+ * copy: it takes the logs of a readable disk. unflushed: it is a last leader that was killed, and would be elected
+ * before a replica that may have more committed records can be read.
  */
-export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy'
+export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy' | 'unflushed'
 
 /**
  * metadataLost: no voter has a whole log. betterCopy: most voters have lost theirs, and a broker's copy is later than the
@@ -108,6 +109,8 @@ export type Action =
       readonly logDir: string | null
       /** Present for the question `copy`. */
       readonly copy?: CopyChoice
+      /** The question `mount` is asked ahead of a leader that may pass this disk over. It returns if that happens. */
+      readonly isEarly?: true
     }
   | {
       readonly kind: 'stop'
@@ -130,6 +133,8 @@ export type Action =
       /** The number of partitions that may get a leader, and of those that get a replica to elect. */
       readonly recovers: number
       readonly electable: number
+      /** `recovers` if it was killed. Absent: the kind of its stop is known, or decides no leader. */
+      readonly recoversIfKilled?: number
       /** The partitions that it brings back without any of their records. */
       readonly emptied: readonly TopicPartition[]
       /** The cluster has no other broker. */
@@ -239,6 +244,8 @@ export interface Advice {
 export function stepKey(action: Action): string {
   if (action.kind === 'declare' && action.question === 'copy') return 'copyTarget'
   if (action.kind === 'stop' && action.cause === 'copy') return 'stopForCopy'
+  if (action.kind === 'stop' && action.cause === 'unflushed') return `stopAgain-${action.broker}`
+  if (action.kind === 'declare' && action.isEarly) return `offerDisk-${action.broker}`
   if (action.kind === 'declare') return `declare-${action.broker}-${action.logDir ?? action.question}`
   if (action.kind === 'remedy') {
     const [first] = action.faults
@@ -262,8 +269,13 @@ export function brokerOf(action: Action): number | null {
 /** Whether the step stops a broker whose early return does harm: it would lead with a short log, or end a copy. */
 export function mustHold(
   action: Action,
-): action is Action & { readonly kind: 'stop'; readonly cause: Exclude<StopCause, 'repair'> } {
-  return action.kind === 'stop' && action.cause !== 'repair'
+): action is Action & { readonly kind: 'stop'; readonly cause: Exclude<StopCause, 'repair' | 'unflushed'> } {
+  return action.kind === 'stop' && action.cause !== 'repair' && action.cause !== 'unflushed'
+}
+
+/** Whether the step guards against a loss that nothing shows yet. The operator may skip it for a shorter outage. */
+export function isPrecaution(action: Action): boolean {
+  return action.kind === 'declare' ? action.isEarly === true : action.kind === 'stop' && action.cause === 'unflushed'
 }
 
 /** Whether a step on a host ends a process, at a cost that has to be acknowledged first. */

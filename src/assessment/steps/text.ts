@@ -176,6 +176,7 @@ export function alternativeText({ alternative }: ActionOf<'elect'>): string | nu
     tailUnread: `can lose uncommitted records of ${partitions}`,
     tailMoved: `truncates ${offsets} more uncommitted offsets`,
     remote: same,
+    restarts: same,
     elections: same,
   }
   return `Best alternative: start broker ${brokers[0]} first. That ${costs[harm]}.`
@@ -234,7 +235,7 @@ function remedyWords({ broker, faults }: Action & { readonly kind: 'remedy' }): 
 }
 
 function declareWords(
-  { broker, question, logDir, copy }: ActionOf<'declare'>,
+  { broker, question, logDir, copy, isEarly }: ActionOf<'declare'>,
   partitions: readonly TopicPartition[],
 ): Words {
   const names = partitionsText(partitions)
@@ -263,7 +264,9 @@ function declareWords(
     case 'mount':
       return {
         title: `Declare where this machine can read the disk of broker ${broker}.`,
-        reason: `It may hold the only copy of some records${partitions.length === 0 ? '' : ` of ${names}`}.`,
+        reason: isEarly
+          ? `A later step can truncate records${partitions.length === 0 ? '' : ` of ${names}`} that only this disk holds. If it is read now, the steps can be ordered to keep them.`
+          : `It may hold the only copy of some records${partitions.length === 0 ? '' : ` of ${names}`}.`,
       }
   }
 }
@@ -282,6 +285,12 @@ function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: strin
     }
   }
   const others = brokerList(endangered.brokers)
+  if (cause === 'unflushed') {
+    return {
+      title: `Stop broker ${broker} again, until ${others} can be read.`,
+      reason: `Broker ${broker} was killed, and may have lost its newest records of ${names}. While it runs, Kafka can elect it as ${others} starts, and truncate the only other copy.`,
+    }
+  }
   const [deletes, their] = endangered.brokers.length === 1 ? ['deletes', 'its'] : ['delete', 'their']
   const amount = endangered.isEmpty && endangered.offsets > 0 ? ` (${offsetsText(endangered.offsets)})` : ''
   const loss = endangered.isEmpty ? `${deletes} ${their} records${amount}` : `${deletes} what it lacks`
@@ -323,11 +332,18 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
         ? []
         : [`ALL records of ${partitionsText(emptied)} are lost, unless its old disk is declared first.`]),
       ...(gains.length === 0 ? [] : [`This ${gains.join(', and ')}.`]),
+      ...(action.recoversIfKilled === undefined ? [] : [ifKilledText(action)]),
       ...(truncates === 0 ? [] : [`This order truncates about ${counted(truncates, 'offset')}.`]),
       ...(mayCutSaved ? ['Replicas may be truncated; the saved copies stay.'] : []),
       ...(gains.length + emptied.length > 0 ? [] : [action.isAlone ? 'Its partitions return with it.' : follows]),
     ].join(' '),
   }
+}
+
+function ifKilledText({ broker, recovers, recoversIfKilled = 0 }: ActionOf<'start'>): string {
+  const online = recoversIfKilled === 0 ? 'no partition' : `only ${counted(recoversIfKilled, 'partition')}`
+  const effect = recoversIfKilled === recovers ? 'Kafka elects other replicas' : `this start brings ${online} online`
+  return `Nothing shows how broker ${broker} stopped: if it was killed, ${effect}.`
 }
 
 /** The source comes first: two saves may differ in nothing else, and a narrow screen cuts the end of a title. */

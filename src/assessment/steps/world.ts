@@ -17,7 +17,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import { emptyLog } from '../../kafka/replication/return-effect.js'
+import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { type Choices, checkedChoice, NO_CHOICES } from './choices.js'
@@ -48,6 +48,8 @@ export interface World {
   /** Offsets that the forecast has saved and expects to be cut. */
   readonly expectedCut: number
   readonly isForecast: boolean
+  /** What the forecast takes a stop of unknown kind for. */
+  readonly assumedStop: StopKind
   /** By `classKey`. */
   readonly classes: Map<string, PartitionClass>
 }
@@ -137,6 +139,7 @@ export function sceneOf(view: Reading, incident: Incident, choices: Choices): Sc
 
     expectedCut: 0,
     isForecast: false,
+    assumedStop: choices.assumesKills ? 'unclean' : 'clean',
   }
   return {
     world,

@@ -1,6 +1,6 @@
 import { isRisky } from '../../assessment/approval.js'
 import type { Assessment } from '../../assessment/assessment.js'
-import { dryRunning, type ForecastStep } from '../../assessment/dry-run.js'
+import { dryRunning, dryRunningIfKilled, type ForecastStep } from '../../assessment/dry-run.js'
 import { electText, typedName } from '../../assessment/plan/election-policy.js'
 import { isFetch } from '../../assessment/steps/inspect-rules.js'
 import type { Step } from '../../assessment/steps/step.js'
@@ -36,12 +36,13 @@ export function* previewingPath(
   access: HostAccess,
   isDemo: boolean,
 ): Generator<void, PathPreview> {
-  const onHosts = assessment.steps.filter(isOnHost).map((step) => {
+  const ifKilled = yield* dryRunningIfKilled(assessment)
+  const onHosts = [...(ifKilled?.assessment.steps ?? []), ...assessment.steps].filter(isOnHost).map((step) => {
     const command = hostCommandOf(step, assessment, access)
     const by = isDemo && isPlayable(step) ? 'demo' : command === null || typeof command === 'string' ? 'hand' : command
     return [step.id, by] as const
   })
-  return { dryRun: yield* dryRunning(assessment), onHosts: new Map(onHosts) }
+  return { dryRun: yield* dryRunning(assessment), ifKilled, onHosts: new Map(onHosts) }
 }
 
 /** What the operator types to confirm a previewed step on the cluster that is saved under this name. Null: it has no risk. */
@@ -62,6 +63,8 @@ export function phraseOf(
 }
 
 /** The same for a whole dry run. */
-export function phraseOfPath({ dryRun }: PathPreview, savedAs: string | null): string | null {
-  return dryRun.steps.some(isRisky) ? `recover ${typedName(savedAs) ?? 'cluster'}` : null
+export function phraseOfPath({ dryRun, ifKilled }: PathPreview, savedAs: string | null): string | null {
+  return [...dryRun.steps, ...(ifKilled?.steps ?? [])].some(isRisky)
+    ? `recover ${typedName(savedAs) ?? 'cluster'}`
+    : null
 }

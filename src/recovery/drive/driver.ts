@@ -117,21 +117,12 @@ export class Driver<R extends Read> {
     const goesFirst = first?.isUrgent === true || first?.kind === 'restoreQuorum'
     if (goesFirst || step.kind === 'wait' || this.#awaited.has(step.id)) return this.take(step, reading, false)
     const beyond = this.#approved?.approval.exceededBy(await forecastOf(assessment, step))
-    if (beyond === null)
-      return step.kind === 'declare' ? this.#answerAsShown(step, reading) : this.take(step, reading, false)
+    if (beyond === null) return this.take(step, reading, false)
     const inquiries = openInquiries(assessment)
     const [inquiry] = inquiries
     if (inquiry?.kind === 'declare') return this.#ask(inquiry, inquiries, reading)
     if (inquiry !== undefined) return this.take(inquiry, reading, false)
     return this.#approve(reading, beyond == null ? null : `${step.title} That needs your approval: ${beyond}.`)
-  }
-
-  /** The form gave no path for this disk, and the dry run said what that costs. */
-  async #answerAsShown(step: Step, reading: R): Promise<Turn> {
-    const question = questionOf(step, reading.assessment)
-    if (question === null) return 'decision'
-    await declare(reading.assessment, statementOf(question, { disks: null, paths: [] }), this.session.portsAt(reading))
-    return 'next'
   }
 
   async #approve({ assessment }: R, beyond: string | null): Promise<Turn> {
@@ -140,7 +131,8 @@ export class Driver<R extends Read> {
     const phrase = phraseOfPath(path, session.savedAs)
     const answer = await operator.confirm({ kind: 'dryRun', ...path, phrase, beyond })
     const commands = [...path.onHosts.values()].filter((by) => typeof by !== 'string')
-    this.#approved = answer === 'yes' ? { approval: new Approval(path.dryRun.steps), commands } : null
+    this.#approved =
+      answer === 'yes' ? { approval: new Approval(path.dryRun.steps, path.ifKilled?.steps), commands } : null
     this.#isAuto = answer !== 'skip'
     return answer === 'no' ? 'decision' : 'next'
   }
@@ -157,6 +149,8 @@ export class Driver<R extends Read> {
     const { assessment } = reading
     const { action } = step
     this.#announce(step, assessment)
+    // No one is there to answer, and the question returns if the disk turns out to be needed.
+    if (action.kind === 'declare' && action.isEarly && !operator.isPresent && !isNamed) return this.skip(step, reading)
     if (action.kind === 'declare') return this.#ask(step, [], reading)
     if (isFetch(action)) return this.#onHost(step, reading)
     if (step.args !== null) return this.#perform(step, reading, isNamed)

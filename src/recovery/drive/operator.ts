@@ -118,6 +118,8 @@ export interface Preview {
 /** A dry run, and how its steps on hosts would be done. */
 export interface PathPreview {
   readonly dryRun: DryRun
+  /** The path if brokers were killed, where nothing shows how they stopped and that changes it. */
+  readonly ifKilled: DryRun | null
   /** By the id of each step on a host: the profile's command, or who does it. */
   readonly onHosts: ReadonlyMap<string, HostCommand | 'hand' | 'demo'>
 }

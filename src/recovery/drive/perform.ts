@@ -79,6 +79,8 @@ export function skipCost({ kind, action }: Step): string | null {
   if (isPartOfCopy(action)) return 'Without the copy, the records that only the disk holds come back at new offsets.'
   if (action.kind === 'fix' && action.faults.some(isDestructive))
     return 'Unless they are saved, the start can then destroy these records for good.'
+  if (action.kind === 'stop' && action.cause === 'unflushed')
+    return 'If both brokers were killed, the next start can then truncate acknowledged records unsaved.'
   if (kind === 'remedy' || kind === 'fix') return 'The broker may then exit, or start without some of its logs.'
   if (kind === 'save') return 'Skipping gives these records up: a later step may truncate them unsaved.'
   return kind === 'produce' ? 'Consumers miss these records until they are replayed.' : null

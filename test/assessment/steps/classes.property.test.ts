@@ -4,6 +4,7 @@ import { findingsOf } from '../../../src/assessment/steps/findings.js'
 import { Outlook, outlookOf } from '../../../src/assessment/steps/outlook.js'
 import type { Partition, Replica } from '../../../src/assessment/steps/partition.js'
 import { classOf, type World } from '../../../src/assessment/steps/world.js'
+import { NO_PROGRESS } from '../../../src/incident/record.js'
 import { replicaLog } from '../../recovery/scenario-evidence.js'
 import { runs } from '../../runs.js'
 
@@ -102,7 +103,8 @@ function findingsIn(partition: Partition) {
 test('partitions share findings and outlooks only if each would have the same alone', () => {
   const shared = { classes: 0, outlooks: 0 }
   const property = fc.property(partitions, (generated) => {
-    const world = { view: { planning: { elections: 'stock' } }, classes: new Map() } as World
+    const view = { planning: { elections: 'stock' }, snapshot: {} }
+    const world = { view, incident: { progress: NO_PROGRESS }, settled: new Set(), classes: new Map() } as World
     const outlooks: Outlook[] = []
     for (const one of generated) {
       const partition = { ...one, peers: classOf(world, one) }
@@ -110,7 +112,7 @@ test('partitions share findings and outlooks only if each would have the same al
       expect(findingsIn(partition)).toEqual(findingsIn(alone))
       if (one.state.leader !== null) continue
       outlooks.push(outlookOf(world, partition))
-      expect(costsOf(outlookOf(world, partition))).toEqual(costsOf(new Outlook(alone, false)))
+      expect(costsOf(outlookOf(world, partition))).toEqual(costsOf(new Outlook(alone, world, true)))
     }
     shared.classes += generated.length - world.classes.size
     shared.outlooks += outlooks.length - new Set(outlooks).size

@@ -70,8 +70,18 @@ const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined
     /^Save up to 5 at-risk records/,
     'ready',
   ],
-  'an empty log is elected only with an acknowledgement': [
-    { partitions: [[1, 2]], history: [stop(2), write(5), kill(1), start(2)], declared: { 1: 'gone' } },
+  'a partition of which no record was seen gets its intact replica at once': [
+    { partitions: [[1, 2]], history: [stop(2), kill(1), start(2)], declared: { 1: 'gone' } },
+    'elect',
+    /^Elect broker 2/,
+    'ready',
+  ],
+  'an emptied log is elected only with an acknowledgement': [
+    {
+      partitions: [[1, 2]],
+      history: [write(5), stop(2), kill(1), replace(2), start(2)],
+      declared: { 1: 'gone', 2: 'emptied' },
+    },
     'elect(empty)',
     /^Elect broker 2/,
     'undecided',

@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { type Assessment, assess } from '../../../src/assessment/assessment.js'
 import { chooseLeader, type Draft, emptyDraft, takeOut } from '../../../src/assessment/plan/draft.js'
 import { nodeDraftStorage, savedChoices } from '../../../src/recovery/draft-store.js'
-import { kill, start, stop, write } from '../../guide/written-incident.js'
+import { kill, replace, start, stop, write } from '../../guide/written-incident.js'
 import { assessed, pathOf, USUAL } from './assessed.js'
 
 const T0 = { topic: 't', partition: 0 }
@@ -38,8 +38,12 @@ describe('a verdict', () => {
   })
 
   test('has only the codes of its own partition, and a partition with a leader has none', async () => {
-    const history = [write(5), stop(2), write(1), write(5, 1), kill(1), start(2)]
-    const { verdicts } = await assessed({ partitions: [[1, 2], [1, 2], [3]], history, declared: { 1: 'gone' } })
+    const history = [write(5), write(5, 1), stop(2), write(1), kill(1), replace(2, '/b'), start(2)]
+    const { verdicts } = await assessed({
+      partitions: [[1, 2], [1, [2, '/b']], [3]],
+      history,
+      declared: { 1: 'gone', 2: 'emptied' },
+    })
     expect(verdicts.all.map(({ kind, accept }) => [kind, accept])).toEqual([
       ['ready', []],
       ['undecided', ['empty']],
