@@ -36,6 +36,16 @@ export class Auditor {
     await this.#ask(topic, 'delete')
   }
 
+  /** A topic of one partition. Unlike the cluster's own method, it does not wait for replicas on stopped brokers. */
+  async createTopic(topic: string, replicas: readonly number[]): Promise<void> {
+    await this.#ask(topic, `create ${replicas.join()}`)
+  }
+
+  /** Adds one partition, so that the topic has `total`. */
+  async growTopic(topic: string, total: number, replicas: readonly number[]): Promise<void> {
+    await this.#ask(topic, `grow ${total} ${replicas.join()}`)
+  }
+
   /** Empty: every partition has a leader, takes a write with acks=all, and holds exactly its records, each once. */
   async faults(owed: readonly Owed[]): Promise<string[]> {
     const faults: string[] = []

@@ -54,6 +54,26 @@ describe('three brokers, with ELR', () => {
     expectInOrder(robot.did, 'save', 'stop 1', 'start 2', 'elect', 'start 1', 'produce')
   })
 
+  test('an unread last leader starts first, and its tail is saved although it was killed', async () => {
+    const stage = current()
+    const { kafka, site } = stage
+    const topic = stage.topic('last-first', ALL, { 'min.insync.replicas': '2' })
+    const writer = await PartitionWriter.onNew(kafka, [topic])
+    await writer.write(10, ALL)
+    await kafka.broker(3).stop()
+    await writer.write(3, [1, 2])
+    await kafka.broker(1).stop()
+    const tail = ['tail 0', 'tail 1']
+    for (const partition of [0, 1]) await kafka.produce(topic.name, partition, tail)
+    await site.kill(2)
+    await site.start(3)
+    const robot = await stage.robot()
+    await robot.follow()
+    const owed = heldBy(writer.partitions, ALL).map((one) => ({ ...one, values: [...one.values, ...tail] }))
+    await stage.expectRecovered(robot, owed, { ...allBack(4), unknown: 0 })
+    expectInOrder(robot.did, 'start 2', 'save', 'stop 2', 'start 1', 'start 2', 'produce')
+  })
+
   test('the check fails for an operator who starts every broker instead', async () => {
     const stage = current()
     const owed = await emptiedLeaderTakesWrites(stage, 'reckless')

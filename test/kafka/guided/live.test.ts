@@ -1,12 +1,14 @@
 import { readdirSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { chunks } from '../../../src/lib/groups.js'
 import { unwrapped } from '../../cli/played.js'
 import { FLAWLESS } from '../harness/ledger.js'
 import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
 import { saveProfile } from './host-commands.js'
 import type { Robot } from './robot.js'
 import { type Stage, sharedCluster } from './stage.js'
+import { expectTrueSummary } from './summary.js'
 
 // A Java producer and a consumer group run through each incident, and their ledger judges it.
 
@@ -63,15 +65,11 @@ async function operator(stage: Stage): Promise<{ readonly robot: Robot; readonly
   return { robot, commands }
 }
 
-/**
- * Every acknowledged record is there once, and only replayed ones have moved. A replay that comes before the producer
- * has resumed puts records back at their old offsets.
- */
-async function expectNothingLost(robot: Robot, load: LiveLoad): Promise<void> {
-  const { totals } = JSON.parse(await robot.succeed('incident', 'show', '--json'))
+/** Every acknowledged record is there once and was processed, and the summary says so. */
+async function expectNothingLost(robot: Robot, load: LiveLoad, isAllRead = false): Promise<void> {
   const verdict = await load.finish()
-  expect(verdict).toMatchObject({ missing: 0, duplicated: 0, unprocessed: 0 })
-  expect(verdict.moved).toBeLessThanOrEqual(totals.produced)
+  expect(verdict.unprocessed).toBe(0)
+  await expectTrueSummary(robot, verdict, isAllRead)
 }
 
 function pathsOf(stage: Stage, id: number): string[] {
@@ -89,6 +87,7 @@ describe('under a producer and a consumer group', () => {
       await robot.succeed('declare', '--broker', `${id}`, '--disks', 'intact', ...pathsOf(stage, id))
     await robot.succeed('recover', '--yes', '--accept', RISKS)
     expect(await load.finish()).toEqual(FLAWLESS)
+    await expectTrueSummary(robot, FLAWLESS, true)
     expect(commands.toSorted()).toEqual(['start 1', 'start 2'])
   })
 
@@ -105,6 +104,98 @@ describe('under a producer and a consumer group', () => {
     await robot.succeed('recover', '--yes', '--accept', RISKS)
     await expectNothingLost(robot, load)
     expect(commands.toSorted()).toEqual(['start 1', 'start 2'])
+  })
+
+  test('a rolling restart is no incident', async () => {
+    const stage = current()
+    const load = await loaded(stage, 'rolled', 2)
+    const { robot } = await operator(stage)
+    const stepsLeft = async () => JSON.parse(await robot.succeed('status', '--json')).steps.length
+    for (const id of ALL) {
+      await stage.kafka.broker(id).stop()
+      await expect.poll(stepsLeft).toBeGreaterThan(0)
+      await Promise.all([stage.site.start(id), stepsLeft()])
+      await stage.kafka.untilDescribed('rolled', 'to be in sync', (all) => all.every(({ isr }) => isr.length === 3))
+    }
+    await expect.poll(stepsLeft, { timeout: 60_000 }).toBe(0)
+    expect(await robot.run('incident', 'show')).toMatchObject({
+      exit: 1,
+      stderr: expect.stringContaining('no incident'),
+    })
+    expect(await load.finish()).toMatchObject({ missing: 0, moved: 0, duplicated: 0 })
+  })
+
+  test('topics that are unwritten, deleted, created again or grown during the outage raise no alarm', async () => {
+    const stage = current()
+    const { kafka, site, auditor } = stage
+    const [unwritten, again, grown] = ['unwritten', 'again', 'grown'].map((name) => stage.topic(name, ALL))
+    await kafka.createTopics([unwritten!, again!, grown!, { name: 'deleted', assignment: [ALL] }])
+    for (const name of ['again', 'grown', 'deleted']) await kafka.produce(name, 0, ['old'], { acks: -1 })
+    const load = await twoKilledTogether(stage, 'changed')
+    const { robot } = await operator(stage)
+    await robot.succeed('status')
+    for (const name of ['again', 'deleted']) await auditor.deleteTopic(name)
+    await auditor.createTopic('again', [3, 1, 2])
+    await auditor.growTopic('grown', 3, [3, 1, 2])
+    await site.kafka.produce('again', 0, ['new'])
+
+    for (const id of [1, 2])
+      await robot.succeed('declare', '--broker', `${id}`, '--disks', 'intact', ...pathsOf(stage, id))
+    const said = unwrapped(await robot.succeed('recover', '--yes', '--accept', RISKS))
+    expect(said).not.toMatch(/not intact|Unknown|ALL|left out\?/)
+    await expectNothingLost(robot, load, true)
+  })
+
+  test('an emptied last leader costs the partitions that no one wrote to nothing but a note', async () => {
+    const stage = current()
+    const { kafka, site } = stage
+    await kafka.createTopics([stage.topic('unused', [1, 2])])
+    await kafka.broker(2).stop()
+    await site.kill(1)
+    await site.empty(1, kafka.broker(1).logDirs)
+    await kafka.broker(1).formatMissingDirs()
+    await site.start(2)
+    const { robot } = await operator(stage)
+    await robot.succeed('declare', '--broker', '1', '--disks', 'emptied')
+    const { dryRun } = JSON.parse(await robot.succeed('recover', '--dry-run', '--json'))
+    expect(dryRun.lostEntirely).toEqual([])
+    await robot.succeed('recover', '--yes', '--accept', 'internalTopic')
+    const { totals } = JSON.parse(await robot.succeed('incident', 'show', '--json'))
+    expect(totals).toMatchObject({ cut: 0, lostEntirely: [] })
+  })
+
+  test('the keys of a compacted topic end with their newest values, although a producer races the replay', async () => {
+    const stage = current()
+    const { kafka, site } = stage
+    const topic = stage.topic('table', [1, 2], { 'cleanup.policy': 'compact' })
+    await kafka.createTopics([topic])
+    const newest = new Map<string, string>()
+    const write = async (keys: readonly number[], value: string): Promise<void> => {
+      const records = keys.map((key) => `${key}=${value}`)
+      await kafka.produce('table', 0, records, { acks: -1, isKeyed: true })
+      for (const key of keys) newest.set(`${key}`, `${key}=${value}`)
+    }
+    const keys = Array.from({ length: 60_000 }, (_, key) => key)
+    await write([0], 'first')
+    await kafka.broker(2).stop()
+    for (const some of chunks(keys, 10_000)) await write(some, 'saved')
+    await site.kill(1)
+    await site.condemn(1, 'readable')
+    await site.start(2)
+    const { robot } = await operator(stage)
+    await robot.follow(({ kind }) => kind === 'produce')
+
+    // Each key is written once at most, so no later write hides a value that was overwritten.
+    let isReplayed = false
+    const replay = robot.succeed('recover', '--yes').finally(() => {
+      isReplayed = true
+    })
+    for (let key = keys.length - 1; !isReplayed && key > 0; key--) await write([key], 'newer')
+    await replay
+    const log = (await kafka.consume('table', 0)).map(({ value }) => value)
+    expect(log.length - new Set(log).size, 'values that were written again').toBeGreaterThan(0)
+    const table = new Map(log.map((value) => [value.split('=')[0], value]))
+    expect([...newest].filter(([key, value]) => table.get(key) !== value)).toEqual([])
   })
 
   test('the records of a dead leader are replayed as previewed, while the logs grow', async () => {

@@ -301,9 +301,9 @@ export class TestCluster {
     topic: string,
     partition: number,
     values: readonly string[],
-    { acks = 1 }: { readonly acks?: 0 | 1 | -1 } = {},
+    { acks = 1, isKeyed = false }: { readonly acks?: 0 | 1 | -1; readonly isKeyed?: boolean } = {},
   ): Promise<number> {
-    const records = await recordBatch(values)
+    const records = await recordBatch(values, isKeyed)
     return this.#onLeader(`producing to ${topic}-${partition}`, topic, partition, async (leader) => {
       const { responses } = await leader.ask(Produce, {
         acks,

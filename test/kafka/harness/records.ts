@@ -33,10 +33,10 @@ export interface StoredRecord {
   readonly value: string
 }
 
-/** One batch with these values, as Produce takes it. */
-export async function recordBatch(values: readonly string[]): Promise<Buffer> {
+/** One batch with these values, as Produce takes it. `isKeyed`: each has the text before its "=" as its key. */
+export async function recordBatch(values: readonly string[], isKeyed = false): Promise<Buffer> {
   const records = values.map((value, offsetDelta) =>
-    encodeRecord({ offsetDelta, key: null, value: Buffer.from(value) }),
+    encodeRecord({ offsetDelta, key: isKeyed ? Buffer.from(value.split('=')[0]!) : null, value: Buffer.from(value) }),
   )
   return (await encodeBatch({ lastOffsetDelta: values.length - 1, records })).buffer
 }

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { unwrapped } from '../../cli/played.js'
 import { type Stage, sharedCluster } from '../guided/stage.js'
+import { expectTrueSummary } from '../guided/summary.js'
 import type { TestBroker } from '../harness/broker.js'
 import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
 import { BROKER_USER, kindsDone, operatorsOverSsh } from './reached.js'
@@ -67,7 +68,9 @@ describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => 
     await expect.poll(processes, { timeout: 60_000 }).toBe('starting')
 
     expect(unwrapped(await fresh.succeed('recover', '--yes', '--accept', RISKS))).toContain('Stop broker 1, and start')
-    expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0, unprocessed: 0, moved: 0 })
+    const verdict = await load.finish()
+    expect(verdict).toMatchObject({ unprocessed: 0, moved: 0 })
+    await expectTrueSummary(fresh, verdict, true)
     expect(await kindsDone(fresh)).not.toContain('declare')
     expect(propertiesOf(stage)).toEqual(before)
   })

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -37,6 +39,10 @@ public final class Auditor {
         Runtime.getRuntime().halt(0);
     }
 
+    private static List<Integer> brokers(String ids) {
+        return List.of(ids.split(",")).stream().map(Integer::valueOf).toList();
+    }
+
     private static List<String> run(String[] words) throws Exception {
         Map<String, Object> config = new HashMap<>(Map.of("bootstrap.servers", words[0]));
         String topic = words[1];
@@ -56,6 +62,17 @@ public final class Auditor {
                     return admin.describeConfigs(List.of(resource)).all().get().get(resource).entries().stream()
                         .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                         .map(entry -> entry.name() + "=" + entry.value()).sorted().toList();
+                }
+            }
+            case "create" -> {
+                try (Admin admin = Admin.create(config)) {
+                    admin.createTopics(List.of(new NewTopic(topic, Map.of(0, brokers(words[3]))))).all().get();
+                }
+            }
+            case "grow" -> {
+                try (Admin admin = Admin.create(config)) {
+                    NewPartitions more = NewPartitions.increaseTo(Integer.parseInt(words[3]), List.of(brokers(words[4])));
+                    admin.createPartitions(Map.of(topic, more)).all().get();
                 }
             }
             case "delete" -> {

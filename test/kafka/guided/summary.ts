@@ -1,0 +1,22 @@
+import { expect } from 'vitest'
+import type { Verdict } from '../harness/ledger.js'
+import type { Robot } from './robot.js'
+
+/**
+ * The ledger judges the summary of a recovery in which it misses nothing. With `isAllRead`, every disk was read, and the
+ * summary may not even call anything unknown.
+ */
+export async function expectTrueSummary(robot: Robot, verdict: Verdict, isAllRead: boolean): Promise<void> {
+  const { totals, partitions } = JSON.parse(await robot.succeed('incident', 'show', '--json'))
+  expect(verdict).toMatchObject({ missing: 0, duplicated: 0 })
+  expect(totals).toMatchObject({
+    lostEntirely: [],
+    saved: totals.cut,
+    ...(isAllRead && { unknown: 0, unreadBrokers: [] }),
+  })
+  const ofClients = partitions.filter(({ topic }: { topic: string }) => !topic.startsWith('__'))
+  expect(ofClients.filter((one: object) => 'unreplayed' in one || 'overwritten' in one)).toEqual([])
+  // A replay that comes before the producer has resumed puts records back at their old offsets.
+  expect(verdict.moved).toBeLessThanOrEqual(totals.produced)
+  expect(totals.produced).toBeLessThanOrEqual(totals.cut)
+}
