@@ -14,13 +14,6 @@ const { COMPLETION_SCRIPTS } = await load('cli/completion/scripts.js')
 const { version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'))
 
 const exitCodes = await exitCodesOf('docs/commands.md')
-const EXAMPLES = [
-  'kafka-recovery status --bootstrap-server broker1:9092',
-  'kafka-recovery plan --all-offline-partitions --output plan.json --bootstrap-server broker1:9092',
-  'kafka-recovery elect --plan plan.json --dry-run --bootstrap-server broker1:9092',
-  'kafka-recovery elect --plan plan.json --salvage saved --bootstrap-server broker1:9092',
-  'kafka-unclean-recovery --all-offline-partitions --show-replica-info --bootstrap-server broker1:9092',
-]
 
 const files = new Map([
   // As each shell looks for them.
@@ -57,9 +50,7 @@ function manPage(program) {
     '.SH ENVIRONMENT',
     ...term('KAFKA_RECOVERY_HOME', 'folder of journals, reports and profiles; without it the XDG folders are used'),
     '.SH EXAMPLES',
-    '.nf',
-    ...EXAMPLES.filter((example) => example.startsWith(`${program.name()} `)).map(text),
-    '.fi',
+    ...textAfter(program),
   ]
   return `${lines.join('\n')}\n`
 }

@@ -27,9 +27,10 @@ export interface DemoOptions extends JsonOption, ScreenOptions {
 /** In place of the default 10 s, which every reading would wait for a broker that never answers. ms */
 const SILENT_TIMEOUT_MS = 5_000
 
-export const demo: CommandHandler<DemoOptions> = async (context, options) => {
+export const demo: CommandHandler<DemoOptions> = async (context, options, [named = options.scenario]) => {
   if (options.list === true) return list(context)
-  const scenario = await scenarioNamed(options.scenario ?? DEFAULT_SCENARIO_NAME)
+  if (named !== (options.scenario ?? named)) throw new CliError(EXIT.usage, 'two scenarios are named: give only one')
+  const scenario = await scenarioNamed(named ?? DEFAULT_SCENARIO_NAME)
   const isPlayed = process.stdin.isTTY !== true || process.stdout.isTTY !== true || context.output.json
   // The played recovery applies the failures itself, and no timer may act behind its steps.
   const simulator = await startSimulator(isPlayed ? { ...scenario, events: [] } : scenario)

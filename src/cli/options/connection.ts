@@ -18,7 +18,7 @@ export interface AllOption {
 }
 
 export function withAll(command: Command): Command {
-  return command.addOption(option('--all', 'list every partition, however many'))
+  return command.addOption(option('--all', 'show everything, and do not shorten long lists'))
 }
 
 /** kafka-leader-election's name for --command-config. */
@@ -29,11 +29,14 @@ export function adminConfigOption(commandConfig: Option): Option {
 export function bootstrapControllerOption(): Option {
   return option(
     '--bootstrap-controller <host:port,...>',
-    'also read these KRaft controllers; works with every broker down',
+    'also read these KRaft controllers, which answer even if every broker is down',
   )
 }
 
+export const CONNECTION_GROUP = 'Connection options:'
+
 export function withConnection(command: Command): Command {
+  const own = command.options.length
   const commandConfig = option(
     '--command-config <file>',
     'read Java client properties: security.protocol, sasl.*, ssl.*, ...',
@@ -46,7 +49,7 @@ export function withConnection(command: Command): Command {
     .addOption(
       option(
         '--controller-config <file>',
-        'log in to the controllers with these properties (default: as to the brokers)',
+        'log in to the controllers with these properties (default: those of --command-config)',
       ),
     )
     .addOption(option('--profile <profile>', 'connect to this saved cluster (see kafka-recovery profiles)'))
@@ -63,18 +66,42 @@ export function withConnection(command: Command): Command {
         integer(1, 2_147_483_647),
       ),
     )
-  return withHosts(command)
+  for (const added of withHosts(command).options.slice(own)) added.helpGroup(CONNECTION_GROUP)
+  return command
 }
 
 export function withHosts(command: Command): Command {
   return command
-    .addOption(option('--host-prefix <command>', "reach a broker's disks through this prefix, as 'ssh {host} sudo -n'"))
     .addOption(
-      option('--server-properties <path>', 'use this file instead of finding it; host paths may hold {broker}'),
+      option(
+        '--host-prefix <command>',
+        "run a shell on a broker's host with this command, such as 'ssh {host} sudo -n', to read and repair its disks",
+      ),
     )
-    .addOption(option('--host-log-dirs <path,...>', 'use these log directories on the host'))
-    .addOption(option('--server-log <path>', 'read why a start fails from this log, instead of finding it'))
-    .addOption(option('--server-log-command <command>', "read the log from this command, as 'docker logs k{broker}'"))
+    .addOption(
+      option(
+        '--server-properties <path>',
+        "read a broker's settings from this file on its host (default: detected); the path may contain {broker}",
+      ),
+    )
+    .addOption(
+      option(
+        '--host-log-dirs <path,...>',
+        "use these log directories on a broker's host (default: those in its settings)",
+      ),
+    )
+    .addOption(
+      option(
+        '--server-log <path>',
+        "read the cause of a failed start from this file on the broker's host (default: detected)",
+      ),
+    )
+    .addOption(
+      option(
+        '--server-log-command <command>',
+        "get a broker's server log from this command, such as 'docker logs kafka-{broker}'",
+      ),
+    )
 }
 
 export function withJson(command: Command): Command {

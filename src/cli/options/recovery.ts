@@ -93,17 +93,22 @@ export function withElectionMethod(command: Command): Command {
 export function withRecovery(command: Command): Command {
   return withElectionMethod(withRecoveryDuration(command))
     .addOption(
-      option('--recovery-election-attempts <n>', 'retry an election request this often after a transient failure')
+      option('--recovery-election-attempts <n>', 'retry an election request up to n times after a transient failure')
         .argParser(integer(0, 1000))
         .default(RECOVERY_DEFAULTS.recoveryElectionAttempts),
     )
     .addOption(
-      option('--strategy <strategy>', 'rank replicas by leader epoch and then log end (rank), or by log end first')
+      option(
+        '--strategy <strategy>',
+        'rank compares replicas by leader epoch and then by log end; longest-log compares the log ends first',
+      )
         .choices(['rank', 'longest-log'])
         .default(RECOVERY_DEFAULTS.strategy),
     )
     .addOption(acceptOption())
-    .addOption(option('--time-limit-ms <n>', 'start no new batch after this time').argParser(milliseconds))
+    .addOption(
+      option('--time-limit-ms <n>', 'start no further batch of elections after this time').argParser(milliseconds),
+    )
     .addOption(option('--dry-run', 'show what would be done; write nothing to the cluster'))
 }
 
@@ -121,20 +126,21 @@ export function acceptOption() {
 
 export function withSelection(command: Command): Command {
   return command
-    .addOption(option('--all-offline-partitions', 'every partition without a leader'))
+    .addOption(option('--all-offline-partitions', 'choose every partition that has no leader'))
     .addOption(
       option(
         '--path-to-json-file <file>',
-        '{"partitions":[{"topic":"foo","partitions":[0,3]}]}, names, or output of kafka-topics --describe or kcat -L; - is stdin',
+        'choose the partitions in this file, which holds names, the output of kafka-topics --describe or kcat -L, or JSON such as {"partitions": [{"topic": "foo", "partitions": [0, 3]}]}; "-" is stdin',
       ),
     )
     .addOption(
-      option('--topic <topic>', 'every partition of this topic, or some as orders:0,1; repeatable').argParser(
-        repeatable,
-      ),
+      option(
+        '--topic <topic>',
+        'choose every partition of this topic, or only some, as in orders:0,1; repeatable',
+      ).argParser(repeatable),
     )
     .addOption(
-      option('--partition <n>', 'with one --topic: only this partition; repeatable, or a comma list').argParser(
+      option('--partition <n>', 'with one --topic: choose only this partition; repeatable, or a comma list').argParser(
         partitionNumbers,
       ),
     )

@@ -19,7 +19,7 @@ const ID = integer(0, 2_147_483_647)
 export function maxBytesOption(): Option {
   return option(
     '--max-bytes-per-second <n>',
-    'limit the rate at which records are read from each broker; 0 is no limit',
+    'read at most n bytes of records per second from each broker; 0 means no limit',
   )
     .argParser(integer(0, 999_999_999_999))
     .default(DEFAULT_MAX_BYTES_PER_SECOND)
@@ -32,7 +32,7 @@ export function withSalvageLimits(command: Command): Command {
     .addOption(
       option(
         '--read-failing-broker <id>',
-        'read this broker despite its failed log directory, which may take its other directories offline; repeatable',
+        'read this broker although one of its log directories has failed; reading may take its other directories offline; repeatable',
       ).argParser((text: string, before: readonly number[] | undefined) => [...(before ?? []), ID(text)]),
     )
 }

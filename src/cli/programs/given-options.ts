@@ -142,6 +142,10 @@ export function ignoredOptionWarnings(command: Command): string[] {
   })
 }
 
+export function allCommands(program: Command): Command[] {
+  return [program, ...program.commands.flatMap(allCommands)]
+}
+
 /** For example `kafka-recovery salvage take`. */
 export function fullName(command: Command): string {
   return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`

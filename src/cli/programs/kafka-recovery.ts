@@ -26,13 +26,11 @@ import {
 } from '../options/values.js'
 import { type BuildProgram, type CommandHandler, handledBy } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { withHelp } from './help.js'
 import { profileCommands } from './profiles.js'
+import { noCommand } from './program.js'
 import { diskCommands, guideCommands, incidentCommands } from './recovery.js'
 import { salvageCommands } from './salvage.js'
-
-const FIRST_STEPS_HELP = `
-To practise:     kafka-recovery demo
-In an incident:  kafka-recovery status --bootstrap-server HOST:PORT`
 
 /**
  * kafka-recovery's commands: the one place that names them and their options. What a command does is loaded when it runs;
@@ -40,23 +38,21 @@ In an incident:  kafka-recovery status --bootstrap-server HOST:PORT`
  */
 export const kafkaRecovery: BuildProgram = (context, finish) => {
   const program = new Command('kafka-recovery')
-    .description('Recover offline Kafka partitions and failed log directories. Without a command, open the console.')
+    .description(
+      'Recover offline Kafka partitions and failed log directories. Without a command, the program opens its console. In an incident, begin with status.',
+    )
     .version(packageVersion())
     .argument('[command]')
-    .usage('[options] | COMMAND [options]')
-    // With their arguments, the names of the commands would leave no room for the descriptions.
-    .configureHelp({ subcommandTerm: (command) => command.name() })
+    .usage('[COMMAND] [options]')
     // The console's options are the program's own. Before a command they count for that command.
     .enablePositionalOptions()
-    .addHelpText('after', FIRST_STEPS_HELP)
   const run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) =>
     command.action(handledBy(context, load, finish))
 
   withElectionMethod(withScreen(withConnection(program))).action(
     async (word: string | undefined, options: ConsoleOptions) => {
-      const names = visibleCommands(program).map((command) => command.name())
       if (word !== undefined || process.stdin.isTTY !== true || process.stdout.isTTY !== true) {
-        throw new CliError(EXIT.usage, noCommand(word, names))
+        throw new CliError(EXIT.usage, noCommand(word, program))
       }
       finish(await (await import('../commands/console.js')).openConsoleCommand(context, options, []))
     },
@@ -67,8 +63,10 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     withAll(withJson(withConnection(program.command('status'))))
       .description('show what is wrong, and the steps to recover')
       .addOption(option('--watch', 'refresh until interrupted'))
-      .addOption(option('--until-healthy', 'refresh until the cluster is healthy, as --exit-code defines it'))
-      .addOption(option('--exit-code', 'exit 1 on any problem except under-replication at or above min ISR'))
+      .addOption(option('--until-healthy', 'refresh until no problem is left that --exit-code would report'))
+      .addOption(
+        option('--exit-code', 'exit with 1 if anything is wrong; under-replicated partitions count only below min ISR'),
+      )
       .addOption(option('--acknowledge-wiped', 'accept the loss of wiped partitions, and stop reporting them'))
       .addOption(
         option(
@@ -86,17 +84,19 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       .addOption(
         option(
           '--records <n>',
-          "show each replica's first and last n records from where the logs diverge; reads the brokers' disks",
+          'show the first and last n records that each replica has after the logs diverge; this makes the brokers read their disks',
         ).argParser(integer(1, 1000)),
       )
-      .addOption(option('--times', "show the time of each replica's last record; reads the brokers' disks"))
+      .addOption(
+        option('--times', "show the time of each replica's last record; this makes the brokers read their disks"),
+      )
       .addArgument(partitions()),
     async () => (await import('../commands/replicas.js')).replicas,
   )
   run(
     withPlacement(withRecovery(withAll(withJson(withConnection(withSelection(program.command('plan')))))))
-      .description('choose the best leaders and show what each loses; writes nothing to the cluster')
-      .addOption(option('--output <file>', 'write the plan to this new file (for elect --plan); - is stdout'))
+      .description('choose the best leaders, and show what electing them would truncate; writes nothing to the cluster')
+      .addOption(option('--output <file>', 'write the plan to this new file (for elect --plan); "-" is stdout'))
       .addOption(consumersOption())
       .addOption(
         option('--output-runbook <dir>', "write the plan to this new folder as commands for Kafka's own tools"),
@@ -106,8 +106,8 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
   )
   run(
     withSalvageBefore(withRecovery(withAll(withJson(withConnection(program.command('elect'))))))
-      .description('elect the leaders of a plan')
-      .addOption(option('--plan <file>', 'apply this plan, or a KIP-1275 file of designated leaders; - is stdin'))
+      .description('elect the leaders of a plan, or leaders that you name')
+      .addOption(option('--plan <file>', 'apply this plan, or a KIP-1275 file of designated leaders; "-" is stdin'))
       .addOption(
         option('--leader <topic-partition=broker>', 'elect this broker, without a plan file; repeatable').argParser(
           repeatable,
@@ -120,11 +120,13 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
         ).argParser(duration),
       )
       .addOption(consumersOption())
-      .addOption(option('--rehearse', 'dry run on a simulated copy of the cluster; the real one is only read'))
+      .addOption(
+        option('--rehearse', 'try the election on a simulated copy of the cluster; the real cluster is only read'),
+      )
       .addOption(
         option(
           '--then <change>',
-          'with --rehearse: then start or stop a broker of the copy: "start 3", "start 3 empty", "start 3 killed" or "stop 3"; repeatable',
+          'with --rehearse: start or stop a broker of the copy after the election, as in "start 3", "start 3 empty", "start 3 killed" or "stop 3"; repeatable',
         ).argParser(changes),
       )
       .addOption(option('--yes', 'do not ask for confirmation')),
@@ -143,7 +145,7 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
   )
   const repairMethod = option(
     '--method <method>',
-    'keep the directory, replace its disk, or remove the directory from log.dirs',
+    'keep the directory with its data, replace its disk, or remove it from log.dirs',
   ).choices(['keep', 'replace', 'remove'])
   run(
     withSalvageBefore(withAll(withJson(withConnection(program.command('repair')))))
@@ -152,7 +154,10 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
         option('--broker <id>', 'the broker to repair').argParser(integer(0, 2_147_483_647)).makeOptionMandatory(),
       )
       .addOption(
-        option('--log-dir <path>', "the directory to repair; leave out to list the broker's failed directories"),
+        option(
+          '--log-dir <path>',
+          "the directory to repair; without this option, the broker's failed directories are listed",
+        ),
       )
       .addOption(repairMethod)
       .addOption(formerName('--way <method>', repairMethod))
@@ -184,13 +189,13 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
   )
   run(
     withJson(withConnection(program.command('check'))).description(
-      'check what the cluster supports, the permissions and the host access',
+      "test your permissions and your access to the brokers' hosts, and show what the cluster supports",
     ),
     async () => (await import('../commands/check.js')).check,
   )
   run(
     withAll(withJson(withConnection(program.command('restore'))))
-      .description('restore the assignments that an interrupted run left reordered')
+      .description('restore the original order of replicas after an interrupted election')
       .addOption(option('--yes', 'do not ask for confirmation')),
     async () => (await import('../commands/restore.js')).restore,
   )
@@ -209,9 +214,16 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
         option('--scenario <name|file>', 'simulate this scenario (required): a file, or a name from demo --list'),
       )
       .addOption(option('--request-log <file>', 'append one JSON line for each request to this file'))
-      .addOption(option('--port <n>', 'port of the first broker; the others follow').argParser(integer(1, 65_535)))
       .addOption(
-        option('--control-port <n>', 'port for simulate-control (default: a free one)').argParser(integer(1, 65_535)),
+        option(
+          '--port <n>',
+          'listen on this port as the first broker, and on the following ports as the others',
+        ).argParser(integer(1, 65_535)),
+      )
+      .addOption(
+        option('--control-port <n>', 'listen for simulate-control on this port (default: a free port)').argParser(
+          integer(1, 65_535),
+        ),
       ),
     async () => (await import('../commands/simulate.js')).simulate,
   )
@@ -230,7 +242,8 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     withScreen(withJson(program.command('demo')))
       .description('practise a whole recovery on a simulated cluster')
       .addOption(option('--scenario <name|file>', 'play this scenario: a file, or a name from --list'))
-      .addOption(option('--list', 'list the built-in scenarios')),
+      .addOption(option('--list', 'list the built-in scenarios'))
+      .addArgument(new Argument('[name|file]', 'the scenario to play, as with --scenario')),
     async () => (await import('../commands/demo.js')).demo,
   )
   program.commandsGroup('History and setup:')
@@ -242,8 +255,10 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
   )
   run(
     withJson(history.command('show'))
-      .description('print the report of an election: who, when, the compared logs, and what was lost and saved')
-      .addArgument(new Argument('<run>', 'a name from the list, or "last"'))
+      .description(
+        'print the report of an election: who ran it and when, the logs that were compared, and what was truncated and saved',
+      )
+      .addArgument(new Argument('<run>', 'the name of a run that history lists, or "last"'))
       .addOption(option('--markdown', 'print Markdown, for a post-mortem')),
     async () => (await import('../commands/history.js')).showHistory,
   )
@@ -252,17 +267,21 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
     program
       .command('completion')
       .description('print the completion script for a shell')
-      .addArgument(new Argument('<shell>', 'the shell').choices(['bash', 'zsh', 'fish'])),
+      .addArgument(new Argument('<shell>', 'the shell that will load the script').choices(['bash', 'zsh', 'fish'])),
     async () => (await import('../commands/completion.js')).completion,
   )
   // Last, for commands inherit it: a word that is no command is reported as such, whatever follows it.
-  return program.helpCommand(true).allowExcessArguments()
+  return withHelp(
+    program.helpCommand('help [command]', 'show the options and examples of a command').allowExcessArguments(),
+  )
 }
 
 /** How the console reads and looks. */
 function withScreen(command: Command): Command {
   return command
-    .addOption(option('--refresh-ms <n>', 'refresh the console at this interval').argParser(integer(200, 3_600_000)))
+    .addOption(
+      option('--refresh-ms <n>', 'refresh the console every n milliseconds').argParser(integer(200, 3_600_000)),
+    )
     .addOption(option('--ascii', 'draw with ASCII characters only'))
 }
 
@@ -273,22 +292,8 @@ function controlHelp(): string {
 }
 
 function partitions(): Argument {
-  return new Argument('[topic-partition...]', 'orders-0, orders:0,1 or a whole topic; comma lists; - is stdin')
-}
-
-function visibleCommands(program: Command): readonly Command[] {
-  return program
-    .createHelp()
-    .visibleCommands(program)
-    .filter((command) => command.name() !== 'help')
-}
-
-function noCommand(word: string | undefined, names: readonly string[]): string {
-  const commands = names.join(', ')
-  if (word === undefined) {
-    return `the console needs a terminal. To practise, run "kafka-recovery demo"; commands: ${commands} (see --help)`
-  }
-  if (word.startsWith('-')) return `unknown option '${word}' before a command; commands: ${commands}`
-  const near = names.find((name) => name.startsWith(word.slice(0, 3)))
-  return `unknown command '${word}'${near === undefined ? '' : ` (Did you mean ${near}?)`}; commands: ${commands}`
+  return new Argument(
+    '[topic-partition...]',
+    'partitions such as orders-0 or orders:0,1, or whole topics; "-" reads the list from stdin',
+  )
 }

@@ -5,21 +5,36 @@ import { withPlacement, withRecovery, withSelection } from '../options/recovery.
 import { withSalvageBefore } from '../options/salvage.js'
 import { option } from '../options/values.js'
 import { type BuildProgram, handledBy } from '../process/context.js'
+import { withHelp } from './help.js'
+
+const SAVING_HELP = `
+--automated-recovery asks nothing and needs no --accept. The records that it
+truncates are lost, unless you add --salvage DIR to save them first.`
 
 /** The tool that KIP-1275 describes, flag for flag, with what is beyond the KIP from options/recovery.ts. */
 export const kafkaUncleanRecovery: BuildProgram = (context, finish) =>
-  withSalvageBefore(
-    withPlacement(
-      withRecovery(withAll(withJson(withConnection(withSelection(new Command('kafka-unclean-recovery')))))),
-    ),
-  )
-    .description('Elect the replica with the best log for each offline partition (KIP-1275).')
-    .version(packageVersion())
-    .addOption(option('--show-replica-info', "print a table of every replica's log; combines with the other modes"))
-    .addOption(
-      option('--manual-recovery-output-file <file>', 'write the designated leaders to this new file').conflicts(
-        'automatedRecovery',
+  withHelp(
+    withSalvageBefore(
+      withPlacement(
+        withRecovery(withAll(withJson(withConnection(withSelection(new Command('kafka-unclean-recovery')))))),
       ),
     )
-    .addOption(option('--automated-recovery', 'elect the designated leaders, without asking'))
-    .action(handledBy(context, async () => (await import('../commands/unclean-recovery.js')).uncleanRecovery, finish))
+      .description('Elect the replica with the best log for each offline partition (KIP-1275).')
+      .version(packageVersion())
+      .addOption(
+        option(
+          '--show-replica-info',
+          "print a table of every replica's log; this can be combined with either kind of recovery",
+        ),
+      )
+      .addOption(
+        option('--manual-recovery-output-file <file>', 'write the designated leaders to this new file').conflicts(
+          'automatedRecovery',
+        ),
+      )
+      .addOption(option('--automated-recovery', 'elect the designated leaders, without asking'))
+      .addHelpText('after', SAVING_HELP)
+      .action(
+        handledBy(context, async () => (await import('../commands/unclean-recovery.js')).uncleanRecovery, finish),
+      ),
+  )

@@ -4,14 +4,13 @@ import { unsetOption, withProfileSettings } from '../options/profile.js'
 import type { Run } from '../process/context.js'
 
 const SET_HELP = `
-Everything that you do not name stays as it is. --broker-endpoint changes that
-broker only; with --unset broker-endpoint it replaces the whole list.
-  kafka-recovery profiles set prod --label 'prod EU' --unset read-only`
+Settings that you do not name stay as they are. --broker-endpoint changes the
+address of one broker; add --unset broker-endpoint to replace the whole list.`
 
 const REPAIR_COMMANDS_HELP = `
-The console, recover and repair run these commands on this machine, without a
-shell, after you confirm them. {host}, {broker} and {logDir} are filled in.
-They have no terminal, so ssh and sudo must work without a prompt.
+The console, recover and repair run the --repair-* commands on this machine,
+without a shell, after you confirm. {host}, {broker} and {logDir} are filled in.
+The commands have no terminal, so ssh and sudo must work without a prompt.
 A command is split at spaces; give a JSON list if a word has a space or a quote.
 Never put a secret in a command: let the command read the secret itself.
   --repair-stop 'ssh {host} sudo systemctl stop kafka'

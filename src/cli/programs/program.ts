@@ -2,12 +2,14 @@ import { type Command, CommanderError } from 'commander'
 import type { BuildProgram, CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import {
+  allCommands,
   checkNamedOutputs,
   ignoredOptionWarnings,
   keepEveryValue,
   takeOptionsBefore,
   takeStandardInput,
 } from './given-options.js'
+import { examplesOf } from './help.js'
 
 /** Parses and runs. Usage errors come out as a CliError with exit 2, in one line; help has been printed and is 0. */
 export async function runProgram(
@@ -38,39 +40,72 @@ export async function runProgram(
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
     if (error.exitCode === 0) return EXIT.done
-    throw new CliError(EXIT.usage, usageMessage(error, program, argv))
+    throw new CliError(EXIT.usage, usageMessage(error, program))
   }
   return exit
 }
 
-export function allCommands(program: Command): Command[] {
-  return [program, ...program.commands.flatMap(allCommands)]
+/** Words that operators try as commands, and what does that job. */
+const GUESSES: readonly (readonly [words: RegExp, advice: string])[] = [
+  [/^(replay|produce)$/, 'to replay saved records, run "kafka-recovery salvage produce FOLDER"'],
+  [/^(save|take|backup)$/, 'to save records, run "kafka-recovery salvage take"'],
+  [
+    /^(rehearse|dry-?run|preview)$/,
+    'run "kafka-recovery recover --dry-run" to preview the whole recovery, or "kafka-recovery elect --plan FILE --rehearse" to try an election on a simulated copy',
+  ],
+  [/^(compare|diff)$/, 'to compare the logs of a partition, run "kafka-recovery replicas PARTITION"'],
+  [/^(list|describe|offline|health|steps)$/, 'to see what is wrong, run "kafka-recovery status"'],
+  [/^(auto|fix|run|resume|start|stop|restart|copy|remedy)$/, '"kafka-recovery recover" does that, in a safe order'],
+  [/^(diagnose|doctor)$/, 'to see why a broker does not start, run "kafka-recovery inspect"'],
+  [/^(undo|rollback)$/, 'use undo-copy for a copy, undo-remedy for a remedy, or restore for an interrupted election'],
+  [/^(summary|report|timeline|post-?mortem)$/, 'for the incident summary, run "kafka-recovery incident show"'],
+  [/^(export|import)$/, 'to hand an incident over, use "kafka-recovery incident export" and "incident import"'],
+  [/^(console|ui|tui)$/, 'to open the console, run kafka-recovery with the connection options and no command'],
+]
+
+/** The usage error for a word that is no command of `group`. Without a word, the console was wanted and has no terminal. */
+export function noCommand(word: string | undefined, group: Command): string {
+  const names = group.commands.map((command) => command.name())
+  const commands = names.join(', ')
+  if (word === undefined) {
+    return `the console needs a terminal. To practise, run "kafka-recovery demo"; commands: ${commands} (see --help)`
+  }
+  if (word.startsWith('-')) return `unknown option '${word}' before a command; commands: ${commands}`
+  const advice = GUESSES.find(([words]) => words.test(word))?.[1]
+  if (advice !== undefined) return `unknown command '${word}': ${advice}`
+  const near = names.find((name) => name.startsWith(word.slice(0, 3)))
+  return `unknown command '${word}'${near === undefined ? '' : ` (Did you mean ${near}?)`}; commands: ${commands}`
 }
 
-/** Commander's message as one line, with the nearest option where it named none. */
-function usageMessage(error: CommanderError, program: Command, argv: readonly string[]): string {
+/** Commander's message as one line, with what to type instead. */
+function usageMessage({ code, message: text }: CommanderError, program: Command): string {
+  const command = commandOf(program)
+  const [word] = command.args.filter((one) => one !== 'help')
+  if (command.commands.length > 0 && word?.startsWith('-') === false) return noCommand(word, command)
   // A group of commands without one of them: commander would print its help.
-  if (error.code === 'commander.help') {
-    const group = commandOf(program, argv)
-    return `give a command: ${group.commands.map((command) => `${group.name()} ${command.name()}`).join(', ')}`
+  if (code === 'commander.help') {
+    return `give a command: ${command.commands.map((one) => `${command.name()} ${one.name()}`).join(', ')}`
   }
-  const message = error.message
+  const message = text
     .replace(/^error: /, '')
     .replace(/\s*\n\s*/g, ' ')
     .trim()
-  const unknown = error.code === 'commander.unknownOption' ? /'(--[^'=]+)/.exec(message)?.[1] : undefined
+  if (code === 'commander.excessArguments' && command.name() === 'elect' && word?.endsWith('.json') === false) {
+    return `too many arguments for 'elect'. To elect the best replica, run "plan ${word} --output plan.json" and then "elect --plan plan.json --salvage saved". To name the leader yourself, use --leader TOPIC-PARTITION=BROKER`
+  }
+  if (/excessArguments|missingArgument|missingMandatory/.test(code)) {
+    return `${message.replace(/\.$/, '')}. For example: ${examplesOf(command)[0]}`
+  }
+  const unknown = code === 'commander.unknownOption' ? /'(--[^'=]+)/.exec(message)?.[1] : undefined
   if (unknown === undefined || message.includes('Did you mean')) return message
-  const nearest = nearestByBeginning(unknown, optionNames(commandOf(program, argv)))
+  const nearest = nearestByBeginning(unknown, optionNames(command))
   return nearest === null ? message : `${message} (Did you mean ${nearest}?)`
 }
 
-function commandOf(program: Command, argv: readonly string[]): Command {
-  // The first one: a later word may be an option's value (repair --run elect).
-  for (const word of argv) {
-    const command = program.commands.find((one) => one.name() === word)
-    if (command !== undefined) return command
-  }
-  return program
+/** The command at which parsing has ended. */
+function commandOf(group: Command): Command {
+  const named = group.commands.find((one) => one.name() === group.args[0])
+  return named === undefined ? group : commandOf(named)
 }
 
 function optionNames(command: Command): string[] {

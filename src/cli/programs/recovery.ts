@@ -14,9 +14,9 @@ takes one confirmation and runs the steps (Auto). An urgent stop comes before
 the form. It asks again if a step exceeds what you approved, or needs work by
 hand.
 
-Each write is checked against a fresh reading and journalled. After Ctrl-C or a
-lost connection, run the same command again. For single steps, use --step with
-the ids that status prints.`
+Before each write, recover reads the cluster again and notes the write in a
+journal. After Ctrl-C or a lost connection, run the same command again. To do a
+single step, give --step one of the ids that status --json prints.`
 
 const DECLARE_HELP = `
 States:
@@ -30,24 +30,27 @@ Not sure whether a disk was replaced? Run "ls -l" in each directory of log.dirs.
 The original disk has partition folders from before the outage.`
 
 const UNDO_HELP = `
-The copied records stay on the source disk, from which recover then saves them.
-A log is not restored once its replica has led or followed since the copy.
-A copy to a broker's host needs the connection options that reach that host.`
+The copied records are still on the source disk, and recover then saves them
+from there. A log is not restored if its replica has been a leader or a follower
+since the copy. If the copy went to a broker's host, give the connection options
+that reach that host.`
 
 /** A script joins a step's `accept` with commas, and most steps have none. */
 function stepCodes(text: string, before: readonly StepCode[] | undefined): readonly StepCode[] {
   return text === '' ? (before ?? []) : codesAmong(STEP_CODES)(text, before)
 }
 
-/** `recover`, `declare` and `undo-copy`: the guided recovery. */
+/** `recover`, `declare` and the commands that undo a step: the guided recovery. */
 export function guideCommands(program: Command, run: Run): void {
   run(
     withAll(withJson(withConnection(program.command('recover'))))
-      .description('recover the cluster: questions, a dry run, one confirmation, then every step')
-      .addOption(option('--dry-run', 'print the whole path with leaders and totals; write nothing to the cluster'))
+      .description('recover the cluster: answer its questions, approve a dry run, and it runs every step')
+      .addOption(
+        option('--dry-run', 'print every step, the new leaders and what is truncated; write nothing to the cluster'),
+      )
       .addOption(option('--yes', 'do not ask for confirmation; stop at the first step that needs a decision'))
       .addOption(option('--accept <code,...>', `accept these risks: ${STEP_CODES.join(', ')}`).argParser(stepCodes))
-      .addOption(option('--step <step-id>', 'do only this step, if it is the next one'))
+      .addOption(option('--step <step-id>', 'do only this step, if it is ready'))
       .addOption(option('--skip', 'with --step: skip this optional step'))
       .addOption(
         option('--salvage <dir>', 'save records below this folder, not in the state folder', (dir) => resolve(dir)),
@@ -56,7 +59,7 @@ export function guideCommands(program: Command, run: Run): void {
       .addOption(
         option(
           '--time-limit-ms <n>',
-          "stop a profile's command after this time, and each wait under --yes or without a terminal",
+          "stop a profile's command after this time; with --yes or without a terminal, also stop waiting for a step",
         )
           .argParser(milliseconds)
           .default(COMMAND_TIME_LIMIT_MS),
@@ -73,7 +76,7 @@ export function guideCommands(program: Command, run: Run): void {
           .makeOptionMandatory(),
       )
       .addOption(
-        option('--disks <state>', "the state of the broker's disks, as below")
+        option('--disks <state>', "the state of the broker's disks, as explained below")
           .choices(DISK_STATES)
           .makeOptionMandatory(),
       )
@@ -84,22 +87,32 @@ export function guideCommands(program: Command, run: Run): void {
         ).argParser(repeatable),
       )
       .addOption(
-        option('--old-disk-back', 'with intact: the original disks are back, after the broker ran with empty ones'),
+        option(
+          '--old-disk-back',
+          'with --disks intact: the original disks are back after the broker ran with empty ones',
+        ),
       )
       .addHelpText('after', DECLARE_HELP),
     async () => (await import('../commands/declare.js')).declareCommand,
   )
   run(
     withAll(withJson(withConnection(program.command('undo-copy'))))
-      .description('restore the logs that a copy step displaced on a stopped broker')
+      .description('restore the logs that a copy step replaced on a stopped broker')
       .addArgument(new Argument('<folder>', 'the folder that the copy step named'))
       .addOption(option('--yes', 'do not ask for confirmation'))
       .addHelpText('after', UNDO_HELP),
     async () => (await import('../commands/undo-copy.js')).undoCopyCommand,
   )
+  run(
+    withAll(withJson(withConnection(program.command('undo-remedy'))))
+      .description('restore the files that a remedy step changed on a stopped broker')
+      .addArgument(new Argument('<folder>', 'the folder that the remedy step named'))
+      .addOption(option('--yes', 'do not ask for confirmation')),
+    async () => (await import('../commands/undo-remedy.js')).undoRemedyCommand,
+  )
 }
 
-/** The commands that work on the disks of a stopped broker, without a cluster. */
+/** The command that works on the disks of a stopped broker, without a cluster. */
 export function diskCommands(program: Command, run: Run): void {
   run(
     withAll(withJson(withConnection(program.command('inspect'))))
@@ -110,19 +123,15 @@ export function diskCommands(program: Command, run: Run): void {
         ),
       )
       .addOption(
-        option('--broker <id>', 'the broker that they belong to; without --log-dir, read all on its host').argParser(
-          integer(0, 2_147_483_647),
-        ),
+        option(
+          '--broker <id>',
+          'the broker that the directories belong to; without --log-dir, read all directories on its host',
+        ).argParser(integer(0, 2_147_483_647)),
       )
-      .addOption(option('--output <file>', 'write the inspection to this new file, for incident import; - is stdout')),
+      .addOption(
+        option('--output <file>', 'write the inspection to this new file, for incident import; "-" is stdout'),
+      ),
     async () => (await import('../commands/inspect.js')).inspect,
-  )
-  run(
-    withAll(withJson(withConnection(program.command('undo-remedy'))))
-      .description('restore the files that a remedy step changed on a stopped broker')
-      .addArgument(new Argument('<folder>', 'the folder that the remedy step named'))
-      .addOption(option('--yes', 'do not ask for confirmation')),
-    async () => (await import('../commands/undo-remedy.js')).undoRemedyCommand,
   )
 }
 

@@ -16,16 +16,16 @@ export function salvageCommands(group: Command, run: Run): void {
       .addOption(
         option(
           '--log-dir <dir>',
-          "read a stopped broker's log directory: all records, or with --report those that the elected leaders lack; repeatable, or a comma list",
+          'save all records of this log directory of a stopped broker; with --report, save only those that the elected leaders lack; repeatable, or a comma list',
         ).argParser(repeatable),
       )
       .addOption(
-        option('--report <file>', 'with --log-dir: the report of that election, or the plan.json of its runbook'),
+        option('--report <file>', 'with --log-dir: the report of the election, or the plan.json of its runbook'),
       )
       .addOption(
         option(
           '--topic <topic>',
-          'with --log-dir alone: save only the topic with this name or id; repeatable',
+          'with --log-dir and no --report: save only the topic with this name or id; repeatable',
         ).argParser(repeatable),
       )
       .addOption(
@@ -47,7 +47,7 @@ export function salvageCommands(group: Command, run: Run): void {
     withAll(
       withJson(withConnection(withSaved(group.command('produce')))).argument(
         '<dir...>',
-        'salvage folders; each record is replayed once, in the order of writing',
+        'the salvage folders; each record is replayed once, in the order in which it was written',
       ),
     )
       .description('replay saved records: produce them at the end of their partitions')

@@ -1,9 +1,9 @@
 import { Command, type Option } from 'commander'
 import { withConnection } from '../../../src/cli/options/connection.js'
 import type { CommandContext } from '../../../src/cli/process/context.js'
+import { allCommands } from '../../../src/cli/programs/given-options.js'
 import { kafkaRecovery } from '../../../src/cli/programs/kafka-recovery.js'
 import { kafkaUncleanRecovery } from '../../../src/cli/programs/kafka-unclean-recovery.js'
-import { allCommands } from '../../../src/cli/programs/program.js'
 import { code, fenced, table } from './markdown.js'
 
 const help = new Command().createHelp()
