@@ -7,7 +7,7 @@ import { allCommands, fullName } from './given-options.js'
 const SERVER = '--bootstrap-server kafka-1:9092'
 const SSH = "--host-prefix 'ssh {host} sudo -n'"
 
-/** The arguments of each command's examples. A usage error quotes the first. test/cli/help.slow.test.ts runs them all. */
+/** The arguments of each command's examples. A usage error quotes the first. test/cli/help.test.ts checks them. */
 const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'kafka-recovery': ['demo', `status ${SERVER}`, `recover ${SERVER}`, SERVER],
   status: [SERVER, '--all --profile prod'],
@@ -22,13 +22,13 @@ const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'salvage take': ['--plan plan.json --output saved --profile prod', '--log-dir /mnt/old-disk --output found'],
   'salvage show': ['saved --topic orders --limit 20'],
   'salvage produce': ['saved --dry-run --profile prod'],
-  inspect: ['--log-dir /mnt/old-disk', `--broker 3 --profile prod ${SSH}`],
+  inspect: ['--log-dir /mnt/old-disk', `--broker 3 ${SSH} \\\n    ${SERVER}`],
   'log-dirs': [SERVER],
   repair: ['--broker 2 --log-dir /data/b --profile prod'],
   check: [SERVER, `--profile prod ${SSH}`],
   restore: [SERVER],
   capture: ['night.json --anonymize --profile prod'],
-  simulate: ['--scenario night-shift --port 19091 --control-port 19090'],
+  simulate: ['--scenario save-first --control-port 19090'],
   'simulate-control': ['--control 127.0.0.1:19090 stop-broker 1'],
   demo: ['save-first', '--list'],
   incident: ['show --profile prod'],
@@ -89,12 +89,12 @@ function formatHelp(command: Command, help: Help): string {
   ].join('\n')
 }
 
-type Item = readonly [term: string, description: string]
+export type Item = readonly [term: string, description: string]
 
 /** A longer term gets a line of its own, so that the descriptions keep their room. */
 const WIDEST_TERM = 26
 
-function section(heading: string, items: readonly Item[], help: Help): string[] {
+export function section(heading: string, items: readonly Item[], help: Help): string[] {
   const width = Math.min(WIDEST_TERM, Math.max(...items.map(([term]) => term.length)))
   const lines = items.flatMap(([term, text]) =>
     term.length > width

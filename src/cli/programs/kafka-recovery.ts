@@ -1,4 +1,4 @@
-import { Argument, Command } from 'commander'
+import { Argument, Command, Help } from 'commander'
 import { COMMAND_TIME_LIMIT_MS } from '../../assessment/repair/repair-commands.js'
 import { packageVersion } from '../../lib/files/package-version.js'
 import { CONTROL_ACTIONS } from '../../simulator/control/control-actions.js'
@@ -26,7 +26,7 @@ import {
 } from '../options/values.js'
 import { type BuildProgram, type CommandHandler, handledBy } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { withHelp } from './help.js'
+import { type Item, section, withHelp } from './help.js'
 import { profileCommands } from './profiles.js'
 import { noCommand } from './program.js'
 import { diskCommands, guideCommands, incidentCommands } from './recovery.js'
@@ -286,9 +286,8 @@ function withScreen(command: Command): Command {
 }
 
 function controlHelp(): string {
-  const actions = CONTROL_ACTIONS.map(({ name, takes, does }) => ({ words: [name, ...takes].join(' '), does }))
-  const width = Math.max(...actions.map(({ words }) => words.length))
-  return ['', 'Actions:', ...actions.map(({ words, does }) => `  ${words.padEnd(width)}  ${does}`)].join('\n')
+  const actions = CONTROL_ACTIONS.map(({ name, takes, does }): Item => [[name, ...takes].join(' '), does])
+  return section('Actions:', actions, new Help()).join('\n')
 }
 
 function partitions(): Argument {

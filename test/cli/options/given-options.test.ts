@@ -56,8 +56,10 @@ describe.each(commands.filter((command) => !isGroup(command)).map((command) => [
     if (name === 'kafka-recovery' || command.registeredArguments.some(({ variadic }) => variadic)) return
     test('an excess argument is refused', async () => {
       // After --, so that an option with several values does not take it.
-      const parsing = parseOnly([program, ...path, ...requiredWords(command), '--', 'excess'])
-      await expect(parsing).rejects.toMatchObject(usage('too many arguments'))
+      const parsing = parseOnly([program, ...path, ...requiredWords(command), '--', 'excess', 'too'])
+      await expect(parsing).rejects.toMatchObject(
+        usage(command.commands.length === 0 ? 'too many arguments' : "unknown command 'excess'"),
+      )
     })
   },
 )
