@@ -6,6 +6,7 @@ import { costOfStopping } from '../incident/detectors/stopping-cost.js'
 import { disksIn } from '../incident/disks.js'
 import { causesOf, MOST_CAUSES } from '../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count, counted } from '../lib/text/wording.js'
 import { ROLES_TEXT } from '../recovery/drive/host-command.js'
@@ -50,10 +51,11 @@ export function stepView(preview: Preview, all: boolean): Confirmable {
 
 function remedySummary({ findings, changes, asides }: RemedyPlan): Document {
   const kept = asides.length === 0 ? '' : ` What is moved goes to ${asides.join(', ')}.`
+  const costs = [...groupBy(findings, ({ cost }) => cost)].flatMap(([cost, same]) =>
+    cost === null ? [] : `${[...new Set(same.map(({ paths }) => basename(paths[0] ?? '')))].join(', ')}: ${cost}`,
+  )
   return [
-    ...riskSentences(
-      findings.flatMap(({ cost, paths }) => (cost === null ? [] : `${basename(paths[0] ?? '')}: ${cost}`)),
-    ),
+    ...riskSentences(costs),
     ...sentences([
       `${counted(changes.length, 'change')}. Nothing is deleted, and undo-remedy reverses the remedy until the broker starts.${kept}`,
     ]),
