@@ -1,7 +1,10 @@
+import { basename, dirname } from 'node:path'
 import { isDestructive, isHarmful, isRemediable, type StartFault } from '../incident/start-faults.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
-import { parseHostPath } from '../lib/files/host-path.js'
+import { parseHostPath, pathOnHost } from '../lib/files/host-path.js'
 import { bytesText } from '../lib/text/bytes.js'
+import { cutMiddle } from '../lib/text/cut-middle.js'
+import { displayWidth, tailWithin } from '../lib/text/display-width.js'
 import { count, counted, utcText } from '../lib/text/wording.js'
 import {
   type InspectedDirectory,
@@ -13,7 +16,7 @@ import { type Change, changeWords } from '../salvage/remedy/changes.js'
 import type { ConnectionOptions } from './command-line.js'
 import { type Document, facts, section, sentences, table } from './document.js'
 import { EXAMPLES, listsEach } from './grouping.js'
-import type { Column } from './layout/columns.js'
+import type { CellRoom, Column } from './layout/columns.js'
 import { nextCommand, programOn } from './program.js'
 
 /** Epochs of one log that a row names, the newest ones. */
@@ -93,14 +96,33 @@ function unreadText(inspection: Inspection): string | null {
     : `The end of each log was read. Damage in the ${bytesText(bytes)} before the ends would not show.`
 }
 
-/** What a remedy does, file by file. */
-export function changesTable(changes: readonly Change[]): Document {
+/** What a remedy does, file by file. With `undoWords`, what its undo does. */
+export function changesTable(changes: readonly Change[], wordsOf = changeWords): Document {
   const columns: Column<Change>[] = [
-    { title: 'CHANGE', cell: (change) => changeWords(change)[0] },
-    { title: 'FILE', cut: 'middle', cell: (change) => changeWords(change)[1] },
-    { title: 'TO', drop: 1, cell: (change) => changeWords(change)[2] },
+    { title: 'CHANGE', cell: (change) => wordsOf(change)[0] },
+    { title: 'FILE', cut: 'middle', cell: (change, room) => fittedPath(wordsOf(change)[1], room) },
+    { title: 'TO', drop: 1, cell: (change) => wordsOf(change)[2] },
   ]
-  return table(changes.some((change) => changeWords(change)[2] !== '') ? columns : columns.slice(0, 2), changes)
+  return table(changes.some((change) => wordsOf(change)[2] !== '') ? columns : columns.slice(0, 2), changes)
+}
+
+/** What `undoRemedy` does to reverse a change, in the form of `changeWords`. */
+export function undoWords(change: Change): ReturnType<typeof changeWords> {
+  const file = pathOnHost(change.path)
+  if (change.kind === 'rename') return ['rename', pathOnHost(change.to), basename(file)]
+  if (change.kind === 'own') return changeWords({ ...change, owner: change.before })
+  return [change.kind === 'aside' ? 'move back' : 'move out', file, '']
+}
+
+/** Shortens a path from its beginning. Its last folder is kept, because that names the partition of a log's file. */
+function fittedPath(path: string, room: CellRoom | null): string {
+  if (room === null || displayWidth(path) <= room.width) return path
+  const { width, glyphs } = room
+  const [folder, file] = [basename(dirname(path)), basename(path)]
+  const tail = tailWithin(path, width - displayWidth(glyphs.ellipsis))
+  if (tail.endsWith(`/${folder}/${file}`)) return glyphs.ellipsis + tail
+  const name = cutMiddle(file, Math.max(Math.floor(width / 2), width - displayWidth(folder) - 1), glyphs.ellipsis)
+  return `${cutMiddle(folder, width - displayWidth(name) - 1, glyphs.ellipsis)}/${name}`
 }
 
 /** `file`: where the inspection was written. Null: nowhere. */

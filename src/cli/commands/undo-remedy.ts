@@ -4,7 +4,7 @@ import { hostPath } from '../../lib/files/host-path.js'
 import { counted } from '../../lib/text/wording.js'
 import { changesToUndo, isInterrupted, readRemedy, undoRemedy } from '../../salvage/remedy/remedy.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
-import { changesTable } from '../../views/inspection.js'
+import { changesTable, undoWords } from '../../views/inspection.js'
 import { documentText } from '../../views/render.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import { confirm } from '../process/confirm.js'
@@ -29,9 +29,12 @@ export const undoRemedyCommand: CommandHandler<UndoRemedyOptions> = async (conte
     if (wasInterrupted)
       output.note(`The remedy was interrupted. Its unfinished files are removed, and broker ${broker} is released.`)
     if (changes.length > 0) {
-      output.note(`The remedy made these changes on broker ${broker}. Each is reversed, which brings the faults back:`)
+      output.note(`The undo makes these changes on broker ${broker}, which bring the faults back:`)
     }
-    for (const line of documentText(changesTable(changes), { width: output.columns, all: options.all === true })) {
+    for (const line of documentText(changesTable(changes, undoWords), {
+      width: output.columns,
+      all: options.all === true,
+    })) {
       output.note(typeof line === 'string' ? line : line.text)
     }
     await confirm(context, `undo ${changes.length} broker ${broker}`, options.yes === true)
