@@ -72,11 +72,7 @@ export function stoppedLines(step: Step, stop: Stop, assessment: Assessment, rer
   switch (stop) {
     case 'byHand':
       return [
-        ...say(
-          ['Stopped: this step needs work by hand.', hostAdvice(step, assessment), 'Then run:']
-            .filter(Boolean)
-            .join(' '),
-        ),
+        ...say(`Stopped: this step needs work by hand. ${workText(step, assessment)} Then run:`),
         ...again,
         ...skipping,
       ]
@@ -100,6 +96,13 @@ export function stoppedLines(step: Step, stop: Stop, assessment: Assessment, rer
         ...skipping,
       ]
   }
+}
+
+/** The work is said again in full, because a long preview may stand between the step's title and the end of the output. */
+function workText(step: Step, assessment: Assessment): string {
+  const advice = hostAdvice(step, assessment)
+  const hasFaults = 'faults' in step.action && step.action.faults !== undefined
+  return [step.title, advice === '' || hasFaults ? step.reason : '', advice].filter(Boolean).join(' ')
 }
 
 function declareLines(

@@ -150,6 +150,15 @@ test('inspect without a cluster says what it could not check, and names a stray'
   )
 })
 
+test('the previews of a remedy and of its undo say each thing once, and the stop repeats the work', async () => {
+  const { disk, run, remedyFolder } = await onHosts()
+  for (const dir of [disk.a, disk.b]) writeFileSync(join(dir, 'recovery-point-offset-checkpoint'), Buffer.alloc(20))
+  const said = unwrapped((await run('recover', '--yes')).stdout)
+  expect(said.match(/! recovery-point-offset-checkpoint: /g)).toHaveLength(1)
+  expect(said).toContain('Stopped: this step needs work by hand. Start broker 1.')
+  expect((await run('undo-remedy', remedyFolder(), '--yes')).stderr.match(/^move back /gm)).toHaveLength(2)
+})
+
 test('a remedy is not undone once the broker has run', async () => {
   const { disk, run, dirs, remedyFolder } = await onHosts()
   REMEDIED['a stray']!.make(disk)
