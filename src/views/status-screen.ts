@@ -9,6 +9,7 @@ import {
   type ClusterSnapshot,
   fromControllersText,
   isBlackout,
+  partitionName,
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
 import { unservedText } from '../kafka/replication/reachability.js'
@@ -16,6 +17,7 @@ import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
 import { recentLossLine } from './account-parts.js'
 import type { ConnectionOptions } from './command-line.js'
+import { byTopic, EXAMPLES } from './grouping.js'
 import { plainText, type TextLine, wrapLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
@@ -46,7 +48,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   const facts =
     status === null
       ? labelled('Brokers', 'none answers; these steps come from the incident state', LABEL_WIDTH, width)
-      : factLines(status, assessment, width)
+      : factLines(status, assessment, width, ' (see --all)')
   const top = [
     ...headingOf(assessment.view.snapshot, options, width),
     ...lossLines(assessment, width),
@@ -94,8 +96,8 @@ function someBrokers(ids: readonly number[]): string {
   return ids.length > NAMED_BROKERS ? counted(ids.length, 'broker') : brokerList(ids)
 }
 
-/** What is wrong, one labelled row for each subject. */
-export function factLines(status: ClusterStatus, { incident, steps }: Assessment, width: number): string[] {
+/** What is wrong, one labelled row for each subject. `hint` follows the names of the offline partitions. */
+export function factLines(status: ClusterStatus, { incident, steps }: Assessment, width: number, hint = ''): string[] {
   const { snapshot, offline, underMinIsr, underReplicated, failedLogDirs, reachability, alarms } = status
   const total = snapshot.partitions.length
   const some = (partitions: readonly TopicPartition[], what: string): string[] =>
@@ -144,6 +146,7 @@ export function factLines(status: ClusterStatus, { incident, steps }: Assessment
   const isAllDown = isBlackout(snapshot)
   const rows = [
     ['Partitions', isAllDown ? (total === 0 ? 'not known' : `all ${count(total)} OFFLINE`) : partitions.join('; ')],
+    ['Offline', isAllDown ? '' : offlineText(offline, width - LABEL_WIDTH, hint)],
     ['Brokers', [...brokers, ...(snapshot.controller === 'none' ? ['NO CONTROLLER'] : [])].join('; ')],
     ['Source', fromControllersText(snapshot) ?? ''],
     ['Disks', disks.join('; ')],
@@ -155,6 +158,23 @@ export function factLines(status: ClusterStatus, { incident, steps }: Assessment
     ['Unsure', isAllDown ? '' : (reachability.viewIsOld ?? '')],
   ]
   return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
+}
+
+/** The partitions if their names fit into one line of `room` columns. Otherwise as many topics as fit, the worst first. */
+function offlineText(offline: readonly TopicPartition[], room: number, hint: string): string {
+  const topics = byTopic(offline).map(([topic]) => topic)
+  const inTopics = (named: number): string => {
+    const rest = topics.length > named ? ` and ${counted(topics.length - named, 'more topic')}` : ''
+    return `in ${topics.slice(0, named).join(', ')}${rest}`
+  }
+  const texts = [
+    ...(offline.length > EXAMPLES ? [] : [offline.map(partitionName).join(', ')]),
+    ...topics
+      .slice(0, EXAMPLES)
+      .map((_, index) => inTopics(index + 1))
+      .reverse(),
+  ]
+  return offline.length === 0 ? '' : (texts.find((text) => displayWidth(text + hint) <= room) ?? inTopics(1)) + hint
 }
 
 /** One phrase however many there are, since --all lists them. */

@@ -1,6 +1,8 @@
 import { readFile, stat } from 'node:fs/promises'
 import { describe, expect, test } from 'vitest'
+import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { ACCEPT_LOSS, documentOf, ownFolder, recovery, simulators, unclean, WRITES } from './harness.js'
+import { played } from './played.js'
 
 // The share of the command line, as real programs, that `npm test` runs. The rest: *.long.test.ts beside it.
 
@@ -14,6 +16,7 @@ describe('kafka-unclean-recovery', () => {
     const ran = await unclean(ALL, '--automated-recovery', '--show-replica-info', ...server)
     expect(ran.exit).toBe(0)
     expect(ran.stdout).toContain('SIMULATED')
+    expect(ran.stderr).toContain('To save them before electing, add --salvage DIR.')
     // Broker 3 was not read: neither loss may look complete.
     expect(ran.stdout).toMatch(/orders-0 +elected +2 +80 \+ \? +80 \+ \?/)
     expect(simulator.inspect().partition('orders', 0)).toMatchObject({ leader: 2, replicas: [3, 1, 2] })
@@ -57,4 +60,17 @@ test('wrong usage is one line on stderr, exit 2, and names what would be right',
   const ran = await recovery('stauts')
   expect(ran).toMatchObject({ exit: 2, stdout: '' })
   expect(ran.stderr).toMatch(/unknown command 'stauts' \(Did you mean status\?\)/)
+})
+
+test.each([
+  ['save-first', /^Offline +orders-0, orders-1 \(see --all\)$/m],
+  ['night-shift', /^Offline +in clickstream, \S+ and 4 more topics \(see --all\)$/m],
+])('status names the offline partitions of %s, or their topics', async (name, row) => {
+  const { run } = await played(loadNamedScenario(name))
+  expect((await run('status')).stdout).toMatch(row)
+})
+
+test('demo takes its scenario as an argument', async () => {
+  const ran = await recovery('demo', 'wait-for-the-return')
+  expect(ran).toMatchObject({ exit: 0, stdout: expect.stringMatching(/^SIMULATED-wait-for-the-return/) })
 })

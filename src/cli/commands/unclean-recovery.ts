@@ -7,6 +7,7 @@ import { reportOf } from '../../election/apply/report.js'
 import { designatedLeadersText, planToJson } from '../../election/files/plan-json.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
+import { cutsRecords } from '../../salvage/take/expected-salvage.js'
 import { beforeElectionLines, closingLines } from '../../views/advice-text.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -102,6 +103,11 @@ async function finish(
   }
   const replicas = show ? { replicas: replicasToJson(comparedIn(plan, snapshot)) } : {}
 
+  if (options.automatedRecovery === true && options.salvage === undefined && cutsRecords(plan.partitions)) {
+    output.note(
+      'warning: this election truncates records without saving them. To save them before electing, add --salvage DIR.',
+    )
+  }
   if (options.dryRun === true) {
     const requests = await interruption.whileReading(requestsFor(connected, plan))
     noteReported(output, left, texts.all, !output.json)
