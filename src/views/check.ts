@@ -30,7 +30,7 @@ export function checkReport({ capabilities, permissions, problems }: ClusterChec
   return [
     ...sentences([
       `mode ${mode}, ELR ${elr ? 'on' : 'off'}, answered by ${brokers.length === 0 ? 'no broker' : idsOf(brokers)}`,
-      `election method: ${method ?? 'none by itself (not known to be KRaft mode): name one with --election-method'}`,
+      `election method: ${method ?? 'none is detected (not known to be KRaft mode): name one with --election-method'}`,
       ...replicaLogTexts(capabilities),
     ]),
     { line: '' },

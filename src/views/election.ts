@@ -4,7 +4,7 @@ import {
   type WantedAcknowledgement,
 } from '../assessment/plan/election-policy.js'
 import type { Plan } from '../assessment/plan/plan.js'
-import { count, counted } from '../lib/text/wording.js'
+import { counted } from '../lib/text/wording.js'
 import { cutsRecords } from '../salvage/take/expected-salvage.js'
 import { type Document, section, sentences } from './document.js'
 import { reasonLines } from './grouping.js'
@@ -32,9 +32,9 @@ export function electionSummary({ plan, terms, saving }: ShownElection): Documen
   const byHand = partitions.filter((planned) => planned.byHand).length
   return [
     ...planTotals(partitions, saving),
-    ...sentences([saving.folder !== null && cutsRecords(partitions) ? `Saves into ${saving.folder}` : null], 'muted'),
+    ...sentences([saving.folder !== null && cutsRecords(partitions) ? `The records are saved in ${saving.folder}` : null], 'muted'),
     ...risksView({ wanted: risksIn(plan, terms) }),
-    ...sentences([byHand === 0 ? null : `Chosen by hand: ${count(byHand)}.`, notNowText(partitions)], 'warning'),
+    ...sentences([byHand === 0 ? null : `Chosen by hand: ${counted(byHand, 'leader')}.`, notNowText(partitions)], 'warning'),
   ]
 }
 

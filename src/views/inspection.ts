@@ -93,7 +93,7 @@ function unreadText(inspection: Inspection): string | null {
   const bytes = logsOf(inspection).reduce((sum, { unreadBytes = 0 }) => sum + unreadBytes, 0)
   return bytes === 0
     ? null
-    : `The end of each log was read. Damage in the ${bytesText(bytes)} before the ends would not show.`
+    : `Only the end of each log was read. The other ${bytesText(bytes)} were not checked for damage.`
 }
 
 /** What a remedy does, file by file. With `undoWords`, what its undo does. */
@@ -163,7 +163,7 @@ export function inspectionReport(
       : file === null
         ? nextCommand('for a recovery that does not reach this host, write this to a file', run(again))
         : [
-            { sentence: `Wrote ${file}. It holds only while broker ${broker} stays stopped.` },
+            { sentence: `Wrote ${file}. It is valid only while broker ${broker} stays stopped.` },
             ...nextCommand(where, run(['incident', 'import', file])),
           ]),
   ]

@@ -101,7 +101,7 @@ export function standingText({ broker, path, standing }: Pick<Directory, 'broker
         ? `${name} is online, and cordoned: it takes no new replicas; that is no failure`
         : `${name} is online`
     case 'failed':
-      return `broker ${broker} reports ${name} offline: read that broker's log first, it says why (a full disk, permissions, a bad disk)`
+      return `broker ${broker} reports ${name} offline: read that broker's server log first, which gives the cause (a full disk, permissions, a bad disk)`
     case 'answersError':
       return `broker ${broker} answers ${standing.error} for ${name}: is it still there, and mounted? Read that broker's log first`
     case 'missing':
@@ -160,6 +160,6 @@ function contentTexts({ broker, path, standing: { kind }, held }: Directory, all
   const leaderless = partitions.filter(({ leader }) => leader === null)
   return [
     naming(`${place}: ${replicas} offline${exact ? '' : ' (or in another failed directory of it)'}`, partitions, all),
-    naming('Of them without a leader', leaderless, all),
+    naming('Those without a leader', leaderless, all),
   ]
 }

@@ -37,14 +37,14 @@ export interface RowContext {
   choiceOf(row: TopicPartition): DraftChoice | undefined
 }
 
-/** What an offline partition needs, the worst first. `words` follow a count. */
+/** What an offline partition needs, the worst first. `words` follow a count of partitions. */
 export const VERDICTS = {
-  noCopy: { words: 'with no copy', token: 'danger' },
-  stop: { words: 'after a stop', token: 'danger' },
-  decision: { words: 'for your decision', token: 'warning' },
+  noCopy: { words: 'with no copy left', token: 'danger' },
+  stop: { words: 'waiting for a broker to stop', token: 'danger' },
+  decision: { words: 'waiting for your decision', token: 'warning' },
   blocked: { words: 'blocked', token: 'warning' },
-  copy: { words: 'after a copy', token: 'warning' },
-  start: { words: 'after a start', token: 'plain' },
+  copy: { words: 'waiting for a log copy', token: 'warning' },
+  start: { words: 'waiting for a broker to start', token: 'plain' },
   elect: { words: 'ready to elect', token: 'ok' },
   reading: { words: 'being read', token: 'muted' },
 } as const satisfies Record<string, { words: string; token: Token }>
@@ -76,7 +76,7 @@ export function startsOf(assessment: Assessment | null): Starts {
   }
 }
 
-/** "elect 4", "start 3", "your decision", "no copy". */
+/** "elect broker 4", "start broker 3", "your decision", "no copy". */
 export function verdictCell(row: PartitionRow, { snapshot, starts, choiceOf }: RowContext): Span {
   if (!isOffline(row)) {
     const standing = ledStanding(row, snapshot) ?? 'inSync'
@@ -103,7 +103,7 @@ function verdictWords(
     case 'noCopy':
       return 'no copy'
     case 'stop':
-      return `stop ${stepBroker} first`
+      return `stop broker ${stepBroker} first`
     case 'decision':
       return code === null ? 'your decision' : `your decision: ${codeWords(code)}`
     case 'blocked':
@@ -112,12 +112,12 @@ function verdictWords(
       return 'copy from a disk'
     case 'start':
       // A start before its turn can delete records, so only a ready one reads as an instruction.
-      if (ready.some((broker) => broker === stepBroker)) return `start ${stepBroker}`
+      if (ready.some((broker) => broker === stepBroker)) return `start broker ${stepBroker}`
       return undeclared.some((broker) => broker === stepBroker)
-        ? `needs answer about ${stepBroker}`
+        ? `asks about broker ${stepBroker}`
         : `waits for broker ${stepBroker}`
     case 'elect':
-      return best === null ? 'elect' : `elect ${best.broker}`
+      return best === null ? 'elect' : `elect broker ${best.broker}`
     case 'reading':
       return 'being read'
   }

@@ -34,7 +34,7 @@ export function termsText(terms: ShownTerms): TextLine[] {
 /** `plan made 11 s ago; since then: broker 1 went down`. */
 export function ageText({ createdAt }: Plan, now: Date, changes: readonly BrokerChange[]): string {
   const since = changes.map(({ broker, is }) => `broker ${broker} ${is === 'up' ? 'came up' : `went ${is}`}`)
-  return `This plan was made ${durationText(now.getTime() - createdAt.getTime())} ago (${createdAt.toISOString()}); what is below is as of then.${since.length === 0 ? '' : ` Since then: ${since.join(', ')}.`}`
+  return `This plan was made ${durationText(now.getTime() - createdAt.getTime())} ago (${createdAt.toISOString()}); the figures below are from that time.${since.length === 0 ? '' : ` Since then: ${since.join(', ')}.`}`
 }
 
 /** What of a saved plan must not be done any more, and on a terminal why: a script gets the reasons on stderr. */
@@ -53,7 +53,7 @@ export function requestsText(
   { all, acknowledged = true }: Pick<PlanTextOptions, 'all'> & { readonly acknowledged?: boolean },
 ): string[] {
   if (requests.length === 0) return ['Nothing would be sent.']
-  const when = acknowledged ? 'after everything was read again' : 'once all of it is acknowledged and was read again'
+  const when = acknowledged ? 'after the cluster is read again' : 'once you have accepted the risks and the cluster is read again'
   return [
     `These requests would be sent, in this order, ${when}:`,
     ...requests.flatMap((request) => {

@@ -44,9 +44,9 @@ export function replayPreview(plan: ProducePlan, all: boolean): Document {
   const order = 'holds more records of these partitions. Name that folder too, to replay all in their original order.'
   return [
     ...sentences([
-      `To replay to ${choice.to ?? (isNew ? 'the new topics of the same names' : 'their own topics')}: ${amount}: ${namesText(routes.map(savedOf), all)}`,
+      `${amount} will be replayed to ${choice.to ?? (isNew ? 'the new topics of the same names' : 'their own topics')}: ${namesText(routes.map(savedOf), all)}`,
       named('Not counted, because nothing can be sent now', blocked.map(savedOf)),
-      records === 0 ? null : 'They keep their keys, values, headers and order, and come after all that is there now.',
+      records === 0 ? null : 'The records keep their keys, values, headers and order, and are appended at new offsets.',
       isNew ? NOT_CARRIED_OVER : null,
       resumedText(routes.filter(({ saved }) => !cut.includes(saved))),
       named('Replayed before, and truncated by an election since', cut),
@@ -63,7 +63,7 @@ export function replayPreview(plan: ProducePlan, all: boolean): Document {
       'warning',
     ),
     ...sentences([
-      named('Replayed before, and not again', finished.map(savedOf)),
+      named('Already replayed, and therefore skipped', finished.map(savedOf)),
       named('Internal topics, never replayed', internal),
     ]),
   ]

@@ -38,7 +38,7 @@ export function recordsText(entries: readonly ShownEntry[], width: number | null
   return documentText(table(recordColumns(rows), rows), { width, all: true })
 }
 
-/** The first and last records of each replica beyond the point where the logs part. */
+/** The first and last records of each replica beyond the point where the logs diverge. */
 export function seenRows({ replicas }: SeenPartition): RecordRow[] {
   return replicas.flatMap((replica) =>
     replica.kind === 'notRead'
@@ -51,7 +51,7 @@ export function seenHeading({ from, parts, ...partition }: SeenPartition): strin
   const name = partitionName(partition)
   if (from === null) return `${name}: no two logs can be compared`
   return parts
-    ? `${name} from offset ${count(from)} on, where the logs part`
+    ? `${name} from offset ${count(from)} on, where the logs diverge`
     : `${name}: no difference between the logs that can be compared, up to their end at offset ${count(from)}`
 }
 

@@ -28,7 +28,7 @@ export function endLines(assessment: Assessment, account: Account, width: number
   const offline = offlineIn(assessment)
   const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
   const all = partitions.length === 1 ? 'The partition has' : `All ${count(partitions.length)} partitions have`
-  const led = `${all} a leader${behind === 0 ? '' : `; ${count(behind)} still under-replicated`}.`
+  const led = `${all} a leader${behind === 0 ? '' : `. ${counted(behind, 'partition is', 'partitions are')} still under-replicated`}.`
   const state =
     offline > 0
       ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
@@ -66,7 +66,7 @@ export function stoppedLines(step: Step, stop: Stop, assessment: Assessment, rer
   const accept = (codes: readonly string[]): string[] => (codes.length === 0 ? [] : ['--accept', codes.join(',')])
   const again = run('recover', ...(rerun.yes ? ['--yes'] : []), ...accept(rerun.accepted), ...kept)
   const skipping = step.isOptional
-    ? [...say('Or go on without it:'), ...run('recover', '--step', step.id, '--skip')]
+    ? [...say('Or skip this step:'), ...run('recover', '--step', step.id, '--skip')]
     : []
   if (step.action.kind === 'declare') return declareLines(step, step.action, assessment, rerun)
   switch (stop) {
@@ -123,7 +123,7 @@ function declareLines(
 
   const hints = {
     mount:
-      'Mount or copy the disk here. Repeat its STATE, and add --log-dir PATH for each log directory. Without a path, the next step gives the disk up.',
+      'Mount or copy the disk on this machine. Give the same STATE as before, and add --log-dir PATH for each log directory. Without a path, the next step gives up the records on that disk.',
     down: 'Add --log-dir PATH for a readable disk, or if only one directory was emptied.',
     directory: 'For a readable disk, add a second --log-dir with its path on this machine.',
     returned: 'Add --log-dir PATH if only one directory was emptied.',

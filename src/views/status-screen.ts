@@ -38,7 +38,7 @@ const LABEL_WIDTH = 12
 /** The path keeps this many rows however long the rest is. */
 const LEAST_ROWS = 2
 const LOOK_HINT =
-  "Add --host-prefix 'ssh {host}', and they look at the disks instead of asking, and save what a start would truncate."
+  "With --host-prefix 'ssh {host}', the program reads the disks itself instead of asking you, and saves the records that a start would truncate."
 /** Beyond this many, brokers are counted and not named. */
 const NAMED_BROKERS = 6
 
@@ -47,7 +47,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   const width = screenWidth(options.columns)
   const facts =
     status === null
-      ? labelled('Brokers', 'none answers; these steps come from the incident state', LABEL_WIDTH, width)
+      ? labelled('Brokers', 'no broker answers; these steps come from the incident state', LABEL_WIDTH, width)
       : factLines(status, assessment, width, ' (see --all)')
   const top = [
     ...headingOf(assessment.view.snapshot, options, width),
@@ -58,7 +58,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   if (assessment.steps.length === 0)
     return [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width))]
   const next = nextStepLines(assessment, options.connection, options.columns)
-  const title = 'STEPS (recover --dry-run has every reason, leader and loss)'
+  const title = 'STEPS (recover --dry-run shows the details)'
   const head = [...top, '', title]
   // One row is left for the prompt.
   const rows = SCREEN.rows - 1 - rowsOf([...options.above, ...head, '', ...next], width)
@@ -152,9 +152,9 @@ export function factLines(status: ClusterStatus, { incident, steps }: Assessment
     ['Disks', disks.join('; ')],
     [
       'Consumers',
-      stuck === 0 ? '' : `some groups are stuck: ${counted(stuck, 'partition')} of __consumer_offsets offline`,
+      stuck === 0 ? '' : `some groups are stuck: __consumer_offsets has ${counted(stuck, 'partition')} offline`,
     ],
-    ['Alarms', isAlarmShown ? '' : `${[...new Set(alarms.map(alarmSubject))].join(', ')} (--all explains)`],
+    ['Alarms', isAlarmShown ? '' : `${[...new Set(alarms.map(alarmSubject))].join(', ')} (status --all explains the danger)`],
     ['Unsure', isAllDown ? '' : (reachability.viewIsOld ?? '')],
   ]
   return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
@@ -184,7 +184,7 @@ function replacedText(snapshot: ClusterSnapshot): string[] {
   if (newest === undefined) return []
   const brokers = someBrokers([...new Set(disks.map(({ broker }) => broker))].sort((a, b) => a - b))
   const isOneStart = disks.every(({ at }) => at?.getTime() === newest.at?.getTime())
-  return [`${count(disks.length)} replaced on ${brokers}${isOneStart ? '' : ', the last'} ${replacedWhen(newest)}`]
+  return [`${counted(disks.length, 'disk')} replaced on ${brokers}${isOneStart ? '' : ', the last'} ${replacedWhen(newest)}`]
 }
 
 function verdictOf(

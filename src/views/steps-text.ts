@@ -4,7 +4,7 @@ import type { Action, Step } from '../assessment/steps/step.js'
 import { ANSWERS, CONTROLLER_ONLY } from '../assessment/steps/text.js'
 import { pathOnHost } from '../lib/files/host-path.js'
 import { displayWidth } from '../lib/text/display-width.js'
-import { brokerList, count, counted } from '../lib/text/wording.js'
+import { brokerList, counted } from '../lib/text/wording.js'
 import type { ConnectionOptions } from './command-line.js'
 import { runLines } from './command-line.js'
 import type { TextLine } from './lines.js'
@@ -26,9 +26,9 @@ export function labelled(label: string, text: string, indent: number, width: num
 
 /** What a step brings, in a few words. */
 function gainText({ action, partitions }: Step): string {
-  if (action.kind === 'start') return action.recovers === 0 ? '' : `recovers up to ${count(action.recovers)}`
-  if (action.kind === 'stop') return action.goOffline === 0 ? '' : `${count(action.goOffline)} more offline`
-  return action.kind === 'elect' || action.kind === 'recreate' ? `recovers ${count(partitions.length)}` : ''
+  if (action.kind === 'start') return action.recovers === 0 ? '' : `recovers up to ${counted(action.recovers, 'partition')}`
+  if (action.kind === 'stop') return action.goOffline === 0 ? '' : `takes ${counted(action.goOffline, 'partition')} offline`
+  return action.kind === 'elect' || action.kind === 'recreate' ? `recovers ${counted(partitions.length, 'partition')}` : ''
 }
 
 interface Row {
@@ -76,7 +76,7 @@ export function wholePathLines({ done, steps }: Pick<Assessment, 'done' | 'steps
       ...labelled(`${done.length + index + 1}`, step.title, indent, width),
       ...labelled(
         '',
-        `${step.reason}${step.accept.length === 0 ? '' : ` To acknowledge: ${step.accept.join(', ')}.`}`,
+        `${step.reason}${step.accept.length === 0 ? '' : ` With --yes, this step needs --accept ${step.accept.join()}.`}`,
         indent,
         width,
       ),
@@ -130,7 +130,7 @@ export function hostAdvice(
 /** Kafka exits on a directory that is not formatted. A dynamic quorum knows each voter by the id of its old directory. */
 function formatAdvice(broker: number, { snapshot }: Assessment['view'], { progress }: Assessment['incident']): string {
   if (progress.voters === undefined) return ''
-  const format = `Unless its start script does, format a new disk first: "kafka-storage format --ignore-formatted --cluster-id ${snapshot.clusterId} --config FILE".`
+  const format = `Format a new disk first, unless the start script does that: "kafka-storage format --ignore-formatted --cluster-id ${snapshot.clusterId} --config FILE".`
   const dynamic =
     ' If the quorum is dynamic and the metadata directory is new, add --no-initial-controllers; the node then votes only after remove-controller and add-controller of kafka-metadata-quorum.'
   return progress.voters.some(({ id }) => id === broker) ? format + dynamic : format
@@ -143,12 +143,12 @@ export function nodeAdvice(
 ): string[] {
   const roles = action.controllerOnly === undefined ? [] : [CONTROLLER_ONLY]
   if (action.kind === 'start') {
-    const restore = 'Put its process.roles, listeners and log.dirs back, unless it is starting with them already.'
+    const restore = 'Restore its original process.roles, listeners and log.dirs, unless it is already starting with them.'
     return action.restoreRoles ? [...roles, restore] : roles
   }
   const lock = 'A controller locks its metadata directory: if the copy writes there, leave the node stopped instead.'
   const hold = `To hold it down, use "systemctl stop", or move meta.properties out of a log directory, unless the start script formats. ${RECIPES}`
-  const unknown = 'The voters cannot be read: if it is one, check first that a majority runs without it.'
+  const unknown = 'The list of voters cannot be read. If this node is a voter, check first that a majority runs without it.'
   return [
     ...roles,
     ...(roles.length > 0 && action.cause === 'copy' ? [lock] : []),

@@ -23,7 +23,7 @@ export function takenReport(
   return [
     ...sentences([
       `${savedText(hasUnknownEnd ? { ...totals, someNotRead: true } : totals)} in ${report.folder}`,
-      hasUnknownEnd ? '? is what a log may have held beyond its damaged end' : null,
+      hasUnknownEnd ? '? stands for records that a log may have held beyond its damaged end' : null,
       empty > 0 ? `${offsetsText(empty)} without a record: markers of transactions, or compacted` : null,
       notRead.length === 0 ? null : unreadText(notRead),
       onDisksText(report),

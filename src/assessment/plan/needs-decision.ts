@@ -54,7 +54,7 @@ function emptyDoubt(
   const unread = state.replicas.filter((id) => !logs.some(({ broker }) => broker === id))
   const danger =
     records.length > 0
-      ? `${brokerList(records)} would lose all`
+      ? `${brokerList(records)} would lose all records`
       : `${brokerList(unread)} ${unread.length === 1 ? 'was' : 'were'} not read and may hold records`
   return [{ code: 'empty', reason: `the log of broker ${chosen.broker} is empty; ${danger}` }]
 }
@@ -114,5 +114,5 @@ function contestedDoubt(chosen: ReplicaLog, { eligible }: Ranking, { perReplica 
       ? [`broker ${broker} would lose ${count(offsets)} of its ${count(held)} offsets`]
       : []
   })
-  return wiped.length === 0 ? [] : [{ code: 'contested', reason: `under broker ${chosen.broker}, ${wiped.join(', ')}` }]
+  return wiped.length === 0 ? [] : [{ code: 'contested', reason: `if broker ${chosen.broker} leads, ${wiped.join(', ')}` }]
 }

@@ -37,11 +37,11 @@ export function rankReason(
         ? `${before}: its log goes further${first.lastWrittenEpoch.kind === 'epoch' ? ', in the same epoch' : ''}.`
         : `${before}: its log goes further, and the longest was asked for, whatever its epochs.`
     case 'start':
-      return `${before}: both end alike, and its log begins earlier.`
+      return `${before}: both logs end at the same offset, and its log begins earlier.`
     case 'role':
-      return `${before}: both end alike, and it was nearer to being in sync (ISR, ELR, last known ELR).`
+      return `${before}: both logs end at the same offset, and it was nearer to being in sync (ISR, ELR, last known ELR).`
     default:
-      return `${before}: both end alike, and it comes first in the assignment.`
+      return `${before}: both logs end at the same offset, and it comes first in the assignment.`
   }
 }
 

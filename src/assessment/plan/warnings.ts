@@ -73,7 +73,7 @@ function notFirst({ chosen, route: { order, winner } }: Chosen): Warning[] {
 
 function committedLoss({ committedAtLeast }: Chosen): Warning[] {
   if (committedAtLeast === 0) return []
-  return [{ code: 'committedLoss', text: `committed data is lost: at least ${offsetsText(committedAtLeast)}` }]
+  return [{ code: 'committedLoss', text: `committed data is truncated: at least ${offsetsText(committedAtLeast)}` }]
 }
 
 function lossWarning({ loss, evidence }: Chosen): Warning[] {
@@ -86,7 +86,7 @@ function lossWarning({ loss, evidence }: Chosen): Warning[] {
     const each = losers.map(
       ({ broker, ranges }) => `${holderText(broker, evidence)}: ${count(distinctOffsets(ranges))}`,
     )
-    parts.push(`at least ${offsetsText(loss.atLeast)} ${loss.atLeast === 1 ? 'is' : 'are'} lost (${each.join(', ')})`)
+    parts.push(`at least ${offsetsText(loss.atLeast)} ${loss.atLeast === 1 ? 'is' : 'are'} truncated (${each.join(', ')})`)
   }
   if (unknown.length > 0) {
     parts.push(`what ${brokerList(unknown)} would lose is unknown: records without leader epochs cannot be compared`)

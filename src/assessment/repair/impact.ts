@@ -206,5 +206,5 @@ function whyNoGoAhead(
 
 /** How many partitions are in which case while the broker is down. */
 export function costNumbers({ goesOffline, underMinIsr, minIsrUnknown, changesLeader }: RestartImpact): string {
-  return `${count(goesOffline.length)} more offline, ${count(underMinIsr.length)}${minIsrUnknown.length > 0 ? ' or more' : ''} under min ISR, ${count(changesLeader.length)} change their leader`
+  return `${counted(goesOffline.length, 'more partition')} will be offline, ${count(underMinIsr.length)}${minIsrUnknown.length > 0 ? ' or more' : ''} will be under min ISR, and ${count(changesLeader.length)} will change leader`
 }

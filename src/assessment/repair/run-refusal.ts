@@ -33,7 +33,7 @@ export function runRefusal(
   }
   if (method !== 'keep' || seenEmptiedAt !== null) {
     if (name === 'restart') {
-      return `${words.step} goes only with ${words.keep}, for a directory that is left as it is: else stop it, and start it once the gate is open`
+      return `${words.step} goes only with ${words.keep}, for a directory that is left as it is: otherwise stop the broker, and start it once that is safe`
     }
     if (brokerState !== 'down') return `broker ${broker} is ${brokerState}: stop it first`
   }
@@ -44,7 +44,7 @@ export function runRefusal(
     ...(method === null && starts.emptied.open ? [`If the old disk was taken out, say so with ${words.replace}`] : []),
     ...(starts.intact.open && seenEmptiedAt === null ? [`With the OLD disk in place, use ${words.keep}`] : []),
   ]
-  return `the gate is shut: ${gateLines(gate, broker).join('; ')}. ${ways.join('. ')}`
+  return `the start is not safe: ${gateLines(gate, broker).join('; ')}. ${ways.join('. ')}`
 }
 
 /** Why nothing is elected for the gate now, one line; null: it may be. */
@@ -74,7 +74,7 @@ export function runCondition(
     return `Only with the OLD contents of ${[path, ...shut].join(' and ')} in place: with an empty directory the others may be wiped.`
   }
   if (method === 'replace' && seenEmptiedAt !== null) {
-    return `${path} was seen with an EMPTY log: it starts with that, as a follower, since the gate is open.`
+    return `${path} was seen with an EMPTY log: it starts with that, as a follower, which is safe now.`
   }
   return method === 'replace'
     ? `Only once the new disk is at ${path}, and formatted: those steps are done by hand, and are not seen from here.`

@@ -35,8 +35,8 @@ function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
   const reasons = [
     isCurrent
       ? 'No voter has a better metadata log.'
-      : `Its metadata log is ${log === null ? 'empty' : 'behind'}, and it copies the best one, which runs by then.`,
-    isBroker && 'With the broker role, it could be elected for partitions of which another broker has more records.',
+      : `Its metadata log is ${log === null ? 'empty' : 'behind'}, so it will copy the best log from a voter that is already running.`,
+    isBroker && 'If this node started as a broker too, it could become leader although another broker has more records.',
     stops.length > 0 &&
       `${capitalized(brokerList(stops))} would start as soon as a quorum runs, and could then lead with a short log.`,
   ]
@@ -71,18 +71,18 @@ function heldWords({ obstacle, nodes, faults }: NonNullable<Restore['held']>): W
     case 'unreadVoter':
       return {
         title: `Make the disk of ${names(voters.filter(({ process }) => process === null))} readable.`,
-        reason: `It may have the only copy of the latest metadata, since the other voters have no majority of whole logs. ${problems.join(' ')} If the disk of such a broker is lost, run "declare --broker ID --disks gone". If the controllers run, name them with --bootstrap-controller.`,
+        reason: `It may have the only copy of the latest metadata, because the voters with an intact log are not a majority. ${problems.join(' ')} If the disk of such a broker is lost, run "declare --broker ID --disks gone". If the controllers run, name them with --bootstrap-controller.`,
       }
     case 'staleMajority':
       return {
         title: `Stop ${names(voters.filter(isRunning))} now.`,
-        reason: `They are a majority without the best metadata log, which ${names(voters.filter(({ isCurrent }) => isCurrent))} has. Do not start that node before: it would truncate its log to theirs.`,
+        reason: `They are a majority without the best metadata log, which ${names(voters.filter(({ isCurrent }) => isCurrent))} has. Do not start that node until they have stopped, because it would truncate its log to match theirs.`,
       }
     case 'tooFewVoters':
       return {
         title: 'Repair a voter, so that a majority with the best metadata log can run.',
         reason: [
-          `A quorum takes ${majorityOf(nodes)} of the ${voters.length} voters.`,
+          `A quorum needs ${majorityOf(nodes)} of the ${voters.length} voters.`,
           ...problems,
           ...faults.map(faultText),
           save,

@@ -23,7 +23,7 @@ function topicsText(topics: readonly string[]): string {
   return topics.length === 1 ? `topic ${topics.join()}` : counted(topics.length, 'topic')
 }
 
-/** An imperative title, and one sentence that says why. */
+/** An imperative title, and the reason for the step. */
 export function stepWords({ action, partitions }: Draft, state: Step['state'] = 'ready'): Words {
   const names = partitionsText(partitions)
   switch (action.kind) {
@@ -36,7 +36,7 @@ export function stepWords({ action, partitions }: Draft, state: Step['state'] = 
     case 'restoreAssignments':
       return {
         title: 'Restore the assignments of an interrupted election.',
-        reason: 'No other election can begin while its journal is unfinished.',
+        reason: 'No other election can begin until they are restored.',
       }
     case 'acknowledgeWiped':
       return {
@@ -47,13 +47,13 @@ export function stepWords({ action, partitions }: Draft, state: Step['state'] = 
       return {
         title: `Switch unclean leader election off for ${topicsText(action.topics)}.`,
         reason: action.isKnownOn
-          ? 'With unclean election on, Kafka can elect any replica at any moment, and the others delete what it lacks.'
-          : "The controllers' setting cannot be read from brokers (see --bootstrap-controller). If it is on, any start can elect a stale replica.",
+          ? 'With unclean election on, Kafka can elect any replica at any moment, and the other replicas then delete the records that it lacks.'
+          : "Only the controllers know whether it is on (see --bootstrap-controller). If it is, starting any broker can elect a stale replica.",
       }
     case 'restoreUnclean':
       return {
         title: `Restore the unclean election setting of ${topicsText(action.settings.map(({ topic }) => topic))}.`,
-        reason: 'It was switched off for this recovery only.',
+        reason: 'Unclean election was switched off only for this recovery.',
       }
     case 'declare':
       return declareWords(action, partitions)
@@ -74,7 +74,7 @@ export function stepWords({ action, partitions }: Draft, state: Step['state'] = 
       if (action.look !== undefined) {
         return {
           title: `Look at ${action.look.logDir ?? 'the disks'} on the host of broker ${action.broker}.`,
-          reason: 'This shows what is there now, and whether Kafka will start on it.',
+          reason: 'This shows whether the data is still there, and whether Kafka will start.',
         }
       }
       return {
@@ -91,7 +91,7 @@ export function stepWords({ action, partitions }: Draft, state: Step['state'] = 
     case 'copy':
       return {
         title: `Copy ${names} from the disk of broker ${action.from.broker} to broker ${action.broker}.`,
-        reason: `Broker ${action.broker} gains ${counted(action.offsets, 'offset')}, with their original numbers, order and transactions.`,
+        reason: `Broker ${action.broker} gains ${counted(action.offsets, 'offset')}. The records keep their original offsets, order and transactions.`,
       }
     case 'elect': {
       const [only, ...others] = new Set(action.leaders.map(({ leader }) => leader))
@@ -113,7 +113,7 @@ export function stepWords({ action, partitions }: Draft, state: Step['state'] = 
     case 'produce':
       return {
         title: `Replay the saved records ${action.offsets === 0 ? 'that were truncated' : `of ${names}`}.`,
-        reason: `The leaders lack ${action.offsets === 0 ? 'them' : counted(action.offsets, 'saved offset')}.`,
+        reason: action.offsets === 0 ? 'The new leaders do not have these records.' : `The leaders lack ${counted(action.offsets, 'saved offset')}.`,
       }
   }
 }
@@ -131,7 +131,7 @@ function electWords(action: ActionOf<'elect'>, leader: string, names: string): W
     followed.length > 0 && `The leader of ${partitionsText(followed)} was chosen by hand.`,
     !isByHand && electReason(action),
     !isByHand &&
-      (leader === BEST ? 'Each gets its best remaining log.' : `${capitalized(leader)} has the best remaining log.`),
+      (leader === BEST ? 'Each partition gets the replica with its best remaining log.' : `${capitalized(leader)} has the best remaining log.`),
   ]
   const elected = followed.length > 0 && leader === BEST ? `the chosen ${isByHand ? '' : 'or best '}replica` : leader
   return { title: `Elect ${elected} for ${names}.`, reason: reasons.filter(Boolean).join(' ') }
@@ -152,7 +152,7 @@ function electReason({ alternative, missing }: ActionOf<'elect'>): string {
   const waiting =
     alternative != null && isCheaper(FREE, alternative.extra, 'tailMoved')
       ? `More records would be truncated if ${brokerList(alternative.brokers.toSorted((a, b) => a - b))} started first.`
-      : `Waiting for ${brokerList(returning)} would keep no more records.`
+      : `Waiting for ${brokerList(returning)} would not preserve any more records.`
   return cause === '' ? waiting : `${cause}. ${waiting}`
 }
 
@@ -162,7 +162,7 @@ export function alternativeText({ alternative }: ActionOf<'elect'>): string | nu
   const { brokers, extra } = alternative
   const { harm = 'elections', amount = 0 } = worstOf(extra) ?? {}
   const [offsets, partitions] = [count(Math.ceil(amount)), counted(Math.ceil(amount), 'more partition')]
-  const same = 'keeps no more records, and the partitions stay offline until then'
+  const same = 'preserves no additional records, and the partitions stay offline until then'
   const costs: Readonly<Record<Harm, string>> = {
     wiped: `can wipe unsaved logs of ${partitions}`,
     lost: `loses ${offsets} more committed offsets for good`,
@@ -179,7 +179,7 @@ export function alternativeText({ alternative }: ActionOf<'elect'>): string | nu
     restarts: same,
     elections: same,
   }
-  return `Best alternative: start broker ${brokers[0]} first. That ${costs[harm]}.`
+  return `The best alternative is to start broker ${brokers[0]} first, but that ${costs[harm]}.`
 }
 
 function sentence(text: string): string {
@@ -191,27 +191,27 @@ function withNodeWords(action: ActionOf<'stop' | 'start'>, { title, reason }: Wo
   const { broker, controllerOnly } = action
   const plain = title.replace(/\.$/, '')
   if (action.kind === 'stop') {
-    const again = action.returns === undefined ? '' : ` It came back after its last stop: a supervisor restarts it.`
+    const again = action.returns === undefined ? '' : ' The broker came back after its last stop, so a supervisor is restarting it.'
     if (controllerOnly === undefined) return { title, reason: reason + again }
     return {
       title: `${plain}, and start ${controllersText(controllerOnly)}.`,
-      reason: `${reason}${again} The quorum needs its vote.`,
+      reason: `${reason}${again} The controller quorum needs this vote.`,
     }
   }
   const own = action.restoreRoles ? `${plain}, by restarting node ${broker} with both roles.` : title
   if (controllerOnly === undefined) return { title: own, reason }
   return {
     title: `Start ${controllersText(controllerOnly)}. Then ${own.replace(/^\w/, (first) => first.toLowerCase())}`,
-    reason: `${reason} It cannot start without a majority of the voters.`,
+    reason: `${reason} The broker cannot start until a majority of the voters runs.`,
   }
 }
 
 export const CONTROLLER_ONLY =
-  'For a controller only, keep a copy of its settings, set process.roles=controller and keep only the controller listener in listeners and advertised.listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
+  'To run a node as a controller only, back up its settings, set process.roles=controller and keep only the controller listener in listeners and advertised.listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
 
 /** Why the profile's commands do not do a step. Null: they do. `setsRoles`: this program changes the node's roles. */
 export function byHandReason(action: Action, setsRoles: boolean): string | null {
-  if (action.kind === 'stop' && (action.returns ?? 0) > 1) return "The profile's stop command has not kept it down"
+  if (action.kind === 'stop' && (action.returns ?? 0) > 1) return "The profile's stop command has not kept the broker down"
   const isOwn =
     action.kind === 'start'
       ? action.restoreRoles === true
@@ -241,7 +241,7 @@ function declareWords(
   const names = partitionsText(partitions)
   const decides =
     partitions.length === 0
-      ? 'The answer decides whether it can start.'
+      ? 'The answer decides whether the broker can start.'
       : `The answer decides how ${names} can be recovered.`
   switch (question) {
     case 'down':
@@ -254,19 +254,19 @@ function declareWords(
         reason:
           partitions.length === 0
             ? 'The cluster contradicts the last declaration.'
-            : `Its logs of ${names} have no record from before the outage, as after a disk was replaced.`,
+            : `Its logs of ${names} have no record from before the outage, so a disk may have been replaced.`,
       }
     case 'copy':
       return {
         title: `Name the log directories of broker ${broker}, to keep the original offsets.`,
-        reason: `The best logs of ${names} are on the disk of ${brokerList(copy?.sources ?? [])}; copied to a surviving replica, they need no replay.`,
+        reason: `The best logs of ${names} are on the disk of ${brokerList(copy?.sources ?? [])}. If they are copied to a surviving replica, they need no replay.`,
       }
     case 'mount':
       return {
         title: `Declare where this machine can read the disk of broker ${broker}.`,
         reason: isEarly
           ? `A later step can truncate records${partitions.length === 0 ? '' : ` of ${names}`} that only this disk holds. If it is read now, the steps can be ordered to keep them.`
-          : `It may hold the only copy of some records${partitions.length === 0 ? '' : ` of ${names}`}.`,
+          : `The disk may hold the only copy of some records${partitions.length === 0 ? '' : ` of ${names}`}.`,
       }
   }
 }
@@ -293,14 +293,14 @@ function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: strin
   }
   const [deletes, their] = endangered.brokers.length === 1 ? ['deletes', 'its'] : ['delete', 'their']
   const amount = endangered.isEmpty && endangered.offsets > 0 ? ` (${offsetsText(endangered.offsets)})` : ''
-  const loss = endangered.isEmpty ? `${deletes} ${their} records${amount}` : `${deletes} what it lacks`
+  const loss = endangered.isEmpty ? `${deletes} ${their} records${amount}` : `${deletes} the records that it lacks`
   const log = endangered.isEmpty ? 'an emptied' : 'a shorter'
   return {
     title: `Stop broker ${broker}.`,
     reason:
       cause === 'leads'
-        ? `Broker ${broker} serves ${log} log of ${names}, and on returning ${others} ${loss}.`
-        : `Broker ${broker} has ${log} log of ${names}, and if it becomes leader, ${others} ${loss}.`,
+        ? `Broker ${broker} serves ${log} log of ${names}. On returning, ${others} ${loss}.`
+        : `Broker ${broker} has ${log} log of ${names}. If it becomes leader, ${others} ${loss}.`,
   }
 }
 
@@ -311,16 +311,16 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
     return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
   }
   const how = changed.length === 0 ? '' : ` ${changed.map(change).join(' and ')}`
-  const compared = recovers === 0 ? counted(electable, 'offline partition') : `${count(electable)} more`
+  const compared = counted(electable, recovers === 0 ? 'offline partition' : 'other offline partition')
   const gains = [
-    ...(recovers === 0 ? [] : [`can bring ${counted(recovers, 'partition')} online`]),
-    ...(electable === 0 ? [] : [`shows its logs of ${compared}`]),
+    ...(recovers === 0 ? [] : [`This can bring ${counted(recovers, 'partition')} online.`]),
+    ...(electable === 0 ? [] : [`The broker's ${electable === 1 ? 'log' : 'logs'} of ${compared} can then be compared.`]),
   ]
   const unread = followsUnread
-    ? '; it truncates what its leaders lack, so after an unclean election have its disk read first, by --host-prefix or declare --log-dir'
+    ? ' It also truncates records that the leaders lack. After an unclean election, first read its disk with --host-prefix or declare --log-dir.'
     : ''
-  const safe = state === 'ready' ? 'This is safe now: it' : 'After the steps before it, it'
-  const follows = `${followsUnread ? 'It' : safe} returns as a follower and copies what it lacks${unread}.`
+  const safe = state === 'ready' ? 'This is safe now. The broker' : 'Once the earlier steps are done, the broker'
+  const follows = `${followsUnread ? 'The broker' : safe} returns as a follower and catches up.${unread}`
   return {
     title:
       isFenced && changed.length === 0
@@ -331,10 +331,10 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       ...(emptied.length === 0
         ? []
         : [`ALL records of ${partitionsText(emptied)} are lost, unless its old disk is declared first.`]),
-      ...(gains.length === 0 ? [] : [`This ${gains.join(', and ')}.`]),
+      ...gains,
       ...(action.recoversIfKilled === undefined ? [] : [ifKilledText(action)]),
-      ...(truncates === 0 ? [] : [`This order truncates about ${counted(truncates, 'offset')}.`]),
-      ...(mayCutSaved ? ['Replicas may be truncated; the saved copies stay.'] : []),
+      ...(truncates === 0 ? [] : [`Starting it at this point truncates about ${counted(truncates, 'offset')}.`]),
+      ...(mayCutSaved ? ['Other replicas may be truncated, but the saved records are kept.'] : []),
       ...(gains.length + emptied.length > 0 ? [] : [action.isAlone ? 'Its partitions return with it.' : follows]),
     ].join(' '),
   }
@@ -354,12 +354,12 @@ function saveWords({ disk, offsets, records, failingBrokers }: ActionOf<'save'>,
     (sum, { replicas }) => sum + distinctOffsets(replicas.flatMap(({ ranges }) => ranges)),
     0,
   )
-  const precaution = 'A replica that returns may lack the newest records, and would truncate them as leader.'
+  const precaution = 'A returning replica may lack the newest records. If it becomes leader, they are truncated.'
   const reasons = [
     offsets > 0 &&
       disk === null &&
-      `The logs differ by ${offsetsText(offsets)}, and the next leader truncates what it lacks.`,
-    offsets > 0 && disk !== null && 'Only this disk holds them.',
+      `The logs differ by ${offsetsText(offsets)}. Records that the next leader lacks will be truncated.`,
+    offsets > 0 && disk !== null && 'Only this disk holds these records.',
     wanted > offsets && precaution,
   ]
   return {
@@ -375,17 +375,17 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
       return {
         title: `Wait until broker ${broker} has stayed down for ${action.seconds} s.`,
         reason:
-          'A supervisor may be restarting it unseen. The time begins again whenever its node answers, registers or fetches metadata.',
+          'A supervisor may already be restarting it. The wait starts over whenever the node answers, registers or fetches metadata.',
       }
     case 'answers':
       return {
         title: `Wait for broker ${broker} to report its logs.`,
-        reason: 'It answers or is fenced within 30 s. If it is only slow, raise --request-timeout-ms.',
+        reason: 'Within 30 s, the broker should either answer or be fenced. If it is only slow, raise --request-timeout-ms.',
       }
     case 'vote':
       return {
         title: `Wait to see whether node ${broker} still runs as a controller.`,
-        reason: 'It votes while its broker is down. If it has only just stopped, that ends within 10 s.',
+        reason: 'The node still counts as a live voter, although its broker is down. If it has only just stopped, that changes within 10 s.',
       }
     case 'started':
       return {
@@ -406,12 +406,12 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
     case 'caughtUp':
       return {
         title: `Wait for the followers of ${names} to catch up.`,
-        reason: 'Until then, the restart takes these partitions offline.',
+        reason: 'An earlier restart would take these partitions offline.',
       }
     case 'minIsr':
       return {
         title: `Wait for the followers of ${names} to catch up.`,
-        reason: 'Writes with acks=all fail until min ISR holds.',
+        reason: 'Writes with acks=all fail until enough replicas are in sync (min.insync.replicas).',
       }
   }
 }
@@ -448,12 +448,12 @@ export function blockersText(blockers: readonly Blocker[]): string[] {
       unclean: 'unclean leader election is on for a topic with offline partitions',
       danger: `any start can make ${holders} leader of ${names} with a shorter log`,
       doubt: `${holders} may have come back with an emptied log of ${names}`,
-      wipes: `${names} would get a leader with less than ${holders}`,
-      waitsFor: `${names} would get a leader with less than ${holders} may hold`,
+      wipes: `${names} would get a leader with fewer records than ${holders}`,
+      waitsFor: `${names} would get a leader with fewer records than ${holders} may hold`,
       replaces: `an emptied log of ${names} would lead before the records on ${holders} are saved`,
       emptiedLeader: `it would truncate ${names} to the emptied log of ${holders}`,
       silent: `${holders} did not report the logs of ${names}`,
-      unheld: `the stop of ${holders} is not yet seen to hold`,
+      unheld: `${holders} may still be restarted by a supervisor`,
       onlyCopy: `the only copy of ${names} is on the disk that would be emptied`,
       unsaved: `records of ${names} on ${holders} are not saved yet`,
       unreadDisk: `the disk of ${holders} may hold records${partitions.length === 0 ? '' : ` of ${names}`} that are not saved`,

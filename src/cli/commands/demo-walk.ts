@@ -43,7 +43,7 @@ async function play({ output }: CommandContext, session: Session, stage: Stage, 
   const driver = new Driver(driveSession(session, limits), operator)
   const width = screenWidth(output.columns)
   const tell = (text: string): void => say(output, ...labelled('', text, 0, width))
-  tell(`${scenario.clusterId}: the demo plays the operator of "recover".`)
+  tell(`${scenario.clusterId}: the demo runs "recover" and answers its questions.`)
   for (const { failLogDir } of scenario.events ?? []) {
     if (failLogDir === undefined) continue
     await simulator.apply({ failLogDir })

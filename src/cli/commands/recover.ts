@@ -41,7 +41,7 @@ const POLL_MS = 1_000
 export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   if (options.skip === true && options.step === undefined) throw new CliError(EXIT.usage, '--skip goes with --step ID')
   if (options.dryRun === true && options.step !== undefined) {
-    throw new CliError(EXIT.usage, '--dry-run prints the whole path, and does not go with --step')
+    throw new CliError(EXIT.usage, '--dry-run prints every step, and does not go with --step')
   }
   return withSession(context, options, (session) =>
     withOperator(context, options, (operator) => drive(context, session, operator, options)),

@@ -31,11 +31,11 @@ async function undo(context: CommandContext, options: UndoCopyOptions, folder: s
   const { clusterId, target, isHeld } = check
   const possible = check.partitions.filter(({ refusal }) => isHeld || refusal === null)
   const [refused] = isHeld ? [] : check.partitions.flatMap(({ refusal }) => refusal ?? [])
-  if (isHeld) output.note(`Releases broker ${target.broker}, which an interrupted copy holds down.`)
+  if (isHeld) output.note(`The undo releases broker ${target.broker}, which an interrupted copy holds down.`)
   else if (possible.length === 0) {
     throw new CliError(EXIT.refused, `${refused ?? `${folder}: the copy has replaced no log`}; nothing was changed`)
   }
-  output.note(`Restores the logs that broker ${target.broker} had before the copy, in ${target.dirs.join(', ')}:`)
+  output.note(`The undo restores the logs that broker ${target.broker} had before the copy, in ${target.dirs.join(', ')}:`)
   output.note(`  ${namesText(possible, options.all === true)}`)
   output.note(
     'This broker then lacks the copied records. They stay on the source disk, and recover saves them from there.',

@@ -41,14 +41,14 @@ function formView(questions: readonly Question[]): Document {
     if (first === undefined) return []
     const { choices, paths, advice } = first
     const asked = same.flatMap(({ step, refused }) => [`${step.title} ${step.reason}`, refused?.problem ?? null])
-    if (Object.keys(choices).length === 0) return sentences([...asked, advice, `Paths, with commas: ${paths}.`])
+    if (Object.keys(choices).length === 0) return sentences([...asked, advice, `Give the paths, separated by commas: ${paths}.`])
     return [
       ...sentences(asked),
       ...facts(...Object.entries(choices).map(([state, meaning]) => [`  ${state}`, meaning] as const)),
-      ...sentences([paths && `  Paths may follow the state, with commas: ${paths}.`]),
+      ...sentences([paths && `  After the state you can give paths, separated by commas: ${paths}.`]),
     ]
   })
   const hasSeveral = questions.filter(({ choices }) => Object.keys(choices).length > 0).length > 1
-  const help = [hasSeveral && '"all intact" answers every question', '? says how to find the answer']
+  const help = [hasSeveral && '"all intact" answers every question', 'type ? to learn how to find the answer']
   return [...explained, { sentence: `${capitalized(help.filter(Boolean).join('; '))}.` }]
 }

@@ -44,7 +44,7 @@ export function alarmSubject({ code, broker }: Pick<Alarm, 'code' | 'broker'>): 
     case 'wiped':
       return 'records are lost'
     case 'memoryFails':
-      return 'memory of emptied disks'
+      return 'the incident state is unusable'
     case 'noQuorum':
       return 'no quorum'
     case 'emptyLogLeads':

@@ -109,7 +109,7 @@ export const DIRECTORY_CHECKS = {
     reactions: everywhere('offline'),
     is: 'is damaged',
     remedy: MOVE,
-    cost: 'Kafka writes it again; the start, replication or compaction may take longer once.',
+    cost: 'Kafka rebuilds this file. The next start, or the first replication or compaction after it, may take longer.',
     find: (dir) => checkpointHits(dir, false, {}),
   },
   cachedIndex: {

@@ -30,7 +30,7 @@ export const IDENTITY_CHECKS = {
     is: 'names another node',
     remedy: "Write this broker's node id into it.",
     risk: OTHER_DISK,
-    byHand: "Mount this broker's own disk. Only if this is it, correct node.id in the file.",
+    byHand: "Mount this broker's own disk. Correct node.id in the file only if you are sure that this disk is the right one.",
     find(dir, scene) {
       const { meta } = dir
       if (meta === null || meta.broker === scene.broker || meta.clusterId !== clusterOf(scene) || !isWhole(dir))
@@ -47,7 +47,7 @@ export const IDENTITY_CHECKS = {
     is: 'has neither meta.properties nor a log',
     byHand: (_, { line }) =>
       line === 'zookeeper'
-        ? 'Mount its volume. Only if it is a new disk, go on without this step.'
+        ? 'Mount its volume. Skip this step only if it is a new disk.'
         : 'Mount its volume. Only if it is a new disk, format it with "kafka-storage format --ignore-formatted --cluster-id ID --config FILE".',
     find: (dir) =>
       when(dir.meta === null && isBlank(dir), dir.path, null, dir.metaText === null ? undefined : 'unknown'),

@@ -4,7 +4,7 @@ import { IDENTITY_CHECKS } from './identity-checks.js'
 export const LOGIN = /jaas|LoginModule|LoginException/i
 
 /** A phrase does not show which file is at fault, or whether it still is. */
-const CHECK_DISKS = 'The check of its disks gives the remedy.'
+const CHECK_DISKS = 'Run inspect or recover to check its disks and find the remedy.'
 
 /**
  * What ends a start, by its phrase in the log, and what to do. The first row that matches counts. The host's limits
@@ -20,12 +20,12 @@ export const LOG_CAUSES: readonly (readonly [phrase: RegExp, advice: string])[] 
     /Input\/output error|Structure needs cleaning|Stale file handle|Read-only file system/,
     'Check the mount, and the kernel log for errors of the disk. If the disk is failing, save its records first.',
   ],
-  [/Failed to acquire lock on file/, 'End the process that holds the lock; inspect names it. Do not delete .lock.'],
-  [/failed to bind to|BindException/, 'End the process that has the port (ss -ltnp), or correct listeners.'],
+  [/Failed to acquire lock on file/, 'Stop the process that holds the lock; inspect names it. Do not delete .lock.'],
+  [/failed to bind to|BindException/, 'Stop the process that has the port (ss -ltnp), or correct listeners.'],
   [/load (PEM )?SSL keystore|NoSuchFile.*\.(p12|jks|pem)\b/, "Check that store's path, owner, type and password."],
   [LOGIN, 'Correct its JAAS settings.'],
   [/Invalid cluster\.id|INCONSISTENT_CLUSTER_ID|InconsistentClusterId/, IDENTITY_CHECKS.otherCluster.byHand],
-  [/DUPLICATE_BROKER_REG|NodeExists/, 'Another process has its id. End that one, or wait until its session expires.'],
+  [/DUPLICATE_BROKER_REG|NodeExists/, 'Another process has its id. Stop that process, or wait until its session expires.'],
   [/controller returned error/, "The controllers refuse it; the active controller's log says why."],
   [/nable to register (with|the broker)/, 'Start a majority of the controllers, or let the broker reach them.'],
   [/ZooKeeperClientTimeoutException/, 'Start ZooKeeper, or correct zookeeper.connect.'],

@@ -36,7 +36,7 @@ const PARSED_NAME = /\.(log|index|timeindex|txnindex|snapshot|cleaned|swap)$/
 export const SEGMENT_CHECKS = {
   remoteEpochs: {
     reactions: everywhere('destroys'),
-    is: 'is damaged or missing, and only it has the leader epochs of the remote segments',
+    is: 'is damaged or missing, and no other file has the leader epochs of the remote segments',
     byHand:
       'A leader deletes each remote segment whose epoch is not in that file. Copy the file from another replica that was in sync, or write it from the leader epoch index of the newest remote segment and the epochs that inspect shows.',
     find: eachLog((log, scene) => lacksEpochs(log) && hasRemoteEpochs(log, scene) === true, EPOCH_CHECKPOINT),
