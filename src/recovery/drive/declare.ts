@@ -210,7 +210,7 @@ async function nameCopyTarget(
     )
   }
   if (target === undefined) {
-    const text = 'Declined the copy: records that only the disk holds are saved and replayed.'
+    const text = 'The copy was declined. Records that only the disk holds are saved and replayed instead.'
     await record(ports, clusterId, { type: 'step', step, result: 'skipped', text, at })
     return text
   }

@@ -97,7 +97,7 @@ export async function look(
   if (examined === null)
     return { isDone: true, text: `${subject} have no record to save.`, notes: [], events: [looked], faults }
   if (isProvisional) {
-    const found = faults.length === 0 ? 'show no fault.' : `are not sound: ${causesText(faults)}`
+    const found = faults.length === 0 ? 'show no fault.' : `have faults: ${causesText(faults)}`
     return { isDone: true, text: `${subject} ${found}`, notes: [], events: [looked], faults }
   }
   const pending = disksIn(assessment.incident)(broker).pending.filter(
@@ -125,7 +125,7 @@ export async function look(
   const kept = doubt === null ? faults : faults.map(withoutRemedy)
   const text = hasLogs
     ? joined.text
-    : `${subject} ${verdictText(state, doubt, examined)}${isAsked || faults.length === 0 ? '.' : `, and are not sound: ${causesText(faults)}`}`
+    : `${subject} ${verdictText(state, doubt, examined)}${isAsked || faults.length === 0 ? '.' : `, and have faults: ${causesText(faults)}`}`
   return {
     isDone: true,
     text: text.trim(),

@@ -42,7 +42,7 @@ export async function copy({ assessment, step, action }: Job<'copy'>, performer:
   const tried: IncidentEvent[] = isDone ? [{ type: 'copyTried', broker, partitions: logs, at: clock.now() }] : []
   const kept = copied === 0 || result.keptIn.length === 0 ? '' : ` Its old logs are in ${result.keptIn.join(' and ')}.`
   const isOnHost = dirs.some((dir) => parseHostPath(dir) !== null)
-  const undoable = copied === 0 ? '' : ` undo-copy reverses it from ${folder}.`
+  const undoable = copied === 0 ? '' : ` undo-copy can reverse the copy with the journal in ${folder}.`
   return {
     isDone,
     text: `Copied ${shareText(copied, logs.length, 'log')} to broker ${broker}.${kept}${undoable}`,

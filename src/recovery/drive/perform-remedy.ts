@@ -71,7 +71,7 @@ export async function remedy({ assessment, action }: Job<'remedy'>, performer: L
     return {
       ...after,
       isDone: problem === null && after.isDone && !isLeft,
-      text: `${made}. Until the broker starts, undo-remedy reverses that from ${folder}. ${after.text}`,
+      text: `${made}. Until the broker starts, undo-remedy can reverse the remedy with the journal in ${folder}. ${after.text}`,
       undo: commandFor(performer, 'undo-remedy', folder),
     }
   })

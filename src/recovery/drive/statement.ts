@@ -36,7 +36,7 @@ const HOW_TO_CHECK =
 const HOW_TO_MOUNT =
   'Keep the broker stopped, and mount or copy its disk here, read-only. Then its start truncates nothing unsaved. If you cannot, run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.'
 
-export const LOOK_INSTEAD = "To have the disks looked at instead, add --host-prefix 'ssh {host}'."
+export const LOOK_INSTEAD = "With --host-prefix 'ssh {host}', the program reads the disks itself."
 
 const ADVICE: Readonly<Record<Exclude<StateQuestion, 'down'>, string>> = {
   directory:
@@ -60,14 +60,18 @@ export function questionOf(step: Step, assessment: Assessment): Question | null 
   const here = 'where this machine can read the disk'
   switch (question) {
     case 'copy': {
-      const paths = 'its log directories on this machine; none: no copy'
+      const paths = 'its log directories on this machine. To decline the copy, leave the path empty'
       return { ...asked, subject: `Copy to broker ${broker}`, choices: {}, paths, advice: copyAdvice(step, assessment) }
     }
     case 'mount':
       return { ...asked, subject: `Disk of broker ${broker}`, choices: {}, paths: here, advice: HOW_TO_MOUNT }
     default: {
       // A broker that starts truncates before its log can be read, so an intact disk is worth reading too.
-      const paths = { down: `${here}; if emptied, which directories, unless all`, directory: here, returned: null }
+      const paths = {
+        down: `${here}; after emptied, name the emptied directories unless all are`,
+        directory: here,
+        returned: null,
+      }
       return {
         ...asked,
         subject: logDir === null ? `Broker ${broker}` : `${logDir} on broker ${broker}`,

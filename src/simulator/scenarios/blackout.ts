@@ -5,7 +5,7 @@ const KILLED = { state: 'down', stopped: 'kill' } as const
 /** Three combined nodes have lost power. Two have a checkpoint of zeros, and the last leader has lost the most. */
 export const blackout: NamedScenario = {
   clusterId: 'SIMULATED-blackout',
-  teaches: 'when nothing runs, the hosts show the metadata, and the voters start as controllers before any broker does',
+  teaches: 'when nothing runs, read the metadata on the hosts, and start the controllers before any broker',
   quorum: { voters: [1, 2, 3] },
   brokers: [1, 2, 3].map((id) =>
     broker(id, { ...KILLED, logDirs: ['/a'], startFaults: id === 1 ? [] : ['zeroedCheckpoint'] }),

@@ -15,7 +15,8 @@ const onA = (end: number) => log(0, end, EPOCHS)
  */
 export const failingDirectory: NamedScenario = {
   clusterId: 'SIMULATED-failing-directory',
-  teaches: 'a directory of broker 1 fails after 12 s: elect before you replace the disk, or it wipes clicks-0',
+  teaches:
+    'when a directory fails (here after 12 s), elect before you replace the disk, or its empty log wipes the others',
   brokers: [
     broker(1, { logDirs: ['/data/a', '/data/b'], disks: 'readable' }),
     broker(2, { logDirs: ['/data/a', '/data/b'] }),

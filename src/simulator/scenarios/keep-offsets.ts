@@ -5,7 +5,7 @@ const LAST_LED_BY_3 = { elr: [3], lastKnownElr: [3] }
 /** Brokers 1 and 2 fell behind, broker 3 went on alone, and its host died. Its disk is whole. */
 export const keepOffsets: NamedScenario = {
   clusterId: 'SIMULATED-keep-offsets',
-  teaches: "a dead broker's disk has the best logs: copied to a survivor, they keep their offsets",
+  teaches: "if a dead broker's disk has the best logs, copy them to a surviving broker to keep their offsets",
   brokers: [
     broker(1, { logDirs: ['/data/a'], takesCopy: true }),
     broker(2, { logDirs: ['/data/a'] }),

@@ -4,7 +4,7 @@ import { broker, EMPTY, healthy, log, type NamedScenario, offline } from './part
 
 export const longestIsNotBest: NamedScenario = {
   clusterId: 'SIMULATED-longest-is-not-best',
-  teaches: 'the longest log is not the best one: what it holds beyond the others was never agreed',
+  teaches: 'the longest log is not always the best, because a newer leader may never have had its last records',
   brokers: [broker(1), broker(2), broker(3, { state: 'down', stopped: 'kill', disks: 'gone' })],
   topics: [
     {
@@ -41,7 +41,7 @@ export const longestIsNotBest: NamedScenario = {
 /** Two leaders wrote without each other: whichever is elected, the other's records are cut. */
 export const saveFirst: NamedScenario = {
   clusterId: 'SIMULATED-save-first',
-  teaches: 'logs that diverged: what an election truncates is saved first, and replayed',
+  teaches: 'when logs have diverged, save the records that the election truncates, and replay them afterwards',
   brokers: [broker(1), broker(2), broker(3)],
   topics: [
     {
@@ -97,7 +97,7 @@ const emptiedLedger = offline(
 
 export const emptiedLeader: NamedScenario = {
   clusterId: 'SIMULATED-emptied-leader',
-  teaches: 'a replaced disk on the last leader: any election makes its empty log the leader; stop broker 1 first',
+  teaches: 'if the last leader returns with an empty disk, stop it first, because any election would choose it',
   brokers: [broker(1), broker(2), broker(3), broker(4, { state: 'down' })],
   topics: [
     {
@@ -126,7 +126,7 @@ export const emptiedLeader: NamedScenario = {
 
 export const failedDirectory: NamedScenario = {
   clusterId: 'SIMULATED-failed-directory',
-  teaches: 'one directory of broker 1 failed: it held the last leader of clicks-0 and the only copy of notes-0',
+  teaches: 'if a failed directory holds the newest or the only copy of a log, repair it and keep its data',
   brokers: [broker(1, { failedLogDirs: ['/data/b'] }), broker(2), broker(3)],
   topics: [
     {
@@ -171,7 +171,7 @@ export const failedDirectory: NamedScenario = {
 
 export const waitForTheReturn: NamedScenario = {
   clusterId: 'SIMULATED-wait-for-the-return',
-  teaches: 'the last leader can come back: its return loses nothing, and an election would',
+  teaches: 'if the last leader can come back, start it, because electing another replica would truncate records',
   brokers: [broker(1, { state: 'down' }), broker(2), broker(3)],
   topics: [
     {
@@ -216,7 +216,7 @@ export const waitForTheReturn: NamedScenario = {
 
 export const nobodyCanServe: NamedScenario = {
   clusterId: 'SIMULATED-nobody-can-serve',
-  teaches: 'no replica can be elected, or only an empty one: bring the partition back, then refill it from a disk',
+  teaches: 'if no replica with records can be elected, bring the partition back empty and refill it from a disk',
   brokers: [
     broker(1),
     broker(2, { state: 'down', disks: 'readable' }),
@@ -249,7 +249,7 @@ export const nobodyCanServe: NamedScenario = {
 
 export const slowAndSilent: NamedScenario = {
   clusterId: 'SIMULATED-slow-and-silent',
-  teaches: 'broker 3 never reports its logs: after 30 s the election goes on without it, if you accept that',
+  teaches: 'if a broker does not report its logs within 30 s, you can accept the risk and elect without it',
   brokers: [broker(1), broker(2, { responseDelayMs: 400 }), broker(3), broker(4, { state: 'down', disks: 'gone' })],
   topics: [
     {
@@ -290,7 +290,7 @@ export const slowAndSilent: NamedScenario = {
 
 export const designated: NamedScenario = {
   clusterId: 'SIMULATED-designated',
-  teaches: 'brokers with KIP-1275: they elect the designated leader, also where a stock controller would elect another',
+  teaches: 'brokers with KIP-1275 elect the leader that you name, even where Kafka would otherwise choose another',
   personality: 'kip1275',
   brokers: [broker(1), broker(2), broker(3)],
   topics: [

@@ -3,7 +3,7 @@ import { broker, EMPTY, healthy, log, type NamedScenario, offline } from './part
 /** A whole bad night on six brokers: a rack without power, a failed disk and an emptied last leader. */
 export const nightShift: NamedScenario = {
   clusterId: 'SIMULATED-night-shift',
-  teaches: 'a whole bad night: stop the danger, save what differs, then start brokers in order',
+  teaches: 'when several things fail at once, stop the dangerous broker, save records, then start brokers in order',
   personality: 'stock',
   brokers: [
     broker(1, { rack: 'a', state: 'down', stopped: 'kill' }),

@@ -5,7 +5,7 @@ const LAST_LED_BY_1 = { elr: [1], lastKnownElr: [1] }
 /** Broker 1 led alone when its host lost power. The check of the file system left lost+found, and a checkpoint of zeros. */
 export const willNotStart: NamedScenario = {
   clusterId: 'SIMULATED-will-not-start',
-  teaches: 'a look at the host finds why a broker exits, and a remedy loses nothing',
+  teaches: 'with a shell on the host, the program finds why a broker does not start, and fixes the cause',
   brokers: [
     broker(1, { logDirs: ['/a'], state: 'down', stopped: 'kill', startFaults: ['lostAndFound', 'zeroedCheckpoint'] }),
     broker(2, { logDirs: ['/a'] }),
