@@ -100,6 +100,11 @@ async function makeDebianPackage(executable, architecture) {
     await place(join(dist, 'completions/kafka-recovery.fish'), `usr/share/fish/vendor_completions.d/${name}.fish`)
   }
   await place(join(target, 'LICENCES.txt'), 'usr/share/doc/kafka-recovery/copyright')
+  const pages = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md']
+  for (const folder of ['docs', 'screenshots'])
+    pages.push(...(await readdir(join(root, folder), { recursive: true })).map((name) => join(folder, name)))
+  for (const page of pages.filter((name) => /\.(md|png|svg)$/.test(name)))
+    await place(join(root, page), `usr/share/doc/kafka-recovery/${page}`)
   await mkdir(join(staged, 'DEBIAN'))
   const control = [
     'Package: kafka-recovery',

@@ -10,6 +10,9 @@ export const documents = [
     .filter((path) => path.endsWith('.md')),
 ]
 
+/** The pages and their pictures, which the npm and Debian packages install. */
+export const manual = [...documents, ...readdirSync(join(root, 'screenshots')).map((name) => `screenshots/${name}`)]
+
 /** What an operator reads: no contributor's page, and no history. */
 export const operatorDocuments = documents.filter(
   (path) => path === 'README.md' || (path.startsWith('docs/') && !/^docs\/(contributing\/|architecture)/.test(path)),

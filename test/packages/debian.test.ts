@@ -2,6 +2,7 @@ import { mkdir, readFile, readlink, writeFile } from 'node:fs/promises'
 import { execa } from 'execa'
 import { describe, expect, inject, test } from 'vitest'
 import { ownFolder } from '../cli/harness.js'
+import { manual } from '../docs/documents.js'
 
 const folder = ownFolder()
 
@@ -22,7 +23,7 @@ describe.runIf(process.getuid?.() === 0)('the Debian package', () => {
       'usr/bin/kafka-unclean-recovery',
       'usr/share/bash-completion/completions/kafka-recovery',
       'usr/share/bash-completion/completions/kafka-unclean-recovery',
-      'usr/share/doc/kafka-recovery/copyright',
+      ...['copyright', ...manual].map((name) => `usr/share/doc/kafka-recovery/${name}`).sort(),
       'usr/share/fish/vendor_completions.d/kafka-recovery.fish',
       'usr/share/fish/vendor_completions.d/kafka-unclean-recovery.fish',
       'usr/share/man/man1/kafka-recovery.1',

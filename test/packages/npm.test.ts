@@ -5,6 +5,9 @@ import { describe, expect, inject, test } from 'vitest'
 import { ownFolder, simulators } from '../cli/harness.js'
 
 const folder = ownFolder()
+
+import { manual } from '../docs/documents.js'
+
 const simulated = simulators()
 const { npm: archive } = inject('packages')
 
@@ -13,7 +16,7 @@ test('the archive holds what users need, and nothing else', async () => {
   const rest = stdout.split('\n').filter((name) => !/^package\/dist\/bundle\/[\w-]+\.js$/.test(name))
   expect(rest.sort()).toEqual(
     [
-      ...['CHANGELOG.md', 'LICENSE', 'README.md', 'docs/recipes.md'],
+      ...['LICENSE', ...manual],
       ...['bin/kafka-recovery.js', 'bin/kafka-unclean-recovery.js', 'bin/start.js'],
       ...['dist/completions/_kafka-recovery', 'dist/completions/kafka-recovery.bash'],
       ...['dist/completions/kafka-recovery.fish', 'dist/licences.txt'],
