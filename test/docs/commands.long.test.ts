@@ -13,9 +13,9 @@ import { commandsOf, documents, installIn, isOurs } from './documents.js'
 /** Every other command exits with 0. With --yes, this one stops at the question about the broker that is down. */
 const NEEDS_AN_ANSWER = 'kafka-recovery recover --bootstrap-server $SERVERS'
 
-// worked-incident.test.ts runs that page's commands, on the cluster that the page starts.
+// worked-incident.slow.test.ts runs the commands of the worked incidents, each on its own cluster.
 const pages = documents
-  .filter((document) => document !== 'docs/worked-incident.md')
+  .filter((document) => !['docs/worked-incident.md', 'docs/dead-broker.md'].includes(document))
   .map((document) => ({ document, commands: commandsOf(document).filter(isOurs) }))
   .filter(({ commands }) => commands.length > 0)
 

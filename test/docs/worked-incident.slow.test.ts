@@ -1,15 +1,17 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { watch } from 'node:fs'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { demoHosts } from '../../src/cli/tasks/demo-operator.js'
 import { startControl } from '../../src/simulator/control/control-server.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
-import { startSimulator } from '../../src/simulator/simulator.js'
+import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
 import { bin } from '../cli/run-main.js'
 import { startProgram } from '../terminal/harness/screen-program.js'
 import { installIn, root } from './documents.js'
 import { fenced } from './reference/markdown.js'
 
-// Types the page's commands into a terminal of 80 columns, and compares what they print. `npm run references` renews it.
+// Types each page's commands into a terminal of 80 columns, and compares what they print. `npm run references` renews the pages.
 
 const PAGE = join(root, 'docs/worked-incident.md')
 
@@ -40,10 +42,33 @@ function steady(text: string): string {
     .replace(/\b\d\d:\d\d:\d\d\b/g, '03:12:00')
     .replace(/\d{8}T\d{6}Z(-\w+)?/g, '20260314T031200Z')
     .replace(/(?<=after\s)[\d.]+(?=\ss\b)/g, '5')
+    .replace(/(?<=read on )\S+\s+at\s+(\S+)\s+(\S+)\s+/, 'laptop at $1 $2 ')
     .replace(/Election \w{8} by\s+\S+\s+on\s+\S+:\s+(\d+)\s+/g, 'Election 86bc9ca9 by you on laptop: $1 ')
 }
 
-it('the worked incident prints what its page shows', async () => {
+/** Runs a page's commands, which have to recover the cluster. Each pair of `standIns` is a text of the page and the test's own. */
+async function expectPrinted(
+  path: string,
+  simulator: RunningSimulator,
+  standIns: readonly (readonly [shown: string, real: string])[],
+  env: Record<string, string>,
+): Promise<void> {
+  const page = await readFile(path, 'utf8')
+  let renewed = page
+  for (const [whole, block, script = '', marker, answers = '{}'] of page.matchAll(BLOCK)) {
+    if (SIMULATE.test(script)) continue
+    const own = standIns.reduce((text, [shown, real]) => text.replaceAll(shown, real), script)
+    const output = await typed(own.replace(/^export KAFKA_RECOVERY_HOME=.*$/m, ''), JSON.parse(answers), env)
+    const shown = standIns.reduce((text, [shown, real]) => text.replaceAll(real, shown), steady(output))
+    if (marker === undefined) continue
+    renewed = renewed.replace(whole, () => `${block}${marker}\n${fenced('text', shown)}\n\n<!-- end -->`)
+  }
+
+  expect([...simulator.inspect().partitions()].filter(({ leader }) => leader === -1)).toEqual([])
+  await expect(renewed, 'the page is out of date: run "npm run references"').toMatchFileSnapshot(path)
+}
+
+it('the incident with a replaced disk prints what its page shows', async () => {
   const page = await readFile(PAGE, 'utf8')
   const [, scenario = '', port, controlPort] = SIMULATE.exec(page) ?? []
   // Free ports stand in for those of the page, which may be taken on this machine.
@@ -60,16 +85,39 @@ it('the worked incident prints what its page shows', async () => {
   ]
   const env = { PATH: `${installIn(home, bin)}:${process.env.PATH}`, KAFKA_RECOVERY_HOME: home }
 
-  let renewed = page
-  for (const [whole, block, script = '', marker, answers = '{}'] of page.matchAll(BLOCK)) {
-    if (SIMULATE.test(script)) continue
-    const own = standIns.reduce((text, [shown, real]) => text.replaceAll(shown, real), script)
-    const output = await typed(own.replace(/^export KAFKA_RECOVERY_HOME=.*$/m, ''), JSON.parse(answers), env)
-    const shown = standIns.reduce((text, [shown, real]) => text.replaceAll(real, shown), steady(output))
-    if (marker === undefined) continue
-    renewed = renewed.replace(whole, () => `${block}${marker}\n${fenced('text', shown)}\n\n<!-- end -->`)
-  }
+  await expectPrinted(PAGE, simulator, standIns, env)
+})
 
-  expect([...simulator.inspect().partitions()].filter(({ leader }) => leader === -1)).toEqual([])
-  await expect(renewed, 'the page is out of date: run "npm run references"').toMatchFileSnapshot(PAGE)
+/** The simulated hosts are folders of this machine, so these stand-ins run the remote command here. */
+const HOST_PROGRAMS = {
+  ssh: 'shift; exec sh -c "$*"',
+  sudo: 'shift; exec "$@"',
+  systemctl: '[ "$1" = start ] && touch "$KAFKA_RECOVERY_HOME/started"',
+}
+
+it('the incident with a dead broker prints what its page shows', async () => {
+  const scenario = loadNamedScenario('will-not-start')
+  const simulator = await startSimulator(scenario)
+  onTestFinished(() => simulator.stop())
+  const [home, folder] = [await mkdtemp('/tmp/tmp.docs'), await mkdtemp('/tmp/k')]
+  for (const made of [home, folder]) onTestFinished(() => rm(made, { recursive: true, force: true }))
+  await demoHosts({ simulator, scenario, folder })
+  const installed = installIn(home, bin)
+  for (const [name, script] of Object.entries(HOST_PROGRAMS))
+    await writeFile(join(installed, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
+  // The broker starts from the files that the remedy has left, and stays down if they still have a fault.
+  const watcher = watch(home, async (_, name) => {
+    if (name !== 'started') return
+    watcher.close()
+    await simulator.loadDisk(1, '/a', join(folder, '1', 'a'))
+    await simulator.apply({ brokerUp: 1 })
+  })
+  onTestFinished(() => watcher.close())
+  const standIns = [
+    ...[...simulator.ports.values()].map((port, index) => [`127.0.0.1:${19091 + index}`, `127.0.0.1:${port}`] as const),
+    [SHOWN_HOME, home] as const,
+    ['/srv/brokers', folder] as const,
+  ]
+  const env = { PATH: `${installed}:${process.env.PATH}`, KAFKA_RECOVERY_HOME: home }
+  await expectPrinted(join(root, 'docs/dead-broker.md'), simulator, standIns, env)
 })
