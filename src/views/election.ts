@@ -32,9 +32,15 @@ export function electionSummary({ plan, terms, saving }: ShownElection): Documen
   const byHand = partitions.filter((planned) => planned.byHand).length
   return [
     ...planTotals(partitions, saving),
-    ...sentences([saving.folder !== null && cutsRecords(partitions) ? `The records are saved in ${saving.folder}` : null], 'muted'),
+    ...sentences(
+      [saving.folder !== null && cutsRecords(partitions) ? `The records are saved in ${saving.folder}` : null],
+      'muted',
+    ),
     ...risksView({ wanted: risksIn(plan, terms) }),
-    ...sentences([byHand === 0 ? null : `Chosen by hand: ${counted(byHand, 'leader')}.`, notNowText(partitions)], 'warning'),
+    ...sentences(
+      [byHand === 0 ? null : `Chosen by hand: ${counted(byHand, 'leader')}.`, notNowText(partitions)],
+      'warning',
+    ),
   ]
 }
 

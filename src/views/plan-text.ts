@@ -53,7 +53,9 @@ export function requestsText(
   { all, acknowledged = true }: Pick<PlanTextOptions, 'all'> & { readonly acknowledged?: boolean },
 ): string[] {
   if (requests.length === 0) return ['Nothing would be sent.']
-  const when = acknowledged ? 'after the cluster is read again' : 'once you have accepted the risks and the cluster is read again'
+  const when = acknowledged
+    ? 'after the cluster is read again'
+    : 'once you have accepted the risks and the cluster is read again'
   return [
     `These requests would be sent, in this order, ${when}:`,
     ...requests.flatMap((request) => {

@@ -65,9 +65,7 @@ export function stoppedLines(step: Step, stop: Stop, assessment: Assessment, rer
   const run = (...words: readonly string[]): string[] => runLines(connection, words, width)
   const accept = (codes: readonly string[]): string[] => (codes.length === 0 ? [] : ['--accept', codes.join(',')])
   const again = run('recover', ...(rerun.yes ? ['--yes'] : []), ...accept(rerun.accepted), ...kept)
-  const skipping = step.isOptional
-    ? [...say('Or skip this step:'), ...run('recover', '--step', step.id, '--skip')]
-    : []
+  const skipping = step.isOptional ? [...say('Or skip this step:'), ...run('recover', '--step', step.id, '--skip')] : []
   if (step.action.kind === 'declare') return declareLines(step, step.action, assessment, rerun)
   switch (stop) {
     case 'byHand':

@@ -154,7 +154,10 @@ export function factLines(status: ClusterStatus, { incident, steps }: Assessment
       'Consumers',
       stuck === 0 ? '' : `some groups are stuck: __consumer_offsets has ${counted(stuck, 'partition')} offline`,
     ],
-    ['Alarms', isAlarmShown ? '' : `${[...new Set(alarms.map(alarmSubject))].join(', ')} (status --all explains the danger)`],
+    [
+      'Alarms',
+      isAlarmShown ? '' : `${[...new Set(alarms.map(alarmSubject))].join(', ')} (status --all explains the danger)`,
+    ],
     ['Unsure', isAllDown ? '' : (reachability.viewIsOld ?? '')],
   ]
   return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
@@ -184,7 +187,9 @@ function replacedText(snapshot: ClusterSnapshot): string[] {
   if (newest === undefined) return []
   const brokers = someBrokers([...new Set(disks.map(({ broker }) => broker))].sort((a, b) => a - b))
   const isOneStart = disks.every(({ at }) => at?.getTime() === newest.at?.getTime())
-  return [`${counted(disks.length, 'disk')} replaced on ${brokers}${isOneStart ? '' : ', the last'} ${replacedWhen(newest)}`]
+  return [
+    `${counted(disks.length, 'disk')} replaced on ${brokers}${isOneStart ? '' : ', the last'} ${replacedWhen(newest)}`,
+  ]
 }
 
 function verdictOf(

@@ -26,9 +26,13 @@ export function labelled(label: string, text: string, indent: number, width: num
 
 /** What a step brings, in a few words. */
 function gainText({ action, partitions }: Step): string {
-  if (action.kind === 'start') return action.recovers === 0 ? '' : `recovers up to ${counted(action.recovers, 'partition')}`
-  if (action.kind === 'stop') return action.goOffline === 0 ? '' : `takes ${counted(action.goOffline, 'partition')} offline`
-  return action.kind === 'elect' || action.kind === 'recreate' ? `recovers ${counted(partitions.length, 'partition')}` : ''
+  if (action.kind === 'start')
+    return action.recovers === 0 ? '' : `recovers up to ${counted(action.recovers, 'partition')}`
+  if (action.kind === 'stop')
+    return action.goOffline === 0 ? '' : `takes ${counted(action.goOffline, 'partition')} offline`
+  return action.kind === 'elect' || action.kind === 'recreate'
+    ? `recovers ${counted(partitions.length, 'partition')}`
+    : ''
 }
 
 interface Row {
@@ -143,12 +147,14 @@ export function nodeAdvice(
 ): string[] {
   const roles = action.controllerOnly === undefined ? [] : [CONTROLLER_ONLY]
   if (action.kind === 'start') {
-    const restore = 'Restore its original process.roles, listeners and log.dirs, unless it is already starting with them.'
+    const restore =
+      'Restore its original process.roles, listeners and log.dirs, unless it is already starting with them.'
     return action.restoreRoles ? [...roles, restore] : roles
   }
   const lock = 'A controller locks its metadata directory: if the copy writes there, leave the node stopped instead.'
   const hold = `To hold it down, use "systemctl stop", or move meta.properties out of a log directory, unless the start script formats. ${RECIPES}`
-  const unknown = 'The list of voters cannot be read. If this node is a voter, check first that a majority runs without it.'
+  const unknown =
+    'The list of voters cannot be read. If this node is a voter, check first that a majority runs without it.'
   return [
     ...roles,
     ...(roles.length > 0 && action.cause === 'copy' ? [lock] : []),

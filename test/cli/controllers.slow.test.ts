@@ -169,7 +169,7 @@ describe('while brokers answer', () => {
     const [disk, ...others] = (await status(...server, ...controller)).controllers.replacedDisks
     expect([disk, others]).toEqual([{ broker: 1, directory: expect.any(String), at: expect.any(String) }, []])
     const { stdout } = await recovery('status', ...server, ...controller)
-    expect(stdout).toMatch(/^Disks +1 replaced on broker 1 at \d{4}-.* UTC$/m)
+    expect(stdout).toMatch(/^Disks +1 disk replaced on broker 1 at \d{4}-.* UTC$/m)
     expect(stdout.split('\n').length).toBeLessThan(24)
     const all = await recovery('status', '--all', ...server, ...controller)
     expect(all.stdout).toContain(`Broker 1 started without its disk ${disk.directory} at `)

@@ -21,7 +21,7 @@ async function listed(scenario: object): Promise<string> {
 
 test('one failed directory whose gate is shut is named as one', async () => {
   expect(await listed(loadNamedScenario('failed-directory'))).toContain(
-    'Not safe to start broker 1 with an empty /data/b: clicks-0 would get a leader with less than broker 2; the only copy of notes-0',
+    'Not safe to start broker 1 with an empty /data/b: clicks-0 would get a leader with fewer records than broker 2; the only copy of notes-0',
   )
 })
 

@@ -256,7 +256,7 @@ describe('several failed directories of one broker', () => {
     // Its own gate is open, the other one's is not: one start brings both back.
     expect(await startOf('/data/b')).toBe('blocked')
     expect((await one('/data/b')).stdout).toMatch(
-      /NOT YET safe to start broker 1 with this method: orders-4 would get a leader with less/,
+      /NOT YET safe to start broker 1 with this method: orders-4 would get a leader with fewer records/,
     )
     expect((await one('/data/c', '--run', 'elect', '--yes')).exit).toBe(0)
     expect(await startOf('/data/b')).toBe('now')
@@ -308,7 +308,7 @@ describe('commands of the profile', () => {
     await simulator.apply({ brokerDown: 1 })
     const shut = await run('--run', 'start', '--yes')
     expect(shut.exit).toBe(4)
-    expect(shut.stderr).toMatch(/the gate is shut[\s\S]*nothing was run/)
+    expect(shut.stderr).toMatch(/the start is not safe[\s\S]*nothing was run/)
     expect((await run('--run', 'elect', '--yes')).exit).toBe(0)
     // The old disk was not saved, and only the operator knows that it was taken out.
     const unsaved = await run('--run', 'start', '--yes')

@@ -65,7 +65,7 @@ describe('salvage produce', () => {
     const { folder, server, written } = await electedOver('refused')
     const unconfirmed = await recovery('salvage', 'produce', folder, ...server)
     expect(unconfirmed.exit).toBe(4)
-    expect(unconfirmed.stderr).toMatch(/come after all that is there now/)
+    expect(unconfirmed.stderr).toMatch(/are appended at new offsets/)
     expect(unconfirmed.stderr).toMatch(/not confirmed: .* nothing was sent; give --yes$/)
     const readOnly = await recovery('salvage', 'produce', folder, '--yes', '--read-only', ...server)
     expect(readOnly).toMatchObject({ exit: 4, stderr: expect.stringMatching(/read-only: nothing is replayed/) })
@@ -192,7 +192,7 @@ test('salvage produce that is killed again and again produces each record once',
   expect(await valuesIn(simulator)).toEqual([...before, ...saved])
 })
 
-test('replicas --records shows what stands beyond the point where the logs part', async () => {
+test('replicas --records shows what stands beyond the point where the logs diverge', async () => {
   const { server } = await simulated('longer-log-older-epoch')
   const json = documentOf(await recovery('replicas', 'orders-0', '--records', '2', '--json', ...server))
   const { from, replicas } = json.partitions[0].records
@@ -201,5 +201,5 @@ test('replicas --records shows what stands beyond the point where the logs part'
   for (const { first } of read) expect(first[0]).toMatchObject({ kind: 'record', offset: from })
   expect(new Set(read.map(({ first }: { first: { epoch: number }[] }) => first[0]!.epoch)).size).toBeGreaterThan(1)
   const text = await recovery('replicas', 'orders-0', '--records', '2', ...server)
-  expect(text.stdout).toContain('where the logs part')
+  expect(text.stdout).toContain('where the logs diverge')
 })

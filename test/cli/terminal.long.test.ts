@@ -64,7 +64,7 @@ function answering(answers: Record<string, string>) {
 describe('plan and elect on night-shift', () => {
   const { events: _, ...night } = loadNamedScenario('night-shift')
   const REASONS = [
-    'committed data is lost',
+    'committed data is truncated',
     'broker 3 cannot be elected now',
     'broker 3 would lose 5,482',
     'Kafka would make broker 6 leader',

@@ -35,7 +35,7 @@ function contradictions(data: ConsoleData): string[] {
     const next = steps[0]?.kind === 'elect' && steps[0].partitions.some((one) => partitionName(one) === name)
     const planned = findPartition(plan.partitions, partition)?.designatedLeader
     const { verdict } = cellsOf(partition, data)
-    const awaited = Number(/^(?:start|waits for broker|needs answer about) (\d+)/.exec(verdict)?.[1])
+    const awaited = Number(/^(?:start|waits for|asks about) broker (\d+)/.exec(verdict)?.[1])
     const compared = comparedPartition(data, name)
     const { comparison, starts: checks = [] } = compared.kind === 'comparison' ? compared : {}
     const gone = partition.state.replicas.filter(isGone)

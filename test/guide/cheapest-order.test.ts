@@ -214,7 +214,7 @@ describe('an unclean election by someone else, before the first reading', () => 
     const program = await opened(await afterElection(3))
     await program.declare({ broker: 1, disks: 'intact', logDir: null, mounted: [] })
     const start = (await program.steps()).find(({ kind }) => kind === 'start')
-    expect(start?.reason).toMatch(/truncates .* unclean election .* --log-dir/)
+    expect(start?.reason).toMatch(/truncates .* unclean election, .* --log-dir/)
   })
 
   test('a clean change of leader raises no question', async () => {
@@ -245,7 +245,7 @@ test('a start names the offsets that it costs, and an election its best alternat
       leaders: [],
       alternative: { brokers: [1], extra: JSON.parse(`[${alternative}]`) },
     }),
-  ).toBe('Best alternative: start broker 1 first. That truncates 9 more committed offsets.')
+  ).toBe('The best alternative is to start broker 1 first, but that truncates 9 more committed offsets.')
   const fresh = worldOf(outage, 'abc')
   const program = await opened(fresh)
   for (const broker of [1, 2])

@@ -68,7 +68,7 @@ test.each(Object.entries(DAMAGES))('with %s, ten times the logs take about as ma
     }
     damage(staged)
     return [
-      await rounds(['recover', '--step', 'inspect-1'], /are not sound/),
+      await rounds(['recover', '--step', 'inspect-1'], /have faults/),
       await rounds(REMEDY, new RegExp(`Made .* Read ${count} logs`)),
       await rounds(['undo-remedy', staged.remedyFolder(), '--yes'], /Undid/),
     ]

@@ -127,7 +127,7 @@ test('the start names the fault of a mounted disk until that is read without it'
 
 test('status offers the look only where no host prefix is given', async () => {
   const { night, run } = await onHosts()
-  const offer = 'look at the disks instead of asking'
+  const offer = 'reads the disks itself'
   expect([
     unwrapped((await night.run('status')).stdout).includes(offer),
     unwrapped((await run('status')).stdout).includes(offer),

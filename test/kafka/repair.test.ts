@@ -256,7 +256,10 @@ test('two directories of a broker fail together: each has its own partitions and
   expect(halfWay.gate.open).toBe(true)
   expect(halfWay.otherFailed).toEqual([{ path: second, holds: other.lost.length }])
   const start = (halfWay.steps as Step[]).find(({ id }) => id === 'start')!
-  expect(start).toMatchObject({ status: 'blocked', seen: expect.stringContaining('would get a leader with less') })
+  expect(start).toMatchObject({
+    status: 'blocked',
+    seen: expect.stringContaining('would get a leader with fewer records'),
+  })
   expect((await other.document('--method', 'replace')).gate.open).toBe(false)
   expect((await other.repair('--run', 'elect', '--yes')).exit).toBe(0)
   const { gate, otherFailed, steps } = await other.document('--method', 'replace')

@@ -103,7 +103,7 @@ const RULES: readonly (readonly [rule: string, asked: AskedStep, refused: RegExp
   [
     'no start with an empty disk past a gate that is shut',
     { scenario: cluster('down'), step: 'start', method: 'replace' },
-    /the gate is shut/,
+    /the start is not safe/,
   ],
   [
     'a gate that was written off by name is open',

@@ -32,7 +32,7 @@ describe('cases that look alike are told apart', () => {
     ])
     // Never "broken": that is the broker's own log to tell.
     const texts = found.map(standingText)
-    expect(texts[1]).toMatch(/broker 1 reports \/data\/b offline: read that broker's log first/)
+    expect(texts[1]).toMatch(/broker 1 reports \/data\/b offline: read that broker's server log first/)
     expect(texts[2]).toMatch(/no failure/)
     expect(texts.join()).not.toMatch(/broken/)
   })

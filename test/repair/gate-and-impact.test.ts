@@ -398,7 +398,7 @@ describe('the checklist of the JSON', () => {
     const refusal = (state: PartitionState, oldDiskBack: boolean) =>
       runRefusal('start', { ...kept(state).input, choices: { ...CHOICES, oldDiskBack } }, asked)
     expect(refusal(elected, false)).toMatch(/not the old one/)
-    expect(refusal(offline, true)).toMatch(/the gate is shut/)
+    expect(refusal(offline, true)).toMatch(/the start is not safe/)
     expect(refusal(elected, true)).toBeNull()
   })
 })

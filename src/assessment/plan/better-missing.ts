@@ -58,13 +58,17 @@ export function betterMissingWarning(
       holdsMoreOnDisk(broker, evidence, leader) === true
         ? ['', 'its disk was read']
         : ['probably ', 'it is in the ISR, ELR or last known ELR']
-    if (gone.includes(broker)) return `${how}held more records (${why}) and will not bring them back, so waiting does not help`
+    if (gone.includes(broker))
+      return `${how}held more records (${why}) and will not bring them back, so waiting does not help`
     const replica = evidence.replicas.find((read) => read.broker === broker)
     const cause = replica?.kind === 'notRead' ? OBSTACLES[replica.cause] : undefined
     return `cannot be elected now${cause === undefined ? '' : ` (${cause})`} and ${how}holds more records (${why})`
   })
   const text = [...clauses].map(([clause, brokers]) => {
-    const said = brokers.length === 1 ? clause : clause.replace('holds', 'hold').replace('it is', 'they are').replace('its disk was', 'their disks were')
+    const said =
+      brokers.length === 1
+        ? clause
+        : clause.replace('holds', 'hold').replace('it is', 'they are').replace('its disk was', 'their disks were')
     return `${brokerList(brokers)} ${said}`
   })
   return { code: 'betterMissing', text: text.join('; ') }

@@ -117,9 +117,9 @@ function winsByRole(
   const log = replicas.find((replica) => replica.broker === broker)
   // It may be slow rather than behind: then stopping it would be the harm.
   if (log?.kind !== 'read')
-    return `${why}, but its log was not read. Read again; only if it holds less: ${lowered(stop)}`
+    return `${why}, but its log was not read. Read again; only if it holds fewer records: ${lowered(stop)}`
   const [better] = [log, chosen].sort(rankOrder(state, 'rank'))
-  if (better === log) return `${why}, and has the better log: let it lead, or to insist: ${lowered(stop)}`
+  if (better === log) return `${why}, and has the better log: let it lead. To keep your choice anyway: ${lowered(stop)}`
   const has = isEmptyLog(log) ? 'with an EMPTY log' : `with a log that ends at ${count(log.logEndOffset)}`
   return `${why}, ${has}. ${stop}`
 }

@@ -114,5 +114,7 @@ function contestedDoubt(chosen: ReplicaLog, { eligible }: Ranking, { perReplica 
       ? [`broker ${broker} would lose ${count(offsets)} of its ${count(held)} offsets`]
       : []
   })
-  return wiped.length === 0 ? [] : [{ code: 'contested', reason: `if broker ${chosen.broker} leads, ${wiped.join(', ')}` }]
+  return wiped.length === 0
+    ? []
+    : [{ code: 'contested', reason: `if broker ${chosen.broker} leads, ${wiped.join(', ')}` }]
 }

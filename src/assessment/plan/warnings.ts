@@ -86,7 +86,9 @@ function lossWarning({ loss, evidence }: Chosen): Warning[] {
     const each = losers.map(
       ({ broker, ranges }) => `${holderText(broker, evidence)}: ${count(distinctOffsets(ranges))}`,
     )
-    parts.push(`at least ${offsetsText(loss.atLeast)} ${loss.atLeast === 1 ? 'is' : 'are'} truncated (${each.join(', ')})`)
+    parts.push(
+      `at least ${offsetsText(loss.atLeast)} ${loss.atLeast === 1 ? 'is' : 'are'} truncated (${each.join(', ')})`,
+    )
   }
   if (unknown.length > 0) {
     parts.push(`what ${brokerList(unknown)} would lose is unknown: records without leader epochs cannot be compared`)

@@ -36,7 +36,8 @@ function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
     isCurrent
       ? 'No voter has a better metadata log.'
       : `Its metadata log is ${log === null ? 'empty' : 'behind'}, so it will copy the best log from a voter that is already running.`,
-    isBroker && 'If this node started as a broker too, it could become leader although another broker has more records.',
+    isBroker &&
+      'If this node started as a broker too, it could become leader although another broker has more records.',
     stops.length > 0 &&
       `${capitalized(brokerList(stops))} would start as soon as a quorum runs, and could then lead with a short log.`,
   ]

@@ -48,7 +48,7 @@ export function stepWords({ action, partitions }: Draft, state: Step['state'] = 
         title: `Switch unclean leader election off for ${topicsText(action.topics)}.`,
         reason: action.isKnownOn
           ? 'With unclean election on, Kafka can elect any replica at any moment, and the other replicas then delete the records that it lacks.'
-          : "Only the controllers know whether it is on (see --bootstrap-controller). If it is, starting any broker can elect a stale replica.",
+          : 'Only the controllers know whether it is on (see --bootstrap-controller). If it is, starting any broker can elect a stale replica.',
       }
     case 'restoreUnclean':
       return {
@@ -113,7 +113,10 @@ export function stepWords({ action, partitions }: Draft, state: Step['state'] = 
     case 'produce':
       return {
         title: `Replay the saved records ${action.offsets === 0 ? 'that were truncated' : `of ${names}`}.`,
-        reason: action.offsets === 0 ? 'The new leaders do not have these records.' : `The leaders lack ${counted(action.offsets, 'saved offset')}.`,
+        reason:
+          action.offsets === 0
+            ? 'The new leaders do not have these records.'
+            : `The leaders lack ${counted(action.offsets, 'saved offset')}.`,
       }
   }
 }
@@ -131,7 +134,9 @@ function electWords(action: ActionOf<'elect'>, leader: string, names: string): W
     followed.length > 0 && `The leader of ${partitionsText(followed)} was chosen by hand.`,
     !isByHand && electReason(action),
     !isByHand &&
-      (leader === BEST ? 'Each partition gets the replica with its best remaining log.' : `${capitalized(leader)} has the best remaining log.`),
+      (leader === BEST
+        ? 'For each partition, the replica with the best remaining log is elected.'
+        : `${capitalized(leader)} has the best remaining log.`),
   ]
   const elected = followed.length > 0 && leader === BEST ? `the chosen ${isByHand ? '' : 'or best '}replica` : leader
   return { title: `Elect ${elected} for ${names}.`, reason: reasons.filter(Boolean).join(' ') }
@@ -140,8 +145,9 @@ function electWords(action: ActionOf<'elect'>, leader: string, names: string): W
 function electReason({ alternative, missing }: ActionOf<'elect'>): string {
   const { gone = [], emptied = [], returning = [] } = missing ?? {}
   const causes = [
-    gone.length > 0 && `${brokerList(gone)} ${gone.length === 1 ? 'is' : 'are'} gone`,
-    emptied.length > 0 && `${brokerList(emptied)} ${emptied.length === 1 ? 'has an emptied log' : 'have emptied logs'}`,
+    gone.length > 0 && `${brokerList(gone)} will not return`,
+    emptied.length > 0 &&
+      `${brokerList(emptied)} ${emptied.length === 1 ? 'no longer has its original log' : 'no longer have their original logs'}`,
   ].filter(Boolean)
   const cause = capitalized(causes.join(' and '))
   if (returning.length === 0) {
@@ -191,7 +197,8 @@ function withNodeWords(action: ActionOf<'stop' | 'start'>, { title, reason }: Wo
   const { broker, controllerOnly } = action
   const plain = title.replace(/\.$/, '')
   if (action.kind === 'stop') {
-    const again = action.returns === undefined ? '' : ' The broker came back after its last stop, so a supervisor is restarting it.'
+    const again =
+      action.returns === undefined ? '' : ' The broker came back after its last stop, so a supervisor is restarting it.'
     if (controllerOnly === undefined) return { title, reason: reason + again }
     return {
       title: `${plain}, and start ${controllersText(controllerOnly)}.`,
@@ -211,7 +218,8 @@ export const CONTROLLER_ONLY =
 
 /** Why the profile's commands do not do a step. Null: they do. `setsRoles`: this program changes the node's roles. */
 export function byHandReason(action: Action, setsRoles: boolean): string | null {
-  if (action.kind === 'stop' && (action.returns ?? 0) > 1) return "The profile's stop command has not kept the broker down"
+  if (action.kind === 'stop' && (action.returns ?? 0) > 1)
+    return "The profile's stop command has not kept the broker down"
   const isOwn =
     action.kind === 'start'
       ? action.restoreRoles === true
@@ -314,7 +322,9 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
   const compared = counted(electable, recovers === 0 ? 'offline partition' : 'other offline partition')
   const gains = [
     ...(recovers === 0 ? [] : [`This can bring ${counted(recovers, 'partition')} online.`]),
-    ...(electable === 0 ? [] : [`The broker's ${electable === 1 ? 'log' : 'logs'} of ${compared} can then be compared.`]),
+    ...(electable === 0
+      ? []
+      : [`The broker's ${electable === 1 ? 'log' : 'logs'} of ${compared} can then be compared.`]),
   ]
   const unread = followsUnread
     ? ' It also truncates records that the leaders lack. After an unclean election, first read its disk with --host-prefix or declare --log-dir.'
@@ -380,12 +390,14 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
     case 'answers':
       return {
         title: `Wait for broker ${broker} to report its logs.`,
-        reason: 'Within 30 s, the broker should either answer or be fenced. If it is only slow, raise --request-timeout-ms.',
+        reason:
+          'Within 30 s, the broker should either answer or be fenced. If it is only slow, raise --request-timeout-ms.',
       }
     case 'vote':
       return {
         title: `Wait to see whether node ${broker} still runs as a controller.`,
-        reason: 'The node still counts as a live voter, although its broker is down. If it has only just stopped, that changes within 10 s.',
+        reason:
+          'The node still counts as a live voter, although its broker is down. If it has only just stopped, that changes within 10 s.',
       }
     case 'started':
       return {

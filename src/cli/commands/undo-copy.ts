@@ -35,7 +35,9 @@ async function undo(context: CommandContext, options: UndoCopyOptions, folder: s
   else if (possible.length === 0) {
     throw new CliError(EXIT.refused, `${refused ?? `${folder}: the copy has replaced no log`}; nothing was changed`)
   }
-  output.note(`The undo restores the logs that broker ${target.broker} had before the copy, in ${target.dirs.join(', ')}:`)
+  output.note(
+    `The undo restores the logs that broker ${target.broker} had before the copy, in ${target.dirs.join(', ')}:`,
+  )
   output.note(`  ${namesText(possible, options.all === true)}`)
   output.note(
     'This broker then lacks the copied records. They stay on the source disk, and recover saves them from there.',

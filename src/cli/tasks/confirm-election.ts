@@ -84,7 +84,10 @@ export function electionDialog(
   let isShown = false
   return async (request) => {
     if (request.kind === 'risk' && isAsked) {
-      show([...unsavedView(request.wanted, all), { sentence: 'To skip these partitions, press Enter without typing anything.' }])
+      show([
+        ...unsavedView(request.wanted, all),
+        { sentence: 'To skip these partitions, press Enter without typing anything.' },
+      ])
       return (await confirmPart(context, request.phrase)) ? 'yes' : 'skip'
     }
     if (request.kind !== 'election') return 'skip'

@@ -41,7 +41,8 @@ function formView(questions: readonly Question[]): Document {
     if (first === undefined) return []
     const { choices, paths, advice } = first
     const asked = same.flatMap(({ step, refused }) => [`${step.title} ${step.reason}`, refused?.problem ?? null])
-    if (Object.keys(choices).length === 0) return sentences([...asked, advice, `Give the paths, separated by commas: ${paths}.`])
+    if (Object.keys(choices).length === 0)
+      return sentences([...asked, advice, `Give the paths, separated by commas: ${paths}.`])
     return [
       ...sentences(asked),
       ...facts(...Object.entries(choices).map(([state, meaning]) => [`  ${state}`, meaning] as const)),

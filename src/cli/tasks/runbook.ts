@@ -59,7 +59,10 @@ export async function writeRunbook(
   } as const
   const { trouble } = await keepFacts(connected.memory, plan.clusterId, event)
   if (trouble !== undefined) output.note(`warning: ${trouble}`)
-  const left = plan.skipped.length === 0 ? '' : `; ${counted(plan.skipped.length, 'partition')} not in it: it says why`
+  const left =
+    plan.skipped.length === 0
+      ? ''
+      : `; ${counted(plan.skipped.length, 'partition')} left out, for the reasons that the runbook gives`
   output.note(`written: ${join(folder, 'runbook.sh')}, ${counted(plan.partitions.length, 'partition')}${left}`)
   const { commandConfig } = connected.tools
   if (commandConfig !== null && isOneTimeFile(commandConfig)) {

@@ -47,7 +47,7 @@ export function emptyLeaderLine(
 
 export function allEmptyLine(broker: number, host: string | null, partitions: number): string {
   const name = brokerWithHost(broker, host)
-  return `${name} is up and every one of the ${count(partitions)} logs that were read of it is EMPTY, though their partitions were led before: are its disks mounted? NOW stop it, mount its original disks, and start it again. Elect none of these before.`
+  return `${name} is up and every one of the ${count(partitions)} logs that were read of it is EMPTY, though their partitions were led before: are its disks mounted? NOW stop it, mount its original disks, and start it again. Until then, elect no leader for these partitions.`
 }
 
 /** The alarm about lost records: what the followers held, and what may be left on their disks. */
@@ -58,11 +58,11 @@ export function wipedLine(wiped: readonly WipedPartition[]): string {
   const more = known.length - held.length
   const parts = [
     ...(held.length === 0 ? [] : [`${held.join('; ')}${more === 0 ? '' : `; and ${count(more)} more`}`]),
-    ...(unknown === 0 ? [] : [`of ${counted(unknown, 'partition')} it is unknown what others held`]),
+    ...(unknown === 0 ? [] : [`for ${counted(unknown, 'partition')}, it is unknown what the other replicas held`]),
   ]
   const brokers = [...new Set(wiped.map(({ broker }) => broker))].sort((a, b) => a - b)
   const names = known.length === wiped.length && more === 0 ? '' : ` (${someNames(wiped)})`
-  return `WIPED: ${counted(wiped.length, 'partition')}${names}. The empty log of ${brokerList(brokers)} became leader, and the others were truncated to it. Before that: ${parts.join('; ')}. NOW save what may be left. ${CUT_SEGMENTS_ADVICE} THEN acknowledge it: status --acknowledge-wiped, or a in the console's alarm.`
+  return `WIPED: ${counted(wiped.length, 'partition')}${names}. The empty log of ${brokerList(brokers)} became leader, and the others were truncated to it. Before that: ${parts.join('; ')}. NOW save what may be left. ${CUT_SEGMENTS_ADVICE} THEN acknowledge it: status --acknowledge-wiped, or press a in the console's alarm.`
 }
 
 function heldText({ held, seenAt }: WipedPartition): string {

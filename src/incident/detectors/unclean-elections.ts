@@ -146,7 +146,7 @@ export function uncleanAlarm(
     atStop.partitions.length === 0
       ? []
       : [
-          `${SETTING} is on for ${where(atStop.partitions)} of which no other broker has everything once ${stopped} ${atStop.stopped.size === 1 ? 'is' : 'are'} stopped, as another ALARM says. Kafka then elects any replica that is up, or starts first, and the others lose what it lacks.`,
+          `${SETTING} is on for ${where(atStop.partitions)} for which no other broker has all records once ${stopped} ${atStop.stopped.size === 1 ? 'is' : 'are'} stopped, as another ALARM says. Kafka then elects any replica that is up, or starts first, and the others lose what it lacks.`,
         ]
   const before = later.length === 0 ? 'Start no broker before that.' : 'Stop and start no broker before that.'
   const waiting = now.length === 0 ? '' : ' Waiting loses the same records.'

@@ -30,7 +30,8 @@ export const IDENTITY_CHECKS = {
     is: 'names another node',
     remedy: "Write this broker's node id into it.",
     risk: OTHER_DISK,
-    byHand: "Mount this broker's own disk. Correct node.id in the file only if you are sure that this disk is the right one.",
+    byHand:
+      "Mount this broker's own disk. Correct node.id in the file only if you are sure that this disk is the right one.",
     find(dir, scene) {
       const { meta } = dir
       if (meta === null || meta.broker === scene.broker || meta.clusterId !== clusterOf(scene) || !isWhole(dir))

@@ -25,7 +25,10 @@ export const LOG_CAUSES: readonly (readonly [phrase: RegExp, advice: string])[] 
   [/load (PEM )?SSL keystore|NoSuchFile.*\.(p12|jks|pem)\b/, "Check that store's path, owner, type and password."],
   [LOGIN, 'Correct its JAAS settings.'],
   [/Invalid cluster\.id|INCONSISTENT_CLUSTER_ID|InconsistentClusterId/, IDENTITY_CHECKS.otherCluster.byHand],
-  [/DUPLICATE_BROKER_REG|NodeExists/, 'Another process has its id. Stop that process, or wait until its session expires.'],
+  [
+    /DUPLICATE_BROKER_REG|NodeExists/,
+    'Another process has its id. Stop that process, or wait until its session expires.',
+  ],
   [/controller returned error/, "The controllers refuse it; the active controller's log says why."],
   [/nable to register (with|the broker)/, 'Start a majority of the controllers, or let the broker reach them.'],
   [/ZooKeeperClientTimeoutException/, 'Start ZooKeeper, or correct zookeeper.connect.'],

@@ -207,7 +207,7 @@ describe('what is left to the operator', () => {
     const reasonOf = (decided: PlannedPartition | SkippedPartition) => (isPlanned(decided) ? '' : decided.reason)
     const unread = partition(notRead(3, 'late'), { elr: [], lastKnownElr: [3] })
     expect(reasonOf(planPartition(unread, UP))).toMatch(
-      /its log was not read\. Read again; only if it holds less: stop/,
+      /its log was not read\. Read again; only if it holds fewer records: stop/,
     )
     const byHand = planPartition(partition(notRead(3, 'late'), { lastKnownElr: [1] }), UP, {
       designatedLeader: 2,
@@ -285,7 +285,7 @@ describe('warnings', () => {
     const evidence = partition(notRead(3, 'down'), { elr: [3], offlineReplicas: [3] })
     expect(planned(planPartition(evidence, context)).warnings[0]).toMatchObject({
       code: 'betterMissing',
-      text: 'broker 3 cannot be elected now (down) and probably holds more: in ISR, ELR or last known ELR',
+      text: 'broker 3 cannot be elected now (down) and probably holds more records (it is in the ISR, ELR or last known ELR)',
     })
   })
 
@@ -310,7 +310,7 @@ describe('warnings', () => {
     const evidence = { ...partition(older), replicas: [newest, older], state: { ...quiet.state, replicas: [1, 3] } }
     expect(codesOf(planPartition(evidence, UP))).toEqual(['committedLoss', 'loss', 'longestNotFirst'])
     const [, loss] = planned(planPartition(evidence, UP)).warnings
-    expect(loss?.text).toBe('at least 10 offsets are lost (broker 3: 10)')
+    expect(loss?.text).toBe('at least 10 offsets are truncated (broker 3: 10)')
     expect(planned(planPartition(evidence, UP)).loss.perReplica).toEqual([
       { broker: 3, offsets: 10, ranges: [{ from: 110, to: 119, epoch: 1 }] },
     ])

@@ -39,7 +39,7 @@ describe('without a terminal', () => {
     await night.run(...GONE)
     const { exit, stdout } = await night.run('recover', '--yes')
     expect(exit).toBe(0)
-    expect(unwrapped(stdout)).toMatch(/orders-0 2 500 .*To replay to .*: 500 records .*Replayed 500 records/)
+    expect(unwrapped(stdout)).toMatch(/orders-0 2 500 .*500 records .* will be replayed .*Replayed 500 records/)
     const { timeline } = JSON.parse((await night.run('incident', 'show', '--json')).stdout)
     expect(JSON.stringify(timeline)).toMatch(/Saved 500 .*broker 3 gone.*has a leader.*Replayed 500/)
   })

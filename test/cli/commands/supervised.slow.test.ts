@@ -46,7 +46,7 @@ describe('a protective stop', () => {
     await night.simulator.apply({ brokerUp: 1 })
     await night.walk(async ({ kind }) => kind !== 'stop')
     expect(await next(night)).toMatchObject({ id: 'stop-1.2', accept: ['supervised'] })
-    expect(unwrapped((await night.run('status')).stdout)).toMatch(/a supervisor restarts it.*To hold it down/)
+    expect(unwrapped((await night.run('status')).stdout)).toMatch(/a supervisor is restarting it.*To hold it down/)
     await night.simulator.apply({ brokerDown: 1 })
     await night.walk(async ({ kind }) => kind !== 'wait')
     pass(HOLD_MS - 1)

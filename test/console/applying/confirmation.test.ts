@@ -56,7 +56,7 @@ describe('the confirmation of an election', () => {
     const text = await confirmation(console)
     const planned = planToElect(console.data.plan!.now!).partitions[0]
     expect(planned).toMatchObject({ byHand: true, designatedLeader: 2 })
-    expect(text).toContain('Chosen by hand: 1.')
+    expect(text).toContain('Chosen by hand: 1 leader.')
     const committed = planned?.committedAtLeast ?? 0
     expect(committed).toBeGreaterThan(0)
     expect(text).toContain(`; ${committed} committed`)

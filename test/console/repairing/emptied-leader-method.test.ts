@@ -125,7 +125,7 @@ it('the method stays, the evidence is named, and the old disk needs its own text
   const kept = await look('keep', back)
   expect(kept).toMatchObject({ method: 'keep', choices: { oldDiskBack: true } })
   expect(kept.text).not.toMatch(/NOW +Start broker 1/)
-  expect(mayStart()).toMatch(/the gate is shut/)
+  expect(mayStart()).toMatch(/the start is not safe/)
   expect(await look('replace')).toMatchObject({ method: 'replace', choices: { oldDiskBack: false } })
 
   const writing = await connect(false)

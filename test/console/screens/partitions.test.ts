@@ -29,8 +29,10 @@ describe('on a bad night', () => {
   it('opens at 80x24 on the worst partition, with its reason and the counts by verdict', () => {
     const text = flat(new DrawnConsole(data, { columns: 80, rows: 24 }).frame().body)
     expect(text).toContain('16 OFFLINE of 74, in 6 topics; 1 under min ISR')
-    expect(text).toContain('1 after a stop, 15 after a start. Loss if elected now: 7,315 + ? offsets.')
-    expect(text).toMatch(/^> ledger-0 stop 6 first 0 6 empty, 4, 5$/m)
+    expect(text.replaceAll('\n', ' ')).toContain(
+      '1 waiting for a broker to stop, 15 waiting for a broker to start. Loss if elected now: 7,315 + ? offsets.',
+    )
+    expect(text).toMatch(/^> ledger-0 stop broker 6 first 0 6 empty, 4, 5$/m)
     expect(text).toContain('Step 1 decides this partition: Stop broker 6.')
   })
 
@@ -45,16 +47,16 @@ describe('on a bad night', () => {
 
   it('says that the answer about a broker is needed before its start', () => {
     const text = flat(new DrawnConsole(data, SIZE).changeList((list) => ({ ...list, cursor: 'orders-0' })).body)
-    expect(text).toMatch(/^> orders-0 needs answer about 1 750 \+ \?/m)
+    expect(text).toMatch(/^> orders-0 asks about broker 1 750 \+ \?/m)
     expect(text).toMatch(/Your answer about broker 1 is needed first \(step \d+\)\./)
   })
 
   it('counts partitions under min ISR in the roll-up by topic', () => {
-    expect(flat(new DrawnConsole(data, SIZE).show('topics').body)).toMatch(/ orders 2 1 750 \+ \? needs answer about 1/)
+    expect(flat(new DrawnConsole(data, SIZE).show('topics').body)).toMatch(/ orders 2 1 750 \+ \? asks about broker 1/)
   })
 
   it('a filter finds verdicts, replicas, and partitions that have a leader, each once', () => {
-    expect(namesIn(filtered('about 3'))).toEqual(['payments-0'])
+    expect(namesIn(filtered('about broker 3'))).toEqual(['payments-0'])
     expect(namesIn(filtered('6 empty'))).toEqual(['ledger-0'])
     expect(namesIn(filtered('under min'))).toEqual(['orders-3'])
     const orders = data.watched.snapshot!.partitions.map(partitionName).filter((name) => name.includes('orders-'))
@@ -107,11 +109,11 @@ it('says to start a broker once its start is the next step', async () => {
   const console = new NightConsole(night)
   const verdict = () => cellsOf(console.data.outage!.partitions[0]!, console.data).verdict
   await console.read()
-  expect(verdict()).toBe('needs answer about 1')
+  expect(verdict()).toBe('asks about broker 1')
   const statement = { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false } as const
   await declare(console.data.steps.assessment!, statement, console.ports)
   await console.read()
-  await expect.poll(verdict).toBe('start 1')
+  await expect.poll(verdict).toBe('start broker 1')
   await console.close()
 })
 

@@ -53,7 +53,7 @@ it.each([
   drawn.show('records', { partition: 'orders-0' })
   const { text, lines } = drawn.changeList((list) => ({ ...list, cursor: '1 4,001', index: 1 }))
   const flat = text.replace(/\s+/g, ' ')
-  expect(text).toContain('from offset 4,000 on, where the logs part')
+  expect(text).toContain('from offset 4,000 on, where the logs diverge')
   for (const part of ['customer-1', 'first', '297 offsets between them', 'customer-2']) expect(flat).toContain(part)
   expect(text).toContain('no record from there on')
   expect(flat).toContain('not read: broker 3 has a failed log directory')

@@ -238,7 +238,7 @@ describe('the lists of a repair', () => {
   it('what blocks the start, and whether another broker has it', () => {
     const shut = draw(dataIn('stopped'), REPAIR_GATE_SCREEN)
     expect(flat(shut)).toContain(
-      'NOT safe to start broker 1 with an empty disk: clicks-0 would get a leader with less than broker 2',
+      'NOT safe to start broker 1 with an empty disk: clicks-0 would get a leader with fewer records than broker 2',
     )
     expect(shut.text).toMatch(/clicks-0 +in (ISR|ELR).* others have a copy: elect/)
     const open = draw(dataIn('gate open'), REPAIR_GATE_SCREEN)

@@ -38,7 +38,7 @@ describe('unclean elections on, the last leader down', () => {
       /DO NOW: Switch unclean leader election off for 3 topics\. Do NOT start/,
     )
     expect(joined(new DrawnConsole(data, SIZE).show('recovery').body)).toContain(
-      "The controllers' setting cannot be read",
+      'Only the controllers know whether it is on',
     )
   })
 })

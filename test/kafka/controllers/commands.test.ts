@@ -174,6 +174,6 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
       0,
       { fromControllers: false, controllers: { replacedDisks: [{ broker: 1, at: expect.any(String) }] } },
     ])
-    expect(await robot.succeed('status')).toMatch(/^Disks +1 replaced on broker 1 at /m)
+    expect(await robot.succeed('status')).toMatch(/^Disks +1 disk replaced on broker 1 at /m)
   })
 })

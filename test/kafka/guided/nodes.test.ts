@@ -111,7 +111,7 @@ describe('brokers under a supervisor', () => {
     await untilNext(robot, 'the stop to be seen', ({ id }) => id === 'hold-1')
     await until('broker 1 to exit', () => (kafka.broker(1).isRunning ? { seen: 'running' } : { done: undefined }))
     await kafka.broker(1).launch()
-    expect((await first).stdout.replace(/\s+/g, ' ')).toContain('a supervisor restarts it')
+    expect((await first).stdout.replace(/\s+/g, ' ')).toContain('a supervisor is restarting it')
     expect(commands).toEqual(['stop 1'])
 
     vi.stubEnv('KAFKA_RECOVERY_HOLD_MS', '2000')

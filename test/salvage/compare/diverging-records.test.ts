@@ -38,7 +38,7 @@ const parted = () =>
     { kind: 'follow', broker: 2, fetch: 1 },
   ])
 
-it('shows the first and the last records of each replica where the logs part', async () => {
+it('shows the first and the last records of each replica where the logs diverge', async () => {
   const cluster = new PlayedCluster([parted()])
   const seen = await look(cluster, 2)
   expect(seen.from).toBe(10)
@@ -61,7 +61,7 @@ it('says of equal logs that they do not differ', async () => {
     /^\n\S+: no difference between the logs that can be compared, up to their end at offset 10$/,
   )
   expect(documentText(seenView(await look(new PlayedCluster([parted()]), 2)), { width: null, all: true })[1]).toMatch(
-    /from offset 10 on, where the logs part/,
+    /from offset 10 on, where the logs diverge/,
   )
 })
 

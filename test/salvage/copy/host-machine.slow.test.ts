@@ -103,7 +103,10 @@ describe.runIf(process.platform === 'linux')('a copy to a host', () => {
       const reach = ['--host-prefix', 'env', '--host-log-dirs', target]
       await expect(undo()).rejects.toThrow(/broker 2 cannot be reached: give --host-prefix/)
       await expect(undo(...reach, '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
-      expect(await undo(...reach)).toMatchObject({ exit: 0, stderr: expect.stringContaining('Releases broker 2') })
+      expect(await undo(...reach)).toMatchObject({
+        exit: 0,
+        stderr: expect.stringContaining('The undo releases broker 2'),
+      })
       expect(contents(target)).toEqual(old)
     },
   )

@@ -13,16 +13,16 @@ const exit = (error: string): string =>
 
 const CAUSES: Readonly<Record<string, RegExp>> = {
   'bad-setting': /num\.io\.threads.*Correct that setting/,
-  checkpoint: /orders-7\/leader-epoch-checkpoint.*The check of its disks/,
-  'data-segment': /orders-\d+\/0+\.log.*The check of its disks/,
+  checkpoint: /orders-7\/leader-epoch-checkpoint.*Run inspect or recover/,
+  'data-segment': /orders-\d+\/0+\.log.*Run inspect or recover/,
   duplicate: /DUPLICATE_BROKER_REGISTRATION.*Another process has its id/,
-  folder: /lost\+found.*The check of its disks/,
+  folder: /lost\+found.*Run inspect or recover/,
   full: /InternalError.*Make room/,
   heap: /Java heap space.*larger heap/,
   inodes: /No space left.*df -i/,
   'io-error': /Input\/output error.*kernel log/,
   'keystore-password': /kafka\/k\.p12.*type and password/,
-  lock: /\.lock in \/var\/lib\/kafka\/data.*End the process that holds/,
+  lock: /\.lock in \/var\/lib\/kafka\/data.*Stop the process that holds/,
   login: /^server\.log has an error about a login; read it there\. Correct its JAAS settings\.$/,
   maps: /Map failed.*vm\.max_map_count/,
   'maps-running': /Map failed.*vm\.max_map_count/,
@@ -31,7 +31,7 @@ const CAUSES: Readonly<Record<string, RegExp>> = {
   'no-quorum': /Start a majority of the controllers/,
   'open-files': /Too many open files.*LimitNOFILE/,
   'other-cluster': /INCONSISTENT_CLUSTER_ID.*Do not edit the id/,
-  'other-node': /Stored node id 7 .*meta\.properties"\. The check of its disks/,
+  'other-node': /Stored node id 7 .*meta\.properties"\. Run inspect or recover/,
   port: /127\.0\.0\.1:39192: Address already in use.*has the port/,
   'read-only': /Read-only file system.*Check the mount/,
 }
@@ -108,7 +108,7 @@ test.each([
 ])('a healthy file is not blamed for %s', (error) => {
   const log = logOf('4.4.0/io-error').replaceAll('Input/output error', error)
   expect(causeOf(log)).toContain(error)
-  expect(causeOf(log)).not.toContain('The check of its disks')
+  expect(causeOf(log)).not.toContain('Run inspect or recover')
 })
 
 test.each([
