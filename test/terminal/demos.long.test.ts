@@ -84,6 +84,6 @@ it('Enter, pressed again while the demo mounts a disk, does not start the step a
   screen.send('\r')
   await screen.waitFor('The demo is mounting the disks.')
   screen.send('\r')
-  await screen.waitFor(/step is running|Recorded: broker 2/)
+  await screen.waitFor(/step is running|Recorded: the disks of broker 2/)
   expect(screen.text()).not.toContain('Question 1 of')
 })

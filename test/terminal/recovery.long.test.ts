@@ -90,7 +90,7 @@ it('records a declaration, takes no answer by default, and writes nothing when r
   screen.send('x\r')
   await screen.waitFor('This needs an answer.')
   screen.send('g\r')
-  await screen.waitFor('Recorded: broker 3 gone.')
+  await screen.waitFor('Recorded: the disks of broker 3 are gone.')
   await take(screen, 'Elect')
   await screen.waitFor(/read-only/)
   expect(started.writes()).toEqual([])
@@ -98,6 +98,6 @@ it('records a declaration, takes no answer by default, and writes nothing when r
     /incident-.*json$/.test(name),
   )
   expect(files.map((name) => readFileSync(join(started.home, name), 'utf8')).join()).toContain(
-    'Declared: broker 3 gone.',
+    'Declared: the disks of broker 3 are gone.',
   )
 })

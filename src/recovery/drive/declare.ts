@@ -128,7 +128,7 @@ function withMounts(pending: readonly Declaration[], mounts: readonly string[]):
 
 /** "broker 3 intact", "broker 3 emptied (/data/b)". */
 function declarationText({ broker, disks, logDirs }: Statement): string {
-  return `broker ${broker} ${disks}${logDirs.length === 0 ? '' : ` (${logDirs.join(', ')})`}`
+  return `the disks of broker ${broker} are ${disks}${logDirs.length === 0 ? '' : ` (paths: ${logDirs.join(', ')})`}`
 }
 
 /** A directory as its broker spells it. @throws InputFileError if the broker cannot have it */

@@ -41,7 +41,7 @@ describe('without a terminal', () => {
     expect(exit).toBe(0)
     expect(unwrapped(stdout)).toMatch(/orders-0 2 500 .*500 records .* will be replayed .*Replayed 500 records/)
     const { timeline } = JSON.parse((await night.run('incident', 'show', '--json')).stdout)
-    expect(JSON.stringify(timeline)).toMatch(/Saved 500 .*broker 3 gone.*has a leader.*Replayed 500/)
+    expect(JSON.stringify(timeline)).toMatch(/Saved 500 .*broker 3 are gone.*has a leader.*Replayed 500/)
   })
 
   test('a write needs --yes, and a read-only run refuses it', async () => {
