@@ -55,7 +55,9 @@ async function beforeReplay(): Promise<{ readonly night: Played; readonly folder
 test('salvage produce sends what its dry run has counted', async () => {
   const { night, folder } = await beforeReplay()
   startProducers(night)
-  expect((await night.run('salvage', 'produce', folder, '--dry-run')).stdout).toContain(': 500 records of 1 partition')
+  expect((await night.run('salvage', 'produce', folder, '--dry-run')).stdout).toContain(
+    '500 records of 1 partition will be replayed',
+  )
   const { exit, stdout } = await night.run('salvage', 'produce', folder, '--yes')
   expect([exit, stdout]).toEqual([0, '500 records replayed; 1 of 1 partition complete'])
 })
@@ -81,7 +83,7 @@ test('a replay whose preview could not read the leader sends nothing until anoth
     { phrase: null, wasSent: false },
     { phrase: expect.stringMatching(/^replay /), wasSent: false },
   ])
-  expect(unwrapped(said)).toMatch(/Not counted.*orders-0.*Not done.*: 500 records of .*Replayed 500/)
+  expect(unwrapped(said)).toMatch(/Not counted.*orders-0.*Not done.* 500 records of .*Replayed 500/)
 })
 
 test('a replay with nothing to send needs no confirmation', async () => {

@@ -223,9 +223,11 @@ describe('under a producer and a consumer group', () => {
     const salvages = join(robot.home, 'salvages')
     const folders = readdirSync(salvages).map((name) => join(salvages, name))
     const preview = await robot.succeed('salvage', 'produce', ...folders, '--dry-run')
-    const records = Number(/their own topics: (\d+) records of 2 partitions/.exec(preview)?.[1])
+    const records = Number(/(\d+) records of 2 partitions will be replayed/.exec(preview)?.[1])
     const said = unwrapped(await robot.succeed('recover', '--yes'))
-    expect(said).toMatch(new RegExp(`their own topics: ${records} records .* Done: Replayed ${records} records`))
+    expect(said).toMatch(
+      new RegExp(`${records} records of 2 partitions will be replayed .* Done: Replayed ${records} records`),
+    )
     expect(said).not.toMatch(/Wait for|Not done|has changed/)
 
     expect(records).toBeGreaterThanOrEqual(200)
