@@ -50,7 +50,7 @@ function manPage(program) {
     '.SH ENVIRONMENT',
     ...term('KAFKA_RECOVERY_HOME', 'folder of journals, reports and profiles; without it the XDG folders are used'),
     '.SH EXAMPLES',
-    ...textAfter(program),
+    ...textAfter(program).filter((line) => line !== 'Examples:'),
   ]
   return `${lines.join('\n')}\n`
 }
