@@ -45,7 +45,7 @@ describe('Partitions', () => {
     const screen = await open({ columns, rows })
     await says(screen, '! Broker 6 (127.0.0.1) is up with an EMPTY log')
     await says(screen, '16 OFFLINE of 74, in 6 topics')
-    await says(screen, '1 waiting for a broker to stop, 15 waiting for a broker to start.')
+    await says(screen, '1 after a stop, 15 after a start.')
     await says(screen, 'Nothing has been sent.')
     if (columns < 80) return
     await says(screen, '1 alarm. Not checked: brokers 1 and 2, one disk of broker 3.')
@@ -76,7 +76,7 @@ describe('Partitions', () => {
     await screen.waitFor('1 of 12 of 16 (filter 2 down)')
     screen.send('/\x15!orders\r')
     await screen.waitFor('of 14 of 16 (filter !orders)')
-    screen.send('/\x15about 3\r')
+    screen.send('/\x15about broker 3\r')
     await screen.waitFor(/^> +payments-0 /m)
   })
 
