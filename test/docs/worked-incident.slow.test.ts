@@ -92,7 +92,9 @@ it('the incident with a replaced disk prints what its page shows', async () => {
 const HOST_PROGRAMS = {
   ssh: 'shift; exec sh -c "$*"',
   sudo: 'shift; exec "$@"',
-  systemctl: '[ "$1" = start ] && touch "$KAFKA_RECOVERY_HOME/started"',
+  // It returns only once the test has started the broker, so that the output does not depend on the machine's load.
+  systemctl:
+    'cd "$KAFKA_RECOVERY_HOME" && [ "$1" = start ] && touch starting && while [ -e starting ]; do sleep 0.1; done',
 }
 
 it('the incident with a dead broker prints what its page shows', async () => {
@@ -107,10 +109,11 @@ it('the incident with a dead broker prints what its page shows', async () => {
     await writeFile(join(installed, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
   // The broker starts from the files that the remedy has left, and stays down if they still have a fault.
   const watcher = watch(home, async (_, name) => {
-    if (name !== 'started') return
+    if (name !== 'starting') return
     watcher.close()
     await simulator.loadDisk(1, '/a', join(folder, '1', 'a'))
     await simulator.apply({ brokerUp: 1 })
+    await rm(join(home, 'starting'))
   })
   onTestFinished(() => watcher.close())
   const standIns = [
