@@ -12,7 +12,7 @@ import { endLines, isServed, stoppedLines } from '../../views/recover-text.js'
 import { headingOf, lossLines } from '../../views/status-screen.js'
 import { labelled, nextStepLines, screenWidth } from '../../views/steps-text.js'
 import { voterLines } from '../../views/voters.js'
-import { dryRunToJson } from '../json/dry-run-json.js'
+import { pathToJson } from '../json/dry-run-json.js'
 import { type StepJson, stepsToJson } from '../json/steps-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
@@ -75,8 +75,7 @@ async function drive(
   const ended = await driving().catch((error: unknown) => Promise.reject(midway(context, driver, error)))
   const closing = await closingLines(context, ended, options)
   if (closing.length > 0) say(output, '', ...closing)
-  if (output.json)
-    output.document({ ...recoverToJson(driver, ended), ...(path && { dryRun: dryRunToJson(path.dryRun) }) })
+  if (output.json) output.document({ ...recoverToJson(driver, ended), ...(path && { dryRun: pathToJson(path) }) })
   // An election that another broker has won is failed, and no longer a step.
   const isFailedStep = options.step !== undefined && ended.turn === 'next' && hasFailed(driver)
   return isFailedStep ? EXIT.failed : exitOf(ended, options)

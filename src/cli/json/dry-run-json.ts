@@ -11,7 +11,7 @@ interface ForecastTotalsJson {
   readonly unknown: readonly TopicPartition[]
 }
 
-export interface DryRunJson extends ForecastTotalsJson {
+interface DryRunJson extends ForecastTotalsJson {
   readonly steps: readonly (ForecastTotalsJson & {
     readonly id: string
     /** `leader` null: the best replica is known only once it has been read. */
@@ -19,7 +19,22 @@ export interface DryRunJson extends ForecastTotalsJson {
   })[]
 }
 
-export function dryRunToJson({ totals, steps }: DryRun): DryRunJson {
+export interface PathJson extends DryRunJson {
+  /** The path if the brokers whose kind of stop is unknown were killed. Absent: no step depends on that. */
+  readonly ifKilled?: DryRunJson
+}
+
+export function pathToJson({
+  dryRun,
+  ifKilled,
+}: {
+  readonly dryRun: DryRun
+  readonly ifKilled: DryRun | null
+}): PathJson {
+  return { ...dryRunToJson(dryRun), ...(ifKilled && { ifKilled: dryRunToJson(ifKilled) }) }
+}
+
+function dryRunToJson({ totals, steps }: DryRun): DryRunJson {
   return {
     ...totalsToJson(totals),
     steps: steps.map(({ step, totals: own, effects }) => ({
