@@ -168,10 +168,10 @@ describe('incident import of an inspection', () => {
       expect.stringContaining('orders-0: its folder holds another topic'),
     ])
     expect(await night.seen()).toMatchObject({ source: 'disk', log: { logEndOffset: 0 } })
-    expect(await night.progress()).toMatchObject({ unreadBrokers: [3], partitions: [{ unknownOn: [3] }] })
+    expect(await night.progress()).toMatchObject({ partitions: [{ unknownOn: [3] }] })
   })
 
-  test('keeps a damaged log, marked, and its broker as unread', async () => {
+  test('keeps a damaged log, marked, and its loss as unknown', async () => {
     const night = await incident()
     const segment = join(night.disk, 'orders-0', `${'0'.repeat(20)}.log`)
     truncateSync(segment, statSync(segment).size >> 1)
@@ -180,7 +180,7 @@ describe('incident import of an inspection', () => {
     const { warnings } = JSON.parse((await night.run('incident', 'import', `${night.file}.2`, '--json')).stdout)
     expect(warnings).toEqual([expect.stringMatching(/^orders-0: .*may be missing/)])
     expect(await night.seen()).toMatchObject({ source: 'disk', isDamaged: true })
-    expect((await night.progress()).unreadBrokers).toEqual([3])
+    expect(await night.progress()).toMatchObject({ unreadBrokers: [], partitions: [{ unknownOn: [3] }] })
   })
 
   test('joins the record while no broker answers, as a mounted disk does', async () => {
