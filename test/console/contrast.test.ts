@@ -91,6 +91,15 @@ describe.each([
   })
 })
 
+it.each([true, false])('on an unknown background the selection inverts no bar (colours: %s)', (colours) => {
+  const theme = themeFor({ colours, attributes: true, unicode: true, addressable: true, screenReader: false })
+  const bar = span('key', '▇▇▇')
+  expect(drawLine(selectedLine(['> 4  ', bar, ' 9'], 10), 10, theme)).toBe(
+    `\x1b[7m> 4\x1b[27m  ${drawLine([bar], 3, theme)} 9`,
+  )
+  expect(drawLine(selectedLine(['> ', span('offline', 'a')], 4), 4, theme)).toBe('\x1b[7m> a \x1b[27m')
+})
+
 describe('contrast', () => {
   it('is what WCAG 2.1 says, and bare yellow and cyan of every scheme fail on white', () => {
     expect(contrast(BLACK, WHITE)).toBeCloseTo(21)

@@ -125,17 +125,23 @@ function backgroundOf({ background, column, columns }: Run, row: number): string
   return `<rect x="${x(column)}" y="${MARGIN + row * CELL_HEIGHT}" width="${number(columns * CELL_WIDTH)}" height="${CELL_HEIGHT}" fill="${background}" shape-rendering="crispEdges"/>`
 }
 
-/** How much of a cell each block character covers. */
-const SHADES: Readonly<Record<string, number>> = { '█': 1, '▒': 0.55, '░': 0.25 }
+/** How dark each block character is, and how much of its cell's height it covers. */
+const BLOCKS: Readonly<Record<string, readonly [shade: number, height: number]>> = {
+  '█': [1, 1],
+  '▇': [1, 7 / 8],
+  '▒': [0.55, 1],
+  '░': [0.25, 1],
+}
 
 /** Borders and bars as a terminal draws them, across the whole cell: a font's characters leave gaps. Null: it is text. */
 function shapeOf({ text, column, columns, colour, dim }: Run, row: number): string | null {
   const top = MARGIN + row * CELL_HEIGHT
   const [middle, bottom] = [top + CELL_HEIGHT / 2, top + CELL_HEIGHT]
   const strength = dim ? 0.62 : 1
-  const shade = SHADES[text.charAt(0)]
-  if (shade !== undefined) {
-    return `<rect x="${x(column)}" y="${top + 3}" width="${number(columns * CELL_WIDTH)}" height="${CELL_HEIGHT - 6}" fill="${colour}" opacity="${number(shade * strength)}"/>`
+  const block = BLOCKS[text.charAt(0)]
+  if (block !== undefined) {
+    const [shade, height] = [block[0], block[1] * CELL_HEIGHT]
+    return `<rect x="${x(column)}" y="${number(bottom - height)}" width="${number(columns * CELL_WIDTH)}" height="${number(height)}" fill="${colour}" opacity="${number(shade * strength)}"/>`
   }
   const corner = (y: number, side: number): string =>
     `M${x(column + 0.5)} ${y}Q${x(column + 0.5)} ${middle} ${x(column + side)} ${middle}`

@@ -58,7 +58,7 @@ export function cutLine(line: Line, width: number, ellipsis: string): Line {
   return kept
 }
 
-/** The row under the cursor, filled to `width` so that the eye can follow it. Its pieces keep their colours. */
+/** The row under the cursor, filled to `width` so that the eye can follow it. The theme decides how it stands out. */
 export function selectedLine(line: Line, width: number): Line {
   const blanks = ' '.repeat(Math.max(0, width - lineWidth(line)))
   return [...spansOf(line), blanks].map((part): Span => {

@@ -49,7 +49,7 @@ describe('the first screen of the default night', () => {
 
   it('draws the logs of the partition at risk at 80x24, and the empty one looks empty', () => {
     const text = shown(data, 80, 24)
-    expect(text).toMatch(/Replicas of ledger-0 .* 4 \(best\) █+▒+ 48,210 .* 5 █+ 48,190 .* 6 EMPTY 0/)
+    expect(text).toMatch(/Replicas of ledger-0 .* 4 \(best\) ▇+▒+ 48,210 .* 5 ▇+ 48,190 .* 6 EMPTY 0/)
     expect(text).toContain('Kafka would elect broker 6')
   })
 
@@ -135,7 +135,7 @@ describe('the first screen of the default night', () => {
       share: 0.5,
     } as const
     expect(shown({ ...data, stepRun }, 80, 24)).toMatch(
-      /AUTO: Save.* █{20}░{20} 50 % .*ctrl-c stop.* ▸ Save █+░+ 176 MiB of 293 MiB, 31 MiB\/s, 4 s left/,
+      /AUTO: Save.* ▇{20}░{20} 50 % .*ctrl-c stop.* ▸ Save ▇+░+ 176 MiB of 293 MiB, 31 MiB\/s, 4 s left/,
     )
   })
 })

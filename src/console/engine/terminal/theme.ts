@@ -9,7 +9,16 @@ import {
 import { terminalText } from '../../../lib/text/terminal-text.js'
 import { glyphsFor } from '../../../views/layout/glyphs.js'
 import type { LabelToken, Token } from '../../../views/layout/line.js'
-import { cutLine, type Line, type Span, spansOf, textOf, tokenOf, withText } from '../../../views/layout/line.js'
+import {
+  cutLine,
+  type Line,
+  plainText,
+  type Span,
+  spansOf,
+  textOf,
+  tokenOf,
+  withText,
+} from '../../../views/layout/line.js'
 import type { TerminalProfile } from './profile.js'
 
 export function colourToken(colour: ProfileColour): LabelToken {
@@ -19,6 +28,8 @@ export function colourToken(colour: ProfileColour): LabelToken {
 export interface Theme {
   /** The text with the sequences for its meaning around it. The text must be safe already (layout/line.ts sees to that). */
   style(token: Token, text: string): string
+  /** The selected row, from its pieces, which are safe and not styled yet. */
+  selected(parts: readonly Span[]): string
   readonly ellipsis: string
 }
 
@@ -59,17 +70,21 @@ export const LOOKS: Readonly<Record<Token, TokenLook>> = {
   'label.gray': { colour: 'whiteOnGray', attributes: [BOLD] },
 }
 
+/** Unicode's block elements, of which bars and meters are made. */
+const BLOCKS = /[\u2580-\u259f]/
+
 export function themeFor(profile: TerminalProfile, background: Background | null = null): Theme {
   const around = new Map<Token, readonly [string, string]>()
+  // Inverse text is the only selection that shows on an unknown background, as in tmux and often over ssh.
+  const shade = profile.colours && background !== null ? PALETTES[background].selection : null
   for (const [token, { colour, attributes }] of Object.entries(LOOKS) as [Token, TokenLook][]) {
-    // Inverse text is the only selection that shows on an unknown background.
-    const isShaded = token === 'selected' && profile.colours && background !== null
-    const codes: readonly Sgr[] = isShaded
-      ? [[`48;5;${PALETTES[background].selection}`, 49]]
-      : [
-          ...(profile.attributes ? attributes : []),
-          ...(profile.colours && colour !== null ? colourSequences(colour, background) : []),
-        ]
+    const codes: readonly Sgr[] =
+      token === 'selected' && shade !== null
+        ? [[`48;5;${shade}`, 49]]
+        : [
+            ...(profile.attributes ? attributes : []),
+            ...(profile.colours && colour !== null ? colourSequences(colour, background) : []),
+          ]
     around.set(token, [
       codes.map(([set]) => `\x1b[${set}m`).join(''),
       codes
@@ -78,23 +93,34 @@ export function themeFor(profile: TerminalProfile, background: Background | null
         .join(''),
     ])
   }
+  const style = (token: Token, text: string): string => {
+    const [set, reset] = around.get(token) ?? ['', '']
+    return text === '' ? '' : set + text + reset
+  }
+  const styled = (parts: readonly Span[]): string => parts.map((part) => style(tokenOf(part), textOf(part))).join('')
   return {
     ellipsis: glyphsFor(profile).ellipsis,
-    style(token, text) {
-      const [set, reset] = around.get(token) ?? ['', '']
-      // A label with its own background would end the shade of the selected row.
-      const inner = token === 'selected' && reset === '\x1b[49m' ? text.replaceAll(reset, set) : text
-      return text === '' ? '' : set + inner + reset
+    style,
+    selected(parts) {
+      // A label with its own background would end the shade.
+      if (shade !== null) return style('selected', styled(parts).replaceAll('\x1b[49m', `\x1b[48;5;${shade}m`))
+      // An inverse bar looks empty, and an inverse blank looks like a bar. So the inversion ends before the first bar.
+      const bar = parts.findIndex((part) => BLOCKS.test(textOf(part)))
+      // Colours would turn into patches of background, so the inverse part has none.
+      const text = plainText(bar < 0 ? parts : parts.slice(0, bar))
+      if (bar < 0) return style('selected', text)
+      return style('selected', text.trimEnd()) + text.slice(text.trimEnd().length) + styled(parts.slice(bar))
     },
   }
 }
 
 /** The line as the terminal gets it: escaped, cut to `width`, with the theme's sequences. */
 export function drawLine(line: Line, width: number, theme: Theme): string {
-  const parts = joined(spansOf(cutLine(line, width, theme.ellipsis)))
-  const drawn = parts.map((part) => theme.style(tokenOf(part), terminalText(textOf(part)))).join('')
+  const pieces = joined(spansOf(cutLine(line, width, theme.ellipsis)))
+  const parts = pieces.map((part) => withText(part, terminalText(textOf(part))))
   const [first] = parts
-  return typeof first === 'object' && first.isSelected === true ? theme.style('selected', drawn) : drawn
+  if (typeof first === 'object' && first.isSelected === true) return theme.selected(parts)
+  return parts.map((part) => theme.style(tokenOf(part), textOf(part))).join('')
 }
 
 /** Neighbours of one meaning as one piece: each piece costs its sequences. */
