@@ -6,6 +6,7 @@ import {
   type ListState,
   type Move,
   moveCursor,
+  pageOf,
   toggleMark,
   toggleRange,
   unmarkAll,
@@ -36,18 +37,17 @@ export function listActions<Data>(
       change(context, (list, rows) => moveCursor(list, rows, to(list), rows.markable !== false)),
   })
   const markable = (context: Context) => context.screen.rows?.(context).markable !== false
-  const page = (list: ListState) => Math.max(1, list.window.height - 1)
   return [
     move('down', ['down', 'j'], 'down', () => ({ by: 1 })),
     move('up', ['up', 'k'], 'up', () => ({ by: -1 })),
-    move('pageDown', ['pagedown', 'ctrl+f'], 'a page down', (list) => ({ by: page(list) })),
-    move('pageUp', ['pageup', 'ctrl+b'], 'a page up', (list) => ({ by: -page(list) })),
+    move('pageDown', ['pagedown', 'ctrl+f'], 'a page down', (list) => ({ by: pageOf(list.window) })),
+    move('pageUp', ['pageup', 'ctrl+b'], 'a page up', (list) => ({ by: -pageOf(list.window) })),
     move('first', ['home', 'g'], 'to the first', () => ({ to: 0 })),
     move('last', ['end', 'G'], 'to the last', () => ({ to: -1 })),
     extend('markDown', ['shift+down'], 'mark while moving down', () => ({ by: 1 })),
     extend('markUp', ['shift+up'], 'mark while moving up', () => ({ by: -1 })),
-    extend('markPageDown', ['shift+pagedown'], 'mark a page down', (list) => ({ by: page(list) })),
-    extend('markPageUp', ['shift+pageup'], 'mark a page up', (list) => ({ by: -page(list) })),
+    extend('markPageDown', ['shift+pagedown'], 'mark a page down', (list) => ({ by: pageOf(list.window) })),
+    extend('markPageUp', ['shift+pageup'], 'mark a page up', (list) => ({ by: -pageOf(list.window) })),
     {
       id: 'list.mark',
       keys: ['space'],

@@ -3,7 +3,7 @@ import type { InputEvent, KeyEvent } from '../engine/keys/key-event.js'
 import { defaultMatch, type Registry } from '../engine/keys/registry.js'
 import { answersOf, formAfter, nextUnanswered } from '../state/form.js'
 import { editKey, insertPaste, type LineEdit, textOf } from '../state/line-edit.js'
-import { filterList } from '../state/list-state.js'
+import { filterList, type ListWindow, pageOf } from '../state/list-state.js'
 import { type OpenForm, type OpenQuestion, type Overlay, type UiState, withList } from '../state/ui-state.js'
 import { noMatchText } from './no-match.js'
 import { type ActionContext, actionScopes } from './screen.js'
@@ -24,13 +24,13 @@ export type OverlayStep<Data> =
 
 const CANCEL = new Set(['esc', 'ctrl+c'])
 
-/** Keys and pastes while something lies over the view. None of them reaches the view. `helpEnd`: the last line that help may begin with. */
+/** Keys and pastes while something lies over the view. None of them reaches the view. `helpWindow`: help at its end. */
 export function overlayStep<Data>(
   overlay: Overlay,
   event: InputEvent,
   context: ActionContext<Data>,
   registry: Registry<ActionContext<Data>>,
-  helpEnd: () => number,
+  helpWindow: () => ListWindow,
 ): OverlayStep<Data> {
   const { ui } = context
   const show = (next: Overlay | null): OverlayStep<Data> => ({ kind: 'ui', ui: { ...ui, overlay: next } })
@@ -38,10 +38,10 @@ export function overlayStep<Data>(
   switch (overlay.kind) {
     case 'help': {
       if (event.type === 'paste') return show(overlay)
-      const by = HELP_MOVES[event.key]
-      return by === undefined
-        ? show(null)
-        : show({ ...overlay, top: Math.max(0, Math.min(overlay.top + by, helpEnd())) })
+      const last = helpWindow()
+      const ends: Readonly<Record<string, number>> = { g: -last.top, home: -last.top, G: last.top, end: last.top }
+      const by = ends[event.key] ?? linesBy(HELP_KEYS[event.key] ?? event.key, last)
+      return by === null ? show(null) : show({ ...overlay, top: Math.max(0, Math.min(overlay.top + by, last.top)) })
     }
     case 'filter': {
       const filter = (text: string, next: Overlay | null): OverlayStep<Data> => {
@@ -93,32 +93,27 @@ export function overlayStep<Data>(
   }
 }
 
-/** Lines by which help moves; every other key closes it. */
-const HELP_MOVES: Readonly<Record<string, number>> = {
-  j: 1,
-  k: -1,
-  down: 1,
-  up: -1,
-  pagedown: 10,
-  pageup: -10,
-  space: 10,
-  g: -10_000,
-  home: -10_000,
-  G: 10_000,
-  end: 10_000,
-  'ctrl+f': 10,
-  'ctrl+b': -10,
+/** Nothing is typed in help, so letters move it too. Every key that does not move it closes it. */
+const HELP_KEYS: Readonly<Record<string, string>> = {
+  j: 'down',
+  k: 'up',
+  space: 'pagedown',
+  'ctrl+f': 'pagedown',
+  'ctrl+b': 'pageup',
 }
 
-/** Lines by which what stands above a question moves: keys that type nothing. */
-const QUESTION_MOVES: Readonly<Record<string, number>> = { down: 1, up: -1, pagedown: 5, pageup: -5 }
+/** The lines by which a key scrolls this window. Null: it does not scroll. */
+function linesBy(key: string, window: ListWindow): number | null {
+  const moves: Readonly<Record<string, number>> = { down: 1, up: -1, pagedown: pageOf(window), pageup: -pageOf(window) }
+  return moves[key] ?? null
+}
 
 type Show<Data> = (next: Overlay) => OverlayStep<Data>
 
 const CANCELLED = { kind: 'answer', answers: null } as const
 
 function scrolled<Open extends OpenQuestion | OpenForm>(open: Open, by: number): Open {
-  return { ...open, window: { top: Math.max(0, open.window.top + by) } }
+  return { ...open, window: { ...open.window, top: Math.max(0, open.window.top + by) } }
 }
 
 function questionStep<Data>(open: OpenQuestion, event: InputEvent, show: Show<Data>): OverlayStep<Data> {
@@ -126,8 +121,8 @@ function questionStep<Data>(open: OpenQuestion, event: InputEvent, show: Show<Da
   const { expected } = open.question
   // To cancel is safe at any time.
   if (event.type === 'key' && CANCEL.has(event.key)) return CANCELLED
-  const by = event.type === 'key' ? QUESTION_MOVES[event.key] : undefined
-  if (by !== undefined) return show(scrolled(open, by))
+  const by = event.type === 'key' ? linesBy(event.key, open.window) : null
+  if (by !== null) return show(scrolled(open, by))
   if (expected !== null && !armed) return show(open)
   if (event.type === 'paste') {
     if (expected !== null) return show({ ...open, note: 'Pasted text does not count: type it.' })
@@ -153,12 +148,12 @@ function formStep<Data>(open: OpenForm, event: InputEvent, show: Show<Data>): Ov
   if (key !== null && CANCEL.has(key)) return CANCELLED
   // A letter that was typed before the form showed must not answer a choice.
   if (!open.armed) return show(open)
-  if (key === 'pagedown' || key === 'pageup') return show(scrolled(open, QUESTION_MOVES[key] ?? 0))
+  if (key === 'pagedown' || key === 'pageup') return show(scrolled(open, linesBy(key, open.window) ?? 0))
   const at = key === 'enter' ? nextUnanswered(open) : open.at
   if (at === null) return { kind: 'answer', answers: answersOf(open) }
   const next = key === 'enter' ? { ...open, at } : { ...open, ...formAfter(open, event) }
   const note = key === 'enter' && at === open.at ? 'This needs an answer.' : null
-  return show({ ...next, note, window: next.at === open.at ? open.window : { top: 0 } })
+  return show({ ...next, note, window: next.at === open.at ? open.window : { ...open.window, top: 0 } })
 }
 
 function edited(edit: LineEdit, event: InputEvent): LineEdit | null {

@@ -18,7 +18,7 @@ import { type EndSignal, SIGNAL_EXIT } from '../engine/terminal/process-events.j
 import type { Terminal } from '../engine/terminal/terminal.js'
 import { newForm } from '../state/form.js'
 import { lineOf } from '../state/line-edit.js'
-import { settle } from '../state/list-state.js'
+import { type ListWindow, settle } from '../state/list-state.js'
 import { createStore } from '../state/store.js'
 import {
   type Asking,
@@ -166,7 +166,7 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
     const id = questions
     return new Promise((answer) => {
       question = { id, answer }
-      overlay(opened({ id, armed: false, note: null, window: { top: 0 } }))
+      overlay(opened({ id, armed: false, note: null, window: { top: 0, height: 1 } }))
     })
   }
 
@@ -224,7 +224,7 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
     if (ui.notice !== null) set({ ui: { ...ui, notice: null } }, 'now')
     const context = contextOf(store.get(), store.get().size, parts)
     const over = context.ui.overlay
-    const step = over === null ? PASS : overlayStep(over, event, context, registry, helpEnd)
+    const step = over === null ? PASS : overlayStep(over, event, context, registry, helpWindow)
     if (step.kind === 'pass') onViewEvent(event, context)
     else if (step.kind === 'ui') setUi(() => step.ui)
     else if (step.kind === 'run') {
@@ -237,9 +237,10 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
     }
   }
 
-  function helpEnd(): number {
+  function helpWindow(): ListWindow {
     const { help, bodySize } = layoutOf(store.get(), parts)
-    return help === null ? 0 : firstShown(Number.POSITIVE_INFINITY, help.lines.length, panelRows(bodySize.rows))
+    const height = panelRows(bodySize.rows)
+    return { top: firstShown(Number.POSITIVE_INFINITY, help?.lines.length ?? 0, height), height }
   }
 
   function onViewEvent(event: InputEvent, context: ActionContext<Data>): void {

@@ -6,6 +6,7 @@ import { wrapSentence } from '../../views/layout/wrap.js'
 import { documentLines } from '../../views/render.js'
 import { answerAt, type Field, unanswered } from '../state/form.js'
 import { lineOf } from '../state/line-edit.js'
+import type { ListWindow } from '../state/list-state.js'
 import type { OpenForm, OpenQuestion, Question } from '../state/ui-state.js'
 import { inputLine } from './input-line.js'
 import type { Look } from './look.js'
@@ -186,11 +187,12 @@ function keySpans(...keys: readonly (readonly [key: string, effect: string])[]):
 }
 
 /** Exactly `room` lines. Where some are hidden, the last counts them and names the keys. */
-function scrolledLines(lines: Lazy, window: { top: number }, room: number, { glyphs }: Look, keys = ''): Line[] {
+function scrolledLines(lines: Lazy, window: ListWindow, room: number, { glyphs }: Look, keys = ''): Line[] {
   if (room <= 0) return []
   if (lines.length <= room) return [...made(lines), ...Array<Line>(room - lines.length).fill('')]
   const shown = room - 1
   window.top = Math.min(window.top, lines.length - shown)
+  window.height = shown
   const { top } = window
   const below = lines.length - top - shown
   const more = [

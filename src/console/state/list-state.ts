@@ -35,6 +35,11 @@ interface MarkRange {
   readonly by: 'V' | 'shift'
 }
 
+/** The rows by which a page key moves. One row of the last page stays in sight, and none is passed over. */
+export function pageOf({ height }: Pick<ListWindow, 'height'>): number {
+  return Math.max(1, height - 1)
+}
+
 const NO_MARKS: ReadonlySet<string> = new Set()
 
 export function newList(): ListState {

@@ -3,7 +3,7 @@ import type { Token } from '../../views/layout/line.js'
 import { asSentence } from '../../views/layout/sentence.js'
 import type { FormState } from './form.js'
 import type { LineEdit } from './line-edit.js'
-import { type ListState, newList } from './list-state.js'
+import { type ListState, type ListWindow, newList } from './list-state.js'
 
 /** A view on the stack: which screen, and of what. */
 export interface ViewEntry {
@@ -50,8 +50,8 @@ export interface Asking {
   readonly armed: boolean
   /** Why the last input did not count. Null: it did. */
   readonly note: string | null
-  /** The first visible line of the part that scrolls. Drawing keeps it within the text, whatever the room. */
-  readonly window: { top: number }
+  /** The part that scrolls. Drawing keeps it within the text, whatever the room. */
+  readonly window: ListWindow
 }
 
 export interface OpenQuestion extends Asking {

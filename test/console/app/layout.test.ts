@@ -33,7 +33,7 @@ it('a question shows its first lines and what is to be typed, whatever the heade
           edit: lineOf('sto'),
           armed: true,
           note: null,
-          window: { top: 0 },
+          window: { top: 0, height: 1 },
         }
         const screen = { id: 's', title: 's', render: () => createElement('p') }
         const layout = layoutOf(

@@ -16,7 +16,7 @@ it('every line of a question can be scrolled to; the label and the line that is 
     fc.property(fc.integer({ min: 0, max: 40 }), fc.integer({ min: 6, max: 24 }), (length, height) => {
       const body = Array.from({ length }, (_, index) => `line ${index}.`)
       const question = { label: 'Type: elect 1 x', body, expected: 'elect 1 x', initial: '' }
-      const window = { top: 0 }
+      const window = { top: 0, height: 1 }
       const seen = new Set<string>()
       for (let step = 0; step <= length; step += 1) {
         const view = { ...OPEN, question, edit: lineOf('elec'), window }
@@ -52,7 +52,7 @@ it('totals, risks and column titles stay while a table of 200,000 rows scrolls, 
     ...table([{ title: 'PARTITION', min: 10, want: 10, cell }], rows),
   ]
   const question = { label: 'Type: elect', body, expected: 'elect', initial: '' }
-  const open = { ...OPEN, question, edit: lineOf(''), window: { top: 1000 } }
+  const open = { ...OPEN, question, edit: lineOf(''), window: { top: 1000, height: 1 } }
   const { lines } = dialogFor(open, 80, look).within(10)
   expect(lines.map((line) => plainText(line).replaceAll('─', '').trim())).toEqual([
     'Truncates 221,959 offsets.',

@@ -10,18 +10,21 @@ import { CURSOR_COLUMNS, listLines } from '../../components/list.js'
 import { PANEL_EDGES, type PanelProps, panelColumns, panelRows } from '../../components/panel.js'
 import { firstShown, withMore } from '../../components/section.js'
 import type { ConsoleData } from '../../model/console-data.js'
-import { cursorOf } from '../../state/list-state.js'
+import { cursorOf, type ListWindow } from '../../state/list-state.js'
 import type { Rows } from '../../state/rows.js'
-import { listOf, type ViewEntry } from '../../state/ui-state.js'
 import { keptStopped } from '../../steps/step-lines.js'
 import { choiceNotes, electionNotes, ledNotes, sinceText } from '../listing/partition-notes.js'
 import type { Compared, ComparedLogs } from './compared.js'
 
 type View = AppView<ConsoleData>
 
-/** The notes scroll by themselves, so their position is kept as that of a second list. */
-export function notesEntry({ params }: ViewEntry): ViewEntry {
-  return { screen: 'compare-notes', params }
+const notesWindows = new WeakMap<ListWindow, ListWindow>()
+
+/** The notes scroll by themselves. Their window lasts as long as that of the replicas above them. */
+export function notesWindow({ list }: View): ListWindow {
+  const window = notesWindows.get(list.window) ?? { top: 0, height: 1 }
+  notesWindows.set(list.window, window)
+  return window
 }
 
 /** The replicas by broker. The cursor begins on the one that would lead. */
@@ -110,7 +113,7 @@ export function comparePanels(view: View, compared: Compared, place: string): Pa
     ...notesOf(compared, data, leader),
   ])
   const room = panelRows(body.rows - bars.height)
-  const { window } = listOf(view.ui, notesEntry(view.view))
+  const window = notesWindow(view)
   window.top = firstShown(window.top, lines.length, room)
   window.height = room
   const notes: PanelProps = {

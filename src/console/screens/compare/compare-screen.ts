@@ -11,13 +11,13 @@ import type { Action } from '../../engine/keys/registry.js'
 import { copySequence } from '../../engine/terminal/sequences.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { indexOf } from '../../state/list-state.js'
+import { indexOf, pageOf } from '../../state/list-state.js'
 import type { ListRows } from '../../state/rows.js'
 import { listOf } from '../../state/ui-state.js'
 import { planPartitions } from '../listing/list-actions.js'
 import { readRecordTimes } from '../listing/record-times.js'
 import { changeDraft } from '../plan/draft/change-draft.js'
-import { comparePanels, notesEntry, notesOf, replicaRows, uncomparedNotes } from './compare-panels.js'
+import { comparePanels, notesOf, notesWindow, replicaRows, uncomparedNotes } from './compare-panels.js'
 import { type Compared, type ComparedLogs, comparedPartition } from './compared.js'
 import { COMPARE_SCREEN } from './open-compare.js'
 import { askForRecords } from './records-screen.js'
@@ -140,12 +140,11 @@ export function compareScreen(services: ConsoleServices, below: RowsBelow): Scre
 }
 
 function scroll(pages: 1 | -1): (context: Context) => void {
-  return ({ control, view }) =>
-    control.changeList((list) => {
-      const { top, height } = list.window
-      // Before the first scroll, the height of the notes is not kept.
-      return { ...list, window: { top: Math.max(0, top + pages * Math.max(3, height - 1)), height } }
-    }, notesEntry(view))
+  return (context) => {
+    const window = notesWindow(context)
+    window.top = Math.max(0, window.top + pages * pageOf(window))
+    context.control.changeList((list) => ({ ...list }))
+  }
 }
 
 function placeText(view: View, rows: ListRows | null): string {
