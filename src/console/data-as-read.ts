@@ -27,6 +27,7 @@ export function firstData(place: Place, { watcher, live }: Readers, now: Date): 
     draft: null,
     firstReadAt: null,
     stepRun: null,
+    numbers: null,
     saved: NOTHING_READ,
     alarmOpened: null,
     sent: [],

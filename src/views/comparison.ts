@@ -16,6 +16,7 @@ import type { Column } from './layout/columns.js'
 import { glyphsFor } from './layout/glyphs.js'
 import { BAR_COLUMNS, type BarRow, barLegend, barRows, spokenRow } from './log-bars.js'
 import { verdictSentences } from './partitions.js'
+import type { KeptNumbers } from './step-numbers.js'
 
 /** When last records were written, by `recordTimeKey`. */
 export type RecordTimes = ReadonlyMap<string, RecordTimeRead>
@@ -56,13 +57,14 @@ export interface NoteOptions {
   readonly starts: readonly StartCheck[]
   /** The brokers that the steps do not start yet. */
   readonly keptStopped?: readonly number[]
+  readonly numbers?: KeptNumbers | null
 }
 
 /** What the bars do not show, the weightiest first. */
 export function comparisonNotes(
   comparison: Comparison,
   assessment: Assessment,
-  { leader = comparison.chosen, starts, keptStopped = [] }: NoteOptions,
+  { leader = comparison.chosen, starts, keptStopped = [], numbers = null }: NoteOptions,
 ): Document {
   const { state, candidates, parting, whyFirst } = comparison
   const warnings = [
@@ -73,7 +75,7 @@ export function comparisonNotes(
   const candidate = candidates.find(({ broker }) => broker === leader)
   const isAgreed = parting?.sameFrom != null && parting.compared.length > 1
   return [
-    ...sentences(verdictSentences(assessment, state)),
+    ...sentences(verdictSentences(assessment, state, numbers)),
     ...kafkaSentences(comparison),
     ...(candidate === undefined
       ? sentences(['No replica can be elected now: none is running, online and read.'], 'warning')

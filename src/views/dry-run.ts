@@ -10,6 +10,7 @@ import { type Document, type Fact, facts, section, sentences, table } from './do
 import type { Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 import { riskSentences, stepRiskText } from './risks.js'
+import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 
 /**
  * What is to be confirmed. The console keeps the summary on screen above the details; a terminal prints it last, next
@@ -23,9 +24,9 @@ export interface Confirmable {
 const UNREAD_DISKS = 'This assumes that the disks have no fault. The look at them can add remedies and saves.'
 
 /** The whole path, with the reason of each step and the leader of each partition. */
-export function dryRunView({ dryRun, onHosts }: PathPreview): Confirmable {
+export function dryRunView({ dryRun, onHosts }: PathPreview, kept: KeptNumbers | null = null): Confirmable {
   const { steps, totals, assessment } = dryRun
-  const numbers = new Map(steps.map(({ step }, index) => [step, String(assessment.done.length + index + 1)]))
+  const numbers = new Map(steps.map(({ step }) => [step, stepNumbers(assessment, kept)(step)]))
   const width = String(assessment.done.length + steps.length).length
   const stepBlocks = (forecast: ForecastStep): Document => {
     const { step } = forecast
@@ -196,9 +197,9 @@ export function phaseName(phase: Phase): string {
   return capitalized(phase)
 }
 
-/** "[Restore] Start broker 2 without changing a disk." */
-export function phasedTitle(step: Parameters<typeof phaseOf>[0]): string {
-  return `[${phaseName(phaseOf(step))}] ${step.title}`
+/** "[Restore] Step 14: Start broker 2." `number` null: the operator has seen none. */
+export function phasedTitle(step: Step, number: string | null): string {
+  return `[${phaseName(phaseOf(step))}] ${number === null ? '' : `Step ${number}: `}${step.title}`
 }
 
 /** What the steps of each kind are counted as. */

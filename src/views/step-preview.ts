@@ -18,17 +18,18 @@ import { changesTable } from './inspection.js'
 import type { Column } from './layout/columns.js'
 import { replayPreview } from './produce-text.js'
 import { riskSentences, stepRiskText } from './risks.js'
+import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 import { nodeAdvice } from './steps-text.js'
 import { votersTable } from './voters.js'
 
 /** What a step changes, and each of its risks. `all`: lists of names are whole. */
-export function stepView(preview: Preview, all: boolean): Confirmable {
+export function stepView(preview: Preview, all: boolean, kept: KeptNumbers | null): Confirmable {
   const { step, assessment, forecast, replay, remedy, copying, command } = preview
   const { totals, effects } = forecast
   const hasTotals = step.kind === 'elect' || totals.truncated + totals.lostEntirely.length > 0
   return {
     summary: [
-      ...(hasTotals ? facts(...totalFacts(totals, { savedLater: savedLaterText(step, assessment) })) : []),
+      ...(hasTotals ? facts(...totalFacts(totals, { savedLater: savedLaterText(step, assessment, kept) })) : []),
       ...riskSentences(step.accept.map((code) => stepRiskText(code, [step], assessment))),
       ...(remedy === undefined ? [] : remedySummary(remedy)),
       ...(replay === undefined ? [] : replayPreview(replay, all)),
@@ -68,15 +69,13 @@ function remedyDetails({ findings, changes }: RemedyPlan): Document {
 }
 
 /** A write that truncates records reads as their loss, unless the steps that save them are named. */
-function savedLaterText(step: Step, { steps, done }: Assessment): string {
-  const later = steps.flatMap(({ action, partitions }, index) =>
-    action.kind === 'save' && action.disk !== null && overlap(step, partitions)
-      ? [{ number: done.length + index + 1, broker: action.disk.broker }]
-      : [],
+function savedLaterText(step: Step, assessment: Assessment, kept: KeptNumbers | null): string {
+  const later = assessment.steps.filter(
+    (one) => one.kind === 'save' && one.broker !== null && overlap(step, one.partitions),
   )
   if (later.length === 0) return 'by a later step'
-  const disks = brokerList([...new Set(later.map(({ broker }) => broker))])
-  return `in ${later.length === 1 ? 'step' : 'steps'} ${later.map(({ number }) => number).join(', ')}, from the disk of ${disks}`
+  const disks = brokerList([...new Set(later.flatMap(({ broker }) => broker ?? []))])
+  return `in ${later.length === 1 ? 'step' : 'steps'} ${later.map(stepNumbers(assessment, kept)).join(', ')}, from the disk of ${disks}`
 }
 
 function overlap(step: Step, partitions: readonly TopicPartition[]): boolean {

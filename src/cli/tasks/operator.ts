@@ -1,3 +1,4 @@
+import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
@@ -17,6 +18,7 @@ import { EXAMPLES, listsEach } from '../../views/grouping.js'
 import type { TextLine } from '../../views/lines.js'
 import { findingsText } from '../../views/produce-text.js'
 import { documentText } from '../../views/render.js'
+import { type KeptNumbers, keptNumbers, stepNumbers } from '../../views/step-numbers.js'
 import { stepView } from '../../views/step-preview.js'
 import { hostAdvice, labelled, screenWidth } from '../../views/steps-text.js'
 import { ask, confirm } from '../process/confirm.js'
@@ -54,7 +56,13 @@ export async function withOperator<T>(
       deliberates: isAsked,
       stop: context.interruption.signal,
       ask: async (questions) => (isAsked ? askForm(context, questions) : null),
-      confirm: (request) => decide(context, request, options, isAsked),
+      async confirm(request) {
+        const answer = await decide(context, request, options, isAsked, printer.numbers)
+        // A compact dry run shows no steps, so their numbers would mean nothing.
+        if (request.kind === 'dryRun' && answer === 'yes' && options.isCompact !== true)
+          printer.numbers = keptNumbers(request.dryRun.assessment, printer.numbers)
+        return answer
+      },
       progress: (event) => printer.print(event),
     })
   } finally {
@@ -92,6 +100,7 @@ async function decide(
   request: Confirmation,
   { yes = false, accept = [], all = false, isCompact = false }: OperatorOptions,
   isAsked: boolean,
+  numbers: KeptNumbers | null,
 ): Promise<Answer> {
   const { output } = context
   if (request.kind === 'command') {
@@ -103,7 +112,7 @@ async function decide(
   }
   if (request.kind === 'dryRun') {
     const heading = [request.beyond, 'DRY RUN: what the recovery will do from here.'].filter(Boolean).join(' ')
-    const view = dryRunView(request)
+    const view = dryRunView(request, numbers)
     const lines = confirmableLines(isCompact ? shortened(view, 'facts') : view, output, all)
     say(output, '', ...labelled('', heading, 0, screenWidth(output.columns)), ...lines)
     await output.flushed()
@@ -140,6 +149,8 @@ async function typed(
 
 /** Prints what the driver reports: steps and results as data, progress and output on stderr. */
 class Printer {
+  /** Null: no dry run was approved, and titles have no numbers. */
+  numbers: KeptNumbers | null = null
   readonly #kindsShown = new Set<Step['kind']>()
   /** The present step is shown by its title alone. */
   #isBrief = false
@@ -160,7 +171,7 @@ class Printer {
     const isQuiet = this.#performing !== null && output.stderrColumns === null
     switch (event.type) {
       case 'step':
-        this.#title(event.step)
+        this.#title(event.step, event.assessment)
         return
       case 'note':
         this.#tell(event.text)
@@ -175,7 +186,7 @@ class Printer {
       case 'saving':
         return
       case 'preview':
-        if (!this.#isBrief) this.#preview(stepView(event, all))
+        if (!this.#isBrief) this.#preview(stepView(event, all, this.numbers))
         if (event.command === null) return
         say(
           output,
@@ -263,10 +274,11 @@ class Printer {
     say(output, ...confirmableLines(isCompact ? shortened(view, 'sentence') : view, output, all, '  '))
   }
 
-  #title(step: Step): void {
+  #title(step: Step, assessment: Assessment): void {
     const { output } = this.context
     const { isCompact = false } = this.options
-    const title = phasedTitle(step)
+    this.numbers &&= keptNumbers(assessment, this.numbers)
+    const title = phasedTitle(step, this.numbers && stepNumbers(assessment, this.numbers)(step))
     this.#isBrief = isCompact && this.#kindsShown.has(step.kind) && !writesToCluster(step)
     this.#kindsShown.add(step.kind)
     if (!isCompact) say(output, '')

@@ -1,3 +1,4 @@
+import type { Assessment } from '../../assessment/assessment.js'
 import { phaseOf } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { commandText } from '../../lib/text/command-text.js'
@@ -20,6 +21,7 @@ import { type Document, sentences } from '../../views/document.js'
 import { dryRunView } from '../../views/dry-run.js'
 import type { Sentence } from '../../views/layout/sentence.js'
 import { wrapSentence } from '../../views/layout/wrap.js'
+import { keptNumbers } from '../../views/step-numbers.js'
 import { stepView } from '../../views/step-preview.js'
 import { hostAdvice } from '../../views/steps-text.js'
 import type { ConsoleControl } from '../app/screen.js'
@@ -135,15 +137,17 @@ class Dialogs {
       return this.#typed('Confirm', request.phrase, request.command, sentences(request.notes), limit)
     }
     if (request.kind === 'dryRun') {
-      const { summary, details } = dryRunView(request)
+      const { summary, details } = dryRunView(request, this.control.data.numbers)
       const body = [...sentences([request.beyond], 'danger'), ...summary, ...details]
-      return this.#typed('Dry run: confirm to run all of it', request.phrase, null, body)
+      const answer = await this.#typed('Dry run: confirm to run all of it', request.phrase, null, body)
+      if (answer === 'yes') this.#keepNumbers(request.dryRun.assessment)
+      return answer
     }
     const preview = this.#preview
     if (request.kind !== 'step' || preview === null) return 'no'
     const { step, phrase } = request
     const isPlayed = this.services.stepTools.demo !== null && isPlayable(step)
-    const { summary, details } = stepView(preview, false)
+    const { summary, details } = stepView(preview, false, this.control.data.numbers)
     return this.#typed('Confirm', phrase, preview.command, [
       ...headingOf(step),
       ...sentences(this.#notes.splice(0), 'danger'),
@@ -156,6 +160,7 @@ class Dialogs {
   progress(event: DriveEvent): void {
     switch (event.type) {
       case 'step':
+        if (this.control.data.numbers !== null) this.#keepNumbers(event.assessment)
         this.#next(event.step)
         return
       case 'note':
@@ -250,6 +255,10 @@ class Dialogs {
     this.#result = result
     const ran = [`${title} ${result.text}`.trim(), ...(result.notes ?? [])].map((text) => ({ at: new Date(), text }))
     this.control.update((data) => ({ ...data, ran: [...data.ran, ...ran] }))
+  }
+
+  #keepNumbers(assessment: Assessment): void {
+    this.control.update((data) => ({ ...data, numbers: keptNumbers(assessment, data.numbers) }))
   }
 
   get #title(): string {

@@ -16,6 +16,7 @@ import type { Notice } from '../../recovery/watch/notices.js'
 import type { Outage } from '../../recovery/watch/outage.js'
 import type { AdvisedSteps } from '../../recovery/watch/watch.js'
 import type { SeenPartition } from '../../salvage/compare/diverging-records.js'
+import type { KeptNumbers } from '../../views/step-numbers.js'
 import type { OfflineSince } from './offline-history.js'
 import type { OpenedPlan } from './opened-plan.js'
 import type { RehearsalState, WhatIfState } from './rehearsal-state.js'
@@ -77,6 +78,8 @@ export interface ConsoleData {
   readonly watched: WatchedCluster
   /** Null: nothing was read yet. */
   readonly outage: Outage | null
+  /** Null: this console has approved no dry run, and the steps are numbered by their place. */
+  readonly numbers: KeptNumbers | null
   /** Oldest first. */
   readonly notices: readonly Notice[]
   /** When the operator said that the loss of wiped partitions is known; null: not yet. */

@@ -18,10 +18,10 @@ const DRY_RUN_SCREEN = 'dry-run'
 /** The whole path of the newest assessment, after its totals. They scroll with it, since they can fill a small terminal. */
 export function dryRunScreen(services: ConsoleServices): Screen<ConsoleData> {
   const views = new WeakMap<Assessment, Confirmable>()
-  const documentOf = ({ steps: { assessment }, place }: ConsoleData): Document => {
+  const documentOf = ({ steps: { assessment }, place, numbers }: ConsoleData): Document => {
     if (assessment === null || assessment.steps.length === 0) return []
     const isDemo = services.stepTools.demo !== null
-    const view = views.get(assessment) ?? dryRunView(runAtOnce(previewingPath(assessment, place, isDemo)))
+    const view = views.get(assessment) ?? dryRunView(runAtOnce(previewingPath(assessment, place, isDemo)), numbers)
     views.set(assessment, view)
     return [...view.summary, ...view.details]
   }

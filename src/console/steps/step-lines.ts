@@ -1,11 +1,11 @@
-import type { Assessment } from '../../assessment/assessment.js'
 import { idleBrokers } from '../../assessment/left-brokers.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { disksIn } from '../../incident/disks.js'
-import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { StepSummary } from '../../incident/record.js'
 import { brokerList } from '../../lib/text/wording.js'
 import type { AdvisedSteps } from '../../recovery/watch/watch.js'
 import { type Document, facts, sentences } from '../../views/document.js'
+import { stepNumbers } from '../../views/step-numbers.js'
 import type { ConsoleData } from '../model/console-data.js'
 
 /** Why the steps must not be followed now. Null: they are current. */
@@ -15,9 +15,10 @@ export function notCurrentText({ assessment, isCurrent, problem }: AdvisedSteps)
   return assessment === null ? 'The steps are being worked out.' : 'The steps are being updated.'
 }
 
-/** The number of a step, counted from the first of the incident. */
-export function stepNumber({ assessment }: AdvisedSteps, step: Step): number {
-  return assessment === null ? 0 : assessment.done.length + assessment.steps.indexOf(step) + 1
+type Numbered = Pick<ConsoleData, 'steps' | 'numbers'>
+
+export function stepNumber({ steps: { assessment }, numbers }: Numbered, step: StepSummary): string {
+  return assessment === null ? '?' : stepNumbers(assessment, numbers)(step)
 }
 
 /** The next step, and the key that shows all. Nothing where no step is left. */
@@ -45,7 +46,8 @@ export function keptStopped({ assessment }: AdvisedSteps): number[] {
 }
 
 /** What the steps say about one broker. `isUp`: it runs, so that no step about it is no news. */
-export function brokerStepsText(advised: AdvisedSteps, broker: number, isUp: boolean): string {
+export function brokerStepsText(data: Numbered, broker: number, isUp: boolean): string {
+  const advised = data.steps
   const notCurrent = notCurrentText(advised)
   if (notCurrent !== null) return isUp ? '' : notCurrent
   const own = advised.assessment?.steps.filter((step) => step.broker === broker) ?? []
@@ -57,32 +59,19 @@ export function brokerStepsText(advised: AdvisedSteps, broker: number, isUp: boo
   }
   const when = first.state === 'ready' ? 'now' : 'later'
   const hold = isUp || mayStart ? '' : `Do NOT start broker ${broker} yet. `
-  return `${hold}Step ${stepNumber(advised, first)}, ${when}: ${first.title} ${first.reason}`
-}
-
-/** A step with its number, counted from the first step of the incident. */
-export interface NumberedStep {
-  readonly step: Step
-  readonly number: number
-}
-
-/** The step that decides an offline partition, with its number. Null: none does. */
-export function neededStep(assessment: Assessment | null, partition: TopicPartition): NumberedStep | null {
-  const step = assessment?.verdicts.of(partition)?.step
-  return assessment === null || step == null
-    ? null
-    : { step, number: assessment.done.length + assessment.steps.indexOf(step) + 1 }
+  return `${hold}Step ${stepNumber(data, first)}, ${when}: ${first.title} ${first.reason}`
 }
 
 /** "broker 1, step 4" */
-export function needText({ step: { kind, broker }, number }: NumberedStep): string {
+export function needText(data: Numbered, step: Step): string {
+  const { kind, broker } = step
   const texts: Partial<Record<Step['kind'], string>> = {
     // Not "start 1": before its turn that would read as an instruction.
     start: `broker ${broker}`,
-    stop: `stop ${broker}`,
+    stop: `stop`,
     elect: 'election',
     copy: 'copy',
     recreate: 'recreate',
   }
-  return `${texts[kind] ?? 'choose'}, step ${number}`
+  return `${texts[kind] ?? 'choose'}, step ${stepNumber(data, step)}`
 }

@@ -5,7 +5,6 @@ import { FIRST_SCREEN } from '../../../src/console/screens/all.js'
 import { replicaBarLines } from '../../../src/console/screens/compare/compared.js'
 import { offlineRows } from '../../../src/console/screens/recovery/panels/offline-rows.js'
 import { topView } from '../../../src/console/state/ui-state.js'
-import { neededStep } from '../../../src/console/steps/step-lines.js'
 import { newlyWatched } from '../../../src/incident/observe-partitions.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
@@ -79,7 +78,9 @@ describe('the first screen of the default night', () => {
 
   it('names for every offline partition the step that decides it', () => {
     const { assessment } = data.steps
-    const needs = new Map(data.outage!.partitions.map((one) => [partitionName(one), neededStep(assessment, one)?.step]))
+    const needs = new Map(
+      data.outage!.partitions.map((one) => [partitionName(one), assessment!.verdicts.of(one)?.step ?? undefined]),
+    )
     expect([...needs].filter(([, step]) => step === undefined)).toEqual([])
     expect(needs.get('ledger-0')?.title).toBe('Stop broker 6.')
     expect(needs.get('audit-0')).toMatchObject({ kind: 'start', broker: 2 })

@@ -31,7 +31,7 @@ interface BrokerRow extends Broker {
   readonly alarms: readonly Alarm[]
   readonly declared: readonly Declaration[]
   /** The number of the step that starts it. Null: none does. */
-  readonly start: number | null
+  readonly start: string | null
   /** False: `start` is outdated, and only keeps the rows in their order. */
   readonly isCurrent: boolean
 }
@@ -87,13 +87,14 @@ function brokerRows(data: ConsoleData): BrokerRow[] {
       replaced: replaced.filter((disk) => disk.broker === id),
       alarms: (outage?.alarms ?? []).filter((alarm) => alarm.broker === id || alarmedBrokers([alarm]).has(id)),
       declared: declarations.filter((fact) => fact.broker === id && fact.by === 'operator' && fact.phase !== 'past'),
-      start: start === undefined ? null : stepNumber(steps, start),
+      start: start === undefined ? null : stepNumber(data, start),
       isCurrent: steps.isCurrent,
     }
   })
   const rank = ({ state, alarms, failed }: BrokerRow): number =>
     state !== 'up' ? 0 : alarms.length > 0 ? 1 : failed?.length ? 2 : 3
-  const turn = ({ start }: BrokerRow): number => start ?? Number.MAX_SAFE_INTEGER
+  const starts = steps.assessment?.steps.flatMap(({ kind, broker }) => (kind === 'start' ? [broker] : [])) ?? []
+  const turn = ({ id, start }: BrokerRow): number => (start === null ? starts.length : starts.indexOf(id))
   return rows.sort((a, b) => rank(a) - rank(b) || turn(a) - turn(b) || a.id - b.id)
 }
 
@@ -167,7 +168,7 @@ function brokerDetails(row: BrokerRow, data: ConsoleData): Document {
       alarms.map(({ text }) => `ALARM: ${text}`),
       'danger',
     ),
-    ...sentences([`${stateText(row)} ${brokerStepsText(data.steps, id, state === 'up')}`]),
+    ...sentences([`${stateText(row)} ${brokerStepsText(data, id, state === 'up')}`]),
     ...sentences(replaced.slice(0, 1).map(replacedDiskText), 'warning'),
     ...sentences([error], 'muted'),
   ]

@@ -49,7 +49,12 @@ export function notesOf(
   )
   return [
     ...choiceNotes(partition, data),
-    ...comparisonNotes(comparison, assessment, { leader, starts, keptStopped: keptStopped(data.steps) }),
+    ...comparisonNotes(comparison, assessment, {
+      leader,
+      starts,
+      keptStopped: keptStopped(data.steps),
+      numbers: data.numbers,
+    }),
     ...sentences(
       [`Offline since ${sinceText(partition.since)}. ${name} ${isInPlan ? 'is' : 'is not'} in the open plan.`],
       'muted',

@@ -172,7 +172,8 @@ export function rowNotes(row: Row, data: ConsoleData): Document {
   const { watched, steps } = data
   if (!('group' in row)) return watched.snapshot === null ? [] : ledNotes(row, watched.snapshot)
   if (row.evidence === null) return sentences(['Its logs are being read.'])
-  const verdict = steps.isCurrent && steps.assessment !== null ? verdictSentences(steps.assessment, row) : []
+  const verdict =
+    steps.isCurrent && steps.assessment !== null ? verdictSentences(steps.assessment, row, data.numbers) : []
   return [...choiceNotes(row, data), ...sentences([[...verdict, ...electionNotes(row, data, 'list')].join(' ')])]
 }
 

@@ -26,7 +26,7 @@ import { type Advised, doStep, stepHint } from '../../drive/steps.js'
 import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { notCurrentText } from '../../steps/step-lines.js'
+import { notCurrentText, stepNumber } from '../../steps/step-lines.js'
 import { checkByHand, chooseMethod, keepOutput, repairAction, runRepairCommand } from './repair-actions.js'
 import { gateScreen, returnScreen } from './repair-lists.js'
 import {
@@ -51,7 +51,7 @@ export function repairScreens(services: ConsoleServices): Screen<ConsoleData>[] 
 interface StepRow {
   readonly key: string
   /** As on Recovery. */
-  readonly number: number
+  readonly number: string
   readonly step: Step
   readonly isCurrent: boolean
 }
@@ -60,7 +60,7 @@ interface StepRow {
 const NEXT = 'next'
 
 const COLUMNS: readonly Column<StepRow>[] = [
-  { title: 'STEP', align: 'right', cell: ({ number }) => String(number) },
+  { title: 'STEP', align: 'right', cell: ({ number }) => number },
   {
     title: 'WHEN',
     cell({ step, isCurrent }) {
@@ -74,11 +74,11 @@ const COLUMNS: readonly Column<StepRow>[] = [
 const remembered = lastOf<StepRow>()
 
 /** The steps of Recovery, up to the last one about this broker. */
-function stepRows({ data: { steps }, view }: View): readonly StepRow[] {
-  const { assessment, isCurrent } = steps
+function stepRows({ data, view }: View): readonly StepRow[] {
+  const { assessment, isCurrent } = data.steps
   return remembered([assessment, isCurrent, view.params.broker], () =>
     stepsUpTo(assessment ?? { steps: [] }, Number(view.params.broker)).map((step, index) => {
-      const number = (assessment?.done.length ?? 0) + index + 1
+      const number = stepNumber(data, step)
       return { key: index === 0 ? NEXT : step.id, number, step, isCurrent }
     }),
   )

@@ -45,7 +45,7 @@ export function nowPanel(
   ]
   const browsed = stepRows(data).rows.find(({ key }) => key === view.list.cursor && key !== NEXT)
   const { heading, tone, texts } =
-    running !== null ? underWay(running) : ((browsed && otherStep(browsed)) ?? nextStep(data))
+    running !== null ? underWay(running) : ((browsed && otherStep(browsed, data)) ?? nextStep(data))
   const isNextUrgent = running === null && browsed === undefined && urgent !== undefined && urgent === next
   const lost = assessment === null ? null : recentLossLine(assessment)
   const all: readonly Text[] = [
@@ -60,8 +60,8 @@ export function nowPanel(
       ? []
       : resultTexts(data.stepRun, look.glyphs.ok)),
   ]
-  const when =
-    urgent === undefined || urgent === next ? 'now' : `right after step ${stepNumber(data.steps, urgent) - 1}`
+  const before = assessment?.steps.find((_, index, all) => all[index + 1] === urgent)
+  const when = before === undefined ? 'now' : `right after step ${stepNumber(data, before)}`
   const danger = urgent === undefined ? ' DANGER ' : ` DANGER: ${headline(urgent.title)} ${when} `
   const share = running?.share ?? null
   const bar = share === null ? [] : [[...barSpans(share, 40, look, 'key'), ` ${Math.floor(share * 100)} %`]]
@@ -103,11 +103,11 @@ function underWay({ title, text, lines, isAuto }: StepRun): Explained {
   }
 }
 
-function otherStep({ number, summary, step }: StepRow): Explained | null {
+function otherStep({ summary, step }: StepRow, data: ConsoleData): Explained | null {
   if (summary === null) return null
   const { title, reason, partitions } = summary
   return {
-    heading: `Step ${number}${step === null ? ', done' : step.state === 'blocked' ? ', later' : ''}: ${headline(title)}`,
+    heading: `Step ${stepNumber(data, summary)}${step === null ? ', done' : step.state === 'blocked' ? ', later' : ''}: ${headline(title)}`,
     tone: 'muted',
     texts: [
       ['plain', `${reason}${partitions.length > 2 ? ` Partitions: ${someNames(partitions)}.` : ''}`],
@@ -158,7 +158,7 @@ function nextStep(data: ConsoleData): Explained {
     ...(offline === 0 ? [] : [`The stop takes ${counted(offline, 'more partition')} offline.`]),
   ]
   return {
-    heading: `Step ${stepNumber(steps, next)}: ${headline(next.title)}`,
+    heading: `Step ${stepNumber(data, next)}: ${headline(next.title)}`,
     tone: next.kind === 'wait' ? 'warning' : 'key',
     // A small screen cuts the end, so what must not be done comes before the reason.
     texts: [
@@ -189,6 +189,6 @@ function footerOf({ data, list, ui }: AppView<ConsoleData>): Line {
       ? [span('key', 'j/k'), ' other steps']
       : next.kind === 'wait'
         ? [span('muted', 'This step ends by itself')]
-        : [span('key', 'enter'), ` do step ${stepNumber(steps, next)}`]
+        : [span('key', 'enter'), ` do step ${stepNumber(data, next)}`]
   return [...single, '  ', span('key', 'u'), ' auto  ', span('key', 'd'), ' dry run']
 }

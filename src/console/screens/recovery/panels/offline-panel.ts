@@ -7,7 +7,7 @@ import { windowTop } from '../../../components/list.js'
 import { type PanelProps, panelColumns, panelRows } from '../../../components/panel.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { cursorOf } from '../../../state/list-state.js'
-import { needText } from '../../../steps/step-lines.js'
+import { needText, stepNumber } from '../../../steps/step-lines.js'
 import { replicaBarLines } from '../../compare/compared.js'
 import { countsOf } from '../../listing/counts.js'
 import { healthLines } from '../../partitions/health-lines.js'
@@ -15,13 +15,14 @@ import { type OfflineRow, offlineList, offlineRows, selectedOffline } from './of
 
 type View = AppView<ConsoleData>
 
-function columnsOf(isCurrent: boolean): Column<OfflineRow>[] {
+function columnsOf(data: ConsoleData): Column<OfflineRow>[] {
+  const { isCurrent } = data.steps
   const name = ({ partition, count: number }: OfflineRow): string =>
     number === 1 ? partitionName(partition) : `${partition.topic} (${count(number)})`
   const needs = ({ need, isAtRisk }: OfflineRow) => {
-    if (isAtRisk) return span('danger', `AT RISK${need === null ? '' : `, step ${need.number}`}`)
+    if (isAtRisk) return span('danger', `AT RISK${need === null ? '' : `, step ${stepNumber(data, need)}`}`)
     if (need === null) return span('warning', isCurrent ? 'no step helps' : '')
-    return span(isCurrent ? 'plain' : 'muted', needText(need))
+    return span(isCurrent ? 'plain' : 'muted', needText(data, need))
   }
   return [
     {
@@ -43,7 +44,7 @@ export function offlinePanel({ data, ui, look: { glyphs } }: View, width: number
   if (data.outage === null || snapshot === null || rows.length === 0) {
     return { title: 'Cluster', lines: healthLines(data, columns, room), width, height }
   }
-  const layout = tableLayout(columnsOf(data.steps.isCurrent), [], columns - 2, glyphs)
+  const layout = tableLayout(columnsOf(data), [], columns - 2, glyphs)
   const list = offlineList(ui, rows)
   const cursor = cursorOf(list, rows)
   const top = windowTop(list.window, cursor, room, rows.length)

@@ -1,3 +1,4 @@
+import type { Step } from '../../../../assessment/steps/step.js'
 import { findPartition } from '../../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import type { OfflinePartition } from '../../../../recovery/watch/outage.js'
@@ -6,14 +7,13 @@ import type { ConsoleData } from '../../../model/console-data.js'
 import { cursorOf, type ListState } from '../../../state/list-state.js'
 import type { Rows } from '../../../state/rows.js'
 import { listOf, type UiState, type ViewEntry } from '../../../state/ui-state.js'
-import { type NumberedStep, neededStep } from '../../../steps/step-lines.js'
 
 /** The offline partitions of one topic that need the same step. */
 export interface OfflineRow {
   /** The first of them, which stands for the row. */
   readonly partition: OfflinePartition
   readonly count: number
-  readonly need: NumberedStep | null
+  readonly need: Step | null
   readonly isAtRisk: boolean
 }
 
@@ -43,15 +43,16 @@ function rowsOf({ outage, steps }: ConsoleData): OfflineRow[] {
   let firstOfTopic = 0
   for (const partition of outage.partitions) {
     if (rows[firstOfTopic]?.partition.topic !== partition.topic) firstOfTopic = rows.length
-    const need = neededStep(steps.assessment, partition)
+    const need = steps.assessment?.verdicts.of(partition)?.step ?? null
     const isAtRisk = atRisk.has(partition)
     let at = firstOfTopic
-    while (at < rows.length && (rows[at]?.need?.step !== need?.step || rows[at]?.isAtRisk !== isAtRisk)) at += 1
+    while (at < rows.length && (rows[at]?.need !== need || rows[at]?.isAtRisk !== isAtRisk)) at += 1
     const row = rows[at]
     if (row === undefined) rows.push({ partition, count: 1, need, isAtRisk })
     else row.count += 1
   }
-  const place = ({ need }: OfflineRow): number => need?.number ?? Number.MAX_SAFE_INTEGER
+  const path = steps.assessment?.steps ?? []
+  const place = ({ need }: OfflineRow): number => (need === null ? path.length : path.indexOf(need))
   return rows.sort((a, b) => Number(b.isAtRisk) - Number(a.isAtRisk) || place(a) - place(b))
 }
 

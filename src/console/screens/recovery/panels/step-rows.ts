@@ -6,7 +6,6 @@ import type { Rows } from '../../../state/rows.js'
 
 export interface StepRow {
   readonly key: string
-  readonly number: number
   /** Null: the row that says that no step is left. */
   readonly summary: StepSummary | null
   /** Null: it is done. */
@@ -21,13 +20,11 @@ const remembered = lastOf<StepRow>()
 /** All steps of the incident, those that are done first. */
 export function stepRows({ steps: { assessment } }: ConsoleData): Rows<StepRow> {
   const { done = [], steps = [] } = assessment ?? {}
-  const rows = remembered([assessment], () =>
-    [
-      ...done.map((summary, index) => ({ key: `done ${index}`, summary, step: null })),
-      ...steps.map((step, index) => ({ key: index === 0 ? NEXT : step.id, summary: step, step })),
-      ...(steps.length === 0 && done.length > 0 ? [{ key: NEXT, summary: null, step: null }] : []),
-    ].map((row, index) => ({ ...row, number: index + 1 })),
-  )
+  const rows = remembered([assessment], () => [
+    ...done.map((summary, index) => ({ key: `done ${index}`, summary, step: null })),
+    ...steps.map((step, index) => ({ key: index === 0 ? NEXT : step.id, summary: step, step })),
+    ...(steps.length === 0 && done.length > 0 ? [{ key: NEXT, summary: null, step: null }] : []),
+  ])
   const { length } = rows
   const keyAt = (index: number): string => rows[index]?.key ?? ''
   return { rows, length, total: length, sort: null, sorts: [], markable: false, start: done.length, keyAt }

@@ -12,6 +12,7 @@ import { PANEL_EDGES, type PanelProps, panelColumns, panelRows } from '../../../
 import { barSpans } from '../../../components/progress-bar.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { cursorOf } from '../../../state/list-state.js'
+import { stepNumber } from '../../../steps/step-lines.js'
 import { shownAccount } from '../../account/follow-account.js'
 import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
 
@@ -81,11 +82,11 @@ export function stepsPanel(view: View, width: number, height: number): PanelProp
   return { title: 'Steps', lines, footer, width, height }
 }
 
-function stepLine({ number, summary, step }: StepRow, digits: number, width: number, { data, look }: View): Line {
+function stepLine({ summary, step }: StepRow, digits: number, width: number, { data, look }: View): Line {
   if (summary === null) return [span(data.steps.isCurrent ? 'ok' : 'muted', 'No step is left.')]
   const [token, note] = step === null ? (['ok', `${look.glyphs.ok} done`] as const) : stepBadge(step, data)
   const titleToken = step === null || !data.steps.isCurrent ? 'muted' : token === 'muted' ? 'plain' : token
-  const title = `${String(number).padStart(digits)}  ${headline(summary.title)}`
+  const title = `${stepNumber(data, summary).padStart(digits)}  ${headline(summary.title)}`
   return withRight([span(titleToken, title)], [span(token, ` ${note}`)], width, look.glyphs.ellipsis)
 }
 

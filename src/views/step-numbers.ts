@@ -1,0 +1,59 @@
+import type { Assessment } from '../assessment/assessment.js'
+import type { StepSummary } from '../incident/record.js'
+import { byTopicPartition } from '../kafka/cluster/snapshot.js'
+
+/** The numbers that an operator has seen since a dry run was approved. `incident`: the id of its progress. */
+export interface KeptNumbers {
+  readonly incident: string | null
+  readonly steps: readonly { readonly step: StepSummary; readonly number: string }[]
+}
+
+/** The number of one of an assessment's steps, which may be done. */
+export type StepNumber = (step: StepSummary) => string
+
+/**
+ * Steps count from the first of the incident. Each reading can add or drop steps, so after an approval they keep their
+ * numbers: a step that is dropped leaves a gap, and one that is added after step 14 is 14a.
+ */
+export function stepNumbers(assessment: Assessment, kept: KeptNumbers | null): StepNumber {
+  const { steps } = keptNumbers(assessment, kept)
+  return (step) => steps.find((one) => one.step === step)?.number ?? '?'
+}
+
+const known = new WeakMap<Assessment, { readonly from: KeptNumbers | null; readonly numbers: KeptNumbers }>()
+
+/** The numbers to keep from now on: those of this assessment's steps, and those of the steps that it has dropped. */
+export function keptNumbers(assessment: Assessment, from: KeptNumbers | null): KeptNumbers {
+  const last = known.get(assessment)
+  if (last !== undefined && last.from === from) return last.numbers
+  const incident = assessment.incident.progress.id
+  const isKept = from !== null && (from.incident ?? incident) === incident
+  const unclaimed = isKept ? [...from.steps] : []
+  const taken = new Set(unclaimed.map(({ number }) => number))
+  let before = '0'
+  const steps = [...assessment.done, ...assessment.steps].map((step, index) => {
+    const at = unclaimed.findIndex((one) => isSame(one.step, step))
+    const [claimed] = at < 0 ? [] : unclaimed.splice(at, 1)
+    before = claimed?.number ?? (isKept ? numberAfter(before, taken) : String(index + 1))
+    taken.add(before)
+    return { step, number: before }
+  })
+  const numbers = { incident, steps: [...steps, ...unclaimed] }
+  known.set(assessment, { from, numbers })
+  return numbers
+}
+
+/** Ids do not tell: once the step `elect` is dropped, `elect.2` takes its id. */
+function isSame(a: StepSummary, b: StepSummary): boolean {
+  const hasFirstOf = ({ partitions }: StepSummary, { partitions: [first] }: StepSummary): boolean =>
+    first === undefined || partitions.some((partition) => byTopicPartition(partition, first) === 0)
+  if (a.kind !== b.kind || a.broker !== b.broker) return false
+  return !['save', 'elect'].includes(a.kind) || hasFirstOf(a, b) || hasFirstOf(b, a)
+}
+
+function numberAfter(before: string, taken: ReadonlySet<string>): string {
+  for (let added = 0; ; added += 1) {
+    const number = `${Number.parseInt(before, 10)}${String.fromCharCode(97 + (added % 26)).repeat(1 + added / 26)}`
+    if (!taken.has(number)) return number
+  }
+}
