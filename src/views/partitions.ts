@@ -15,6 +15,7 @@ import type { OfflinePartition, VerdictSummary } from '../recovery/watch/outage.
 import type { Column } from './layout/columns.js'
 import { type Span, span, type Token } from './layout/line.js'
 import { notReadWords } from './log-bars.js'
+import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 
 export type OfflineRow = TopicPartition & VerdictSummary & Pick<OfflinePartition, 'state' | 'evidence'>
 
@@ -124,9 +125,14 @@ function verdictWords(
 }
 
 /** The step that decides an offline partition, and its reason. An open question about its broker comes first. */
-export function verdictSentences({ verdicts, steps, done }: Assessment, partition: TopicPartition): string[] {
+export function verdictSentences(
+  assessment: Assessment,
+  partition: TopicPartition,
+  kept: KeptNumbers | null,
+): string[] {
+  const { verdicts, steps } = assessment
   const { step = null, waitsFor = null } = verdicts.of(partition) ?? {}
-  const number = (one: Step): number => done.length + steps.indexOf(one) + 1
+  const number = stepNumbers(assessment, kept)
   const isEarly = step?.kind === 'start' && step.state !== 'ready'
   const question = steps.find((one) => asksAboutDisks(one) && one.broker === waitsFor)
   return [
