@@ -343,7 +343,7 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
         : [`ALL records of ${partitionsText(emptied)} are lost, unless its old disk is declared first.`]),
       ...gains,
       ...(action.recoversIfKilled === undefined ? [] : [ifKilledText(action)]),
-      ...(truncates === 0 ? [] : [`Starting it at this point truncates about ${counted(truncates, 'offset')}.`]),
+      ...(truncates === 0 ? [] : ['The leaders after this start lack records that other replicas have.']),
       ...(mayCutSaved ? ['Other replicas may be truncated, but the saved records are kept.'] : []),
       ...(gains.length + emptied.length > 0 ? [] : [action.isAlone ? 'Its partitions return with it.' : follows]),
     ].join(' '),
