@@ -37,9 +37,29 @@ export interface Table {
   readonly summary?: () => Document
 }
 
+/** A table with a selected row, for the console. The first explanation is about the whole table. */
+export interface ExplainedTable {
+  readonly head: Document
+  readonly table: Table
+  readonly explanations: readonly Explanation[]
+}
+
+export interface Explanation {
+  /** The index of the row. Null: it is about all rows. */
+  readonly row: number | null
+  readonly title: string
+  /** Stands below the table. */
+  readonly brief: Document
+  /** Is one key away, and includes `brief`. */
+  readonly whole: Document
+}
+
 /** No rows, no table. */
 export function table<Row>(columns: readonly Column<Row>[], rows: readonly Row[], summary?: () => Document): Document {
-  if (rows.length === 0) return []
+  return rows.length === 0 ? [] : [{ table: { ...tableOf(columns, rows), ...(summary && { summary }) } }]
+}
+
+export function tableOf<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): Table {
   const byIndex = columns.map(
     (column): Column<number> => ({
       ...column,
@@ -49,7 +69,7 @@ export function table<Row>(columns: readonly Column<Row>[], rows: readonly Row[]
       },
     }),
   )
-  return [{ table: { length: rows.length, columns: byIndex, ...(summary && { summary }) } }]
+  return { length: rows.length, columns: byIndex }
 }
 
 /** One sentence for each text that is there. */

@@ -6,10 +6,10 @@ import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
 import { argvsOf, type PathPreview } from '../recovery/drive/operator.js'
-import { type Document, type Fact, facts, section, sentences, table } from './document.js'
-import type { Column } from './layout/columns.js'
+import { type Document, type ExplainedTable, facts, section, sentences, table, tableOf } from './document.js'
+import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
-import { riskSentences, stepRiskText } from './risks.js'
+import { RISK_WORDS, riskSentences, stepRiskText } from './risks.js'
 import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 
 /**
@@ -21,63 +21,154 @@ export interface Confirmable {
   readonly details: Document
 }
 
-const UNREAD_DISKS = 'This assumes that the disks have no fault. The look at them can add remedies and saves.'
+/** The summary is the head, the table and the risks. `title`: "13 steps bring 25 partitions online". */
+export interface DryRunView extends Confirmable, ExplainedTable {
+  readonly title: string
+}
 
-/** The whole path, with the reason of each step and the leader of each partition. */
-export function dryRunView({ dryRun, onHosts }: PathPreview, kept: KeptNumbers | null = null): Confirmable {
+/** One step, or saves that follow each other: they truncate nothing, and would crowd out the steps that do. */
+interface Row {
+  readonly number: string
+  readonly steps: readonly [ForecastStep, ...ForecastStep[]]
+  /** How many its steps are about. */
+  readonly partitions: number
+  readonly isByHand: boolean
+}
+
+/** The whole path as one table, with the reason of each step and the leader of each partition. */
+export function dryRunView({ dryRun, onHosts }: PathPreview, kept: KeptNumbers | null = null): DryRunView {
   const { steps, totals, assessment } = dryRun
-  const numbers = new Map(steps.map(({ step }) => [step, stepNumbers(assessment, kept)(step)]))
-  const width = String(assessment.done.length + steps.length).length
-  const stepBlocks = (forecast: ForecastStep): Document => {
+  const numberOf = stepNumbers(assessment, kept)
+  const rows: Row[] = []
+  for (const forecast of steps) {
     const { step } = forecast
-    const by = onHosts.get(step.id) ?? 'demo'
-    const how = by === 'demo' ? null : by === 'hand' ? 'You do this by hand.' : 'Your profile runs:'
-    const figures = figuresText(forecast)
-    const lines = facts(
-      [(numbers.get(step) ?? '').padEnd(width), step.title, step.isUrgent ? 'danger' : 'title'],
-      ['', step.reason],
-      figures === null ? null : ['', figures, forecast.totals.lost > 0 ? 'danger' : 'warning'],
-      how === null ? null : ['', how],
+    const earlier = step.kind === 'save' && rows.at(-1)?.steps[0].step.kind === 'save' ? rows.pop()?.steps : undefined
+    const number = `${earlier === undefined ? '' : `${numberOf(earlier[0].step)}-`}${numberOf(step)}`
+    const own: Row['steps'] = earlier ? [...earlier, forecast] : [forecast]
+    const partitions = earlier
+      ? new Set(own.flatMap((one) => one.step.partitions.map(partitionName))).size
+      : step.partitions.length
+    rows.push({ number, steps: own, partitions, isByHand: onHosts.get(step.id) === 'hand' })
+  }
+  const risksOf = (some: readonly ForecastStep[]): Document =>
+    riskSentences(
+      STEP_CODES.flatMap((code) => {
+        const at = some.flatMap(({ step, risks }) => (risks.includes(code) ? step : []))
+        return at.length === 0 ? [] : `${RISK_WORDS[code]}: ${stepRiskText(code, at, assessment)}`
+      }),
     )
-    return typeof by === 'string' ? lines : [...lines, ...argvsOf(by).map((command) => ({ command }))]
+  const commandsOf = ({ step }: ForecastStep): Document => {
+    const by = onHosts.get(step.id) ?? 'demo'
+    if (typeof by === 'string') return []
+    return [
+      { sentence: `For step ${numberOf(step)}, your profile runs:` },
+      ...argvsOf(by).map((command) => ({ command })),
+    ]
+  }
+  const reasonOf = ({ step }: ForecastStep): Document => {
+    const text = `${step.title} ${step.reason}${onHosts.get(step.id) === 'hand' ? ' You do this by hand.' : ''}`
+    return facts([numberOf(step), text, step.isUrgent ? 'danger' : 'plain'])
   }
   const effects = steps.flatMap((forecast) => forecast.effects).sort(worstFirst)
-  const stepColumn: Column<PartitionEffect> = {
-    title: 'STEP',
-    align: 'right',
-    cell: ({ step }) => numbers.get(step) ?? '',
-  }
-  const risks = STEP_CODES.filter((code) => steps.some((forecast) => forecast.risks.includes(code))).map((code) => {
-    const at = steps.flatMap(({ step, risks: own }) => (own.includes(code) ? step : []))
-    const where = at.map((step) => numbers.get(step)).join(', ')
-    return `${at.length === 1 ? 'Step' : 'Steps'} ${where}: ${stepRiskText(code, at, assessment)}`
-  })
+  const stepColumn: Column<PartitionEffect> = { title: 'STEP', align: 'right', cell: ({ step }) => numberOf(step) }
   const isOpen = steps.some(({ step: { action } }) => action.kind === 'declare' && action.question !== 'copy')
   const last = steps.at(-1)?.step
   const isCutShort = last?.kind === 'restoreQuorum' || last?.id.startsWith('wait-fenced') === true
+  const head = totalSentences(totals, { noAmount: isCutShort ? 'not known yet' : undecidedText(dryRun) })
+  const risks = [
+    ...sentences(
+      [
+        isOpen ? UNDECLARED_DISKS : null,
+        steps.some(({ step }) => isLook(step.action)) ? UNREAD_DISKS : null,
+        isCutShort ? 'The later steps and their losses are unknown until the controllers have a quorum.' : null,
+      ],
+      'unknown',
+    ),
+    ...risksOf(steps),
+    ...steps.flatMap(commandsOf),
+  ]
+  const details = [
+    ...section('Partitions, worst first', table([stepColumn, ...EFFECT_COLUMNS], effects)),
+    ...section('Reasons', steps.flatMap(reasonOf)),
+  ]
+  const explanations = rows.map(({ number, steps: own }, row) => {
+    const [{ totals: ofStep, effects: ofPartitions }] = own
+    const brief = [
+      ...own.flatMap(reasonOf),
+      ...(ofPartitions.length === 0 ? [] : totalSentences(ofStep)),
+      ...risksOf(own),
+      ...own.flatMap(commandsOf),
+    ]
+    const title = `${own.length === 1 ? 'Step' : 'Steps'} ${number}`
+    return { row, title, brief, whole: [...brief, ...section('Partitions', table(EFFECT_COLUMNS, ofPartitions))] }
+  })
+  const brief = risks.length > 0 ? risks : sentences(['No step has a risk that you must accept.'])
+  const [one, stepTable] = [steps.length === 1, tableOf(STEP_COLUMNS, rows)]
+  const online = `${one ? 'brings' : 'bring'} ${counted(totals.recovers, 'partition')} online`
   return {
-    summary: [
-      ...facts(
-        dryRun.assessment.view.snapshot.partitions.every(({ leader }) => leader !== null) && totals.recovers === 0
-          ? null
-          : ['Recovers', counted(totals.recovers, 'partition')],
-        ...totalFacts(totals, { noAmount: isCutShort ? 'not known yet' : undecidedText(dryRun) }),
-      ),
-      ...riskSentences(risks),
-      ...sentences(
-        [
-          isOpen ? 'This assumes that undeclared disks are intact, and none of them is mounted.' : null,
-          steps.some(({ step }) => isLook(step.action)) ? UNREAD_DISKS : null,
-          isCutShort ? 'The later steps and their losses are unknown until the controllers have a quorum.' : null,
-        ],
-        'unknown',
-      ),
-    ],
-    details: [
-      ...section('Steps', steps.flatMap(stepBlocks)),
-      ...section('Leaders, worst first', table([stepColumn, ...EFFECT_COLUMNS], effects)),
-    ],
+    title: `${counted(steps.length, 'step')} ${totals.recovers > 0 ? online : one ? 'is left' : 'are left'}`,
+    head,
+    table: stepTable,
+    explanations: [{ row: null, title: 'All steps', brief, whole: [...head, ...brief, ...details] }, ...explanations],
+    summary: [...head, { line: '' }, { table: stepTable }, { line: '' }, ...brief],
+    details,
   }
+}
+
+const UNDECLARED_DISKS =
+  'This forecast assumes that the undeclared disks are intact and not mounted. Your answers can change the later steps, their order and their numbers.'
+const UNREAD_DISKS = 'This forecast assumes that the disks have no fault. The look at them can add remedies and saves.'
+
+const STEP_COLUMNS: readonly Column<Row>[] = [
+  { title: '', align: 'right', cell: ({ number }) => number },
+  { title: 'STEP', cut: 'end', cell: titleCell },
+  { title: 'ONLINE', align: 'right', drop: 1, cell: figure(({ recovers }) => (recovers === 0 ? '' : count(recovers))) },
+  { title: 'TRUNCATED', align: 'right', cell: figure((totals) => amountCell(totals.truncated, totals, 'plain')) },
+  { title: 'LOST', align: 'right', cell: figure((totals) => amountCell(totals.lost, totals, 'danger')) },
+  {
+    title: 'RISK',
+    cut: 'end',
+    min: 7,
+    cell({ steps, isByHand }) {
+      const words = new Set(steps.flatMap(({ risks }) => risks.map((code) => RISK_WORDS[code])))
+      return words.size > 0 ? span('warning', [...words].join()) : isByHand ? 'by you' : ''
+    },
+  },
+]
+
+/** A step that changes no log has no figures. */
+function figure(cell: (totals: Totals) => Cell): (row: Row) => Cell {
+  return ({ steps: [{ totals, effects }] }) => (effects.length === 0 ? '' : cell(totals))
+}
+
+function amountCell(offsets: number, { unknown, lostEntirely }: Totals, token: 'plain' | 'danger'): Cell {
+  if (lostEntirely.length > 0) return span('danger', 'ALL')
+  if (offsets === 0) return unknown.length === 0 ? '0' : span('unknown', '?')
+  return span(token, `${count(offsets)}${unknown.length === 0 ? '' : ' + ?'}`)
+}
+
+/** Titles end with their broker or partitions, which a narrow column would cut off. It gets a shorter title instead. */
+function titleCell({ steps, partitions }: Row, room: CellRoom | null): Cell {
+  const [{ step, replays }] = steps
+  const { kind, broker } = step
+  const title = step.title.replace(/\.$/, '')
+  const replayed = replays.reduce((sum, { offsets }) => sum + offsets, 0)
+  const short: Partial<Record<Step['kind'], string>> = {
+    save: `Save records of ${counted(partitions, 'partition')}`,
+    elect: `Elect ${partitions === 1 ? 'a leader' : 'leaders'} for ${counted(partitions, 'partition')}`,
+    declare: `Answer about broker ${broker}`,
+    inspect: `Read the disks of broker ${broker}`,
+    remedy: `Remedy faults of broker ${broker}`,
+    fix: `Fix broker ${broker} by hand`,
+    giveUp: `Give up records of broker ${broker}`,
+    copy: `Copy logs to broker ${broker}`,
+    stop: `Stop broker ${broker}`,
+    start: `Start broker ${broker}`,
+    disableUnclean: 'Switch unclean election off',
+  }
+  if (replayed > 0) return `Replay up to ${counted(replayed, 'record')}`
+  const isWhole = steps.length === 1 && title.length <= (room?.width ?? title.length)
+  return span(step.isUrgent ? 'danger' : 'plain', isWhole ? title : (short[kind] ?? title))
 }
 
 function isLook(action: Step['action']): boolean {
@@ -99,58 +190,44 @@ function undecidedText({ steps, totals }: DryRun): string | null {
   return isOpen ? `not known until the brokers return${difference}` : null
 }
 
-/** "Recovers 9; truncates 1,083: 1,000 saved, 83 LOST; unknown in 2 partitions." Null: the step has no figures. */
-function figuresText({ totals, replays }: ForecastStep): string | null {
-  const { recovers, truncated, lost, unknown, lostEntirely } = totals
-  const replayed = replays.reduce((sum, { offsets }) => sum + offsets, 0)
-  if (replayed > 0) return `Replays up to ${counted(replayed, 'record')} of ${partitionsText(replays)}.`
-  if (recovers + truncated + unknown.length === 0) return null
-  const saved = lost === 0 ? 'all saved' : `${count(truncated - lost)} saved, ${count(lost)} LOST`
-  const parts = [
-    recovers > 0 && `recovers ${counted(recovers, 'partition')}`,
-    lostEntirely.length > 0 && `LOSES ALL of ${partitionsText(lostEntirely)}`,
-    truncated > 0 && `truncates ${offsetsText(truncated)}, ${saved}`,
-    truncated + unknown.length + lostEntirely.length === 0 && 'truncates nothing',
-    unknown.length > 0 && `loss unknown in ${partitionsText(unknown)}`,
-  ]
-  return `${capitalized(parts.filter(Boolean).join('; '))}.`
 }
 
 interface TotalWords {
-  /** How the steps save what is not saved yet. */
+  /** When the steps save what is not saved yet. Absent: the table shows it. */
   readonly savedLater?: string
   /** Stands for "nothing" where no offset is known to be truncated. */
   readonly noAmount?: string | null
 }
 
-/** Total losses come first. */
-export function totalFacts(
-  totals: Totals,
-  { savedLater = 'by the steps', noAmount = null }: TotalWords,
-): (Fact | null)[] {
-  const { truncated, truncatedIn, committed, savedAlready, savedBySteps, lost, lostEntirely, unknown } = totals
+/** Truncated means removed from a log. Lost means truncated and not saved, or on no disk any more. Total losses come first. */
+export function totalSentences(totals: Totals, { savedLater, noAmount = null }: TotalWords = {}): Document {
+  const { truncated, committed, countedBefore, savedBySteps, lost, lostEntirely, unknown } = totals
   const isOpen = unknown.length + lostEntirely.length > 0
-  const ofThese = committed === 0 ? '' : `; ${committed === truncated ? 'all' : count(committed)} committed`
-  const amount = `${isOpen ? 'at least ' : ''}${offsetsText(truncated)} in ${counted(truncatedIn, 'partition')}${ofThese}`
-  const nothing: Fact =
-    noAmount === null
-      ? ['Truncates', isOpen ? 'nothing in the logs that were read' : 'nothing']
-      : ['Truncates', noAmount, 'unknown']
-  const { countedBefore } = totals
-  const earlier = `${countedBefore === truncated ? 'all' : count(countedBefore)} of them: an earlier election has left them behind`
-  const saved = [
-    savedAlready > 0 && (savedAlready === truncated ? 'all of them' : `${count(savedAlready)} already`),
-    savedBySteps > 0 && `${savedBySteps === truncated ? 'all of them,' : count(savedBySteps)} ${savedLater}`,
-  ].filter(Boolean)
+  const share = (offsets: number): string => (offsets === truncated ? 'all' : count(offsets))
+  const ofThese = committed === 0 ? '' : ` (${share(committed)} committed)`
+  const amount = `${isOpen ? 'At least ' : ''}${offsetsText(truncated)} ${truncated === 1 ? 'is' : 'are'} truncated${ofThese}`
+  const saved =
+    lost > 0 ? '' : savedBySteps === 0 ? ', and all are saved already' : savedLater ? '' : ', and all are saved'
+  const nothing = `Nothing is truncated${isOpen ? ' in the logs that were read' : ''}.`
+  const later = savedBySteps > 0 && savedLater ? ` Of these, ${share(savedBySteps)} will be saved ${savedLater}.` : ''
+  const earlier = `An earlier election left ${share(countedBefore)} of these behind, so the incident summary has counted them.`
   return [
-    lostEntirely.length === 0 ? null : ['LOSES ALL', `records of ${someNames(lostEntirely)}`, 'danger'],
-    truncated === 0 ? nothing : ['Truncates', amount],
-    countedBefore === 0 ? null : ['Not new', earlier],
-    saved.length === 0 ? null : ['Saved', saved.join('; ')],
-    lost === 0 ? null : ['LOST', `${offsetsText(lost)}, which no step saves`, 'danger'],
-    unknown.length === 0
-      ? null
-      : ['Unknown', `${partitionsText(unknown)} may lose more: ${unknownCause(totals)}`, 'unknown'],
+    ...sentences([lostEntirely.length === 0 ? null : `ALL records of ${someNames(lostEntirely)} are LOST.`], 'danger'),
+    ...(truncated === 0 && noAmount !== null
+      ? sentences([`How much is truncated is ${noAmount}.`], 'unknown')
+      : sentences([truncated === 0 ? nothing : `${amount}${saved}.${later}`, countedBefore === 0 ? null : earlier])),
+    ...sentences(
+      [
+        lost === 0
+          ? null
+          : `No step saves ${lost === truncated ? 'them' : `${count(lost)} of them`}, so they are LOST.`,
+      ],
+      'danger',
+    ),
+    ...sentences(
+      [unknown.length === 0 ? null : `The loss in ${partitionsText(unknown)} is unknown: ${unknownCause(totals)}.`],
+      'unknown',
+    ),
   ]
 }
 
@@ -158,7 +235,7 @@ function unknownCause({ unknownOn, lostOn }: Totals): string {
   const unread = unknownOn.filter((broker) => !lostOn.includes(broker))
   const causes = [
     lostOn.length > 0 && `the data of ${brokerList(lostOn)} is lost`,
-    unread.length > 0 && `the logs of ${brokerList(unread)} are not read`,
+    unread.length > 0 && `the logs of ${brokerList(unread)} have not been read`,
   ]
   return causes.filter(Boolean).join(', and ')
 }

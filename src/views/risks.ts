@@ -10,14 +10,13 @@ import type { Document } from './document.js'
 const RISKS: Readonly<Record<StepCode, string>> = {
   committedLoss: 'Committed records are truncated. Saved ones return at new offsets.',
   empty: 'An empty log becomes leader, and the partition starts without its records.',
-  unread: 'A running replica could not be read, and loses what only it holds.',
+  unread: 'A running replica could not be read, and what only it holds is lost.',
   unknownEpoch: 'A longer log has no leader epochs, so its loss is unknown.',
-  contested: 'One replica loses most of its log.',
-  betterMissing: 'A replica that cannot lead now holds more, or probably does.',
-  internalTopic:
-    'Consumer groups may lose committed offsets, and then repeat or skip messages; transactions may reopen.',
+  contested: "Most of one replica's log is truncated.",
+  betterMissing: 'A replica that cannot lead now has more records, or probably has.',
+  internalTopic: 'Consumers may repeat or skip messages; transactions may reopen.',
   salvageIncomplete: 'The last save failed. What still cannot be read is given up.',
-  readFailingBroker: 'Reading a broker with a failed directory can take its other directories offline.',
+  readFailingBroker: 'Reading a failing broker can take its other directories offline.',
   unsavedDisk: 'Records that only an unread disk holds are lost for good.',
   repairDisk: 'You repair the disk yourself, after the stop and before the start.',
   recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
@@ -26,12 +25,37 @@ const RISKS: Readonly<Record<StepCode, string>> = {
   endQuorum:
     'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
   supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
-  wiped: 'The wiped records are reported no more.',
+  wiped: 'The program stops reporting the wiped records.',
   unprovenRemedy: 'The disks do not prove that this remedy is right.',
   destructiveStart: 'Unless you have remedied its disks or saved their records, this start can destroy records.',
   staleMetadata:
     'Most voters have lost their metadata log, so the best one may lack the last changes. Brokers set aside or delete the logs of topics that it lacks.',
   deletedRecords: 'Consumers may read records again that were deleted on purpose.',
+}
+
+/** What the table of a dry run calls each risk. The sentences below the table begin with these words. */
+export const RISK_WORDS: Readonly<Record<StepCode, string>> = {
+  committedLoss: 'moved',
+  empty: 'empty',
+  unread: 'unread',
+  unknownEpoch: 'epochs',
+  contested: 'split',
+  betterMissing: 'better',
+  internalTopic: 'groups',
+  salvageIncomplete: 'partial',
+  readFailingBroker: 'disk',
+  unsavedDisk: 'unsaved',
+  repairDisk: 'repair',
+  recreateEmpty: 'reset',
+  fewerReplicas: 'fewer',
+  stopForCopy: 'stop',
+  endQuorum: 'quorum',
+  supervised: 'restart',
+  wiped: 'wiped',
+  unprovenRemedy: 'guess',
+  destructiveStart: 'destroy',
+  staleMetadata: 'stale',
+  deletedRecords: 'deleted',
 }
 
 /** `partitions`: those that it concerns. Null: they are not counted. */

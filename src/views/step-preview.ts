@@ -12,8 +12,8 @@ import { brokerList, count, counted } from '../lib/text/wording.js'
 import { ROLES_TEXT } from '../recovery/drive/host-command.js'
 import type { Preview, RemedyPlan } from '../recovery/drive/operator.js'
 import { skipCost } from '../recovery/drive/perform.js'
-import { type Document, facts, section, sentences, table } from './document.js'
-import { type Confirmable, EFFECT_COLUMNS, totalFacts } from './dry-run.js'
+import { type Document, section, sentences, table } from './document.js'
+import { type Confirmable, EFFECT_COLUMNS, totalSentences } from './dry-run.js'
 import { changesTable } from './inspection.js'
 import type { Column } from './layout/columns.js'
 import { replayPreview } from './produce-text.js'
@@ -29,7 +29,7 @@ export function stepView(preview: Preview, all: boolean, kept: KeptNumbers | nul
   const hasTotals = step.kind === 'elect' || totals.truncated + totals.lostEntirely.length > 0
   return {
     summary: [
-      ...(hasTotals ? facts(...totalFacts(totals, { savedLater: savedLaterText(step, assessment, kept) })) : []),
+      ...(hasTotals ? totalSentences(totals, { savedLater: savedLaterText(step, assessment, kept) }) : []),
       ...riskSentences(step.accept.map((code) => stepRiskText(code, [step], assessment))),
       ...(remedy === undefined ? [] : remedySummary(remedy)),
       ...(replay === undefined ? [] : replayPreview(replay, all)),
@@ -58,7 +58,7 @@ function remedySummary({ findings, changes, asides }: RemedyPlan): Document {
   return [
     ...riskSentences(costs),
     ...sentences([
-      `${counted(changes.length, 'change')}. Nothing is deleted, and undo-remedy reverses the remedy until the broker starts.${kept}`,
+      `The remedy makes ${counted(changes.length, 'change')}. Nothing is deleted, and undo-remedy reverses it until the broker starts.${kept}`,
     ]),
   ]
 }
@@ -103,16 +103,16 @@ function changeTexts({ action }: Step, assessment: Assessment): (string | null)[
     case 'recreate':
     case 'reassign':
       return action.moves.some((move) => view.moveTargets.has(partitionName(move)))
-        ? ['Their pending reassignments are replaced.']
+        ? ['This step replaces the pending reassignments of these partitions.']
         : []
     case 'stop':
       return [action.cause === 'copy' ? stopCostText(action.broker, assessment) : null, ...nodeAdvice(action, view)]
     case 'copy':
-      return [`Replaces these logs in ${action.dirs.join(', ')}. The old ones are kept for an undo.`]
+      return [`This step replaces these logs in ${action.dirs.join(', ')}. The old ones are kept for an undo.`]
     case 'fix':
-      return ['Confirm when that is done, and the disks are read again.']
+      return ['Confirm when you have done that. The program then reads the disks again.']
     case 'disableUnclean':
-      return ['Sets unclean.leader.election.enable=false on these topics. A later step restores it.']
+      return ['This step sets unclean.leader.election.enable=false on these topics. A later step restores it.']
     default:
       return []
   }
@@ -171,6 +171,6 @@ function stopCostText(broker: number, { view: { snapshot } }: Assessment): strin
   const { partitions, topicConfigs } = snapshot
   const { offline, underMinIsr, minIsrUnknown } = costOfStopping(new Set([broker]), partitions, topicConfigs)
   const moved = partitions.filter(({ leader }) => leader === broker).length - offline
-  const rejecting = `${minIsrUnknown ? 'at least ' : ''}${count(underMinIsr)} more will be under min ISR`
+  const rejecting = `${minIsrUnknown ? 'at least ' : ''}${counted(underMinIsr, 'more partition')} will be under min ISR`
   return `${offline === 0 ? 'No other partition goes offline. ' : ''}${counted(moved, 'partition')} will change leader, and ${rejecting}.`
 }

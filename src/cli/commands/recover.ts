@@ -18,7 +18,7 @@ import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
-import { confirmableLines, say, withOperator } from '../tasks/operator.js'
+import { dryRunLines, say, withOperator } from '../tasks/operator.js'
 import { readAccount } from '../tasks/read-account.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
 
@@ -157,7 +157,7 @@ function dryRun({ output }: CommandContext, path: PathPreview, reading: SessionR
   const codes = STEP_CODES.filter((code) => steps.some(({ step }) => step.accept.includes(code)))
   const unattended = codes.length === 0 ? '' : ` With --yes, these risks need --accept ${codes.join()}.`
   const closing = labelled('', `Dry run: nothing was sent.${unattended}`, 0, screenWidth(output.columns))
-  if (steps.length > 0) say(output, '', ...confirmableLines(dryRunView(path), output, all), '', ...closing)
+  if (steps.length > 0) say(output, '', ...dryRunLines(dryRunView(path), output, all, 'last'), '', ...closing)
   return { reading, turn: 'next' }
 }
 

@@ -13,7 +13,7 @@ import {
   type StepOutcome,
 } from '../../recovery/drive/operator.js'
 import { writesToCluster } from '../../recovery/drive/perform.js'
-import { type Confirmable, dryRunView, phasedTitle } from '../../views/dry-run.js'
+import { type Confirmable, type DryRunView, dryRunView, phasedTitle } from '../../views/dry-run.js'
 import { EXAMPLES, listsEach } from '../../views/grouping.js'
 import type { TextLine } from '../../views/lines.js'
 import { findingsText } from '../../views/produce-text.js'
@@ -77,21 +77,20 @@ export function say(output: Output, ...lines: readonly TextLine[]): void {
 }
 
 /** The details first, so that the totals and the risks stand next to the prompt. */
-export function confirmableLines(
-  { summary, details }: Confirmable,
-  output: Output,
-  all: boolean,
-  indent = '',
-): TextLine[] {
+function confirmableLines({ summary, details }: Confirmable, output: Output, all: boolean): TextLine[] {
+  const indent = '  '
   const page = { width: screenWidth(output.columns) - indent.length, all }
-  const gap = indent === '' && details.length > 0 ? [''] : []
-  return [...documentText(details, page), ...gap, ...documentText(summary, page)].map((line) =>
+  return [...documentText(details, page), ...documentText(summary, page)].map((line) =>
     typeof line === 'string' ? `${indent}${line}`.trimEnd() : { ...line, text: indent + line.text },
   )
 }
 
-function shortened({ summary }: Confirmable, to: 'facts' | 'sentence'): Confirmable {
-  return { summary: summary.filter((block) => to in block), details: [] }
+/** The table with every row, and its risks. `details`: where the partitions and the reasons stand. */
+export function dryRunLines(view: DryRunView, output: Output, all: boolean, details: 'first' | 'last'): TextLine[] {
+  const width = screenWidth(output.columns)
+  const summary = documentText([{ sentence: `DRY RUN: ${view.title}.` }, ...view.summary], { width, all: true })
+  const rest = documentText(view.details, { width, all })
+  return details === 'first' ? [...rest, '', ...summary] : [...summary, '', ...rest]
 }
 
 /** The questions of an election are answered by `electionDialog`, which has the plan's text. */
@@ -111,12 +110,14 @@ async function decide(
     return 'yes'
   }
   if (request.kind === 'dryRun') {
-    const heading = [request.beyond, 'DRY RUN: what the recovery will do from here.'].filter(Boolean).join(' ')
     const view = dryRunView(request, numbers)
-    const lines = confirmableLines(isCompact ? shortened(view, 'facts') : view, output, all)
-    say(output, '', ...labelled('', heading, 0, screenWidth(output.columns)), ...lines)
+    const width = screenWidth(output.columns)
+    const lines = isCompact
+      ? documentText([{ sentence: `DRY RUN: ${view.title}.` }, ...view.head], { width, all })
+      : dryRunLines(view, output, all, 'first')
+    say(output, '', ...(request.beyond === null ? [] : labelled('', request.beyond, 0, width)), ...lines)
     await output.flushed()
-    if (isAsked) output.note('Enter stops here. With "steps" you confirm or skip each step by itself.')
+    if (isAsked) output.note('To stop here, press Enter. To confirm or skip each step by itself, type "steps".')
     return isAsked ? typed(context, request.phrase, 'run it', 'steps') : yes ? 'yes' : 'no'
   }
   if (request.kind !== 'step') return 'no'
@@ -271,7 +272,8 @@ class Printer {
   #preview(view: Confirmable): void {
     const { output } = this.context
     const { all = false, isCompact = false } = this.options
-    say(output, ...confirmableLines(isCompact ? shortened(view, 'sentence') : view, output, all, '  '))
+    const brief = { summary: view.summary.filter((block) => 'sentence' in block), details: [] }
+    say(output, ...confirmableLines(isCompact ? brief : view, output, all))
   }
 
   #title(step: Step, assessment: Assessment): void {

@@ -118,10 +118,15 @@ function scrolled<Open extends OpenQuestion | OpenForm>(open: Open, by: number):
 
 function questionStep<Data>(open: OpenQuestion, event: InputEvent, show: Show<Data>): OverlayStep<Data> {
   const { edit, armed } = open
-  const { expected } = open.question
+  const { expected, table } = open.question
   // To cancel is safe at any time.
   if (event.type === 'key' && CANCEL.has(event.key)) return CANCELLED
   const by = event.type === 'key' ? linesBy(event.key, open.window) : null
+  const { at, isWhole } = open.selected ?? { at: 0, isWhole: false }
+  if (table !== undefined && event.type === 'key' && event.key.endsWith('tab'))
+    return show({ ...open, selected: { at, isWhole: !isWhole }, window: { ...open.window, top: 0 } })
+  if (by !== null && table !== undefined && !isWhole)
+    return show({ ...open, selected: { at: Math.max(0, Math.min(at + by, table.table.length)), isWhole } })
   if (by !== null) return show(scrolled(open, by))
   if (expected !== null && !armed) return show(open)
   if (event.type === 'paste') {

@@ -1,5 +1,5 @@
 import { count } from '../../lib/text/wording.js'
-import { type Document, documentOf, type Fact, facts } from '../../views/document.js'
+import { type Contents, type Document, documentOf, type Fact, facts } from '../../views/document.js'
 import { sized } from '../../views/layout/cut.js'
 import { type Line, lineWidth, type Span, selectedLine, span, spansOf } from '../../views/layout/line.js'
 import { wrapSentence } from '../../views/layout/wrap.js'
@@ -7,7 +7,8 @@ import { documentLines } from '../../views/render.js'
 import { answerAt, type Field, unanswered } from '../state/form.js'
 import { lineOf } from '../state/line-edit.js'
 import type { ListWindow } from '../state/list-state.js'
-import type { OpenForm, OpenQuestion, Question } from '../state/ui-state.js'
+import type { OpenForm, OpenQuestion } from '../state/ui-state.js'
+import { explainedLines } from './explained-table.js'
 import { inputLine } from './input-line.js'
 import type { Look } from './look.js'
 import { PANEL_EDGES, type PanelProps, panelColumns, panelRows } from './panel.js'
@@ -33,33 +34,42 @@ const LEAST_SCROLLED = 3
 /** So many lines of a question are in sight before it is scrolled, on the smallest screen and whatever the header says. */
 export const QUESTION_SHOWS = 7
 
-function questionDialog({ question, edit, note, window }: OpenQuestion, width: number, look: Look): Dialog {
-  const { expected, otherwise = 'cancel' } = question
+function questionDialog({ question, edit, note, window, selected }: OpenQuestion, width: number, look: Look): Dialog {
+  const { expected, label, table, otherwise = 'cancel' } = question
   const columns = panelColumns(width)
-  const { first, divider, rest } = partsOf(question, columns, look)
-  const prompt: Line[] = [
-    ...wrapSentence(question.label, columns).map((text): Line => [span('title', text)]),
-    ...(expected === 'y' ? [] : [inputLine('> ', edit, columns, look)]),
-  ]
+  const whole = selected?.isWhole === true ? table?.explanations[selected.at]?.whole : undefined
+  const explained = table === undefined || whole !== undefined ? null : explainedLines(table, columns, look.glyphs)
+  const { first, divider, rest } = partsOf(whole ?? question.body, columns, look)
+  const labels = wrapSentence(label, columns).map((text): Line => [span('title', text)])
+  // A table needs every row of a small screen, so its phrase is typed beside the label.
+  const isBeside = table !== undefined && 2 * label.length < columns
+  const prompt =
+    expected === 'y'
+      ? labels
+      : isBeside
+        ? [[span('title', label), ...spansOf(inputLine('  > ', edit, columns - label.length, look))]]
+        : [...labels, inputLine('> ', edit, columns, look)]
   const frame = prompt.length + PANEL_EDGES
   const fixed = first.length + divider.length
-  const wanted = frame + fixed + rest.length
-  const keys =
-    expected === null
-      ? keySpans(['enter', 'accept'], ['esc', 'cancel'])
-      : expected === 'y'
-        ? keySpans(['y', 'confirm'], ['esc', otherwise])
-        : keySpans(['enter', 'confirm'], ['esc or any other text', otherwise])
+  const wanted = frame + (explained?.wanted ?? fixed + rest.length)
+  const keys = keySpans(
+    expected === 'y' ? ['y', 'confirm'] : ['enter', expected === null ? 'accept' : 'confirm'],
+    ...(explained === null ? [] : [[look.glyphs.above + look.glyphs.below, 'step'] as const]),
+    ...(table === undefined ? [] : [['tab', explained === null ? 'steps' : 'partitions'] as const]),
+    [expected === null || expected === 'y' || table !== undefined ? 'esc' : 'esc or any other text', otherwise],
+  )
+  const least = frame + (rest.length === 0 ? QUESTION_SHOWS + 1 : fixed + LEAST_SCROLLED)
   return {
-    least: Math.min(wanted, frame + (rest.length === 0 ? QUESTION_SHOWS + 1 : fixed + LEAST_SCROLLED)),
-    wanted,
+    least: explained === null ? Math.min(wanted, least) : wanted,
+    wanted: table === undefined ? wanted : Number.POSITIVE_INFINITY,
     within(height) {
       const room = Math.max(0, height - frame)
       // Where even the totals and risks have no room, they scroll with the rest.
       const body =
-        fixed + Math.min(rest.length, LEAST_SCROLLED) <= room
+        explained?.within(room, selected?.at ?? 0, window) ??
+        (fixed + Math.min(rest.length, LEAST_SCROLLED) <= room
           ? [...made([...first, ...divider]), ...scrolledLines(rest, window, room - fixed, look)]
-          : scrolledLines([...first, ...divider, ...rest], window, room, look)
+          : scrolledLines([...first, ...divider, ...rest], window, room, look))
       return {
         title: question.title ?? (expected === null ? 'Question' : 'Confirm'),
         tone: expected === null || expected === 'y' ? 'key' : 'warning',
@@ -82,12 +92,12 @@ interface Parts {
 }
 
 /** Each key draws the question again, and its table may have 200,000 rows. */
-const knownParts = new WeakMap<Question, Parts>()
+const knownParts = new WeakMap<Contents, Parts>()
 
-function partsOf(question: Question, columns: number, look: Look): Parts {
-  const known = knownParts.get(question)
+function partsOf(contents: Contents, columns: number, look: Look): Parts {
+  const known = knownParts.get(contents)
   if (known?.columns === columns) return known
-  const body = documentOf(question.body)
+  const body = documentOf(contents)
   const found = body.findIndex((block) => 'table' in block || 'heading' in block)
   const end = found < 0 ? body.length : found
   const next = body[end]
@@ -98,7 +108,7 @@ function partsOf(question: Question, columns: number, look: Look): Parts {
   const rule = next === undefined ? [] : [() => ruleLine(heading ?? '', columns, look.glyphs)]
   const first = linesOf(body.slice(0, end), columns, look)
   const parts = { columns, first, divider: [...rule, ...rest.slice(0, titles)], rest: rest.slice(titles) }
-  knownParts.set(question, parts)
+  knownParts.set(contents, parts)
   return parts
 }
 

@@ -31,7 +31,7 @@ import type { ConsoleServices } from '../model/services.js'
 import type { StepRun } from '../model/steps-state.js'
 import { RECOVERY_SCREEN } from '../screens/listing/open-recovery.js'
 import { newList } from '../state/list-state.js'
-import { topView } from '../state/ui-state.js'
+import { type Question as Asked, topView } from '../state/ui-state.js'
 import { askForm } from './form.js'
 import { inShift, type Shift } from './shift.js'
 
@@ -134,12 +134,16 @@ class Dialogs {
     this.#pause()
     if (request.kind === 'command') {
       const limit = `, for at most ${request.timeLimitMs / 1000} s`
-      return this.#typed('Confirm', request.phrase, request.command, sentences(request.notes), limit)
+      return this.#typed(request.phrase, request.command, sentences(request.notes), limit)
     }
     if (request.kind === 'dryRun') {
-      const { summary, details } = dryRunView(request, this.control.data.numbers)
-      const body = [...sentences([request.beyond], 'danger'), ...summary, ...details]
-      const answer = await this.#typed('Dry run: confirm to run all of it', request.phrase, null, body)
+      const view = dryRunView(request, this.control.data.numbers)
+      const beyond = sentences([request.beyond], 'danger')
+      const explanations = view.explanations.map((one) =>
+        one.row === null ? { ...one, whole: [...beyond, ...one.whole] } : one,
+      )
+      const table = { ...view, head: [...beyond, ...view.head], explanations }
+      const answer = await this.#asked({ title: `Dry run: ${view.title}`, table }, request.phrase)
       if (answer === 'yes') this.#keepNumbers(request.dryRun.assessment)
       return answer
     }
@@ -148,7 +152,7 @@ class Dialogs {
     const { step, phrase } = request
     const isPlayed = this.services.stepTools.demo !== null && isPlayable(step)
     const { summary, details } = stepView(preview, false, this.control.data.numbers)
-    return this.#typed('Confirm', phrase, preview.command, [
+    return this.#typed(phrase, preview.command, [
       ...headingOf(step),
       ...sentences(this.#notes.splice(0), 'danger'),
       ...summary,
@@ -286,13 +290,7 @@ class Dialogs {
   }
 
   /** `phrase` null: there is no risk, and one key confirms. A command comes first, since it must be seen whole. */
-  async #typed(
-    title: string,
-    phrase: string | null,
-    command: HostCommand | null,
-    rest: Document,
-    limit = '',
-  ): Promise<Answer> {
+  async #typed(phrase: string | null, command: HostCommand | null, rest: Document, limit = ''): Promise<Answer> {
     const body = [...rest]
     if (command !== null) {
       const line = { sentence: argvsOf(command).map(commandText).join(' && '), token: 'input', hanging: '  ' } as const
@@ -303,8 +301,12 @@ class Dialogs {
       }
       body.unshift(line, { sentence: `This command runs on this machine, without a shell${limit}.`, token: 'muted' })
     }
+    return this.#asked({ title: 'Confirm', body }, phrase)
+  }
+
+  async #asked(shown: Pick<Partial<Asked>, 'title' | 'body' | 'table'>, phrase: string | null): Promise<Answer> {
     const { stop } = this.shift
-    const question = { title, body, label: phrase === null ? 'Go on?' : `Type: ${phrase}`, expected: phrase ?? 'y' }
+    const question = { ...shown, label: phrase === null ? 'Go on?' : `Type: ${phrase}`, expected: phrase ?? 'y' }
     const answer = stop.aborted ? null : await untilStopped(this.control.ask(question), stop).catch(() => null)
     return answer === null ? 'no' : 'yes'
   }

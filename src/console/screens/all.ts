@@ -8,7 +8,7 @@ import { brokersScreen } from './cluster/brokers-screen.js'
 import { logDirsScreen } from './cluster/log-dirs-screen.js'
 import { compareScreen } from './compare/compare-screen.js'
 import { recordsScreen } from './compare/records-screen.js'
-import { dryRunScreen } from './dry-run-screen.js'
+import { dryRunScreens } from './dry-run-screen.js'
 import { RECOVERY_SCREEN } from './listing/open-recovery.js'
 import { partitionScreens } from './partitions/partitions-screen.js'
 import { changedScreen } from './plan/changed-screen.js'
@@ -38,7 +38,7 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
   }
   const screens: readonly Screen<ConsoleData>[] = [
     recoveryScreen(services),
-    dryRunScreen(services),
+    ...dryRunScreens(services),
     ...partitionScreens(services),
     compareScreen(services, rowsBelow),
     recordsScreen(),

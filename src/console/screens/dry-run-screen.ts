@@ -1,39 +1,88 @@
+import { createElement } from 'react'
 import type { Assessment } from '../../assessment/assessment.js'
+import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { previewingPath } from '../../recovery/drive/ceremony.js'
-import type { Document } from '../../views/document.js'
-import { type Confirmable, dryRunView } from '../../views/dry-run.js'
+import type { Explanation } from '../../views/document.js'
+import { type DryRunView, dryRunView } from '../../views/dry-run.js'
 import { documentScreen } from '../app/list-screen.js'
-import type { ActionContext, Screen } from '../app/screen.js'
+import type { ActionContext, AppView, Screen } from '../app/screen.js'
+import { explainedLines } from '../components/explained-table.js'
+import { Panels, panelColumns, panelRows } from '../components/panel.js'
 import { startAuto } from '../drive/steps.js'
 import type { Action } from '../engine/keys/registry.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
+import { cursorOf } from '../state/list-state.js'
+import { createRows } from '../state/rows.js'
 import { RECOVERY_SCREEN } from './listing/open-recovery.js'
+import { openRow } from './listing/open-row.js'
 
 type Context = ActionContext<ConsoleData>
 
-const DRY_RUN_SCREEN = 'dry-run'
+const [DRY_RUN_SCREEN, DETAILS_SCREEN] = ['dry-run', 'dry-run-details']
 
-/** The whole path of the newest assessment, after its totals. They scroll with it, since they can fill a small terminal. */
-export function dryRunScreen(services: ConsoleServices): Screen<ConsoleData> {
-  const views = new WeakMap<Assessment, Confirmable>()
-  const documentOf = ({ steps: { assessment }, place, numbers }: ConsoleData): Document => {
-    if (assessment === null || assessment.steps.length === 0) return []
+/** The path of the newest assessment as the approval shows it, and the whole explanation of one of its rows. */
+export function dryRunScreens(services: ConsoleServices): Screen<ConsoleData>[] {
+  const views = new WeakMap<Assessment, DryRunView>()
+  const viewOf = ({ steps: { assessment }, place, numbers }: ConsoleData): DryRunView | null => {
+    if (assessment === null || assessment.steps.length === 0) return null
     const isDemo = services.stepTools.demo !== null
     const view = views.get(assessment) ?? dryRunView(runAtOnce(previewingPath(assessment, place, isDemo)), numbers)
     views.set(assessment, view)
-    return [...view.summary, ...view.details]
+    return view
   }
-  return documentScreen({
+  const words = ({ brief }: Explanation): string =>
+    brief.flatMap((block) => ('facts' in block ? block.facts : [])).join(' ')
+  const filtered = createRows<Explanation>({ key: ({ title }) => title, words, sorts: [], markable: false })
+  const rows = ({ data, list }: AppView<ConsoleData>) => filtered(viewOf(data)?.explanations ?? NONE, list)
+  const auto = (scope: string) => ({ ...autoAction(services), id: `${scope}.auto`, keys: ['u'], keysOnly: true, scope })
+  const names = { label: 'show the partitions and the whole explanation', hint: 'partitions' }
+  const open = openRow(DRY_RUN_SCREEN, names, (title, { control }) => control.open(DETAILS_SCREEN, { title }))
+  const table: Screen<ConsoleData> = {
     id: DRY_RUN_SCREEN,
     title: 'Dry run',
-    heading: () => 'Dry run: nothing is sent',
-    parts: ({ data }) => [data.steps.assessment],
-    document: ({ data }) => documentOf(data),
-    empty: 'No step is left.',
-    actions: [{ ...autoAction(services), id: 'dryRun.auto', keys: ['u'], keysOnly: true, scope: DRY_RUN_SCREEN }],
+    rows,
+    render(view) {
+      const { columns: width, rows: height } = view.body
+      const [shown, passed] = [viewOf(view.data), rows(view)]
+      const explained = shown && explainedLines(shown, panelColumns(width), view.look.glyphs, passed.rows)
+      const lines = explained?.within(panelRows(height), cursorOf(view.list, passed).index, view.list.window)
+      const title = `Dry run: ${shown?.title ?? 'no step is left'}`
+      const panel = {
+        title,
+        lines: lines ?? [],
+        tone: 'key',
+        footer: 'Nothing is sent from here',
+        width,
+        height,
+      } as const
+      return createElement(Panels, { rows: [[panel]] })
+    },
+    actions: [{ ...open, keys: ['tab', ...open.keys] }, auto(DRY_RUN_SCREEN)],
+  }
+  const details = documentScreen<ConsoleData>({
+    id: DETAILS_SCREEN,
+    title: 'Details of the dry run',
+    heading: ({ view }) => `Dry run: ${view.params.title}`,
+    parts: ({ data, view }) => [data.steps.assessment, view.params.title],
+    document: ({ data, view }) =>
+      viewOf(data)?.explanations.find(({ title }) => title === view.params.title)?.whole ?? [],
+    empty: 'This step is done, or is no longer needed.',
+    actions: [
+      {
+        id: 'dryRun.table',
+        keys: ['tab'],
+        label: 'back to the steps',
+        hint: 'steps',
+        hintOrder: 10,
+        scope: DETAILS_SCREEN,
+        run: ({ control }) => control.back(),
+      },
+      auto(DETAILS_SCREEN),
+    ],
   })
+  return [table, details]
 }
 
 function hasSteps({ data: { steps } }: Context): true | string {
@@ -44,7 +93,7 @@ function hasSteps({ data: { steps } }: Context): true | string {
 function autoAction(services: ConsoleServices): Action<Context> {
   return {
     id: 'auto',
-    keys: [],
+    keys: ['U'],
     label: 'recover automatically, after one form and a dry run',
     aliases: ['auto'],
     changes: true,
@@ -57,21 +106,20 @@ function autoAction(services: ConsoleServices): Action<Context> {
   }
 }
 
-/** By name on every screen, and by a key on Recovery. */
+/** On every screen. In a list `u` removes the marks, so Auto has it only where there are none to remove. */
 export function pathActions(services: ConsoleServices): Action<Context>[] {
   const dryRun: Action<Context> = {
     id: 'dryRun',
-    keys: [],
+    keys: ['d'],
     label: 'dry run: the whole path with its leaders and losses',
     aliases: ['dry-run', 'dry run'],
-    hint: 'dry run',
-    hintOrder: 12,
+    hint: ({ screen }) => (screen.id.startsWith(DRY_RUN_SCREEN) ? '' : 'dry run'),
+    hintOrder: 45,
     scope: 'global',
     enabled: hasSteps,
     run: ({ control, screen }) => (screen.id === DRY_RUN_SCREEN ? undefined : control.open(DRY_RUN_SCREEN)),
   }
-  return [[autoAction(services), 'u'] as const, [dryRun, 'd'] as const].flatMap(([action, key]) => [
-    { ...action, hint: '' },
-    { ...action, id: `recovery.${action.id}`, keys: [key], aliases: [], keysOnly: true, scope: RECOVERY_SCREEN },
-  ])
+  const auto = autoAction(services)
+  const onRecovery = { id: 'recovery.auto', keys: ['u'], keysOnly: true, scope: RECOVERY_SCREEN }
+  return [{ ...auto, hint: '' }, { ...auto, ...onRecovery }, dryRun]
 }

@@ -1,4 +1,4 @@
-import type { Contents } from '../../views/document.js'
+import type { Contents, ExplainedTable } from '../../views/document.js'
 import type { Token } from '../../views/layout/line.js'
 import { asSentence } from '../../views/layout/sentence.js'
 import type { FormState } from './form.js'
@@ -21,6 +21,8 @@ export interface Question {
   readonly label: string
   /** What the operator must know first. All before its first table or heading stays on screen, and the rest scrolls. */
   readonly body: Contents
+  /** Takes the place of `body`. The arrow keys select a row, and Tab shows its whole explanation. */
+  readonly table?: ExplainedTable
   /**
    * Only this text, typed, is a yes: pasted text and keys from before the question showed do not count. 'y': that key alone
    * confirms, without Enter. Null: any text, pasting allowed.
@@ -58,6 +60,8 @@ export interface OpenQuestion extends Asking {
   readonly kind: 'question'
   readonly question: Question
   readonly edit: LineEdit
+  /** Of a question with a table: the selected explanation, and whether it is shown whole. Absent: the first, below the table. */
+  readonly selected?: { readonly at: number; readonly isWhole: boolean }
 }
 
 export interface OpenForm extends Asking, FormState {

@@ -1,0 +1,76 @@
+import { count } from '../../lib/text/wording.js'
+import type { Document, ExplainedTable, Explanation } from '../../views/document.js'
+import { tableLayout } from '../../views/layout/columns.js'
+import type { Glyphs } from '../../views/layout/glyphs.js'
+import { type Line, selectedLine, spansOf } from '../../views/layout/line.js'
+import { documentLines } from '../../views/render.js'
+import type { ListWindow } from '../state/list-state.js'
+import { windowTop } from './list.js'
+import { ruleLine } from './section.js'
+
+/** Rows that the table keeps, and lines that an explanation keeps, however long the other is. */
+const [LEAST_ROWS, LEAST_LINES] = [3, 4]
+
+/**
+ * The head, the table, and below a rule the explanation of the selected row. While the titles are selected, it is that
+ * of the whole table. No height depends on the selection, so nothing jumps, and a page key passes over no row.
+ * `shown`: the explanations that a filter leaves.
+ */
+export function explainedLines(
+  { head, table, explanations }: ExplainedTable,
+  width: number,
+  glyphs: Glyphs,
+  shown: readonly Explanation[] = explanations,
+): { readonly wanted: number; within(room: number, at: number, window: ListWindow): Line[] } {
+  const linesOf = (document: Document = []): Line[] =>
+    documentLines(document, { width, all: true, glyphs }).map((make) => make())
+  const [above, overview] = [linesOf(head), linesOf(explanations[0]?.brief)]
+  const longest = Math.max(0, ...explanations.slice(1).map(({ brief }) => linesOf(brief).length))
+  const indexes = Array.from({ length: table.length }, (_, index) => index)
+  const layout = tableLayout(table.columns, indexes, width - 2, glyphs)
+  const rows = shown.flatMap(({ row }) => row ?? [])
+  return {
+    wanted: above.length + table.length + longest + overview.length + 3,
+    within(room, at, window) {
+      const selected = shown[at]
+      const least = Math.min(LEAST_ROWS, table.length)
+      const top = above.slice(0, Math.max(0, room - 2 - least - LEAST_LINES))
+      const shared = room - top.length - 2
+      // The risks of all steps weigh more than the last rows of the table.
+      const height = Math.max(least, Math.min(table.length, shared - Math.max(LEAST_LINES, overview.length)))
+      const index = Math.max(0, rows.indexOf(selected?.row ?? -1))
+      const first = windowTop(window, { index, key: null, gone: null }, height, rows.length)
+      const line = (cells: Line, row: number | null): Line =>
+        selected?.row === row
+          ? selectedLine([`${glyphs.cursor} `, ...spansOf(cells)], width)
+          : ['  ', ...spansOf(cells)]
+      const own = linesOf(selected?.brief)
+      const left = Math.max(0, shared - height)
+      const below = rows.length - first - height
+      const notes = [
+        selected?.title,
+        (own.length > left || top.length < above.length) && 'tab shows the rest',
+        first > 0 && `${glyphs.above} ${count(first)} above`,
+        below > 0 && `${glyphs.below} ${count(below)} more below`,
+      ]
+      const hasBoth = selected?.row !== null && longest + overview.length < left
+      return [
+        ...top,
+        line(layout.titles, null),
+        ...filled(
+          rows.slice(first, first + height).map((row) => line(layout.row(row), row)),
+          height,
+        ),
+        ruleLine(notes.filter(Boolean).join('; '), width, glyphs),
+        ...filled(
+          hasBoth ? [...filled(own, longest), ruleLine(explanations[0]?.title ?? '', width, glyphs), ...overview] : own,
+          left,
+        ),
+      ]
+    },
+  }
+}
+
+function filled(lines: readonly Line[], height: number): Line[] {
+  return Array.from({ length: height }, (_, index) => lines[index] ?? '')
+}
