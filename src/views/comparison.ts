@@ -8,6 +8,7 @@ import { byTopicPartition, leaderText, partitionName } from '../kafka/cluster/sn
 import { distinctOffsets, holderText, NOT_WHOLE, unknownLossText } from '../kafka/replication/loss.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { partialEpochsText } from '../kafka/replication/truncation.js'
+import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { capitalized, count, utcText } from '../lib/text/wording.js'
 import { type RecordTimeRead, recordTimeKey } from '../recovery/read/last-record-time.js'
@@ -74,15 +75,24 @@ export function comparisonNotes(
   if (state.leader !== null) return [...warnings, ...stateFacts(comparison)]
   const candidate = candidates.find(({ broker }) => broker === leader)
   const isAgreed = parting?.sameFrom != null && parting.compared.length > 1
+  // The bars show that another election truncates less, so the reason for the rank must not be far below them.
+  const truncates = (broker: number | null) => candidates.find((one) => one.broker === broker)?.loss.atLeast ?? 0
+  const isSurprising = candidates.some(({ broker }) => truncates(broker) < truncates(comparison.chosen))
   return [
+    ...sentences([isSurprising ? whyFirst : null]),
     ...sentences(verdictSentences(assessment, state, numbers)),
     ...kafkaSentences(comparison),
     ...(candidate === undefined
       ? sentences(['No replica can be elected now: none is running, online and read.'], 'warning')
       : electionSentences(candidate, comparison)),
     ...warnings,
-    ...starts.map((start) => startSentence(start, keptStopped)),
-    ...sentences([isAgreed ? `The logs are the same up to offset ${count(parting.at)}.` : null, whyFirst], 'muted'),
+    ...[...groupBy(starts, ({ broker }) => broker)].map(([broker, checks]) =>
+      startSentence(broker, checks, keptStopped),
+    ),
+    ...sentences(
+      [isAgreed ? `The logs are the same up to offset ${count(parting.at)}.` : null, isSurprising ? null : whyFirst],
+      'muted',
+    ),
     ...stateFacts(comparison),
   ]
 }
@@ -109,16 +119,18 @@ const KAFKA_REASONS = {
   isr: 'it is in the ISR',
   elr: 'it is in the ELR',
   lastKnownLeader: 'it led last',
-  order: 'first in the assignment',
+  order: 'it is first in the assignment',
 } as const
 
 function kafkaSentences({ kafkaTakes: takes, chosen }: Comparison): Document {
-  if (takes.kind === 'none') return sentences(['Kafka would elect no replica.'])
+  if (takes.kind === 'none') return sentences(['Left to itself, Kafka would elect no replica.'])
   if (takes.kind === 'unknown') {
     const among = takes.among.join(', ')
-    return sentences([`Kafka would elect one of brokers ${among}. Which one is unknown: the ELR was not reported.`])
+    return sentences([
+      `Left to itself, Kafka would elect one of brokers ${among}. Which one is unknown: the ELR was not reported.`,
+    ])
   }
-  const text = `Kafka would elect broker ${takes.broker} (${KAFKA_REASONS[takes.by]})`
+  const text = `Left to itself, Kafka would elect broker ${takes.broker} (${KAFKA_REASONS[takes.by]})`
   const isOther = chosen !== null && chosen !== takes.broker
   return isOther ? sentences([`${text}, not broker ${chosen}.`], 'warning') : sentences([`${text}.`])
 }
@@ -144,11 +156,23 @@ function rangeText(ranges: readonly LostRange[]): string {
   return `${count(ranges[0]?.from ?? 0)}-${count(ranges.at(-1)?.to ?? 0)} (${count(distinctOffsets(ranges))})`
 }
 
-function startSentence({ broker, disk, objections }: StartCheck, keptStopped: readonly number[]): Document[number] {
-  const start = `broker ${broker} with ${disk === 'old' ? 'its old' : 'a new'} disk`
-  if (objections.length > 0) return { sentence: `Do NOT start ${start}: ${objections.join('; ')}.`, token: 'danger' }
+/** One sentence for both disks, so that "do not start" stands only where no start is allowed. */
+function startSentence(
+  broker: number,
+  checks: readonly StartCheck[],
+  keptStopped: readonly number[],
+): Document[number] {
+  const disks = (some: readonly StartCheck[]): string =>
+    `${some.map(({ disk }) => (disk === 'old' ? 'its old' : 'a new')).join(' or ')} disk`
+  const [allowed, refused] = [false, true].map((is) => checks.filter(({ objections }) => objections.length > 0 === is))
+  const why = [...new Set(checks.flatMap(({ objections }) => objections))].join('; ')
+  if (!allowed?.length)
+    return { sentence: `Do NOT start broker ${broker} yet, with ${disks(checks)}: ${why}.`, token: 'danger' }
   const later = keptStopped.includes(broker) ? ', but the steps do not start it yet' : ''
-  return { sentence: `This partition does not forbid starting ${start}${later}.` }
+  const start = `This partition lets broker ${broker} start ${refused?.length ? 'only ' : ''}with ${disks(allowed)}${later}.`
+  return refused?.length
+    ? { sentence: `${start} With ${disks(refused)}, ${why}.`, token: 'warning' }
+    : { sentence: start }
 }
 
 function stateFacts({ state, config }: Comparison): Document {

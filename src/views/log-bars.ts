@@ -119,7 +119,7 @@ function ifElectedCell({ comparison: { state, candidates }, replica }: BarRow): 
   const offsets = lossText({ known, atLeast })
   if (all === true) return span('danger', atLeast === 0 ? 'WIPES ALL' : `WIPES ALL ${offsets}`)
   if (candidate.empty) return span('warning', 'leaves it EMPTY')
-  return known === 0 ? span('ok', 'loses nothing') : span('warning', `truncates ${offsets}`)
+  return known === 0 ? span('ok', 'truncates nothing') : span('warning', `truncates ${offsets}`)
 }
 
 function epochCell({ replica: { epoch } }: BarRow): string {

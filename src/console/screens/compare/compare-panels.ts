@@ -56,7 +56,9 @@ export function notesOf(
       numbers: data.numbers,
     }),
     ...sentences(
-      [`Offline since ${sinceText(partition.since)}. ${name} ${isInPlan ? 'is' : 'is not'} in the open plan.`],
+      [
+        `${name} has been offline since ${sinceText(partition.since)}, and ${isInPlan ? 'is' : 'is not'} in the open plan.`,
+      ],
       'muted',
     ),
     ...sentences(electionNotes(partition, data, 'compare'), 'muted'),
@@ -108,7 +110,12 @@ export function comparePanels(view: View, compared: Compared, place: string): Pa
       ...listLines({ rows, list, width, height, empty: '', row: layout.row }, glyphs),
       ...legend,
     ],
-    footer: height < rows.length ? `${height} of ${rows.length} replicas fit; ${place}` : place,
+    footer: [
+      ...(leader === null || String(leader) !== key
+        ? []
+        : [span('key', 'e'), ` elect broker ${leader}${place === '' && height === rows.length ? '' : '  '}`]),
+      height < rows.length ? `${height} of ${rows.length} replicas fit; ${place}` : place,
+    ],
     width: body.columns,
     height: around + height,
   }

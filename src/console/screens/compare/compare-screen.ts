@@ -13,7 +13,7 @@ import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { indexOf, pageOf } from '../../state/list-state.js'
 import type { ListRows } from '../../state/rows.js'
-import { listOf } from '../../state/ui-state.js'
+import { listOf, topView } from '../../state/ui-state.js'
 import { planPartitions } from '../listing/list-actions.js'
 import { readRecordTimes } from '../listing/record-times.js'
 import { changeDraft } from '../plan/draft/change-draft.js'
@@ -52,6 +52,25 @@ export function compareScreen(services: ConsoleServices, below: RowsBelow): Scre
   })
   const keys: readonly Key[] = [
     {
+      id: 'elect',
+      keys: ['e'],
+      label: 'elect this replica: choose it, and open the plan to apply',
+      aliases: ['elect'],
+      changes: true,
+      hint: 'elect',
+      hintOrder: 9,
+      ...onLogs(async (found, context) => {
+        const { partition, comparison } = found
+        const isRanked =
+          context.row === String(comparison.chosen) && !context.data.draft?.entries.has(partitionName(partition))
+        // The best log needs no choice by hand, which would pass over the question about missing brokers.
+        if (!isRanked && !choose(found, context)) return
+        await planPartitions(context.control, services, partitionName(partition), [partition])
+        if (topView(context.control.ui).screen !== COMPARE_SCREEN)
+          context.control.notice('Nothing is sent yet. Press a to apply this plan, which asks first.', 'ok')
+      }),
+    },
+    {
       id: 'choose',
       keys: ['c', 'enter'],
       label: 'choose this replica as the designated leader, by hand',
@@ -69,7 +88,7 @@ export function compareScreen(services: ConsoleServices, below: RowsBelow): Scre
       hintOrder: 19,
       ...onLogs(({ partition }, { control }) => {
         changeDraft(control, (draft) => takeOut(draft, [partition]))
-        control.notice('Taken out: no plan will include this partition. Press = to undo.', 'ok')
+        control.notice('This partition is taken out, and no plan will include it. Press = to undo that.', 'ok')
       }),
     },
     {
@@ -79,7 +98,7 @@ export function compareScreen(services: ConsoleServices, below: RowsBelow): Scre
       changes: true,
       ...onLogs(({ partition }, { control }) => {
         changeDraft(control, (draft) => forget(draft, [partition]))
-        control.notice('Choice undone: the best log leads again.', 'ok')
+        control.notice('Your choice is undone, and the best log will lead.', 'ok')
       }),
       enabled: (context) => context.data.draft?.entries.has(nameIn(context)) || 'nothing was decided by hand here',
     },
@@ -170,16 +189,21 @@ function step(context: Context, rows: ListRows | null, by: 1 | -1): void {
   control.replace(COMPARE_SCREEN, { ...view.params, partition })
 }
 
-function choose({ partition, comparison }: ComparedLogs, { data: { outage, draft }, row, control }: Context): unknown {
-  if (outage?.planning == null || draft === null) return null
-  if (row === null) return control.notice('Move to a replica first.', 'warning')
-  if (partition.outdated)
-    return control.notice('Wait until the logs are read again: the partition has changed.', 'warning')
+/** Whether the replica under the cursor is now the chosen one. A notice says so, or why not. */
+function choose({ partition, comparison }: ComparedLogs, { data: { outage, draft }, row, control }: Context): boolean {
+  const refuse = (reason: string): false => {
+    control.notice(reason, 'warning')
+    return false
+  }
+  if (outage?.planning == null || draft === null) return false
+  if (row === null) return refuse('Move to a replica first.')
+  if (partition.outdated) return refuse('Wait until the logs are read again: the partition has changed.')
   const chosen = chooseLeader(draft, comparison.evidence, Number(row), outage.planning)
-  if (chosen.kind === 'refused') return control.notice(chosen.reason, 'warning')
+  if (chosen.kind === 'refused') return refuse(chosen.reason)
   changeDraft(control, () => chosen.draft)
   const done = `Chosen by hand: broker ${row} leads ${partitionName(partition)}.`
-  return control.notice(`${done} Nothing is sent yet: p plans the election, = undoes the choice.`, 'ok')
+  control.notice(`${done} Nothing is sent yet: p plans the election, = undoes the choice.`, 'ok')
+  return true
 }
 
 function toggleDetails({ control, view, list }: Context): void {
@@ -199,5 +223,5 @@ function copy(context: Context): void {
       ? comparisonView(compared.comparison, notesOf(compared, data, compared.comparison.chosen), data.recordTimes)
       : uncomparedNotes(compared, nameIn(context), data)
   control.send(copySequence(documentText(document, { width: COPY_WIDTH, all: true }).map(plainText).join('\n')))
-  control.notice('Copied, if the terminal allows it (OSC 52).', 'ok')
+  control.notice('The text is copied, if the terminal allows it (OSC 52).', 'ok')
 }

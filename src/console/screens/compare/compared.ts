@@ -64,7 +64,7 @@ const WITH_LOSS = 54
  */
 export function replicaBarLines(data: ConsoleData, name: string, width: number, { glyphs, profile }: Look): Line[] {
   const compared = comparedPartition(data, name)
-  if (compared.kind !== 'comparison') return [[span('muted', 'Reading the logs.')]]
+  if (compared.kind !== 'comparison') return [[span('muted', 'The logs are being read.')]]
   const { comparison, partition } = compared
   const { kafkaTakes, chosen, isByHand } = comparison
   const awaited = isByHand ? null : (data.outage?.assessment?.verdicts.of(partition)?.waitsFor ?? null)
@@ -79,6 +79,6 @@ export function replicaBarLines(data: ConsoleData, name: string, width: number, 
   if (kafkaTakes.kind !== 'broker') return bars
   return [
     ...bars,
-    [span(kafkaTakes.broker === chosen ? 'muted' : 'warning', `Kafka would elect broker ${kafkaTakes.broker}`)],
+    [span(kafkaTakes.broker === chosen ? 'muted' : 'warning', `Kafka alone would elect broker ${kafkaTakes.broker}`)],
   ]
 }
