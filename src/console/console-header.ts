@@ -8,7 +8,7 @@ import { isUnreported } from '../views/log-dirs.js'
 import type { AppView } from './app/screen.js'
 import { type HeaderFacts, headerLines } from './components/header.js'
 import { colourToken } from './engine/terminal/theme.js'
-import { alarmTexts } from './model/alarm-texts.js'
+import { alarmsBeside, alarmTexts } from './model/alarm-texts.js'
 import type { ConsoleData } from './model/console-data.js'
 import { cameTrueLines } from './screens/activity/came-true.js'
 import { dirRows, failedDirRows } from './screens/cluster/log-dirs-screen.js'
@@ -47,7 +47,7 @@ export function headerOf({ data, view, look, ui }: AppView<ConsoleData>, width: 
       complete: outage !== null && outage.notRead === 0,
     },
     tabs: TABS.map((tab) => ({ ...tab, active: tabOf(ui) === tab.screen })),
-    alarms: isRecoveryShown ? [] : alarmLines(outage?.alarms ?? []),
+    alarms: isRecoveryShown ? [] : alarmLines(alarmsBeside(data, ui)),
     warnings: [
       ...cameTrueLines(data),
       ...unsure(data),
@@ -114,7 +114,8 @@ function offers({ unfinished }: ConsoleData): string[] {
 
 function runningText({ stepRun, restore }: ConsoleData, isRecoveryShown: boolean): string | null {
   if (restore?.kind === 'running') return 'RESTORING: assignments are being restored'
-  return stepRun?.state === 'running' && !isRecoveryShown ? `RUNNING: ${stepRun.title}` : null
+  if (stepRun?.state !== 'running' || isRecoveryShown) return null
+  return `${stepRun.isByHand === true ? 'WAITING FOR YOU' : 'RUNNING'}: ${stepRun.title}`
 }
 
 /** The alarms, the first with the key that opens the steps. */

@@ -98,7 +98,7 @@ function planLines(data: ConsoleData, now: Date): FarewellLine[] {
   if (oldest === null) return []
   const { partitions, skipped } = toElect
   const age = ageText(now.getTime() - oldest.getTime())
-  const counts = `plan ${plan.planId}: ${count(partitions.length)} to elect, lost at least ${lossText(summedLoss(partitions))}, ${count(skipped.length)} left; logs read ${age}`
+  const counts = `plan ${plan.planId}: elects ${counted(partitions.length, 'partition')}, truncates at least ${lossText(summedLoss(partitions))} offsets, leaves out ${count(skipped.length)}; logs read ${age}`
   if (plan.file === null) return [`${counts}; not saved, so it is lost when this console closes`]
   const { path } = plan.file
   if (!isAsInFile(plan))

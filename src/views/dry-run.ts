@@ -121,17 +121,20 @@ const UNREAD_DISKS = 'This forecast assumes that the disks have no fault. The lo
 
 const STEP_COLUMNS: readonly Column<Row>[] = [
   { title: '', align: 'right', cell: ({ number }) => number },
-  { title: 'STEP', cut: 'end', cell: titleCell },
+  { title: 'STEP', cut: 'end', min: 20, want: 'rest', cell: titleCell },
   { title: 'ONLINE', align: 'right', drop: 1, cell: figure(({ recovers }) => (recovers === 0 ? '' : count(recovers))) },
   { title: 'TRUNCATED', align: 'right', cell: figure((totals) => amountCell(totals.truncated, totals, 'plain')) },
   { title: 'LOST', align: 'right', cell: figure((totals) => amountCell(totals.lost, totals, 'danger')) },
   {
     title: 'RISK',
     cut: 'end',
-    min: 7,
     cell({ steps, isByHand }) {
       const words = new Set(steps.flatMap(({ risks }) => risks.map((code) => RISK_WORDS[code])))
-      return words.size > 0 ? span('warning', [...words].join()) : isByHand ? 'by you' : ''
+      return words.size > 0
+        ? span('warning', [...words].slice(0, 2).join() + (words.size > 2 ? '+' : ''))
+        : isByHand
+          ? 'by you'
+          : ''
     },
   },
 ]
@@ -156,7 +159,7 @@ function titleCell({ steps, partitions }: Row, room: CellRoom | null): Cell {
   const short: Partial<Record<Step['kind'], string>> = {
     save: `Save records of ${counted(partitions, 'partition')}`,
     elect: `Elect ${partitions === 1 ? 'a leader' : 'leaders'} for ${counted(partitions, 'partition')}`,
-    declare: `Answer about broker ${broker}`,
+    declare: `Answer a question on broker ${broker}`,
     inspect: `Read the disks of broker ${broker}`,
     remedy: `Remedy faults of broker ${broker}`,
     fix: `Fix broker ${broker} by hand`,

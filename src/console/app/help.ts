@@ -17,9 +17,11 @@ const MOVES: ReadonlySet<string> = new Set(
 const SIGNS: readonly (readonly [string, string])[] = [
   ['>', 'the row that keys act on'],
   ['~', 'that row has left the list: keys act on nothing until the cursor is moved'],
-  ['*', 'marked; on Recovery, the partition whose replicas are shown'],
-  ['1,200 + ?', 'at least 1,200, plus what unread replicas hold'],
-  ['ALL', 'every record is lost; ALL in 2: in 2 partitions'],
+  ['*', 'marked; on Recovery, the partition whose replicas are shown while the steps have the focus'],
+  ['1,200 + ?', 'at least 1,200 offsets, plus what unread replicas hold'],
+  ['ALL', 'every record is affected; "ALL in 2" means every record of 2 partitions'],
+  ['truncated', 'removed from a log; saved records can be replayed'],
+  ['lost', 'truncated and not saved, or on no disk any more'],
   ['later', 'a step whose turn comes after the others'],
 ]
 

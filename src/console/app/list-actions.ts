@@ -20,8 +20,9 @@ export function listActions<Data>(
 ): readonly Action<ActionContext<Data>>[] {
   type Context = ActionContext<Data>
   const change = (context: Context, to: (list: ListState, rows: ListRows) => ListState) => {
-    const rows = context.screen.rows?.(context)
-    if (rows !== undefined) context.control.changeList((list) => to(list, rows))
+    const second = context.screen.focused?.(context)
+    const rows = second?.rows ?? context.screen.rows?.(context)
+    if (rows !== undefined) context.control.changeList((list) => to(second?.list ?? list, rows), second?.entry)
   }
   const move = (id: string, keys: readonly string[], label: string, to: (list: ListState) => Move) => ({
     id: `list.${id}`,

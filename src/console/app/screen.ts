@@ -34,6 +34,8 @@ export interface Screen<Data> {
   readonly tab?: { readonly digit: number }
   /** What the list keys move on; none: the screen has no list. Called often: answer from `createRows`, which remembers. */
   rows?(view: AppView<Data>): ListRows
+  /** A second list, while it has the focus: the keys that move a cursor act on it. */
+  focused?(view: AppView<Data>): { readonly entry: ViewEntry; readonly list: ListState; readonly rows: ListRows } | null
   /** What the filter leaves and what there is, where the rows themselves do not say: a filter on groups counts their partitions. */
   filtered?(view: AppView<Data>): { readonly length: number; readonly total: number }
   /** False: its rows are steps or replicas, not a list that is looked through; no filter is offered. */

@@ -168,7 +168,7 @@ function questionsIn(fields: readonly Field[]): number {
 
 function helpOf({ label, choices = {}, help }: Field, answer: string, labels: number): Document {
   const meanings = Object.entries(choices).map(
-    ([choice, meaning]): Fact => [`(${choice === answer ? '*' : ' '}) ${choice}`, meaning],
+    ([choice, meaning]): Fact => [choice, meaning, choice === answer ? 'title' : 'plain'],
   )
   return [...(lineWidth(label) > labels ? [{ sentence: label }] : []), ...facts(...meanings), ...help]
 }
@@ -181,7 +181,12 @@ function fieldLine(open: OpenForm, field: Field, index: number, labels: number, 
   const answer = answerAt(open, index)
   const none = field.isRequired ? span('warning', 'unanswered') : span('muted', 'optional')
   const value = answer === '' ? none : span('title', answer)
-  return isHere ? selectedLine([label, '< ', value, ' >'], columns) : [label, ...spansOf(value)]
+  if (!isHere) return [label, ...spansOf(value)]
+  // Left and Right choose, so the choices stand side by side where they fit.
+  const row = Object.keys(field.choices ?? {})
+    .map((choice) => `(${choice === answer ? '*' : ' '}) ${choice}`)
+    .join('  ')
+  return selectedLine(lineWidth(label + row) <= columns ? [label, row] : [label, '< ', value, ' >'], columns)
 }
 
 function linesOf(document: Document, width: number, { glyphs }: Look): Lazy {

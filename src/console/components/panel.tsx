@@ -108,7 +108,7 @@ function sideBorders(side: string): NonNullable<BoxProps['borderStyle']> {
 
 /** Ink's borders cannot hold text, so the top and the bottom are lines. */
 function edgeLine(left: string, text: Line, right: string, width: number, tone: Tone, { glyphs }: Look): Line {
-  const label = text === '' ? [] : [' ', ...spansOf(cutLine(text, width - 5, glyphs.ellipsis)), ' ']
+  const label = lineWidth(text) === 0 ? [] : [' ', ...spansOf(cutLine(text, width - 5, glyphs.ellipsis)), ' ']
   const rest = glyphs.rule.repeat(Math.max(0, width - 3 - lineWidth(label)))
   return [span(tone, left + glyphs.rule), ...label, span(tone, rest + right)]
 }

@@ -1,5 +1,4 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { phaseOf } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { commandText } from '../../lib/text/command-text.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -29,7 +28,7 @@ import { QUESTION_SHOWS } from '../components/dialog.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
 import type { StepRun } from '../model/steps-state.js'
-import { RECOVERY_SCREEN } from '../screens/listing/open-recovery.js'
+import { OFFLINE_LIST, RECOVERY_SCREEN } from '../screens/listing/open-recovery.js'
 import { newList } from '../state/list-state.js'
 import { type Question as Asked, topView } from '../state/ui-state.js'
 import { askForm } from './form.js'
@@ -39,6 +38,8 @@ type Control = ConsoleControl<ConsoleData>
 
 export interface DriveResult {
   readonly isDone: boolean
+  /** It is not done, and nothing has failed. */
+  readonly isPaused?: boolean
   readonly text: string
   /** Absent: the lines that were shown while it ran stay. */
   readonly notes?: readonly string[]
@@ -104,6 +105,7 @@ class Dialogs {
   #step: Step | null = null
   /** What a step on a host waits for. It stays on screen while the cluster is read again and again. */
   #awaited: string | null = null
+  #isByHand = false
   /** When the confirmed work began. Null: it has not. */
   #beganMs: number | null = null
 
@@ -134,7 +136,7 @@ class Dialogs {
     this.#pause()
     if (request.kind === 'command') {
       const limit = `, for at most ${request.timeLimitMs / 1000} s`
-      return this.#typed(request.phrase, request.command, sentences(request.notes), limit)
+      return this.#typed(request.phrase, request.command, { body: sentences(request.notes) }, limit)
     }
     if (request.kind === 'dryRun') {
       const view = dryRunView(request, this.control.data.numbers)
@@ -152,13 +154,14 @@ class Dialogs {
     const { step, phrase } = request
     const isPlayed = this.services.stepTools.demo !== null && isPlayable(step)
     const { summary, details } = stepView(preview, false, this.control.data.numbers)
-    return this.#typed(phrase, preview.command, [
+    const body = [
       ...headingOf(step),
       ...sentences(this.#notes.splice(0), 'danger'),
       ...summary,
       ...sentences([isPlayed ? 'The demo does this for you on the simulated host.' : null], 'muted'),
       ...details,
-    ])
+    ]
+    return this.#typed(phrase, preview.command, { step, body })
   }
 
   progress(event: DriveEvent): void {
@@ -224,10 +227,11 @@ class Dialogs {
     const isStop = this.shift.stop.aborted && error === this.shift.stop.reason
     const { isAuto = false } = this.driven
     const stopped = isAuto
-      ? 'Stopped. Press u to go on.'
-      : `Stopped${this.#beganMs === null ? ', and nothing was sent' : ''}.`
+      ? 'You have stopped Auto. Press u to go on.'
+      : `You have stopped it${this.#beganMs === null ? ', and nothing was sent' : ''}.`
     const text = isStop ? stopped : errorText(error)
-    if (this.shift.isHeld) this.end(isStop && !isAuto && this.#result !== null ? null : { isDone: false, text })
+    if (this.shift.isHeld)
+      this.end(isStop && !isAuto && this.#result !== null ? null : { isDone: false, isPaused: isStop, text })
     else if (!isStop) this.control.notice(text, 'danger')
   }
 
@@ -239,10 +243,10 @@ class Dialogs {
       return
     }
     const { live } = this.services
-    const { isDone, text, notes } = result
+    const { isDone, isPaused, text, notes } = result
     live.outdate()
     this.shift.release()
-    const ended = { ...this.#run(text), state: isDone ? 'done' : 'failed' } as const
+    const ended = { ...this.#run(text), state: isDone ? 'done' : isPaused ? 'paused' : 'failed' } as const
     const title = given === null ? ended.title : this.driven.title
     this.control.update(
       (data) => ({
@@ -270,12 +274,12 @@ class Dialogs {
   }
 
   #run(text: string): StepRun {
-    const phase = this.#step && phaseOf(this.#step)
     return {
       title: this.#title,
-      phase,
+      step: this.#step,
       isAuto: this.driven.isAuto === true,
       state: 'running',
+      isByHand: this.#isByHand,
       text,
       share: null,
       lines: [],
@@ -285,13 +289,19 @@ class Dialogs {
   #next(step: Step): void {
     this.#step = step
     this.#notes = []
+    this.#isByHand = false
     this.#awaited = step.kind === 'wait' ? step.reason : null
     if (this.shift.isHeld) this.#show(() => this.#run(step.reason))
   }
 
   /** `phrase` null: there is no risk, and one key confirms. A command comes first, since it must be seen whole. */
-  async #typed(phrase: string | null, command: HostCommand | null, rest: Document, limit = ''): Promise<Answer> {
-    const body = [...rest]
+  async #typed(
+    phrase: string | null,
+    command: HostCommand | null,
+    shown: { readonly step?: Step; readonly body: Document },
+    limit = '',
+  ): Promise<Answer> {
+    const body = [...shown.body]
     if (command !== null) {
       const line = { sentence: argvsOf(command).map(commandText).join(' && '), token: 'input', hanging: '  ' } as const
       if (wrapSentence(line.sentence, NARROWEST, line.hanging).length > QUESTION_SHOWS) {
@@ -301,10 +311,10 @@ class Dialogs {
       }
       body.unshift(line, { sentence: `This command runs on this machine, without a shell${limit}.`, token: 'muted' })
     }
-    return this.#asked({ title: 'Confirm', body }, phrase)
+    return this.#asked({ ...shown, title: 'Confirm', body }, phrase)
   }
 
-  async #asked(shown: Pick<Partial<Asked>, 'title' | 'body' | 'table'>, phrase: string | null): Promise<Answer> {
+  async #asked(shown: Partial<Asked>, phrase: string | null): Promise<Answer> {
     const { stop } = this.shift
     const question = { ...shown, label: phrase === null ? 'Go on?' : `Type: ${phrase}`, expected: phrase ?? 'y' }
     const answer = stop.aborted ? null : await untilStopped(this.control.ask(question), stop).catch(() => null)
@@ -314,7 +324,8 @@ class Dialogs {
   #await({ step, assessment, by }: DriveEvent & { readonly type: 'awaiting' }): void {
     const byHand = ['Do this yourself now.', hostAdvice(step, assessment), ...this.#notes].join(' ').trim()
     const ran = `${this.#result?.text} The step is done when the cluster shows it.`
-    this.#awaited = by === 'hand' ? byHand : 'Waiting until the cluster shows it.'
+    this.#awaited = by === 'hand' ? byHand : 'The program waits until the cluster shows the effect.'
+    this.#isByHand = by === 'hand'
     if (by === 'demo') this.#note({ isDone: true, text: `Done: ${step.title}` }, '')
     else if (by === 'command') this.#result = { isDone: true, text: ran }
     else if (this.driven.isAuto !== true) this.control.notice(byHand, 'warning')
@@ -330,7 +341,7 @@ class Dialogs {
   #begin(text: string): void {
     const { control, shift, driven } = this
     if (shift.isHeld) {
-      this.#show(() => ({ text, share: null }))
+      this.#show(() => ({ text, share: null, isByHand: this.#isByHand }))
       return
     }
     shift.hold()
@@ -338,6 +349,7 @@ class Dialogs {
     if (driven.onOutput === undefined) {
       // The cursor of a new list begins at the next step, and stays on whichever step is next.
       control.changeList(newList, { screen: RECOVERY_SCREEN, params: {} })
+      control.changeList(newList, OFFLINE_LIST)
       if (topView(control.ui).screen !== RECOVERY_SCREEN) control.switchTo(RECOVERY_SCREEN)
     }
     control.update((data) => ({ ...data, stepRun: this.#run(text) }), 'now')

@@ -50,7 +50,7 @@ export async function doStep(
   onOutput?: (line: string) => void,
 ): Promise<void> {
   const { step } = shown
-  if (step.kind === 'wait') return control.notice(`No key is needed. ${step.title}`, 'muted')
+  if (step.kind === 'wait') return control.notice(`No key is needed: this step ends by itself. ${step.title}`, 'muted')
   await drive(control, services, { title: step.title, ...(onOutput && { onOutput }) }, async (operator) => {
     await new Driver(sessionOf(control.data, services, shown), operator).take(step, shown)
     return null
@@ -60,8 +60,8 @@ export async function doStep(
 /** Why Auto has ended, by the driver's last turn. */
 const AUTO_ENDS: Readonly<Record<Turn, string>> = {
   next: 'No step is left.',
-  decision: 'Not confirmed. Press u to go on, or Enter for a single step.',
-  byHand: 'The next step needs work by hand. Then press u to go on.',
+  decision: 'You have not confirmed, so Auto has ended. Press u to go on, or Enter for a single step.',
+  byHand: 'You have to do the next step by hand. Then press u to go on.',
   failed: 'A step has failed. Fix the cause, then press u to go on.',
   timedOut: 'The cluster did not show the effect of a step. Press u to wait again.',
 }
@@ -71,12 +71,14 @@ export function startAuto(control: Control, services: ConsoleServices): Promise<
   return drive(control, services, { title: 'Automated recovery.', isAuto: true }, async (operator) => {
     const session = sessionOf(control.data, services, {})
     const driver = new Driver(session, operator)
-    operator.progress({ type: 'reading', text: 'Reading the cluster.' })
+    operator.progress({ type: 'reading', text: 'The program is reading the cluster.' })
     const { turn } = await driver.auto(await untilStopped(session.read(), operator.stop))
     const failure = turn === 'failed' ? driver.performed.at(-1)?.outcome : undefined
     const notes = failure === undefined || failure.isDone ? [] : [failure.text, ...failure.notes]
     if (turn === 'decision') control.notice(AUTO_ENDS.decision, 'muted')
-    return turn === 'decision' ? null : { isDone: turn === 'next', text: AUTO_ENDS[turn], notes }
+    return turn === 'decision'
+      ? null
+      : { isDone: turn === 'next', isPaused: turn === 'byHand', text: AUTO_ENDS[turn], notes }
   })
 }
 

@@ -1,6 +1,9 @@
+import type { Step } from '../../assessment/steps/step.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { groupBy } from '../../lib/groups.js'
 import { brokerList } from '../../lib/text/wording.js'
+import type { UiState } from '../state/ui-state.js'
+import type { ConsoleData } from './console-data.js'
 
 /** One text for each kind of alarm: the gravest in full, and the other brokers by name. */
 export function alarmTexts(alarms: readonly Alarm[]): string[] {
@@ -8,4 +11,15 @@ export function alarmTexts(alarms: readonly Alarm[]): string[] {
     const brokers = others.flatMap(({ broker }) => broker ?? [])
     return `${first?.text ?? ''}${brokers.length === 0 ? '' : ` The same holds for ${brokerList(brokers)}.`}`
   })
+}
+
+/** Whether a step's reason already says what an alarm says. */
+export function answers({ kind, broker }: Step, alarm: Alarm): boolean {
+  return kind === 'stop' ? alarm.broker === broker : kind === 'disableUnclean' && alarm.code === 'uncleanElection'
+}
+
+/** The alarms, without one that the open confirmation of its step explains. */
+export function alarmsBeside({ outage }: ConsoleData, { overlay }: UiState): Alarm[] {
+  const step = overlay?.kind === 'question' ? overlay.question.step : undefined
+  return (outage?.alarms ?? []).filter((alarm) => step?.isUrgent !== true || !answers(step, alarm))
 }

@@ -114,7 +114,7 @@ export function pathActions(services: ConsoleServices): Action<Context>[] {
     label: 'dry run: the whole path with its leaders and losses',
     aliases: ['dry-run', 'dry run'],
     hint: ({ screen }) => (screen.id.startsWith(DRY_RUN_SCREEN) ? '' : 'dry run'),
-    hintOrder: 45,
+    hintOrder: 35,
     scope: 'global',
     enabled: hasSteps,
     run: ({ control, screen }) => (screen.id === DRY_RUN_SCREEN ? undefined : control.open(DRY_RUN_SCREEN)),

@@ -29,7 +29,7 @@ export function everywhereActions(services: ConsoleServices): Action<Context>[] 
       label: 'read everything again',
       scope: 'global',
       run: ({ control }) => {
-        control.notice('Reading everything again.', 'muted')
+        control.notice('The program is reading everything again.', 'muted')
         return live.readNow()
       },
     },
@@ -60,6 +60,7 @@ export function everywhereActions(services: ConsoleServices): Action<Context>[] 
       id: 'compare.named',
       keys: [],
       label: 'compare',
+      aliases: ['elect'],
       argument: 'TOPIC-PARTITION',
       scope: 'global',
       run: ({ control, row, screen }, name) =>

@@ -24,6 +24,8 @@ export interface ListState {
   /** Id of the sort order; null: the screen's own first one. */
   readonly sort: string | null
   readonly window: ListWindow
+  /** Of a screen's second list: the list keys act on it. */
+  readonly hasFocus?: boolean
 }
 
 /** A range that is being marked: it grows and shrinks with the cursor. */

@@ -1,3 +1,4 @@
+import type { Step } from '../../assessment/steps/step.js'
 import type { Contents, ExplainedTable } from '../../views/document.js'
 import type { Token } from '../../views/layout/line.js'
 import { asSentence } from '../../views/layout/sentence.js'
@@ -21,6 +22,8 @@ export interface Question {
   readonly label: string
   /** What the operator must know first. All before its first table or heading stays on screen, and the rest scrolls. */
   readonly body: Contents
+  /** The step whose reason the body gives, so that the screen above it need not. */
+  readonly step?: Step
   /** Takes the place of `body`. The arrow keys select a row, and Tab shows its whole explanation. */
   readonly table?: ExplainedTable
   /**

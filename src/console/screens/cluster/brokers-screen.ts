@@ -13,6 +13,7 @@ import type { Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { brokerStepsText, stepNumber } from '../../steps/step-lines.js'
 import { controllersText, countsOf, offlineCounts } from '../listing/counts.js'
+import { offlineOn } from '../listing/offline-on.js'
 import { openPartitions } from '../listing/open-partitions.js'
 import { openRow } from '../listing/open-row.js'
 import { dirRows, failedDirRows } from './log-dirs-screen.js'
@@ -57,7 +58,10 @@ export function brokersScreen(): Screen<ConsoleData> {
     head: ({ data }) => clusterFacts(data),
     detailsTitle: (row, { data }) =>
       row === null ? 'Details' : `Broker ${row.id}: ${addressOf(row)}, ${row.state} ${sinceText(row.id, data)}`,
-    details: (row, { data }) => (row === null ? [] : brokerDetails(row, data)),
+    details: (row, view) =>
+      row === null
+        ? []
+        : [...brokerDetails(row, view.data), ...offlineOn(view, ({ replicas }) => replicas.includes(row.id))],
     detailRows: () => 4,
     actions: () => [
       openRow(BROKERS_SCREEN, names, (row, { control }) => openPartitions(control, { broker: Number(row) })),

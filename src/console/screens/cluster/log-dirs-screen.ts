@@ -1,4 +1,5 @@
 import { NOTHING_SEEN } from '../../../incident/seen-placements.js'
+import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { bytesText } from '../../../lib/text/bytes.js'
 import { brokerList, capitalized, count, counted } from '../../../lib/text/wording.js'
 import { type Document, facts, sentences } from '../../../views/document.js'
@@ -7,6 +8,7 @@ import { DIRECTORY_COLUMNS, type DirectoryRow, directoryRows, isFailed, standing
 import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
+import { offlineOn } from '../listing/offline-on.js'
 import { openPartitions } from '../listing/open-partitions.js'
 import { openRow } from '../listing/open-row.js'
 import { openRepair, repairKey } from '../repair/repair-state.js'
@@ -53,7 +55,13 @@ export function logDirsScreen(): Screen<ConsoleData> {
       return watched.snapshot.logDirs === null ? 'The log directories were not read.' : 'No directory is listed.'
     },
     detailsTitle: (row) => (row === null ? 'Details' : `${row.path} on broker ${row.broker}`),
-    details: (row) => (row === null ? [] : directoryDetails(row)),
+    details: (row, view) =>
+      row === null
+        ? []
+        : [
+            ...directoryDetails(row),
+            ...offlineOn(view, (state) => findPartition(row.offline ?? [], state) !== undefined),
+          ],
     detailRows: () => 4,
     notes: ({ data }) => unknownDirectories(data),
     actions: () => [

@@ -1,8 +1,12 @@
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
+import type { ViewEntry } from '../../state/ui-state.js'
 
 export const RECOVERY_SCREEN = 'recovery'
+
+/** Its offline partitions, which have a cursor of their own beside that of the steps. */
+export const OFFLINE_LIST: ViewEntry = { screen: 'recovery-offline', params: {} }
 
 /** Opens the steps. Their keys p and r are about the alarm of the partition named, else the gravest, else the last one. */
 export function openRecovery(control: ConsoleControl<ConsoleData>, name: string | null = null): void {

@@ -32,9 +32,9 @@ export function choiceNotes(partition: OfflinePartition, { draft }: ConsoleData)
   )
   if (choice === undefined) return outdated
   if (choice.kind === 'takenOut')
-    return [...sentences(['Taken out: no plan includes this partition.'], 'marked'), ...outdated]
+    return [...sentences(['This partition is taken out, and no plan includes it.'], 'marked'), ...outdated]
   const { designatedLeader, committedAtLeast } = choice.planned
-  const loss = committedAtLeast === 0 ? '' : `, which loses ${count(committedAtLeast)} committed offsets`
+  const loss = committedAtLeast === 0 ? '' : `, which truncates ${count(committedAtLeast)} committed offsets`
   const how = choice.kind === 'leader' ? 'Chosen by hand' : 'Accepted'
   return [...sentences([`${how}: broker ${designatedLeader}${loss}.`], 'marked'), ...outdated]
 }

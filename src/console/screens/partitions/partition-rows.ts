@@ -125,7 +125,7 @@ export function partitionRows(): (view: View) => Rows<Row> {
     sorts: [
       { id: 'worst', label: 'worst first', compare: null },
       { id: 'name', label: 'by name', compare: byTopicPartition },
-      { id: 'lost', label: 'most lost first', compare: (a, b) => loss(b) - loss(a) },
+      { id: 'lost', label: 'most truncated first', compare: (a, b) => loss(b) - loss(a) },
       { id: 'since', label: 'longest offline first', compare: (a, b) => since(a) - since(b) },
     ],
   })

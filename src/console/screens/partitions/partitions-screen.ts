@@ -236,7 +236,7 @@ function topicsScreen(services: ConsoleServices): Screen<ConsoleData> {
       { id: 'worst', label: 'worst first', compare: null },
       { id: 'name', label: 'by name', compare: (a, b) => (a.topic < b.topic ? -1 : 1) },
       { id: 'many', label: 'most offline first', compare: (a, b) => b.offline.length - a.offline.length },
-      { id: 'lost', label: 'most lost first', compare: (a, b) => topicLoss(b) - topicLoss(a) },
+      { id: 'lost', label: 'most truncated first', compare: (a, b) => topicLoss(b) - topicLoss(a) },
     ],
     all(view) {
       const rows = partitions(view)

@@ -61,7 +61,7 @@ export function planActions(services: ConsoleServices, rowsOf: (view: Context) =
       hintOrder: 10,
       enabled: (context) =>
         context.data.place.readOnly
-          ? 'read-only: nothing is elected; x exports the plan, w saves what it loses'
+          ? 'read-only: nothing is elected; x exports the plan, w saves what it truncates'
           : elects(context),
       run: ({ control }) => applyPlan(control, services),
     },

@@ -40,7 +40,7 @@ export function planScreens(services: ConsoleServices): Screen<ConsoleData>[] {
       words: planRowWords,
       sorts: [
         { id: 'plan', label: 'worst first', compare: null },
-        { id: 'loss', label: 'most lost first', compare: (a, b) => lossOf(b) - lossOf(a) },
+        { id: 'loss', label: 'most truncated first', compare: (a, b) => lossOf(b) - lossOf(a) },
       ],
       all,
       columns: () => ROW_COLUMNS,

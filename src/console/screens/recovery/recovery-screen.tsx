@@ -12,12 +12,12 @@ import { useAccount } from '../account/follow-account.js'
 import { openCompare } from '../compare/open-compare.js'
 import { groupPlanActions } from '../listing/list-actions.js'
 import { openPartitions } from '../listing/open-partitions.js'
-import { RECOVERY_SCREEN } from '../listing/open-recovery.js'
+import { OFFLINE_LIST, RECOVERY_SCREEN } from '../listing/open-recovery.js'
 import { changeDraft } from '../plan/draft/change-draft.js'
 import { alarmActions } from './alarm-actions.js'
 import { dashboard } from './panels/dashboard.js'
 import { nowPanel } from './panels/now-panel.js'
-import { OFFLINE_LIST, offlineList, offlineRows, selectedOffline } from './panels/offline-rows.js'
+import { hasOfflineFocus, offlineList, offlineRows, selectedOffline } from './panels/offline-rows.js'
 import { NEXT, stepRows } from './panels/step-rows.js'
 
 type Context = ActionContext<ConsoleData>
@@ -28,10 +28,15 @@ export function recoveryScreen(services: ConsoleServices): Screen<ConsoleData> {
     id: RECOVERY_SCREEN,
     title: 'Recovery',
     rows: ({ data }) => stepRows(data),
+    focused(view) {
+      const rows = offlineRows(view.data)
+      return hasOfflineFocus(view) ? { entry: OFFLINE_LIST, list: offlineList(view.ui, rows), rows } : null
+    },
     filters: false,
     whole: (view) => nowPanel(view, view.body.columns).lines,
     render: (view) => <Dashboard view={view} services={services} />,
     actions: [
+      ...focusActions(),
       ...stepActions(services),
       ...partitionActions(),
       ...alarmActions(services),
@@ -50,6 +55,48 @@ function Dashboard({
 }): ReactElement {
   useAccount(view.data, services)
   return <Panels rows={dashboard(view)} />
+}
+
+/** Tab goes through the steps, the partitions and then the next view, so it still reaches every view. */
+function focusActions(): Action<Context>[] {
+  const focus = ({ data, ui, control }: Context, hasFocus: boolean): void => {
+    control.changeList(() => ({ ...offlineList(ui, offlineRows(data)), hasFocus }), OFFLINE_LIST)
+    // The keys of a step must not act on one that a small screen no longer shows.
+    control.changeList((list) => ({ ...list, cursor: stepRows(data).length > 0 ? NEXT : null }))
+  }
+  const actions: Omit<Action<Context>, 'scope'>[] = [
+    {
+      id: 'recovery.toPartitions',
+      keys: ['tab'],
+      label: 'move the focus to the offline partitions; from there, to the next view',
+      hint: 'partitions',
+      hintOrder: 13,
+      enabled: (context) => !hasOfflineFocus(context) && offlineRows(context.data).length > 0,
+      run: (context) => focus(context, true),
+    },
+    {
+      id: 'recovery.toSteps',
+      keys: ['shift+tab', 'esc'],
+      label: 'move the focus back to the next step',
+      enabled: (context) => hasOfflineFocus(context) || (context.row !== null && context.row !== NEXT),
+      run: (context) => focus(context, false),
+    },
+    {
+      id: 'recovery.open-partition',
+      keys: ['enter', 'right'],
+      label: 'with the focus on the partitions: compare the replicas of the selected one',
+      hint: 'compare or elect',
+      hintOrder: 10,
+      enabled: hasOfflineFocus,
+      run: compareSelected,
+    },
+  ]
+  return actions.map((action) => ({ ...action, keysOnly: true, scope: RECOVERY_SCREEN }))
+}
+
+function compareSelected(context: Context): void {
+  const row = selectedOffline(context)
+  if (row !== null) openCompare(context.control, partitionName(row.partition), false)
 }
 
 function stepActions(services: ConsoleServices): Action<Context>[] {
@@ -83,6 +130,7 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
       hintOrder: 10,
       scope: RECOVERY_SCREEN,
       enabled(context) {
+        if (hasOfflineFocus(context)) return false
         const found = ready(context)
         return typeof found === 'string' ? found : true
       },
@@ -105,7 +153,7 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
       enabled: (context) => chosen(context).length > 0 || 'no choice made by hand changes this step',
       run(context) {
         changeDraft(context.control, (draft) => forget(draft, chosen(context)))
-        context.control.notice('Choice undone: the step elects the best log.', 'ok')
+        context.control.notice('Your choice is undone, and the step elects the best log.', 'ok')
       },
     },
     {
@@ -145,12 +193,10 @@ function partitionActions(): Action<Context>[] {
       id: 'recovery.compare',
       keys: ['c'],
       label: 'compare the replicas of the selected partition, and choose its leader by hand',
-      hint: 'choose a leader',
+      aliases: ['elect'],
+      hint: 'compare',
       hintOrder: 16,
-      run(context) {
-        const row = selectedOffline(context)
-        if (row !== null) openCompare(context.control, partitionName(row.partition), false)
-      },
+      run: compareSelected,
     },
     {
       ...onOffline,

@@ -3,7 +3,7 @@ import type { ConsoleData } from '../../model/console-data.js'
 
 /** How long the header names a directory that failed while this console is open, and of one that is there again. ms */
 const FAILED_SHOWN_MS = 120_000
-const RETURNED_SHOWN_MS = 60_000
+const RETURNED_SHOWN_MS = 10_000
 
 /** What happened to log directories lately, the newest first, one line each; only the last event of each counts. */
 export function dirNotices({ notices, now }: Pick<ConsoleData, 'notices' | 'now'>): string[] {
@@ -19,7 +19,7 @@ export function dirNotices({ notices, now }: Pick<ConsoleData, 'notices' | 'now'
     if (notice.now === 'failed') {
       lines.push(`${clockText(at, true)} Log directory ${path} on broker ${broker} FAILED: press 2 for its repair`)
     } else if (now.getTime() - at.getTime() <= RETURNED_SHOWN_MS) {
-      lines.push(`${clockText(at, true)} Log directory ${path} on broker ${broker} is back: press 2`)
+      lines.push(`${clockText(at, true)} Log directory ${path} on broker ${broker} is online again.`)
     }
   }
   return lines

@@ -19,10 +19,12 @@ interface BrokerStanding {
   readonly rank: number
 }
 
-/** "x FAILED: broker 3 /data/b", for a screen without room for the brokers. Empty: no disk has failed. */
-export function failedDisksLine({ data, look }: AppView<ConsoleData>): Line {
-  const names = failedDirRows(data).map(({ broker, path }) => `broker ${broker} ${path}`)
-  return names.length === 0 ? '' : [span('offline', `${look.glyphs.failed} FAILED: ${names.join(', ')}`)]
+/** "Disk out of service: /data/b on broker 3", for a screen without room for the brokers. Empty: no disk has failed. */
+export function failedDisksLine({ data }: AppView<ConsoleData>): Line {
+  const names = failedDirRows(data).map(({ broker, path }) => `${path} on broker ${broker}`)
+  return names.length === 0
+    ? ''
+    : [span('offline', `${names.length === 1 ? 'Disk' : 'Disks'} out of service: ${names.join(', ')}`)]
 }
 
 /** Brokers and failed disks: a row for each kind of trouble, the gravest first. */
@@ -30,7 +32,7 @@ export function brokersPanel({ data, look }: AppView<ConsoleData>, width: number
   const lines = groupLines(standingsOf(data, look.glyphs), panelColumns(width))
   const hidden = lines.length - panelRows(height)
   const title = data.watched.failure === null ? 'Brokers' : 'Brokers: last known'
-  return { title, lines, footer: hidden > 0 ? [span('muted', `${hidden} more: see tab 3`)] : '', width, height }
+  return { title, lines, footer: hidden > 0 ? [span('muted', `press 3 for all brokers`)] : '', width, height }
 }
 
 function standingsOf(data: ConsoleData, glyphs: Glyphs): BrokerStanding[] {

@@ -1,6 +1,8 @@
 import type { AppView } from '../../../app/screen.js'
 import { PANEL_EDGES, type PanelProps } from '../../../components/panel.js'
 import type { ConsoleData } from '../../../model/console-data.js'
+import { listOf } from '../../../state/ui-state.js'
+import { OFFLINE_LIST } from '../../listing/open-recovery.js'
 import { brokersPanel, failedDisksLine } from './brokers-panel.js'
 import { nowPanel } from './now-panel.js'
 import { offlinePanel, replicasPanel } from './offline-panel.js'
@@ -14,22 +16,34 @@ const [WITH_REPLICAS, WITH_BROKERS] = [76, 100]
 const [LEAST, USUAL_NOW, ROOMY] = [3, 5, 7]
 
 /**
- * The panels of the Recovery screen, by weight: the danger or next step, the phases, the offline partitions, and the steps. Without
- * room for both of the last two, the steps show only while the cursor is away from the next one.
+ * The panels of the Recovery screen, by weight: the danger or next step, a list that keys have moved in, the phases, the
+ * offline partitions, and the steps. A small screen shows the steps in place of the phases while the cursor is away from the next one.
  */
 export function dashboard(view: AppView<ConsoleData>): PanelProps[][] {
-  const { data, list } = view
+  const { data, list, ui } = view
   const { columns: width, rows } = view.body
   const hasSteps = stepRows(data).length > 0
-  const now = nowPanel(view, width)
-  const hasPhases = hasSteps && rows >= Math.min(now.wanted, ROOMY + 1) + PHASES_HEIGHT
-  const top = Math.min(Math.max(USUAL_NOW, now.wanted), rows - (hasPhases ? PHASES_HEIGHT : 0))
-  // The phases get a line for the records where that takes none from a short list.
-  const phases = hasPhases ? PHASES_HEIGHT + (rows - top - PHASES_HEIGHT > ROOMY ? 1 : 0) : 0
-  const rest = rows - top - phases
   const isBrowsing = hasSteps && list.cursor !== null && list.cursor !== NEXT
-  const steps = hasSteps && rest >= 2 * ROOMY - 1 ? Math.floor(rest / 2) : isBrowsing && rest >= LEAST ? rest : 0
-  const bottom = rest - steps >= LEAST ? rest - steps : 0
+  const isTall = rows >= USUAL_NOW + PHASES_HEIGHT + 2 * ROOMY
+  // Its height does not depend on the step under the cursor, so a page key passes over none.
+  const steps = !hasSteps
+    ? 0
+    : isTall
+      ? Math.floor((rows - USUAL_NOW - PHASES_HEIGHT - 1) / 2)
+      : isBrowsing
+        ? Math.min(ROOMY, rows - 2 * LEAST)
+        : 0
+  const isSelecting = listOf(ui, OFFLINE_LIST).cursor !== null && offlineRows(data).length > 0
+  const free = rows - steps - (isSelecting ? LEAST : 0)
+  const now = nowPanel(view, width)
+  const hasPhases = hasSteps && (isTall || !isBrowsing) && free >= Math.min(now.wanted, ROOMY + 1) + PHASES_HEIGHT
+  const top = Math.min(Math.max(USUAL_NOW, now.wanted), free - (hasPhases ? PHASES_HEIGHT : 0))
+  // The phases get a line for the records where that takes none from a short list.
+  const phases = hasPhases
+    ? PHASES_HEIGHT + (rows - top - PHASES_HEIGHT > ROOMY && free > top + PHASES_HEIGHT ? 1 : 0)
+    : 0
+  const rest = rows - top - phases - steps
+  const bottom = rest >= LEAST ? rest : 0
 
   const hasOffline = offlineRows(data).length > 0
   const side = Math.min(50, Math.max(26, Math.floor(width / 3)))
@@ -43,11 +57,11 @@ export function dashboard(view: AppView<ConsoleData>): PanelProps[][] {
   const failed = isBesidePhases ? '' : failedDisksLine(view)
   const offline = offlinePanel(view, width - (beside?.width ?? 0), bottom)
   return [
-    [now.within(top + rest - steps - bottom)],
+    [now.within(top + rest - bottom)],
     isBesidePhases
       ? [phasesPanel(view, width - side, phases), brokersPanel(view, side, phases)]
       : [{ ...phasesPanel(view, width, phases), ...(failed !== '' && { footer: failed }) }],
-    steps === 0 ? [] : [stepsPanel(view, width, steps)],
+    steps === 0 ? [] : [stepsPanel(view, width, steps, !hasPhases)],
     beside === null ? [offline] : [offline, beside],
   ].filter(([first]) => first !== undefined && first.height > PANEL_EDGES)
 }

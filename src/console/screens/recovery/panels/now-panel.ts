@@ -1,18 +1,16 @@
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
-import type { Step } from '../../../../assessment/steps/step.js'
-import type { Alarm } from '../../../../incident/detectors/alarm.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
 import { recentLossLine } from '../../../../views/account-parts.js'
 import type { Token } from '../../../../views/layout/line.js'
-import { type Line, span } from '../../../../views/layout/line.js'
+import { type Line, lineWidth, type Span, span } from '../../../../views/layout/line.js'
 import { sentenceLines } from '../../../../views/layout/sentence.js'
 import type { AppView } from '../../../app/screen.js'
 import { PANEL_EDGES, type PanelProps, panelColumns, panelRows, type Tone } from '../../../components/panel.js'
 import { barSpans } from '../../../components/progress-bar.js'
 import { moreLine } from '../../../components/section.js'
-import { alarmTexts } from '../../../model/alarm-texts.js'
+import { alarmTexts, answers } from '../../../model/alarm-texts.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import type { StepRun } from '../../../model/steps-state.js'
 import { askingIn } from '../../../state/ui-state.js'
@@ -20,6 +18,7 @@ import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lin
 import { shownAccount, verdictTexts } from '../../account/follow-account.js'
 import { alarmsSentence, reachabilityIn } from '../../listing/counts.js'
 import { everyLeader } from '../../partitions/health-lines.js'
+import { hasOfflineFocus } from './offline-rows.js'
 import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
 
 type Text = readonly [Token, string]
@@ -35,28 +34,35 @@ export function nowPanel(
   const { data, look } = view
   const { assessment, isCurrent } = data.steps
   const running = data.stepRun?.state === 'running' ? data.stepRun : null
-  // The header has the alarms while a dialog is open.
-  const alarms = askingIn(view.ui) === null ? (data.outage?.alarms ?? []) : []
+  // The header has the alarms while a dialog is open, and the dialog has the reason of its step.
+  const isAsking = askingIn(view.ui) !== null
+  const alarms = isAsking ? [] : (data.outage?.alarms ?? [])
   const [next] = assessment?.steps ?? []
-  const urgent = isCurrent ? assessment?.steps.find(({ isUrgent }) => isUrgent) : undefined
+  const urgent = isCurrent && !isAsking ? assessment?.steps.find(({ isUrgent }) => isUrgent) : undefined
   const dangers = [
     ...(urgent === undefined ? [] : [urgent.reason]),
     ...alarmTexts(alarms.filter((alarm) => urgent === undefined || !answers(urgent, alarm))),
   ]
   const browsed = stepRows(data).rows.find(({ key }) => key === view.list.cursor && key !== NEXT)
-  const { heading, tone, texts } =
-    running !== null ? underWay(running) : ((browsed && otherStep(browsed, data)) ?? nextStep(data))
+  const { heading, tone, texts } = isAsking
+    ? ASKING
+    : running !== null
+      ? underWay(running, data)
+      : ((browsed && otherStep(browsed, data)) ?? nextStep(data))
+  const turn = isAsking ? [TURNS.you, ' '] : turnOf(data)
+  // A title that the border would cut is given whole below it.
+  const isCut = lineWidth([...turn, heading]) > width - 5
   const isNextUrgent = running === null && browsed === undefined && urgent !== undefined && urgent === next
   const lost = assessment === null ? null : recentLossLine(assessment)
   const all: readonly Text[] = [
     ...dangers.map((text): Text => ['danger', text]),
     ...(lost === null ? [] : [['offline', lost] as const]),
-    ...(dangers.length > 0 && !isNextUrgent ? [['title', `${heading}.`] as const] : []),
+    ...((dangers.length > 0 ? !isNextUrgent : isCut) ? [['title', `${heading}.`] as const] : []),
     ...(assessment?.view.isLive === false
       ? [['warning', 'No broker answers. These steps come from the incident state.'] as const]
       : []),
     ...texts.filter(([, text]) => text !== '' && text !== urgent?.reason),
-    ...(data.stepRun === null || running !== null || browsed !== undefined
+    ...(data.stepRun === null || isAsking || running !== null || browsed !== undefined
       ? []
       : resultTexts(data.stepRun, look.glyphs.ok)),
   ]
@@ -72,7 +78,10 @@ export function nowPanel(
     within(height) {
       const room = panelRows(height)
       return {
-        title: dangers.length > 0 ? [span('alarm', danger)] : heading,
+        title: [
+          ...turn,
+          dangers.length > 0 ? span('alarm', danger) : span('title', isCut ? heading.replace(/:.*/, '') : heading),
+        ],
         tone: dangers.length > 0 ? 'offline' : tone,
         lines:
           lines.length > room && room > 1 ? [...lines.slice(0, room - 1), moreLine(lines.length - room + 1)] : lines,
@@ -84,20 +93,42 @@ export function nowPanel(
   }
 }
 
-/** Whether a step's reason already says what an alarm says. */
-function answers({ kind, broker }: Step, alarm: Alarm): boolean {
-  return kind === 'stop' ? alarm.broker === broker : kind === 'disableUnclean' && alarm.code === 'uncleanElection'
-}
-
 interface Explained {
   readonly heading: string
   readonly tone: Tone
   readonly texts: readonly Text[]
 }
 
-function underWay({ title, text, lines, isAuto }: StepRun): Explained {
+const ASKING: Explained = {
+  heading: 'Answer the question below',
+  tone: 'key',
+  texts: [['muted', 'Nothing goes on until you answer.']],
+}
+
+const TURNS = {
+  you: span('active', ' WAITING FOR YOU '),
+  program: span('label.yellow', ' RUNNING '),
+  cluster: span('label.yellow', ' WAITING FOR THE CLUSTER '),
+  finished: span('label.green', ' FINISHED '),
+  failed: span('alarm', ' FAILED '),
+}
+
+/** Whose turn it is, whichever step the cursor is on. Empty: the steps are not known, or there was nothing to do. */
+function turnOf({ stepRun, steps: { assessment, isCurrent }, outage }: ConsoleData): Span[] {
+  if (stepRun?.state === 'running') return [stepRun.isByHand === true ? TURNS.you : TURNS.program, ' ']
+  if (!isCurrent || assessment === null) return []
+  const [next] = assessment.steps
+  if (next === undefined && outage?.partitions.length === 0)
+    return assessment.done.length > 0 ? [TURNS.finished, ' '] : []
+  if (stepRun?.state === 'failed') return [TURNS.failed, ' ']
+  return [next?.kind === 'wait' ? TURNS.cluster : TURNS.you, ' ']
+}
+
+function underWay({ title, step, text, lines }: StepRun, data: ConsoleData): Explained {
+  // The run has the step of an earlier reading.
+  const same = data.steps.assessment?.steps.find((one) => one.id === step?.id)
   return {
-    heading: `${isAuto ? 'AUTO' : 'RUNNING'}: ${headline(title)}`,
+    heading: `${same === undefined ? '' : `Step ${stepNumber(data, same)}: `}${headline(title)}`,
     tone: 'warning',
     texts: [['plain', text], ...outputTexts(lines)],
   }
@@ -169,24 +200,28 @@ function nextStep(data: ConsoleData): Explained {
 }
 
 function resultTexts({ title, state, text, lines }: StepRun, doneSign: string): Text[] {
-  const result: Text = state === 'done' ? ['ok', `${doneSign} ${text}`] : ['offline', `NOT DONE: ${title} ${text}`]
+  const undone: Text = [state === 'paused' ? 'warning' : 'offline', `NOT DONE: ${title} ${text}`]
+  const result: Text = state === 'done' ? ['ok', `${doneSign} ${text}`] : undone
   return [result, ...outputTexts(lines)]
 }
 
 function outputTexts(lines: readonly string[]): Text[] {
-  const more = lines.length > RUN_LINES ? [`and ${counted(lines.length - RUN_LINES, 'more line')}: see tab 5`] : []
+  const more =
+    lines.length > RUN_LINES ? [`and ${counted(lines.length - RUN_LINES, 'more line')}: press 5 for all`] : []
   return [...lines.slice(0, RUN_LINES), ...more].map((line): Text => ['muted', line])
 }
 
 /** The ways to go on. They are named here too, since the hints of a narrow screen leave some out. */
 function footerOf({ data, list, ui }: AppView<ConsoleData>): Line {
   const { steps, stepRun } = data
-  if (stepRun?.state === 'running') return [span('key', 'ctrl-c'), ' stop']
+  if (stepRun?.state === 'running')
+    return [stepRun.isAuto ? 'Auto goes on by itself  ' : '', span('key', 'ctrl-c'), ' stop']
   const [next] = steps.assessment?.steps ?? []
   if (!steps.isCurrent || next === undefined || ui.overlay !== null) return ''
-  const single =
-    list.cursor !== NEXT
-      ? [span('key', 'j/k'), ' other steps']
+  const single = hasOfflineFocus({ data, ui })
+    ? [span('key', 'shift-tab'), ' steps']
+    : list.cursor !== NEXT
+      ? [span('key', 'esc'), ' back to the next step']
       : next.kind === 'wait'
         ? [span('muted', 'This step ends by itself')]
         : [span('key', 'enter'), ` do step ${stepNumber(data, next)}`]

@@ -1,7 +1,7 @@
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import { count } from '../../../../lib/text/wording.js'
 import { type Column, tableLayout } from '../../../../views/layout/columns.js'
-import { type Line, span, spansOf } from '../../../../views/layout/line.js'
+import { type Line, selectedLine, span, spansOf } from '../../../../views/layout/line.js'
 import type { AppView } from '../../../app/screen.js'
 import { windowTop } from '../../../components/list.js'
 import { type PanelProps, panelColumns, panelRows } from '../../../components/panel.js'
@@ -11,7 +11,7 @@ import { needText, stepNumber } from '../../../steps/step-lines.js'
 import { replicaBarLines } from '../../compare/compared.js'
 import { countsOf } from '../../listing/counts.js'
 import { healthLines } from '../../partitions/health-lines.js'
-import { type OfflineRow, offlineList, offlineRows, selectedOffline } from './offline-rows.js'
+import { hasOfflineFocus, type OfflineRow, offlineList, offlineRows, selectedOffline } from './offline-rows.js'
 
 type View = AppView<ConsoleData>
 
@@ -48,10 +48,12 @@ export function offlinePanel({ data, ui, look: { glyphs } }: View, width: number
   const list = offlineList(ui, rows)
   const cursor = cursorOf(list, rows)
   const top = windowTop(list.window, cursor, room, rows.length)
-  const line = (row: OfflineRow, index: number): Line => [
-    span('key', top + index === cursor.index ? `${glyphs.mark} ` : '  '),
-    ...spansOf(layout.row(row)),
-  ]
+  const hasFocus = hasOfflineFocus({ data, ui })
+  const line = (row: OfflineRow, index: number): Line => {
+    const [isHere, cells] = [top + index === cursor.index, spansOf(layout.row(row))]
+    if (isHere && hasFocus) return selectedLine([`${glyphs.cursor} `, ...cells], columns)
+    return [span('key', isHere ? `${glyphs.mark} ` : '  '), ...cells]
+  }
   const hidden = rows.length - top - room
   const { partitions, ledUnderMinIsr } = countsOf(snapshot)
   const footer = [
@@ -61,6 +63,7 @@ export function offlinePanel({ data, ui, look: { glyphs } }: View, width: number
   ]
   return {
     title: [span('danger', `${count(data.outage.partitions.length)} OFFLINE of ${count(partitions)}`)],
+    tone: hasFocus ? 'key' : 'muted',
     lines: rows.rows.slice(top, top + room).map(line),
     footer: footer.length === 0 ? '' : footer,
     width,
@@ -76,7 +79,7 @@ export function replicasPanel(view: View, width: number, height: number): PanelP
   return {
     title: `Replicas of ${name}`,
     lines: replicaBarLines(view.data, name, panelColumns(width), view.look),
-    footer: [span('key', 'c'), ' choose a leader  ', span('key', 'n'), ' next'],
+    footer: [span('key', 'c'), ' compare or elect  ', span('key', hasOfflineFocus(view) ? 'j/k' : 'tab'), ' select'],
     width,
     height,
   }

@@ -6,7 +6,8 @@ import { lastOf } from '../../../app/list-screen.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { cursorOf, type ListState } from '../../../state/list-state.js'
 import type { Rows } from '../../../state/rows.js'
-import { listOf, type UiState, type ViewEntry } from '../../../state/ui-state.js'
+import { listOf, type UiState } from '../../../state/ui-state.js'
+import { OFFLINE_LIST } from '../../listing/open-recovery.js'
 
 /** The offline partitions of one topic that need the same step. */
 export interface OfflineRow {
@@ -16,9 +17,6 @@ export interface OfflineRow {
   readonly need: Step | null
   readonly isAtRisk: boolean
 }
-
-/** The list of the panel, which has a cursor of its own beside that of the steps. */
-export const OFFLINE_LIST: ViewEntry = { screen: 'recovery-offline', params: {} }
 
 const remembered = lastOf<OfflineRow>()
 
@@ -60,6 +58,11 @@ function rowsOf({ outage, steps }: ConsoleData): OfflineRow[] {
 export function offlineList(ui: UiState, rows: Rows<OfflineRow>): ListState {
   const list = listOf(ui, OFFLINE_LIST)
   return rows.length === 0 || cursorOf(list, rows).key !== null ? list : { ...list, cursor: rows.keyAt(0), index: 0 }
+}
+
+/** Whether the arrow keys and Enter act on the partitions, and not on the steps. */
+export function hasOfflineFocus({ data, ui }: { readonly data: ConsoleData; readonly ui: UiState }): boolean {
+  return listOf(ui, OFFLINE_LIST).hasFocus === true && offlineRows(data).length > 0
 }
 
 /** The row whose replicas are shown. Null: nothing is offline. */

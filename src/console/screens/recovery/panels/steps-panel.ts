@@ -14,6 +14,7 @@ import type { ConsoleData } from '../../../model/console-data.js'
 import { cursorOf } from '../../../state/list-state.js'
 import { stepNumber } from '../../../steps/step-lines.js'
 import { shownAccount } from '../../account/follow-account.js'
+import { hasOfflineFocus } from './offline-rows.js'
 import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
 
 type View = AppView<ConsoleData>
@@ -28,7 +29,7 @@ export function phasesPanel(view: View, width: number, height: number): PanelPro
   const cells = width < 64 ? 6 : width < 110 ? 12 : 20
   const phases = assessment === null ? [] : phasesOf(assessment)
   return {
-    title: 'Recovery',
+    title: progressTitle(view),
     lines: [...phases.map((phase) => phaseLine(phase, cells, view)), totalsLine(shownAccount(data)?.totals)],
     footer: lesson === null ? '' : [span('muted', clauseWithin(`Demo: ${lesson}`, width - 6, look.glyphs.ellipsis))],
     width,
@@ -36,12 +37,22 @@ export function phasesPanel(view: View, width: number, height: number): PanelPro
   }
 }
 
+/** "Recovery: 7 of 20 steps done", with a bar. */
+function progressTitle({ data: { steps }, look }: View): Line {
+  const { done = [], steps: left = [] } = steps.assessment ?? {}
+  const total = done.length + left.length
+  return [
+    span('title', `Recovery: ${done.length} of ${counted(total, 'step')} done `),
+    ...barSpans(done.length / Math.max(1, total), 12, look),
+  ]
+}
+
 function phaseLine(phase: PhaseSteps, cells: number, { data: { stepRun, steps }, look }: View): Line {
   const { state, done, left } = phase
   const { glyphs } = look
   const name = phaseName(phase.phase).padEnd(9)
-  const isRunning = stepRun?.state === 'running' && stepRun.phase !== null
-  const running = isRunning && stepRun.phase === phase.phase ? stepRun : null
+  const isRunning = stepRun?.state === 'running' && stepRun.step !== null
+  const running = isRunning && phaseOf(stepRun.step) === phase.phase ? stepRun : null
   const share = (done.length + (running?.share ?? 0)) / Math.max(1, done.length + left.length)
   const bar = (token: Token): Span[] => [...barSpans(share, cells, look, token), '  ']
   if (running !== null || (state === 'current' && !isRunning)) {
@@ -62,24 +73,32 @@ function totalsLine(totals: IncidentTotals | undefined): Line {
     span('muted', '  So far   '),
     span('offline', lostEntirely.length === 0 ? '' : `${counted(lostEntirely.length, 'partition')} LOST ENTIRELY, `),
     span('unknown', unknown === 0 ? '' : `loss unknown in ${counted(unknown, 'partition')}, `),
-    span(cut > saved ? 'offline' : 'plain', cut === 0 ? '' : `${count(cut)} truncated`),
-    cut > 0 ? ` (${count(saved)} saved), ` : unknown + lostEntirely.length === 0 ? '0 truncated, ' : '',
-    `${count(produced)} replayed`,
+    span(cut > saved ? 'offline' : 'plain', cut === 0 ? '' : `${counted(cut, 'offset')} truncated`),
+    cut > 0 ? ` (${count(saved)} saved), ` : unknown + lostEntirely.length === 0 ? 'nothing truncated, ' : '',
+    `${counted(produced, 'record')} replayed`,
   ]
 }
 
 /** Every step of the incident. The top panel explains the one under the cursor. */
-export function stepsPanel(view: View, width: number, height: number): PanelProps {
+export function stepsPanel(view: View, width: number, height: number, withProgress: boolean): PanelProps {
   const { data, list, look } = view
   const rows = stepRows(data)
   const [columns, room] = [panelColumns(width), panelRows(height)]
   const cursor = cursorOf(list, rows)
+  const active = !hasOfflineFocus(view)
   // What comes next matters more than what is done: one finished step stays in sight.
   if (cursor.key === NEXT) list.window.top = cursor.index - (room > 2 ? 1 : 0)
   const row = (one: StepRow): Line => stepLine(one, String(rows.length).length, columns - CURSOR_COLUMNS, view)
-  const lines = listLines({ rows, list, width: columns, height: room, empty: '', row }, look.glyphs)
+  const lines = listLines({ rows, list, width: columns, height: room, empty: '', row, active }, look.glyphs)
   const footer = rows.length > list.window.top + room ? [span('muted', `${look.glyphs.below} more`)] : ''
-  return { title: 'Steps', lines, footer, width, height }
+  return {
+    title: withProgress ? progressTitle(view) : 'Steps',
+    tone: active ? 'key' : 'muted',
+    lines,
+    footer,
+    width,
+    height,
+  }
 }
 
 function stepLine({ summary, step }: StepRow, digits: number, width: number, { data, look }: View): Line {
@@ -91,7 +110,8 @@ function stepLine({ summary, step }: StepRow, digits: number, width: number, { d
 }
 
 function stepBadge(step: Step, { steps, stepRun }: ConsoleData): readonly [Token, string] {
-  if (stepRun?.state === 'running' && stepRun.title === step.title) return ['warning', 'running']
+  if (stepRun?.state === 'running' && stepRun.title === step.title)
+    return ['warning', stepRun.isByHand === true ? 'your turn' : 'running']
   if (steps.isCurrent && step.state === 'ready') {
     return step.kind === 'wait' ? ['warning', 'waiting'] : [step.isUrgent ? 'danger' : 'title', 'now']
   }
