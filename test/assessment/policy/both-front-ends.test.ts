@@ -55,7 +55,7 @@ const RULES: readonly (readonly [name: string, given: Omit<Given, 'accept'>, cod
   ],
   ['an internal topic', { scenario: cluster({ name: '__consumer_offsets' }, plain) }, 'internalTopic'],
   [
-    'committed data is lost',
+    'committed data is truncated',
     {
       scenario: cluster(
         {},
