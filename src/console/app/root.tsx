@@ -26,7 +26,7 @@ export function Root<State extends { readonly size: Size }>(props: {
   // Insertion effects run before Ink writes the frame: anyone who takes the frame knows already what is in it.
   useInsertionEffect(() => onRendered(parts?.questionId ?? null))
   if (parts === null) {
-    const line = `Too small: ${columns}x${rows}, needs ${SMALLEST.columns}x${SMALLEST.rows}. Nothing is lost.`
+    const line = `Too small: ${columns}x${rows}, needs ${SMALLEST.columns}x${SMALLEST.rows}. The console goes on.`
     return (
       <LookProvider value={look}>
         <Lines lines={[line]} width={columns} />

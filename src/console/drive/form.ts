@@ -41,7 +41,7 @@ function fieldsOf(question: Question, index: number, demo: DemoHands | null): Fi
     id: `paths ${index}`,
     label: hasStates ? '  paths' : subject,
     help: [
-      ...sentences([hasStates ? null : step.reason, `Optional, with commas: ${paths}.`]),
+      ...sentences([hasStates ? null : step.reason, `This is optional: ${paths}. Separate several paths with commas.`]),
       ...sentences([advice], 'muted'),
     ],
     initial: refused?.reply.paths.join() ?? '',

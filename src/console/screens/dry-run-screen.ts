@@ -93,7 +93,7 @@ function hasSteps({ data: { steps } }: Context): true | string {
 function autoAction(services: ConsoleServices): Action<Context> {
   return {
     id: 'auto',
-    keys: ['U'],
+    keys: [],
     label: 'recover automatically, after one form and a dry run',
     aliases: ['auto'],
     changes: true,
@@ -106,7 +106,7 @@ function autoAction(services: ConsoleServices): Action<Context> {
   }
 }
 
-/** On every screen. In a list `u` removes the marks, so Auto has it only where there are none to remove. */
+/** `d` opens the dry run from every screen, and `u` starts Auto there and on Recovery. In other lists `u` removes marks. */
 export function pathActions(services: ConsoleServices): Action<Context>[] {
   const dryRun: Action<Context> = {
     id: 'dryRun',

@@ -55,7 +55,11 @@ export function brokerStepsText(data: Numbered, broker: number, isUp: boolean): 
   const mayStart = own.some(({ kind, state }) => kind === 'start' && state === 'ready')
   if (first === undefined) {
     const isIdle = advised.assessment !== null && idleBrokers(advised.assessment).includes(broker)
-    return isUp ? '' : isIdle ? 'It holds no replica and can start at any time.' : `No step starts broker ${broker}.`
+    return isUp
+      ? ''
+      : isIdle
+        ? 'This broker holds no replica and can start at any time.'
+        : `No step starts broker ${broker}.`
   }
   const when = first.state === 'ready' ? 'now' : 'later'
   const hold = isUp || mayStart ? '' : `Do NOT start broker ${broker} yet. `

@@ -53,7 +53,9 @@ export function activityScreen(): Screen<ConsoleData> {
     head: ({ data, body, look }) => offlineLines(data, body.columns, look),
     empty({ data, list }) {
       if (list.filter !== '') return 'No row matches the filter.'
-      return data.watched.snapshot === null ? 'Reading the cluster.' : 'Nothing has happened since this console opened.'
+      return data.watched.snapshot === null
+        ? 'The cluster is being read.'
+        : 'Nothing has happened since this console opened.'
     },
     details: (row) => sentences([row?.text ?? null]),
     detailRows: () => 3,

@@ -53,7 +53,7 @@ export function brokersScreen(): Screen<ConsoleData> {
     ],
     all: ({ data }) => rows([data.watched.snapshot, data.outage, data.noted, data.steps], () => brokerRows(data)),
     columns: (shown) => COLUMNS.filter(({ has }) => has === undefined || shown.some(has)),
-    empty: ({ list }) => (list.filter === '' ? 'Reading the cluster.' : 'No broker matches the filter.'),
+    empty: ({ list }) => (list.filter === '' ? 'The cluster is being read.' : 'No broker matches the filter.'),
     headTitle: () => 'Cluster',
     head: ({ data }) => clusterFacts(data),
     detailsTitle: (row, { data }) =>

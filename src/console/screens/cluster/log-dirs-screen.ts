@@ -51,7 +51,7 @@ export function logDirsScreen(): Screen<ConsoleData> {
     all: ({ data }) => dirRows(data),
     columns: () => DIRECTORY_COLUMNS,
     empty({ data: { watched } }) {
-      if (watched.snapshot === null) return 'Reading the cluster.'
+      if (watched.snapshot === null) return 'The cluster is being read.'
       return watched.snapshot.logDirs === null ? 'The log directories were not read.' : 'No directory is listed.'
     },
     detailsTitle: (row) => (row === null ? 'Details' : `${row.path} on broker ${row.broker}`),
@@ -98,7 +98,7 @@ function unknownDirectories(data: ConsoleData): Document {
   const names = unlisted.length > 8 ? counted(unlisted.length, 'broker') : brokerList(unlisted)
   return [
     ...sentences(
-      [unlisted.length === 0 ? null : `The directories of ${names} are unknown: never reported.`],
+      [unlisted.length === 0 ? null : `The directories of ${names} are unknown, because they were never reported.`],
       'unknown',
     ),
     ...sentences(

@@ -1,3 +1,4 @@
+import { isPlanned } from '../../../assessment/plan/plan.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { comparisonNotes, comparisonTitle, replicaFacts } from '../../../views/comparison.js'
 import { type Document, sentences } from '../../../views/document.js'
@@ -102,6 +103,9 @@ export function comparePanels(view: View, compared: Compared, place: string): Pa
   )
   const around = PANEL_EDGES + 1 + legend.length
   const height = Math.max(1, Math.min(rows.length, body.rows - around - LEAST_NOTES))
+  const isElectable = compared.comparison.candidates.some(
+    ({ broker, decided }) => String(broker) === key && isPlanned(decided),
+  )
   const bars: PanelProps = {
     title: `${comparisonTitle(compared.comparison)}${leader === null ? '' : `; bars for electing broker ${leader}`}`,
     tone: 'key',
@@ -111,7 +115,7 @@ export function comparePanels(view: View, compared: Compared, place: string): Pa
       ...legend,
     ],
     footer: [
-      ...(leader === null || String(leader) !== key
+      ...(!isElectable
         ? []
         : [span('key', 'e'), ` elect broker ${leader}${place === '' && height === rows.length ? '' : '  '}`]),
       height < rows.length ? `${height} of ${rows.length} replicas fit; ${place}` : place,

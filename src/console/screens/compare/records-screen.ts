@@ -71,7 +71,7 @@ export function recordsScreen(): Screen<ConsoleData> {
       const seen = seenIn(view)
       return seen === null ? [] : seenNotes(seen)
     },
-    empty: (view) => (seenIn(view) === null ? 'The records are being read.' : 'No record to show.'),
+    empty: (view) => (seenIn(view) === null ? 'The records are being read.' : 'There is no record to show.'),
     details: recordDetails,
     detailRows: () => 4,
   })

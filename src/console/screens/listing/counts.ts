@@ -65,11 +65,13 @@ export function alarmsSentence({ alarms, notRead, outdated, partitions, assessme
     assessment === null
       ? 'Alarms are not known yet.'
       : alarms.length === 0
-        ? 'No alarms.'
+        ? 'There is no alarm.'
         : `${counted(alarms.length, 'alarm')}.`,
-    ...(notRead + outdated === 0 ? [] : [`Still reading ${counted(notRead + outdated, 'partition')}.`]),
+    ...(notRead + outdated === 0
+      ? []
+      : [`The logs of ${counted(notRead + outdated, 'partition')} are still being read.`]),
     ...(unchecked.length === 0 ? [] : [`Not checked: ${unchecked.join(', ')}.`]),
-    ...(late.length === 0 ? [] : [`Late or refused: ${brokerList(late)}.`]),
+    ...(late.length === 0 ? [] : [`The answer of ${brokerList(late)} was late or refused.`]),
   ].join(' ')
 }
 

@@ -1,5 +1,5 @@
 import { partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
-import { count } from '../../../lib/text/wording.js'
+import { count, counted } from '../../../lib/text/wording.js'
 import type { GroupId, OfflinePartition } from '../../../recovery/watch/outage.js'
 import { lastOf } from '../../app/list-screen.js'
 import type { ActionContext, ConsoleControl } from '../../app/screen.js'
@@ -134,7 +134,7 @@ export function selectionIn<Row>(rows: Rows<Row>, list: ListState, whole: string
   if (hidden > 0) {
     return {
       kind: 'refused',
-      reason: `${count(hidden)} marked, but none in this list. Mark what you mean, or press u to remove all marks.`,
+      reason: `None of the ${counted(hidden, 'marked row')} is in this list. Mark what you mean, or press u to remove all marks.`,
     }
   }
   const { key, index } = cursorOf(list, rows)

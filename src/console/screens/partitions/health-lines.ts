@@ -34,13 +34,11 @@ export function everyLeader(snapshot: ClusterSnapshot): string {
   const partitions = snapshot.partitions.length
   const reachability = reachabilityIn(snapshot)
   const unanswered = new Set([...reachability.unserved, ...reachability.ledByUnreachable].map(partitionName)).size
-  if (partitions === 0) return 'The cluster shows no partitions. Watching.'
+  if (partitions === 0) return 'The cluster shows no partitions.'
   if (unanswered > 0) {
-    return `${count(partitions - unanswered)} of ${counted(partitions, 'partition')} ${partitions - unanswered === 1 ? 'has' : 'have'} a leader that ${reachability.unserved.length === 0 ? 'answers' : 'serves'}. Watching.`
+    return `${count(partitions - unanswered)} of ${counted(partitions, 'partition')} ${partitions - unanswered === 1 ? 'has' : 'have'} a leader that ${reachability.unserved.length === 0 ? 'answers' : 'serves'}.`
   }
-  return partitions === 1
-    ? 'The only partition has a leader. Watching.'
-    : `All ${count(partitions)} partitions have a leader. Watching.`
+  return partitions === 1 ? 'The only partition has a leader.' : `All ${count(partitions)} partitions have a leader.`
 }
 
 function brokersFact({ brokers }: ClusterSnapshot): Fact {
@@ -69,7 +67,7 @@ function logDirsFact({ logDirs, brokers }: ClusterSnapshot): Fact {
   const reporting = new Set(logDirs.filter(({ state }) => state !== 'unknown').map(({ broker }) => broker))
   const silent = brokers.filter(({ id }) => !reporting.has(id)).map(({ id }) => id)
   const parts = [
-    ...(failed > 0 ? [`${count(failed)} FAILED: see [2]`] : []),
+    ...(failed > 0 ? [`${count(failed)} FAILED: press 2`] : []),
     `${count(number('online'))} online`,
     ...(silent.length > 0 ? [`not reported by ${silent.join(' ')}`] : []),
   ]

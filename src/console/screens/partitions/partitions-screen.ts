@@ -44,11 +44,11 @@ function scopeName({ view }: View): string {
 }
 
 function emptyText({ data, list, view }: View): string {
-  if (data.outage === null) return 'Reading brokers and partitions. What is offline is not known yet.'
-  if (list.filter !== '') return 'Nothing matches the filter. esc clears it.'
+  if (data.outage === null) return 'The brokers and partitions are being read. What is offline is not known yet.'
+  if (list.filter !== '') return 'Nothing matches the filter. Press esc to clear it.'
   if (view.params.logDir !== undefined) return 'No replica is offline because of this directory.'
   return view.params.isOffline === undefined
-    ? 'None is offline or under min ISR. / finds any partition.'
+    ? 'No partition is offline or under min ISR. Press / to find any partition.'
     : 'None is offline.'
 }
 

@@ -98,7 +98,7 @@ function internalText({ partitions }: Outage, internalTopics: ReadonlySet<string
 /** Brokers that are down are not asked, so they are not counted. */
 function readingText({ reading, notRead, outdated }: Outage): string | null {
   if (reading === null || notRead + outdated === 0) return null
-  if (reading.brokers === null) return 'Reading logs: no broker has answered yet.'
+  if (reading.brokers === null) return 'The logs are being read, and no broker has answered yet.'
   const { answered, failed, asked } = reading.brokers
-  return `Reading logs: ${count(answered)} of ${count(asked)} brokers answered${failed === 0 ? '' : `, ${count(failed)} failed`}.`
+  return `The logs are being read: ${count(answered)} of ${count(asked)} brokers answered${failed === 0 ? '' : `, ${count(failed)} failed`}.`
 }

@@ -40,6 +40,6 @@ export function consumersScreen(): Screen<ConsoleData> {
     title: 'Consumers',
     parts: ({ data }) => [data.consumers],
     document: ({ data }) => listed(data.consumers?.lines ?? []),
-    empty: 'Reading consumer groups and transactions (at most 10 s)',
+    empty: 'The consumer groups and transactions are being read (at most 10 s)',
   })
 }

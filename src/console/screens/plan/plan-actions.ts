@@ -229,7 +229,7 @@ async function takeOutRisk({ control, data }: Context): Promise<void> {
   if (risk === undefined)
     return control.notice(`Nothing was taken out: give a number from 1 to ${wanted.length}.`, 'warning')
   changeDraft(control, (draft) => takeOut(draft, risk.partitions))
-  control.notice(`Took out ${counted(risk.partitions.length, 'partition')}. + on a row adds it back.`, 'ok')
+  control.notice(`You took out ${counted(risk.partitions.length, 'partition')}. Press + on a row to add it back.`, 'ok')
 }
 
 /** Overrides one code for all listed partitions, after its phrase was typed. */
@@ -240,7 +240,7 @@ async function overrule({ control, data }: Context, code: AcceptableCode, { rows
   const expected = acceptText(code, left.length)
   const body = [
     ...sentences([
-      `${partitionsNeedDecision(left.length)} (${codeWords(code)}). Each gets the first by rank as its leader anyway.`,
+      `${partitionsNeedDecision(left.length)} (${codeWords(code)}). Each of them gets its best replica as leader anyway.`,
     ]),
     ...riskSentences([riskText(code, left)]),
     ...section('Reasons', listed(left.map((skipped) => `${partitionName(skipped)}: ${skipped.reason}`))),

@@ -51,7 +51,7 @@ export function rehearsalScreen(services: ConsoleServices): Screen<ConsoleData> 
     document({ data: { rehearsal } }) {
       if (rehearsal === null) return []
       const { result, plan } = rehearsal
-      if (result.kind === 'running') return sentences(['Reading the cluster, and electing on the copy.'])
+      if (result.kind === 'running') return sentences(['The program reads the cluster, and elects on the copy.'])
       if (result.kind === 'failed') return sentences([`The dry run did not finish: ${result.text}`], 'danger')
       return rehearsalView(
         result.rehearsal,

@@ -68,7 +68,7 @@ export function copyState(whatIf: WhatIfState | null): Document {
   const stale = `${count(notElected)} of the planned partitions were not elected on this copy: the cluster has changed since the dry run.`
   return [
     ...sentences(
-      ['On a simulated copy. No broker of the real cluster starts or stops.', notElected === 0 ? null : stale],
+      ['This is a simulated copy. No broker of the real cluster starts or stops.', notElected === 0 ? null : stale],
       'warning',
     ),
     ...sentences([problem], 'danger'),

@@ -101,7 +101,7 @@ async function acknowledge({ control, data }: Context, { live, recordPorts }: Co
   const answer = await control.ask({
     title: 'Acknowledge the wiped partitions',
     label: 'Have you saved what can be saved of them?',
-    body: [{ sentence: 'These partitions are then reported no more, here and in status. Their records are lost.' }],
+    body: [{ sentence: 'The console and status then stop reporting these partitions. Their records are lost.' }],
     expected: 'y',
     otherwise: 'keep the alarm',
   })
@@ -114,7 +114,7 @@ async function acknowledge({ control, data }: Context, { live, recordPorts }: Co
     () => {
       live.outdate()
       control.update((data) => ({ ...data, wipedKnownAt: new Date() }))
-      control.notice('Acknowledged: these partitions are reported no more.', 'ok')
+      control.notice('You have acknowledged the wipe, and these partitions are no longer reported.', 'ok')
     },
     (error: unknown) => control.notice(`This cannot be kept: ${errorText(error)}`, 'warning'),
   )

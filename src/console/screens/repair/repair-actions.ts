@@ -145,7 +145,10 @@ export async function writeOff(control: Control, repair: Repair, holds: readonly
   ]
   if ((await control.ask({ label: `Type: ${expected}`, expected, body })) === null) return
   changeChoices(control, repair, { writtenOff: new Set([...choices.writtenOff, ...names]) })
-  control.notice('Written off. On Repair, w declares the empty disk. The steps still elect what has a copy.', 'warning')
+  control.notice(
+    'The partitions are written off. On Repair, press w to declare the empty disk. The steps still elect what has a copy.',
+    'warning',
+  )
 }
 
 export function undoWriteOffs(control: Control, repair: Repair): void {

@@ -131,7 +131,7 @@ function repairScreen(services: ConsoleServices): Screen<ConsoleData> {
 function runState({ stepRun }: ConsoleData): Document {
   if (stepRun === null) return []
   const { title, state, text } = stepRun
-  if (state === 'running') return sentences([`${title} Running; ctrl-c stops it. ${text}`], 'warning')
+  if (state === 'running') return sentences([`${title} This step is running, and ctrl-c stops it. ${text}`], 'warning')
   return sentences([state === 'done' ? text : `FAILED: ${text}`], state === 'done' ? 'ok' : 'danger')
 }
 

@@ -15,7 +15,7 @@ export function restoreScreen(services: ConsoleServices): Screen<ConsoleData> {
     title: 'Restore',
     parts: ({ data: { restore, unfinished } }) => [restore, unfinished],
     document: ({ data }) => restoreDocument(data),
-    empty: 'Reading what was left.',
+    empty: 'The program is reading what earlier runs have left.',
     actions: [
       {
         id: 'restore.apply',

@@ -29,7 +29,7 @@ export function savedRecordsScreen(): Screen<ConsoleData> {
     head: ({ data: { saved } }) =>
       sentences([typeof saved.page?.read === 'string' ? saved.page.read : null], 'offline'),
     empty({ data: { saved }, list }) {
-      if (saved.page?.read == null) return 'Checking and reading the file.'
+      if (saved.page?.read == null) return 'The file is being checked and read.'
       if (typeof saved.page.read === 'string') return 'No record is shown.'
       return list.filter === ''
         ? 'No record is saved from this offset on.'

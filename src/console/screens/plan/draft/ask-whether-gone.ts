@@ -45,7 +45,7 @@ export async function askWhetherGone(
 ): Promise<boolean> {
   const expected = goneText(brokers)
   const one = brokers.length === 1
-  const sentence = `${count(partitions)} of these partitions should wait: ${brokerList(brokers)} may hold more. After an election, the records that only ${one ? 'it holds' : 'they hold'} are lost.`
+  const sentence = `${count(partitions)} of these partitions should wait: ${brokerList(brokers)} may hold more. After an election, the records that only ${one ? 'it holds' : 'they hold'} are truncated on ${one ? 'its' : 'their'} return.`
   const label = `Type "${expected}" to plan anyway, if ${one ? 'it is' : 'they are'} not coming back:`
   return (await control.ask({ label, body: [{ sentence }], expected })) !== null
 }

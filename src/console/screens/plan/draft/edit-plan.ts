@@ -54,7 +54,8 @@ export async function editPlan(control: Control, env: Readonly<Record<string, st
       const edited = await editedFile(file, limit)
       if (typeof edited !== 'string') return await offerDifference(control, opened.planId, before, edited)
       const again = await control.ask({ label: `${edited}. Edit it again? y/n`, initial: 'y' })
-      if (again?.trim().toLowerCase() !== 'y') return control.notice('No changes applied from the editor.', 'muted')
+      if (again?.trim().toLowerCase() !== 'y')
+        return control.notice('No changes were applied from the editor.', 'muted')
     }
   } finally {
     // At once: the console may be on its way out.
@@ -154,7 +155,7 @@ async function offerDifference(
   const changes = edit.leaders.length + edit.takenOut.length
   if (edit.refused.length > 0) {
     await control.ask({
-      label: `No changes applied: ${edit.refused.length === 1 ? 'one line is' : `${edit.refused.length} lines are`} invalid. enter: continue`,
+      label: `No changes were applied: ${edit.refused.length === 1 ? 'one line is' : `${edit.refused.length} lines are`} invalid. enter: continue`,
       body: listed(edit.refused, 'danger'),
     })
     return
@@ -164,9 +165,9 @@ async function offerDifference(
     label: `Apply ${changes === 1 ? 'this change' : `these ${changes} changes`} to the plan? y/n`,
     body: differenceView(edit),
   })
-  if (answer?.trim().toLowerCase() !== 'y') return control.notice('No changes applied from the editor.', 'muted')
+  if (answer?.trim().toLowerCase() !== 'y') return control.notice('No changes were applied from the editor.', 'muted')
   if (!(await goneWhereNeeded(control, planId, edit))) {
-    return control.notice('No changes applied from the editor.', 'muted')
+    return control.notice('No changes were applied from the editor.', 'muted')
   }
   // Only what was shown: other choices made meanwhile stay as they are.
   changeDraft(control, (current) => {

@@ -33,7 +33,7 @@ export function codeExplanation(code: AcceptableCode, where: ToldIn): { readonly
     case 'contested':
       return {
         what: 'The logs hold two histories, and the best by rank would truncate most of the other.',
-        next: `Look at what each choice loses, and ${BY_HAND[where]}.`,
+        next: `Look at what each choice truncates, and ${BY_HAND[where]}.`,
       }
   }
 }

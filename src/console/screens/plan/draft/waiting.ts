@@ -24,7 +24,7 @@ export async function waitOrStop(control: ConsoleControl<ConsoleData>, given: st
   const { data } = control
   if (data.waiting !== null && given === null) {
     control.update((now) => ({ ...now, waiting: null }), 'now')
-    return control.notice('Countdown stopped. Nothing was elected.', 'muted')
+    return control.notice('The countdown has stopped. Nothing was elected.', 'muted')
   }
   const brokers = awaitedIn(data).brokers
   if (brokers.length === 0) return control.notice('No partition waits for a missing broker.', 'muted')
@@ -58,7 +58,7 @@ export function waitingText(data: ConsoleData, spoken: boolean): string | null {
   const left = waiting.until.getTime() - now.getTime()
   if (left <= 0) {
     const waited = durationText(waiting.until.getTime() - waiting.startedAt.getTime())
-    return `Waited ${waited} for ${brokerList(brokers)}, still missing. Press b to plan the ${partitions} without ${brokers.length === 1 ? 'it' : 'them'}, or W to end this.`
+    return `You have waited ${waited} for ${brokerList(brokers)} in vain. Press b to plan the ${partitions} without ${brokers.length === 1 ? 'it' : 'them'}, or W to end this.`
   }
   const time = spoken ? `until ${clockText(waiting.until)}` : durationText(left)
   return `WAITING ${time} for ${brokerList(brokers)}: ${brokers.length === 1 ? 'it' : 'they'} may hold more records of ${partitions}.`
