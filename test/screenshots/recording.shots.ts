@@ -34,12 +34,12 @@ it('the default demo from its first screen to its last', async () => {
   }
   const stepsFilmed = new Set<string>()
   const filmed = screen.waitFor((lines) => {
-    const step = lines.find((line) => line.includes('─ AUTO: '))
+    const step = lines.find((line) => line.includes('─  RUNNING  Step'))
     if (step !== undefined && !stepsFilmed.has(step) && !screen.isDrawing) {
       stepsFilmed.add(step)
       keepNow(STAYS.step)
     }
-    return lines.some((line) => line.includes('─ Recovered '))
+    return lines.some((line) => line.includes(' FINISHED '))
   }, 500_000)
 
   await Promise.all([pressOn(screen, progress, { isAuto: true, press }), filmed])

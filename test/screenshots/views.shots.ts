@@ -41,9 +41,9 @@ it('the first screen, the dry run, and Auto with its form and its confirmation',
   await press('stop broker 6\r', /6 Saved *\n╭─ What became of the disks/, 'form')
   await press('\r', 'Type: recover demo', 'confirmation')
   await press('\x1b', 'enter do step')
-  await press('d', 'Dry run: nothing is sent', 'dry-run')
+  await press('d', 'Nothing is sent from here', 'dry-run')
   await press('u', 'Type: recover demo')
-  await press('recover demo\r', /AUTO: Save.* [1-9]\d? %/s)
+  await press('recover demo\r', /RUNNING .*Save.* [1-9]\d? %/s)
   // The demo's steps are over in a moment, so the program is paused for the picture.
   screen.signal('SIGSTOP')
   await shoot('auto')

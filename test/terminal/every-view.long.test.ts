@@ -72,7 +72,7 @@ describe('a bad night', () => {
       ),
     ],
     ['recovery', ways(listed, press(['!', 'DANGER: Stop broker 6']))],
-    ['dry-run', ways(listed, press([':dry-run\r', 'Dry run: nothing is sent']))],
+    ['dry-run', ways(listed, press([':dry-run\r', 'Nothing is sent from here']))],
     ['log-dirs', failedDir],
     ['repair', failedDirRepair],
     ['repair-text', ways(failedDirRepair, press(['i', 'Details of a repair']))],
@@ -170,7 +170,7 @@ describe('a recovery', () => {
     await press(
       ['a', '13 to elect'],
       ['a', 'Type: elect 13 partitions'],
-      ['elect 13 partitions\r', /RUNNING: Elect|13 elected/],
+      ['elect 13 partitions\r', /RUNNING:? +(Step \d+: )?Elect|13 elected/],
     )(job)
   }
   const slow = ({ simulator }: SimulatedConsoles, delayMs: number) => {

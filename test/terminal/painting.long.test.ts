@@ -122,7 +122,7 @@ describe('a terminal that does not keep up', () => {
   })
 })
 
-const TOO_SMALL = 'Too small: 59x19, needs 60x20. Nothing is lost.'
+const TOO_SMALL = 'Too small: 59x19, needs 60x20. The console goes on.'
 
 describe('sizes', () => {
   it('says in one line that it is too small, and keeps its state', async () => {

@@ -263,7 +263,7 @@ describe('a plan', () => {
     screen.send('e\r')
     await screen.waitFor('Edit it again?')
     screen.send('\x15n\r')
-    await screen.waitFor('No changes applied')
+    await screen.waitFor('No changes were applied')
     await screen.waitFor('13 to elect')
   })
 
@@ -313,7 +313,7 @@ describe('a plan', () => {
       keys = '\r'
     }
     screen.send('\x15n\r')
-    await screen.waitFor('No changes applied')
+    await screen.waitFor('No changes were applied')
     screen.send('q')
     expect((await screen.exited).code).toBe(0)
   })

@@ -57,7 +57,7 @@ async function night(commands: (control: string, folder: string) => Commands): P
     ...started,
     async openSaved({ readOnly = false } = {}) {
       save(readOnly)
-      return started.open({ args: ['--profile', 'night'], firstScreen: 'have a leader. Watching.' })
+      return started.open({ args: ['--profile', 'night'], firstScreen: 'have a leader.' })
     },
   }
 }
@@ -282,7 +282,7 @@ describe('a command of a repair', () => {
     screen.send('\r')
     await screen.waitFor(/a step is running: ctrl-c stops it$/im)
     screen.send('h')
-    await screen.waitFor('RUNNING: Repair of /data/b')
+    await screen.waitFor(/RUNNING:? +Repair of \/data\/b/)
     expect(isAlive(pid)).toBe(true)
     screen.send('\x03')
     await screen.waitFor((lines) => !flat(lines).includes('RUNNING'))

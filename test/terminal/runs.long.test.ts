@@ -29,7 +29,7 @@ async function electing(started: SimulatedConsoles, delayMs = 1_500, many = 13):
   screen.send('a')
   await acknowledge(screen, `elect ${many}`)
   screen.send(`elect ${many} partitions\r`)
-  await screen.waitFor(`RUNNING: Elect leaders for ${shown} partitions`)
+  await screen.waitFor(new RegExp(`RUNNING:? +Elect leaders for ${shown} partitions`))
   await expect.poll(() => started.writes().map(({ api }) => api)).toContain('ElectLeaders')
   return screen
 }

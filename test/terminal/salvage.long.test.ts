@@ -101,7 +101,7 @@ describe('a night on which records diverged', () => {
     const text = `elect 2 partitions`
     await acknowledge(screen, text)
     screen.send(`${text}\r`)
-    await screen.waitFor('RUNNING: Elect leaders')
+    await screen.waitFor(/RUNNING:? +Elect leaders/)
     screen.send('\x03')
     await screen.waitFor('Nothing was elected: stopped')
     screen.send('q')

@@ -10,11 +10,13 @@ async function dryRunOf(night: Played): Promise<string> {
 test('the totals do not read as no loss while the leaders or their logs are unknown', async () => {
   const night = await played(loadNamedScenario('longest-is-not-best'))
   const difference = 'the logs that were read differ by 500 offsets'
-  expect(await dryRunOf(night)).toContain(`Truncates not known until the disks are declared; ${difference}`)
+  expect(await dryRunOf(night)).toContain(
+    `How much is truncated is not known until the disks are declared; ${difference}`,
+  )
   await night.run('declare', '--broker', '3', '--disks', 'intact')
-  expect(await dryRunOf(night)).toContain(`Truncates not known until the brokers return; ${difference}`)
+  expect(await dryRunOf(night)).toContain(`How much is truncated is not known until the brokers return; ${difference}`)
   await night.run('declare', '--broker', '3', '--disks', 'gone')
-  expect(await dryRunOf(night)).toContain('Truncates at least 500 offsets')
+  expect(await dryRunOf(night)).toContain('At least 500 offsets are truncated')
 })
 
 test('a doubt about a leader names the partitions that it is about', async () => {
@@ -36,7 +38,7 @@ test('a doubt about a leader names the partitions that it is about', async () =>
   })
   const brokers = [1, 2].map((id) => ({ id, logDirs: ['/data'] }))
   const night = await played({ clusterId: 'SIMULATED-contested', brokers, topics: [{ name: 't', partitions }] })
-  const named = 'One replica loses most of its log (t-0).'
+  const named = "Most of one replica's log is truncated (t-0)."
   expect(await dryRunOf(night)).toContain(named)
   expect(unwrapped(await night.walk())).toContain(`! ${named}`)
 })

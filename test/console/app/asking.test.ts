@@ -55,7 +55,9 @@ describe('a form', () => {
     const answers = open(broker(1), broker(2), path)
     await console.press('g')
     await console.press(`${pasted('gone')}\r\r`)
-    expect(shown()).toMatch(/> Broker 1 +< unanswered >.*2 unanswered.*never returns.*Help about 1.*needs an answer/s)
+    expect(shown()).toMatch(
+      /> Broker 1 +\( \) intact +\( \) emptied.*2 unanswered.*never returns.*Help about 1.*needs an answer/s,
+    )
     await console.press(`g\r${RIGHT}${RIGHT}${RIGHT}${LEFT}\t/mnt${pasted('/a')}`)
     await console.press('\r')
     expect(await answers).toEqual({ 1: 'gone', 2: 'emptied', path: '/mnt/a' })
@@ -74,7 +76,7 @@ describe('a form', () => {
     const answers = open(...Array.from({ length: 40 }, (_, index) => broker(index + 1)))
     await console.press('')
     await console.press(`${DOWN.repeat(29)}i`)
-    expect(shown()).toMatch(/> Broker 30 +< intact >.*Question 30 of 40, 39 unanswered.*\(\*\) intact/s)
+    expect(shown()).toMatch(/> Broker 30 +\(\*\) intact.*Question 30 of 40, 39 unanswered.*intact +as it was/s)
     await console.press('\x1b')
     expect(await answers).toBeNull()
   })

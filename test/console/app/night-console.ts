@@ -28,6 +28,7 @@ const SIZE = { columns: 80, rows: 24 }
 
 interface NightOptions {
   readonly method?: MethodChoice
+  readonly size?: typeof SIZE
   readonly repairCommands?: Connected['repairCommands']
 }
 
@@ -39,12 +40,14 @@ export class NightConsole {
   readonly #night: WatchedNight
   readonly #console: RunningConsole<ConsoleData>
   readonly #live
+  readonly #size
   readonly #screens
   readonly #stop: () => void
   #handlers: TerminalHandlers | null = null
   readonly #decoder = createKeyDecoder()
 
-  constructor(night: WatchedNight, { method = 'auto', repairCommands = null }: NightOptions = {}) {
+  constructor(night: WatchedNight, { method = 'auto', repairCommands = null, size = SIZE }: NightOptions = {}) {
+    this.#size = size
     const profile = { readOnly: false, repairCommands } as Connected
     Object.assign(this.ports, { canInspect: (broker: Broker) => inspectCommandOf(profile, broker) !== null })
     this.#night = night
@@ -151,7 +154,7 @@ export class NightConsole {
   /** What the screen is a function of. */
   get view(): AppView<ConsoleData> {
     const look = lookFor(this.#profile)
-    return { data: this.data, ui: this.ui, view: topView(this.ui), list: this.list, body: SIZE, look }
+    return { data: this.data, ui: this.ui, view: topView(this.ui), list: this.list, body: this.#size, look }
   }
 
   get keys(): string[] {
@@ -217,7 +220,7 @@ export class NightConsole {
     }
     return {
       profile: this.#profile,
-      size: SIZE,
+      size: this.#size,
       output,
       enter: (handlers) => {
         this.#handlers = handlers

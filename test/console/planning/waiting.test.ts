@@ -38,7 +38,7 @@ describe('W', () => {
     )
     expect(waitingText(later(data, 20_000), true)).toMatch(/^WAITING until \d\d:\d\d for broker 1/)
     expect(waitingText(later(data, 600_000), false)).toMatch(
-      /^Waited 10 min for broker 1, still missing\. Press b to plan the 1 partition without it/,
+      /^You have waited 10 min for broker 1 in vain\. Press b to plan the 1 partition without it/,
     )
   })
 

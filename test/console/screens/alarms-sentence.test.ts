@@ -12,11 +12,13 @@ it('says that there is no alarm only with what was not checked, and never before
   const live = night.watch()
   night.show()
   await settled()
-  expect(alarmsSentence(live.current().outage!)).toBe('Alarms are not known yet. Still reading 2 partitions.')
+  expect(alarmsSentence(live.current().outage!)).toBe(
+    'Alarms are not known yet. The logs of 2 partitions are still being read.',
+  )
   reading.release()
   const { outage } = await watchedUntil(live)
   expect(alarmsSentence(outage!)).toBe(
-    'No alarms. Not checked: brokers 8 and 9, one disk of broker 1. Late or refused: broker 4.',
+    'There is no alarm. Not checked: brokers 8 and 9, one disk of broker 1. The answer of broker 4 was late or refused.',
   )
   await live.stop()
 })

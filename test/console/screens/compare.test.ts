@@ -42,7 +42,7 @@ describe('on a bad night', () => {
     [60, 20],
   ])('an empty log looks empty beside whole ones at %ix%i', (columns, rows) => {
     const text = compare(data, 'ledger-0', undefined, columns, rows).join('\n')
-    expect(text).toMatch(/^> +4 \(best\) +▇+▒ +48,210 .*loses nothing$/m)
+    expect(text).toMatch(/^> +4 \(best\) +▇+▒ +48,210 .*truncates nothing$/m)
     expect(text).toMatch(/^ +5 +▇+ +48,190 .*truncates 20$/m)
     expect(text).toMatch(/^ +6 +EMPTY +0 .*WIPES ALL 48,210$/m)
   })
@@ -59,11 +59,22 @@ describe('on a bad night', () => {
     const best = flat(compare(data, 'orders-0', undefined, 120, 40))
     expect(best).toContain('1 down, not read ? ? cannot; may hold more')
     expect(best).toContain('Electing broker 4 truncates offsets 11,900-12,649 (750) on broker 3.')
-    expect(best).toContain('Kafka would elect broker 3 (first in the assignment), not broker 4.')
+    expect(best).toContain('Kafka would elect broker 3 (it is first in the assignment), not broker 4.')
     expect(best).toContain('The logs are the same up to offset 11,900.')
     expect(flat(compare(data, 'orders-0', '3', 120, 40))).toContain(
       'truncates offsets 11,900-12,309 (410) on broker 4. At least 380 of these were committed.',
     )
+  })
+
+  it('gives the reason first where the best log truncates more than another', () => {
+    expect(flat(compare(data, 'orders-0'))).toMatch(
+      /truncates 750.*truncates 410.* Verdict[^.]* Broker 4 has newer records/,
+    )
+  })
+
+  it('offers to elect only a replica that can be elected now', () => {
+    expect(flat(compare(data, 'orders-0', '3'))).toContain('e elect broker 3')
+    expect(flat(compare(data, 'ledger-0'))).not.toContain('e elect broker')
   })
 
   it('replicas draws the same rows in ASCII, and names every epoch', () => {
@@ -90,7 +101,7 @@ describe('on a bad night', () => {
     const lines = replicaBarLines(data, 'ledger-0', 34, look(false))
     expect(lines.filter((line) => lineWidth(line) > 34)).toEqual([])
     expect(flat(lines.map(plainText))).toMatch(
-      /^4 \(best\) #+= 48,210 5 #+ 48,190 6 EMPTY 0 Kafka would elect broker 6$/,
+      /^4 \(best\) #+= 48,210 5 #+ 48,190 6 EMPTY 0 Kafka alone would elect broker 6$/,
     )
   })
 })
@@ -103,7 +114,7 @@ it('a leader chosen by hand is marked on the screen and by replicas', async () =
   for (const lines of [compare(console.data, 'a-0'), replicas(console.data, 'a-0')]) {
     expect(flat(lines)).toMatch(/1 \(best\) \S+x 100 .* 2 \(chosen\) \S+ 80 /)
     expect(flat(lines)).toContain('Chosen by hand: broker 2')
-    expect(flat(lines)).toContain('Kafka would elect broker 1 (first in the assignment), not broker 2.')
+    expect(flat(lines)).toContain('Kafka would elect broker 1 (it is first in the assignment), not broker 2.')
   }
   await console.close()
 })
@@ -131,7 +142,7 @@ it.each(withoutSilent(scenarios, 'slow-and-silent'))(
         const candidate = compared.comparison.candidates.find((one) => one.broker === broker)
         if (candidate === undefined) expect(row).toContain('cannot')
         else if (candidate.empty) expect(row).toMatch(/ EMPTY .* (WIPES ALL.*|leaves it EMPTY)$/)
-        else if (candidate.loss.known === 0) expect(row).toMatch(/loses nothing$/)
+        else if (candidate.loss.known === 0) expect(row).toMatch(/truncates nothing$/)
         else
           expect(row?.split('truncates ')[1]).toBe(
             count(candidate.loss.atLeast) + (candidate.loss.known === null ? ' + ?' : ''),
@@ -139,8 +150,10 @@ it.each(withoutSilent(scenarios, 'slow-and-silent'))(
         if (candidate?.empty) empties += 1
       }
       for (const { broker, objections } of compared.starts) {
-        expect(flat(body)).toMatch(new RegExp(`start(ing)? broker ${broker} with`))
-        expect(flat(body)).toContain(objections.join('; '))
+        expect(flat(body)).toMatch(
+          new RegExp(`Do NOT start broker ${broker} yet, with|lets broker ${broker} start (only )?with`),
+        )
+        for (const objection of objections) expect(flat(body)).toContain(objection)
       }
     }
     if (name === 'all-empty') expect(empties).toBeGreaterThan(100)

@@ -36,20 +36,21 @@ describe('the first screen of the default night', () => {
     'shows the danger whole, the ways on, the phases, the offline count and the failed disk at %ix%i',
     (columns, rows) => {
       const text = shown(data, columns, rows)
-      expect(text).toContain('DANGER: Stop broker 6 now')
+      expect(text).toContain('WAITING FOR YOU DANGER: Stop broker 6 now')
+      expect(text).toContain('Recovery: 0 of 15 steps done')
       expect(text).toContain(data.steps.assessment!.steps.find(({ isUrgent }) => isUrgent)!.reason)
       expect(text).toContain('Do NOT start brokers 1 and 2 yet.')
       expect(text).toContain('enter do step 1 u auto d dry run')
       expect(text).toMatch(/▸ Contain ░+ Stop broker 6 .*Ask ░+ 3 questions .*Save .*Restore .*Replay /)
       expect(text).toContain('16 OFFLINE')
-      expect(text).toMatch(/ 3 ✗ \/data\/b failed|FAILED: broker 3 \/data\/b/)
+      expect(text).toMatch(/ 3 ✗ \/data\/b failed|Disk out of service: \/data\/b on broker 3/)
     },
   )
 
   it('draws the logs of the partition at risk at 80x24, and the empty one looks empty', () => {
     const text = shown(data, 80, 24)
     expect(text).toMatch(/Replicas of ledger-0 .* 4 \(best\) ▇+▒+ 48,210 .* 5 ▇+ 48,190 .* 6 EMPTY 0/)
-    expect(text).toContain('Kafka would elect broker 6')
+    expect(text).toContain('Kafka alone would elect broker 6')
   })
 
   it('offers z for the lines that a small terminal hides, and z shows them', () => {
@@ -61,13 +62,30 @@ describe('the first screen of the default night', () => {
     expect(drawn.drawn()).toMatch(hidden)
   })
 
-  it('gives the dry run the whole body at 80x24, with the totals first', () => {
+  it('shows the dry run as a table below its totals, and explains the selected step', () => {
     const drawn = new DrawnConsole(data, { columns: 80, rows: 24 }, 'dry-run')
-    expect(drawn.frame().body.slice(0, 3).join(' ')).toMatch(/nothing is sent.*Recovers +25 partitions.*Truncates/)
-    const { body } = drawn.changeList((list) => ({ ...list, cursor: '#28', index: 28 }))
-    expect(body.length).toBeGreaterThan(15)
-    expect(body.join(' ')).toMatch(/Stop broker 6\..*Declare/)
-    expect(body.join(' ')).not.toContain('Recovers  ')
+    expect(drawn.frame().body.join(' ')).toMatch(
+      /15 steps bring 25 partitions online.*not known.*STEP +ONLINE.*! disk: /,
+    )
+    const { body } = drawn.changeList((list) => ({ ...list, cursor: 'Step 1', index: 1 }))
+    expect(body.join(' ')).toMatch(/> +1 +Stop broker 6 .*── Step 1.*Broker 6 has an emptied log/)
+  })
+
+  it.each([
+    ['running', false, 'RUNNING'],
+    ['running', true, 'WAITING FOR YOU'],
+    ['done', false, 'WAITING FOR YOU'],
+    ['paused', false, 'WAITING FOR YOU'],
+    ['failed', false, 'FAILED'],
+  ] as const)('says whose turn it is after a run that is %s (by hand: %s)', (state, isByHand, turn) => {
+    const stepRun = { title: 'Start.', step: null, isAuto: true, state, isByHand, text: '', lines: [], share: null }
+    expect(shown({ ...data, stepRun }, 80, 24)).toContain(`╭─ ${turn} `)
+  })
+
+  it('fills a tall Brokers screen with the offline partitions of the selected broker', () => {
+    const body = (rows: number) => new DrawnConsole(data, { columns: 140, rows }, 'brokers').frame().body.join('\n')
+    expect(body(40)).toMatch(/^audit-0 +1, 2 +Step \d+: Start broker 2/m)
+    expect(body(24)).not.toContain('Its offline partitions')
   })
 
   it('shows no election for a partition whose steps wait for a broker', () => {
@@ -115,8 +133,8 @@ describe('the first screen of the default night', () => {
       },
       saved: { ...data.saved, account: { account, problems: [] } },
     }
-    expect(shown(over, 80, 24)).toMatch(/Recovered .* Truncated: unknown\. Replayed: 0 records\./)
-    expect(shown(over, 120, 40)).toContain('So far loss unknown in 2 partitions, 0 replayed')
+    expect(shown(over, 80, 24)).toMatch(/FINISHED Recovered .* Truncated: unknown\. Replayed: 0 records\./)
+    expect(shown(over, 120, 40)).toContain('So far loss unknown in 2 partitions, 0 records replayed')
     const drawn = new DrawnConsole(over, { columns: 80, rows: 24 })
     for (const text of [shown(over, 80, 24), drawn.show('saved').text]) {
       expect(text).toMatch(/audit-0 and ledger-0 may have lost their/)
@@ -128,7 +146,7 @@ describe('the first screen of the default night', () => {
     const text = '176 MiB of 293 MiB, 31 MiB/s, 4 s left.'
     const stepRun = {
       title: 'Save.',
-      phase: 'save',
+      step: data.steps.assessment!.steps[1]!,
       isAuto: true,
       state: 'running',
       text,
@@ -136,7 +154,7 @@ describe('the first screen of the default night', () => {
       share: 0.5,
     } as const
     expect(shown({ ...data, stepRun }, 80, 24)).toMatch(
-      /AUTO: Save.* ▇{20}░{20} 50 % .*ctrl-c stop.* ▸ Save ▇+░+ 176 MiB of 293 MiB, 31 MiB\/s, 4 s left/,
+      /RUNNING .*Step 2: Save.* ▇{20}░{20} 50 % .*ctrl-c stop.* ▸ Save ▇+░+ 176 MiB of 293 MiB, 31 MiB\/s, 4 s left/,
     )
   })
 })
@@ -156,5 +174,70 @@ it('opens the selected partition with c, and n and N move the selection round', 
     compared.push(topView(console.ui).params.partition)
   }
   expect(compared).toEqual(['a-0', 'b-0', 'a-0', 'b-0'])
+  await console.close()
+})
+
+function twoTopics(): WatchedNight {
+  return new WatchedNight({ 1: 'up', 2: 'up' }).add('a', 0, { 1: 5, 2: 5 }).add('b', 0, { 1: 5, 2: 5 })
+}
+
+it('Tab gives the arrow keys and Enter to the partitions, and then goes on to the next view', async () => {
+  const console = new NightConsole(twoTopics())
+  await console.read()
+  await console.press('0\tj\r')
+  expect(topView(console.ui).params.partition).toBe('b-0')
+  await console.press('h\t')
+  expect(console.screen).toBe('partitions')
+  await console.close()
+})
+
+it.each([
+  [60, 20],
+  [80, 24],
+])('no key moves a selection that is not on a screen of %ix%i', async (columns, rows) => {
+  const night = new WatchedNight({ 1: 'up', 2: 'up', 3: 'down' })
+  for (const topic of 'abc') night.add(topic, 0, { 1: 0, 2: 50, 3: 50 }, { elr: [1], lastKnownElr: [1] })
+  const console = new NightConsole(night, { size: { columns, rows } })
+  await console.read()
+  await expect.poll(() => console.data.steps.isCurrent).toBe(true)
+  await console.press('0')
+  for (const [key, selected] of [
+    ['j', /^> +2 /m],
+    ['n', /^\* b-0 /m],
+    ['\t', /^> b-0 /m],
+    ['j', /^> c-0 /m],
+    ['\x1b[Z', /^\* c-0 /m],
+    ['j', /^> +2 /m],
+  ] as const) {
+    await console.press(key)
+    const drawn = new DrawnConsole(console.data, { columns, rows })
+    drawn.ui = console.ui
+    expect(drawn.drawn().replace(/^│ ?/gm, ''), JSON.stringify(key)).toMatch(selected)
+  }
+  await console.close()
+})
+
+it('d opens the dry run from every tab', async () => {
+  const console = new NightConsole(twoTopics())
+  await console.read()
+  await expect.poll(() => console.data.steps.isCurrent).toBe(true)
+  for (const tab of '0123') {
+    await console.press(`${tab}d`)
+    expect([tab, console.screen, console.hints]).toEqual([tab, 'dry-run', expect.arrayContaining(['auto'])])
+  }
+  await console.close()
+})
+
+it.each(['ce', 'cje', ':elect\re'])('%j plans the election of the replica under the cursor', async (keys) => {
+  const console = new NightConsole(twoTopics())
+  await console.read()
+  await console.press(`0${keys.slice(0, -1)}`)
+  const leader = Number(console.list.cursor)
+  await console.press('e')
+  await console.press('a')
+  await expect.poll(() => console.wanted).toMatch(/^elect 1 partition/)
+  const drawn = new DrawnConsole(console.data, { columns: 80, rows: 24 })
+  drawn.ui = console.ui
+  expect(drawn.frame().bottom.join('\n')).toMatch(new RegExp(`^a-0 +${leader} `, 'm'))
   await console.close()
 })

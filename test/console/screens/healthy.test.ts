@@ -43,7 +43,7 @@ describe('a healthy cluster', () => {
   ])('is one clear picture at %ix%i, without groups, losses or a cursor', async (columns, rows) => {
     const { body, bottom, lines } = new DrawnConsole(await dataOf(calm()), { columns, rows }).frame()
     const text = flat(body)
-    expect(text).toContain('All 4 partitions have a leader. Watching.')
+    expect(text).toContain('All 4 partitions have a leader.')
     expect(text).toContain('Brokers all 3 up')
     expect(text).toContain('Replicas all in sync')
     expect(text).toContain('Log directories 3 online')
@@ -55,7 +55,7 @@ describe('a healthy cluster', () => {
 
   it('with a broker down says which, and how many replicas are out of sync', async () => {
     const text = flat(new DrawnConsole(await dataOf(calm([3])), { columns: 80, rows: 24 }).frame().body)
-    expect(text).toContain('All 4 partitions have a leader. Watching.')
+    expect(text).toContain('All 4 partitions have a leader.')
     expect(text).toContain('Brokers 2 of 3 up, DOWN 3: see [3]')
     expect(text).toContain('Replicas 4 of 4 partitions are under-replicated')
     expect(text).toContain('Log directories 2 online; not reported by 3')
@@ -77,7 +77,7 @@ describe('a healthy cluster', () => {
   it('with a leader that does not answer claims neither that all are led nor that all is in sync', async () => {
     const killed = { brokerDown: { broker: 2, kill: true, fencedAfterMs: 600_000 } }
     const text = flat(new DrawnConsole(await dataOf(calm(), [killed]), { columns: 100, rows: 30 }).frame().body)
-    expect(text).toContain('2 of 4 partitions have a leader that answers. Watching.')
+    expect(text).toContain('2 of 4 partitions have a leader that answers.')
     expect(text).toContain('Leader does not answer: 2 partitions, led by broker 2.')
     expect(text).toContain('Brokers 2 of 3 up, UNREACHABLE 2: see [3]')
     expect(text).toContain('Replicas in sync when the metadata was written')
@@ -93,7 +93,7 @@ describe('a healthy cluster', () => {
     expect(having({ quorum: null, controller: null })).toContain('Controllers not reported')
     expect(having({ logDirs: [] })).toContain('not reported by 1 2 3')
     const [dir, ...dirs] = data.watched.snapshot!.logDirs!
-    expect(having({ logDirs: [{ ...dir!, state: 'offline' }, ...dirs] })).toContain('1 FAILED: see [2]; 2 online')
+    expect(having({ logDirs: [{ ...dir!, state: 'offline' }, ...dirs] })).toContain('1 FAILED: press 2; 2 online')
   })
 
   it('leaves out a fact for which a low panel has only some lines', async () => {

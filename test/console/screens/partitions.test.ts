@@ -29,7 +29,7 @@ describe('on a bad night', () => {
   it('opens at 80x24 on the worst partition, with its reason and the counts by verdict', () => {
     const text = flat(new DrawnConsole(data, { columns: 80, rows: 24 }).frame().body)
     expect(text).toContain('16 OFFLINE of 74, in 6 topics; 1 under min ISR')
-    expect(text).toContain('1 after a stop, 15 after a start. Loss if elected now: 7,315 + ? offsets.')
+    expect(text).toContain('1 after a stop, 15 after a start. Electing now would truncate 7,315 + ?')
     expect(text).toMatch(/^> ledger-0 stop broker 6 first 0 6 empty, 4, 5$/m)
     expect(text).toContain('Step 1 decides this partition: Stop broker 6.')
   })
@@ -138,7 +138,7 @@ it.each(someOf(withoutSilent(scenarios, 'slow-and-silent')))(
     const data = await dataOf(loadNamedScenario(name))
     const { body } = new DrawnConsole(data, SIZE).frame()
     const { partitions } = data.outage!
-    if (partitions.length === 0) expect(flat(body)).toMatch(/ a leader.*\. Watching\./)
+    if (partitions.length === 0) expect(flat(body)).toMatch(/ a leader.*\./)
     for (const { loss, best, ...partition } of partitions.slice(0, 50)) {
       const row = body.find((line) => line.slice(3).startsWith(`${partitionName(partition)} `))
       expect(row).toContain(`  ${loss === null ? '-' : lossText(loss, 'cell')}  `)

@@ -58,7 +58,7 @@ it('says so where it failed, and while it runs', () => {
     new DrawnConsole({ ...data, rehearsal: { ...data.rehearsal!, result } }, { columns: 80, rows: 24 }).show(
       'rehearsal',
     )
-  expect(withResult({ kind: 'running' }).text).toContain('electing on the copy')
+  expect(withResult({ kind: 'running' }).text).toContain('elects on the copy')
   expect(withResult({ kind: 'failed', text: 'broker 2 closed the connection' }).text).toContain('broker 2 closed')
 })
 

@@ -221,12 +221,14 @@ describe('the Repair screen', () => {
       title: 'Stop broker 1.',
       state: 'running',
       text: '',
-      phase: null,
+      step: null,
       isAuto: false,
       share: null,
       lines: ['stopping'],
     } as const
-    expect(flat(draw(dataIn('failed', { stepRun }), REPAIR_SCREEN))).toMatch(/Running; ctrl-c stops it. stopping/)
+    expect(flat(draw(dataIn('failed', { stepRun }), REPAIR_SCREEN))).toMatch(
+      /is running, and ctrl-c stops it. stopping/,
+    )
     const failed = { ...stepRun, state: 'failed', text: 'exit 3 after 2.0 s.' } as const
     for (const screen of [REPAIR_SCREEN, REPAIR_COMMAND_SCREEN]) {
       expect(flat(draw(dataIn('failed', { stepRun: failed }), screen))).toContain('FAILED: exit 3 after 2.0 s.')
@@ -266,14 +268,14 @@ describe('what leads to a repair', () => {
   it('the header: a directory that failed lately, until it is there again', () => {
     const at = (seconds: number) => new Date(base.now.getTime() - seconds * 1_000)
     const failed = { kind: 'logDir', broker: 1, path: '/data/b', now: 'failed', at: at(100) } as const
-    const back = { ...failed, now: 'returned', at: at(30) } as const
+    const back = { ...failed, now: 'returned', at: at(5) } as const
     const { now } = base
     expect(dirNotices({ notices: [failed], now })).toMatchObject([
       expect.stringMatching(/\/data\/b on broker 1 FAILED/),
     ])
-    expect(dirNotices({ notices: [failed, back], now })).toMatchObject([expect.stringMatching(/is back/)])
+    expect(dirNotices({ notices: [failed, back], now })).toMatchObject([expect.stringMatching(/is online again/)])
     expect(dirNotices({ notices: [failed, back], now })[0]?.length).toBeLessThan(79)
-    expect(dirNotices({ notices: [failed, { ...back, at: at(70) }], now })).toEqual([])
+    expect(dirNotices({ notices: [failed, { ...back, at: at(15) }], now })).toEqual([])
     expect(dirNotices({ notices: [{ ...failed, at: at(700) }], now })).toEqual([])
   })
 

@@ -24,7 +24,7 @@ describe('unclean elections on, the last leader down', () => {
     const data = await dataOf(checkScenario(uncleanNight(), 'test'))
     const drawn = new DrawnConsole(data, SIZE)
     expect(drawn.show('compare', { partition: 'orders-0' }).text).toMatch(
-      /Do NOT start broker 1 with its old disk: unclean leader election is on/,
+      /Do NOT start broker 1 yet, with its old or a new disk: unclean leader election is on/,
     )
     expect(new DrawnConsole(data, SIZE).show('compare', { partition: 'kept-0' }).text).toMatch(
       /starting broker 3 with its old disk, but the steps do not start it yet/,

@@ -90,7 +90,7 @@ describe.each(someOf(scenarios))('%s', (_name, scenario) => {
     }
     const { text } = new DrawnConsole(data, { columns, rows }).frame()
     if (offline.length > 0) expect(text).toContain(`${offline.length} OFFLINE of ${partitions.length}`)
-    else expect(text).toMatch(/^(All [\d,]+ partitions have|The only partition has) a leader\. Watching\./m)
+    else expect(text).toMatch(/^(All [\d,]+ partitions have|The only partition has) a leader\./m)
     expect(text).toContain('Nothing has been sent.')
   })
 })

@@ -24,7 +24,10 @@ function dialogOn(lines: readonly string[]): string | null {
   if (!/^╰─ (enter confirm|y confirm|.*tab next)/.test(lines.at(-1) ?? '')) return null
   const dialog = lines.slice(lines.findLastIndex((line) => line.startsWith('╭')))
   // What is being typed makes no other dialog of it.
-  return dialog.filter((line, index) => !(line.startsWith('>') && dialog[index - 1]?.startsWith('Type: '))).join('\n')
+  return dialog
+    .filter((line, index) => !(line.startsWith('>') && dialog[index - 1]?.startsWith('Type: ')))
+    .join('\n')
+    .replace(/^(Type: .*?) {2}>.*$/m, '$1')
 }
 
 interface Playing {
@@ -69,7 +72,7 @@ export async function pressOn(
     const dialog = dialogOn(screen.lines())
     if (dialog === null && !mayStart()) continue
     const before = (await doneKinds()).length
-    const phrase = /^Type: (.*)$/m.exec(dialog ?? '')?.[1] ?? null
+    const phrase = /^Type: (.*?)(?: {2}>.*)?$/m.exec(dialog ?? '')?.[1] ?? null
     const key = dialog === null && isAuto ? 'u' : keyFor(dialog ?? '', declared)
     // A refusal leaves the screen when its reason does, so it is looked for in all that was drawn since the key.
     const sentAt = screen.raw.length
@@ -91,7 +94,7 @@ export async function pressOn(
 
 function keyFor(dialog: string, declared: string): string {
   if (dialog.includes('─ y confirm')) return 'y'
-  return dialog.includes('< unanswered >') ? declared.charAt(0) : '\r'
+  return /^> .*(< unanswered >|\( \) )/m.test(dialog) && !dialog.includes('(*)') ? declared.charAt(0) : '\r'
 }
 
 /** A built-in demo in a pty. */
