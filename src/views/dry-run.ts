@@ -121,7 +121,7 @@ const UNREAD_DISKS = 'This forecast assumes that the disks have no fault. The lo
 
 const STEP_COLUMNS: readonly Column<Row>[] = [
   { title: '', align: 'right', cell: ({ number }) => number },
-  { title: 'STEP', cut: 'end', min: 20, want: 'rest', cell: titleCell },
+  { title: 'STEP', cut: 'end', min: 20, cell: titleCell },
   { title: 'ONLINE', align: 'right', drop: 1, cell: figure(({ recovers }) => (recovers === 0 ? '' : count(recovers))) },
   { title: 'TRUNCATED', align: 'right', cell: figure((totals) => amountCell(totals.truncated, totals, 'plain')) },
   { title: 'LOST', align: 'right', cell: figure((totals) => amountCell(totals.lost, totals, 'danger')) },

@@ -57,7 +57,7 @@ function stateOf(listed: ListedDirectory): { readonly word: string; readonly tok
 const NEARLY_FULL = 0.85
 const FULL = 0.95
 
-/** `████░░░░  45%`. `share`: 0 to 1. */
+/** `▇▇▇▇▁▁▁▁  45%`. `share`: 0 to 1. */
 export function gauge(share: number, room: CellRoom | null, token: Token): Cell {
   const percent = `${Math.floor(share * 100)}%`
   if (room === null) return percent

@@ -252,5 +252,6 @@ test('a start names the offsets that it costs, and an election its best alternat
     await program.declare({ broker, disks: 'intact', logDir: null, mounted: fresh.disksOf(broker) })
   const next = async () => (await program.steps()).find(({ state }) => state === 'ready')!
   while ((await next()).kind !== 'start') await program.run(await next(), false)
-  expect((await next()).reason).toMatch(/truncates about 100 offsets/)
+  expect((await next()).reason).toMatch(/leaders after this start lack records/)
+  expect((await next()).action).toMatchObject({ truncates: 100 })
 })

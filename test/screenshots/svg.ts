@@ -130,7 +130,7 @@ const BLOCKS: Readonly<Record<string, readonly [shade: number, height: number]>>
   '█': [1, 1],
   '▇': [1, 7 / 8],
   '▒': [0.55, 1],
-  '░': [0.25, 1],
+  '▁': [1, 1 / 8],
 }
 
 /** Borders and bars as a terminal draws them, across the whole cell: a font's characters leave gaps. Null: it is text. */

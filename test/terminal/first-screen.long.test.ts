@@ -59,6 +59,6 @@ it('is spoken as headings and lines, without borders or bars', async () => {
   ]) {
     expect(screen.raw).toMatch(line)
   }
-  expect(screen.raw).not.toMatch(/[╭│▇░]/)
+  expect(screen.raw).not.toMatch(/[╭│▇▁]/)
   await screen.dispose()
 })

@@ -60,7 +60,7 @@ export async function doStep(
 /** Why Auto has ended, by the driver's last turn. */
 const AUTO_ENDS: Readonly<Record<Turn, string>> = {
   next: 'No step is left.',
-  decision: 'You have not confirmed, so Auto has ended. Press u to go on, or Enter for a single step.',
+  decision: 'You have not confirmed, so Auto has stopped. Press u to go on, or Enter for a single step.',
   byHand: 'You have to do the next step by hand. Then press u to go on.',
   failed: 'A step has failed. Fix the cause, then press u to go on.',
   timedOut: 'The cluster did not show the effect of a step. Press u to wait again.',

@@ -10,7 +10,7 @@ export interface Glyphs {
   readonly vertical: string
   /** Of a box: top left, top right, bottom left, bottom right. */
   readonly corners: readonly [string, string, string, string]
-  /** It is lower than its cell, so that bars in neighbouring rows stay apart. */
+  /** It and `barLeft` are lower than their cells, so that bars in neighbouring rows stay apart. */
   readonly barDone: string
   /** A second part of a bar, less grave than the first. */
   readonly barSome: string
@@ -38,7 +38,7 @@ const UNICODE: Glyphs = {
   corners: ['╭', '╮', '╰', '╯'],
   barDone: '▇',
   barSome: '▒',
-  barLeft: '░',
+  barLeft: '▁',
   levels: ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'],
   above: '↑',
   below: '↓',

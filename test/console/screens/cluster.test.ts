@@ -24,7 +24,7 @@ describe('Log dirs', () => {
     const logDirs = [logDir({ path: '/data/a', totalBytes: 1_000, usableBytes: 250 }), failed()]
     const text = shown(having({ logDirs }), 'log-dirs')
     expect(text).toMatch(/> +1 +\/data\/b +FAILED +unknown +\?/)
-    expect(text).toMatch(/1 +\/data\/a +online +▇+░+ +75% +250 B/)
+    expect(text).toMatch(/1 +\/data\/a +online +▇+▁+ +75% +250 B/)
     expect(text).toContain('The directories of broker 2 are unknown')
   })
 

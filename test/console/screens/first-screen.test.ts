@@ -41,7 +41,7 @@ describe('the first screen of the default night', () => {
       expect(text).toContain(data.steps.assessment!.steps.find(({ isUrgent }) => isUrgent)!.reason)
       expect(text).toContain('Do NOT start brokers 1 and 2 yet.')
       expect(text).toContain('enter do step 1 u auto d dry run')
-      expect(text).toMatch(/▸ Contain ░+ Stop broker 6 .*Ask ░+ 3 questions .*Save .*Restore .*Replay /)
+      expect(text).toMatch(/▸ Contain ▁+ Stop broker 6 .*Ask ▁+ 3 questions .*Save .*Restore .*Replay /)
       expect(text).toContain('16 OFFLINE')
       expect(text).toMatch(/ 3 ✗ \/data\/b failed|Disk out of service: \/data\/b on broker 3/)
     },
@@ -154,7 +154,7 @@ describe('the first screen of the default night', () => {
       share: 0.5,
     } as const
     expect(shown({ ...data, stepRun }, 80, 24)).toMatch(
-      /RUNNING .*Step 2: Save.* ▇{20}░{20} 50 % .*ctrl-c stop.* ▸ Save ▇+░+ 176 MiB of 293 MiB, 31 MiB\/s, 4 s left/,
+      /RUNNING .*Step 2: Save.* ▇{20}▁{20} 50 % .*ctrl-c stop.* ▸ Save ▇+▁+ 176 MiB of 293 MiB, 31 MiB\/s, 4 s left/,
     )
   })
 })

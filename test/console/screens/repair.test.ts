@@ -256,7 +256,7 @@ describe('the lists of a repair', () => {
       ['clicks-1', '41,000'],
       ['pages-0', '30,000'],
     ] as const) {
-      expect(frame.text).toMatch(new RegExp(`${name} +▇*░+ +\\d+% +[\\d,]+ +${end} .* no$`, 'm'))
+      expect(frame.text).toMatch(new RegExp(`${name} +▇*▁+ +\\d+% +[\\d,]+ +${end} .* no$`, 'm'))
     }
     expect(flat(draw(dataIn('stopped'), REPAIR_RETURN_SCREEN))).toContain(
       'the broker is down, the directory is not reported',

@@ -27,7 +27,7 @@ describe('unclean elections on, the last leader down', () => {
       /Do NOT start broker 1 yet, with its old or a new disk: unclean leader election is on/,
     )
     expect(new DrawnConsole(data, SIZE).show('compare', { partition: 'kept-0' }).text).toMatch(
-      /starting broker 3 with its old disk, but the steps do not start it yet/,
+      /lets broker 3 start [^.]*its old [^.]*disk, but the steps do not start it\s+yet/,
     )
   })
 

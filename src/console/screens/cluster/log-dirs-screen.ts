@@ -98,7 +98,7 @@ function unknownDirectories(data: ConsoleData): Document {
   const names = unlisted.length > 8 ? counted(unlisted.length, 'broker') : brokerList(unlisted)
   return [
     ...sentences(
-      [unlisted.length === 0 ? null : `The directories of ${names} are unknown, because they were never reported.`],
+      [unlisted.length === 0 ? null : `The directories of ${names} were never reported.`],
       'unknown',
     ),
     ...sentences(
