@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { listActions } from '../../src/console/app/list-actions.js'
 import { runAtOnce } from '../../src/lib/slices.js'
 import { previewingPath } from '../../src/recovery/drive/ceremony.js'
 import { sentences } from '../../src/views/document.js'
@@ -20,6 +21,7 @@ function night(): WatchedNight {
   const made = new WatchedNight({ 1: 'up', 2: 'up', ...Object.fromEntries(down.map((id) => [id, 'down' as const])) })
   made.add('a', 0, { 1: 0, 2: 50, 3: 50 }, { elr: [1], lastKnownElr: [1] })
   for (const id of down) made.add(`t${id}`, 0, { 2: 5, [id]: 9 }, { elr: [id], lastKnownElr: [id] })
+  for (const id of down) made.add(`u${id}`, 0, { 2: 5, [id]: 9 }, { elr: [id], lastKnownElr: [id] })
   return made
 }
 
@@ -76,7 +78,12 @@ it.each(Object.entries(VIEWS))('%s', (_name, { open, keys = '', line, isPagedOnl
         await console.press('')
         await console.press(keys)
         const frame = (height: number): string[] => {
-          const drawn = new DrawnConsole(console.data, { columns, rows: height })
+          const drawn = new DrawnConsole(
+            console.data,
+            { columns, rows: height },
+            'partitions',
+            listActions(() => {}),
+          )
           drawn.ui = console.ui
           const lines = drawn.drawn().split('\n')
           return lines.flatMap((text) => (text.startsWith('│') ? text.replace(/^│ ?| *│$/g, '') : []))

@@ -25,7 +25,7 @@ describe('Log dirs', () => {
     const text = shown(having({ logDirs }), 'log-dirs')
     expect(text).toMatch(/> +1 +\/data\/b +FAILED +unknown +\?/)
     expect(text).toMatch(/1 +\/data\/a +online +▇+▁+ +75% +250 B/)
-    expect(text).toContain('The directories of broker 2 are unknown')
+    expect(text).toContain('The directories of broker 2 were never reported')
   })
 
   it('lists recorded directories that are not back before those that are online', () => {

@@ -2,13 +2,13 @@ import { Box, renderToString } from 'ink'
 import { Children, createElement, Fragment, isValidElement, type ReactElement, type ReactNode } from 'react'
 import { layoutOf } from '../../../src/console/app/layout.js'
 import { Root } from '../../../src/console/app/root.js'
-import type { ConsoleControl } from '../../../src/console/app/screen.js'
+import type { ActionContext, ConsoleControl } from '../../../src/console/app/screen.js'
 import { Lines } from '../../../src/console/components/lines.js'
 import { type Look, LookProvider, lookFor } from '../../../src/console/components/look.js'
 import { type PanelProps, Panels, panelRows } from '../../../src/console/components/panel.js'
 import { headerOf } from '../../../src/console/console-header.js'
 import { asRead, firstData } from '../../../src/console/data-as-read.js'
-import { createRegistry } from '../../../src/console/engine/keys/registry.js'
+import { type Action, createRegistry } from '../../../src/console/engine/keys/registry.js'
 import type { Size } from '../../../src/console/engine/terminal/terminal.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import type { ConsoleServices } from '../../../src/console/model/services.js'
@@ -118,6 +118,8 @@ export class DrawnConsole {
     public data: ConsoleData,
     readonly size: Size,
     first = 'partitions',
+    /** Beside those of the screens. Help and hints list them. */
+    actions: readonly Action<ActionContext<ConsoleData>>[] = [],
   ) {
     this.ui = newUi(first)
     // Rendering asks the services only who does a step on a host, and no effect is carried out.
@@ -128,7 +130,7 @@ export class DrawnConsole {
     this.screens = new Map(createScreens(services).map((screen) => [screen.id, screen]))
     this.#parts = {
       screens: this.screens,
-      registry: createRegistry([...this.screens.values()].flatMap(({ actions }) => actions ?? [])),
+      registry: createRegistry([...[...this.screens.values()].flatMap((screen) => screen.actions ?? []), ...actions]),
       control: {} as ConsoleControl<ConsoleData>,
       look: lookFor({ colours: false, attributes: false, unicode: true, addressable: true, screenReader: false }),
       header: headerOf,
