@@ -73,6 +73,7 @@ describe('a bad night', () => {
     ],
     ['recovery', ways(listed, press(['!', 'DANGER: Stop broker 6']))],
     ['dry-run', ways(listed, press([':dry-run\r', 'Nothing is sent from here']))],
+    ['dry-run-details', ways(listed, press(['d', 'Nothing is sent from here'], ['\t', 'Dry run: All steps']))],
     ['log-dirs', failedDir],
     ['repair', failedDirRepair],
     ['repair-text', ways(failedDirRepair, press(['i', 'Details of a repair']))],

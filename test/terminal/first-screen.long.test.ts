@@ -42,7 +42,7 @@ it.each([
 it('says the same in ASCII without colours, and does not ask for the background', async () => {
   const screen = await night.open({ ...OPEN, env: { NO_COLOR: '1', LANG: 'C' } })
   await screen.waitFor(READY)
-  expect(screen.text()).toMatch(/^\+- +DANGER: Stop broker 6 .* -+\+$.*4 \(best\) +#+=+ +48,210/ms)
+  expect(screen.text()).toMatch(/^\+- +WAITING FOR YOU +DANGER: Stop broker 6 .* -+\+$.*4 \(best\) +#+=+ +48,210/ms)
   expect(screen.raw).not.toMatch(/[^\0-\x7f]|38;5;|\]11;/)
   await screen.dispose()
 })

@@ -165,9 +165,9 @@ describe('Compare', () => {
     screen.send('\r')
     await screen.waitFor('Step 1 decides this partition')
     screen.send('JJJ')
-    await says(screen, 'ledger-0 is not in the open plan.')
+    await says(screen, ', and is not in the open plan.')
     screen.send('y')
-    await screen.waitFor('Copied')
+    await screen.waitFor('The text is copied')
     // biome-ignore lint/suspicious/noControlCharactersInRegex: OSC 52
     const copied = /\x1b\]52;c;([A-Za-z0-9+/=]+)\x07/.exec(screen.raw)?.[1] ?? ''
     expect(Buffer.from(copied, 'base64').toString()).toMatch(

@@ -31,7 +31,7 @@ const verdictCounts = onceFor((partitions: readonly OfflinePartition[]): string 
     return number === undefined ? [] : `${count(number)} ${words}`
   })
   const loss = lossOver(partitions)
-  const total = loss === null ? '' : ` Electing now would truncate ${lostOffsetsText(loss)}.`
+  const total = loss === null ? '' : ` Electing now truncates ${lostOffsetsText(loss)}.`
   return parts.length === 0 ? '' : `${parts.join(', ')}.${total}`
 })
 
