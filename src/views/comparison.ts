@@ -156,7 +156,7 @@ function rangeText(ranges: readonly LostRange[]): string {
   return `${count(ranges[0]?.from ?? 0)}-${count(ranges.at(-1)?.to ?? 0)} (${count(distinctOffsets(ranges))})`
 }
 
-/** One sentence for both disks, so that "do not start" stands only where no start is allowed. */
+/** The old disk comes first. Both are told together, so that "do not start" stands only where no start is allowed. */
 function startSentence(
   broker: number,
   checks: readonly StartCheck[],
@@ -164,15 +164,19 @@ function startSentence(
 ): Document[number] {
   const disks = (some: readonly StartCheck[]): string =>
     `${some.map(({ disk }) => (disk === 'old' ? 'its old' : 'a new')).join(' or ')} disk`
-  const [allowed, refused] = [false, true].map((is) => checks.filter(({ objections }) => objections.length > 0 === is))
-  const why = [...new Set(checks.flatMap(({ objections }) => objections))].join('; ')
-  if (!allowed?.length)
-    return { sentence: `Do NOT start broker ${broker} yet, with ${disks(checks)}: ${why}.`, token: 'danger' }
+  const [first, second] = checks
+  const objected = first?.objections ?? []
+  const more = second?.objections.filter((objection) => !objected.includes(objection)) ?? []
+  const withNew = more.length === 0 ? '' : ` With a new disk, ${more.join('; ')}.`
+  if (objected.length > 0) {
+    const refused = disks(checks.filter(({ objections }) => objections.length > 0))
+    const sentence = `Do NOT start broker ${broker} yet, with ${refused}: ${objected.join('; ')}.${withNew}`
+    return { sentence, token: 'danger' }
+  }
+  const allowed = more.length === 0 ? `with ${disks(checks)}` : `only with ${disks(checks.slice(0, 1))}`
   const later = keptStopped.includes(broker) ? ', but the steps do not start it yet' : ''
-  const start = `This partition lets broker ${broker} start ${refused?.length ? 'only ' : ''}with ${disks(allowed)}${later}.`
-  return refused?.length
-    ? { sentence: `${start} With ${disks(refused)}, ${why}.`, token: 'warning' }
-    : { sentence: start }
+  const sentence = `This partition lets broker ${broker} start ${allowed}${later}.${withNew}`
+  return { sentence, token: more.length === 0 ? 'plain' : 'warning' }
 }
 
 function stateFacts({ state, config }: Comparison): Document {
