@@ -97,10 +97,7 @@ function unknownDirectories(data: ConsoleData): Document {
   const unlisted = (watched.snapshot?.brokers ?? []).flatMap(({ id }) => (listed.has(id) ? [] : id))
   const names = unlisted.length > 8 ? counted(unlisted.length, 'broker') : brokerList(unlisted)
   return [
-    ...sentences(
-      [unlisted.length === 0 ? null : `The directories of ${names} were never reported.`],
-      'unknown',
-    ),
+    ...sentences([unlisted.length === 0 ? null : `The directories of ${names} were never reported.`], 'unknown'),
     ...sentences(
       [notingProblem && `The contents of a directory that fails will be unknown: ${notingProblem}`],
       'warning',
