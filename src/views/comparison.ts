@@ -156,7 +156,7 @@ function rangeText(ranges: readonly LostRange[]): string {
   return `${count(ranges[0]?.from ?? 0)}-${count(ranges.at(-1)?.to ?? 0)} (${count(distinctOffsets(ranges))})`
 }
 
-/** The old disk comes first. Both are told together, so that "do not start" stands only where no start is allowed. */
+/** The old disk comes first. Both disks stand together, so that "do not start" stands only where no start is allowed. */
 function startSentence(
   broker: number,
   checks: readonly StartCheck[],

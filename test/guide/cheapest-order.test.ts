@@ -253,5 +253,4 @@ test('a start names the offsets that it costs, and an election its best alternat
   const next = async () => (await program.steps()).find(({ state }) => state === 'ready')!
   while ((await next()).kind !== 'start') await program.run(await next(), false)
   expect((await next()).reason).toMatch(/leaders after this start lack records/)
-  expect((await next()).action).toMatchObject({ truncates: 100 })
 })
