@@ -36,7 +36,8 @@ interface Row {
 }
 
 /** The whole path as one table, with the reason of each step and the leader of each partition. */
-export function dryRunView({ dryRun, onHosts }: PathPreview, kept: KeptNumbers | null = null): DryRunView {
+export function dryRunView(path: PathPreview, kept: KeptNumbers | null = null): DryRunView {
+  const { dryRun, onHosts } = path
   const { steps, totals, assessment } = dryRun
   const numberOf = stepNumbers(assessment, kept)
   const rows: Row[] = []
@@ -84,8 +85,10 @@ export function dryRunView({ dryRun, onHosts }: PathPreview, kept: KeptNumbers |
       ],
       'unknown',
     ),
+    ...sentences([mayReplayMore(dryRun) ? UNSHOWN_REPLAY : null], 'unknown'),
     ...risksOf(steps),
     ...steps.flatMap(commandsOf),
+    ...otherOutcome(path, risksOf),
   ]
   const details = [
     ...section('Partitions, worst first', table([stepColumn, ...EFFECT_COLUMNS], effects)),
@@ -115,6 +118,51 @@ export function dryRunView({ dryRun, onHosts }: PathPreview, kept: KeptNumbers |
   }
 }
 
+/** What else the approval covers: the steps if brokers were killed, with the risks and commands that only they have. */
+function otherOutcome(
+  { dryRun, ifKilled, onHosts }: PathPreview,
+  risksOf: (steps: readonly ForecastStep[]) => Document,
+): Document {
+  if (ifKilled === null) return []
+  const brokers = dryRun.steps.flatMap(({ step: { action } }) =>
+    action.kind === 'start' && action.recoversIfKilled !== undefined ? action.broker : [],
+  )
+  const shown = new Set(dryRun.steps.flatMap(({ risks }) => risks))
+  const commands = ifKilled.steps.flatMap(({ step }) => {
+    const by = onHosts.get(step.id) ?? 'demo'
+    const isShown = dryRun.steps.some((one) => one.step.kind === step.kind && one.step.broker === step.broker)
+    return typeof by === 'string' || isShown ? [] : argvsOf(by).map((command) => ({ command }))
+  })
+  const titles = ifKilled.steps.map(({ step }) => step.title).join(' ')
+  const who = `${brokerList(brokers.toSorted((a, b) => a - b))} stopped`
+  return [
+    ...sentences(
+      [
+        `The table assumes that ${who} cleanly. After a kill, the steps are these instead, and your approval covers them too: ${titles}`,
+      ],
+      'unknown',
+    ),
+    ...(isWorse(ifKilled.totals, dryRun.totals) ? totalSentences(ifKilled.totals) : []),
+    ...risksOf(ifKilled.steps.map((one) => ({ ...one, risks: one.risks.filter((code) => !shown.has(code)) }))),
+    ...(commands.length === 0 ? [] : [{ sentence: 'For those steps, your profile also runs:' }, ...commands]),
+  ]
+}
+
+function isWorse(totals: Totals, than: Totals): boolean {
+  const sizes = ({ truncated, lost, lostEntirely, unknown }: Totals) => [
+    truncated,
+    lost,
+    lostEntirely.length,
+    unknown.length,
+  ]
+  return sizes(totals).some((size, index) => size > (sizes(than)[index] ?? 0))
+}
+
+function mayReplayMore({ steps, totals }: DryRun): boolean {
+  return totals.unknownOn.length > totals.lostOn.length && steps.every(({ step }) => step.kind !== 'produce')
+}
+
+const UNSHOWN_REPLAY = 'If a later reading finds records that the leaders lack, the run also saves and replays them.'
 const UNDECLARED_DISKS =
   'This forecast assumes that the undeclared disks are intact and not mounted. Your answers can change the later steps, their order and their numbers.'
 const UNREAD_DISKS = 'This forecast assumes that the disks have no fault. The look at them can add remedies and saves.'
@@ -191,8 +239,6 @@ function undecidedText({ steps, totals }: DryRun): string | null {
   const isOpen =
     totals.unknown.length > 0 && (differing > 0 || steps.some(({ effects }) => effects.some(hasUnreadLeader)))
   return isOpen ? `not known until the brokers return${difference}` : null
-}
-
 }
 
 interface TotalWords {

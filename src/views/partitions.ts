@@ -41,11 +41,11 @@ export interface RowContext {
 /** What an offline partition needs, the worst first. `words` follow a count of partitions. */
 export const VERDICTS = {
   noCopy: { words: 'with no copy', token: 'danger' },
-  stop: { words: 'after a stop', token: 'danger' },
-  decision: { words: 'for your decision', token: 'warning' },
+  stop: { words: 'waiting for a broker to stop', token: 'danger' },
+  decision: { words: 'waiting for your decision', token: 'warning' },
   blocked: { words: 'blocked', token: 'warning' },
-  copy: { words: 'after a copy', token: 'warning' },
-  start: { words: 'after a start', token: 'plain' },
+  copy: { words: 'waiting for a copy', token: 'warning' },
+  start: { words: 'waiting for a broker to start', token: 'plain' },
   elect: { words: 'ready to elect', token: 'ok' },
   reading: { words: 'being read', token: 'muted' },
 } as const satisfies Record<string, { words: string; token: Token }>

@@ -52,7 +52,7 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
   // 1 is in ELR and away: to wait for it is better, and that is what the first screen says.
   await opened.waitFor('3 OFFLINE of 3', LIMIT)
   opened.send('1')
-  await opened.waitFor('3 after a start', LIMIT)
+  await opened.waitFor(/3 (partitions )?waiting for a broker to start/, LIMIT)
   expect(opened.text()).toContain('2/3 brokers up')
   expect(opened.text()).not.toContain('SIMULATED')
   await moveTo(opened, /^> +lags-0 /)

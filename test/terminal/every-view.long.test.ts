@@ -35,7 +35,7 @@ async function endedBySigterm(job: ShellJob): Promise<void> {
   await expectRestored(job, 'kafka-recovery.js')
 }
 
-const listed = press(['', '15 after a start'])
+const listed = press(['', '15 waiting for a broker to start'])
 const planOfB: Way = ways(listed, press(['b', 'Type "gone 1 2"'], ['gone 1 2\r', '9 to elect']))
 
 const rehearsalOfB: Way = ways(
@@ -109,7 +109,7 @@ describe('a bad night', () => {
         await job.waitFor('Too small')
         // What bash shows afterwards needs its room again.
         job.resize(80, 24)
-        await job.waitFor('15 after a start')
+        await job.waitFor('15 waiting for a broker to start')
       },
     ],
   ]

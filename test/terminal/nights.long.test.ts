@@ -59,7 +59,7 @@ describe('a rack outage', () => {
     await screen.waitFor('1,200 OFFLINE of 1,800, in 4 topics')
     await screen.waitFor('6/9 brokers up')
     // Each has a replica on a missing broker, which the steps start first.
-    await screen.waitFor('1,200 after a start')
+    await screen.waitFor(/1,200 (partitions )?waiting for a broker to start/)
     await screen.waitFor('DO NOW: Save ')
 
     // Marked: some that wait for 8, and some for 7.
@@ -100,7 +100,7 @@ describe('a rack outage', () => {
     screen.send('1')
     await screen.waitFor('900 OFFLINE of 1,800')
     await screen.waitFor('7/9 brokers up')
-    await screen.waitFor('660 after a start')
+    await screen.waitFor(/660 (partitions )?waiting for a broker to start/)
     await screen.waitFor('240 ready to elect')
     await screen.waitFor(/\(filter payments\).* 4 marked/)
     // A filter also finds partitions that have a leader again.
@@ -202,7 +202,7 @@ describe('state Z', () => {
     expect(started.leaderOf('audit', 0)).toBe(-1)
 
     screen.send('1')
-    await screen.waitFor('after a start')
+    await screen.waitFor('waiting for a broker to start')
     screen.send('!')
     await screen.waitFor('broker 4, step ')
     await screen.waitFor((lines) => !/DANGER|Elect .* (15 partitions|ledger)/.test(lines.join('\n')))
@@ -230,7 +230,7 @@ describe('a plan that two consoles share', () => {
     const before = started.assignments()
     const small = await started.open({ columns: 60, rows: 20 })
     await small.waitFor('13 ready to elect')
-    await small.waitFor('6 after a start')
+    await small.waitFor(/6 (partitions )?waiting for a broker to start/)
     small.send('b')
     await small.waitFor('Type "gone 4"')
     small.send('gone 4\r')

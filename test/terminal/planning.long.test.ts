@@ -31,7 +31,7 @@ describe('the whole job', () => {
       const started = await night(loadNamedScenario('night-shift'))
       const before = started.assignments()
       const screen = await started.open({ columns, rows })
-      await screen.waitFor('15 after a start')
+      await screen.waitFor('15 waiting for a broker to start')
       screen.send('b')
       await screen.waitFor('"gone 1 2"')
       screen.send('gone 1 2\r')
@@ -127,7 +127,7 @@ describe('the confirmation', () => {
   it('an overruled code wants its own text over the listed set, and is planned only then', async () => {
     const started = await night()
     const screen = await started.open()
-    await screen.waitFor('1 for your decision')
+    await screen.waitFor(/1 (partition )?waiting for your decision/)
     await moveTo(screen, /payments-0 /)
     screen.send('p')
     await screen.waitFor('nothing to elect')

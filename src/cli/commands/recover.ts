@@ -154,7 +154,9 @@ type Ended = DriverEnded<SessionRead>
 
 function dryRun({ output }: CommandContext, path: PathPreview, reading: SessionRead, all: boolean): Ended {
   const { steps } = path.dryRun
-  const codes = STEP_CODES.filter((code) => steps.some(({ step }) => step.accept.includes(code)))
+  const codes = STEP_CODES.filter((code) =>
+    [...steps, ...(path.ifKilled?.steps ?? [])].some(({ step }) => step.accept.includes(code)),
+  )
   const unattended = codes.length === 0 ? '' : ` With --yes, these risks need --accept ${codes.join()}.`
   const closing = labelled('', `Dry run: nothing was sent.${unattended}`, 0, screenWidth(output.columns))
   if (steps.length > 0) say(output, '', ...dryRunLines(dryRunView(path), output, all, 'last'), '', ...closing)

@@ -29,7 +29,7 @@ describe('on a bad night', () => {
   it('opens at 80x24 on the worst partition, with its reason and the counts by verdict', () => {
     const text = flat(new DrawnConsole(data, { columns: 80, rows: 24 }).frame().body)
     expect(text).toContain('16 OFFLINE of 74, in 6 topics; 1 under min ISR')
-    expect(text).toContain('1 after a stop, 15 after a start. Electing now truncates 7,315 + ? offsets.')
+    expect(text).toContain('1 partition waiting for a broker to stop, 15 waiting for a broker to start.')
     expect(text).toMatch(/^> ledger-0 stop broker 6 first 0 6 empty, 4, 5$/m)
     expect(text).toContain('Step 1 decides this partition: Stop broker 6.')
   })

@@ -26,13 +26,18 @@ export function summaryTitle({ outage, watched: { snapshot } }: ConsoleData): Li
 const verdictCounts = onceFor((partitions: readonly OfflinePartition[]): string => {
   const counts = new Map<VerdictClass, number>()
   for (const partition of partitions) countUp(counts, verdictClass(partition))
-  const parts = Object.entries(VERDICTS).flatMap(([kind, { words }]) => {
-    const number = counts.get(kind as VerdictClass)
-    return number === undefined ? [] : `${count(number)} ${words}`
-  })
+  const parts = Object.entries(VERDICTS)
+    .filter(([kind]) => counts.has(kind as VerdictClass))
+    .map(([kind, { words }], index) => {
+      const number = counts.get(kind as VerdictClass) ?? 0
+      return `${index === 0 ? counted(number, 'partition') : count(number)} ${words}`
+    })
+  return parts.length === 0 ? '' : `${parts.join(', ')}.`
+})
+
+const lossOfElectingNow = onceFor((partitions: readonly OfflinePartition[]): string | null => {
   const loss = lossOver(partitions)
-  const total = loss === null ? '' : ` Electing now truncates ${lostOffsetsText(loss)}.`
-  return parts.length === 0 ? '' : `${parts.join(', ')}.${total}`
+  return loss === null ? null : `Electing leaders now would truncate ${lostOffsetsText(loss)}.`
 })
 
 /** The state of the whole cluster, the gravest fact first. */
@@ -71,7 +76,7 @@ export function summary(data: ConsoleData): Document {
     ...nextStep(data),
     ...sentences([alarmsSentence(outage)]),
     ...sentences(warnings, 'warning'),
-    ...(isLed ? healthFacts(data) : []),
+    ...(isLed ? healthFacts(data) : sentences([lossOfElectingNow(outage.partitions)])),
   ]
 }
 
