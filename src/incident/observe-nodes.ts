@@ -73,15 +73,18 @@ export function advisedNodes({ voters, holds = [] }: Progress, { toHold, control
   }
 }
 
-/** The steps that were begun to start a voter, and whose effect the view shows for the first time. */
+/** The steps that start a voter, by a command or by hand, and whose effect the view shows for the first time. */
 export function startedVoters(
-  { timeline }: Progress,
+  { timeline, voters = [] }: Progress,
   { nodes, quorum }: ClusterSnapshot,
 ): NonNullable<TimelineEntry['step']>[] {
   const running =
     nodes?.filter(({ process }) => process === 'controller') ?? quorum?.voters.filter(({ caughtUp }) => caughtUp) ?? []
   return running.flatMap(({ id }) => {
     const last = timeline.findLast(({ step }) => step?.kind === 'restoreQuorum' && step.broker === id)?.step
-    return last?.result === 'begun' ? { ...last, result: 'done' as const } : []
+    if (last !== undefined) return last?.result === 'begun' ? { ...last, result: 'done' as const } : []
+    if (nodes === undefined || !voters.some((voter) => voter.id === id && voter.isAsked)) return []
+    const [kind, title] = ['restoreQuorum', `Start node ${id} as a controller only.`]
+    return { id: `${kind}-${id}`, kind, title, reason: '', broker: id, partitions: [], result: 'done' as const }
   })
 }

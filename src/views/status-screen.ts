@@ -21,7 +21,7 @@ import { byTopic, EXAMPLES } from './grouping.js'
 import { plainText, type TextLine, wrapLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
-import { voterLines } from './voters.js'
+import { voterLines, votersText } from './voters.js'
 
 export interface ScreenOptions {
   /** Of the saved profile; null: connected without one. */
@@ -49,19 +49,22 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
     status === null
       ? labelled('Brokers', 'no broker answers; these steps come from the incident state', LABEL_WIDTH, width)
       : factLines(status, assessment, width, ' (see --all)')
+  const { snapshot } = assessment.view
+  const above = [...headingOf(snapshot, options, width), ...lossLines(assessment, width), ...facts]
+  const next = nextStepLines(assessment, options.connection, options.columns)
+  const title = 'STEPS (recover --dry-run shows the details)'
+  // One row is left for the prompt.
+  const rowsBelow = (lines: readonly TextLine[]): number =>
+    SCREEN.rows - 1 - rowsOf([...options.above, ...lines, '', title, '', ...next], width)
+  const voters = voterLines(snapshot, width)
+  const fits = voters.length === 0 || rowsBelow([...above, ...voters]) >= LEAST_ROWS
   const top = [
-    ...headingOf(assessment.view.snapshot, options, width),
-    ...lossLines(assessment, width),
-    ...facts,
-    ...voterLines(assessment.view.snapshot, width),
+    ...above,
+    ...(fits ? voters : labelled('Metadata', `${votersText(snapshot)} (see --all)`, LABEL_WIDTH, width)),
   ]
   if (assessment.steps.length === 0)
     return [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width))]
-  const next = nextStepLines(assessment, options.connection, options.columns)
-  const title = 'STEPS (recover --dry-run shows the details)'
-  const head = [...top, '', title]
-  // One row is left for the prompt.
-  const rows = SCREEN.rows - 1 - rowsOf([...options.above, ...head, '', ...next], width)
+  const [head, rows] = [[...top, '', title], rowsBelow(top)]
   const hint = labelled('', LOOK_HINT, 2, width)
   const asks = assessment.steps.some(({ action }) => action.kind === 'declare' && action.question === 'down')
   const shown = asks && assessment.view.hostsVia === undefined && rows - hint.length >= LEAST_ROWS ? hint : []
@@ -142,7 +145,9 @@ export function factLines(status: ClusterStatus, { incident, steps }: Assessment
     ...replacedText(snapshot),
   ]
   const stuck = offline.filter(({ topic }) => topic === '__consumer_offsets').length
-  const isAlarmShown = alarms.length === 0 || steps.some(({ isUrgent }) => isUrgent)
+  // In a blackout, the warning above the screen says that there is no quorum.
+  const isAlarmShown =
+    alarms.every(({ code }) => code === 'noQuorum' && isBlackout(snapshot)) || steps.some(({ isUrgent }) => isUrgent)
   const isAllDown = isBlackout(snapshot)
   const rows = [
     ['Partitions', isAllDown ? (total === 0 ? 'not known' : `all ${count(total)} OFFLINE`) : partitions.join('; ')],

@@ -39,3 +39,8 @@ export function votersTable(nodes: readonly NodeOnHost[] = []): Document {
 export function voterLines({ nodes = [] }: ClusterSnapshot, width: number | null): TextLine[] {
   return nodes.length < 2 ? [] : ['', ...documentText(votersTable(nodes), { width, all: true })]
 }
+
+/** The table in one line, for a screen that has no room for it: "node 1 best, node 2 behind, node 3 EMPTY". */
+export function votersText({ nodes = [] }: ClusterSnapshot): string {
+  return nodes.flatMap((node) => (node.isVoter ? `node ${node.id} ${verdictOf(node)}` : [])).join(', ')
+}

@@ -104,7 +104,12 @@ test('partitions share findings and outlooks only if each would have the same al
   const shared = { classes: 0, outlooks: 0 }
   const property = fc.property(partitions, (generated) => {
     const view = { planning: { elections: 'stock' }, snapshot: {} }
-    const world = { view, incident: { progress: NO_PROGRESS }, settled: new Set(), classes: new Map() } as World
+    const world = {
+      view,
+      incident: { progress: NO_PROGRESS },
+      settled: new Set(),
+      classes: new Map(),
+    } as unknown as World
     const outlooks: Outlook[] = []
     for (const one of generated) {
       const partition = { ...one, peers: classOf(world, one) }
