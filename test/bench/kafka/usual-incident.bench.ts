@@ -3,6 +3,7 @@ import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { afterAll, beforeAll, expect, inject, it } from 'vitest'
+import { count } from '../../../src/lib/text/wording.js'
 import { ownFolder } from '../../cli/harness.js'
 import type { TestCluster } from '../../kafka/harness/cluster.js'
 import { kafkaJars } from '../../kafka/harness/jars.js'
@@ -72,11 +73,13 @@ it('reads beside kafka-topics', { timeout: LIMIT_MS }, async () => {
     // The first run writes the incident record, and later ones read it.
     for (const name of ['status, first', 'status, again']) {
       await time(times, name, async () => {
-        expect(await ownTool('kafka-recovery', ['status'], `home-${run}`)).toContain('3,000 of 3,000 OFFLINE')
+        expect(await ownTool('kafka-recovery', ['status'], `home-${run}`)).toContain(
+          `${count(OFFLINE)} of ${count(OFFLINE)} OFFLINE`,
+        )
       })
     }
   }
-  report('3,000 offline partitions', times)
+  report(`${count(OFFLINE)} offline partitions`, times)
 })
 
 it('elects beside kafka-leader-election', { timeout: LIMIT_MS }, async () => {
@@ -110,5 +113,5 @@ it('elects beside kafka-leader-election', { timeout: LIMIT_MS }, async () => {
       })
     for (const side of incident % 2 === 0 ? [theirs, ours] : [ours, theirs]) await side()
   }
-  report('1,500 partitions elected and serving', times)
+  report(`${count(OFFLINE / 2)} partitions elected and serving`, times)
 })

@@ -7,20 +7,23 @@ import { recordBatch } from '../../kafka/harness/records.js'
 import { until } from '../../kafka/harness/until.js'
 
 export const VERSION = '4.4.0'
-export const TOPICS: readonly string[] = Array.from({ length: 10 }, (_, number) => `topic-${number}`)
 export const PARTITIONS: readonly number[] = Array.from({ length: 300 }, (_, partition) => partition)
-const PATIENT = { deadlineMs: 300_000 }
+export const TOPICS: readonly string[] = Array.from(
+  { length: Math.ceil(Number(process.env.BENCH_PARTITIONS ?? 3_000) / PARTITIONS.length) },
+  (_, number) => `topic-${number}`,
+)
+export const PATIENT = { deadlineMs: 300_000 }
 
 const MEMORY_FOLDER = '/dev/shm'
 const STALE = [1, 2]
-const LAST_LEADER = 3
+export const LAST_LEADER = 3
 const ASSIGNMENTS = [
   [1, 2, 3],
   [2, 3, 1],
   [3, 1, 2],
 ]
 
-/** Three brokers with 3,000 healthy partitions of three replicas. */
+/** Three brokers with healthy partitions of three replicas: 3,000, or as many as BENCH_PARTITIONS says. */
 export async function startHealthy(): Promise<TestCluster> {
   // A broker syncs each log several times when it creates or closes it, which takes minutes on a disk.
   if (existsSync(MEMORY_FOLDER)) vi.stubEnv('TMPDIR', MEMORY_FOLDER)
@@ -40,16 +43,24 @@ export async function startHealthy(): Promise<TestCluster> {
   }
 }
 
+interface Incident {
+  /** The number of records that each of two writes gives to a partition. */
+  readonly recordsOf?: (partition: number) => number
+  /** Runs while brokers 1 and 2 are stopped. */
+  readonly meanwhile?: () => Promise<void>
+}
+
 /** Brokers 1 and 2 stop, broker 3 takes more records and dies, and 1 and 2 return: no partition has a leader. */
-export async function causeIncident(kafka: TestCluster): Promise<void> {
+export async function causeIncident(kafka: TestCluster, { recordsOf, meanwhile }: Incident = {}): Promise<void> {
   if (!kafka.broker(LAST_LEADER).isRunning) await kafka.start(LAST_LEADER)
   await untilInSync(kafka, TOPICS, 3)
-  await writeToAll(kafka)
+  await writeToAll(kafka, recordsOf)
   await Promise.all(STALE.map((id) => kafka.broker(id).stop()))
   await kafka.untilAlive([LAST_LEADER], PATIENT)
-  await writeToAll(kafka)
+  await writeToAll(kafka, recordsOf)
   await kafka.broker(LAST_LEADER).kill()
   await kafka.untilFenced(LAST_LEADER, PATIENT)
+  await meanwhile?.()
   await kafka.start(...STALE)
   await kafka.untilAlive(STALE, PATIENT)
 }
@@ -62,13 +73,15 @@ export async function untilInSync(kafka: TestCluster, topics: readonly string[],
 }
 
 /** Until some broker gives a consumer the end of each partition, which only a leader that has taken over does. */
-export async function untilServed(kafka: TestCluster, names: readonly string[]): Promise<void> {
+export async function untilServed(kafka: TestCluster, names: readonly string[], brokers = STALE): Promise<void> {
   const partitions = PARTITIONS.map((partitionIndex) => ({ partitionIndex, timestamp: LATEST_TIMESTAMP }))
   const topics = names.map((name) => ({ name, partitions }))
   await until(
     'the new leaders to serve',
     async () => {
-      const answers = await Promise.all(STALE.map((id) => kafka.broker(id).ask(ListOffsets, { replicaId: -1, topics })))
+      const answers = await Promise.all(
+        brokers.map((id) => kafka.broker(id).ask(ListOffsets, { replicaId: -1, topics })),
+      )
       const served = answers
         .flatMap((answer) => answer.topics.flatMap((topic) => topic.partitions))
         .filter(({ errorCode }) => errorCode === 0).length
@@ -78,9 +91,11 @@ export async function untilServed(kafka: TestCluster, names: readonly string[]):
   )
 }
 
-/** The logs differ in length, as real ones do. */
-async function writeToAll(kafka: TestCluster): Promise<void> {
-  const batches = await Promise.all(PARTITIONS.map((partition) => recordBatch(Array(partition + 1).fill('record'))))
+/** By default the logs differ in length, as real ones do. */
+async function writeToAll(kafka: TestCluster, recordsOf = (partition: number) => partition + 1): Promise<void> {
+  const batches = await Promise.all(
+    PARTITIONS.map((partition) => recordBatch(Array(recordsOf(partition)).fill('record'))),
+  )
   for (const name of TOPICS) {
     const left = new Set(PARTITIONS)
     await until(
