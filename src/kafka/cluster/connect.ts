@@ -2,7 +2,7 @@ import { readCapabilities } from './capabilities.js'
 import type { Cluster } from './cluster.js'
 import { fetchRecords, RecordLinks } from './fetch-records.js'
 import { alterUncleanOverrides, uncleanOverrides } from './override-requests.js'
-import { newProducerId, produceBatch } from './produce-records.js'
+import { newProducerId, producing } from './produce-records.js'
 import { readBrokerConfig } from './read-broker-config.js'
 import { readEvidence } from './read-evidence.js'
 import { readGroupOffsets } from './read-group-offsets.js'
@@ -54,8 +54,7 @@ export function recordsOf(session: ClusterSession): ClusterRecords {
     fetch: async (broker, wanted, limits) => fetchRecords(await links.to(broker), wanted, limits),
     producerId: (timeoutMs) => newProducerId(session, timeoutMs),
     topicLimits: async (topics) => readTopicLimits((await session.freshView()).link, topics, session.requestTimeoutMs),
-    produce: (leader, partition, batch, timeoutMs) =>
-      produceBatch(session, () => links.to(leader), partition, batch, timeoutMs),
+    produce: producing(session, (leader) => links.to(leader)),
   }
 }
 

@@ -1,14 +1,18 @@
+import { batchedBy } from '../../lib/batched.js'
 import { ErrorCode, errorName, isRetriable } from '../protocol/error-codes.js'
 import { InitProducerId } from '../protocol/rpc/init-producer-id.js'
 import { Produce } from '../protocol/rpc/produce.js'
+import type { ResponseOf } from '../protocol/schema/rpc.js'
 import type { BrokerLink } from './broker-link.js'
 import { RequestFailedError } from './cluster.js'
-import type { ProduceAnswer } from './records.js'
+import type { ClusterRecords, ProduceAnswer } from './records.js'
 import type { ClusterSession } from './session.js'
-import type { TopicPartition } from './snapshot.js'
+import { groupByTopic, type TopicPartition } from './snapshot.js'
 import { refuseTopLevelError, write } from './write.js'
 
 const ALL_IN_SYNC = -1
+/** Of the batches in one request, unless one alone is larger. Brokers take 100 MiB (socket.request.max.bytes). */
+const REQUEST_BYTES = 4 * 1024 * 1024
 
 /** @throws RequestFailedError */
 export async function newProducerId(
@@ -29,26 +33,43 @@ export async function newProducerId(
   return { id: body.producerId, epoch: body.producerEpoch }
 }
 
-/** @param linkTo the leader's @throws RequestFailedError */
-export async function produceBatch(
+interface Appending extends TopicPartition {
+  readonly batch: Buffer
+  readonly timeoutMs: number
+}
+
+/** ClusterRecords.produce. A broker answers one request of a connection at a time, so the batches that wait for it share the next. */
+export function producing(
   session: ClusterSession,
-  linkTo: () => Promise<BrokerLink>,
-  { topic, partition }: TopicPartition,
-  batch: Buffer,
-  timeoutMs: number,
-): Promise<ProduceAnswer> {
-  const { body } = await write(
-    session,
-    Produce,
-    timeoutMs,
-    () => ({
-      acks: ALL_IN_SYNC,
+  linkTo: (leader: number) => Promise<BrokerLink>,
+): ClusterRecords['produce'] {
+  const send = async (leader: number, all: readonly Appending[]): Promise<ResponseOf<typeof Produce>[]> => {
+    const timeoutMs = Math.max(...all.map((one) => one.timeoutMs))
+    const topicData = [...groupByTopic(all)].map(([name, some]) => ({
+      name,
+      partitionData: some.map(({ partition, batch }) => ({ index: partition, records: batch })),
+    }))
+    const { body } = await write(
+      session,
+      Produce,
       timeoutMs,
-      topicData: [{ name: topic, partitionData: [{ index: partition, records: batch }] }],
-    }),
-    linkTo,
-  )
-  const answer = body.responses
+      () => ({ acks: ALL_IN_SYNC, timeoutMs, topicData }),
+      () => linkTo(leader),
+    )
+    return all.map(() => body)
+  }
+  // Of two batches for one partition in a request, a broker stores one, and its answer would pass for both.
+  const fits = (all: readonly Appending[], next: Appending): boolean =>
+    all.every(({ topic, partition }) => partition !== next.partition || topic !== next.topic) &&
+    all.reduce((sum, { batch }) => sum + batch.length, next.batch.length) <= REQUEST_BYTES
+  const append = batchedBy(send, { fits })
+  return async (leader, { topic, partition }, batch, timeoutMs) =>
+    answerIn(await append(leader, { topic, partition, batch, timeoutMs }), { topic, partition })
+}
+
+/** @throws RequestFailedError */
+function answerIn(body: ResponseOf<typeof Produce> | undefined, { topic, partition }: TopicPartition): ProduceAnswer {
+  const answer = body?.responses
     .find(({ name }) => name === topic)
     ?.partitionResponses.find(({ index }) => index === partition)
   if (answer === undefined) {

@@ -1,4 +1,5 @@
 import { constants } from 'node:fs'
+import { batched } from '../../lib/batched.js'
 import { type FileInfo, type Files, holderIn } from './files.js'
 import { BATCH, given, quoted, type Shell } from './shell.js'
 
@@ -42,13 +43,13 @@ export function shellFiles(shell: Shell): Files {
     const code = known || ((await text(`why ${quoted(path)}`)) ?? 'EIO')
     throw Object.assign(new Error(`${code}: ${path}`), { code })
   }
-  const infoOf = batched(async (paths: readonly string[]) => {
+  const infoOf = halving(async (paths: readonly string[]) => {
     const { output } = await shell.run(`${given(paths)}; whys "$@"; printf '\\0'; stat -L -c ${STAT_FORMAT} "$@"`)
     const [whys = '', lines = ''] = String(output).split('\0')
     const [codes, found] = [whys.split('/'), new Map(lines.split('//\n').map(parseInfo))]
     return paths.map((path, index) => ({ info: found.get(path), code: codes[index] }))
   })
-  const namesIn = batched(async (paths: readonly string[]) => {
+  const namesIn = halving(async (paths: readonly string[]) => {
     // A glob takes a directory that cannot be read for an empty one, and `ls` does not.
     const listed = await text(`${given(paths)}; ls -A "$@" >/dev/null && for d; do names "$d"; done`)
     const lists = listed?.split('\0').slice(0, -1)
@@ -57,7 +58,7 @@ export function shellFiles(shell: Shell): Files {
   const endsBy = (program: 'head' | 'tail') =>
     END_SIZES.map((most) => ({
       most,
-      read: batched(async (files: readonly Span[]) => {
+      read: halving(async (files: readonly Span[]) => {
         const paths = given(files.map(({ path }) => path))
         const { status, output } = await shell.run(`${paths}; ${program} -q -c ${most} "$@"`)
         let end = 0
@@ -74,7 +75,7 @@ export function shellFiles(shell: Shell): Files {
     const head = heads.find(({ most }) => at + length <= most)
     const tail = head === undefined ? tails.find(({ most }) => file.size - at <= most) : undefined
     const end = await (head ?? tail)?.read(file)
-    if (end != null) return end.subarray(tail === undefined ? at : end.length - (file.size - at))
+    if (end !== undefined) return end.subarray(tail === undefined ? at : end.length - (file.size - at))
     // Small blocks lose the least around a bad sector.
     const block = length > 65_536 ? 65_536 : 4096
     const [skip, before] = [Math.floor(at / block), at % block]
@@ -126,30 +127,15 @@ function parseInfo(line: string): [string, FileInfo] {
   return [name.join(' '), { kind, mode: mode & 0o7777, modifiedAt: Number(time), ...numbers }]
 }
 
-/**
- * Collects the requests of one turn of the event loop. `answer` gives null if a batch failed as a whole, which is then
- * halved until the request at fault is alone, and gets null.
- */
-function batched<Request, Answer>(
+/** `answer` gives null if a batch failed as a whole, which is then halved until the request at fault is alone, and gets none. */
+function halving<Request, Answer>(
   answer: (requests: readonly Request[]) => Promise<readonly Answer[] | null>,
-): (request: Request) => Promise<Answer | null> {
-  const halving = async (requests: readonly Request[]): Promise<readonly (Answer | null)[]> => {
+): (request: Request) => Promise<Answer | undefined> {
+  const halve = async (requests: readonly Request[]): Promise<readonly (Answer | undefined)[]> => {
     const answers = await answer(requests)
-    if (answers !== null || requests.length === 1) return answers ?? [null]
+    if (answers !== null || requests.length === 1) return answers ?? [undefined]
     const half = requests.length >> 1
-    return (await Promise.all([requests.slice(0, half), requests.slice(half)].map(halving))).flat()
+    return (await Promise.all([requests.slice(0, half), requests.slice(half)].map(halve))).flat()
   }
-  let open: { readonly requests: Request[]; readonly answers: Promise<readonly (Answer | null)[]> } | null = null
-  return async (request) => {
-    if (open === null || open.requests.length === BATCH) {
-      const requests: Request[] = []
-      const answers = new Promise((resolve) => setImmediate(resolve)).then(() => {
-        if (open?.requests === requests) open = null
-        return halving(requests)
-      })
-      open = { requests, answers }
-    }
-    const index = open.requests.push(request) - 1
-    return (await open.answers)[index] ?? null
-  }
+  return batched(halve, { fits: (batch) => batch.length < BATCH })
 }

@@ -19,7 +19,7 @@ import { keyWrites, readTarget, type TargetState } from './read-target.js'
 import { encodeReady, type ReadyBatch, readyBatches } from './ready-batches.js'
 import { RecordChoice } from './record-choice.js'
 import { type ProducerId, type SentBatch, sentKey } from './sent-batch.js'
-import { type ClusterToProduce, type LeaderLog, NeedsChangeError, ProduceError, Target } from './target.js'
+import { type LeaderLog, NeedsChangeError, ProduceError, Target, type TargetReads } from './target.js'
 import { minIsrObstacle, OR_OTHER_TOPIC } from './topic-checks.js'
 
 export interface PartitionOptions {
@@ -89,7 +89,7 @@ export class PartitionProducer {
   private overwritten: readonly Span[] | null = null
 
   constructor(
-    cluster: ClusterToProduce,
+    cluster: TargetReads,
     private readonly planned: PlannedRoute,
     private readonly options: PartitionOptions,
   ) {

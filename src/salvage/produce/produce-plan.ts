@@ -1,4 +1,3 @@
-import pLimit from 'p-limit'
 import type { PartitionsRead } from '../../kafka/cluster/cluster.js'
 import {
   byTopicPartition,
@@ -19,6 +18,7 @@ import { checkFiles, nothingSaved, type SavedPartition, type SavedSelection } fr
 import { addLeftOut, type LeftOut, nothingLeftOut } from './findings.js'
 import { type HistoryFolder, type KnownSalvages, openNamed, openRelated } from './history-folders.js'
 import { type PlannedRoute, planRoute } from './plan-route.js'
+import { lanes, savedBytesOf, sharedReads } from './side-by-side.js'
 import { type ClusterToProduce, ProduceError, Target } from './target.js'
 
 export interface ProduceChoice extends SavedSelection {
@@ -60,8 +60,6 @@ export interface ProducePlan {
   readonly leftOut: Readonly<LeftOut>
 }
 
-/** Partitions that are read or produced at the same time: each has one batch in flight, and one in memory. */
-export const AT_ONCE = 8
 /** Timeout of each request, ms. */
 const TIMEOUT_MS = 30_000
 /** Missing topics that a refusal names. */
@@ -97,7 +95,8 @@ export async function planProduce(
   const limits = await cluster.records.topicLimits([...topicIds.keys()])
   const related = await openRelated(named, await knownSalvages(salvage.manifest.clusterId))
   const folders = [...named, ...related.folders]
-  const planned = await pLimit(AT_ONCE).map(targets, ({ saved, to }) => {
+  const [reads, inLane] = [sharedReads(cluster, TIMEOUT_MS), lanes()]
+  const planning = targets.map(({ saved, to }) => {
     const wanted = {
       saved,
       to,
@@ -112,9 +111,12 @@ export async function planProduce(
       includeUncommitted: choice.includeUncommitted,
       includeDeleted: choice.includeDeleted,
     }
-    const target = new Target(cluster, to, { clock, timeoutMs: TIMEOUT_MS })
-    return planRoute(target, wanted, folders, related.backups, clock.now().getTime())
+    const target = new Target(reads, to, { clock, timeoutMs: TIMEOUT_MS })
+    return inLane(savedBytesOf(saved, folders), () =>
+      planRoute(target, wanted, folders, related.backups, clock.now().getTime()),
+    )
   })
+  const planned = await Promise.all(planning)
 
   const routes = planned.filter((route) => !isFinished(route))
   const leftOut = nothingLeftOut()

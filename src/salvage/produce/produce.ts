@@ -1,4 +1,3 @@
-import pLimit from 'p-limit'
 import { RequestFailedError } from '../../kafka/cluster/cluster.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
@@ -12,8 +11,9 @@ import { addLeftOut, type LeftOut, nothingLeftOut } from './findings.js'
 import type { HistoryFolder } from './history-folders.js'
 import { type Entry, JournalWriter, ProducedBefore } from './produce-journal.js'
 import { PartitionProducer, type ProducedPartition } from './produce-partition.js'
-import { AT_ONCE, type ProducePlan } from './produce-plan.js'
+import type { ProducePlan } from './produce-plan.js'
 import { COPY_EPOCH, type ProducerId } from './sent-batch.js'
+import { lanes, savedBytesOf, sharedReads } from './side-by-side.js'
 import type { ClusterToProduce } from './target.js'
 
 export interface ProduceOptions {
@@ -73,9 +73,14 @@ export async function produceSaved(
       for (const [folder, writer] of writers) if (folder.partitions.has(entry.route.from)) await writer.append(entry)
     }
     const options = { clock, startedMs, timeoutMs, sharedProducer, newProducer, journal, stop, onStored }
-    const partitions = await pLimit(AT_ONCE).map(routes, (route) =>
-      new PartitionProducer(cluster, route, options).run(),
-    )
+    const [reads, inLane] = [sharedReads(cluster, timeoutMs), lanes()]
+    const producing = routes.map((route) => {
+      // The fewer partitions a key's check waits with, the less time an application has to write it before its old value is sent.
+      const hasKeys = route.isOwnTopic && route.limits?.isCompacted === true
+      const bytes = hasKeys ? Number.POSITIVE_INFINITY : savedBytesOf(route.saved, folders)
+      return inLane(bytes, () => new PartitionProducer(reads, route, options).run())
+    })
+    const partitions = await Promise.all(producing)
     const leftOut = nothingLeftOut()
     for (const one of partitions) addLeftOut(leftOut, one.leftOut)
     const records = partitions.reduce((sum, one) => sum + one.records, 0)

@@ -1,18 +1,24 @@
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import type { ClusterRecords, ProduceAnswer } from '../../kafka/cluster/records.js'
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { ReplicaLog, ReplicaRead } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
-import type { Clock } from '../../lib/clock.js'
 import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
 import type { Place } from '../reading/places.js'
-import { replicaBatches } from '../reading/replica-batches.js'
+import { type ReplicaReadOptions, replicaBatches } from '../reading/replica-batches.js'
 import { writtenSince } from './log-places.js'
 import type { ProducerId } from './sent-batch.js'
 
 /** What producing asks of a cluster. */
 export type ClusterToProduce = Pick<Cluster, 'readPartitions' | 'readReplicaLogs'> & {
   readonly records: ClusterRecords
+}
+
+/** What the replay of one partition asks of it. */
+export interface TargetReads extends Pick<ClusterToProduce, 'records'> {
+  /** Its state, or one line that says why it is missing. */
+  stateOf(partition: TopicPartition): Promise<PartitionState | string | undefined>
+  logOf(leader: number, state: PartitionState): Promise<ReplicaRead | undefined>
 }
 
 /** Why a partition was not produced, or not to its end; one line. */
@@ -35,9 +41,9 @@ export class Target {
   private end: Place = { epoch: -1, offset: 0 }
 
   constructor(
-    private readonly cluster: ClusterToProduce,
+    private readonly cluster: TargetReads,
     readonly partition: TopicPartition,
-    private readonly options: { readonly clock: Clock; readonly timeoutMs: number },
+    private readonly options: ReplicaReadOptions,
   ) {}
 
   /** Appends a batch. After anything but `stored` and `duplicate` its leader is looked for again. @throws ProduceError, RequestFailedError, TransportError */
@@ -64,13 +70,11 @@ export class Target {
 
   private async log(): Promise<LeaderLog> {
     const name = partitionName(this.partition)
-    const { found, missing } = await this.cluster.readPartitions([this.partition])
-    const [state] = found
-    const leader = state === undefined ? null : knownLeader(state.leader)
-    if (state === undefined || leader === null) throw new ProduceError(missing[0]?.text ?? `${name} has no leader`)
-    const options = { durationMs: this.options.timeoutMs, history: true, placements: false }
-    const [evidence] = await this.cluster.readReplicaLogs([{ ...state, replicas: [leader] }], options)
-    const log = evidence?.replicas[0]
+    const state = (await this.cluster.stateOf(this.partition)) ?? `${name} has no leader`
+    if (typeof state === 'string') throw new ProduceError(state)
+    const leader = knownLeader(state.leader)
+    if (leader === null) throw new ProduceError(`${name} has no leader`)
+    const log = await this.cluster.logOf(leader, state)
     if (log?.kind !== 'read')
       throw new ProduceError(log?.reason ?? `broker ${leader} did not report the log of ${name}`)
     this.leader = leader

@@ -85,16 +85,17 @@ export class PlayedTopics implements ClusterToProduce {
         const { limits } = this
         return new Map(limits === null ? [] : topics.map((topic) => [topic, limits]))
       }),
-    fetch: (_, [wanted]) =>
-      this.request('fetch', (): FetchedRecords[] => {
-        const { offset, ...partition } = wanted!
-        if (offset < this.logStartOffset || offset > this.endOf(partitionName(partition)))
-          return [{ ...partition, kind: 'outOfRange' }]
-        const batches = (this.logs.get(partitionName(partition)) ?? []).filter(
-          (bytes) => [...batchesIn(bytes)][0]!.lastOffset >= offset,
-        )
-        return [{ ...partition, kind: 'records', bytes: Buffer.concat(batches.slice(0, 2)) }]
-      }),
+    fetch: (_, all) =>
+      this.request('fetch', () =>
+        all.map(({ offset, ...partition }): FetchedRecords => {
+          if (offset < this.logStartOffset || offset > this.endOf(partitionName(partition)))
+            return { ...partition, kind: 'outOfRange' }
+          const batches = (this.logs.get(partitionName(partition)) ?? []).filter(
+            (bytes) => [...batchesIn(bytes)][0]!.lastOffset >= offset,
+          )
+          return { ...partition, kind: 'records', bytes: Buffer.concat(batches.slice(0, 2)) }
+        }),
+      ),
     produce: (_, partition, bytes) => this.request('produce', () => this.store(partitionName(partition), bytes)),
   }
 

@@ -1,0 +1,47 @@
+export interface Batching<Request> {
+  /** Whether one more request may join these. The first one always does. */
+  readonly fits?: (batch: readonly Request[], next: Request) => boolean
+  /** A batch goes on collecting until the one before it is answered. For a peer that answers one at a time anyway. */
+  readonly isSerial?: boolean
+}
+
+/**
+ * Lets callers that know nothing of each other share requests: those of one turn of the event loop go to `answer`
+ * together. None joins a batch that is under way, so no answer is older than its question.
+ * @param answer gives one answer for each request, in their order. If it rejects, all of them do.
+ */
+export function batched<Request, Answer>(
+  answer: (requests: readonly Request[]) => Promise<readonly Answer[]>,
+  { fits = () => true, isSerial = false }: Batching<Request> = {},
+): (request: Request) => Promise<Answer | undefined> {
+  let open: { readonly requests: Request[]; readonly answers: Promise<readonly Answer[]> } | null = null
+  let idle = Promise.resolve()
+  return async (request) => {
+    if (open === null || !fits(open.requests, request)) {
+      const requests: Request[] = []
+      const answers = idle
+        .then(() => new Promise((resolve) => setImmediate(resolve)))
+        .then(() => {
+          if (open?.requests === requests) open = null
+          return answer(requests)
+        })
+      if (isSerial) idle = Promise.allSettled([answers]).then(() => {})
+      open = { requests, answers }
+    }
+    const index = open.requests.push(request) - 1
+    return (await open.answers)[index]
+  }
+}
+
+/** Serial batches for each peer, so that a slow one holds up no other. */
+export function batchedBy<Peer, Request, Answer>(
+  answer: (peer: Peer, requests: readonly Request[]) => Promise<readonly Answer[]>,
+  batching: Pick<Batching<Request>, 'fits'> = {},
+): (peer: Peer, request: Request) => Promise<Answer | undefined> {
+  const queues = new Map<Peer, (request: Request) => Promise<Answer | undefined>>()
+  return (peer, request) => {
+    const queue = queues.get(peer) ?? batched((all) => answer(peer, all), { ...batching, isSerial: true })
+    queues.set(peer, queue)
+    return queue(request)
+  }
+}

@@ -1,0 +1,73 @@
+import pLimit from 'p-limit'
+import type { FetchedRecords, FetchLimits, WantedRecords } from '../../kafka/cluster/records.js'
+import { type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { AT, LENGTH_END } from '../../kafka/records/layout.js'
+import { batched, batchedBy } from '../../lib/batched.js'
+import type { HistoryFolder } from './history-folders.js'
+import type { ClusterToProduce, TargetReads } from './target.js'
+
+/** Partitions that are worked on at once, by the most bytes that are saved of one. Each has one batch in memory. */
+const LANES = [
+  { bytes: 32 * 1024, atOnce: 256 },
+  { bytes: 256 * 1024, atOnce: 32 },
+] as const
+/** The same for larger ones, and for logs that are fetched alone. */
+const LARGE_AT_ONCE = 8
+
+/** Runs the work on one partition, once there is room for so many saved bytes. */
+export function lanes(): <Result>(savedBytes: number, work: () => Promise<Result>) => Promise<Result> {
+  const small = LANES.map(({ bytes, atOnce }) => ({ bytes, limit: pLimit(atOnce) }))
+  const large = pLimit(LARGE_AT_ONCE)
+  return (savedBytes, work) => (small.find(({ bytes }) => savedBytes <= bytes)?.limit ?? large)(work)
+}
+
+export function savedBytesOf(saved: TopicPartition, folders: readonly HistoryFolder[]): number {
+  const files = folders.flatMap(({ partitions }) => partitions.get(partitionName(saved))?.files ?? [])
+  return files.reduce((sum, { bytes }) => sum + bytes, 0)
+}
+
+/**
+ * Each partition is compared and checked by itself, with a dozen reads. Here the reads of all partitions that wait for
+ * one become a single request. A partition has one read under way at a time.
+ */
+export function sharedReads(cluster: ClusterToProduce, durationMs: number): TargetReads {
+  const stateOf = batched(
+    async (partitions: readonly TopicPartition[]) => {
+      const { found, missing } = await cluster.readPartitions(partitions)
+      const [states, reasons] = [byName(found), byName(missing)]
+      return partitions.map(partitionName).map((name) => states.get(name) ?? reasons.get(name)?.text)
+    },
+    { isSerial: true },
+  )
+  const logOf = batchedBy(async (leader: number, states: readonly PartitionState[]) => {
+    const onLeader = states.map((state) => ({ ...state, replicas: [leader] }))
+    const read = await cluster.readReplicaLogs(onLeader, { durationMs, history: true, placements: false })
+    const logs = new Map(read.map(({ state, replicas }) => [partitionName(state), replicas[0]]))
+    return states.map((state) => logs.get(partitionName(state)))
+  })
+  const together = batchedBy(async (broker: number, all: readonly (readonly [WantedRecords, FetchLimits])[]) => {
+    const [wanted, limits] = [all.map(([one]) => one), all[0]?.[1]]
+    if (limits === undefined || wanted.length === 1) return []
+    const maxBytesPerPartition = Math.ceil(limits.maxBytes / wanted.length)
+    const answers = byName(await cluster.records.fetch(broker, wanted, { ...limits, maxBytesPerPartition }))
+    return wanted.map((one) => answers.get(partitionName(one)))
+  })
+  const alone = pLimit(LARGE_AT_ONCE)
+  const fetch: TargetReads['records']['fetch'] = async (broker, wanted, limits) => {
+    const [only] = wanted
+    const shared = only === undefined || wanted.length > 1 ? undefined : await together(broker, [only, limits])
+    // In a shared answer no records may mean that there was no room, so anything but a batch is asked for again alone.
+    if (shared !== undefined && hasWholeBatch(shared)) return [shared]
+    return alone(() => cluster.records.fetch(broker, wanted, limits))
+  }
+  return { stateOf, logOf, records: { ...cluster.records, fetch } }
+}
+
+function byName<One extends TopicPartition>(all: readonly One[]): Map<string, One> {
+  return new Map(all.map((one) => [partitionName(one), one]))
+}
+
+function hasWholeBatch(answer: FetchedRecords): boolean {
+  if (answer.kind !== 'records' || answer.bytes.length < LENGTH_END) return false
+  return answer.bytes.length >= LENGTH_END + answer.bytes.readInt32BE(AT.length)
+}
