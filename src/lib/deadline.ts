@@ -1,3 +1,5 @@
+import { setMaxListeners } from 'node:events'
+
 /** Work took longer than it may. The message is what the caller said. */
 export class DeadlineError extends Error {
   override readonly name = 'DeadlineError'
@@ -23,4 +25,21 @@ export function answeredWithin<T>(timeMs: number, answer: Promise<T>): Promise<T
     () => '',
     () => answer,
   ).catch(() => null)
+}
+
+/** Waits for work that may be abandoned at any time. Rejects with the signal's reason as soon as it is aborted. */
+export function untilStopped<T>(work: Promise<T>, stop: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => reject(stop.reason)
+    if (stop.aborted) onAbort()
+    // Hundreds of partitions wait at once, which Node.js would report as a leak.
+    setMaxListeners(0, stop)
+    stop.addEventListener('abort', onAbort, { once: true })
+    void work.then(resolve, reject).finally(() => stop.removeEventListener('abort', onAbort))
+  })
+}
+
+/** The same with null for a stop. */
+export function unlessStopped<T>(work: Promise<T>, stop: AbortSignal): Promise<T | null> {
+  return untilStopped(work, stop).catch((error: unknown) => (stop.aborted ? null : Promise.reject(error)))
 }

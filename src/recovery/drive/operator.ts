@@ -167,17 +167,11 @@ export type DriveEvent =
   | { readonly type: 'election'; readonly event: RecoveryEvent }
   | {
       readonly type: 'count'
+      /** A part of the step with a total and a speed of its own. Absent: the step's main work. */
+      readonly phase?: 'read disk' | 'compare'
       readonly done: number
       readonly total: number
       readonly unit: 'record' | 'partition' | 'byte' | 'file'
     }
 
-/** Waits for work that may be abandoned at any time. Rejects with the signal's reason as soon as it is aborted. */
-export function untilStopped<T>(work: Promise<T>, stop: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(stop.reason)
-    if (stop.aborted) onAbort()
-    stop.addEventListener('abort', onAbort, { once: true })
-    void work.then(resolve, reject).finally(() => stop.removeEventListener('abort', onAbort))
-  })
-}
+export { untilStopped } from '../../lib/deadline.js'
