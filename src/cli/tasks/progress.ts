@@ -5,7 +5,7 @@ import { NOT_STARTED, progressAfter, remainingMs, shareDone } from '../../electi
 import { isDone } from '../../election/apply/report.js'
 import type { LogReadProgress } from '../../kafka/cluster/cluster.js'
 import { count, counted } from '../../lib/text/wording.js'
-import { measuredCount } from '../../recovery/drive/meter.js'
+import { measuredCount, measuredText } from '../../recovery/drive/meter.js'
 import type { SalvageEvent } from '../../salvage/events.js'
 import {
   amountSaved,
@@ -113,6 +113,7 @@ function bar(output: Output, width: number): Progress {
     stop,
     note: say,
     count(name, done, all, unit = 'record') {
+      if (shown.phase !== name) begun = performance.now()
       const measured = measuredCount({ done, total: all, unit }, performance.now() - begun)
       show({ ...measured, phase: name, share: measured.share ?? 0 })
     },
@@ -174,22 +175,26 @@ function bar(output: Output, width: number): Progress {
   }
 }
 
-/** Where no bar can be drawn, a line in so many ms says how far a salvage is: it may take hours. */
+/** Where no bar can be drawn, a line in so many ms says how far the work is: it may take hours. */
 const LINE_EVERY_MS = 10_000
 
 function lines(output: Output): Progress {
   let saved = NO_SALVAGE
   let begun = 0
   let noted = 0
+  let phase = ''
   return {
     stop: () => {},
     note: output.note,
     readingLogs: () => {},
-    count(name, done, all) {
+    count(name, done, total, unit = 'record') {
       const now = performance.now()
-      if (noted !== 0 && now - noted < LINE_EVERY_MS) return
-      if (noted !== 0) output.note(`${name}: ${count(done)} of ${count(all)}`)
+      if (phase !== name) begun = now
+      if (phase === '') noted = now
+      phase = name
+      if (now - noted < LINE_EVERY_MS) return
       noted = now
+      output.note(`${name}: ${measuredText(measuredCount({ done, total, unit }, now - begun))}`)
     },
     salvage(event) {
       const now = performance.now()
@@ -201,7 +206,8 @@ function lines(output: Output): Progress {
       } else if (event.type === 'notice') output.note(event.text)
       else if (event.type === 'progress' && now - noted >= LINE_EVERY_MS) {
         noted = now
-        output.note(`saved ${amountSaved(saved, now - begun)}`)
+        const [amount, remainingMs] = [amountSaved(saved, now - begun), remainingSalvageMs(saved, now - begun)]
+        output.note(`saved ${measuredText({ amount, remainingMs })}`)
       }
     },
     event(event) {

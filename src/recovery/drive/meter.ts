@@ -1,4 +1,5 @@
 import { NOT_STARTED, progressAfter, remainingMs, shareDone } from '../../election/apply/progress.js'
+import type { OnCount } from '../../lib/counting.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { count, counted, durationText } from '../../lib/text/wording.js'
 import { amountSaved, NO_SALVAGE, remainingSalvageMs, salvageAfter, shareSaved } from '../../salvage/progress.js'
@@ -14,6 +15,16 @@ export interface Measured {
   readonly remainingMs: number | null
 }
 
+type Count = DriveEvent & { readonly type: 'count' }
+
+/** Reports the partitions that a phase has done. */
+export function countsTo(
+  onEvent: ((event: DriveEvent) => void) | undefined,
+  phase: NonNullable<Count['phase']>,
+): OnCount {
+  return (done, total) => onEvent?.({ type: 'count', phase, done, total, unit: 'partition' })
+}
+
 /** A rate from less time than this says little. ms */
 const SETTLED_MS = 1_000
 
@@ -23,9 +34,19 @@ export class Meter {
   #election = NOT_STARTED
   #elected = 0
   #toElect = 0
+  #phase: Count['phase']
+  /** When the present phase was first and last heard of. ms since the work began */
+  #sinceMs = 0
+  #heardMs = 0
 
-  /** `elapsedMs`: since the work began. Null: the event says nothing about progress. */
-  after(event: DriveEvent, elapsedMs: number): Measured | null {
+  /** `workedMs`: since the work began. Null: the event says nothing about progress. */
+  after(event: DriveEvent, workedMs: number): Measured | null {
+    const phase = event.type === 'count' ? event.phase : undefined
+    // The main work may take long to report its first part, but it begins as soon as the phase before it has ended.
+    if (phase !== this.#phase) this.#sinceMs = phase === undefined ? this.#heardMs : workedMs
+    this.#phase = phase
+    this.#heardMs = workedMs
+    const elapsedMs = workedMs - this.#sinceMs
     switch (event.type) {
       case 'count':
         return measuredCount(event, elapsedMs)
@@ -52,10 +73,7 @@ export class Meter {
   }
 }
 
-export function measuredCount(
-  { done, total, unit }: Omit<DriveEvent & { readonly type: 'count' }, 'type'>,
-  elapsedMs: number,
-): Measured {
+export function measuredCount({ done, total, unit }: Omit<Count, 'type'>, elapsedMs: number): Measured {
   const share = total === 0 ? 1 : Math.min(1, done / total)
   const isSettled = elapsedMs >= SETTLED_MS && done > 0
   const text = unit === 'byte' ? bytesText : count
@@ -68,6 +86,6 @@ export function measuredCount(
 }
 
 /** "176 MiB of about 293 MiB, 31 MiB/s, 4 s left". */
-export function measuredText({ amount, remainingMs: left }: Measured): string {
+export function measuredText({ amount, remainingMs: left }: Omit<Measured, 'share'>): string {
   return left === null ? amount : `${amount}, ${durationText(Math.max(1_000, left))} left`
 }
