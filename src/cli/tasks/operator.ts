@@ -187,6 +187,7 @@ class Printer {
       case 'saving':
         return
       case 'preview':
+        this.stopBar()
         if (!this.#isBrief) this.#preview(stepView(event, all, this.numbers))
         if (event.command === null) return
         say(
@@ -241,7 +242,7 @@ class Printer {
       }
       case 'count': {
         const name = this.#performing?.kind === 'produce' ? 'replay' : `${this.#performing?.kind}`
-        this.#progress.count(name, event.done, event.total, event.unit)
+        this.#progress.count(event.phase ?? name, event.done, event.total, event.unit)
         return
       }
     }
