@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import { join } from 'node:path'
+import { counting, type OnCount } from '../../lib/counting.js'
 import { absolutePath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { count } from '../../lib/text/wording.js'
@@ -31,6 +32,8 @@ export interface InspectOptions {
   /** By path: logs that were read while the broker was held down, as it still is. They are not read again. */
   readonly unchanged?: ReadonlyMap<string, InspectedLog> | undefined
   readonly stop?: AbortSignal
+  /** Counts the logs of all directories. */
+  readonly onCount?: OnCount
 }
 
 /**
@@ -41,8 +44,9 @@ export async function inspectDirs(dirs: readonly MountedLogDir[], options: Inspe
   const identity = commonOwnerOf(dirs, options.broker)
   const directories: InspectedDirectory[] = []
   const allowance = EXTRA_BYTES / dirs.reduce((sum, { folders }) => sum + folders.size, 1)
+  const counted = counting(dirs.flatMap(logFoldersIn).length, options.onCount)
   for (const dir of dirs) {
-    directories.push(await inspectDir({ ...dir, path: absolutePath(dir.path) }, options, allowance))
+    directories.push(await inspectDir({ ...dir, path: absolutePath(dir.path) }, options, allowance, counted))
   }
   for (const { files, path } of dirs) {
     if (await isInUse(files, path)) throw new InputFileError(`${path}: a broker has started with it while it was read`)
@@ -66,17 +70,31 @@ function commonOwnerOf(dirs: readonly MountedLogDir[], given?: number): Pick<Ins
 
 type NamedFolder = Pick<InspectedLog, 'folder' | 'role' | 'topic' | 'partition'>
 
-async function inspectDir(dir: MountedLogDir, options: InspectOptions, allowance: number): Promise<InspectedDirectory> {
-  const { path, directoryId, cleanShutdown, missingLogs, warnings } = dir
-  const named = [...dir.folders.values()]
+function logFoldersIn({ folders }: MountedLogDir): NamedFolder[] {
+  return [...folders.values()]
     .flat()
     .sort()
     .flatMap((folder): NamedFolder[] => {
       const name = parseFolder(folder)
       return name === null ? [] : [{ folder, ...name }]
     })
+}
+
+async function inspectDir(
+  dir: MountedLogDir,
+  options: InspectOptions,
+  allowance: number,
+  counted: () => void,
+): Promise<InspectedDirectory> {
+  const { path, directoryId, cleanShutdown, missingLogs, warnings } = dir
+  const named = logFoldersIn(dir)
   if (named.length > MOST_LOGS) throw new InputFileError(`${path}: has more than ${count(MOST_LOGS)} logs`)
-  const read = await forEachIn(path, named, (name) => inspectLog(dir, name, options, allowance), options.stop)
+  const read = await forEachIn(
+    path,
+    named,
+    (name) => inspectLog(dir, name, options, allowance).finally(counted),
+    options.stop,
+  )
   const found = read.filter((log) => log !== null)
   const metadata = found.find(({ topic, role }) => topic === METADATA_TOPIC && role === 'current')
   // Kafka creates the recovery point checkpoint in each of log.dirs, before it loads any log.
