@@ -2,6 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { disksIn } from '../../incident/disks.js'
 import { isHarmful } from '../../incident/start-faults.js'
 import { hasRole, isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
+import { untilStopped } from '../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { unusable } from '../../salvage/files/files.js'
@@ -21,6 +22,7 @@ import {
   type UnusableDir,
 } from '../../salvage/log-dir/mounted-log-dir.js'
 import { diskReadOf, faultsNoted, type Joined } from './join-inspection.js'
+import { countsTo } from './meter.js'
 import type { StepOutcome } from './operator.js'
 import { disksOf, type Job, type LocalPerformer } from './performing.js'
 
@@ -45,7 +47,8 @@ export interface Examined extends Pick<Diagnosis, 'writable'> {
   readonly isComplete: boolean
 }
 
-export type ExaminePorts = Pick<LocalPerformer, 'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'>
+export type ExaminePorts = Pick<LocalPerformer, 'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'> &
+  Partial<Pick<LocalPerformer, 'onEvent'>>
 
 /** A log that cannot be read may have some. */
 export function hasRecords({ offsets }: InspectedLog): boolean {
@@ -136,6 +139,7 @@ export async function examine(
     isCompacted: (topic) => isCompacted(view.snapshot.topicConfigs.get(topic)),
     unchanged,
     stop,
+    onCount: countsTo(ports.onEvent, 'read disk'),
   })
   const joined = await diskReadOf(assessment, inspection, mounts, ports)
   const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
@@ -159,7 +163,7 @@ export async function inspect({ assessment, action }: Job<'inspect'>, performer:
   const { broker, mounts } = action
   const { clusterId } = assessment.view.snapshot
   const place = { broker, mounts, disks: disksOf(performer.hosts, assessment) }
-  const { dirs, joined, findings } = await examine(assessment, place, performer)
+  const { dirs, joined, findings } = await untilStopped(examine(assessment, place, performer), performer.stop)
   const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)
   if (other !== undefined) {
     const owner = `broker ${other.broker} of cluster ${other.clusterId ?? clusterId}`

@@ -15,6 +15,7 @@ import {
 } from '../../incident/start-faults.js'
 import { awaitsFencing } from '../../kafka/cluster/nodes.js'
 import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
+import { untilStopped } from '../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Disks } from '../../salvage/files/hosts.js'
@@ -49,7 +50,8 @@ export function lookAhead(early: EarlyLooks, assessment: Assessment, step: Step,
   for (const { id, state, action } of isLook(step) ? assessment.steps : []) {
     if (id === step.id || state !== step.state || early.has(id) || early.size + 1 >= HOSTS_AT_ONCE) continue
     if (action.kind !== 'inspect' || action.look?.logDir !== null) continue
-    const begun = look(assessment, action.broker, null, performer).catch(() => null)
+    // The meter shows the step whose turn it is.
+    const begun = look(assessment, action.broker, null, { ...performer, onEvent: () => {} }).catch(() => null)
     early.set(id, begun)
   }
   return own
@@ -73,7 +75,7 @@ export async function look(
     const place = held ?? (await placeOnHost(assessment, broker, disks, logDir))
     return place.mounts.length === 0 ? null : { ...place, ...(await examine(assessment, place, performer)) }
   }
-  const examined = await read().catch((error: unknown) => {
+  const examined = await untilStopped(read(), performer.stop).catch((error: unknown) => {
     if (error instanceof InputFileError) return error
     throw error
   })
