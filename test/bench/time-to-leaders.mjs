@@ -1,5 +1,6 @@
 // The incident of kafka/time-to-leaders.bench.ts on the simulator, where it can be ten times as large (npm run build first). Arguments choose among the
-// ways. BENCH_PARTITIONS sets the size, BENCH_PROGRAM names the bin/kafka-recovery.js of another build, and BENCH_LINES=1 prints each line with its time.
+// ways; in `dead` the last leader cannot start, and its records are saved from its host, after a look that is not timed.
+// BENCH_PARTITIONS sets the size, BENCH_PROGRAM names the bin/kafka-recovery.js of another build, and BENCH_LINES=1 prints each line with its time.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -21,8 +22,10 @@ const RISKS = 'committedLoss,unread,contested,betterMissing,unsavedDisk'
 const CALL = 'fetch(process.argv[1]).then(() => process.exit())'
 
 console.log(`${PARTITIONS} partitions, Node ${process.version}; one run each`)
-console.log('way      start after s  replayed  replay s  requests  host round trips  processor s  peak MB  load')
-for (const way of process.argv.length > 2 ? process.argv.slice(2) : ['no-host', 'host']) {
+console.log(
+  'way      start after s  save s  replayed  replay s  requests  host round trips  processor s  peak MB  load',
+)
+for (const way of process.argv.length > 2 ? process.argv.slice(2) : ['no-host', 'host', 'dead']) {
   const folder = mkdtempSync(join(tmpdir(), 'bench-leaders-'))
   try {
     await measure(way, folder)
@@ -61,21 +64,29 @@ async function measure(way, folder) {
     const site = {
       bootstrapServers: simulator.bootstrapServers,
       repair: { commands: { start } },
-      ...(way === 'host' && (await writeHost(simulator, folder))),
+      ...(way !== 'no-host' && (await writeHost(simulator, folder))),
     }
     writeFileSync(join(folder, 'profiles.json'), JSON.stringify({ profiles: { site } }), { mode: 0o600 })
-    if (way !== 'host') await run(folder, ['declare', '--broker', String(LAST_LEADER), '--disks', 'intact'])
+    const declare = ['declare', '--broker', String(LAST_LEADER), '--disks']
+    if (way === 'no-host') await run(folder, [...declare, 'intact'])
+    if (way === 'dead') {
+      await run(folder, [...declare, 'readable', '--log-dir', `broker-${LAST_LEADER}:`])
+      await run(folder, ['recover'], 1)
+      await run(folder, ['recover', '--step', 'copyTarget', '--skip'])
+    }
     requests = 0
     const begunAt = performance.now()
     const lines = await run(folder, ['recover', '--yes', '--accept', RISKS, '--time-limit-ms', '3600000'])
-    const replayed = lines.findLast(({ text }) => /Replayed [\d,]+ record/.test(text))
-    const replaying = lines.find(({ at, text }) => at > startedAt && /Replay /.test(text))
+    const lineOf = (pattern) => lines.findLast(({ text }) => pattern.test(text))
+    const [saving, saved, replaying, replayed] = [/\] Save /, /Done: Saved/, /\] Replay /, /Done: Replayed/].map(lineOf)
+    const seconds = (from, to) => (Number.isNaN(to) ? '-' : ((to - from) / 1000).toFixed(1))
     const { processorSeconds, peakMb } = JSON.parse(readFileSync(join(folder, 'usage.json'), 'utf8'))
     const rounds = readdirSync(folder).filter((name) => name.startsWith('rounds'))
     const cells = [
-      [((startedAt - begunAt) / 1000).toFixed(1), 14],
+      [seconds(begunAt, startedAt), 14],
+      [seconds(saving.at, saved.at), 8],
       [/[\d,]+/.exec(replayed.text)[0], 10],
-      [((replayed.at - replaying.at) / 1000).toFixed(1), 10],
+      [seconds(replaying.at, replayed.at), 10],
       [requests, 10],
       [Math.max(0, ...rounds.map((name) => Number(readFileSync(join(folder, name), 'utf8')))), 18],
       [processorSeconds.toFixed(1), 13],
@@ -102,7 +113,7 @@ async function writeHost(simulator, folder) {
   return { hostPrefix, serverProperties, serverLog }
 }
 
-async function run(folder, args) {
+async function run(folder, args, exit = 0) {
   const env = { ...process.env, KAFKA_RECOVERY_HOME: folder, HOOK_FILE: join(folder, 'usage.json') }
   const words = [...process.execArgv, '--import', path('client-hook.mjs'), PROGRAM, ...args, '--profile', 'site']
   const child = spawn(process.execPath, words, { env })
@@ -114,6 +125,6 @@ async function run(folder, args) {
     })
   }
   const [code] = await once(child, 'close')
-  if (code !== 0) throw new Error(`${args.join(' ')}: exit ${code}\n${lines.map(({ text }) => text).join('\n')}`)
+  if (code !== exit) throw new Error(`${args.join(' ')}: exit ${code}\n${lines.map(({ text }) => text).join('\n')}`)
   return lines
 }

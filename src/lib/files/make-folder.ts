@@ -16,7 +16,7 @@ export function makeFolder(folder: string): void {
   makeAnyFolder(folder)
 }
 
-/** `makeFolder` for a folder that is to become a log directory itself. */
+/** `makeFolder` without the check: for a new folder below a checked one, or one that is to become a log directory itself. */
 export function makeAnyFolder(folder: string): void {
   if (made(folder)) return
   const parent = dirname(folder)

@@ -8,10 +8,12 @@ import { type ClusterSnapshot, isCompacted, type PartitionState, partitionName }
 import type { Loss } from '../../kafka/replication/loss.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
+import { unlessStopped } from '../../lib/deadline.js'
 import { freeName } from '../../lib/files/free-name.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { counted } from '../../lib/text/wording.js'
-import { type LostOnDisk, lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
+import { stoppable } from '../../salvage/files/hosts.js'
+import { type DiskReading, type LostOnDisk, lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
 import { type MountedLogDir, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { rememberSalvage } from '../../salvage/produce/history-folders.js'
@@ -19,6 +21,7 @@ import type { PartitionLoss } from '../../salvage/take/partition-salvage.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'
 import { withEmptyLeader } from '../../salvage/whole-disks/whole-logs.js'
+import { countsTo } from './meter.js'
 import type { StepOutcome } from './operator.js'
 import { disksOf, type Job, type LocalPerformer } from './performing.js'
 import { rangesByPartition, savedEvent } from './record-salvage.js'
@@ -28,7 +31,9 @@ export async function save({ assessment, step, action }: Job<'save'>, performer:
   const { folders, clock, journals, stop, requestTimeoutMs } = performer
   const { snapshot } = assessment.view
   const { clusterId } = snapshot
-  const source = await sourceOf({ assessment, action }, performer)
+  const source = await unlessStopped(sourceOf({ assessment, action }, performer), stop)
+  // A rejection would count as a failed save, after which the next one may give these records up.
+  if (source === null) return { isDone: false, text: 'Stopped before anything was saved.', notes: [] }
   const wanted = new Map(action.records.map((records) => [partitionName(records), records]))
   const partitions = source.partitions.flatMap((partition) => {
     const records = wanted.get(partitionName(partition))
@@ -101,16 +106,20 @@ interface Source {
 
 async function sourceOf(
   { assessment, action }: Omit<Job<'save'>, 'step'>,
-  { cluster, hosts }: LocalPerformer,
+  { cluster, hosts, stop, onEvent }: LocalPerformer,
 ): Promise<Source> {
   const { snapshot, logs } = assessment.view
   if (action.disk !== null) {
     const states = action.records.flatMap((records) => findPartition(snapshot.partitions, records) ?? [])
     const dirs = await openLogDirs(action.disk.mounts, {
-      disks: disksOf(hosts, assessment),
+      disks: stoppable(disksOf(hosts, assessment), stop),
       broker: action.disk.broker,
     })
-    const { disk, plan } = await openDisk(dirs, snapshot, states)
+    const { disk, plan } = await openDisk(dirs, snapshot, states, {
+      depth: 'tail',
+      stop,
+      onCount: countsTo(onEvent, 'read disk'),
+    })
     return { cluster: disk, partitions: plan.partitions }
   }
   if (cluster === null) throw new TypeError('a save from brokers needs a broker')
@@ -126,10 +135,11 @@ async function openDisk(
   dirs: readonly MountedLogDir[],
   snapshot: ClusterSnapshot,
   states: readonly PartitionState[],
+  reading: DiskReading,
 ): Promise<LostOnDisk> {
   const elected = states.map((state) => {
     const config = snapshot.topicConfigs.get(state.topic)
     return withEmptyLeader(state, { isCompacted: isCompacted(config), isTiered: config?.remoteStorage === true })
   })
-  return lostOnDisk(dirs, { clusterId: snapshot.clusterId, elected })
+  return lostOnDisk(dirs, { clusterId: snapshot.clusterId, elected }, undefined, reading)
 }

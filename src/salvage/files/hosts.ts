@@ -149,5 +149,18 @@ export class Hosts {
   }
 }
 
+/** The same disks, until the signal ends their connection: reading that was abandoned must not go on for gigabytes. */
+export function stoppable(disks: Disks, stop: AbortSignal): Disks {
+  const unlessStopped = <T>(read: () => Promise<T>): Promise<T> =>
+    stop.aborted ? Promise.reject(new HostError('stopped')) : read()
+  return {
+    ...disks,
+    async open(path) {
+      const file = await unlessStopped(() => disks.open(path))
+      return { ...file, read: (at, length) => unlessStopped(() => file.read(at, length)) }
+    },
+  }
+}
+
 /** This machine alone. */
 export const localDisks: Disks = new Hosts().disks()

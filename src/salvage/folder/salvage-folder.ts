@@ -42,6 +42,8 @@ export class SalvageFolder {
     private readonly head: Omit<SalvageManifest, 'files' | 'missing'>,
     /** What an earlier take has saved, checked, and what it was missing. */
     readonly earlier: Pick<SalvageManifest, 'files' | 'missing'>,
+    /** Only then can it hold files that were kept aside. */
+    private readonly isResumed: boolean,
     private readonly release: () => Promise<void>,
   ) {}
 
@@ -68,7 +70,7 @@ export class SalvageFolder {
       const kept = await keptFiles(path, earlier)
       const { clusterId, planId } = purpose
       const head = { format: 1, clusterId, planId, takenAt: now(), version: packageVersion() } as const
-      return new SalvageFolder(path, head, kept, release)
+      return new SalvageFolder(path, head, kept, earlier !== null, release)
     } catch (error) {
       await release()
       throw cannotBegin(path, error, NOTHING_SAVED)
@@ -90,7 +92,7 @@ export class SalvageFolder {
       throw this.failure(error)
     }
     await this.write(files, missing)
-    if (missing.length === 0) await removeOld(this.path)
+    if (this.isResumed && missing.length === 0) await removeOld(this.path)
   }
 
   /** Replaces the manifest. @throws SalvageFolderError */

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { makeFolder } from '../../lib/files/make-folder.js'
+import { makeAnyFolder, makeFolder } from '../../lib/files/make-folder.js'
 
 /** A new file of record batches, being written. */
 export class SegmentFile {
@@ -12,7 +13,10 @@ export class SegmentFile {
 
   /** Null: the name is taken. @throws the system's error */
   static async create(folder: string, path: string): Promise<SegmentFile | null> {
-    makeFolder(dirname(join(folder, path)))
+    const own = dirname(join(folder, path))
+    // The salvage's folder is known to lie in no log directory. Only what is in it already can be a link into one.
+    if (existsSync(dirname(own))) makeFolder(own)
+    else makeAnyFolder(own)
     try {
       return new SegmentFile(await open(join(folder, path), 'wx', 0o600))
     } catch (error) {

@@ -16,6 +16,10 @@ export interface Entry {
   readonly info: FileInfo
 }
 
+export function readAtOnce(dir: string): number {
+  return parseHostPath(dir) === null ? AT_ONCE : AT_ONCE_ON_HOST
+}
+
 /** Reads something of each entry of a directory, as many at once as suits its place. */
 export async function forEachIn<Entry, Result>(
   dir: string,
@@ -24,7 +28,6 @@ export async function forEachIn<Entry, Result>(
   stop?: AbortSignal,
 ): Promise<Result[]> {
   const results: Result[] = []
-  const atOnce = parseHostPath(dir) === null ? AT_ONCE : AT_ONCE_ON_HOST
   const queue = entries.entries()
   const work = async (): Promise<void> => {
     for (const [index, entry] of queue) {
@@ -32,7 +35,7 @@ export async function forEachIn<Entry, Result>(
       results[index] = await read(entry)
     }
   }
-  await Promise.all(Array.from({ length: Math.min(entries.length, atOnce) }, work))
+  await Promise.all(Array.from({ length: Math.min(entries.length, readAtOnce(dir)) }, work))
   return results
 }
 

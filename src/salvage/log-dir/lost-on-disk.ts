@@ -5,20 +5,25 @@ import { distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { EpochHistory } from '../../kafka/replication/truncation.js'
+import { counting, type OnCount } from '../../lib/counting.js'
 import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { errorCode } from '../files/files.js'
+import { BATCH } from '../files/shell.js'
 import type { SalvagedFile, SalvageManifest } from '../manifest.js'
 import { readManifest } from '../manifest-file.js'
 import { damageOf, savedPartitions } from '../reading/saved-partition.js'
 import type { Gap, LogAnswer, LogRequest } from '../take/log-source.js'
 import type { PartitionLoss } from '../take/partition-salvage.js'
 import type { ClusterToSave, PlanToSave } from '../take/take.js'
+import type { Run } from './batch-runs.js'
 import type { Warn } from './checkpoints.js'
+import { forEachIn, readAtOnce } from './entries.js'
 import { copiesOf, type LogCopy } from './log-copies.js'
 import type { MountedLogDir } from './mounted-log-dir.js'
 import { StoredLog } from './stored-log.js'
+import type { Depth } from './stored-segment.js'
 
 /** What the directories of one broker hold of an elected partition. */
 export interface FoundReplica {
@@ -44,6 +49,14 @@ export interface LostOnDisk {
   readonly warnings: readonly string[]
 }
 
+export interface DiskReading {
+  /** `tail` reads the ends of the logs, and later only what is saved. Default: `whole`, which finds all damage in the newest segments. */
+  readonly depth?: 'whole' | 'tail'
+  readonly stop?: AbortSignal
+  /** Counts partitions. */
+  readonly onCount?: OnCount
+}
+
 /**
  * Compares the logs in directories of one or more brokers with those that the elections of a report made leaders.
  * @param before what was saved before that election
@@ -53,6 +66,7 @@ export async function lostOnDisk(
   dirs: readonly MountedLogDir[],
   report: Pick<ElectionReport, 'clusterId' | 'elected'>,
   before = new AlreadySaved([]),
+  { depth = 'whole', stop, onCount }: DiskReading = {},
 ): Promise<LostOnDisk> {
   const { clusterId } = report
   const foreign = dirs.find((dir) => dir.clusterId !== null && dir.clusterId !== clusterId)
@@ -64,11 +78,19 @@ export async function lostOnDisk(
   const replicas: FoundReplica[] = []
   const notFound: TopicPartition[] = []
   const warnings = dirs.flatMap((dir) => dir.warnings)
-  for (const elected of report.elected) {
-    const found: FoundReplica[] = []
+  const counted = counting(report.elected.length, onCount)
+  const open = async (elected: ElectedPartition) => {
+    const [found, warned]: [FoundReplica[], string[]] = [[], []]
     for (const [broker, copies] of groupBy(await copiesOf(dirs, elected), ({ dir }) => dir.broker)) {
-      found.push(await openReplica(elected, broker, copies, (text) => warnings.push(text)))
+      found.push(await openReplica(elected, broker, copies, depth, (text) => warned.push(text)))
     }
+    counted()
+    return { elected, found, warned }
+  }
+  // A directory of this machine limits the open files, so it sets the pace for all.
+  const place = dirs.map(({ path }) => path).sort((a, b) => readAtOnce(a) - readAtOnce(b))[0] ?? ''
+  for (const { elected, found, warned } of await forEachIn(place, report.elected, open, stop)) {
+    warnings.push(...warned)
     if (found.length === 0) notFound.push({ topic: elected.topic, partition: elected.partition })
     replicas.push(...found)
     const logs = found.flatMap((replica) => replica.logs)
@@ -79,13 +101,14 @@ export async function lostOnDisk(
     partitions.push(isResultKnown(elected) ? { ...lost, loss: before.withoutSaved(lost, lost.loss) } : lost)
   }
   const plan = { clusterId, planId: null, partitions }
-  return { plan, disk: diskCluster(clusterId, partitions, logsByName), replicas, notFound, warnings }
+  return { plan, disk: diskCluster(clusterId, partitions, logsByName, readAtOnce(place)), replicas, notFound, warnings }
 }
 
 async function openReplica(
   elected: ElectedPartition,
   broker: number,
   copies: readonly LogCopy[],
+  depth: Depth,
   warn: Warn,
 ): Promise<FoundReplica> {
   const leaderEnd = elected.leaderLog.logEndOffset
@@ -98,7 +121,7 @@ async function openReplica(
       continue
     }
     try {
-      const stored = await StoredLog.open({ dir, path }, { ...elected, leaderEnd }, 'whole', warn)
+      const stored = await StoredLog.open({ dir, path }, { ...elected, leaderEnd }, depth, warn)
       if (!(isLeader && isCurrent && isElectedLog(elected, stored))) logs.push(stored)
     } catch (error) {
       unreadable.push(`${path} cannot be read (${errorCode(error)})`)
@@ -161,6 +184,7 @@ function diskCluster(
   clusterId: string,
   partitions: readonly PartitionLoss[],
   logs: ReadonlyMap<string, readonly StoredLog[]>,
+  atOnce: number,
 ): ClusterToSave {
   return {
     readPartitions: async () => ({
@@ -174,18 +198,32 @@ function diskCluster(
     topicConfigs: async () => new Map(),
     readReplicaLogs: async () => [],
     records: {
-      // One log after the other: a disk reads best sequentially.
-      async fetch(broker, [request], { maxBytes }) {
-        if (request === undefined) return []
-        const copies = (logs.get(partitionName(request)) ?? []).filter(({ log }) => log.broker === broker)
-        return [await answerFrom(copies, request, maxBytes)]
+      logsPerRequest: Math.min(atOnce, BATCH),
+      async fetch(broker, requests, { maxBytes }) {
+        let room = maxBytes
+        const answers = requests.map((request, index) => {
+          const copies = (logs.get(partitionName(request)) ?? []).filter(({ log }) => log.broker === broker)
+          // Small logs share their round trips. A large one is read alone, as a disk does that best.
+          const hasRoom = ({ at, end }: Run): boolean => {
+            if (index > 0 && end - at > room) return false
+            room -= end - at
+            return true
+          }
+          return answerFrom(copies, request, maxBytes, hasRoom)
+        })
+        return (await Promise.all(answers)).filter((answer) => answer !== null)
       },
     },
   }
 }
 
-/** Batches from the first copy that has the offset, or else the gap up to where any copy may have one. */
-async function answerFrom(copies: readonly StoredLog[], request: LogRequest, maxBytes: number): Promise<LogAnswer> {
+/** Batches from the first copy that has the offset, or else the gap up to where any copy may have one. Null: no room. */
+async function answerFrom(
+  copies: readonly StoredLog[],
+  request: LogRequest,
+  maxBytes: number,
+  hasRoom: (run: Run) => boolean,
+): Promise<LogAnswer | null> {
   const { topic, partition, offset, range } = request
   const causes: Gap['damage'][] = []
   let end = range.to + 1
@@ -198,6 +236,7 @@ async function answerFrom(copies: readonly StoredLog[], request: LogRequest, max
     end = Math.min(end, epochStart > offset ? epochStart : epochEnd)
     if (epochStart > offset) continue
     for (const found of await copy.find(offset)) {
+      if (found.kind === 'run' && !hasRoom(found.run)) return null
       const read = found.kind === 'gap' ? found.damage : await found.segment.read(found.run, offset, range.to, maxBytes)
       if (Buffer.isBuffer(read) && read.length > 0) return { topic, partition, kind: 'records', bytes: read }
       causes.push(typeof read === 'string' ? read : null)

@@ -166,7 +166,7 @@ export class StoredLog {
 
   private async findIn(segment: StoredSegment, offset: number, next: StoredSegment | undefined): Promise<Finding> {
     const { path, isSwap } = segment.name
-    const { runs, tail, indexed, damageText } = await segment.scan()
+    const { runs, tail, indexed, damageText } = await segment.scanAround(offset)
     const index = runs.findLastIndex(({ to }) => to < offset)
     const [before, run] = [runs[index], runs[index + 1]]
     if (run !== undefined && run.from <= offset) {

@@ -1,7 +1,8 @@
+import pLimit, { type LimitFunction } from 'p-limit'
 import { AT } from '../../kafka/records/layout.js'
 import { errorCode, type Files, unusable } from '../files/files.js'
 import { BatchRuns, type Run, type RunRules } from './batch-runs.js'
-import { DiskFile, errorWithin, type ReadError } from './disk-file.js'
+import { DiskFile, errorWithin, type ReadError, WINDOW_BYTES } from './disk-file.js'
 import {
   type Extent,
   headerAt,
@@ -36,6 +37,16 @@ export type Depth = 'whole' | 'tail' | SegmentCopier
 /** Read at once of a tail, and the zeros that end it. Bytes. */
 const TAIL_BYTES = 64 * 1024
 
+/** Many logs are opened at once. Only so many of their large files are scanned, each with a window in memory. */
+const LONG_SCANS = 4
+const longScans = new WeakMap<Files, LimitFunction>()
+
+function inTurn<T>(files: Files, { size }: DiskFile, scan: () => Promise<T>): Promise<T> {
+  const limit = longScans.get(files) ?? pLimit(LONG_SCANS)
+  longScans.set(files, limit)
+  return size <= TAIL_BYTES ? scan() : limit(scan)
+}
+
 /** The result of reading a segment, or its tail, once. */
 export interface SegmentScan {
   /** The byte at which the reading began. */
@@ -60,6 +71,7 @@ export interface Damage {
 export class StoredSegment {
   private scanned: Promise<SegmentScan> | null = null
   private tailScanned: Promise<SegmentScan> | null = null
+  private nearScanned: Promise<SegmentScan | null> | null = null
   /** Where the last read ended, so that the next one need not search. */
   private resume = { offset: -1, at: 0 }
 
@@ -72,9 +84,9 @@ export class StoredSegment {
   /** Rejects only with HostError or a copier's error: a file that cannot be opened is damaged as a whole. */
   scan(): Promise<SegmentScan> {
     const scan = (files: Files, onBatch?: OnBatch): Promise<SegmentScan> =>
-      DiskFile.use(files, this.name.path, (file) => this.scanFile(file, WHOLE_FILE, onBatch)).catch((error: unknown) =>
-        this.unreadable(error),
-      )
+      DiskFile.use(files, this.name.path, (file) =>
+        inTurn(files, file, () => this.scanFile(file, WHOLE_FILE, onBatch)),
+      ).catch((error: unknown) => this.unreadable(error))
     this.scanned ??= typeof this.depth === 'function' ? this.depth(this.name, scan) : scan(this.name.files)
     return this.scanned
   }
@@ -86,6 +98,24 @@ export class StoredSegment {
       (error: unknown) => this.unreadable(error),
     )
     return this.tailScanned
+  }
+
+  /**
+   * A scan that shows what the segment has at this offset. What is at risk lies at the end of a log, so at depth `tail`
+   * it begins at an index entry before the offset. That is believed only if its batches follow each other without a
+   * gap: anything else is judged from the whole segment. Rejects as `scan` does.
+   */
+  async scanAround(offset: number): Promise<SegmentScan> {
+    if (this.depth !== 'tail' || this.scanned !== null) return this.scan()
+    const { files, path, baseOffset } = this.name
+    const ending = await this.ending()
+    if (isUnbrokenAt(ending, offset)) return ending
+    if (ending.from === 0 || offset >= (ending.runs[0]?.from ?? 0)) return this.scan()
+    const isBefore = (entry: IndexEntry): boolean => baseOffset + entry.offset <= offset
+    const read = (file: DiskFile) => inTurn(files, file, () => this.scanFromEntry(file, isBefore))
+    this.nearScanned ??= DiskFile.use(files, path, read).catch(unusable)
+    const near = await this.nearScanned
+    return near !== null && isUnbrokenAt(near, offset) ? near : this.scan()
   }
 
   /** At least the runs that begin below this offset. Rejects only with HostError. */
@@ -103,7 +133,7 @@ export class StoredSegment {
    * @returns one line instead if the disk has failed since the scan
    */
   read(run: Run, from: number, to: number, maxBytes: number): Promise<Buffer | string> {
-    return DiskFile.use(this.name.files, this.name.path, async (file) => {
+    const read = async (file: DiskFile): Promise<Buffer | string> => {
       let start = this.resume.offset <= from ? Math.max(run.at, this.resume.at) : run.at
       let end = start
       while (end < run.end && end - start < maxBytes) {
@@ -118,7 +148,11 @@ export class StoredSegment {
         this.resume = { offset: header.to + 1, at: end }
       }
       return file.bytes(start, end - start)
-    }).catch((error: unknown) => this.failureText(error))
+    }
+    const windowBytes = Math.min(WINDOW_BYTES, run.end - run.at)
+    return DiskFile.use(this.name.files, this.name.path, read, windowBytes).catch((error: unknown) =>
+      this.failureText(error),
+    )
   }
 
   /** The damage that reading has resumed after. Does not start a scan. */
@@ -133,14 +167,17 @@ export class StoredSegment {
   }
 
   private async scanTail(file: DiskFile): Promise<SegmentScan> {
-    const fromEntry = async (entry: IndexEntry): Promise<SegmentScan | null> => {
-      if (!(await confirms(file, entry, this.name.baseOffset))) return null
+    const tail = file.size > TAIL_BYTES ? await this.scanFromEntry(file, () => true) : null
+    return tail ?? this.scanFile(file, { from: 0, zeros: TAIL_BYTES })
+  }
+
+  /** From a late index entry that is wanted, and that the batches confirm. Null: none was found. */
+  private scanFromEntry(file: DiskFile, isWanted: (entry: IndexEntry) => boolean): Promise<SegmentScan | null> {
+    return fromLastEntry(this.name.files, this.name.path, file.size, async (entry) => {
+      if (!isWanted(entry) || !(await confirms(file, entry, this.name.baseOffset))) return null
       const scan = await this.scanFile(file, { from: entry.position, zeros: TAIL_BYTES })
       return scan.runs[0]?.at === entry.position ? scan : null
-    }
-    const tail =
-      file.size > TAIL_BYTES ? await fromLastEntry(this.name.files, this.name.path, file.size, fromEntry) : null
-    return tail ?? this.scanFile(file, { from: 0, zeros: TAIL_BYTES })
+    })
   }
 
   private async scanFile(file: DiskFile, reach: Reach, onBatch?: OnBatch): Promise<SegmentScan> {
@@ -190,6 +227,13 @@ export class StoredSegment {
     const code = errorCode(error)
     return `${this.name.path} ${code === 'ENOENT' ? 'is missing' : `cannot be read (${code})`}`
   }
+}
+
+/** Whether a scan has this offset, and skips neither a byte nor an offset. */
+function isUnbrokenAt({ from, runs, tail }: SegmentScan, offset: number): boolean {
+  const follows = (run: Run, index: number): boolean =>
+    run.at === (runs[index - 1]?.end ?? from) && run.from === (runs[index - 1]?.to ?? run.from - 1) + 1
+  return tail !== 'damaged' && runs.every(follows) && runs.some((run) => run.from <= offset && offset <= run.to)
 }
 
 /** Takes no DiskFile: the returned function outlives the scan, and would keep the file's read window in memory. */

@@ -19,5 +19,7 @@ export type LogAnswer = FetchedRecords | (TopicPartition & Gap)
 
 /** What a take reads from: brokers, or their mounted disks. */
 export interface LogSource {
+  /** Absent: as many as suit a broker. */
+  readonly logsPerRequest?: number
   fetch(broker: number, wanted: readonly LogRequest[], limits: FetchLimits): Promise<readonly LogAnswer[]>
 }

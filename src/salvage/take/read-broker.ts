@@ -22,6 +22,8 @@ export interface BrokerReadOptions {
   readonly maxBytesPerSecond: number | null
   /** One line: why nothing more is read; null: go on. */
   readonly stopReason: () => string | null
+  /** The answer, or null as soon as the take is stopped. */
+  readonly unlessStopped: <T>(answer: Promise<T>) => Promise<T | null>
   /** Where a log begins and ends now; null: not reported. Never rejects. */
   readonly boundsOf: (log: ReadingLog) => Promise<LogBounds | null>
   /** So many bytes more are in files. Rejects where no more may be written. */
@@ -83,7 +85,7 @@ export class BrokerReader {
       for (const log of this.logs) if (log.request !== null) log.giveUp(stop)
     }
     this.active = this.active.filter((log) => log.request !== null)
-    while (this.active.length < LOGS_PER_REQUEST && this.begun < this.logs.length) {
+    while (this.active.length < (this.records.logsPerRequest ?? LOGS_PER_REQUEST) && this.begun < this.logs.length) {
       const log = this.logs[this.begun]
       this.begun += 1
       if (log !== undefined && log.request !== null) this.active.push(log)
@@ -91,13 +93,13 @@ export class BrokerReader {
     return this.active.length > 0
   }
 
-  /** One request for all active logs; null: it failed. */
+  /** One request for all active logs; null: it failed, or the take was stopped. */
   private async ask(): Promise<readonly LogAnswer[] | null> {
     await this.pace.ready()
-    const { timeoutMs, retry } = this.options
+    const { timeoutMs, retry, unlessStopped } = this.options
     const wanted = this.active.flatMap((log): LogRequest[] => (log.request === null ? [] : [log.request]))
     try {
-      return await this.records.fetch(this.broker, wanted, { maxBytes: this.maxBytes, timeoutMs })
+      return await unlessStopped(this.records.fetch(this.broker, wanted, { maxBytes: this.maxBytes, timeoutMs }))
     } catch (error) {
       this.failures += 1
       this.askForLess()

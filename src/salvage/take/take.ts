@@ -2,9 +2,10 @@ import { readStatesAlone } from '../../election/apply/reading.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
-import { partitionName, sameTopic, type TopicConfig } from '../../kafka/cluster/snapshot.js'
+import { partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import { withoutRanges } from '../../kafka/replication/ranges.js'
 import type { Clock } from '../../lib/clock.js'
+import { unlessStopped } from '../../lib/deadline.js'
 import { groupBy } from '../../lib/groups.js'
 import type { RetryPolicy } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -104,8 +105,8 @@ export class Take {
     await this.stopOtherTopics(toSave)
     const topics = [...new Set(toSave.map(({ planned }) => planned.topic))]
     // Without permission to read it a gap is taken for what compaction leaves.
-    const configs = await this.cluster.topicConfigs(topics).catch(() => new Map<string, TopicConfig>())
-    const isGapless = (topic: string) => configs.get(topic)?.cleanupPolicy === 'delete'
+    const configs = await this.unlessStopped(this.cluster.topicConfigs(topics)).catch(() => null)
+    const isGapless = (topic: string) => configs?.get(topic)?.cleanupPolicy === 'delete'
     while (this.stopReason() === null) {
       const logs = this.logsToRead(isGapless)
       if (logs.size === 0) break
@@ -134,7 +135,8 @@ export class Take {
   private async stopOtherTopics(partitions: readonly PartitionSalvage[]): Promise<void> {
     if (partitions.length === 0) return
     const named = partitions.map(({ planned: { topic, partition } }) => ({ topic, partition }))
-    const states = await readStatesAlone(this.cluster, named, this.clusterId, this.clock, RETRY)
+    const states = await this.unlessStopped(readStatesAlone(this.cluster, named, this.clusterId, this.clock, RETRY))
+    if (states === null) return
     for (const partition of partitions) {
       const state = states.get(partitionName(partition.planned))
       if (state === undefined) partition.stop('the cluster no longer has this partition, or does not show it')
@@ -168,7 +170,8 @@ export class Take {
     logs: ReadonlyMap<ReadingLog, PartitionSalvage>,
     brokers: number,
   ): Promise<void> {
-    const danger = await this.dangerOf(broker)
+    // After a stop the reader asks for nothing, and gives that as the reason of each log.
+    const danger = await this.unlessStopped(this.dangerOf(broker))
     for (const [log, partition] of logs) {
       if (danger === null) partition.add(log)
       else partition.leaveOut(broker, danger)
@@ -181,7 +184,8 @@ export class Take {
       timeoutMs: this.options.requestTimeoutMs,
       maxBytesPerSecond: this.options.maxBytesPerSecond,
       stopReason: () => this.stopReason(),
-      boundsOf: (log) => this.boundsOf(broker, logs.get(log)),
+      unlessStopped: (answer) => this.unlessStopped(answer),
+      boundsOf: (log) => this.unlessStopped(this.boundsOf(broker, logs.get(log))),
       onSaved: (bytes) => this.saved(bytes),
       onFinished: (log) => this.finished(logs.get(log)),
     })
@@ -200,6 +204,11 @@ export class Take {
     return danger
   }
 
+  /** A broker or a host that hangs must not hold up a stop. Null: the take was stopped, and now ends in order. */
+  private unlessStopped<T>(answer: Promise<T>): Promise<T | null> {
+    return this.options.stop === null ? answer : unlessStopped(answer, this.options.stop)
+  }
+
   private stopReason(): string | null {
     const { stop, timeLimitMs } = this.options
     if (this.failure !== null) return errorText(this.failure)
@@ -209,7 +218,7 @@ export class Take {
   }
 
   private async boundsOf(broker: number, partition: PartitionSalvage | undefined): Promise<LogBounds | null> {
-    if (partition === undefined) return null
+    if (partition === undefined || this.options.stop?.aborted === true) return null
     const state = { ...partition.planned.evidence.state, replicas: [broker] }
     const options = { durationMs: this.options.requestTimeoutMs, history: false }
     const [evidence] = await this.cluster.readReplicaLogs([state], options)

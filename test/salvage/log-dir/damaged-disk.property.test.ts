@@ -88,30 +88,35 @@ function play(log: Sampled<typeof played>, partition: number, files: DiskFiles) 
   return { ...log, ...truth, end, partition, elected: { ...electedAt(cut), partition } }
 }
 
-it('under random damage every intact wanted batch is saved, and complete means that nothing is missing', async () => {
-  const files: DiskFiles = {}
-  const logs = fc.sample(played, { numRuns: PARTITIONS, unbiased: true }).map((log, index) => play(log, index, files))
-  const ends = (some: typeof logs) => checkpoint(...some.map(({ partition, end }) => `t ${partition} ${end}`))
-  files['replication-offset-checkpoint'] = ends(logs)
-  files['cleaner-offset-checkpoint'] = ends(logs.filter(({ isCompacted }) => isCompacted))
-  const resultOf = await takeDisks(
-    [madeDisk(files)],
-    logs.map(({ elected }) => elected),
-  )
-  for (const log of logs) {
-    const { saved, missing, incomplete, savedBrokers } = resultOf(log.partition)
-    const label = `t-${log.partition} (${log.damages.map(({ kind }) => kind)}, compacted: ${log.isCompacted}, epochs: ${log.hasEpochCheckpoint}): ${incomplete}`
-    const absent = (expected: number[]) => expected.filter((offset) => !saved.includes(offset))
-    // Without a checkpoint, nothing shows which of two neighbours has the wrong epoch.
-    if (log.hasEpochCheckpoint || !log.hasForgedEpoch) expect(absent(log.intact), label).toEqual([])
-    expect(saved, label).toEqual([...new Set(saved)])
-    if (incomplete !== null || log.isUnharmed) expect(savedBrokers, label).toEqual(incomplete === null ? [1] : [])
-    if (incomplete === null) expect(absent(log.wanted), label).toEqual([])
-    if (log.isUnharmed) expect({ saved, incomplete }, label).toEqual({ saved: log.wanted, incomplete: null })
-    if (!log.isCompacted && log.hasEpochCheckpoint) {
-      expect({ saved, missing }, label).toEqual({ saved: log.intact, missing: absent(log.wanted) })
+it.each(['whole', 'tail'] as const)(
+  'under random damage every intact wanted batch is saved, and complete means that nothing is missing (%s)',
+  async (depth) => {
+    const files: DiskFiles = {}
+    const logs = fc.sample(played, { numRuns: PARTITIONS, unbiased: true }).map((log, index) => play(log, index, files))
+    const ends = (some: typeof logs) => checkpoint(...some.map(({ partition, end }) => `t ${partition} ${end}`))
+    files['replication-offset-checkpoint'] = ends(logs)
+    files['cleaner-offset-checkpoint'] = ends(logs.filter(({ isCompacted }) => isCompacted))
+    const resultOf = await takeDisks(
+      [madeDisk(files)],
+      logs.map(({ elected }) => elected),
+      undefined,
+      { depth },
+    )
+    for (const log of logs) {
+      const { saved, missing, incomplete, savedBrokers } = resultOf(log.partition)
+      const label = `t-${log.partition} (${log.damages.map(({ kind }) => kind)}, compacted: ${log.isCompacted}, epochs: ${log.hasEpochCheckpoint}): ${incomplete}`
+      const absent = (expected: number[]) => expected.filter((offset) => !saved.includes(offset))
+      // Without a checkpoint, nothing shows which of two neighbours has the wrong epoch.
+      if (log.hasEpochCheckpoint || !log.hasForgedEpoch) expect(absent(log.intact), label).toEqual([])
+      expect(saved, label).toEqual([...new Set(saved)])
+      if (incomplete !== null || log.isUnharmed) expect(savedBrokers, label).toEqual(incomplete === null ? [1] : [])
+      if (incomplete === null) expect(absent(log.wanted), label).toEqual([])
+      if (log.isUnharmed) expect({ saved, incomplete }, label).toEqual({ saved: log.wanted, incomplete: null })
+      if (!log.isCompacted && log.hasEpochCheckpoint) {
+        expect({ saved, missing }, label).toEqual({ saved: log.intact, missing: absent(log.wanted) })
+      }
     }
-  }
-  const partly = logs.filter(({ intact, wanted }) => intact.length > 0 && intact.length < wanted.length)
-  expect(partly.length).toBeGreaterThan(PARTITIONS / 4)
-})
+    const partly = logs.filter(({ intact, wanted }) => intact.length > 0 && intact.length < wanted.length)
+    expect(partly.length).toBeGreaterThan(PARTITIONS / 4)
+  },
+)

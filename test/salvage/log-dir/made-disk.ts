@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { ElectedPartition } from '../../../src/election/files/report-file.js'
-import { lostOnDisk } from '../../../src/salvage/log-dir/lost-on-disk.js'
-import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
+import { type DiskReading, lostOnDisk } from '../../../src/salvage/log-dir/lost-on-disk.js'
+import { type OpenOptions, openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
 import { checkReplicas } from '../../../src/salvage/log-dir/saved-replicas.js'
 import { readManifest } from '../../../src/salvage/manifest-file.js'
 import { salvageFolder, savedValues, take } from '../take/salvage-bench.js'
@@ -39,8 +39,14 @@ export async function takeDisks(
   disks: readonly string[],
   elected: readonly ElectedPartition[],
   folder = salvageFolder(),
+  { disks: files, ...reading }: DiskReading & OpenOptions = {},
 ) {
-  const lost = await lostOnDisk(await openLogDirs(disks), { clusterId: 'played', elected })
+  const lost = await lostOnDisk(
+    await openLogDirs(disks, files && { disks: files }),
+    { clusterId: 'played', elected },
+    undefined,
+    reading,
+  )
   const { report } = await take(lost.disk, lost.plan, folder)
   const [manifest, values] = [await readManifest(folder), await savedValues(folder)]
   const saved = (await checkReplicas(lost, manifest.missing)).filter(({ isSaved }) => isSaved)

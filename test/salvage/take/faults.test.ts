@@ -212,3 +212,13 @@ describe('the load on a broker', () => {
     expect(report.durationMs).toBeGreaterThanOrEqual(((partition!.bytes - 64 * 1024) / 10_000) * 1000)
   })
 })
+
+it('a stop does not wait for a broker that hangs, and the next take goes on', async () => {
+  const [cluster, folder, stop] = [tails(), salvageFolder(), new AbortController()]
+  const [plan, { fault }] = [cluster.plan([0]), cluster]
+  cluster.fault = () => new Promise(() => stop.abort())
+  const { report } = await take(cluster, plan, folder, { stop: stop.signal })
+  expect(report.partitions[0]).toMatchObject({ saved: 0, incomplete: expect.stringContaining('stopped') })
+  cluster.fault = fault
+  expect((await take(cluster, plan, folder)).report.partitions[0]).toMatchObject({ incomplete: null })
+})
