@@ -174,6 +174,20 @@ describe('producing', () => {
     }
   })
 
+  test('batches that wait at the same time share a request, unless they are for the same partition', async () => {
+    const apis: string[] = []
+    const running = await start(scenario, { onRequest: ({ api }) => void apis.push(api) })
+    const cluster = await connected(running)
+    const { id } = await cluster.records.producerId(5_000)
+    const answers = await Promise.all([
+      cluster.records.produce(1, plain, batch(0, 'first', id), 5_000),
+      cluster.records.produce(1, { ...plain, partition: 99 }, batch(0, 'nowhere', id), 5_000),
+      cluster.records.produce(1, plain, batch(2, 'second', id), 5_000),
+    ])
+    expect(answers).toMatchObject([{ baseOffset: 0 }, { name: 'UNKNOWN_TOPIC_OR_PARTITION' }, { baseOffset: 2 }])
+    expect(apis.filter((api) => api === 'Produce')).toHaveLength(2)
+  })
+
   test('a follower refuses it, and so does any broker where it was damaged or is too large', async () => {
     const running = await start(scenario)
     const produce = async (broker: number, records: Buffer) => {

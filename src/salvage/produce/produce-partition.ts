@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ProduceAnswer } from '../../kafka/cluster/records.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
+import { untilStopped } from '../../lib/deadline.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { count, counted } from '../../lib/text/wording.js'
@@ -93,7 +94,7 @@ export class PartitionProducer {
     private readonly planned: PlannedRoute,
     private readonly options: PartitionOptions,
   ) {
-    this.target = new Target(cluster, planned.to, options)
+    this.target = new Target(cluster, planned.to, { ...options, signal: options.stop })
   }
 
   /** Never rejects: what went wrong is in the answer. */
@@ -118,21 +119,34 @@ export class PartitionProducer {
   private async produce(history: RoutedHistory): Promise<void> {
     const { target } = this
     this.refuseStopped()
-    const writableMs = this.planned.obstacle === null ? this.options.startedMs : await this.awaitMinIsr()
-    if (this.planned.mayBeRetried) await this.awaitRetries(writableMs)
-    const state = await readTarget(target, history)
-    if (state.scan.lastCopy !== null) await target.replicated(state.scan.lastCopy)
+    const writableMs =
+      this.planned.obstacle === null ? this.options.startedMs : await this.unlessStopped(this.awaitMinIsr())
+    if (this.planned.mayBeRetried) await this.unlessStopped(this.awaitRetries(writableMs))
+    const state = await this.unlessStopped(readTarget(target, history))
+    if (state.scan.lastCopy !== null) await this.unlessStopped(target.replicated(state.scan.lastCopy))
     for (const batch of history.copies.batches) if (!state.scan.isPresent(batch)) this.missing.add(sentKey(batch))
     if (history.copies.batches.length > 0) await this.journalCheck('checked', state.log)
 
     const choice = new RecordChoice(history, state, this.options.clock.now().getTime())
     this.choice = choice
-    const missing = missingRecords(target, history, state, choice)
+    await this.sendMissing(history, state, choice).catch(async (error: unknown) => {
+      // The first failure is the one to report, and `overwritten` keeps what this attempt leaves wrong.
+      if (this.mayHaveOverwritten(state)) await this.restoreNewest(history, state).catch(() => null)
+      throw error
+    })
+    const waiting = choice.leftOut.keyInTransaction
+    await this.journalCheck(waiting === 0 ? 'done' : 'checked', await this.restoreNewest(history, state))
+    if (waiting > 0) {
+      throw new ProduceError(
+        `an open transaction has written the keys of ${counted(waiting, 'record')}: wait until it ends`,
+      )
+    }
+  }
+
+  private async sendMissing(history: RoutedHistory, state: TargetState, choice: RecordChoice): Promise<void> {
+    const missing = missingRecords(this.target, history, state, choice)
     let records = 0
     for await (const batch of readyBatches(missing, history.limits?.maxMessageBytes ?? null)) {
-      // What is sent already may have overwritten a value.
-      if (this.options.stop.aborted && this.sent.length > 0 && state.survey.keys !== null)
-        await this.restoreNewest(history, state)
       this.refuseStopped()
       records += batch.records.length
       if (records > this.planned.records) {
@@ -143,28 +157,26 @@ export class PartitionProducer {
       await this.deliver(batch, history, state)
       this.options.onStored(batch.records.length)
     }
-    const waiting = choice.leftOut.keyInTransaction
-    await this.journalCheck(waiting === 0 ? 'done' : 'checked', await this.restoreNewest(history, state))
-    if (waiting > 0) {
-      throw new ProduceError(
-        `an open transaction has written the keys of ${counted(waiting, 'record')}: wait until it ends`,
-      )
-    }
+  }
+
+  private mayHaveOverwritten({ survey }: TargetState): boolean {
+    return survey.keys !== null && this.sent.length > 0
   }
 
   private async deliver(batch: ReadyBatch, history: RoutedHistory, state: TargetState): Promise<void> {
     if (await this.send(batch, await this.numberingOf(batch, history))) return
     // The leader has forgotten the producer, or has lost its batches: only the first case allows going on.
-    await this.journalCheck('checked', (await this.verify(history, state)).log)
-    if (!(await this.send(batch, { producer: await this.options.newProducer(), sequence: 0 }))) {
+    await this.journalCheck('checked', (await this.unlessStopped(this.verify(history, state))).log)
+    if (!(await this.send(batch, { producer: await this.unlessStopped(this.options.newProducer()), sequence: 0 }))) {
       throw new ProduceError('the broker expects another batch')
     }
   }
 
-  /** Verifies the run, and leaves no key with an older value on top. A stop does not end this: it finishes a write. */
+  /** Verifies the run, and leaves no key with an older value on top. A stop waits for that, as it does for a write. */
   private async restoreNewest(history: RoutedHistory, state: TargetState): Promise<LeaderLog> {
     for (let round = 1; ; round += 1) {
-      const { log, during } = await this.verify(history, state)
+      const verified = this.verify(history, state)
+      const { log, during } = await (this.mayHaveOverwritten(state) ? verified : this.unlessStopped(verified))
       this.overwritten = during.overwritten
       if (this.overwritten.length === 0 && !during.mayOverwrite) return log
       if (round > REWRITE_ROUNDS || (this.overwritten.length === 0 && this.options.stop.aborted)) {
@@ -184,11 +196,18 @@ export class PartitionProducer {
     if (this.options.stop.aborted) throw new ProduceError('stopped')
   }
 
+  /** For work that neither journals nor sends. The next run repeats it, as it would after a kill. */
+  private unlessStopped<T>(work: Promise<T>): Promise<T> {
+    return untilStopped(work, this.options.stop).catch((error: unknown) => {
+      this.refuseStopped()
+      throw error
+    })
+  }
+
   /** A retry of an unacknowledged batch can be left out only if it reaches the leader before the replay does. */
   private async awaitRetries(writableMs: number): Promise<void> {
     const { clock } = this.options
     await clock.sleep(Math.max(0, writableMs + PRODUCER_RETRY_MS - clock.monotonicMs()))
-    this.refuseStopped()
   }
 
   /** Right after an election, followers need a moment to join the ISR. @returns since when the partition takes writes */
@@ -252,7 +271,7 @@ export class PartitionProducer {
     }
     // An earlier run's producer gets no new batch: a copy of its folder may have used the next sequence already.
     if (previous !== undefined) await this.journalCheck('checked', null)
-    return { producer: await this.options.sharedProducer(), sequence: 0 }
+    return { producer: await this.unlessStopped(this.options.sharedProducer()), sequence: 0 }
   }
 
   /** Journals the batch, then stores it. @returns false if the broker rejects its sequence */
@@ -299,7 +318,7 @@ export class PartitionProducer {
         throw new NeedsChangeError(`broker refused the records: ${answer.text}; fix that and ${OR_OTHER_TOPIC}`)
       }
       if (attempt > RETRY.retries || this.options.stop.aborted) throw new ProduceError(answer.text)
-      await this.options.clock.sleep(delayBeforeRetry(RETRY, attempt))
+      await this.unlessStopped(this.options.clock.sleep(delayBeforeRetry(RETRY, attempt)))
     }
   }
 }

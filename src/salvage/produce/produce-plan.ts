@@ -10,6 +10,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { systemTopic } from '../../kafka/cluster/system-topics.js'
 import { type Clock, systemClock } from '../../lib/clock.js'
+import { counting, type OnCount } from '../../lib/counting.js'
 import { groupBy } from '../../lib/groups.js'
 import { RefusedError } from '../../lib/refused.js'
 import { counted } from '../../lib/text/wording.js'
@@ -33,6 +34,10 @@ export interface ProduceChoice extends SavedSelection {
 
 export interface PlanPorts {
   readonly clock?: Clock
+  /** No further partition is compared after it, and the plan is rejected. */
+  readonly stop?: AbortSignal
+  /** Counts the partitions that are compared. */
+  readonly onCount?: OnCount
   /** What this machine remembers of a cluster's salvages. Default: nothing. */
   readonly knownSalvages?: (clusterId: string) => Promise<KnownSalvages>
 }
@@ -74,7 +79,7 @@ export async function planProduce(
   clusterId: string,
   paths: readonly string[],
   choice: ProduceChoice,
-  { clock = systemClock, knownSalvages = async () => ({ folders: [], journals: [] }) }: PlanPorts = {},
+  { clock = systemClock, stop, onCount, knownSalvages = async () => ({ folders: [], journals: [] }) }: PlanPorts = {},
 ): Promise<ProducePlan> {
   const named = await openNamed(paths, choice)
   const salvage = named[0]?.salvage
@@ -96,6 +101,7 @@ export async function planProduce(
   const related = await openRelated(named, await knownSalvages(salvage.manifest.clusterId))
   const folders = [...named, ...related.folders]
   const [reads, inLane] = [sharedReads(cluster, TIMEOUT_MS), lanes()]
+  const compared = counting(targets.length, onCount)
   const planning = targets.map(({ saved, to }) => {
     const wanted = {
       saved,
@@ -111,12 +117,14 @@ export async function planProduce(
       includeUncommitted: choice.includeUncommitted,
       includeDeleted: choice.includeDeleted,
     }
-    const target = new Target(reads, to, { clock, timeoutMs: TIMEOUT_MS })
-    return inLane(savedBytesOf(saved, folders), () =>
-      planRoute(target, wanted, folders, related.backups, clock.now().getTime()),
-    )
+    const target = new Target(reads, to, { clock, timeoutMs: TIMEOUT_MS, ...(stop && { signal: stop }) })
+    return inLane(savedBytesOf(saved, folders), async () => {
+      stop?.throwIfAborted()
+      return planRoute(target, wanted, folders, related.backups, clock.now().getTime()).finally(compared)
+    })
   })
   const planned = await Promise.all(planning)
+  stop?.throwIfAborted()
 
   const routes = planned.filter((route) => !isFinished(route))
   const leftOut = nothingLeftOut()

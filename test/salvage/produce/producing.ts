@@ -20,6 +20,7 @@ export async function produce(
   folders: string | readonly string[],
   choice: Partial<ProduceChoice> = {},
   known: Partial<KnownSalvages> = {},
+  stop = new AbortController().signal,
 ) {
   const clock = hurriedClock(topics.now, (waitedMs) => topics.afterWaiting(waitedMs))
   const knownSalvages = async () => ({ folders: [], journals: [], ...known })
@@ -30,7 +31,7 @@ export async function produce(
     { ...CHOICE, ...choice },
     { clock, knownSalvages },
   )
-  const options = { requestTimeoutMs: 1000, stop: new AbortController().signal, onStored: () => {} }
+  const options = { requestTimeoutMs: 1000, stop, onStored: () => {} }
   return produceSaved(topics, plan, { clock, processes }, options)
 }
 
