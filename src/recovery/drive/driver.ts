@@ -16,7 +16,7 @@ import { forecastOf, isOnHost, isPlayable, phraseOf, phraseOfPath, previewingPat
 import { declare } from './declare.js'
 import { awaitedCommand, type HostAccess, hostCommandOf, runHostStep } from './host-command.js'
 import { type EarlyLooks, isLook, lookAhead } from './look.js'
-import type { StepOutcome } from './operator.js'
+import type { DriveEvent, StepOutcome } from './operator.js'
 import { type HostCommand, type Operator, type Preview, type Question, untilStopped } from './operator.js'
 import { isLocal, performStep, skipStep, writesToCluster } from './perform.js'
 import { previewOfCopy } from './perform-copy.js'
@@ -187,13 +187,14 @@ export class Driver<R extends Read> {
   async preview(step: Step, reading: R, command: HostCommand | null = null): Promise<Preview> {
     const { operator } = this
     const { assessment } = reading
-    const ports = this.session.portsAt(reading)
+    const onEvent = (event: DriveEvent): void => operator.progress(event)
+    const ports = { ...this.session.portsAt(reading), stop: operator.stop, onEvent }
     if (step.kind === 'produce') {
       operator.progress({ type: 'reading', text: 'Comparing the saved records with the leaders. Nothing is sent yet.' })
     }
     const replay = await untilStopped(previewOfReplay(assessment, step, ports), operator.stop)
     const copying = await previewOfCopy(assessment, step, ports.folders.salvages, ports.hosts)
-    const remedy = await untilStopped(planRemedy(assessment, step, { ...ports, stop: operator.stop }), operator.stop)
+    const remedy = await untilStopped(planRemedy(assessment, step, ports), operator.stop)
     const preview = { step, assessment, forecast: await forecastOf(assessment, step), replay, remedy, copying, command }
     operator.progress({ type: 'preview', ...preview })
     return preview

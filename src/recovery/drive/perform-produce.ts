@@ -4,6 +4,7 @@ import { hangingTransactions } from '../../assessment/consumers/hanging-transact
 import { toProduce } from '../../assessment/steps/rules.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { unlessStopped, untilStopped } from '../../lib/deadline.js'
 import { groupBy } from '../../lib/groups.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
@@ -11,6 +12,7 @@ import { leftWrong } from '../../salvage/produce/findings.js'
 import { rememberedSalvages, rememberSalvage } from '../../salvage/produce/history-folders.js'
 import { findingsIn, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
+import { countsTo } from './meter.js'
 import type { StepOutcome } from './operator.js'
 import type { Job, LocalPerformer, Performer } from './performing.js'
 
@@ -24,11 +26,13 @@ export async function withProduceOffered(assessment: Assessment): Promise<Assess
   return { ...offered, incident: assessment.incident }
 }
 
+type ComparePorts = Pick<Performer, 'clock' | 'folders'> & Partial<Pick<Performer, 'stop' | 'onEvent'>>
+
 /** What a replay would send. Undefined: the step is of another kind, or no broker answers. */
 export async function previewOfReplay(
   assessment: Assessment,
   step: Step,
-  { cluster, ...ports }: Pick<LocalPerformer, 'cluster' | 'clock' | 'folders'>,
+  { cluster, ...ports }: Pick<LocalPerformer, 'cluster'> & ComparePorts,
 ): Promise<ProducePlan | undefined> {
   const { action } = step
   if (action.kind !== 'produce' || cluster === null || !assessment.view.isLive) return undefined
@@ -38,7 +42,7 @@ export async function previewOfReplay(
 /** Compares the step's salvages with the leaders' logs. Sends nothing that writes. */
 function planOfProduce(
   { assessment, step, action }: Job<'produce'>,
-  { cluster, clock, folders }: Pick<Performer, 'cluster' | 'clock' | 'folders'>,
+  { cluster, clock, folders, stop, onEvent }: Pick<Performer, 'cluster'> & ComparePorts,
 ): Promise<ProducePlan> {
   const choice = {
     topic: [...new Set(step.partitions.map(({ topic }) => topic))],
@@ -49,7 +53,8 @@ function planOfProduce(
   }
   const knownSalvages = (clusterId: string): ReturnType<typeof rememberedSalvages> =>
     rememberedSalvages(folders.salvageIndex, clusterId)
-  return planProduce(cluster, assessment.view.snapshot.clusterId, action.folders, choice, { clock, knownSalvages })
+  const ports = { clock, knownSalvages, onCount: countsTo(onEvent, 'compare'), ...(stop && { stop }) }
+  return planProduce(cluster, assessment.view.snapshot.clusterId, action.folders, choice, ports)
 }
 
 function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
@@ -63,7 +68,8 @@ function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
 export async function produce(job: Job<'produce'>, performer: Performer): Promise<StepOutcome> {
   const { cluster, clock, journals, requestTimeoutMs, stop, folders, previewed } = performer
   const { view, incident } = job.assessment
-  const plan = await planOfProduce(job, performer)
+  const plan = await unlessStopped(planOfProduce(job, performer), stop)
+  if (plan === null) return { isDone: false, text: 'Stopped before anything was replayed.', notes: [] }
   let done = 0
   const onStored = (records: number): void => {
     done += records
@@ -92,7 +98,7 @@ export async function produce(job: Job<'produce'>, performer: Performer): Promis
     const ranges = records === undefined ? [] : toProduce(watched, view.missingFolders)
     return [{ topic, partition, records: records ?? 0, ranges, leftWrong: leftWrong(found ?? []) }]
   })
-  const hanging = await hangingTransactions(cluster, job.step.partitions).catch(() => [])
+  const hanging = await untilStopped(hangingTransactions(cluster, job.step.partitions), stop).catch(() => [])
   const open = job.step.partitions.filter((partition) => !stored.has(partitionName(partition)))
   return {
     isDone: open.length === 0,
