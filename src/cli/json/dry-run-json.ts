@@ -1,5 +1,7 @@
 import type { DryRun, Totals } from '../../assessment/dry-run.js'
+import type { OfflineTime } from '../../assessment/offline-time.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { PathPreview } from '../../recovery/drive/operator.js'
 
 /** Offsets, apart from the lists. Each is a lower bound where `unknown` or `lostEntirely` has a partition. */
 interface ForecastTotalsJson {
@@ -22,16 +24,12 @@ interface DryRunJson extends ForecastTotalsJson {
 export interface PathJson extends DryRunJson {
   /** The path if the brokers whose kind of stop is unknown were killed. Absent: no step depends on that. */
   readonly ifKilled?: DryRunJson
+  /** An estimate. Absent: the steps bring no partition online. */
+  readonly offline?: OfflineTime
 }
 
-export function pathToJson({
-  dryRun,
-  ifKilled,
-}: {
-  readonly dryRun: DryRun
-  readonly ifKilled: DryRun | null
-}): PathJson {
-  return { ...dryRunToJson(dryRun), ...(ifKilled && { ifKilled: dryRunToJson(ifKilled) }) }
+export function pathToJson({ dryRun, ifKilled, offline }: PathPreview): PathJson {
+  return { ...dryRunToJson(dryRun), ...(offline && { offline }), ...(ifKilled && { ifKilled: dryRunToJson(ifKilled) }) }
 }
 
 function dryRunToJson({ totals, steps }: DryRun): DryRunJson {

@@ -1,0 +1,82 @@
+import { PartitionMap } from '../kafka/cluster/partition-map.js'
+import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
+import { offsetsIn } from '../kafka/replication/ranges.js'
+import { countUp } from '../lib/groups.js'
+import { counted, durationText } from '../lib/text/wording.js'
+import type { DryRun } from './dry-run.js'
+import type { Step } from './steps/step.js'
+
+/** How long the steps take until the last partition that they bring online has a leader. It is rough. */
+export interface OfflineTime {
+  /** The program's own work. Answers, work by hand and waits come on top. */
+  readonly seconds: number
+  /** The part of `seconds` that saves take. */
+  readonly savingSeconds: number
+  /** The number of starts of a node, whose time nothing shows in advance. */
+  readonly starts: number
+}
+
+/** Rounded from the benchmarks of docs/performance.md. ms for each partition, and for the reading before each step. */
+const PARTITION_MS = { reading: 0.4, save: 1.5, saveFromDisk: 4, inspect: 2.5, elect: 2.5, copy: 50 }
+const STEP_MS = 500
+/** The default limit of a save from one broker. */
+const BYTES_PER_SECOND = 32_000_000
+/** A disk behind ssh. */
+const DISK_BYTES_PER_SECOND = 64_000_000
+/** Where the size of a log is not known. */
+const RECORD_BYTES = 1_000
+
+/** Null: the path brings no partition online. @param maxBytesPerSecond the limit for each broker; null: the default */
+export function offlineTime(
+  { assessment, steps }: DryRun,
+  maxBytesPerSecond: number | null = null,
+): OfflineTime | null {
+  const path = steps.slice(0, steps.findLastIndex(({ totals }) => totals.recovers > 0) + 1).map(({ step }) => step)
+  if (path.length === 0) return null
+  const { partitions } = assessment.view.snapshot
+  const seen = new PartitionMap<readonly { readonly log: ReplicaLog }[]>()
+  for (const watched of assessment.incident.progress.partitions) seen.set(watched, watched.logs)
+  const readingMs = STEP_MS + PARTITION_MS.reading * partitions.filter(({ leader }) => leader === null).length
+  const workMs = ({ action, partitions: own }: Step): number => {
+    if (action.kind === 'elect') return PARTITION_MS.elect * own.length
+    if (action.kind === 'inspect')
+      return PARTITION_MS.inspect * partitions.filter(({ replicas }) => replicas.includes(action.broker)).length
+    if (action.kind === 'copy')
+      return action.logs.reduce(
+        (sum, { source }) => sum + PARTITION_MS.copy + (1_000 * (source.sizeBytes ?? 0)) / DISK_BYTES_PER_SECOND,
+        0,
+      )
+    if (action.kind !== 'save') return 0
+    const bytes = new Map<number, number>()
+    for (const records of action.records) {
+      for (const { broker, ranges } of records.replicas) {
+        const log = seen.get(records)?.find((one) => one.log.broker === broker)?.log
+        countUp(bytes, broker, offsetsIn(ranges) * recordBytes(log))
+      }
+    }
+    const [eachMs, rate] =
+      action.disk === null
+        ? [PARTITION_MS.save, maxBytesPerSecond ?? BYTES_PER_SECOND]
+        : [PARTITION_MS.saveFromDisk, DISK_BYTES_PER_SECOND]
+    // Brokers are read side by side, so the one with the most to give decides.
+    return eachMs * action.records.length + (1_000 * Math.max(0, ...bytes.values())) / rate
+  }
+  const secondsOf = (some: readonly Step[]): number =>
+    Math.ceil(some.reduce((sum, step) => sum + readingMs + workMs(step), 0) / 1_000)
+  return {
+    seconds: secondsOf(path),
+    savingSeconds: secondsOf(path.filter(({ kind }) => kind === 'save')),
+    starts: path.filter(({ kind }) => kind === 'start' || kind === 'restoreQuorum').length,
+  }
+}
+
+function recordBytes(log: ReplicaLog | undefined): number {
+  return log?.sizeBytes ? log.sizeBytes / Math.max(1, log.logEndOffset - log.logStartOffset) : RECORD_BYTES
+}
+
+/** "Partitions stay offline for about 14 s more, of which saving takes 6 s, plus the time of 1 broker start." */
+export function offlineTimeText({ seconds, savingSeconds, starts }: OfflineTime): string {
+  const saving = savingSeconds === 0 ? '' : `, of which saving takes ${durationText(savingSeconds * 1_000)}`
+  const starting = starts === 0 ? '' : `, plus the time of ${counted(starts, 'broker start')}`
+  return `Partitions stay offline for about ${durationText(seconds * 1_000)} more${saving}${starting}.`
+}
