@@ -1,6 +1,7 @@
 // The incident of kafka/time-to-leaders.bench.ts on the simulator, where it can be ten times as large (npm run build first). Arguments choose among the
 // ways; in `dead` the last leader cannot start, and its records are saved from its host, after a look that is not timed.
 // BENCH_PARTITIONS sets the size, BENCH_PROGRAM names the bin/kafka-recovery.js of another build, and BENCH_LINES=1 prints each line with its time.
+// BENCH_STOPS=1 first interrupts each long step with SIGTERM, and prints how long the program takes to end.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -19,6 +20,14 @@ const PER_TOPIC = 300
 const LAST_LEADER = 3
 const ROUND_TRIP_MS = 30
 const RISKS = 'committedLoss,unread,contested,betterMissing,unsavedDisk'
+const RECOVER = ['recover', '--yes', '--accept', RISKS, '--time-limit-ms', '3600000']
+const LONG_STEPS = {
+  'no-host': [/\] Save /, /\] Replay /, /To replay/],
+  host: [/\] Save /, /\] Look /],
+  dead: [/\] Save /],
+}
+const STOP_AFTER_MS = 1_000
+const EXIT_SIGTERM = 143
 const CALL = 'fetch(process.argv[1]).then(() => process.exit())'
 
 console.log(`${PARTITIONS} partitions, Node ${process.version}; one run each`)
@@ -74,9 +83,11 @@ async function measure(way, folder) {
       await run(folder, ['recover'], 1)
       await run(folder, ['recover', '--step', 'copyTarget', '--skip'])
     }
+    for (const step of process.env.BENCH_STOPS ? LONG_STEPS[way] : []) await run(folder, RECOVER, EXIT_SIGTERM, step)
     requests = 0
     const begunAt = performance.now()
-    const lines = await run(folder, ['recover', '--yes', '--accept', RISKS, '--time-limit-ms', '3600000'])
+    const lines = await run(folder, RECOVER)
+    if (process.env.BENCH_STOPS) return console.log(lines.find(({ text }) => text.startsWith('Truncated')).text)
     const lineOf = (pattern) => lines.findLast(({ text }) => pattern.test(text))
     const [saving, saved, replaying, replayed] = [/\] Save /, /Done: Saved/, /\] Replay /, /Done: Replayed/].map(lineOf)
     const seconds = (from, to) => (Number.isNaN(to) ? '-' : ((to - from) / 1000).toFixed(1))
@@ -113,18 +124,28 @@ async function writeHost(simulator, folder) {
   return { hostPrefix, serverProperties, serverLog }
 }
 
-async function run(folder, args, exit = 0) {
+async function run(folder, args, exit = 0, stopAt = null) {
   const env = { ...process.env, KAFKA_RECOVERY_HOME: folder, HOOK_FILE: join(folder, 'usage.json') }
   const words = [...process.execArgv, '--import', path('client-hook.mjs'), PROGRAM, ...args, '--profile', 'site']
   const child = spawn(process.execPath, words, { env })
   const [lines, begunAt] = [[], performance.now()]
+  let stoppedAt = null
+  const stop = () => {
+    stoppedAt = performance.now()
+    child.kill('SIGTERM')
+  }
   for (const input of [child.stdout, child.stderr]) {
     createInterface({ input }).on('line', (text) => {
       lines.push({ at: performance.now(), text })
+      if (stopAt?.test(text)) setTimeout(stop, STOP_AFTER_MS)
       if (process.env.BENCH_LINES) console.log(((performance.now() - begunAt) / 1000).toFixed(1).padStart(6), text)
     })
   }
   const [code] = await once(child, 'close')
   if (code !== exit) throw new Error(`${args.join(' ')}: exit ${code}\n${lines.map(({ text }) => text).join('\n')}`)
+  if (stoppedAt !== null)
+    console.log(
+      `${stopAt}: ended ${((performance.now() - stoppedAt) / 1000).toFixed(1)} s after SIGTERM, load ${loadavg()[0].toFixed(1)}`,
+    )
   return lines
 }

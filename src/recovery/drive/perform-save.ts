@@ -71,8 +71,8 @@ export async function save({ assessment, step, action }: Job<'save'>, performer:
   ]
   const records = report.partitions.reduce((sum, partition) => sum + partition.records, 0)
   const missing = counted(offsetsIn(lacking.flatMap(({ ranges }) => ranges)), 'offset')
-  const rest =
-    lacking.length === 0 ? '' : `; ${isGivenUp ? 'gave up' : 'could not read'} ${missing} of ${partitionsText(lacking)}`
+  const why = isGivenUp ? 'gave up' : stop.aborted ? 'stopped before' : 'could not read'
+  const rest = lacking.length === 0 ? '' : `; ${why} ${missing} of ${partitionsText(lacking)}`
   return {
     isDone: lacking.length === 0 || isGivenUp,
     text: `Saved ${counted(records, 'record')} to ${folder}${rest}.`,

@@ -111,7 +111,10 @@ async function startLastLeader(): Promise<number> {
     PATIENT,
   )
   await untilServed(kafka, TOPICS, [LAST_LEADER])
-  return performance.now()
+  const servedAt = performance.now()
+  // That also gives it the priority which keeps a running broker from being fenced on a busy machine.
+  await kafka.broker(LAST_LEADER).untilStarted()
+  return servedAt
 }
 
 async function justStart(): Promise<Times> {
