@@ -1,15 +1,19 @@
-import { open } from 'node:fs/promises'
+import { closeSync, fsync, openSync } from 'node:fs'
+import { promisify } from 'node:util'
+
+/** Only the sync waits for the disk. A salvage makes thousands, and the thread pool costs more than opening does. */
+export async function syncFile(path: string, flags = 'r+'): Promise<void> {
+  const descriptor = openSync(path, flags)
+  await promisify(fsync)(descriptor).finally(() => closeSync(descriptor))
+}
 
 /** A file's name is on the disk only when its folder has been synced, too. @throws the system's error */
 export async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder, 'r')
   try {
-    await handle.sync()
+    await syncFile(folder, 'r')
   } catch (error) {
     // Some file systems (and Windows) cannot sync a folder; there is nothing more that one could do on them.
-    const code = error instanceof Error && 'code' in error ? error.code : null
-    if (code !== 'EINVAL' && code !== 'EPERM' && code !== 'ENOTSUP') throw error
-  } finally {
-    await handle.close()
+    const { code, syscall } = error as NodeJS.ErrnoException
+    if (syscall !== 'fsync' || (code !== 'EINVAL' && code !== 'EPERM' && code !== 'ENOTSUP')) throw error
   }
 }

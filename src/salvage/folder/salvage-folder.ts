@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
-import { copyFile, lstat, open, readdir, rename, stat, statfs, truncate, unlink } from 'node:fs/promises'
+import { copyFile, lstat, readdir, rename, stat, statfs, truncate, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { partitionName, sameTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { lockFolder } from '../../lib/files/folder-lock.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { packageVersion } from '../../lib/files/package-version.js'
 import type { ProcessTable } from '../../lib/files/process-table.js'
-import { syncFolder } from '../../lib/files/sync-folder.js'
+import { syncFile, syncFolder } from '../../lib/files/sync-folder.js'
 import { chunks } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { bytesText } from '../../lib/text/bytes.js'
@@ -130,15 +130,6 @@ export class SalvageFolder {
 
   close(): Promise<void> {
     return this.release()
-  }
-}
-
-async function syncFile(path: string): Promise<void> {
-  const file = await open(path, 'r+')
-  try {
-    await file.sync()
-  } finally {
-    await file.close()
   }
 }
 

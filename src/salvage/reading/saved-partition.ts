@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto'
-import { open, stat } from 'node:fs/promises'
+import { closeSync, constants, openSync, read } from 'node:fs'
+import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { byTopicPartition, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
@@ -131,6 +133,7 @@ function byPath(a: SalvagedFile, b: SalvagedFile): number {
 
 /** Read at once; more only for a batch that is larger. Bytes. */
 const PIECE_BYTES = 1024 * 1024
+const readInto = promisify(read)
 
 /**
  * The record batches of one saved file in their order, some at a time: memory does not grow with the file. They are views on memory that is not used
@@ -146,7 +149,8 @@ export async function* savedBatches(
 ): AsyncGenerator<readonly RecordBatch[], void, undefined> {
   const whole = join(folder, path)
   try {
-    const file = await open(whole, 'r')
+    // A replay opens each file many times, and the thread pool costs more than that. A named pipe must not block it.
+    const file = openSync(whole, constants.O_RDONLY | constants.O_NONBLOCK)
     try {
       let rest: Buffer = Buffer.alloc(0)
       let pieceBytes = PIECE_BYTES
@@ -154,7 +158,7 @@ export async function* savedBatches(
       for (let at = 0; at < bytes; ) {
         const buffer = Buffer.allocUnsafe(rest.length + Math.min(pieceBytes, bytes - at))
         rest.copy(buffer)
-        const { bytesRead } = await file.read(buffer, rest.length, buffer.length - rest.length, at)
+        const { bytesRead } = await readInto(file, buffer, rest.length, buffer.length - rest.length, at)
         if (bytesRead === 0) throw new InputFileError(`${whole}: is shorter than its manifest says`)
         const read = buffer.subarray(0, rest.length + bytesRead)
         onBytes(read.subarray(rest.length))
@@ -167,7 +171,7 @@ export async function* savedBatches(
       }
       if (rest.length > 0) throw new InputFileError(`${whole}: ends in the middle of a record batch`)
     } finally {
-      await file.close()
+      closeSync(file)
     }
   } catch (error) {
     if (error instanceof InputFileError) throw error

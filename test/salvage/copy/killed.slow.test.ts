@@ -33,7 +33,9 @@ vi.mock('node:fs/promises', async (original) => {
   }
   return hook.watched({ ...real, open }, ['writeFile', 'rename', 'link', 'rm', 'chown', 'chmod', 'utimes'])
 })
-vi.mock('node:fs', async (original) => hook.watched({ ...(await original<object>()) }, ['mkdirSync', 'writeFileSync']))
+vi.mock('node:fs', async (original) =>
+  hook.watched({ ...(await original<object>()) }, ['mkdirSync', 'writeFileSync', 'openSync']),
+)
 
 vi.resetModules()
 const { copyLogs } = await import('../../../src/salvage/copy/copy-logs.js')
