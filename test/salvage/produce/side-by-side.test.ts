@@ -6,16 +6,18 @@ import { ALL, failuresOf, produce, TWO_LOGS, valuesIn } from './producing.js'
 
 const PARTITIONS = Array.from({ length: 100 }, (_, partition) => partition)
 
-/** Each leader has written on since the cut, so its log has to be read. */
+/** A producer has sent the first saved batch again, which only the leader's log shows. */
 async function manyPartitions() {
-  const { folder } = await madeSalvage(PARTITIONS.map((partition) => ({ partition, batches: [batch([0, 1])] })))
+  const retried = batch([0, 1], { producer: { id: 3n, epoch: 0, baseSequence: 0 } })
+  const batches = [retried, batch([2])]
+  const { folder } = await madeSalvage(PARTITIONS.map((partition) => ({ partition, batches })))
   const topics = new PlayedTopics(PARTITIONS.map((partition) => `ledger-${partition}`))
-  for (const name of topics.logs.keys()) topics.append(name, batch([0]))
+  for (const name of topics.logs.keys()) topics.append(name, retried)
   return { folder, topics }
 }
 
 const expectReplayed = (topics: PlayedTopics): void => {
-  for (const name of topics.logs.keys()) expect(valuesIn(topics, name)).toEqual(['value-0', 'value-0', 'value-1'])
+  for (const name of topics.logs.keys()) expect(valuesIn(topics, name)).toEqual(['value-0', 'value-1', 'value-2'])
 }
 
 it('small partitions share their reads', async () => {
@@ -24,7 +26,7 @@ it('small partitions share their reads', async () => {
   topics.step = (name, isDone) => countUp(requests, name, Number(isDone))
   await produce(topics, folder)
   expectReplayed(topics)
-  // One partition alone takes three of each.
+  // One partition alone takes at least three of each.
   for (const name of ['partitions', 'logs', 'fetch']) expect(requests.get(name), name).toBeLessThan(PARTITIONS.length)
 })
 
