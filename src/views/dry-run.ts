@@ -1,4 +1,5 @@
 import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
+import { offlineTimeText } from '../assessment/offline-time.js'
 import { type Phase, type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
 import { STEP_CODES, type Step } from '../assessment/steps/step.js'
 import { ANSWERS, partitionsText } from '../assessment/steps/text.js'
@@ -75,7 +76,10 @@ export function dryRunView(path: PathPreview, kept: KeptNumbers | null = null): 
   const isOpen = steps.some(({ step: { action } }) => action.kind === 'declare' && action.question !== 'copy')
   const last = steps.at(-1)?.step
   const isCutShort = last?.kind === 'restoreQuorum' || last?.id.startsWith('wait-fenced') === true
-  const head = totalSentences(totals, { noAmount: isCutShort ? 'not known yet' : undecidedText(dryRun) })
+  const head = [
+    ...totalSentences(totals, { noAmount: isCutShort ? 'not known yet' : undecidedText(dryRun) }),
+    ...sentences([path.offline && offlineTimeText(path.offline)]),
+  ]
   const risks = [
     ...sentences(
       [

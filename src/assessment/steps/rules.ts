@@ -17,7 +17,7 @@ import { lookAtHosts, remedyFaults } from './host-rules.js'
 import { inspect } from './inspect-rules.js'
 import { replicaOn } from './partition.js'
 import { brokersToRepair, missingHosts } from './path.js'
-import { saveFromBrokers, saveFromDisk } from './save-rules.js'
+import { saveAhead, saveFromDisk } from './save-rules.js'
 import { type Draft, type Question, stepKey } from './step.js'
 import type { World } from './world.js'
 
@@ -30,7 +30,7 @@ const RULES: readonly Rule[] = [
   // Records can be lost at any moment.
   disableUnclean,
   stopDangerous,
-  (world) => saveFromBrokers(world),
+  saveAhead,
   acknowledgeWiped,
   // What is known decides the rest.
   restoreAssignments,

@@ -5,8 +5,9 @@ import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replicat
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { copyOffers } from './copy-offers.js'
 import { findingsOf, indexOf, MOST_SAVES } from './findings.js'
+import { lookAtHosts } from './host-rules.js'
 import { mayHold, type Partition, type Replica, replicaOn, type Unsaved } from './partition.js'
-import type { Draft, WantedRecords } from './step.js'
+import { type Draft, stepKey, type WantedRecords } from './step.js'
 import { leadsAloneWithoutHistory, type World } from './world.js'
 
 /**
@@ -36,6 +37,12 @@ type Extent = 'urgent' | 'doubtful' | 'newest' | 'deep'
 type Due = (partition: Partition) => readonly Unsaved[]
 
 const AHEAD: Due = (partition) => findingsOf(partition).unsaved
+
+/** Saves ahead of any decision. A precaution against an unread log waits for a look at its host, which may make it needless. */
+export function saveAhead(world: World): Draft | null {
+  const isLookDue = lookAtHosts(world).some(({ action }) => !world.settled.has(stepKey(action)))
+  return saveFromBrokers(world, null, AHEAD, isLookDue ? 'urgent' : 'newest')
+}
 
 /** Saves what a start or an election would truncate. Null: all of it that is in reach is saved. */
 export function saveBefore(world: World, due: Due): Draft | null {

@@ -66,10 +66,11 @@ async function drive(
   const source = fromControllersText(first.assessment.view.snapshot)
   if (source !== null) say(output, ...labelled('', source, 0, width))
   say(output, ...voterLines(first.assessment.view.snapshot, width))
-  const path = options.dryRun === true ? runAtOnce(previewingPath(first.assessment, driven, false)) : null
+  const previewing = () => previewingPath(first.assessment, driven, false, driven.portsAt(first).maxBytesPerSecond)
+  const path = options.dryRun === true ? runAtOnce(previewing()) : null
   const driving = async (): Promise<Ended> => {
     if (path !== null) return dryRun(context, path, first, options.all === true)
-    if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options.skip === true)
+    if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options)
     return operator.deliberates ? driver.auto(first) : driver.toEnd(first)
   }
   const ended = await driving().catch((error: unknown) => Promise.reject(midway(context, driver, error)))
@@ -169,7 +170,7 @@ async function oneStep(
   session: Session,
   first: SessionRead,
   id: string,
-  skip: boolean,
+  { skip = false, accept = [] }: RecoverOptions,
 ): Promise<Ended> {
   const { steps, done } = first.assessment
   if (done.some((step) => step.id === id)) {
@@ -184,6 +185,11 @@ async function oneStep(
         ? 'no step is left'
         : `the next one is ${steps[0].id} (${steps[0].title.replace(/\.$/, '')})`
     throw new CliError(EXIT.refused, `--step ${id}: this step is not ready; ${next}; nothing was sent`)
+  }
+  const named = readyIn(first)
+  if (skip && named?.kind === 'save' && !named.isOptional && !accept.includes('salvageIncomplete')) {
+    const why = `step ${id} cannot be skipped without giving up its records`
+    throw new CliError(EXIT.refused, `${why}: add --accept salvageIncomplete to do that; nothing was sent`)
   }
   let reading = first
   for (let step = readyIn(reading); step !== undefined; step = readyIn(reading)) {

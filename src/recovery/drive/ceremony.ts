@@ -1,6 +1,7 @@
 import { isRisky } from '../../assessment/approval.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import { dryRunning, dryRunningIfKilled, type ForecastStep } from '../../assessment/dry-run.js'
+import { offlineTime } from '../../assessment/offline-time.js'
 import { electText, typedName } from '../../assessment/plan/election-policy.js'
 import { isFetch } from '../../assessment/steps/inspect-rules.js'
 import type { Step } from '../../assessment/steps/step.js'
@@ -35,6 +36,7 @@ export function* previewingPath(
   assessment: Assessment,
   access: HostAccess,
   isDemo: boolean,
+  maxBytesPerSecond: number | null = null,
 ): Generator<void, PathPreview> {
   const ifKilled = yield* dryRunningIfKilled(assessment)
   const onHosts = [...(ifKilled?.assessment.steps ?? []), ...assessment.steps].filter(isOnHost).map((step) => {
@@ -42,7 +44,8 @@ export function* previewingPath(
     const by = isDemo && isPlayable(step) ? 'demo' : command === null || typeof command === 'string' ? 'hand' : command
     return [step.id, by] as const
   })
-  return { dryRun: yield* dryRunning(assessment), ifKilled, onHosts: new Map(onHosts) }
+  const dryRun = yield* dryRunning(assessment)
+  return { dryRun, ifKilled, offline: offlineTime(dryRun, maxBytesPerSecond), onHosts: new Map(onHosts) }
 }
 
 /** What the operator types to confirm a previewed step on the cluster that is saved under this name. Null: it has no risk. */

@@ -125,9 +125,10 @@ export class Driver<R extends Read> {
     return this.#approve(reading, beyond == null ? null : `${step.title} That needs your approval: ${beyond}.`)
   }
 
-  async #approve({ assessment }: R, beyond: string | null): Promise<Turn> {
+  async #approve(reading: R, beyond: string | null): Promise<Turn> {
     const { operator, session } = this
-    const path = await runInSlices(previewingPath(assessment, session, operator.onHost !== undefined), sharedSlices)
+    const [isDemo, { maxBytesPerSecond }] = [operator.onHost !== undefined, session.portsAt(reading)]
+    const path = await runInSlices(previewingPath(reading.assessment, session, isDemo, maxBytesPerSecond), sharedSlices)
     const phrase = phraseOfPath(path, session.savedAs)
     const answer = await operator.confirm({ kind: 'dryRun', ...path, phrase, beyond })
     const commands = [...path.onHosts.values()].filter((by) => typeof by !== 'string')

@@ -1,5 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { DryRun, ForecastStep } from '../../assessment/dry-run.js'
+import type { OfflineTime } from '../../assessment/offline-time.js'
 import type { WantedAcknowledgement } from '../../assessment/plan/election-policy.js'
 import type { Plan } from '../../assessment/plan/plan.js'
 import type { RepairCommandName } from '../../assessment/repair/repair-commands.js'
@@ -120,6 +121,8 @@ export interface PathPreview {
   readonly dryRun: DryRun
   /** The path if brokers were killed, where nothing shows how they stopped and that changes it. */
   readonly ifKilled: DryRun | null
+  /** Null: the path brings no partition online. */
+  readonly offline: OfflineTime | null
   /** By the id of each step on a host: the profile's command, or who does it. */
   readonly onHosts: ReadonlyMap<string, HostCommand | 'hand' | 'demo'>
 }

@@ -64,7 +64,7 @@ export async function performStep(assessment: Assessment, step: Step, performer:
 
 /** Leaves an optional step out for the rest of this incident. */
 export async function skipStep({ view }: Assessment, step: Step, stores: IncidentStores): Promise<void> {
-  if (!step.isOptional)
+  if (!canSkip(step))
     throw new RefusedError('step', `step ${step.id} cannot be skipped: later steps are unsafe without it`)
   const { action } = step
   const { clusterId } = view.snapshot
@@ -72,6 +72,11 @@ export async function skipStep({ view }: Assessment, step: Step, stores: Inciden
   const givenUp: IncidentEvent[] =
     action.kind === 'save' ? [{ type: 'recordsGivenUp', partitions: wantedRanges(action), at: skipped.at }] : []
   await record(stores, clusterId, ...givenUp, skipped)
+}
+
+/** A save is not called optional, since scripts may skip all that is. Yet an operator may give its records up. */
+export function canSkip({ isOptional, kind }: Step): boolean {
+  return isOptional || kind === 'save'
 }
 
 /** What skipping an optional step costs beyond the step itself, one sentence. Null: nothing. */
