@@ -50,7 +50,7 @@ interface Allowance {
   replayed: number
   isUnknown: boolean
   isLostEntirely: boolean
-  /** The leaders that it was shown to get. Null: the best replica, once the logs are read. */
+  /** The leaders that it was shown to get, and the unread replicas that may turn out better. Null: the best, once it is read. */
   readonly leaders: Set<number | null>
   /** Those of them that Kafka elects by itself at a start. */
   readonly unaided: Set<number | null>
@@ -60,15 +60,15 @@ interface Allowance {
 export class Approval {
   /** A stop or a start is approved once: a broker that fails again is news. */
   #steps: readonly ForecastStep[]
+  /** By broker: its last stop or start. Both outcomes may list the same one, and it is still approved once. */
+  readonly #lastDone = new Map<number | null, Step['kind']>()
   readonly #hasCommittedLoss: boolean
   readonly #allowances = new PartitionMap<Allowance>()
 
   /** `ifKilled`: the other outcome that the dry run showed. Each partition may lose as much as in either. */
   constructor(steps: readonly ForecastStep[], ifKilled: readonly ForecastStep[] = []) {
-    const isRepeated = ({ step }: ForecastStep): boolean =>
-      isSpent(step) && steps.some((one) => one.step.id === step.id && scopeOf(one.step).join() === scopeOf(step).join())
-    this.#steps = [...steps, ...ifKilled.filter((one) => !isRepeated(one))]
-    this.#hasCommittedLoss = [...steps, ...ifKilled].some(({ risks }) => risks.includes('committedLoss'))
+    this.#steps = [...steps, ...ifKilled]
+    this.#hasCommittedLoss = this.#steps.some(({ risks }) => risks.includes('committedLoss'))
     for (const path of [steps, ifKilled]) {
       const sums = new PartitionMap<Allowance>()
       const add = (partition: TopicPartition, key: 'truncated' | 'lost' | 'replayed', offsets: number): void => {
@@ -83,7 +83,8 @@ export class Approval {
           const allowance = this.#allowanceOf(effect)
           allowance.isUnknown ||= effect.unknownOn.length > 0
           allowance.isLostEntirely ||= effect.isLostEntirely
-          if (effect.recovers) allowance.leaders.add(effect.leader)
+          const unread = effect.unknownOn.filter((broker) => !effect.lostOn.includes(broker))
+          for (const leader of effect.recovers ? [effect.leader, ...unread] : []) allowance.leaders.add(leader)
           if (effect.recovers && effect.step.kind === 'start') allowance.unaided.add(effect.leader)
         }
         for (const replay of replays) add(replay, 'replayed', replay.offsets)
@@ -131,21 +132,19 @@ export class Approval {
 
   /** Takes a step that is being done out of the approval. */
   spend(done: Step): void {
+    if (done.kind !== 'start' && done.kind !== 'stop') return
+    this.#lastDone.set(done.broker, done.kind)
     const index = this.#steps.findIndex(({ step }) => step.kind === done.kind && step.broker === done.broker)
-    if (index >= 0 && isSpent(done)) this.#steps = this.#steps.toSpliced(index, 1)
+    if (index >= 0) this.#steps = this.#steps.toSpliced(index, 1)
   }
 
   #covers(alike: readonly ForecastStep[], step: Step): boolean {
     const { action } = step
     // What a replay sends is known only once all logs are read and have leaders, and the amounts limit it.
     if (action.kind === 'produce') return true
-    if (action.kind === 'elect') {
-      return action.leaders.every((at) => {
-        const { leaders, isUnknown } = this.#allowanceOf(at)
-        // A log that was unread may turn out to be the best.
-        return leaders.has(at.leader) || leaders.has(null) || (isUnknown && leaders.size > 0)
-      })
-    }
+    if (action.kind === 'elect')
+      return action.leaders.every((at) => [at.leader, null].some((one) => this.#allowanceOf(at).leaders.has(one)))
+    if (this.#lastDone.get(step.broker) === step.kind) return false
     const shown = new Set(alike.flatMap((approved) => scopeOf(approved.step)))
     return alike.length > 0 && scopeOf(step).every((key) => shown.has(key))
   }
@@ -166,10 +165,6 @@ export class Approval {
   #allowanceOf(partition: TopicPartition): Allowance {
     return allowanceIn(this.#allowances, partition)
   }
-}
-
-function isSpent({ kind }: Step): boolean {
-  return kind === 'start' || kind === 'stop'
 }
 
 function allowanceIn(allowances: PartitionMap<Allowance>, partition: TopicPartition): Allowance {

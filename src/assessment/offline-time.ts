@@ -77,13 +77,13 @@ function recordBytes(log: ReplicaLog | undefined): number {
 /** From this long on, the operator may prefer a shorter outage to the records. s */
 const LONG_SAVE_SECONDS = 30
 
-/** "Partitions stay offline for about 14 s (6 s for saves) plus 1 broker start." */
+/** "The outage lasts about 14 s more (6 s for saves), plus the time of 1 start." */
 export function offlineTimeText({ seconds, savingSeconds, starts }: OfflineTime): string {
   const saving = savingSeconds === 0 ? '' : ` (${durationText(savingSeconds * 1_000)} for saves)`
-  const starting = starts === 0 ? '' : ` plus ${counted(starts, 'broker start')}`
+  const starting = starts === 0 ? '' : `, plus the time of ${counted(starts, 'start')}`
   const skipping =
     savingSeconds < LONG_SAVE_SECONDS
       ? ''
       : ' To give up the records of a save instead, press S at that step in the console, or run "recover --step ID --skip --accept salvageIncomplete".'
-  return `Partitions stay offline for about ${durationText(seconds * 1_000)}${saving}${starting}.${skipping}`
+  return `The outage lasts about ${durationText(seconds * 1_000)} more${saving}${starting}.${skipping}`
 }

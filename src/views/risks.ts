@@ -8,7 +8,7 @@ import type { Document } from './document.js'
 
 /** What the operator accepts with each code. */
 const RISKS: Readonly<Record<StepCode, string>> = {
-  committedLoss: 'Committed records are truncated. Saved ones return at new offsets.',
+  committedLoss: 'This truncates committed records. Saved ones return at new offsets.',
   empty: 'An empty log becomes leader, and the partition starts without its records.',
   unread: 'A running replica could not be read, and what only it holds is lost.',
   unknownEpoch: 'A longer log has no leader epochs, so its loss is unknown.',

@@ -26,11 +26,8 @@ it('leaves out what follows the last new leader', () => {
 })
 
 it.each([
-  [
-    { seconds: 134, savingSeconds: 6, starts: 2 },
-    '2 min 14 s more, of which saving takes 6 s, plus the time of 2 broker starts.',
-  ],
+  [{ seconds: 134, savingSeconds: 6, starts: 2 }, '2 min 14 s more (6 s for saves), plus the time of 2 starts.'],
   [{ seconds: 3, savingSeconds: 0, starts: 0 }, '3 s more.'],
 ])('says %o in one sentence', (time, end) => {
-  expect(offlineTimeText(time)).toBe(`Partitions stay offline for about ${end}`)
+  expect(offlineTimeText(time)).toBe(`The outage lasts about ${end}`)
 })

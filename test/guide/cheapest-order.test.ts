@@ -99,11 +99,11 @@ const OUTAGES: Record<string, Outage & { hasPaths: boolean; did: RegExp; truncat
     did: /^start ., start .$/,
     truncated: 0,
   },
-  'without paths, each is read before the other can lead': {
+  'they do so without paths, too': {
     stops: ['kill', 'kill'],
     partitions: CROSSED,
     hasPaths: false,
-    did: /^start (.), stop \1, start ., start \1$/,
+    did: /^start ., start .$/,
     truncated: 0,
   },
   'an unread last leader starts first, and leads after a clean stop': {

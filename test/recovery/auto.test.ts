@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import type { Confirmation, Operator } from '../../src/recovery/drive/operator.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { dryRunView } from '../../src/views/dry-run.js'
+import { RISK_WORDS } from '../../src/views/risks.js'
 import { type Played, played, unwrapped } from '../cli/played.js'
 
 const log = (end: number) => ({
@@ -56,25 +57,46 @@ async function totalsOf(night: Played) {
 }
 
 describe('ceremony', () => {
-  test('with every disk intact there is one form, no phrase, and then the starts', async () => {
-    const night = await played(INTACT)
+  /** Answers every question with "intact" and no path, and confirms everything. */
+  async function withoutPaths(scenario: object) {
+    const night = await played(scenario as typeof INTACT)
     const { asked, operator, phrases } = person()
     const forms: string[][] = []
     const { turn, said } = await night.auto({
       ...operator,
       async ask(questions) {
         forms.push(questions.map(({ subject }) => subject))
-        return questions.map(() => ({ disks: 'intact', paths: [] }))
+        return questions.map(({ choices }) => ({ disks: 'intact' in choices ? 'intact' : null, paths: [] }))
       },
     })
-    expect(turn).toBe('next')
-    expect(forms).toEqual([['Broker 1', 'Broker 2']])
-    expect(asked.map(({ kind }) => kind)).toEqual(['dryRun'])
-    expect(phrases()).toEqual([])
+    expect([turn, asked.map(({ kind }) => kind)]).toEqual(['next', ['dryRun']])
     const shown = asked.flatMap((request) => (request.kind === 'dryRun' ? dryRunView(request).summary : []))
-    expect(JSON.stringify(shown)).toContain('records of orders-1 that broker 2 had not replicated')
-    expect(unwrapped(said)).toMatch(/Start broker 1.*Start broker 2/)
+    return { night, forms, phrases, said: unwrapped(said), shown: JSON.stringify(shown) }
+  }
+
+  test('the disk of a last leader that is passed over is asked for before any start', async () => {
+    const { night, forms, said, shown } = await withoutPaths(INTACT)
+    expect(forms).toEqual([['Broker 1', 'Broker 2'], ['Disk of broker 2']])
+    expect(shown).toContain(RISK_WORDS.unsavedDisk)
+    expect(said).toMatch(/Start broker 1.*Start broker 2/)
     expect(night.writes).toEqual([])
+  })
+
+  test.each([
+    ['clean', /^(?!.*Stop).*Start broker 2.*Start broker 1/, 0],
+    ['kill', /Start broker 2.*Save.*Stop broker 2 again.*Start broker 1.*Start broker 2.*Replay/, 8],
+  ])('one approval covers a last leader whose stop was a %s', async (stopped, steps, moved) => {
+    const [topic] = INTACT.topics
+    const logs = { 1: log(5000), 2: { ...log(5008), highWatermark: 5000 }, 3: log(1000) }
+    const { night, forms, said, shown } = await withoutPaths({
+      ...INTACT,
+      brokers: INTACT.brokers.map((broker) => (broker.id === 2 ? { ...broker, stopped } : broker)),
+      topics: [{ ...topic, partitions: [{ ...topic!.partitions[1], partition: 0, logs }] }],
+    })
+    expect(forms).toHaveLength(1)
+    expect(shown).toMatch(/After a kill, .*Stop broker 2 again/)
+    expect(said).toMatch(steps)
+    expect(await totalsOf(night)).toEqual({ cut: moved, saved: moved, produced: moved })
   })
 
   test('a path that is refused is asked for again, with what was typed', async () => {
@@ -91,7 +113,10 @@ describe('ceremony', () => {
       },
     })
     const reply = { disks: 'intact', paths: ['/no/such/disk'] }
-    expect(refused).toEqual([[null, null], [{ reply, problem: expect.stringContaining('no such directory') }]])
+    expect(refused.slice(0, 2)).toEqual([
+      [null, null],
+      [{ reply, problem: expect.stringContaining('no such directory') }],
+    ])
   })
 
   test('nothing is saved or sent before the dry run is confirmed', async () => {

@@ -56,7 +56,7 @@ describe('the whole job', () => {
       screen.send('h')
       await screen.waitFor('8 to elect')
       screen.send('a')
-      await screen.waitFor('! Committed records are truncated')
+      await screen.waitFor('! This truncates committed records')
       const text = `elect 8 partitions`
       await acknowledge(screen, text)
       screen.send(text)

@@ -34,7 +34,7 @@ function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
   const what = isBroker ? controllersText([id]) : `controller ${id}`
   const reasons = [
     isCurrent
-      ? 'No voter has a better metadata log.'
+      ? 'No other voter has newer metadata than this node.'
       : `Its metadata log is ${log === null ? 'empty' : 'behind'}, so it will copy the best log from a voter that is already running.`,
     isBroker &&
       'If this node started as a broker too, it could become leader although another broker has more records.',

@@ -116,7 +116,7 @@ export function stepWords({ action, partitions }: Draft, state: Step['state'] = 
         reason:
           action.offsets === 0
             ? 'The new leaders do not have these records.'
-            : `The leaders lack ${counted(action.offsets, 'saved offset')}.`,
+            : `The leaders lack up to ${count(action.offsets)} of the saved records.`,
       }
   }
 }

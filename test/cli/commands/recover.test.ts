@@ -72,6 +72,14 @@ describe('without a terminal', () => {
     expect(kinds).toEqual(['save', 'elect', 'produce'])
   })
 
+  test('a save is skipped only with the code that gives its records up, and the summary counts them as lost', async () => {
+    const night = await played(DIVERGED)
+    await night.run(...GONE)
+    await night.run('recover', '--step', 'save', '--skip', '--accept', 'salvageIncomplete')
+    const { stdout } = await night.run('recover', '--yes', '--accept', 'committedLoss,contested', '--json')
+    expect(JSON.parse(stdout).totals).toMatchObject({ cut: 500, saved: 0, produced: 0 })
+  })
+
   test('a step is neither done out of turn nor skipped unless it is optional', async () => {
     const night = await played(DIVERGED)
     await night.run(...GONE)

@@ -78,7 +78,7 @@ describe('on a bad night', () => {
     const outage = { ...data.outage!, partitions, assessment: null, notRead: partitions.length }
     const text = flat(new DrawnConsole({ ...data, outage }, SIZE).frame().body)
     expect(text).toContain('16 OFFLINE of 74')
-    expect(text).toContain('16 being read.')
+    expect(text).toContain('16 partitions being read.')
     expect(text).toMatch(/^ orders-0 being read \? 1 down, 3, 4 /m)
   })
 })
