@@ -54,11 +54,19 @@ export function lossSummary({ totals }: Account): Document {
 }
 
 /** The same as sentences, without the total losses and with the place of the saved records. */
-export function accountSummary({ totals, folders }: Account): string[] {
+export function accountSummary(account: Account): string[] {
+  const { totals, folders } = account
   const [folder] = folders
   const where = folders.length === 1 ? folder : `${count(folders.length)} folders; incident show lists them`
   const [truncated, replayed, ...others] = costFacts(totals).map(([label, text]) => `${label}: ${text}.`)
-  return [`${truncated} ${replayed}`, ...others, ...(folder === undefined ? [] : [`Saved in ${where}`])]
+  const saved = folder === undefined ? [] : [`Saved in ${where}`, precautionText(account)]
+  return [`${truncated} ${replayed}`, ...others, ...saved.filter((line) => line !== null)]
+}
+
+/** Null: nothing was saved, or some of it was truncated or still may be. */
+function precautionText({ totals, folders, finishedAt }: Account): string | null {
+  const isUnused = folders.length > 0 && finishedAt !== null && totals.partitions.length === 0
+  return isUnused ? 'These records were saved as a precaution. The leaders have them, so they need no replay.' : null
 }
 
 /** The incident summary: what was lost, in which partitions, where records are saved, and what happened when. */
@@ -71,7 +79,7 @@ export function incidentSummary(clusterId: string, account: Account): Document {
     heading,
     ...lossSummary(account),
     ...section('Partitions', partitionTable(totals)),
-    ...section('Saved records', sentences(folders)),
+    ...section('Saved records', sentences([...folders, precautionText(account)])),
     ...section(
       'Timeline (UTC)',
       facts(

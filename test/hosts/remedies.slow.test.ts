@@ -89,7 +89,7 @@ test('what Kafka starts with needs no remedy, and no question is asked', async (
   makeHarmless(disk)
   const before = dirs()
   const { stopped, steps } = await json('recover', '--yes')
-  expect([stopped, steps.map(({ kind }: { kind: string }) => kind)]).toEqual(['byHand', ['save', 'inspect', 'start']])
+  expect([stopped, steps.map(({ kind }: { kind: string }) => kind)]).toEqual(['byHand', ['inspect', 'start']])
   expect(unwrapped((await run('inspect', '--broker', '1')).stdout)).toMatch(
     /Kafka will start, and serve 2 of them.*orders-0 does not count as a replica.*backup-1/,
   )

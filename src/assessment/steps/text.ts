@@ -295,7 +295,7 @@ function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: strin
   const others = brokerList(endangered.brokers)
   if (cause === 'unflushed') {
     return {
-      title: `Stop broker ${broker} again, until ${others} can be read.`,
+      title: `Stop broker ${broker} again: it had been killed, and must wait for ${others}.`,
       reason: `Broker ${broker} was killed, and may have lost its newest records of ${names}. While it runs, Kafka can elect it as ${others} starts, and truncate the only other copy.`,
     }
   }

@@ -215,7 +215,7 @@ function outputTexts(lines: readonly string[]): Text[] {
 function footerOf({ data, list, ui }: AppView<ConsoleData>): Line {
   const { steps, stepRun } = data
   if (stepRun?.state === 'running')
-    return [stepRun.isAuto ? 'Auto goes on by itself  ' : '', span('key', 'ctrl-c'), ' stop']
+    return [stepRun.isAuto ? 'Auto goes on after this step  ' : '', span('key', 'ctrl-c'), ' stop']
   const [next] = steps.assessment?.steps ?? []
   if (!steps.isCurrent || next === undefined || ui.overlay !== null) return ''
   const single = hasOfflineFocus({ data, ui })
