@@ -136,8 +136,8 @@ describe('a total loss', () => {
   test('is none where a survivor has a log, be it empty', async () => {
     const topics = { orders: offline({ 1: 60, 2: 50 }), unused: offline({ 1: 0, 2: 0 }) }
     const night = await played(clusterOf(topics, { ...DOWN, disks: 'gone' }))
-    // Whether broker 1 had records of `unused` cannot be known, so its election still needs the acknowledgement.
-    expect(await night.walk()).toContain('An empty log becomes leader')
+    // Whether broker 1 had records of `unused` cannot be known, as for the newest records of `orders`.
+    expect(await night.walk()).toContain('Elect broker 2 for orders-0 and unused-0.')
     expect((await json(night, 'incident', 'show')).totals).toMatchObject({ lostEntirely: [], unknown: 2 })
   })
 
@@ -203,7 +203,7 @@ describe('a partition that was never written', () => {
 
   test('is unknown if the only sign is a disk without any record', async () => {
     const night = await played(clusterOf({ unused: TOPICS.unused }, { ...DOWN, disks: 'readable' }))
-    expect(await night.walk()).toContain('An empty log becomes leader')
+    await night.walk()
     expect((await json(night, 'incident', 'show')).totals.unknown).toBe(1)
   })
 

@@ -47,7 +47,7 @@ function contradictions(data: ConsoleData): string[] {
       'is planned with another leader': next && planned !== undefined && planned !== (election?.leader ?? planned),
       'is compared with another leader': next && comparison?.chosen !== (election?.leader ?? comparison?.chosen),
       'is listed with another leader':
-        next && election?.leader != null && partition.group === 'A' && verdict !== `elect ${election.leader}`,
+        next && election?.leader != null && partition.group === 'A' && verdict !== `elect broker ${election.leader}`,
       'says to start a broker before its turn':
         verdict.startsWith('start ') && !starts.some(({ broker, state }) => broker === awaited && state === 'ready'),
       'waits for a broker that no step starts':

@@ -199,7 +199,7 @@ test('the judge finds a start that does not wait for a protective stop to hold',
 })
 
 test('an order that wins only with a hidden fact is luck, and no failure', async () => {
-  const { failures, cheaper, story } = await judge(incidentWith(SHORT_LEADER, false), modelProgram)
+  const { failures, cheaper, story } = await judge(await incidentOf(184), modelProgram)
   expect({ failures, cheaper }, story).toEqual({ failures: [], cheaper: ['an order without hidden facts, by luck'] })
 })
 

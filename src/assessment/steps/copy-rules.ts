@@ -10,23 +10,18 @@ import { saveFromMounts } from './save-rules.js'
 import type { CopiedLog, Draft } from './step.js'
 import type { World } from './world.js'
 
-/** Keeps the original offsets: stops the broker of a surviving replica, and copies the best logs there. */
+/** Keeps the original offsets: asks for a surviving replica's directories, stops its broker, and copies the best logs there. */
 export function copyLogs(world: World): Draft | null {
   const open = openCopy(world)
-  if (open === null) return null
+  if (open === null) return askForTarget(world, copyOffers(world))
   const { target, offers } = open
   const cases = offers.map(({ partition }) => partition)
   if (world.hosts.get(target.broker)?.state === 'up') return stopWhenReady(world, target.broker, 'copy', cases)
   return saveDisplaced(world, target.broker, offers) ?? copyDraft(world, target, offers)
 }
 
-/**
- * Asks for the directories that a copy writes, before any step that needs approval, so that the first dry run has the
- * copy. The broker that can take the most partitions comes first, and of equal ones one that is stopped already.
- */
-export function askForTarget(world: World): Draft | null {
-  const { hosts } = world
-  const offers = openCopy(world) === null ? copyOffers(world) : []
+/** The broker that can take the most partitions comes first, and of equal ones one that is stopped already. */
+function askForTarget({ hosts }: World, offers: readonly CopyOffer[]): Draft | null {
   const byBroker = new Map<number, TopicPartition[]>()
   for (const { partition, targets } of offers)
     for (const { broker } of targets) addTo(byBroker, broker, partition.state)

@@ -1,5 +1,6 @@
 import type { StepSummary } from '../../incident/record.js'
-import type { Advice, Step } from './step.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { type Advice, isPartOfCopy, type Step } from './step.js'
 
 /** The parts of every recovery. Steps come and go as answers arrive; the phases stay. */
 export const PHASES = ['contain', 'ask', 'save', 'restore', 'replay'] as const
@@ -61,9 +62,17 @@ const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
 
 /**
  * The questions, and the readings of disks with the remedies that they need, which nothing but saves and protective
- * steps precedes. Later ones rest on a forecast.
+ * steps precedes. Later ones rest on a forecast, except the question about a copy of logs that no start has to show
+ * first. Asking it now puts the copy into the first dry run.
  */
 export function openInquiries({ steps }: Advice): Step[] {
   const end = steps.findIndex((step) => phaseOf(step) === 'restore' || phaseOf(step) === 'replay')
-  return steps.slice(0, end < 0 ? undefined : end).filter(({ kind }) => INQUIRIES.includes(kind))
+  const first = steps.slice(0, end < 0 ? undefined : end).filter(({ kind }) => INQUIRIES.includes(kind))
+  const copy = steps.find(({ action }) => isPartOfCopy(action))
+  if (copy?.kind !== 'declare' || first.includes(copy)) return first
+  const names = new Set(copy.partitions.map(partitionName))
+  const awaitsStart = steps
+    .slice(0, steps.indexOf(copy))
+    .some(({ kind, partitions }) => kind === 'start' && partitions.some((one) => names.has(partitionName(one))))
+  return awaitsStart ? first : [...first, copy]
 }

@@ -10,7 +10,7 @@ import { addTo } from '../../lib/groups.js'
 import { askForMounts, findReadableDisk, startBroker, stopDangerous } from './broker-rules.js'
 import { alarmOf, brokersToStop, doubtedBrokers, uncleanTopics } from './check-start.js'
 import { openCopy } from './copy-offers.js'
-import { askForTarget, copyLogs } from './copy-rules.js'
+import { copyLogs } from './copy-rules.js'
 import { chooseLeader, electDecided, reassign, recreate } from './elect-rules.js'
 import { indexOf } from './findings.js'
 import { lookAtHosts, remedyFaults } from './host-rules.js'
@@ -40,7 +40,6 @@ const RULES: readonly Rule[] = [
   declare,
   askForMounts,
   inspect,
-  askForTarget,
   // Partitions come back.
   electDecided,
   saveFromDisk,

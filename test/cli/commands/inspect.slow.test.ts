@@ -192,7 +192,7 @@ describe('incident import of an inspection', () => {
     const { events } = await night.guided(async (session) => {
       const reading = await session.read()
       const action = { kind: 'inspect', broker: 3, mounts: [night.disk] } as const
-      const performer = joinPortsOf(session, reading) as LocalPerformer
+      const performer = { ...joinPortsOf(session, reading), stop: new AbortController().signal } as LocalPerformer
       expect(performer.cluster).toBeNull()
       return inspect({ assessment: reading.assessment, step: reading.assessment.steps[0]!, action }, performer)
     })
