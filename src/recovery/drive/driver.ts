@@ -61,6 +61,10 @@ export interface Performed {
   readonly outcome: StepOutcome
 }
 
+/** A reading of thousands of logs slows the brokers that are recovering, so a wait pauses this many times as long. */
+const PAUSE_PER_READING = 4
+const LONGEST_PAUSE_MS = 5_000
+
 /** Drives steps for every front end: previews one, has it confirmed, reads again, performs it and updates the record. */
 export class Driver<R extends Read> {
   readonly performed: Performed[] = []
@@ -72,6 +76,7 @@ export class Driver<R extends Read> {
   readonly #watches = new Map<string, { readonly watch: StartWatch; said: string }>()
   readonly #looks: EarlyLooks = new Map()
   #isAuto = false
+  #readingMs = 0
   /** The dry run that the operator confirmed last, and the profile's commands that it showed. */
   #approved: { readonly approval: Approval; readonly commands: readonly HostCommand[] } | null = null
 
@@ -173,7 +178,8 @@ export class Driver<R extends Read> {
     if ((await this.#startState(step, reading)) === 'failed') return 'failed'
     const waitedMs = performance.now() - (this.#shown?.sinceMs ?? 0)
     if (!operator.deliberates && waitedMs > session.timeLimitMs) return 'timedOut'
-    await untilStopped(session.portsAt(reading).clock.sleep(session.pollMs), operator.stop)
+    const pauseMs = Math.max(session.pollMs, Math.min(LONGEST_PAUSE_MS, PAUSE_PER_READING * this.#readingMs))
+    await untilStopped(session.portsAt(reading).clock.sleep(pauseMs), operator.stop)
     return 'next'
   }
 
@@ -216,9 +222,12 @@ export class Driver<R extends Read> {
     this.operator.progress({ type: 'note', text })
   }
 
-  #read(): Promise<R> {
+  async #read(): Promise<R> {
     this.operator.progress({ type: 'reading', text: 'Reading the cluster again.' })
-    return untilStopped(this.session.read(), this.operator.stop)
+    const begunMs = performance.now()
+    const reading = await untilStopped(this.session.read(), this.operator.stop)
+    this.#readingMs = performance.now() - begunMs
+    return reading
   }
 
   #announce(step: Step, assessment: Assessment): void {
