@@ -29,26 +29,30 @@ function shortPath(path: string, cwd: string): string {
   return inside.includes(sep) ? inside : `.${sep}${basename(inside)}`
 }
 
-/** The options that connect as this command did. Without --read-only, under which the next step may be refused. */
-export function connectionWords(options: ConnectionOptions): string[] {
-  const { bootstrapServer, commandConfig, profile, brokerEndpoint = [], requestTimeoutMs } = options
-  const { bootstrapController, controllerConfig } = options
-  return [
-    ...(profile === undefined ? [] : ['--profile', profile]),
-    ...(bootstrapServer === undefined ? [] : ['--bootstrap-server', bootstrapServer]),
-    ...(commandConfig === undefined ? [] : ['--command-config', commandConfig]),
-    ...(bootstrapController === undefined ? [] : ['--bootstrap-controller', bootstrapController]),
-    ...(controllerConfig === undefined ? [] : ['--controller-config', controllerConfig]),
-    ...brokerEndpoint.flatMap((endpoint) => ['--broker-endpoint', endpoint]),
-    ...(requestTimeoutMs === undefined ? [] : ['--request-timeout-ms', String(requestTimeoutMs)]),
-    ...hostWords(options),
-  ]
-}
+/**
+ * The flag of each connection option, in the order in which suggested commands repeat them. Null: it is not repeated.
+ * Under --read-only, for one, the next step may be refused.
+ * @internal Exported for the test that holds it against the options of the commands.
+ */
+export const CONNECTION_FLAGS = {
+  profile: '--profile',
+  bootstrapServer: '--bootstrap-server',
+  commandConfig: '--command-config',
+  bootstrapController: '--bootstrap-controller',
+  controllerConfig: '--controller-config',
+  brokerEndpoint: '--broker-endpoint',
+  requestTimeoutMs: '--request-timeout-ms',
+  verbose: null,
+  readOnly: null,
+  ...HOST_FLAGS,
+} as const satisfies Record<keyof ConnectionOptions, string | null>
 
-/** The options that reach the brokers' hosts as this command did. */
-export function hostWords(options: HostOptions): string[] {
-  const given = Object.entries(HOST_FLAGS).map(([key, flag]) => [flag, options[key as keyof HostOptions]] as const)
-  return given.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]))
+/** The options that connect as this command did. */
+export function connectionWords(options: ConnectionOptions): string[] {
+  return Object.entries(CONNECTION_FLAGS).flatMap(([key, flag]) => {
+    const values = [options[key as keyof ConnectionOptions] ?? []].flat()
+    return flag === null ? [] : values.flatMap((value) => [flag, String(value)])
+  })
 }
 
 /** What to do next: why, and the command that does it. */
