@@ -54,11 +54,14 @@ export function isDestructive({ reaction }: StartFault): boolean {
   return reaction === 'destroys'
 }
 
-const HIDING_CODES = ['twin', 'damagedTopicId', 'noTopicId', 'otherTopicId', 'onlyCopy', 'renamedSegment']
+const HIDING_CODES = ['twin', 'damagedTopicId', 'noTopicId', 'otherTopicId', 'onlyCopy', 'renamedSegment'] as const
+
+/** The table of checks has to have each of these codes, so that a renamed check does not silently stop hiding a log. */
+export type HidingCode = (typeof HIDING_CODES)[number]
 
 /** Whether a log reads as shorter than it is while the fault stands, so that no election may be chosen by it. */
 export function hidesLog({ reaction, code }: StartFault): boolean {
-  return reaction === 'empty' || HIDING_CODES.includes(code)
+  return reaction === 'empty' || HIDING_CODES.some((hiding) => hiding === code)
 }
 
 /** So many causes fit on the screen with a step. */
