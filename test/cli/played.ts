@@ -11,7 +11,7 @@ import { Driver, type Turn } from '../../src/recovery/drive/driver.js'
 import type { Operator } from '../../src/recovery/drive/operator.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
-import { hostWords } from '../../src/views/command-line.js'
+import { connectionWords } from '../../src/views/command-line.js'
 import { WRITES } from './harness.js'
 import { contextOf, runInProcess } from './in-process.js'
 
@@ -58,7 +58,7 @@ export async function played(given: object, ...connection: readonly string[]): P
   const bootstrapController = scenario.bootstrapController === true ? simulator.bootstrapControllers : null
   const controllers = bootstrapController === null ? [] : ['--bootstrap-controller', bootstrapController]
   const hosts = await demoHosts({ simulator, scenario, folder })
-  const server = ['--bootstrap-server', bootstrapServer, ...controllers, ...hostWords(hosts), ...connection]
+  const server = ['--bootstrap-server', bootstrapServer, ...controllers, ...connectionWords(hosts), ...connection]
   const timeout = connection.indexOf('--request-timeout-ms')
   const options = {
     bootstrapServer,

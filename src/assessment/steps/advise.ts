@@ -22,42 +22,12 @@ import {
   stepKey,
 } from './step.js'
 import { stepWords } from './text.js'
+import { TRAITS } from './traits.js'
 import { describing, type Scene, worldOf } from './world.js'
 
 /** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
 const STEPS_PER_BROKER = 10
 const OTHER_STEPS = 30
-
-/** The steps that the program does itself. */
-const PERFORMED: ReadonlySet<Action['kind']> = new Set([
-  'restoreAssignments',
-  'acknowledgeWiped',
-  'disableUnclean',
-  'restoreUnclean',
-  'inspect',
-  'remedy',
-  'fix',
-  'save',
-  'giveUp',
-  'copy',
-
-  'elect',
-  'recreate',
-  'reassign',
-  'produce',
-])
-
-const OPTIONAL: ReadonlySet<Action['kind']> = new Set([
-  'disableUnclean',
-  'restoreUnclean',
-  'chooseLeader',
-  'remedy',
-  'fix',
-  'recreate',
-  'reassign',
-  'wait',
-  'produce',
-])
 
 /** The steps from the present state to a healthy cluster. Yields where a caller can pause. */
 export function* stepsFrom(scene: Scene): Generator<void, Advice> {
@@ -188,9 +158,9 @@ function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boole
     action,
     // A second attempt gives up what still cannot be read: else one bad segment would stop the recovery for good.
     accept: kind === 'save' && hasFailed ? [...accept, 'salvageIncomplete'] : accept,
-    args: PERFORMED.has(kind) ? ['recover', '--step', id] : null,
+    args: TRAITS[kind].needs === 'operator' ? null : ['recover', '--step', id],
     isOptional:
-      (OPTIONAL.has(kind) && stepKey(action) !== 'wait-fenced') ||
+      (TRAITS[kind].isOptional && stepKey(action) !== 'wait-fenced') ||
       isRepair ||
       isFetch(action) ||
       isPartOfCopy(action) ||

@@ -1,34 +1,7 @@
 import type { StepSummary } from '../../incident/record.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { type Advice, isPartOfCopy, type Step } from './step.js'
-
-/** The parts of every recovery. Steps come and go as answers arrive; the phases stay. */
-export const PHASES = ['contain', 'ask', 'save', 'restore', 'replay'] as const
-export type Phase = (typeof PHASES)[number]
-
-const PHASE_OF_KIND: Readonly<Record<Step['kind'], Phase>> = {
-  fixRecord: 'contain',
-  restoreQuorum: 'contain',
-  disableUnclean: 'contain',
-  acknowledgeWiped: 'contain',
-  restoreAssignments: 'contain',
-  stop: 'contain',
-  declare: 'ask',
-  inspect: 'ask',
-  remedy: 'ask',
-  fix: 'restore',
-  save: 'save',
-  giveUp: 'save',
-  copy: 'restore',
-  elect: 'restore',
-  start: 'restore',
-  recreate: 'restore',
-  reassign: 'restore',
-  chooseLeader: 'restore',
-  wait: 'restore',
-  restoreUnclean: 'restore',
-  produce: 'replay',
-}
+import { PHASES, type Phase, TRAITS } from './traits.js'
 
 /** It goes by what the record keeps of a step, so a step stays in its phase once it is done. */
 export function phaseOf({ kind, id, broker, partitions }: StepSummary): Phase {
@@ -36,8 +9,9 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): Phase {
   if (kind === 'stop' && (partitions.length === 0 || !id.startsWith('stop-'))) return 'restore'
   if (kind === 'wait' && id.startsWith(`wait-${broker}`)) return 'ask'
   if (id.startsWith('wait-fenced')) return 'contain'
-  const phases: Readonly<Record<string, Phase>> = PHASE_OF_KIND
-  return phases[kind] ?? 'restore'
+  // The incident state may have been written by a later release, with kinds that this one does not know.
+  const traits: Readonly<Record<string, { readonly phase: Phase }>> = TRAITS
+  return traits[kind]?.phase ?? 'restore'
 }
 
 export interface PhaseSteps {

@@ -1,5 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { type Action, isPartOfCopy, type Step } from '../../assessment/steps/step.js'
+import { isPartOfCopy, type Step } from '../../assessment/steps/step.js'
+import { TRAITS } from '../../assessment/steps/traits.js'
 import { moveReplicas } from '../../election/apply/move-replicas.js'
 import { recreateEmpty } from '../../election/apply/recreate-empty.js'
 import { readUncleanOverrides, setUncleanOverrides } from '../../election/apply/unclean-setting.js'
@@ -20,21 +21,9 @@ import { checkFix, remedy } from './perform-remedy.js'
 import { save, wantedRanges } from './perform-save.js'
 import type { Job, LocalPerformer, Performer } from './performing.js'
 
-const WRITING: ReadonlySet<Action['kind']> = new Set([
-  'restoreAssignments',
-  'disableUnclean',
-  'restoreUnclean',
-  'elect',
-  'recreate',
-  'reassign',
-  'produce',
-  'copy',
-  'remedy',
-])
-
 /** Whether the step changes the cluster, by a request or on a broker's disk. */
 export function writesToCluster({ kind }: Step): boolean {
-  return WRITING.has(kind)
+  return TRAITS[kind].writes
 }
 
 /**
@@ -94,7 +83,7 @@ export function skipCost({ kind, action }: Step): string | null {
 /** Whether the step works on disks and on the record alone, and so can be done while no broker answers. */
 export function isLocal({ action }: Step): boolean {
   const { kind } = action
-  return ['giveUp', 'inspect', 'copy', 'remedy', 'fix'].includes(kind) || (kind === 'save' && action.disk !== null)
+  return TRAITS[kind].needs === 'disks' || (kind === 'save' && action.disk !== null)
 }
 
 async function run(assessment: Assessment, step: Step, local: LocalPerformer): Promise<StepOutcome> {

@@ -1,5 +1,6 @@
-import { PHASES, type PhaseSteps, phaseOf, phasesOf } from '../../../../assessment/steps/phases.js'
+import { type PhaseSteps, phaseOf, phasesOf } from '../../../../assessment/steps/phases.js'
 import type { Step } from '../../../../assessment/steps/step.js'
+import { PHASES } from '../../../../assessment/steps/traits.js'
 import type { IncidentTotals } from '../../../../incident/totals.js'
 import { count, counted } from '../../../../lib/text/wording.js'
 import { uncertainOf } from '../../../../views/account-parts.js'
