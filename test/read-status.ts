@@ -21,7 +21,7 @@ export function portsInMemory(memory: SeenEmptyStorage = memoryStore(NOTHING_REM
 /** What `status` reads. */
 export async function readStatus(cluster: ClusterToRead, durationMs: number, memory?: SeenEmptyStorage) {
   const assessment = await readAssessment(cluster, portsInMemory(memory), { durationMs })
-  return { ...statusOf(assessment.view), steps: assessment.steps, assessment }
+  return { ...statusOf(assessment.reading), steps: assessment.steps, assessment }
 }
 
 /** What `plan` reads. */

@@ -5,11 +5,11 @@ import { stepsFrom } from './steps/advise.js'
 import { type Choices, NO_CHOICES } from './steps/choices.js'
 import type { Advice } from './steps/step.js'
 import { Verdicts } from './steps/verdicts.js'
-import { sceneOf } from './steps/world.js'
+import { lazyWorldOf } from './steps/world.js'
 
 /** The steps, what they follow from, and what they mean for each offline partition. */
 export interface Assessment extends Advice {
-  readonly view: Reading
+  readonly reading: Reading
   readonly incident: Incident
   readonly choices: Choices
   readonly verdicts: Verdicts
@@ -19,14 +19,14 @@ export interface Assessment extends Advice {
  * Pure. `incident`: the record after this reading was observed.
  * @internal The commands and the console pause between slices, and call `assessing`.
  */
-export function assess(view: Reading, incident: Incident, choices: Choices = NO_CHOICES): Assessment {
-  return runAtOnce(assessing(view, incident, choices))
+export function assess(reading: Reading, incident: Incident, choices: Choices = NO_CHOICES): Assessment {
+  return runAtOnce(assessing(reading, incident, choices))
 }
 
 /** `assess`, yielding where a caller can pause: a large outage takes seconds, and the console must answer keys. */
-export function* assessing(view: Reading, incident: Incident, choices: Choices): Generator<void, Assessment> {
-  const advice = yield* stepsFrom(sceneOf(view, incident, choices))
+export function* assessing(reading: Reading, incident: Incident, choices: Choices): Generator<void, Assessment> {
+  const advice = yield* stepsFrom(lazyWorldOf(reading, incident, choices))
   // A scene of their own, so that the findings of the forecast are not kept.
-  const verdicts = new Verdicts(() => sceneOf(view, incident, choices), advice.steps)
-  return { ...advice, view, incident, choices, verdicts }
+  const verdicts = new Verdicts(() => lazyWorldOf(reading, incident, choices), advice.steps)
+  return { ...advice, reading, incident, choices, verdicts }
 }

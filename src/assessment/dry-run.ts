@@ -11,7 +11,7 @@ import { lostByFollowing } from './steps/findings.js'
 import { after } from './steps/forecast.js'
 import { type Partition, type Replica, replicaOn, seemsUnwritten } from './steps/partition.js'
 import { STEP_CODES, type Step, type StepCode } from './steps/step.js'
-import { describing, sceneOf, type World } from './steps/world.js'
+import { describing, lazyWorldOf, type World } from './steps/world.js'
 
 /** Offsets that leave the log. Unread replicas may add to each. */
 interface Amounts {
@@ -84,10 +84,10 @@ interface Ledger {
 
 /** Pure. Plays the steps on the forecast again, and yields after each. `last`: the later ones are left out. */
 export function* dryRunning(assessment: Assessment, last?: Step): Generator<void, DryRun> {
-  const { view, incident, choices } = assessment
+  const { reading, incident, choices } = assessment
   const ledgers = new Ledgers(assessment)
   const steps: ForecastStep[] = []
-  let world = yield* describing(sceneOf(view, incident, choices))
+  let world = yield* describing(lazyWorldOf(reading, incident, choices))
   for (const step of assessment.steps) {
     const next = after(world, step)
     const effects = changesOf(step, world, next).flatMap((change) => {
@@ -113,18 +113,18 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
  * The path if the brokers whose kind of stop is unknown were killed. Kafka trusts no such log, so other replicas can
  * lead, and partitions can need an election. Null: no start of the assessment depends on that.
  */
-export function* dryRunningIfKilled({ view, incident, choices, steps }: Assessment): Generator<void, DryRun | null> {
+export function* dryRunningIfKilled({ reading, incident, choices, steps }: Assessment): Generator<void, DryRun | null> {
   if (!steps.some(({ action }) => action.kind === 'start' && action.recoversIfKilled !== undefined)) return null
-  return yield* dryRunning(yield* assessing(view, incident, { ...choices, assumesKills: true }))
+  return yield* dryRunning(yield* assessing(reading, incident, { ...choices, assumesKills: true }))
 }
 
 class Ledgers {
   readonly #all = new PartitionMap<Ledger>()
   readonly #partitions: TopicPartition[] = []
 
-  constructor({ view, incident, steps }: Assessment) {
+  constructor({ reading, incident, steps }: Assessment) {
     for (const watched of incident.progress.partitions) {
-      const saved = watched.saved.flatMap(({ folder, ranges }) => (view.missingFolders.has(folder) ? [] : ranges))
+      const saved = watched.saved.flatMap(({ folder, ranges }) => (reading.missingFolders.has(folder) ? [] : ranges))
       this.#add(watched, { savedAlready: saved, replayed: watched.produced, cut: watched.cut })
     }
     for (const { action } of steps) {
@@ -167,10 +167,10 @@ interface Change extends Pick<PartitionEffect, 'leader' | 'recovers' | 'unknownO
 function changesOf({ action, partitions }: Step, world: World, next: World): Change[] {
   const named = new PartitionMap<number>()
   for (const [index, partition] of partitions.entries()) named.set(partition, index)
-  const changes = world.cases.map((before, place): Change | null => {
+  const changes = world.partitions.map((before, place): Change | null => {
     const index = named.get(before.state)
     const kept = unchanged(before)
-    const leader = next.cases[place]?.state.leader
+    const leader = next.partitions[place]?.state.leader
     switch (action.kind) {
       case 'elect':
         if (index === undefined || typeof leader !== 'number') return null

@@ -4,9 +4,9 @@ import { brokerList, capitalized } from '../lib/text/wording.js'
 import type { Assessment } from './assessment.js'
 
 /** Brokers that are down and can start at any time: they hold no replica, and neither a step nor the record names them. */
-export function idleBrokers({ view, incident, steps }: Assessment): number[] {
-  const { brokers, partitions, problems } = view.snapshot
-  if (!view.isLive || problems.some(({ code }) => code === 'hiddenTopics')) return []
+export function idleBrokers({ reading, incident, steps }: Assessment): number[] {
+  const { brokers, partitions, problems } = reading.snapshot
+  if (!reading.isLive || problems.some(({ code }) => code === 'hiddenTopics')) return []
   const { withoutRecords } = declaredBrokers(incident.remembered.declarations)
   return brokers
     .filter(
@@ -18,7 +18,7 @@ export function idleBrokers({ view, incident, steps }: Assessment): number[] {
 
 /** What to do about the brokers that are still down after the last step. Null: nothing is known to do. */
 export function leftBrokersText(assessment: Assessment): string | null {
-  const { brokers, partitions } = assessment.view.snapshot
+  const { brokers, partitions } = assessment.reading.snapshot
   const disks = disksIn(assessment.incident)
   const idle = idleBrokers(assessment)
   const gone = brokers

@@ -33,7 +33,7 @@ export function offlineTime(
 ): OfflineTime | null {
   const path = steps.slice(0, steps.findLastIndex(({ totals }) => totals.recovers > 0) + 1).map(({ step }) => step)
   if (path.length === 0) return null
-  const { partitions } = assessment.view.snapshot
+  const { partitions } = assessment.reading.snapshot
   const seen = new PartitionMap<readonly { readonly log: ReplicaLog }[]>()
   for (const watched of assessment.incident.progress.partitions) seen.set(watched, watched.logs)
   const readingMs = STEP_MS + PARTITION_MS.reading * partitions.filter(({ leader }) => leader === null).length

@@ -45,7 +45,7 @@ export function planOf(
   { strategy, method, accepted, placement = NO_PLACEMENT, choices, readLed = false }: PlanRequest,
   planId: string,
 ): Planned {
-  const { snapshot, logs, planning } = assessment.view
+  const { snapshot, logs, planning } = assessment.reading
   const { found, missing } = selectPartitions(selection, snapshot)
   const context = { ...planning, elections: electionsBy(method, capabilities), strategy, accepted }
   const plan = makePlan({
@@ -76,8 +76,8 @@ function draftedLeaders({ choices, verdicts }: Assessment): [string, LeaderChoic
 }
 
 /** The logs that hold no more than the others, whatever their role: seen empty, or `repaired` with an empty disk. */
-export function lostLogsOf({ view, incident }: Assessment, repaired?: LostLogs): LostLogs {
-  return lostLogs(seenEmptyAway(incident.remembered.seenEmpty, view.snapshot), repaired)
+export function lostLogsOf({ reading, incident }: Assessment, repaired?: LostLogs): LostLogs {
+  return lostLogs(seenEmptyAway(incident.remembered.seenEmpty, reading.snapshot), repaired)
 }
 
 /** The plan with the assessment's warnings and verdicts. */
@@ -95,7 +95,7 @@ export function wordedPlan(plan: Plan, assessment: Assessment): Plan {
  * now, its followers can copy the best log while that broker is still up.
  */
 export function wordedBy(assessment: Assessment): (planned: PlannedPartition) => PlannedPartition {
-  const alarmed = alarmedBrokers(assessment.view.alarms)
+  const alarmed = alarmedBrokers(assessment.reading.alarms)
   const seenEmpty = lostLogsOf(assessment)
   const hasDeclarations = (assessment.incident.remembered.declarations ?? []).length > 0
   const missingWarnings = (planned: PlannedPartition, warning: Warning): Warning[] => {

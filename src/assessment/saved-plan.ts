@@ -36,7 +36,7 @@ export function savedPlanOf(
   capabilities: Capabilities,
   { method, accepted }: Pick<PlanRequest, 'method' | 'accepted'>,
 ): Planned {
-  const { snapshot, planning } = assessment.view
+  const { snapshot, planning } = assessment.reading
   const context: PlanningContext = {
     ...planning,
     elections: electionsBy(method === 'auto' ? saved.method : method, capabilities),
@@ -93,7 +93,7 @@ export interface PlanChange extends TopicPartition {
 
 /** What of a plan does not hold any more, by what the cluster shows now. Empty: all is as planned. */
 export function changesSince({ plan, assessment }: Pick<Planned, 'plan' | 'assessment'>): PlanChange[] {
-  const { snapshot, logs, planning } = assessment.view
+  const { snapshot, logs, planning } = assessment.reading
   const { missing } = selectPartitions({ kind: 'named', partitions: plan.partitions }, snapshot)
   return plan.partitions.flatMap((entry) => {
     const { topic, partition } = entry

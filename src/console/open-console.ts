@@ -51,10 +51,10 @@ const FULL_READ_MS = 30_000
 const CLOCK_MS = 1_000
 
 /** How a console ended, with what is to be said on the normal screen. */
-export type LeftConsole = ConsoleEnd & { readonly farewell: readonly FarewellLine[] }
+export type ConsoleResult = ConsoleEnd & { readonly farewell: readonly FarewellLine[] }
 
 /** Opens the console on a cluster; resolves when it was left and nothing is in progress any more. Never rejects for what happens on the cluster. */
-export async function openConsole(options: OpenOptions): Promise<LeftConsole> {
+export async function openConsole(options: OpenOptions): Promise<ConsoleResult> {
   const { terminal, cluster, place, method, reportsFolder, requestTimeoutMs, recoveryDurationMs } = options
   const watcher = watchCluster(cluster, {
     refreshMs: options.refreshMs,

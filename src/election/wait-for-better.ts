@@ -82,7 +82,7 @@ export async function untilBetterAnswers(
     const planned = await look().catch(() => null)
     pauseMs = Math.max(LOOK_EVERY_MS, (clock.monotonicMs() - lookedAt) / LOOKING_SHARE)
     if (planned !== null) {
-      if (isDangerousToWait(planned.assessment.view.alarms)) return { kind: 'danger', planned }
+      if (isDangerousToWait(planned.assessment.reading.alarms)) return { kind: 'danger', planned }
       const answer = answerOf(held, planned)
       if (answer !== null) return answer
     }

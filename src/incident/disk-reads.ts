@@ -55,7 +55,7 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
   )
   const isAllRead =
     !isPartial &&
-    // Damage leaves the loss of its own partition unknown, which that partition's account says.
+    // Damage leaves the loss of its own partition unknown, which the summary says of that partition.
     logs.every(({ state }) => found.has(partitionName(state))) &&
     isUntruncated(progress, broker) &&
     !hasLostData &&

@@ -74,7 +74,7 @@ export type FactEvent =
 export type IncidentEvent = { readonly at: Date } & (
   | {
       readonly type: 'observed'
-      readonly view: Reading
+      readonly reading: Reading
       /** The addresses at which the cluster was reached. */
       readonly servers: readonly string[]
     }

@@ -25,8 +25,8 @@ export const EPOCHS_OF_A_LEADERSHIP = 2
 const EMPTY_LOG_ALARMS: ReadonlySet<AlarmCode> = new Set(['emptyLogMayLead', 'emptyLogLeads', 'allLogsEmpty'])
 
 /** Brings what the record says about brokers and directories up to date with a view. */
-export function observeBrokers({ remembered, progress }: Incident, view: Reading, at: Date): Incident {
-  const { snapshot } = view
+export function observeBrokers({ remembered, progress }: Incident, reading: Reading, at: Date): Incident {
+  const { snapshot } = reading
   const states = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
   const finished = finishedStep(progress, states, at)
   const stopped = finished?.kind === 'stop' ? finished.broker : restarting(progress, states)
@@ -34,13 +34,19 @@ export function observeBrokers({ remembered, progress }: Incident, view: Reading
   const isFailed = (broker: number, path: string | null): boolean =>
     failedDirs.some((dir) => dir.broker === broker && (path === null || dir.path === path))
   const declarations = (remembered.declarations ?? []).map((fact) =>
-    advance(fact, view, states.get(fact.broker) ?? 'down', fact.broker === stopped, isFailed(fact.broker, fact.logDir)),
+    advance(
+      fact,
+      reading,
+      states.get(fact.broker) ?? 'down',
+      fact.broker === stopped,
+      isFailed(fact.broker, fact.logDir),
+    ),
   )
   const ranUnseen = declarations
     .filter(({ phase }, index) => phase === 'past' && remembered.declarations?.[index]?.phase === 'down')
     .map(({ broker }) => broker)
   if (stopped !== null) {
-    const lastLed = ledLastBy(stopped, view)
+    const lastLed = ledLastBy(stopped, reading)
     declarations.push({
       broker: stopped,
       disks: 'intact',
@@ -63,7 +69,7 @@ export function observeBrokers({ remembered, progress }: Incident, view: Reading
     ...startedVoters(progress, snapshot).map((step) => ({ at, text: step.title, step })),
     ...snapshot.brokers.flatMap(({ id, state }) => {
       const before = progress.brokers.find((broker) => broker.id === id)?.state ?? 'up'
-      const isNews = view.isLive && id !== finished?.broker && isCountedOn(before) !== isCountedOn(state)
+      const isNews = reading.isLive && id !== finished?.broker && isCountedOn(before) !== isCountedOn(state)
       return isNews ? [{ at, text: `Broker ${id} is ${state}.`, step: null }] : []
     }),
     ...newlyFailed.map(({ broker, path }) => ({
@@ -76,13 +82,14 @@ export function observeBrokers({ remembered, progress }: Incident, view: Reading
     remembered: declarations.length === 0 ? remembered : { ...remembered, declarations },
     progress: {
       ...afterTargetsStarted(progress, new Set([...started, ...ranUnseen])),
-      brokers: view.isLive || snapshot.nodes !== undefined ? withKnownAddresses(snapshot, progress) : progress.brokers,
+      brokers:
+        reading.isLive || snapshot.nodes !== undefined ? withKnownAddresses(snapshot, progress) : progress.brokers,
       failedDirs,
       disks,
       ...(progress.looks && { looks: progress.looks.filter(({ broker }) => !ranUnseen.includes(broker)) }),
-      ...unreadBrokersOf(progress, view, { failedDirs, declarations, ranUnseen }),
-      ...observeNodes(progress, view, at),
-      silent: silentBrokers(progress, view, at),
+      ...unreadBrokersOf(progress, reading, { failedDirs, declarations, ranUnseen }),
+      ...observeNodes(progress, reading, at),
+      silent: silentBrokers(progress, reading, at),
       asked: finished === null ? progress.asked : null,
       timeline: entries.length === 0 ? progress.timeline : [...progress.timeline, ...entries],
     },
@@ -117,7 +124,7 @@ function restarting({ asked, brokers }: Progress, states: ReadonlyMap<number, Br
 
 function advance(
   fact: Declaration,
-  view: Reading,
+  reading: Reading,
   state: BrokerState,
   wasStopped: boolean,
   isFailed: boolean,
@@ -126,10 +133,10 @@ function advance(
   switch (fact.phase) {
     case 'failed':
       if (state === 'up') return isFailed ? fact : { ...fact, phase: 'returned' }
-      if (wasStopped) return { ...fact, phase: 'down', lastLed: ledLastBy(fact.broker, view) }
+      if (wasStopped) return { ...fact, phase: 'down', lastLed: ledLastBy(fact.broker, reading) }
       return state === 'down' ? { ...uncontested, phase: 'past' } : fact
     case 'down':
-      return state === 'up' ? returned(fact, view, isFailed) : stillDown(fact, view)
+      return state === 'up' ? returned(fact, reading, isFailed) : stillDown(fact, reading)
     case 'returned':
       return state === 'down' || wasStopped ? { ...uncontested, phase: 'past' } : fact
     case 'past':
@@ -148,8 +155,8 @@ function returned(fact: Declaration, { alarms }: Reading, isFailed: boolean): De
 }
 
 /** A declaration about a start no longer holds once the broker has run, whether or not anyone saw it. */
-function stillDown(fact: Declaration, view: Reading): Declaration {
-  const lastLed = ledLastBy(fact.broker, view)
+function stillDown(fact: Declaration, reading: Reading): Declaration {
+  const lastLed = ledLastBy(fact.broker, reading)
   if (lastLed === null) return fact
   if (fact.lastLed === null) return { ...fact, lastLed }
   const epochs = new Map(fact.lastLed.map((led) => [partitionName(led), led.leaderEpoch]))
@@ -216,9 +223,9 @@ function isCalm({ snapshot, alarms, isLive }: Reading, failedDirs: readonly Fail
 }
 
 /** Whether brokers have only stopped and started: nothing was declared, done or lost. */
-export function isUneventful({ remembered, progress }: Incident, view: Reading): boolean {
+export function isUneventful({ remembered, progress }: Incident, reading: Reading): boolean {
   return (
-    isCalm(view, progress.failedDirs) &&
+    isCalm(reading, progress.failedDirs) &&
     (remembered.declarations ?? []).length === 0 &&
     progress.timeline.every(({ step }) => step === null) &&
     progress.partitions.every(({ cut, saved, unknownOn }) => cut.length + saved.length + unknownOn.length === 0)
@@ -231,10 +238,10 @@ export function isUneventful({ remembered, progress }: Incident, view: Reading):
  */
 function unreadBrokersOf(
   progress: Progress,
-  view: Reading,
+  reading: Reading,
   { failedDirs, declarations, ranUnseen }: Observed,
 ): Pick<Progress, 'unreadBrokers' | 'truncatedBrokers' | 'restartingBrokers'> {
-  const { snapshot, returned = [] } = view
+  const { snapshot, returned = [] } = reading
   const wasDown = (broker: number): boolean =>
     progress.brokers.some(({ id, state }) => id === broker && state === 'down')
   const lacking = (dirs: readonly FailedDir[], others: readonly FailedDir[]): number[] =>
@@ -257,7 +264,7 @@ function unreadBrokersOf(
     ...(progress.restartingBrokers ?? []),
     ...left.filter((id) => !progress.unreadBrokers.includes(id)),
   ]
-  const restarting = (isCalm(view, failedDirs) ? mayRestart : []).filter(
+  const restarting = (isCalm(reading, failedDirs) ? mayRestart : []).filter(
     (id) => !returned.includes(id) && !declarations.some(({ broker, phase }) => broker === id && phase !== 'past'),
   )
   const whole = back.filter(

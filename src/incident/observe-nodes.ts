@@ -10,10 +10,10 @@ export function hasNoQuorum({ problems }: Pick<ClusterSnapshot, 'problems'>): bo
 }
 
 /** What a view shows of the processes on the brokers' hosts: their votes, and whether protective stops hold. */
-export function observeNodes(progress: Progress, view: Reading, at: Date): Nodes {
-  const { snapshot } = view
+export function observeNodes(progress: Progress, reading: Reading, at: Date): Nodes {
+  const { snapshot } = reading
   const starting = progress.asked?.step.kind === 'start' ? progress.asked.step.broker : null
-  const known = progress.voters ?? view.configuredVoters?.map((id): Voter => ({ id }))
+  const known = progress.voters ?? reading.configuredVoters?.map((id): Voter => ({ id }))
   const voters = (snapshot.quorum?.voters ?? known)?.map(({ id }) =>
     observeVoter(known?.find((voter) => voter.id === id) ?? { id }, snapshot, id === starting, at),
   )

@@ -57,30 +57,30 @@ export function missingFrom(log: ReplicaLog, ranges: readonly LostRange[]): read
 const STRIDE = 64
 
 /** Brings the watched partitions, and the disks that are still to be saved, up to date with a view. */
-export function* observingPartitions(incident: Incident, view: Reading): Generator<void, Incident> {
+export function* observingPartitions(incident: Incident, reading: Reading): Generator<void, Incident> {
   const { remembered, progress } = incident
-  const knowledge = knowledgeOf(incident, view)
+  const knowledge = knowledgeOf(incident, reading)
   const owed: UnreadDisk[] = []
   const wiped: WipedPartition[] = []
   const unused = new Set<string>()
   const watched = new Map<string, WatchedPartition>()
-  for (const before of toWatch(progress.partitions, view)) {
+  for (const before of toWatch(progress.partitions, reading)) {
     if (watched.size % STRIDE === 0) yield
-    const state = findPartition(view.snapshot.partitions, before)
-    // Without permission a topic is not listed, and its account must not vanish for that.
+    const state = findPartition(reading.snapshot.partitions, before)
+    // Without permission a topic is not listed, and its summary must not vanish for that.
     if (state === undefined) {
-      if (hasAccount(before)) watched.set(partitionName(before), { ...before, logs: [] })
+      if (isInSummary(before)) watched.set(partitionName(before), { ...before, logs: [] })
       continue
     }
     const kept = before.state === null || sameTopic(before.state, state.topicId) ? before : newlyWatched(state)
     const name = partitionName(state)
-    const evidence = view.logs.get(name)
+    const evidence = reading.logs.get(name)
     const unwritten = isUnwritten(kept, state, evidence, knowledge)
     // The record shows an election that follows an outage which it has seen, and the controllers show any other.
     const seenEpoch = kept.state?.leaderEpoch ?? -1
     const elections = [
       ...passedOver(kept, state, evidence, knowledge).map((broker) => ({ broker, leaderEpoch: seenEpoch })),
-      ...passedOverIn(view.snapshot, state).filter(
+      ...passedOverIn(reading.snapshot, state).filter(
         ({ leaderEpoch }) => leaderEpoch > seenEpoch || (leaderEpoch === seenEpoch && kept.state?.leader !== null),
       ),
     ].filter(() => !(unwritten && kept.isUnwritten))
@@ -96,7 +96,7 @@ export function* observingPartitions(incident: Incident, view: Reading): Generat
         : { ...kept, unknownOn: [...new Set(unknown)].sort((a, b) => a - b) }
     const { lost: _, isUnwritten: __, lostOn: ___, ...read } = withLogs(noted, state, evidence, knowledge)
     const lostOn = read.unknownOn.filter((broker) => hasLostDisk(broker, kept, state, knowledge))
-    const lost = totalLossOf(kept, state, evidence, knowledge, view.snapshot.readAt)
+    const lost = totalLossOf(kept, state, evidence, knowledge, reading.snapshot.readAt)
     const after: WatchedPartition = {
       ...read,
       ...(lost && { lost }),
@@ -106,7 +106,7 @@ export function* observingPartitions(incident: Incident, view: Reading): Generat
     const wipe = unseenWipe(kept, after, knowledge)
     if (wipe !== null) wiped.push(wipe)
     if (after.isUnwritten) unused.add(name)
-    if (after.logs.length > 0 || state.leader === null || after.isUnwritten || hasAccount(after)) {
+    if (after.logs.length > 0 || state.leader === null || after.isUnwritten || isInSummary(after)) {
       watched.set(name, isAsBefore(kept, after) ? kept : after)
     }
   }
@@ -172,7 +172,7 @@ function isSameSeen(a: SeenLog, b: SeenLog): boolean {
   return isSameRead && a.isGrowing === b.isGrowing && a.hasShrunk === b.hasShrunk
 }
 
-function hasAccount({ cut, saved, unknownOn, lost }: WatchedPartition): boolean {
+function isInSummary({ cut, saved, unknownOn, lost }: WatchedPartition): boolean {
   return cut.length + saved.length + unknownOn.length > 0 || lost !== undefined
 }
 

@@ -22,9 +22,9 @@ import {
  * Notes the brokers that have run again. What was read on their disks is then only a log that was once seen, and their
  * disks are unread again. `after`: the record once the view's brokers are observed.
  */
-export function withoutOutdatedReads(before: Incident, after: Incident, view: Reading, at: Date): Incident {
+export function withoutOutdatedReads(before: Incident, after: Incident, reading: Reading, at: Date): Incident {
   const { progress } = after
-  const { snapshot, planning } = view
+  const { snapshot, planning } = reading
   const read = before.progress.disks.filter(wasRead)
   // A broker registers, loads its logs and answers before it is unfenced. Until then it follows no leader, and the
   // start that a step has asked for must stay the next step.
@@ -38,7 +38,7 @@ export function withoutOutdatedReads(before: Incident, after: Incident, view: Re
   const isBack = ({ broker }: HandledDisk): boolean =>
     returned.includes(broker) || !progress.disks.some((disk) => disk.broker === broker)
   const unseen = read.filter(
-    (disk) => !isBack(disk) && hasRunUnseen(disk, before, after, view, disk.broker === starting),
+    (disk) => !isBack(disk) && hasRunUnseen(disk, before, after, reading, disk.broker === starting),
   )
   const outdated = [...read.filter(isBack), ...unseen]
   const ran = new Set(outdated.map(({ broker }) => broker))
@@ -84,10 +84,10 @@ function hasRunUnseen(
   { broker, brokerEpoch }: HandledDisk,
   before: Incident,
   after: Incident,
-  view: Reading,
+  reading: Reading,
   isStarting: boolean,
 ): boolean {
-  const { snapshot, isLive } = view
+  const { snapshot, isLive } = reading
   // This run is seen: its host shows the start that a step has asked for.
   if (isStarting && snapshot.nodes?.some(({ id, process }) => id === broker && process === 'starting') === true)
     return false

@@ -241,7 +241,7 @@ export type StepResult = (typeof STEP_RESULTS)[number]
 
 export interface TimelineEntry {
   readonly at: Date
-  /** One sentence for the account. */
+  /** One sentence for the summary. */
   readonly text: string
   /** Null: something that was observed, and no step. */
   readonly step: (StepSummary & { readonly result: StepResult }) | null

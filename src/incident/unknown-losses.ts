@@ -39,7 +39,7 @@ export interface Knowledge {
   readonly lossKnownIn: (state: PartitionState) => boolean
 }
 
-export function knowledgeOf(incident: Incident, view: Reading): Knowledge {
+export function knowledgeOf(incident: Incident, reading: Reading): Knowledge {
   const { seenEmpty, wiped, declarations = [] } = incident.remembered
   const emptyLog = seenEmptyIndex(seenEmpty)
   const { emptied } = declaredBrokers(declarations)
@@ -48,7 +48,7 @@ export function knowledgeOf(incident: Incident, view: Reading): Knowledge {
   )
   let original: ReadonlySet<string> | undefined
   const hasHistory = (log: ReplicaLog, partition: TopicPartition): boolean => {
-    original ??= directoriesWithHistory(incident, view)
+    original ??= directoriesWithHistory(incident, reading)
     return original.has(directoryOf(log, partition))
   }
   const wipedNames = new Set(wiped.map(partitionName))
@@ -65,7 +65,7 @@ export function knowledgeOf(incident: Incident, view: Reading): Knowledge {
           (logDir === null ? disks === 'emptied' : logDir === log.logDir && (disks === 'emptied' || disks === 'gone')),
       ),
     wasReplaced(broker, partition) {
-      const replicas = view.snapshot.controllers?.history?.partitions.get(partitionName(partition))?.replicas
+      const replicas = reading.snapshot.controllers?.history?.partitions.get(partitionName(partition))?.replicas
       return replicas?.some((replica) => replica.broker === broker && replica.emptied !== null) === true
     },
     hasTruncated: (broker) => !isUntruncated(incident.progress, broker),

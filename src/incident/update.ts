@@ -175,13 +175,16 @@ function begun(incident: Incident, at: Date): Incident {
 }
 
 /** `update` for a reading, which takes long in a large outage: it yields where a caller can pause. */
-export function* observing(incident: Incident, { view, servers, at }: EventOf<'observed'>): Generator<void, Incident> {
+export function* observing(
+  incident: Incident,
+  { reading, servers, at }: EventOf<'observed'>,
+): Generator<void, Incident> {
   const before = begun(incident, at)
-  const withBrokers = withoutOutdatedReads(before, observeBrokers(before, view, at), view, at)
-  if (!view.isLive && view.snapshot.nodes === undefined) return withBrokers
-  const { remembered, progress } = view.isLive ? yield* observingPartitions(withBrokers, view) : withBrokers
+  const withBrokers = withoutOutdatedReads(before, observeBrokers(before, reading, at), reading, at)
+  if (!reading.isLive && reading.snapshot.nodes === undefined) return withBrokers
+  const { remembered, progress } = reading.isLive ? yield* observingPartitions(withBrokers, reading) : withBrokers
   const { isBlackout: _, isRoutine = progress.servers.length === 0, ...known } = progress
-  const { nodes, brokers, partitions } = view.snapshot
+  const { nodes, brokers, partitions } = reading.snapshot
   const isAllDown = nodes !== undefined && brokers.every(({ state }) => state !== 'up')
   const addresses = progress.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
   const offline = isAllDown ? partitions.length : partitions.filter(({ leader }) => leader === null).length
@@ -190,11 +193,11 @@ export function* observing(incident: Incident, { view, servers, at }: EventOf<'o
     remembered,
     progress: {
       ...known,
-      ...(isRoutine && offline === 0 && isUneventful({ remembered, progress }, view) && { isRoutine }),
+      ...(isRoutine && offline === 0 && isUneventful({ remembered, progress }, reading) && { isRoutine }),
       ...(isAllDown && nodes.length > 1 && { isBlackout: true }),
       servers: [...new Set([...progress.servers, ...servers, ...addresses])].sort(),
       timeline: progress.servers.length === 0 ? [first, ...progress.timeline] : progress.timeline,
-      ...(showsUncleanOff(view) ? { isUncleanOffByDefault: true } : {}),
+      ...(showsUncleanOff(reading) ? { isUncleanOffByDefault: true } : {}),
     },
   }
 }

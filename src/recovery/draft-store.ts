@@ -5,7 +5,7 @@ import { z } from 'zod'
 import type { Draft, DraftEntry, DraftStorage, LoadedDraft } from '../assessment/plan/draft.js'
 import type { Plan, PlannedPartition } from '../assessment/plan/plan.js'
 import { type Choices, NO_CHOICES } from '../assessment/steps/choices.js'
-import { planOf } from '../election/files/plan-file.js'
+import { planFromDocument } from '../election/files/plan-file.js'
 import { planToJson } from '../election/files/plan-json.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
@@ -124,7 +124,9 @@ export function draftOf(bytes: Uint8Array, file: string): { readonly draft: Draf
   const codes = new Map(accepted.map((entry) => [partitionName(entry), entry.codes]))
   const entries: DraftEntry[] = [
     ...takenOut.map(({ topic, partition }): DraftEntry => ({ topic, partition, choice: { kind: 'takenOut' } })),
-    ...planOf(inside(document, plan)).partitions.map((planned) => entryOf(planned, codes.get(partitionName(planned)))),
+    ...planFromDocument(inside(document, plan)).partitions.map((planned) =>
+      entryOf(planned, codes.get(partitionName(planned))),
+    ),
   ]
   const draft = { clusterId, entries: new Map(entries.map((entry) => [partitionName(entry), entry])) }
   return { draft, savedAt: new Date(savedAt) }

@@ -5,8 +5,8 @@ import type { TextLine } from './lines.js'
 import { dangerLines, labelled, nextStepLines, screenWidth } from './steps-text.js'
 
 /** Whether records are in danger, or an alarm is active. */
-export function isAlarming({ steps, view }: Assessment): boolean {
-  return view.alarms.length > 0 || steps.some(({ isUrgent }) => isUrgent)
+export function isAlarming({ steps, reading }: Assessment): boolean {
+  return reading.alarms.length > 0 || steps.some(({ isUrgent }) => isUrgent)
 }
 
 /** The end of a command's text: the danger, and the step that `status` gives first. */
@@ -31,11 +31,11 @@ export function beforeElectionLines(assessment: Assessment, columns: number | nu
 }
 
 /** The alarms that neither the danger nor the next step explains. */
-function otherAlarms({ steps, view }: Assessment): TextLine[] {
+function otherAlarms({ steps, reading }: Assessment): TextLine[] {
   if (steps.some(({ isUrgent }) => isUrgent)) return []
   const action = steps[0]?.action
   return alarmText(
-    view.alarms.filter(({ text }) => action === undefined || !('problem' in action) || action.problem !== text),
+    reading.alarms.filter(({ text }) => action === undefined || !('problem' in action) || action.problem !== text),
   )
 }
 

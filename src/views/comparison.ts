@@ -97,8 +97,8 @@ export function comparisonNotes(
   ]
 }
 
-function seenEmptyTexts({ state }: Comparison, { incident, view }: Assessment): string[] {
-  return seenEmptyAway(incident.remembered.seenEmpty, view.snapshot)
+function seenEmptyTexts({ state }: Comparison, { incident, reading }: Assessment): string[] {
+  return seenEmptyAway(incident.remembered.seenEmpty, reading.snapshot)
     .filter(({ partitions }) => partitions.some((one) => byTopicPartition(one, state) === 0))
     .map(({ broker, seenAt }) => `Broker ${broker} was up with an EMPTY log of this partition at ${utcText(seenAt)}.`)
 }

@@ -6,25 +6,25 @@ import { reachabilityOf, unservedText } from '../kafka/replication/reachability.
 import { count, counted } from '../lib/text/wording.js'
 import type { Stop } from '../recovery/drive/driver.js'
 import { copyAdvice, LOOK_INSTEAD } from '../recovery/drive/statement.js'
-import type { Account } from './account.js'
-import { accountSummary, totalLossLine } from './account-parts.js'
 import type { ConnectionOptions } from './command-line.js'
 import { runLines } from './command-line.js'
+import type { IncidentSummary } from './incident-summary.js'
+import { summaryLines, totalLossLine } from './incident-summary-parts.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { answerLines, hostAdvice, labelled } from './steps-text.js'
 
-export function offlineIn({ view }: Assessment): number {
-  return view.snapshot.partitions.filter(({ leader }) => leader === null).length
+export function offlineIn({ reading }: Assessment): number {
+  return reading.snapshot.partitions.filter(({ leader }) => leader === null).length
 }
 
 /** Whether every partition has a leader, and none of them is known to refuse requests. */
 export function isServed(assessment: Assessment): boolean {
-  return offlineIn(assessment) + reachabilityOf(assessment.view.snapshot).unserved.length === 0
+  return offlineIn(assessment) + reachabilityOf(assessment.reading.snapshot).unserved.length === 0
 }
 
 /** The state of the cluster once no step is left, and what the incident has cost. */
-export function endLines(assessment: Assessment, account: Account, width: number): string[] {
-  const { partitions } = assessment.view.snapshot
+export function endLines(assessment: Assessment, summary: IncidentSummary, width: number): string[] {
+  const { partitions } = assessment.reading.snapshot
   const offline = offlineIn(assessment)
   const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
   const all = partitions.length === 1 ? 'The partition has' : `All ${count(partitions.length)} partitions have`
@@ -33,12 +33,12 @@ export function endLines(assessment: Assessment, account: Account, width: number
     offline > 0
       ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
       : `No step is left. ${partitions.length === 0 ? NO_TOPICS : led}`
-  const cost = assessment.incident.progress.id === null ? [] : accountSummary(account)
-  const reachability = reachabilityOf(assessment.view.snapshot)
+  const cost = assessment.incident.progress.id === null ? [] : summaryLines(summary)
+  const reachability = reachabilityOf(assessment.reading.snapshot)
   const unanswered = reachability.ledByUnreachable
   const silent = unanswered.length === 0 ? null : `The leader of ${partitionsText(unanswered)} does not answer.`
   const lines = [
-    totalLossLine(account.totals.lostEntirely),
+    totalLossLine(summary.totals.lostEntirely),
     state,
     unservedText(reachability),
     silent,
@@ -132,6 +132,6 @@ function declareLines(
     ...answerLines(step),
     ...say(hints[question]),
     ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'STATE', ...directory], width),
-    ...(question === 'down' && assessment.view.hostsVia === undefined ? say(LOOK_INSTEAD) : []),
+    ...(question === 'down' && assessment.reading.hostsVia === undefined ? say(LOOK_INSTEAD) : []),
   ]
 }

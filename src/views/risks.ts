@@ -66,9 +66,9 @@ export function riskText(code: StepCode, partitions: readonly TopicPartition[] |
 }
 
 /** A doubt about the leaders of these steps names its partitions, unless an earlier step has yet to make their logs readable. */
-export function stepRiskText(code: StepCode, steps: readonly Step[], { verdicts, view }: Assessment): string {
+export function stepRiskText(code: StepCode, steps: readonly Step[], { verdicts, reading }: Assessment): string {
   const isMeant = ({ topic }: TopicPartition) =>
-    code !== 'internalTopic' || isInternal(topic, view.planning.internalTopics)
+    code !== 'internalTopic' || isInternal(topic, reading.planning.internalTopics)
   const risk = riskOf(
     code,
     steps.flatMap(({ partitions }) => partitions.filter(isMeant)),

@@ -15,9 +15,9 @@ import {
 import { unservedText } from '../kafka/replication/reachability.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
-import { recentLossLine } from './account-parts.js'
 import type { ConnectionOptions } from './command-line.js'
 import { byTopic, EXAMPLES } from './grouping.js'
+import { recentLossLine } from './incident-summary-parts.js'
 import { plainText, type TextLine, wrapLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
@@ -49,7 +49,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
     status === null
       ? labelled('Brokers', 'no broker answers; these steps come from the incident state', LABEL_WIDTH, width)
       : factLines(status, assessment, width, ' (see --all)')
-  const { snapshot } = assessment.view
+  const { snapshot } = assessment.reading
   const above = [...headingOf(snapshot, options, width), ...lossLines(assessment, width), ...facts]
   const next = nextStepLines(assessment, options.connection, options.columns)
   const title = 'STEPS (recover --dry-run shows the details)'
@@ -67,7 +67,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   const [head, rows] = [[...top, '', title], rowsBelow(top)]
   const hint = labelled('', LOOK_HINT, 2, width)
   const asks = assessment.steps.some(({ action }) => action.kind === 'declare' && action.question === 'down')
-  const shown = asks && assessment.view.hostsVia === undefined && rows - hint.length >= LEAST_ROWS ? hint : []
+  const shown = asks && assessment.reading.hostsVia === undefined && rows - hint.length >= LEAST_ROWS ? hint : []
   return [...head, ...pathLines(assessment, width, Math.max(LEAST_ROWS, rows - shown.length)), ...shown, '', ...next]
 }
 

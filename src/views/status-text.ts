@@ -95,11 +95,11 @@ function brokerLines(snapshot: ClusterSnapshot, width: number | null): TextLine[
 function offlineLines({ offline, snapshot }: ClusterStatus, assessment: Assessment, width: number | null): TextLine[] {
   if (offline.length === 0 && isBlackout(snapshot)) return ['offline partitions: all, since no broker runs']
   if (offline.length === 0) return [`offline partitions: none of ${count(snapshot.partitions.length)}`]
-  const { view, verdicts, choices } = assessment
+  const { reading, verdicts, choices } = assessment
   const rows = offline.map((state): OfflineRow => {
-    const [verdict, evidence = null] = [verdicts.of(state), view.logs.get(partitionName(state))]
+    const [verdict, evidence = null] = [verdicts.of(state), reading.logs.get(partitionName(state))]
     const summary =
-      verdict === undefined || evidence === null ? NO_VERDICT : summaryOf(verdict, evidence, view.planning)
+      verdict === undefined || evidence === null ? NO_VERDICT : summaryOf(verdict, evidence, reading.planning)
     return { topic: state.topic, partition: state.partition, state, evidence, ...summary }
   })
   const { name, verdict, loss, replicas } = partitionColumns({

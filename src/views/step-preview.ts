@@ -43,7 +43,7 @@ export function stepView(preview: Preview, all: boolean, kept: KeptNumbers | nul
     ],
     details: [
       ...changeTable(step),
-      ...(step.kind === 'restoreQuorum' ? votersTable(assessment.view.snapshot.nodes) : []),
+      ...(step.kind === 'restoreQuorum' ? votersTable(assessment.reading.snapshot.nodes) : []),
       ...(remedy === undefined ? [] : remedyDetails(remedy)),
       ...(hasTotals && step.kind !== 'recreate' ? table(EFFECT_COLUMNS, effects) : []),
     ],
@@ -96,17 +96,17 @@ function keepingText(step: Step, { steps, incident }: Assessment): string | null
 }
 
 function changeTexts({ action }: Step, assessment: Assessment): (string | null)[] {
-  const { view } = assessment
+  const { reading } = assessment
   switch (action.kind) {
     case 'elect':
       return [alternativeText(action)]
     case 'recreate':
     case 'reassign':
-      return action.moves.some((move) => view.moveTargets.has(partitionName(move)))
+      return action.moves.some((move) => reading.moveTargets.has(partitionName(move)))
         ? ['This step replaces the pending reassignments of these partitions.']
         : []
     case 'stop':
-      return [action.cause === 'copy' ? stopCostText(action.broker, assessment) : null, ...nodeAdvice(action, view)]
+      return [action.cause === 'copy' ? stopCostText(action.broker, assessment) : null, ...nodeAdvice(action, reading)]
     case 'copy':
       return [`This step replaces these logs in ${action.dirs.join(', ')}. The old ones are kept for an undo.`]
     case 'fix':
@@ -167,7 +167,7 @@ function changeTable({ action, partitions }: Step): Document {
 }
 
 /** What the other partitions of a running broker lose while it is stopped. */
-function stopCostText(broker: number, { view: { snapshot } }: Assessment): string {
+function stopCostText(broker: number, { reading: { snapshot } }: Assessment): string {
   const { partitions, topicConfigs } = snapshot
   const { offline, underMinIsr, minIsrUnknown } = costOfStopping(new Set([broker]), partitions, topicConfigs)
   const moved = partitions.filter(({ leader }) => leader === broker).length - offline

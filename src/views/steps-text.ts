@@ -101,7 +101,7 @@ export function dangerLines({ steps }: Pick<Assessment, 'steps'>, width: number)
 /** What the operator has to know beside the title to do a step on a broker's host; empty: nothing. */
 export function hostAdvice(
   { action, accept }: Step,
-  { view, incident }: Pick<Assessment, 'view' | 'incident'>,
+  { reading, incident }: Pick<Assessment, 'reading' | 'incident'>,
 ): string {
   if (action.kind === 'restoreQuorum') {
     const { start, held, controllerOnly, others } = action
@@ -117,13 +117,13 @@ export function hostAdvice(
     return `${where}${controllerOnly.length === 0 ? '' : ` ${CONTROLLER_ONLY}`}${unseen}`
   }
   if (action.kind !== 'stop' && action.kind !== 'start') return ''
-  const host = lastHostOf(action.broker, view, incident.progress)
-  const where = [...(host ? [`Its host is ${host}.`] : []), ...nodeAdvice(action, view)].join(' ')
+  const host = lastHostOf(action.broker, reading, incident.progress)
+  const where = [...(host ? [`Its host is ${host}.`] : []), ...nodeAdvice(action, reading)].join(' ')
   if (action.kind === 'start') {
     const isKept = action.changed.every(({ disks }) => disks === 'intact')
     const first = isKept ? 'Repair the failed disk first, and keep its data.' : 'Replace the failed disk first.'
     const otherwise = action.changed.length === 0 && action.faults === undefined ? 'Leave its disks as they are.' : ''
-    const format = isKept ? '' : formatAdvice(action.broker, view, incident)
+    const format = isKept ? '' : formatAdvice(action.broker, reading, incident)
     return [accept.includes('repairDisk') ? first : otherwise, format, where].filter(Boolean).join(' ')
   }
   const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it (docs/recipes.md).'
@@ -132,7 +132,11 @@ export function hostAdvice(
 }
 
 /** Kafka exits on a directory that is not formatted. A dynamic quorum knows each voter by the id of its old directory. */
-function formatAdvice(broker: number, { snapshot }: Assessment['view'], { progress }: Assessment['incident']): string {
+function formatAdvice(
+  broker: number,
+  { snapshot }: Assessment['reading'],
+  { progress }: Assessment['incident'],
+): string {
   if (progress.voters === undefined) return ''
   const format = `Format a new disk first, unless the start script does that: "kafka-storage format --ignore-formatted --cluster-id ${snapshot.clusterId} --config FILE".`
   const dynamic =
@@ -143,7 +147,7 @@ function formatAdvice(broker: number, { snapshot }: Assessment['view'], { progre
 /** How to keep the node's vote, and to keep its supervisor from undoing a stop. */
 export function nodeAdvice(
   action: Action & { readonly kind: 'stop' | 'start' },
-  { snapshot, isLive }: Assessment['view'],
+  { snapshot, isLive }: Assessment['reading'],
 ): string[] {
   const roles = action.controllerOnly === undefined ? [] : [CONTROLLER_ONLY]
   if (action.kind === 'start') {

@@ -23,7 +23,7 @@ import { memoryPorts, watchOn } from './steps-on.js'
 /** What the lists, the plan and Compare say against the steps. */
 function contradictions(data: ConsoleData): string[] {
   const { outage, steps: advised } = data
-  if (outage === null || advised.assessment === null || !advised.assessment.view.isLive) return []
+  if (outage === null || advised.assessment === null || !advised.assessment.reading.isLive) return []
   const { steps, incident } = advised.assessment
   const plan = planOfAll(outage)
   const starts = steps.filter(({ kind }) => kind === 'start')

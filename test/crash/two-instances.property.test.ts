@@ -6,7 +6,7 @@ import type { RecoveryReport } from '../../src/election/apply/outcome.js'
 import type { ClusterToRecover } from '../../src/election/apply/ports.js'
 import { findUnfinished } from '../../src/election/journal/found.js'
 import type { JournalStorage } from '../../src/election/journal/storage.js'
-import { restoreOrders } from '../../src/election/restore/restore.js'
+import { restoreReplicaOrder } from '../../src/election/restore/restore.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { RefusedError } from '../../src/lib/refused.js'
 import { FakeCluster } from '../election/apply/fake-cluster.js'
@@ -211,7 +211,7 @@ test('on two machines: no order of the other is overwritten, what is not as befo
         one.process.restart()
         const storage = new MemoryStorage(one.disk)
         const found = await findUnfinished(storage, one.process)
-        const report = await restoreOrders(fake, found, portsFor(fake, storage, one.process), RESTORE_OPTIONS)
+        const report = await restoreReplicaOrder(fake, found, portsFor(fake, storage, one.process), RESTORE_OPTIONS)
         expect(report.unknown).toEqual([])
       }
     }),

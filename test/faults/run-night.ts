@@ -4,7 +4,7 @@ import type { Plan } from '../../src/assessment/plan/plan.js'
 import { runPlan } from '../../src/election/apply/apply-plan.js'
 import type { RecoveryEvent, RecoveryReport } from '../../src/election/apply/outcome.js'
 import { findUnfinished } from '../../src/election/journal/found.js'
-import { type RestoreReport, restoreOrders } from '../../src/election/restore/restore.js'
+import { type RestoreReport, restoreReplicaOrder } from '../../src/election/restore/restore.js'
 import { type ConnectedCluster, connectCluster } from '../../src/kafka/cluster/connect.js'
 import { partitionName, type TopicPartition } from '../../src/kafka/cluster/snapshot.js'
 import { AlterPartitionReassignments } from '../../src/kafka/protocol/rpc/alter-partition-reassignments.js'
@@ -180,7 +180,7 @@ export async function runNight(night: BadNight, world: World): Promise<NightRun>
       await calmDown(simulator, world)
       processes.restart()
       const unfinished = await findUnfinished(storage, processes)
-      restored = await restoreOrders(
+      restored = await restoreReplicaOrder(
         cluster,
         unfinished,
         { journals, clock: systemClock },

@@ -27,7 +27,7 @@ const VERDICT_OF_GROUP: Record<string, string> = { A: 'ready', B: 'waiting', C: 
 
 /** Where a view of `shown` contradicts the steps of `advised`, one line each. The two differ only to test this check. */
 export function contradictions(advised: Assessment, draft: Draft, shown = advised): string[] {
-  const offline = advised.view.snapshot.partitions.filter(({ leader }) => leader === null)
+  const offline = advised.reading.snapshot.partitions.filter(({ leader }) => leader === null)
   return offline.flatMap((state) => {
     const name = partitionName(state)
     const verdict = shown.verdicts.of(state)
@@ -77,7 +77,7 @@ function choiceClaims({ state, choice }: Verdict, draft: Draft): Claim[] {
 function claimsOf(assessment: Assessment, verdict: Verdict, draft: Draft): Claim[] {
   const { state, kind, leader, waitsFor, replicas } = verdict
   const name = partitionName(state)
-  const { logs, planning, snapshot, capabilities } = assessment.view
+  const { logs, planning, snapshot, capabilities } = assessment.reading
   // A partition may wait for an emptied broker, if no other can bring it back.
   const hasOther = replicas.some(({ access, log }) => access === 'live' && log !== null && log.logEndOffset > 0)
   const own = { view: 'the verdict', verdict: kind, leader, awaited: waitsFor !== null && hasOther ? [waitsFor] : [] }

@@ -73,10 +73,10 @@ function secondApprovals(runs: readonly DryRun[]): { needless: string[]; due: nu
 
 /** A total loss needs evidence: some record was seen, or no replica has kept its disk. */
 function falseTotalLosses({ totals, assessment }: DryRun): string[] {
-  const { view, incident } = assessment
-  const world = worldOf(view, incident)
+  const { reading, incident } = assessment
+  const world = worldOf(reading, incident)
   return totals.lostEntirely.flatMap((effect) => {
-    const { replicas = [] } = world.cases.find(({ state }) => partitionName(state) === partitionName(effect)) ?? {}
+    const { replicas = [] } = world.partitions.find(({ state }) => partitionName(state) === partitionName(effect)) ?? {}
     const isWitnessed = replicas.some(({ fate, isSuspect, held }) => fate === 'kept' && !isSuspect && held !== null)
     return effect.topic === UNWRITTEN && isWitnessed ? [`${partitionName(effect)} is said to lose all`] : []
   })

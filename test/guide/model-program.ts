@@ -131,7 +131,7 @@ export async function modelProgram(
       const joining = { ...ports, cluster, clock, requestTimeoutMs: TIMEOUT_MS }
       // Without a broker or a controller, a disk that holds no partition of the record is refused.
       await joinInspection(assessment, inspectionOf(world, broker, disks), joining).catch((error: unknown) => {
-        if (assessment.view.isLive || !(error instanceof RefusedError)) throw error
+        if (assessment.reading.isLive || !(error instanceof RefusedError)) throw error
       })
       world.story.push(`  inspected [${disks.map(({ path }) => path)}]`)
     },

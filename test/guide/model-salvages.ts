@@ -1,5 +1,5 @@
 import type { Assessment } from '../../src/assessment/assessment.js'
-import { toProduce } from '../../src/assessment/steps/rules.js'
+import { rangesToReplay } from '../../src/assessment/steps/rules.js'
 import type { Action, Step } from '../../src/assessment/steps/step.js'
 import type { DiskLog, IncidentEvent } from '../../src/incident/event.js'
 import { missingFrom, rangesOf } from '../../src/incident/observe-partitions.js'
@@ -61,17 +61,17 @@ export class ModelSalvages {
     )
   }
 
-  #inspect({ view }: Assessment, { broker, mounts }: Extract<Action, { kind: 'inspect' }>, at: Date): Performed {
-    const isUp = view.planning.brokers.get(broker) === 'up'
+  #inspect({ reading }: Assessment, { broker, mounts }: Extract<Action, { kind: 'inspect' }>, at: Date): Performed {
+    const isUp = reading.planning.brokers.get(broker) === 'up'
     const logs = this.#mounted(mounts).flatMap(({ partition, log: stored }): DiskLog[] => {
-      const state = view.snapshot.partitions.find((one) => partitionName(one) === nameOf(partition))
+      const state = reading.snapshot.partitions.find((one) => partitionName(one) === nameOf(partition))
       if (state === undefined || !(isUp ? state.offlineReplicas : state.replicas).includes(broker)) return []
       const log = logOf(broker, stored)
       const { leader } = partition.registration.current
       const matters = leader < 0 || missingFrom(logOf(leader, partition.log(leader)!), rangesOf(log)).length > 0
       return [{ state, log, matters }]
     })
-    const brokerEpoch = view.snapshot.controllers?.history?.brokers.get(broker)?.epoch
+    const brokerEpoch = reading.snapshot.controllers?.history?.brokers.get(broker)?.epoch
     const marks = { stop: this.world.stopOf(broker), ...(brokerEpoch === undefined ? {} : { brokerEpoch }) }
     return {
       isDone: true,
@@ -135,7 +135,7 @@ export class ModelSalvages {
 
   /** As salvage produce does, it sends what the named folders hold and the leader lacks, as an original or a copy. */
   #produce(
-    { view, incident }: Assessment,
+    { reading, incident }: Assessment,
     step: Step,
     { folders }: Extract<Action, { kind: 'produce' }>,
     at: Date,
@@ -150,7 +150,9 @@ export class ModelSalvages {
       if (lacking.length > 0) this.#append(partition, lacking, at)
       sent += lacking.length
       const watched = incident.progress.partitions.find((one) => partitionName(one) === nameOf(partition))!
-      return [{ topic, partition: index, records: lacking.length, ranges: toProduce(watched, view.missingFolders) }]
+      return [
+        { topic, partition: index, records: lacking.length, ranges: rangesToReplay(watched, reading.missingFolders) },
+      ]
     })
     const isDone = partitions.length === step.partitions.length
     return { isDone, text: `Replayed ${sent} records.`, events: [{ type: 'produced', partitions, at }] }

@@ -50,8 +50,8 @@ async function usualIncident() {
   }
   return async () => {
     requests = []
-    const { view, steps } = await readAssessment(cluster, ports, { durationMs: 60_000 })
-    const logs: PartitionEvidence['replicas'][] = [...view.logs.values()].map(({ replicas }) => replicas)
+    const { reading, steps } = await readAssessment(cluster, ports, { durationMs: 60_000 })
+    const logs: PartitionEvidence['replicas'][] = [...reading.logs.values()].map(({ replicas }) => replicas)
     const ofFirst = requests.filter((request) => request.broker === 1).map(({ api }) => api)
     return { logs, steps, ofFirst, count: (api: string) => requests.filter((request) => request.api === api).length }
   }

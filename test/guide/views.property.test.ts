@@ -22,11 +22,11 @@ async function assessmentsOf(seed: number): Promise<Assessment[]> {
 }
 
 /** The draft with more choices. The older ones stay, so some are outdated. */
-function withChoices(draft: Draft, { view }: Assessment, random: Random): Draft {
+function withChoices(draft: Draft, { reading }: Assessment, random: Random): Draft {
   let next = draft
-  for (const evidence of view.logs.values()) {
+  for (const evidence of reading.logs.values()) {
     if (evidence.state.leader !== null || random.chance(0.6)) continue
-    const chosen = chooseLeader(next, evidence, random.pick(evidence.state.replicas)!, view.planning)
+    const chosen = chooseLeader(next, evidence, random.pick(evidence.state.replicas)!, reading.planning)
     if (random.chance(0.2)) next = takeOut(next, [evidence.state])
     else if (chosen.kind === 'draft') next = chosen.draft
   }
@@ -42,7 +42,7 @@ test('no view contradicts a step, with or without choices', { timeout: 60_000 + 
     let draft = none
     for (const [read, plain] of (await assessmentsOf(seed)).entries()) {
       draft = withChoices(draft, plain, random)
-      const chosen = assess(plain.view, plain.incident, draft)
+      const chosen = assess(plain.reading, plain.incident, draft)
       const elected = chosen.steps.filter(({ kind }) => kind === 'elect' || kind === 'recreate')
       const takenOut = chosen.verdicts.all.filter(({ choice }) => choice?.kind === 'takenOut').map(partitionName)
       const lines = [

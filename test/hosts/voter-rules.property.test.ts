@@ -49,7 +49,10 @@ function follow(drawn: readonly Drawn[]) {
       }),
     )
     const snapshot = snapshotOf({ brokers: all.map(({ id }) => [id, 'down']) })
-    const world = worldOf(observedNight(snapshot, []).view, { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS })
+    const world = worldOf(observedNight(snapshot, []).reading, {
+      remembered: NOTHING_REMEMBERED,
+      progress: NO_PROGRESS,
+    })
     const [step] = quorumSteps(world, nodes)
     const end = { all, needed, best, wholeAtFirst, accepted }
     if (step === undefined) return { ...end, obstacle: null }

@@ -3,7 +3,7 @@ import { STEP_CODES } from '../../src/assessment/steps/step.js'
 import { runPlan } from '../../src/election/apply/apply-plan.js'
 import { findUnfinished } from '../../src/election/journal/found.js'
 import { nodeJournalStorage } from '../../src/election/journal/node-storage.js'
-import { restoreOrders } from '../../src/election/restore/restore.js'
+import { restoreReplicaOrder } from '../../src/election/restore/restore.js'
 import type { Election } from '../../src/kafka/cluster/cluster.js'
 import { systemClock } from '../../src/lib/clock.js'
 import { systemProcesses } from '../../src/lib/files/process-table.js'
@@ -177,7 +177,7 @@ describe('use cases that were told nothing of it', () => {
     })
     const clusterId = 'SIMULATED-read-only-stock'
     const options = { ...RESTORE_OPTIONS, clusterId, requestTimeoutMs: 5_000, visibleWithinMs: 2_000 }
-    const report = await restoreOrders(session, found, { journals, clock: systemClock }, options)
+    const report = await restoreReplicaOrder(session, found, { journals, clock: systemClock }, options)
     expect(report.restored).toEqual([])
     for (const { reason } of [...report.left, ...report.unknown]) expect(reason).toMatch(/read-only/)
     expect([...report.left, ...report.unknown]).not.toEqual([])

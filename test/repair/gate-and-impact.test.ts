@@ -448,11 +448,11 @@ describe('another replica that is down', () => {
   })
 
   test('has a copy once its disk was read', () => {
-    const { view, incident } = repairWith(NOTHING_REMEMBERED).assessment
+    const { reading, incident } = repairWith(NOTHING_REMEMBERED).assessment
     const log = reportedLog(evidenceOf(state, { 2: 90 }).replicas[1])!
     const logs = [{ state, log, matters: true }]
     const read = update(incident, { type: 'diskRead', broker: 2, mounts: ['/mnt'], logs, at: new Date(0) })
-    expect(repairOf(assess(view, read), CHOICES).affected).toMatchObject([
+    expect(repairOf(assess(reading, read), CHOICES).affected).toMatchObject([
       { otherCopies: 'yes', bestOther: { broker: 2, logEndOffset: 90 }, unread: [] },
     ])
   })

@@ -24,7 +24,7 @@ function assessed(logs: readonly PartitionEvidence[], remembered = NOTHING_REMEM
 
 /** For /data/b, which held all partitions of the assessment. */
 function gatesIn(assessment: Assessment, part: Partial<GateInput> = {}, source: HeldPartitions['source'] = 'noted') {
-  const partitions = source === 'unknown' ? [] : assessment.view.snapshot.partitions
+  const partitions = source === 'unknown' ? [] : assessment.reading.snapshot.partitions
   const held = { source, at: null, exact: true, partitions, before: new Map(), gone: [] }
   const input = { broker: 1, writtenOff: new Set<string>(), noGoAhead: null, ...part }
   return gatesOf(assessment, input, { path: '/data/b', held, isEmptied: false }, [])
@@ -57,9 +57,9 @@ test('through an open gate, an emptied broker leads no partition over replicas w
 })
 
 test('the blockers are those of checkStart; another leader or a write-off opens the gate', () => {
-  const { view, incident } = assessed([copied])
+  const { reading, incident } = assessed([copied])
   const shut = gateFor(copied)
-  expect(shut.blockers).toEqual(checkStart(view, incident, 1, [{ path: '/data/b', disks: 'emptied' }]))
+  expect(shut.blockers).toEqual(checkStart(reading, incident, 1, [{ path: '/data/b', disks: 'emptied' }]))
   expect(shut.holds).toMatchObject([{ reason: 'named', namedIn: ['ELR', 'last known ELR'], otherCopies: 'yes' }])
   expect(gateFor(copied, { writtenOff: new Set(['orders-0']) })).toMatchObject({
     open: true,

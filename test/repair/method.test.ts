@@ -15,7 +15,7 @@ import { observedNight } from './night-guide.js'
 // directory was seen emptied, is not forgotten by the repair's own election.
 
 const lonely = partition({ replicas: [1] })
-const DIRECTORY = observedNight(snapshotOf({ logDirs: [failed()] }), []).view.directories!.all[0]!
+const DIRECTORY = observedNight(snapshotOf({ logDirs: [failed()] }), []).reading.directories!.all[0]!
 const facts = fc.record({
   phase: fc.constantFrom<MethodFacts['phase']>(
     'nothing',

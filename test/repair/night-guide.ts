@@ -17,7 +17,7 @@ export function observedNight(
   remembered = NOTHING_REMEMBERED,
   { seen = NOTHING_SEEN, ...read }: Partial<DirectoryReading> & { readonly seen?: SeenCluster } = {},
 ): Assessment {
-  const view: Reading = {
+  const reading: Reading = {
     snapshot,
     isLive: true,
     logs: new Map(logs.map((evidence) => [partitionName(evidence.state), evidence])),
@@ -42,6 +42,6 @@ export function observedNight(
     hasUnfinishedJournal: false,
     missingFolders: new Set(),
   }
-  const observed = { type: 'observed', view, servers: [], at: snapshot.readAt } as const
-  return assess(view, update({ remembered, progress: NO_PROGRESS }, observed))
+  const observed = { type: 'observed', reading, servers: [], at: snapshot.readAt } as const
+  return assess(reading, update({ remembered, progress: NO_PROGRESS }, observed))
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Question } from '../../src/recovery/drive/operator.js'
+import type { StepQuestion } from '../../src/recovery/drive/operator.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { type Played, played, unwrapped } from '../cli/played.js'
 
@@ -45,14 +45,14 @@ test('a doubt about a leader names the partitions that it is about', async () =>
 
 test.each(['failed-directory', 'wait-for-the-return'])('in %s the advice fits the question', async (name) => {
   const night = await played(loadNamedScenario(name))
-  const asked: Question[] = []
+  const asked: StepQuestion[] = []
   await night.auto({
     async ask(questions) {
       asked.push(...questions)
       return null
     },
   })
-  const [{ advice, choices, action }] = asked as [Question]
+  const [{ advice, choices, action }] = asked as [StepQuestion]
   expect(advice.includes('say gone')).toBe('gone' in choices)
   expect(advice.match(/broker stopped/g) ?? []).toHaveLength(action.question === 'down' ? 1 : 0)
 })

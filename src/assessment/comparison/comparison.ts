@@ -93,7 +93,7 @@ export interface ComparisonOptions {
 
 /** A partition as the steps see it, with their leader. `options` overrule them, for what is newer than the assessment. */
 export function comparisonIn(
-  { view: { snapshot, planning }, verdicts }: Assessment,
+  { reading: { snapshot, planning }, verdicts }: Assessment,
   evidence: PartitionEvidence,
   options: Partial<ComparisonOptions> = {},
   context: PlanningContext = planning,

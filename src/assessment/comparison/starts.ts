@@ -17,10 +17,13 @@ export interface StartCheck {
 const EMPTIED: readonly ChangedDisk[] = [{ path: null, disks: 'emptied' }]
 
 /** For each stopped broker of an offline partition that will return: with its old disk, if it has that, and with a new one. */
-export function checkStarts({ view, incident, verdicts, steps }: Assessment, partition: TopicPartition): StartCheck[] {
-  const state = findPartition(view.snapshot.partitions, partition)
+export function checkStarts(
+  { reading, incident, verdicts, steps }: Assessment,
+  partition: TopicPartition,
+): StartCheck[] {
+  const state = findPartition(reading.snapshot.partitions, partition)
   if (state === undefined) return []
-  const alone = { ...view, snapshot: { ...view.snapshot, partitions: [state] } }
+  const alone = { ...reading, snapshot: { ...reading.snapshot, partitions: [state] } }
   const watched = incident.progress.partitions.filter((one) => byTopicPartition(one, partition) === 0)
   const record = { ...incident, progress: { ...incident.progress, partitions: watched } }
   const check = (broker: number, disk: StartCheck['disk'], changed: readonly ChangedDisk[]): StartCheck => {
@@ -31,7 +34,7 @@ export function checkStarts({ view, incident, verdicts, steps }: Assessment, par
     return { broker, disk, objections: isNext ? [] : blockersText(checkStart(alone, record, broker, changed)) }
   }
   return (verdicts.of(partition)?.replicas ?? [])
-    .filter(({ broker, returns }) => returns && view.planning.brokers.get(broker) !== 'up')
+    .filter(({ broker, returns }) => returns && reading.planning.brokers.get(broker) !== 'up')
     .flatMap(({ broker, fate }) =>
       fate === 'kept' || fate === 'unsure'
         ? [check(broker, 'old', []), check(broker, 'new', EMPTIED)]

@@ -27,14 +27,14 @@ export interface AffectedPartition {
 }
 
 export function affectedPartitions(
-  { view, verdicts }: Assessment,
+  { reading, verdicts }: Assessment,
   broker: number,
   held: Pick<HeldPartitions, 'partitions' | 'before'>,
 ): AffectedPartition[] {
   return held.partitions.map((state) => {
     const name = partitionName(state)
     const { leader, isr, elr, lastKnownElr } = state
-    const evidence = (leader === null ? view.logs.get(name) : view.directories?.ledLogs.get(state)) ?? null
+    const evidence = (leader === null ? reading.logs.get(name) : reading.directories?.ledLogs.get(state)) ?? null
     const assessed = leader === null ? verdicts.of(state)?.replicas : undefined
     const others = (
       assessed?.filter(({ fate }) => fate !== 'lost').map((one) => ({ id: one.broker, log: recordsOf(one) })) ??
@@ -97,7 +97,7 @@ export interface MaybeWiped extends TopicPartition {
   readonly copiesAway: readonly number[]
 }
 
-export function maybeWiped({ view }: Assessment, affected: readonly AffectedPartition[]): MaybeWiped[] {
+export function maybeWiped({ reading }: Assessment, affected: readonly AffectedPartition[]): MaybeWiped[] {
   return affected.flatMap(({ state, evidence, before }): MaybeWiped | [] => {
     const { topic, partition, leader, leaderEpoch } = state
     const log = evidence?.replicas.find(({ broker }) => broker === leader)
@@ -117,7 +117,7 @@ export function maybeWiped({ view }: Assessment, affected: readonly AffectedPart
       logEndOffset,
       seenEndOffset,
       hadRecords: isShorter || (before?.sizeBytes ?? 0) > 0,
-      copiesAway: state.replicas.filter((id) => id !== leader && view.planning.brokers.get(id) !== 'up'),
+      copiesAway: state.replicas.filter((id) => id !== leader && reading.planning.brokers.get(id) !== 'up'),
     }
   })
 }

@@ -22,8 +22,8 @@ export function hasFailed({ source }: HeldPartitions): boolean {
 }
 
 /** The directories of a broker, by path. `named`: the path to assume if none is known. */
-export function contentsOf({ view, incident }: Assessment, broker: number, named: string | null): Contents[] {
-  const dirs = (view.directories?.all ?? []).flatMap((dir) => {
+export function contentsOf({ reading, incident }: Assessment, broker: number, named: string | null): Contents[] {
+  const dirs = (reading.directories?.all ?? []).flatMap((dir) => {
     const path = dir.path ?? named
     return dir.broker === broker && path !== null ? { ...dir, path } : []
   })
@@ -36,13 +36,13 @@ export function contentsOf({ view, incident }: Assessment, broker: number, named
     const { source, partitions: own, before } = directory.held
     const takesUnplaced = unplaced.size > 0 && (source === 'seen' || source === 'noted')
     const partitions = takesUnplaced
-      ? view.snapshot.partitions.filter(
+      ? reading.snapshot.partitions.filter(
           (state) => before.has(partitionName(state)) || unplaced.has(partitionName(state)),
         )
       : own
     const names = new Set(partitions.map(partitionName))
     const hasEmptyLog = empty.some((name) => names.has(name))
-    const alarms = view.alarms.filter(
+    const alarms = reading.alarms.filter(
       (alarm) => alarm.broker === broker && alarm.partitions.some((one) => names.has(partitionName(one))),
     )
     // The logs beside an empty one were read with it. Electing another replica over a whole one loses records.

@@ -49,24 +49,24 @@ export function factsOf(
   writtenOff: ReadonlySet<string>,
   previous: ReturnProgress | null,
 ): RepairFacts {
-  const { view, incident } = assessment
+  const { reading, incident } = assessment
   const { path, directory, held } = own
   const { broker } = directory
   const affected = affectedPartitions(assessment, broker, held)
   const impact = restartImpact(assessment, own, affected)
   const progress = returnProgress(assessment, own, affected, previous, writtenOff)
   const wiped = maybeWiped(assessment, affected).filter(
-    (one) => !writtenOff.has(partitionName(one)) && view.directories?.elected.has(partitionName(one)) !== true,
+    (one) => !writtenOff.has(partitionName(one)) && reading.directories?.elected.has(partitionName(one)) !== true,
   )
-  const seenAt = incident.remembered.seenEmpty.find((one) => one.broker === broker)?.seenAt ?? view.snapshot.readAt
-  const unreadDisks = disksToSave(incident.remembered, view.snapshot).filter((disk) => disk.broker === broker)
+  const seenAt = incident.remembered.seenEmpty.find((one) => one.broker === broker)?.seenAt ?? reading.snapshot.readAt
+  const unreadDisks = disksToSave(incident.remembered, reading.snapshot).filter((disk) => disk.broker === broker)
   const names = new Set(held.partitions.map(partitionName))
   return {
     assessment,
     broker,
     path,
     brokerState: progress.broker,
-    host: lastHostOf(broker, view, incident.progress),
+    host: lastHostOf(broker, reading, incident.progress),
     directory,
     directories: all.map((one) => one.directory),
     phase: phaseOf(own, progress, wiped),
@@ -82,7 +82,7 @@ export function factsOf(
       unreadDisks,
       (_, one) => held.source !== 'unknown' && !names.has(partitionName(one)),
     ),
-    runs: view.directories?.runs ?? [],
+    runs: reading.directories?.runs ?? [],
   }
 }
 

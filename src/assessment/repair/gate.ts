@@ -81,13 +81,13 @@ export function gatesOf(
 }
 
 function checkGate(assessment: Assessment, input: GateInput, dirs: readonly GateDirectory[]): Gate {
-  const { view, incident, verdicts } = assessment
+  const { reading, incident, verdicts } = assessment
   const { broker, writtenOff, noGoAhead } = input
   // The record knows log by log what is empty in a directory with which the broker has run.
   const changed = dirs
     .filter(({ held, isEmptied, isKept }) => isKept === true || !isEmptied || hasFailed(held))
     .map(({ path, isKept }): ChangedDisk => ({ path, disks: isKept === true ? 'intact' : 'emptied' }))
-  const found = checkStart(view, incident, broker, hasLostAllDisks(incident, broker) ? [] : changed)
+  const found = checkStart(reading, incident, broker, hasLostAllDisks(incident, broker) ? [] : changed)
   const blocked = new Set(found.flatMap(({ partition }) => (partition === null ? [] : partitionName(partition))))
   const emptied = dirs.flatMap(({ held, isKept }) => (isKept === true ? [] : held))
   const names = new Set(emptied.flatMap(({ partitions }) => partitions.map(partitionName)))

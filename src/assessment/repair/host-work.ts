@@ -55,7 +55,7 @@ export function causeWork(repair: RepairFacts): HostWork[] {
 export function diskWork(repair: RepairFacts, method: RepairMethod): HostWork[] {
   if (method === 'remove') return [removeWork(repair)]
   if (method === 'keep') return [keepWork(repair)]
-  const { snapshot, directories } = repair.assessment.view
+  const { snapshot, directories } = repair.assessment.reading
   const options = ['--ignore-formatted', '--cluster-id', snapshot.clusterId, '--config', 'SERVER.PROPERTIES']
   const isDone = isEmptied(repair)
   const format: HostWork = {
@@ -112,7 +112,7 @@ function replaceWork(repair: RepairFacts): HostWork {
 
 /** The broker's log.dirs without this directory. Undefined: its configuration is unknown. */
 export function otherLogDirs({ path, assessment }: RepairFacts): string[] | undefined {
-  return assessment.view.directories?.config?.logDirs.filter((dir) => dir !== path)
+  return assessment.reading.directories?.config?.logDirs.filter((dir) => dir !== path)
 }
 
 function removeWork(repair: RepairFacts): HostWork {

@@ -73,7 +73,7 @@ export function restartImpact(
   { path, directory }: Pick<Contents, 'path' | 'directory'>,
   affected: readonly AffectedPartition[],
 ): RestartImpact {
-  const { snapshot, planning, directories } = assessment.view
+  const { snapshot, planning, directories } = assessment.reading
   const { broker, standing } = directory
   const { brokers } = planning
   const { config = null, topicConfigs = snapshot.topicConfigs } = directories ?? {}
@@ -163,7 +163,7 @@ function withoutBroker(
 }
 
 function quorumImpact(
-  { view: { snapshot }, incident }: Assessment,
+  { reading: { snapshot }, incident }: Assessment,
   broker: number,
   config: SeenBroker | null,
 ): QuorumImpact {

@@ -37,14 +37,14 @@ export function writtenOffIn({ replicas }: ReturnProgress): readonly ReplicaProg
 
 /** `previous`: of the reading before, for rates. */
 export function returnProgress(
-  { view }: Assessment,
+  { reading }: Assessment,
   { directory: { broker, dir, standing }, held }: Pick<Contents, 'directory' | 'held'>,
   affected: readonly AffectedPartition[],
   previous: ReturnProgress | null,
   writtenOff: ReadonlySet<string>,
 ): ReturnProgress {
-  const at = view.snapshot.readAt
-  const brokerState = view.planning.brokers.get(broker) ?? 'down'
+  const at = reading.snapshot.readAt
+  const brokerState = reading.planning.brokers.get(broker) ?? 'down'
   const directory = dir?.state ?? (standing.kind === 'missing' ? 'missing' : null)
   const before = new Map(previous?.replicas.map((one) => [partitionName(one), one]))
   const elapsedMs = at.getTime() - (previous?.at ?? at).getTime()

@@ -75,8 +75,13 @@ export function declaredInstead(method: RepairMethod, facts: RepairFacts): Repai
   return declared === 'intact' ? 'keep' : 'replace'
 }
 
-function noSuchDirectory({ view }: Assessment, broker: number, path: string | null, all: readonly Contents[]): Error {
-  const ids = view.snapshot.brokers.map(({ id }) => id)
+function noSuchDirectory(
+  { reading }: Assessment,
+  broker: number,
+  path: string | null,
+  all: readonly Contents[],
+): Error {
+  const ids = reading.snapshot.brokers.map(({ id }) => id)
   if (!ids.includes(broker))
     return new NoSuchDirectoryError(`the cluster has no broker ${broker}; its brokers: ${ids.join(', ')}`)
   if (path === null) {

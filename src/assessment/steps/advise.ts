@@ -8,29 +8,29 @@ import { after, afterStop } from './forecast.js'
 import { isFetch } from './inspect-rules.js'
 import { mayHold, type Partition } from './partition.js'
 import { phaseOf } from './phases.js'
-import { endsForecast, nodesAfter, nodesOf, safeDrafts, unheldFor, unheldIn } from './safeguards.js'
+import { endsForecast, nodesAfter, nodesOf, safeProposals, unheldFor, unheldIn } from './safeguards.js'
 import {
   type Action,
   type Advice,
   brokerOf,
   type ChangedDisk,
-  type Draft,
   isPartOfCopy,
   isPrecaution,
   mustHold,
+  type ProposedStep,
   type Step,
   stepKey,
 } from './step.js'
 import { stepWords } from './text.js'
 import { TRAITS } from './traits.js'
-import { describing, type Scene, worldOf } from './world.js'
+import { describing, type LazyWorld, worldOf } from './world.js'
 
 /** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
 const STEPS_PER_BROKER = 10
 const OTHER_STEPS = 30
 
 /** The steps from the present state to a healthy cluster. Yields where a caller can pause. */
-export function* stepsFrom(scene: Scene): Generator<void, Advice> {
+export function* stepsFrom(scene: LazyWorld): Generator<void, Advice> {
   const { incident } = scene.world
   const results = incident.progress.timeline.flatMap(({ step }) => step ?? [])
   const done: StepSummary[] = results.filter(({ result }) => result === 'done')
@@ -42,7 +42,7 @@ export function* stepsFrom(scene: Scene): Generator<void, Advice> {
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
   while (steps.length < most) {
     yield* indexing(world)
-    const drafts = safeDrafts(world, nodes)
+    const drafts = safeProposals(world, nodes)
     if (drafts.length === 0) break
 
     const state = steps.length === 0 ? 'ready' : 'blocked'
@@ -85,12 +85,12 @@ function withEarlyQuestions(steps: readonly Step[], asked: ReadonlySet<string>):
  * `changed`: the directories that will not be as declared, or as they were.
  */
 export function checkStart(
-  view: Reading,
+  reading: Reading,
   incident: Incident,
   broker: number,
   changed: readonly ChangedDisk[],
 ): readonly Blocker[] {
-  const at = view.snapshot.readAt
+  const at = reading.snapshot.readAt
   const declarations = changed.map(
     ({ path, disks }): Declaration => ({
       broker,
@@ -104,7 +104,7 @@ export function checkStart(
     }),
   )
   const assumed = update(incident, { type: 'declared', declarations, isOldDiskBack: false, at })
-  const world = worldOf(view, assumed)
+  const world = worldOf(reading, assumed)
   const isRunning = world.hosts.get(broker)?.state === 'up'
   const unheld = unheldFor(world, unheldIn(world), broker)
   const blockers: readonly Blocker[] = [
@@ -115,11 +115,11 @@ export function checkStart(
   // A declaration reports a loss that has happened. A change that is only proposed would cause it.
   const hasCopy = ({ replicas }: Partition): boolean => replicas.some(mayHold)
   const before = new Set(
-    worldOf(view, incident)
-      .cases.filter(hasCopy)
+    worldOf(reading, incident)
+      .partitions.filter(hasCopy)
       .map(({ state }) => state),
   )
-  const onlyCopies = world.cases.filter((partition) => {
+  const onlyCopies = world.partitions.filter((partition) => {
     const { state, replicas } = partition
     const others = replicas.filter((replica) => replica.broker !== broker || replica.fate === 'kept')
     return state.leader === null && before.has(state) && !others.some(mayHold)
@@ -144,7 +144,7 @@ function freeId(action: Action, used: ReadonlySet<string>): string {
   return id
 }
 
-function stepOf(draft: Draft, id: string, state: Step['state'], hasFailed: boolean): Step {
+function stepOf(draft: ProposedStep, id: string, state: Step['state'], hasFailed: boolean): Step {
   const { action, accept = [] } = draft
   const { kind } = action
   const isRepair = kind === 'stop' && action.cause === 'repair'

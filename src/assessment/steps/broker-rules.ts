@@ -21,10 +21,10 @@ import { mayStopAgain } from './outlook.js'
 import { mayHold, type Partition, type Replica, replicaOn } from './partition.js'
 import { pathOf } from './path.js'
 import { saveBefore, saveBeforeUnread, saveFromBrokers, saveFromMounts } from './save-rules.js'
-import type { ChangedDisk, Draft, StopCause } from './step.js'
+import type { ChangedDisk, ProposedStep, StopCause } from './step.js'
 import type { Host, World } from './world.js'
 
-export function stopDangerous(world: World): Draft | null {
+export function stopDangerous(world: World): ProposedStep | null {
   const [first] = brokersToStop(world)
   if (first === undefined) return null
   const [broker, cases] = first
@@ -32,7 +32,7 @@ export function stopDangerous(world: World): Draft | null {
   return saveFromBrokers(world, { broker, isUrgent: cause === 'mayLead' }) ?? stopDraft(world, broker, cause, cases)
 }
 
-function stopDraft(world: World, broker: number, cause: StopCause, cases: readonly Partition[]): Draft {
+function stopDraft(world: World, broker: number, cause: StopCause, cases: readonly Partition[]): ProposedStep {
   const victims = cases.map(({ replicas }) =>
     replicas.filter(
       (replica) =>
@@ -54,7 +54,7 @@ function stopDraft(world: World, broker: number, cause: StopCause, cases: readon
       ),
     ),
   }
-  const offline = ({ cases: all }: World): number => all.filter(({ state }) => state.leader === null).length
+  const offline = ({ partitions: all }: World): number => all.filter(({ state }) => state.leader === null).length
   const goOffline = offline(afterStop(world, broker)) - offline(world)
   return {
     action: { kind: 'stop', broker, cause, endangered, goOffline },
@@ -67,9 +67,9 @@ function stopDraft(world: World, broker: number, cause: StopCause, cases: readon
  * Starts the next broker of the cheapest path, or one whose start costs no more. If each has something to save first,
  * the step is about that.
  */
-export function startBroker(world: World): Draft | readonly Draft[] | null {
+export function startBroker(world: World): ProposedStep | readonly ProposedStep[] | null {
   const path = pathOf(world)
-  const preparations: (() => Draft | null)[] = []
+  const preparations: (() => ProposedStep | null)[] = []
   for (const [place, id] of path.best.brokers.entries()) {
     const host = world.hosts.get(id)
     if (host === undefined || path.awaitCopy.has(id)) continue
@@ -93,10 +93,10 @@ export function startBroker(world: World): Draft | readonly Draft[] | null {
 }
 
 /** Stops a killed last leader that a step has started, and that this start could elect (see `mayStopAgain`). */
-function stopAgain(world: World, starting: number): Draft | null {
-  const { view, incident } = world
+function stopAgain(world: World, starting: number): ProposedStep | null {
+  const { reading, incident } = world
   const wasStarted = (broker: number): boolean =>
-    view.planning.brokers.get(broker) !== 'up' ||
+    reading.planning.brokers.get(broker) !== 'up' ||
     incident.progress.timeline.some(({ step }) => step?.kind === 'start' && step.broker === broker)
   const exposed = new Map<number, Partition[]>()
   for (const partition of pathOf(world).partitions) {
@@ -116,17 +116,17 @@ function stopAgain(world: World, starting: number): Draft | null {
 }
 
 /** The record follows the first step, so a start that was begun out of turn takes that place. */
-function askedFirst({ incident }: World, starts: readonly Draft[]): readonly Draft[] {
+function askedFirst({ incident }: World, starts: readonly ProposedStep[]): readonly ProposedStep[] {
   const asked = incident.progress.asked?.step
-  const isAsked = ({ action }: Draft): boolean =>
+  const isAsked = ({ action }: ProposedStep): boolean =>
     action.kind === 'start' && asked?.kind === 'start' && asked.broker === action.broker
   return starts.toSorted((a, b) => Number(isAsked(b)) - Number(isAsked(a)))
 }
 
 /** While every partition has a leader, brokers return as followers, and one that does not start holds up no other. */
-function independentStarts(world: World, first: number): Draft[] {
+function independentStarts(world: World, first: number): ProposedStep[] {
   const path = pathOf(world)
-  if (!world.view.isLive || world.cases.some(({ state }) => state.leader === null)) return []
+  if (!world.reading.isLive || world.partitions.some(({ state }) => state.leader === null)) return []
   return path.best.brokers.flatMap((id) => {
     const host = world.hosts.get(id)
     if (host === undefined || host.state === 'up' || id === first || path.awaitCopy.has(id)) return []
@@ -137,12 +137,12 @@ function independentStarts(world: World, first: number): Draft[] {
 const ABOUT_RECORDS: ReadonlySet<Blocker['code']> = new Set(['unsaved', 'unreadDisk', 'replaces'])
 
 /** Saves what is in reach of the records that a start truncates, and then asks for the disk that holds the rest. */
-function prepareStart(world: World, broker: number, blockers: readonly Blocker[]): Draft | null {
+function prepareStart(world: World, broker: number, blockers: readonly Blocker[]): ProposedStep | null {
   const unsaved = saveBefore(world, (partition) => truncatedUnder(partition, leadersAfter(partition, broker), broker))
   const holder = blockers[0]?.holder ?? null
   if (unsaved !== null || holder === null) return unsaved
   const held = new Set(blockers.flatMap((blocker) => (blocker.holder === holder ? (blocker.partition ?? []) : [])))
-  const whole = world.cases
+  const whole = world.partitions
     .filter(
       ({ state, replicas }) =>
         held.has(state) && replicas.some((one) => one.broker === holder && one.source === 'disk'),
@@ -164,7 +164,7 @@ function leadersAfter(partition: Partition, broker: number): readonly number[] {
   return findingsOf(partition).starts.find((start) => start.broker === broker)?.leaders ?? []
 }
 
-function bringBack(world: World, host: Host): Draft {
+function bringBack(world: World, host: Host): ProposedStep {
   const { id: broker, state, failedDirs, disks } = host
   if (state === 'up') return stopWhenReady(world, broker, 'repair', [])
 
@@ -190,7 +190,7 @@ function bringBack(world: World, host: Host): Draft {
   }
   const dependsOnStop = led.some((one) => leaderIf('clean', one) !== leaderIf('unclean', one))
   // With a host prefix, a forecast has remedied them by now.
-  const faults = world.isForecast && world.view.hostsVia !== undefined ? [] : knownFaults(world, host)
+  const faults = world.isForecast && world.reading.hostsVia !== undefined ? [] : knownFaults(world, host)
   const isWiped = disks.pending.some((fact) => fact.logDir === null && fact.disks !== 'intact')
   return {
     action: {
@@ -228,7 +228,12 @@ function bringBack(world: World, host: Host): Draft {
 }
 
 /** The next step towards a stop that can wait. */
-export function stopWhenReady(world: World, broker: number, cause: StopCause, cases: readonly Partition[]): Draft {
+export function stopWhenReady(
+  world: World,
+  broker: number,
+  cause: StopCause,
+  cases: readonly Partition[],
+): ProposedStep {
   return (
     catchUpFirst(world, broker) ??
     saveFromBrokers(world, { broker, isUrgent: false }) ??
@@ -237,9 +242,9 @@ export function stopWhenReady(world: World, broker: number, cause: StopCause, ca
 }
 
 /** A restart can wait until running followers have caught up, and then takes less offline. */
-function catchUpFirst({ view, hosts, settled, isForecast }: World, broker: number): Draft | null {
+function catchUpFirst({ reading, hosts, settled, isForecast }: World, broker: number): ProposedStep | null {
   if (isForecast || settled.has('wait-caughtUp')) return null
-  const { partitions, topicConfigs } = view.snapshot
+  const { partitions, topicConfigs } = reading.snapshot
   const catchingUp = partitions.filter(({ replicas, isr, offlineReplicas }) =>
     replicas.some((id) => hosts.get(id)?.state === 'up' && !isr.includes(id) && !offlineReplicas.includes(id)),
   )
@@ -251,7 +256,7 @@ function catchUpFirst({ view, hosts, settled, isForecast }: World, broker: numbe
 }
 
 /** The step that gets at a disk which has not been read: ask where it is mounted, and only then give it up. */
-function reachDisk({ hosts }: World, broker: number, partitions: readonly TopicPartition[]): Draft {
+function reachDisk({ hosts }: World, broker: number, partitions: readonly TopicPartition[]): ProposedStep {
   const wasAsked = hosts.get(broker)?.disks.pending.some(({ mountAsked }) => mountAsked) === true
   return wasAsked
     ? { action: { kind: 'giveUp', broker }, partitions, accept: ['unsavedDisk'] }
@@ -262,7 +267,7 @@ function reachDisk({ hosts }: World, broker: number, partitions: readonly TopicP
  * Asks where a disk is mounted before anything depends on it: it was declared readable, or even the cheapest path
  * risks committed records that it may hold.
  */
-export function askForMounts(world: World): Draft[] {
+export function askForMounts(world: World): ProposedStep[] {
   const { hosts, incident } = world
   const unsure = new Map<number, TopicPartition[]>()
   for (const host of hosts.values()) {
@@ -283,11 +288,13 @@ export function askForMounts(world: World): Draft[] {
 }
 
 /** What is left of a readable disk once its mounts are read: the rest is found, or given up. */
-export function findReadableDisk(world: World): Draft | null {
+export function findReadableDisk(world: World): ProposedStep | null {
   for (const host of world.hosts.values()) {
     const { id, disks } = host
     if (disks.isGivenUp || !disks.pending.some((fact) => fact.disks === 'readable')) continue
-    const owed = world.cases.filter(({ replicas }) => replicas.some(({ broker, isOwed }) => broker === id && isOwed))
+    const owed = world.partitions.filter(({ replicas }) =>
+      replicas.some(({ broker, isOwed }) => broker === id && isOwed),
+    )
     if (disks.mounts.length === 0 && isReadableUnread(world, host)) return reachDisk(world, id, onlyOnDisk(world, id))
     if (owed.length > 0)
       return reachDisk(

@@ -117,11 +117,11 @@ export function onlyOnDisk(world: World, broker: number): TopicPartition[] {
     const log = candidateOf(world, partition)?.log
     return (log == null ? own : missingFrom(log, own)).length > 0
   }
-  return world.cases.filter(holdsMore).map(({ state }) => state)
+  return world.partitions.filter(holdsMore).map(({ state }) => state)
 }
 
-export function alarmOf({ view }: World, code: Alarm['code']): Alarm | undefined {
-  return view.alarms.find((alarm) => alarm.code === code)
+export function alarmOf({ reading }: World, code: Alarm['code']): Alarm | undefined {
+  return reading.alarms.find((alarm) => alarm.code === code)
 }
 
 /** What forbids the start of a broker, with its disks as the world has them. Empty: it may start. */
@@ -142,7 +142,7 @@ export function blockersOf(world: World, broker: number): Blocker[] {
   }
   const dearer = new Map(dearerThanBest(world, broker).map((blocker) => [blocker.partition, blocker]))
   for (const blocker of dearer.values()) blockers.push(blocker)
-  for (const partition of world.cases) {
+  for (const partition of world.partitions) {
     const { state } = partition
     const { starts, touched } = findingsOf(partition)
     if (touched?.access === 'silent') blockers.push({ code: 'silent', holder: touched.broker, partition: state })
@@ -219,7 +219,7 @@ interface UncleanTopics {
 
 /** Among the topics with a partition that is offline, or will be while one of the `stopped` groups of brokers is. */
 export function uncleanTopics(world: World, stopped: readonly (readonly number[])[] = []): UncleanTopics {
-  const { snapshot, isLive } = world.view
+  const { snapshot, isLive } = world.reading
   const atRisk = new Map<string, boolean>()
   const note = ({ topic, replicas }: PartitionState, mayStart: boolean): void => {
     if (replicas.length > 1) atRisk.set(topic, mayStart || atRisk.get(topic) === true)

@@ -37,18 +37,19 @@ export function copyOffers(world: World): readonly CopyOffer[] {
 }
 
 function offersIn(world: World): CopyOffer[] {
-  const { cases, copies, view } = world
+  const { partitions, copies, reading } = world
   const named = new Map(copies.flatMap((copy) => copy.partitions.map((name) => [name, copy])))
-  return cases.flatMap((partition) => {
+  return partitions.flatMap((partition) => {
     const { state } = partition
     if (state.leader !== null) return []
     const name = partitionName(state)
     const earlier = named.get(name)
     // One attempt for each partition: what one target refuses, the next would be stopped for in vain.
-    if (earlier === undefined ? !view.isLive || partition.choice?.kind === 'leader' : earlier.phase !== 'named')
+    if (earlier === undefined ? !reading.isLive || partition.choice?.kind === 'leader' : earlier.phase !== 'named')
       return []
     // A pending move can drop the target, and the remote segments of a tiered log were not measured with a copy.
-    if (view.moveTargets.has(name) || view.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true) return []
+    if (reading.moveTargets.has(name) || reading.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true)
+      return []
     // An unread replica that will return may make the copy needless. One that may lead with an empty log is not awaited.
     const isAwaited = (replica: Replica): boolean => !replica.isSuspect || !hasRole(replica.broker, state)
     if (partition.replicas.some((replica) => replica.log === null && mayHold(replica) && isAwaited(replica))) return []

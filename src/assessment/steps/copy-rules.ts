@@ -7,11 +7,11 @@ import { addTo } from '../../lib/groups.js'
 import { stopWhenReady } from './broker-rules.js'
 import { type CopyOffer, copyOffers, openCopy } from './copy-offers.js'
 import { saveFromMounts } from './save-rules.js'
-import type { CopiedLog, Draft } from './step.js'
+import type { CopiedLog, ProposedStep } from './step.js'
 import type { World } from './world.js'
 
 /** Keeps the original offsets: asks for a surviving replica's directories, stops its broker, and copies the best logs there. */
-export function copyLogs(world: World): Draft | null {
+export function copyLogs(world: World): ProposedStep | null {
   const open = openCopy(world)
   if (open === null) return askForTarget(world, copyOffers(world))
   const { target, offers } = open
@@ -21,7 +21,7 @@ export function copyLogs(world: World): Draft | null {
 }
 
 /** The broker that can take the most partitions comes first, and of equal ones one that is stopped already. */
-function askForTarget({ hosts }: World, offers: readonly CopyOffer[]): Draft | null {
+function askForTarget({ hosts }: World, offers: readonly CopyOffer[]): ProposedStep | null {
   const byBroker = new Map<number, TopicPartition[]>()
   for (const { partition, targets } of offers)
     for (const { broker } of targets) addTo(byBroker, broker, partition.state)
@@ -39,7 +39,7 @@ function askForTarget({ hosts }: World, offers: readonly CopyOffer[]): Draft | n
 }
 
 /** The displaced log is kept whole, but only records in a salvage are produced again. */
-function saveDisplaced(world: World, broker: number, offers: readonly CopyOffer[]): Draft | null {
+function saveDisplaced(world: World, broker: number, offers: readonly CopyOffer[]): ProposedStep | null {
   const wanted = offers.flatMap(({ partition, source: { held }, targets: [target] }) => {
     if (held === null || target?.held == null || (target.source !== 'disk' && !world.isForecast)) return []
     const ranges = withoutRanges(missingFrom(held, rangesOf(target.held)), partition.secured)
@@ -48,7 +48,7 @@ function saveDisplaced(world: World, broker: number, offers: readonly CopyOffer[
   return wanted.length === 0 ? null : saveFromMounts(world, broker, wanted)
 }
 
-function copyDraft({ hosts }: World, { broker, dirs, folder }: CopyTarget, offers: readonly CopyOffer[]): Draft {
+function copyDraft({ hosts }: World, { broker, dirs, folder }: CopyTarget, offers: readonly CopyOffer[]): ProposedStep {
   const from = Math.min(...new Set(offers.map(({ source }) => source.broker)))
   const logs = offers.flatMap(({ partition: { state }, source, targets: [target] }): CopiedLog[] => {
     const { topic, topicId, partition } = state

@@ -13,7 +13,7 @@ import { candidateOf } from './outlook.js'
 import { lacks, mayHold, type Partition, type Replica, seemsUnwritten } from './partition.js'
 import { pathOf } from './path.js'
 import { saveBefore } from './save-rules.js'
-import { type Draft, type Move, STEP_CODES, type StepCode } from './step.js'
+import { type Move, type ProposedStep, STEP_CODES, type StepCode } from './step.js'
 import type { World } from './world.js'
 
 const ALL_ACCEPTED = new Set(ACCEPTABLE_CODES)
@@ -28,13 +28,13 @@ function leaderChoice(designatedLeader: number): LeaderChoice {
 }
 
 /** The election of `leader`; null: of the replica that ranks first. Null: the state is a forecast, which has no logs. */
-export function planOf(
-  { view }: World,
+export function plannedElection(
+  { reading }: World,
   { evidence, choice }: Partition,
   leader: number | null,
 ): DecidedPartition | null {
   if (evidence === null) return null
-  const planning = stepPlanning(view.planning)
+  const planning = stepPlanning(reading.planning)
   const isChosen = choice?.kind === 'leader'
   return planPartition(
     evidence,
@@ -69,13 +69,13 @@ function codesOfCandidate(world: World, partition: Partition): readonly StepCode
 export function codesOf(world: World, partition: Partition, leader: Replica | null): readonly StepCode[] | null {
   if (leader === null) return null
   const { state, replicas } = partition
-  const plan = planOf(world, partition, leader.broker)
+  const plan = plannedElection(world, partition, leader.broker)
   if (plan !== null && !isPlanned(plan)) return null
   const codes = new Set<StepCode>(plan && acknowledgementsOf(plan, { lost: new Map(), tool: 'kafka-recovery' }))
   if (plan === null ? leader.log?.logEndOffset === 0 : plan.loss.all === true) codes.add('empty')
   // An empty log that was in sync once lacks only the newest records, like any stale one. A new replica may lack all.
   const isHarmless = !replicas.some((one) => mayHold(one) || isUnreadDisk(one))
-  if (isHarmless && seemsUnwritten(partition) && !world.view.moveTargets.has(partitionName(state)))
+  if (isHarmless && seemsUnwritten(partition) && !world.reading.moveTargets.has(partitionName(state)))
     codes.delete('empty')
   if (plan === null && partition.isInternal) codes.add('internalTopic')
   if (replicas.some(({ access }) => access === 'silent')) codes.add('unread')
@@ -95,7 +95,7 @@ function isUnreadDisk({ fate, isExact }: Replica): boolean {
 }
 
 /** Those that need no acknowledgement come first, so that an unattended run brings them back. */
-function electDraft(world: World, decided: readonly Partition[]): Draft {
+function electDraft(world: World, decided: readonly Partition[]): ProposedStep {
   const all = decided.map((partition) => ({ partition, codes: codesOfCandidate(world, partition) ?? NONE }))
   const plain = all.filter(({ codes }) => codes.length === 0)
   const chosen = plain.length > 0 ? plain : all
@@ -144,17 +144,17 @@ function missingOf(cases: readonly Partition[]): Record<'gone' | 'emptied' | 're
 }
 
 /** Whether nothing that a partition held will come back: only new, empty replicas can serve it. */
-function isAbandoned({ view }: World, { state, replicas }: Partition): boolean {
+function isAbandoned({ reading }: World, { state, replicas }: Partition): boolean {
   if (state.leader !== null) return false
   // The new replicas of a run that was killed halfway are empty, and its reassignment is pending.
-  const isHalfDone = view.moveTargets.has(partitionName(state)) && replicas.some(({ returns }) => !returns)
+  const isHalfDone = reading.moveTargets.has(partitionName(state)) && replicas.some(({ returns }) => !returns)
   return replicas.every(
     ({ returns, access, log }) => !returns || (isHalfDone && access === 'live' && log?.logEndOffset === 0),
   )
 }
 
 /** Elects where waiting for a broker gains nothing, once all that the elections truncate is saved. */
-export function electDecided(world: World): Draft | null {
+export function electDecided(world: World): ProposedStep | null {
   const path = pathOf(world)
   const decided = new Set(
     path.partitions.filter(
@@ -171,11 +171,11 @@ export function electDecided(world: World): Draft | null {
 }
 
 /** What is still offline after every other rule: the reason is the planner's. */
-export function chooseLeader(world: World): Draft | null {
+export function chooseLeader(world: World): ProposedStep | null {
   const left = indexOf(world).offline
   const [first] = left
   if (first === undefined) return null
-  const plan = planOf(world, first, candidateOf(world, first)?.broker ?? null)
+  const plan = plannedElection(world, first, candidateOf(world, first)?.broker ?? null)
   const isAnyLeft = [...world.hosts.values()].some(({ state, disks }) => state !== 'down' || disks.returns)
   const reason = plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
   const problem =
@@ -188,7 +188,7 @@ export function chooseLeader(world: World): Draft | null {
 }
 
 /** Brings partitions back empty whose replicas are all on brokers that will not return. */
-export function recreate(world: World): Draft | null {
+export function recreate(world: World): ProposedStep | null {
   const states = indexOf(world)
     .offline.filter((partition) => isAbandoned(world, partition) && partition.choice?.kind !== 'takenOut')
     .map(({ state }) => state)
@@ -199,8 +199,8 @@ export function recreate(world: World): Draft | null {
 }
 
 /** Replaces the replicas on brokers that will not return, where the others cannot make up min ISR. */
-export function reassign(world: World): Draft | null {
-  const { snapshot, moveTargets } = world.view
+export function reassign(world: World): ProposedStep | null {
+  const { snapshot, moveTargets } = world.reading
   if ([...world.hosts.values()].every(({ disks }) => disks.returns)) return null
   const offline = new Set(indexOf(world).offline.map(({ state }) => partitionName(state)))
   const isStuck = (state: PartitionState): boolean => {
@@ -225,7 +225,7 @@ function returns({ hosts }: World, broker: number): boolean {
 /** New replicas go to another rack where there is one, then to the broker with the fewest replicas. */
 function movesOf(world: World, states: readonly PartitionState[]): Move[] {
   if (states.length === 0) return []
-  const { snapshot, moveTargets } = world.view
+  const { snapshot, moveTargets } = world.reading
   const racks = new Map(snapshot.brokers.map(({ id, rack }) => [id, rack]))
   const running = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
   const load = new Map<number, number>()

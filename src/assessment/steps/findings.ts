@@ -49,15 +49,15 @@ interface Index {
   readonly doubtful: Partition[]
 }
 
-const indexes = new WeakMap<World['cases'], Index>()
+const indexes = new WeakMap<World['partitions'], Index>()
 
 export function indexOf(world: World): Index {
-  return indexes.get(world.cases) ?? runAtOnce(indexing(world))
+  return indexes.get(world.partitions) ?? runAtOnce(indexing(world))
 }
 
 /** `indexOf`, yielding where a caller can pause. Most of the rules' work is in the findings. */
-export function* indexing({ cases }: World): Generator<void, Index> {
-  const known = indexes.get(cases)
+export function* indexing({ partitions }: World): Generator<void, Index> {
+  const known = indexes.get(partitions)
   if (known !== undefined) return known
   const index: Index = { offline: [], toSave: [], endangered: [], doubtful: [] }
   const add = (partition: Partition): void => {
@@ -67,11 +67,11 @@ export function* indexing({ cases }: World): Generator<void, Index> {
     if (dangers.length > 0) index.endangered.push(partition)
     if (partition.isDoubtful) index.doubtful.push(partition)
   }
-  for (let from = 0; from < cases.length; from += STRIDE) {
-    cases.slice(from, from + STRIDE).forEach(add)
+  for (let from = 0; from < partitions.length; from += STRIDE) {
+    partitions.slice(from, from + STRIDE).forEach(add)
     yield
   }
-  indexes.set(cases, index)
+  indexes.set(partitions, index)
   return index
 }
 

@@ -12,14 +12,14 @@ import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { stateAfterReturn, winnerOfReturn } from '../../kafka/replication/return-effect.js'
 import { brokerLists, NONE } from '../../lib/shared-lists.js'
 import { changed, lacks, type Partition, type PartitionClass, type Replica, replicaOn } from './partition.js'
-import { type Draft, stepKey, type WantedRecords } from './step.js'
+import { type ProposedStep, stepKey, type WantedRecords } from './step.js'
 import { classOf, type Host, type World } from './world.js'
 
 /**
  * The world that is expected after a step. It assumes the best: undeclared disks are intact, and unread logs hold what
  * their roles promise. Only the list of later steps rests on it; each step is advised again from a fresh reading.
  */
-export function after(before: World, { action, partitions }: Draft): World {
+export function after(before: World, { action, partitions: ofStep }: ProposedStep): World {
   const world: World = { ...before, isForecast: true }
   const settled = (): World => ({ ...world, settled: new Set([...world.settled, stepKey(action)]) })
   switch (action.kind) {
@@ -30,36 +30,36 @@ export function after(before: World, { action, partitions }: Draft): World {
     case 'save': {
       const wanted = new PartitionMap<WantedRecords>()
       for (const records of action.records) wanted.set(records, records)
-      const cases = world.cases.map((partition) => {
+      const partitions = world.partitions.map((partition) => {
         const saved = wanted.get(partition.state)?.replicas
         return saved === undefined
           ? partition
           : changed(partition, { secured: partition.secured.concat(...saved.map(({ ranges }) => ranges)) })
       })
-      return { ...world, cases, expectedCut: world.expectedCut + action.offsets }
+      return { ...world, partitions, expectedTruncation: world.expectedTruncation + action.offsets }
     }
     case 'elect': {
       const leaders = new PartitionMap<number | null>()
       for (const elected of action.leaders) leaders.set(elected, elected.leader)
       const successor = successors()
-      const cases = world.cases.map((partition) => {
+      const partitions = world.partitions.map((partition) => {
         const named = leaders.get(partition.state)
         const leader = named === null ? partition.replicas.find(({ access }) => access === 'live')?.broker : named
         return leader === undefined
           ? partition
           : successor(partition, ledBy(withOwed(world, partition, leader), leader), leader)
       })
-      return { ...world, cases }
+      return { ...world, partitions }
     }
     case 'recreate': {
-      const names = new Set(partitions.map(partitionName))
-      const cases = world.cases.filter(({ state }) => !names.has(partitionName(state)))
-      const saved = world.cases.flatMap(({ state, secured }) => (names.has(partitionName(state)) ? secured : []))
-      return { ...settled(), cases, expectedCut: world.expectedCut + distinctOffsets(saved) }
+      const names = new Set(ofStep.map(partitionName))
+      const partitions = world.partitions.filter(({ state }) => !names.has(partitionName(state)))
+      const saved = world.partitions.flatMap(({ state, secured }) => (names.has(partitionName(state)) ? secured : []))
+      return { ...settled(), partitions, expectedTruncation: world.expectedTruncation + distinctOffsets(saved) }
     }
     case 'copy': {
       const copied = new Map(action.logs.map((log) => [partitionName(log), { ...log.source, broker: action.broker }]))
-      const cases = world.cases.map((partition) => {
+      const partitions = world.partitions.map((partition) => {
         const log = copied.get(partitionName(partition.state))
         const replaced = (replica: Replica): Replica => ({
           ...replica,
@@ -72,7 +72,7 @@ export function after(before: World, { action, partitions }: Draft): World {
         const replicas = withReplica(partition, action.broker, replaced)
         return changed(partition, { replicas, peers: classOf(world, { ...partition, replicas }) })
       })
-      return { ...world, cases, copies: copiesAfterTry(world.copies, action.broker, action.logs) }
+      return { ...world, partitions, copies: copiesAfterTry(world.copies, action.broker, action.logs) }
     }
     case 'inspect': {
       if (action.look === undefined) return withDiskHandled(world, action.broker)
@@ -96,7 +96,7 @@ export function after(before: World, { action, partitions }: Draft): World {
     case 'fixRecord':
       return {
         ...world,
-        view: { ...world.view, alarms: world.view.alarms.filter(({ code }) => code !== 'memoryFails') },
+        reading: { ...world.reading, alarms: world.reading.alarms.filter(({ code }) => code !== 'memoryFails') },
       }
     case 'fix':
     case 'restoreQuorum':
@@ -187,7 +187,9 @@ function stateAfterStop(state: PartitionState, broker: number): PartitionState {
 }
 
 export function afterStop(world: World, broker: number): World {
-  const cases = [...world.cases, ...soleCases(world, broker)].sort((a, b) => byTopicPartition(a.state, b.state))
+  const partitions = [...world.partitions, ...soleInSync(world, broker)].sort((a, b) =>
+    byTopicPartition(a.state, b.state),
+  )
   const successor = successors()
   const stopped = (partition: Partition): Partition => {
     if (!partition.state.replicas.includes(broker)) return partition
@@ -209,13 +211,13 @@ export function afterStop(world: World, broker: number): World {
     ...down,
     isForecast: true,
     settled: new Set([...world.settled, `declare-${broker}-down`]),
-    cases: cases.map(stopped),
+    partitions: partitions.map(stopped),
   }
 }
 
 /** Healthy partitions that go offline with this broker, since no other running one is in sync. */
-function soleCases(world: World, broker: number): Partition[] {
-  const { view, cases, hosts } = world
+function soleInSync(world: World, broker: number): Partition[] {
+  const { reading, partitions, hosts } = world
   const isUp = (id: number): boolean => hosts.get(id)?.state === 'up'
   const isSole = ({ leader, isr, replicas, offlineReplicas }: PartitionState): boolean =>
     leader !== null &&
@@ -225,10 +227,10 @@ function soleCases(world: World, broker: number): Partition[] {
       (id) =>
         id !== broker &&
         isUp(id) &&
-        (isr.includes(id) || (offlineReplicas.includes(id) && view.planning.brokers.get(id) !== 'up')),
+        (isr.includes(id) || (offlineReplicas.includes(id) && reading.planning.brokers.get(id) !== 'up')),
     )
-  const sole = view.snapshot.partitions.filter(isSole)
-  const known = new Set(sole.length === 0 ? [] : cases.map(({ state }) => partitionName(state)))
+  const sole = reading.snapshot.partitions.filter(isSole)
+  const known = new Set(sole.length === 0 ? [] : partitions.map(({ state }) => partitionName(state)))
   return sole
     .filter((state) => !known.has(partitionName(state)))
     .map((state): Partition => {
@@ -263,7 +265,7 @@ function soleCases(world: World, broker: number): Partition[] {
         peers: classOf(world, { state: alone, replicas, isWatched: false }),
         findings: null,
         isWatched: false,
-        isInternal: isInternal(state.topic, view.planning.internalTopics),
+        isInternal: isInternal(state.topic, reading.planning.internalTopics),
         isDoubtful: false,
       }
     })
@@ -310,5 +312,5 @@ function afterStart(world: World, broker: number): World {
     disks: { ...host.disks, pending: [] },
   }))
   const explained = new Set([...world.declared.explained, broker])
-  return { ...up, declared: { ...world.declared, explained }, cases: world.cases.map(started) }
+  return { ...up, declared: { ...world.declared, explained }, partitions: world.partitions.map(started) }
 }

@@ -7,13 +7,13 @@ import { awaitsFencing } from '../../kafka/cluster/nodes.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
 import { missingHosts } from './path.js'
-import { type Draft, stepKey } from './step.js'
+import { type ProposedStep, stepKey } from './step.js'
 import { type Host, skippedKeys, type World } from './world.js'
 
 /** Where the hosts can be reached, their disks are looked at before anyone is asked about them. */
-export function lookAtHosts(world: World): Draft[] {
-  if (world.view.hostsVia === undefined) return []
-  const look = (broker: number, logDir: string | null): Draft => ({
+export function lookAtHosts(world: World): ProposedStep[] {
+  if (world.reading.hostsVia === undefined) return []
+  const look = (broker: number, logDir: string | null): ProposedStep => ({
     action: { kind: 'inspect', broker, mounts: [hostPath(broker, logDir ?? '')], look: { logDir } },
     partitions: [],
   })
@@ -34,9 +34,9 @@ export function lookAtHosts(world: World): Draft[] {
 }
 
 /** A look with other settings does not count: they may have been wrong. */
-function lastLook({ incident, view }: World, broker: number, logDir: string | null): HostRead | undefined {
+function lastLook({ incident, reading }: World, broker: number, logDir: string | null): HostRead | undefined {
   const last = lookAt(incident.progress, broker, logDir)
-  return last?.via === view.hostsVia ? last : undefined
+  return last?.via === reading.hostsVia ? last : undefined
 }
 
 /** A look is repeated after each later declaration, since the operator may have repaired the host or its disks. */
@@ -50,7 +50,7 @@ function isToLookAt(world: World, { id, disks }: Host): boolean {
     (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
   if (isGivenUp || isGone || isReadElsewhere) return false
   const last = lastLook(world, id, null)
-  const isSettled = !awaitsFencing(world.view.snapshot.nodes)
+  const isSettled = !awaitsFencing(world.reading.snapshot.nodes)
   return last === undefined || (last.isProvisional === true && isSettled) || pending.some(({ at }) => at > last.at)
 }
 
@@ -77,7 +77,7 @@ export function isRemedied(world: World, host: Host, logDir: string): boolean {
  * A log that Kafka would not load counts as empty, so remedies come before any election is chosen. The automatic ones go
  * first, since they may settle the rest. Each of the others is a step of its own, with the risk to accept.
  */
-export function remedyFaults(world: World): Draft[] {
+export function remedyFaults(world: World): ProposedStep[] {
   return [...world.hosts.values()].flatMap((host) => {
     const faults = faultsOf(world, host)
     const kinds = groupBy(faults.filter(isRemediable), ({ code, accept }) =>
@@ -86,7 +86,7 @@ export function remedyFaults(world: World): Draft[] {
     const drafts = [...kinds]
       .toSorted(([a], [b]) => Number(a !== '') - Number(b !== ''))
       .map(
-        ([, alike]): Draft => ({
+        ([, alike]): ProposedStep => ({
           action: { kind: 'remedy', broker: host.id, faults: alike },
           partitions: [],
           accept: alike.slice(0, 1).flatMap(({ accept }) => accept ?? []),
@@ -103,7 +103,7 @@ export function remedyFaults(world: World): Draft[] {
  * The work by hand that a start needs. A start that exits can cost the broker its place in the ELR. Declining a remedy
  * does not accept what a start would destroy or hide, so such a fault still holds it. Null: none is left.
  */
-export function fixFirst(world: World, host: Host): Draft | null {
+export function fixFirst(world: World, host: Host): ProposedStep | null {
   const skipped = skippedKeys(world.incident)
   const isDeclined = (fault: StartFault): boolean =>
     skipped.has(stepKey({ kind: 'remedy', broker: host.id, faults: [fault] }))

@@ -3,15 +3,15 @@ import { hasInspection } from '../../incident/disk-reads.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Progress } from '../../incident/record.js'
 import type { Broker } from '../../kafka/cluster/snapshot.js'
-import type { Action, Draft } from './step.js'
+import type { Action, ProposedStep } from './step.js'
 import type { Host, World } from './world.js'
 
 /** A disk is read first, here or on its host: its logs take the guesswork out of every later step. */
-export function inspect(world: World): Draft | null {
+export function inspect(world: World): ProposedStep | null {
   const hosts = [...world.hosts.values()]
   // A copy may have stopped the last broker. Other disks wait, since the record alone does not list all partitions.
   const mayRead = (broker: number): boolean =>
-    world.view.isLive || dirsOfTarget(world.incident.progress, broker) !== null
+    world.reading.isLive || dirsOfTarget(world.incident.progress, broker) !== null
   const mounted = hosts.find((host) => host.disks.unreadMounts.length > 0 && mayRead(host.id) && !usesItsDisks(host))
   const host = mounted ?? hosts.find((candidate) => isToFetch(world, candidate))
   if (host === undefined) return null
@@ -24,8 +24,8 @@ export function isFetch(action: Action): boolean {
 }
 
 /** Whether the profile's command is to be offered. A failed one is not offered again until the next declaration. */
-function isToFetch({ view, incident, settled }: World, { id, state, disks }: Host): boolean {
-  if (view.inspectable?.has(id) !== true || state !== 'down' || settled.has(`inspect-${id}`)) return false
+function isToFetch({ reading, incident, settled }: World, { id, state, disks }: Host): boolean {
+  if (reading.inspectable?.has(id) !== true || state !== 'down' || settled.has(`inspect-${id}`)) return false
   if (disks.isGivenUp || disks.mounts.length > 0 || hasInspection(incident.progress, id)) return false
   const declared = disks.pending.findLast(
     (fact) => fact.by === 'operator' && (fact.disks === 'intact' || fact.disks === 'readable'),
@@ -38,14 +38,14 @@ function isToFetch({ view, incident, settled }: World, { id, state, disks }: Hos
 
 /** The view with the brokers that the profile's command can inspect. */
 export function withInspectable(
-  view: Reading,
+  reading: Reading,
   progress: Progress,
   canInspect: ((broker: Broker) => boolean) | undefined,
 ): Reading {
-  const brokers = view.snapshot.brokers.filter(
-    (broker) => canInspect?.({ ...broker, host: lastHostOf(broker.id, view, progress) }) === true,
+  const brokers = reading.snapshot.brokers.filter(
+    (broker) => canInspect?.({ ...broker, host: lastHostOf(broker.id, reading, progress) }) === true,
   )
-  return brokers.length === 0 ? view : { ...view, inspectable: new Set(brokers.map(({ id }) => id)) }
+  return brokers.length === 0 ? reading : { ...reading, inspectable: new Set(brokers.map(({ id }) => id)) }
 }
 
 /** The metadata of older clusters has no address for a broker that is down, and the record may. Null: neither has. */

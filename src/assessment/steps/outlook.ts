@@ -29,10 +29,10 @@ export class Outlook {
 
   constructor(
     private readonly partition: Partition,
-    { view }: Pick<World, 'view'>,
+    { reading }: Pick<World, 'reading'>,
     private readonly mayStopAgain: boolean,
   ) {
-    const obeysDesignation = view.planning.elections === 'designated'
+    const obeysDesignation = reading.planning.elections === 'designated'
     const { state, replicas, choice } = partition
     const { starts, touched } = findingsOf(partition)
     this.brokers = starts.map(({ broker }) => broker).sort((a, b) => a - b)
@@ -141,8 +141,8 @@ function newOutlook(world: World, partition: Partition): Outlook {
  * then return from a kill too, the ELR is empty, Kafka elects 2, and 1 truncates whatever 2 had not flushed. With 2
  * stopped again, 1 either leads or is read first.
  */
-export function mayStopAgain({ view, incident, settled }: World, broker: number | null): boolean {
-  const { voters = view.snapshot.quorum?.voters ?? [], timeline } = incident.progress
+export function mayStopAgain({ reading, incident, settled }: World, broker: number | null): boolean {
+  const { voters = reading.snapshot.quorum?.voters ?? [], timeline } = incident.progress
   const key = `stopAgain-${broker}`
   return !voters.some(({ id }) => id === broker) && !settled.has(key) && !timeline.some(({ step }) => step?.id === key)
 }

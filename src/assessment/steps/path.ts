@@ -18,13 +18,14 @@ export function brokersToRepair({ hosts, settled }: World): Host[] {
  * Brokers that are down or fenced and hold replicas, or are needed for those of a broker that will not return.
  * A node that a step has started as a controller only counts too, since a later one has to restore its roles.
  */
-export function missingHosts({ hosts, view, incident }: World): Host[] {
+export function missingHosts({ hosts, reading, incident }: World): Host[] {
   const missing = [...hosts.values()].filter(({ state }) => state === 'down' || state === 'fenced')
-  if (!view.isLive || view.snapshot.nodes !== undefined || missing.some(({ disks }) => !disks.returns)) return missing
+  if (!reading.isLive || reading.snapshot.nodes !== undefined || missing.some(({ disks }) => !disks.returns))
+    return missing
   const isAsked = (id: number): boolean =>
     incident.progress.voters?.some((one) => one.id === id && one.isAsked) === true
   return missing.filter(
-    ({ id }) => isAsked(id) || view.snapshot.partitions.some(({ replicas }) => replicas.includes(id)),
+    ({ id }) => isAsked(id) || reading.snapshot.partitions.some(({ replicas }) => replicas.includes(id)),
   )
 }
 
@@ -52,7 +53,7 @@ export class Path {
     this.partitions = indexOf(world).offline.filter((partition) => !offered.has(partition))
     const leads = new Map<number, number>()
     const isFirstStart =
-      brokersToFence(world.view.snapshot.nodes).length > 0 &&
+      brokersToFence(world.reading.snapshot.nodes).length > 0 &&
       [...world.hosts.values()].every(({ state }) => state !== 'up')
     const harms = this.truncatingFirst
     for (const partition of this.partitions) {

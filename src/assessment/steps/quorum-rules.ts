@@ -1,6 +1,6 @@
 import type { Voter } from '../../incident/record.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import { type Action, brokerOf, type Draft, stepKey } from './step.js'
+import { type Action, brokerOf, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** How each voter runs. combined: with its broker. alone: as a controller only, or as a node that is no broker. */
@@ -59,7 +59,7 @@ function startable({ hosts, incident }: World, voters: Voters): number[] {
 }
 
 /** A controller only is the one start that needs no check: its broker does not register, so it can lead nothing. */
-export function restoreQuorum(world: World, voters: Voters, problem: string): Draft {
+export function restoreQuorum(world: World, voters: Voters, problem: string): ProposedStep {
   const { running, needed } = countVoters(voters)
   const lacking = Math.max(0, needed - running.filter((id) => voters.get(id) === 'combined').length)
   const nodes = startable(world, voters)
@@ -81,8 +81,8 @@ export function restoreQuorum(world: World, voters: Voters, problem: string): Dr
  * The node that steps have taken down for a copy or a restart, if the quorum returns with it. Every other listed broker
  * answers, so the metadata has missed no stop, and the work on this node can go on. Null: there is none.
  */
-export function nodeAtWork({ view, incident }: Pick<World, 'view' | 'incident'>, voters: Voters): number | null {
-  if (view.snapshot.brokers.some(({ state }) => state === 'unreachable')) return null
+export function nodeAtWork({ reading, incident }: Pick<World, 'reading' | 'incident'>, voters: Voters): number | null {
+  if (reading.snapshot.brokers.some(({ state }) => state === 'unreachable')) return null
   const { asked, copies = [] } = incident.progress
   const combined = [...voters.values()].filter((runs) => runs === 'combined').length
   if (combined + 1 !== countVoters(voters).needed) return null
@@ -99,17 +99,17 @@ export function isWorkOn(node: number | null, action: Action): boolean {
 }
 
 /** A stop or a start with what it takes to keep a majority of the voters running. */
-export function keepingQuorum(world: World, voters: Voters, draft: Draft): Draft {
+export function keepingQuorum(world: World, voters: Voters, draft: ProposedStep): ProposedStep {
   const { action, accept = [] } = draft
   if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return draft
   const { broker } = action
   // The quorum of the only node serves no other broker.
   if (action.kind === 'stop' && voters.size === 1 && world.hosts.size === 1) return draft
-  const acknowledged: Draft = { ...draft, accept: [...accept, 'endQuorum'] }
+  const acknowledged: ProposedStep = { ...draft, accept: [...accept, 'endQuorum'] }
   if (action.kind === 'stop')
     return endsQuorum(voters, broker) ? { ...acknowledged, action: { ...action, controllerOnly: [broker] } } : draft
 
-  const { isLive } = world.view
+  const { isLive } = world.reading
   const { aloneSince, isAsked } = world.incident.progress.voters?.find(({ id }) => id === broker) ?? {}
   const isUnsure = voters.get(broker) === 'stopped' && (aloneSince !== undefined || (!isLive && isAsked === true))
   const wait = { kind: 'wait', until: 'vote', broker } as const

@@ -18,11 +18,11 @@ import { inspect } from './inspect-rules.js'
 import { replicaOn } from './partition.js'
 import { brokersToRepair, missingHosts } from './path.js'
 import { saveAhead, saveFromDisk } from './save-rules.js'
-import { type Draft, type Question, stepKey } from './step.js'
+import { type DiskQuestion, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** Gives its steps, which may be done in any order; null or empty: it has nothing to say. */
-type Rule = (world: World) => Draft | readonly Draft[] | null
+type Rule = (world: World) => ProposedStep | readonly ProposedStep[] | null
 
 /** The order of a recovery. The first rule that has a step gives the next one. */
 const RULES: readonly Rule[] = [
@@ -57,7 +57,7 @@ const RULES: readonly Rule[] = [
 ]
 
 /** The steps that can be done next; empty: none is left. */
-export function nextDrafts(world: World): readonly Draft[] {
+export function nextProposals(world: World): readonly ProposedStep[] {
   for (const rule of RULES) {
     const drafts = [rule(world) ?? []].flat().filter(({ action }) => !world.settled.has(stepKey(action)))
     if (drafts.length > 0) return drafts
@@ -65,12 +65,12 @@ export function nextDrafts(world: World): readonly Draft[] {
   return []
 }
 
-function fixRecord(world: World): Draft | null {
+function fixRecord(world: World): ProposedStep | null {
   const alarm = alarmOf(world, 'memoryFails')
   return alarm === undefined ? null : { action: { kind: 'fixRecord', problem: alarm.text }, partitions: [] }
 }
 
-function disableUnclean(world: World): Draft | null {
+function disableUnclean(world: World): ProposedStep | null {
   const repaired = brokersToRepair(world).filter(({ disks }) => disks.pending.length > 0)
   const copy = openCopy(world)
   const restarted = [...repaired.map(({ id }) => id), ...(copy === null ? [] : [copy.target.broker])]
@@ -81,23 +81,23 @@ function disableUnclean(world: World): Draft | null {
     : { action: { kind: 'disableUnclean', topics, isKnownOn: on.length > 0 }, partitions: [] }
 }
 
-function restoreUnclean({ settings, cases, view, isForecast }: World): Draft | null {
-  const offline = new Set(cases.filter(({ state }) => state.leader === null).map(({ state }) => state.topic))
+function restoreUnclean({ settings, partitions, reading, isForecast }: World): ProposedStep | null {
+  const offline = new Set(partitions.filter(({ state }) => state.leader === null).map(({ state }) => state.topic))
   const safe = settings.filter(({ topic }) => !offline.has(topic))
-  return safe.length === 0 || !(view.isLive || isForecast)
+  return safe.length === 0 || !(reading.isLive || isForecast)
     ? null
     : { action: { kind: 'restoreUnclean', settings: safe }, partitions: [] }
 }
 
-function acknowledgeWiped({ incident, view }: World): Draft | null {
+function acknowledgeWiped({ incident, reading }: World): ProposedStep | null {
   const { wiped } = incident.remembered
-  return wiped.length === 0 || !view.isLive
+  return wiped.length === 0 || !reading.isLive
     ? null
     : { action: { kind: 'acknowledgeWiped' }, partitions: wiped, accept: ['wiped'] }
 }
 
-function restoreAssignments({ view }: World): Draft | null {
-  const { ordersLeft, hasUnfinishedJournal } = view
+function restoreAssignments({ reading }: World): ProposedStep | null {
+  const { ordersLeft, hasUnfinishedJournal } = reading
   return ordersLeft.length === 0 && !hasUnfinishedJournal
     ? null
     : { action: { kind: 'restoreAssignments' }, partitions: ordersLeft }
@@ -106,11 +106,11 @@ function restoreAssignments({ view }: World): Draft | null {
 /** Longer than a broker session, after which the controller fences a broker that has died. ms */
 const SILENCE_MS = 30_000
 
-function awaitAnswers({ incident, view, cases }: World): Draft[] {
+function awaitAnswers({ incident, reading, partitions }: World): ProposedStep[] {
   return incident.progress.silent
-    .filter(({ since }) => view.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS)
+    .filter(({ since }) => reading.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS)
     .map(({ broker }) => {
-      const unread = cases.filter(({ replicas }) =>
+      const unread = partitions.filter(({ replicas }) =>
         replicas.some((replica) => replica.broker === broker && replica.access === 'silent'),
       )
       return { action: { kind: 'wait', until: 'answers', broker }, partitions: unread.map(({ state }) => state) }
@@ -118,33 +118,33 @@ function awaitAnswers({ incident, view, cases }: World): Draft[] {
 }
 
 /** Metadata that lags behind the controller cannot show that no step is left. */
-function awaitFreshView({ view, isForecast }: World): Draft | null {
-  const isStale = !isForecast && view.snapshot.problems.some(({ code }) => code === 'staleView')
+function awaitFreshView({ reading, isForecast }: World): ProposedStep | null {
+  const isStale = !isForecast && reading.snapshot.problems.some(({ code }) => code === 'staleView')
   return isStale ? { action: { kind: 'wait', until: 'freshView', broker: null }, partitions: [] } : null
 }
 
-function declare(world: World): Draft[] {
-  const { hosts, view, incident, declared, settled } = world
+function declare(world: World): ProposedStep[] {
+  const { hosts, reading, incident, declared, settled } = world
   const ask = (
     broker: number,
-    question: Question,
+    question: DiskQuestion,
     logDir: string | null,
-    partitions: Draft['partitions'] = [],
-  ): Draft => ({
+    partitions: ProposedStep['partitions'] = [],
+  ): ProposedStep => ({
     action: { kind: 'declare', broker, question, logDir },
     partitions,
   })
-  const doubted = new Map<number, Draft['partitions'][number][]>()
+  const doubted = new Map<number, ProposedStep['partitions'][number][]>()
   for (const partition of indexOf(world).doubtful)
     for (const broker of doubtedBrokers(world, partition)) addTo(doubted, broker, partition.state)
-  for (const { code, broker, partitions } of view.alarms) {
+  for (const { code, broker, partitions } of reading.alarms) {
     if (code === 'allLogsEmpty' && broker !== null && !declared.explained.has(broker))
       doubted.set(broker, [...partitions])
   }
   for (const { broker, phase, contradiction } of incident.remembered.declarations ?? []) {
     if (contradiction !== undefined && phase === 'returned' && !doubted.has(broker)) doubted.set(broker, [])
   }
-  const offlineOn = (broker: number): Draft['partitions'] =>
+  const offlineOn = (broker: number): ProposedStep['partitions'] =>
     indexOf(world)
       .offline.filter(({ state }) => state.offlineReplicas.includes(broker))
       .map(({ state }) => state)
@@ -168,8 +168,8 @@ function declare(world: World): Draft[] {
   ]
 }
 
-function awaitMinIsr({ view, hosts, isForecast }: World): Draft | null {
-  const { snapshot } = view
+function awaitMinIsr({ reading, hosts, isForecast }: World): ProposedStep | null {
+  const { snapshot } = reading
   const behind = (isForecast ? [] : snapshot.partitions).filter((state) => {
     if (state.leader === null || !isUnderMinIsr(state, snapshot)) return false
     const running = state.replicas.filter((id) => hosts.get(id)?.state === 'up' && !state.offlineReplicas.includes(id))
@@ -178,7 +178,7 @@ function awaitMinIsr({ view, hosts, isForecast }: World): Draft | null {
       running.length >=
         Math.min(
           neededInSync(state, snapshot.topicConfigs) ?? 0,
-          (view.moveTargets.get(partitionName(state)) ?? state.replicas).length,
+          (reading.moveTargets.get(partitionName(state)) ?? state.replicas).length,
         )
     )
   })
@@ -186,7 +186,7 @@ function awaitMinIsr({ view, hosts, isForecast }: World): Draft | null {
 }
 
 /** The saved offsets of a partition that its leader lacks, and that no run has produced yet. */
-export function toProduce(
+export function rangesToReplay(
   { topic, cut, saved, produced }: WatchedPartition,
   missing: ReadonlySet<string>,
 ): readonly LostRange[] {
@@ -202,30 +202,32 @@ function willLackSaved({ topic, logs, saved }: WatchedPartition, state: Partitio
   return log !== undefined && saved.some(({ ranges }) => missingFrom(log, ranges).length > 0)
 }
 
-function produce({ incident, view, cases, expectedCut, isForecast }: World): Draft | null {
-  const offline = new Set(cases.filter(({ state }) => state.leader === null).map(({ state }) => partitionName(state)))
+function produce({ incident, reading, partitions, expectedTruncation, isForecast }: World): ProposedStep | null {
+  const offline = new Set(
+    partitions.filter(({ state }) => state.leader === null).map(({ state }) => partitionName(state)),
+  )
   // The records of a deleted topic have nowhere to go.
   const existing = incident.progress.partitions.flatMap((watched) => {
-    const state = findPartition(view.snapshot.partitions, watched)
+    const state = findPartition(reading.snapshot.partitions, watched)
     return state === undefined ? [] : [{ watched, state }]
   })
   const due = existing
     .filter(({ watched }) => !offline.has(partitionName(watched)))
-    .map(({ watched }) => ({ watched, ranges: toProduce(watched, view.missingFolders) }))
+    .map(({ watched }) => ({ watched, ranges: rangesToReplay(watched, reading.missingFolders) }))
     .filter(({ ranges }) => ranges.length > 0)
   const leaders = new Map<string, ReplicaLog>()
-  for (const { state, replicas } of isForecast ? cases : []) {
+  for (const { state, replicas } of isForecast ? partitions : []) {
     const log = replicaOn(replicas, knownLeader(state.leader))?.log
     if (log != null) leaders.set(partitionName(state), log)
   }
   const isExpected =
-    expectedCut > 0 ||
+    expectedTruncation > 0 ||
     (isForecast &&
       existing.some(({ watched, state }) => willLackSaved(watched, state, leaders.get(partitionName(state)))))
-  if (!(view.isLive || isForecast) || (due.length === 0 && !isExpected)) return null
+  if (!(reading.isLive || isForecast) || (due.length === 0 && !isExpected)) return null
   const folders = due
     .flatMap(({ watched }) => watched.saved.map(({ folder }) => folder))
-    .filter((folder) => !view.missingFolders.has(folder))
+    .filter((folder) => !reading.missingFolders.has(folder))
   const offsets = due.reduce((sum, { ranges }) => sum + offsetsIn(ranges), 0)
   return {
     action: { kind: 'produce', folders: [...new Set(folders)], offsets },

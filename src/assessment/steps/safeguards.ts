@@ -11,8 +11,8 @@ import {
   votersAfter,
   votersOf,
 } from './quorum-rules.js'
-import { nextDrafts } from './rules.js'
-import { type Action, type Draft, mustHold, type Step } from './step.js'
+import { nextProposals } from './rules.js'
+import { type Action, mustHold, type ProposedStep, type Step } from './step.js'
 import { quorumSteps } from './voter-rules.js'
 import type { World } from './world.js'
 
@@ -23,25 +23,25 @@ export interface Nodes {
 }
 
 export function nodesOf(world: World): Nodes {
-  return { voters: votersOf(world.view.snapshot, world.incident.progress.voters), unheld: unheldIn(world) }
+  return { voters: votersOf(world.reading.snapshot, world.incident.progress.voters), unheld: unheldIn(world) }
 }
 
-export function nodesAfter(world: World, { voters, unheld }: Nodes, { action }: Draft): Nodes {
+export function nodesAfter(world: World, { voters, unheld }: Nodes, { action }: ProposedStep): Nodes {
   return { voters: votersAfter(voters, action), unheld: unheldAfter(world, unheld, action) }
 }
 
 /** The steps that can be done next, such that the quorum stays and protective stops hold. Empty: none is left. */
-export function safeDrafts(world: World, { voters, unheld }: Nodes): readonly Draft[] {
-  const guarded = (of: World): Draft[] => {
-    const drafts = nextDrafts(of)
+export function safeProposals(world: World, { voters, unheld }: Nodes): readonly ProposedStep[] {
+  const guarded = (of: World): ProposedStep[] => {
+    const drafts = nextProposals(of)
     const safe = drafts.map((draft) => keepingQuorum(of, voters, keepingHolds(of, unheld, draft)))
     // Starts that wait for a hold, or bring a voter back, are not independent.
     return drafts[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
   }
-  const { nodes, brokers } = world.view.snapshot
+  const { nodes, brokers } = world.reading.snapshot
   const lost = alarmOf(world, 'noQuorum')
-  const alarms = world.view.alarms.filter((alarm) => alarm !== lost)
-  const asIfRestored = lost === undefined ? world : { ...world, view: { ...world.view, alarms } }
+  const alarms = world.reading.alarms.filter((alarm) => alarm !== lost)
+  const asIfRestored = lost === undefined ? world : { ...world, reading: { ...world.reading, alarms } }
   if (nodes !== undefined && brokers.every(({ state }) => state !== 'up')) {
     const first = quorumSteps(world, nodes)
     return first.length > 0 ? first : guarded(asIfRestored)
@@ -58,24 +58,24 @@ export function safeDrafts(world: World, { voters, unheld }: Nodes): readonly Dr
 export function endsForecast(world: World, action: Action): boolean {
   if (action.kind === 'wait' && (action.until === 'fenced' || action.until === 'started')) return true
   if (action.kind === 'restoreQuorum') return action.start === undefined
-  const isPreparing = world.view.snapshot.nodes !== undefined && ['inspect', 'remedy'].includes(action.kind)
+  const isPreparing = world.reading.snapshot.nodes !== undefined && ['inspect', 'remedy'].includes(action.kind)
   return alarmOf(world, 'noQuorum') !== undefined && !isPreparing
 }
 
-function isPlainStart({ action }: Draft): boolean {
+function isPlainStart({ action }: ProposedStep): boolean {
   return action.kind === 'start' && action.controllerOnly === undefined && action.restoreRoles === undefined
 }
 
 /** On a host that is reached, the disks are looked at and remedied after any stop, so a repair's stop has to hold too. */
-function isToHold(action: Action, view: Reading): action is Action & { readonly kind: 'stop' } {
-  return mustHold(action) || (action.kind === 'stop' && view.hostsVia !== undefined)
+function isToHold(action: Action, reading: Reading): action is Action & { readonly kind: 'stop' } {
+  return mustHold(action) || (action.kind === 'stop' && reading.hostsVia !== undefined)
 }
 
 /** What the incident record has to know of a path. */
-export function nodesAskedBy(steps: readonly Step[], view: Reading): AdvisedNodes {
+export function nodesAskedBy(steps: readonly Step[], reading: Reading): AdvisedNodes {
   const next = steps[0]?.action
   return {
-    toHold: steps.flatMap(({ action }) => (isToHold(action, view) ? [action.broker] : [])),
+    toHold: steps.flatMap(({ action }) => (isToHold(action, reading) ? [action.broker] : [])),
     controllerOnly: next !== undefined && 'controllerOnly' in next ? next.controllerOnly : [],
   }
 }
@@ -88,13 +88,13 @@ const SIMULATED_HOLD_MS = 3_000
 /** The brokers whose protective stop is not yet seen to hold. */
 type Unheld = ReadonlySet<number>
 
-function holdMsOf({ view }: World): number {
-  return view.holdMs ?? (view.snapshot.simulated ? SIMULATED_HOLD_MS : HOLD_MS)
+function holdMsOf({ reading }: World): number {
+  return reading.holdMs ?? (reading.snapshot.simulated ? SIMULATED_HOLD_MS : HOLD_MS)
 }
 
 export function unheldIn(world: World): Unheld {
   const { holds = [], timeline } = world.incident.progress
-  const now = world.view.snapshot.readAt.getTime()
+  const now = world.reading.snapshot.readAt.getTime()
   const isSkipped = ({ broker }: Hold): boolean => {
     const last = timeline.findLast(({ step }) => step?.broker === broker && ['stop', 'wait'].includes(step.kind))?.step
     return last?.result === 'skipped' && last.id === `hold-${broker}`
@@ -105,7 +105,7 @@ export function unheldIn(world: World): Unheld {
 }
 
 function unheldAfter(world: World, unheld: Unheld, action: Action): Unheld {
-  if (isToHold(action, world.view) && holdMsOf(world) > 0) return new Set([...unheld, action.broker])
+  if (isToHold(action, world.reading) && holdMsOf(world) > 0) return new Set([...unheld, action.broker])
   const isSeen = action.kind === 'wait' && action.until === 'held'
   if (isSeen) return new Set()
   return action.kind === 'start' ? new Set([...unheld].filter((id) => id !== action.broker)) : unheld
@@ -120,14 +120,14 @@ export function unheldFor(world: World, unheld: Unheld, starting: number): numbe
  * A start waits for the stops that it relies on. An election does not: it ends the danger, while a wait would give the
  * stopped broker time to return and be elected.
  */
-function keepingHolds(world: World, unheld: Unheld, draft: Draft): Draft {
+function keepingHolds(world: World, unheld: Unheld, draft: ProposedStep): ProposedStep {
   const { action, accept = [] } = draft
   if (action.kind === 'start') {
     const broker = unheldFor(world, unheld, action.broker)
     const seconds = Math.ceil(holdMsOf(world) / 1_000)
     return broker === null ? draft : { action: { kind: 'wait', until: 'held', broker, seconds }, partitions: [] }
   }
-  if (!isToHold(action, world.view)) return draft
+  if (!isToHold(action, world.reading)) return draft
   const { returns = 0 } = world.incident.progress.holds?.find(({ broker }) => broker === action.broker) ?? {}
   return returns === 0 ? draft : { ...draft, action: { ...action, returns }, accept: [...accept, 'supervised'] }
 }

@@ -7,7 +7,7 @@ import { copyOffers } from './copy-offers.js'
 import { findingsOf, indexOf, MOST_SAVES } from './findings.js'
 import { lookAtHosts } from './host-rules.js'
 import { mayHold, type Partition, type Replica, replicaOn, type Unsaved } from './partition.js'
-import { type Draft, stepKey, type WantedRecords } from './step.js'
+import { type ProposedStep, stepKey, type WantedRecords } from './step.js'
 import { leadsAloneWithoutHistory, type World } from './world.js'
 
 /**
@@ -39,18 +39,18 @@ type Due = (partition: Partition) => readonly Unsaved[]
 const AHEAD: Due = (partition) => findingsOf(partition).unsaved
 
 /** Saves ahead of any decision. A precaution against an unread log waits for a look at its host, which may make it needless. */
-export function saveAhead(world: World): Draft | null {
+export function saveAhead(world: World): ProposedStep | null {
   const isLookDue = lookAtHosts(world).some(({ action }) => !world.settled.has(stepKey(action)))
   return saveFromBrokers(world, null, AHEAD, isLookDue ? 'urgent' : 'newest')
 }
 
 /** Saves what a start or an election would truncate. Null: all of it that is in reach is saved. */
-export function saveBefore(world: World, due: Due): Draft | null {
+export function saveBefore(world: World, due: Due): ProposedStep | null {
   return saveFromBrokers(world, null, due) ?? saveFromDisk(world, due)
 }
 
 /** The whole precaution, before a start that may make a leader of a replica that was not read. */
-export function saveBeforeUnread(world: World): Draft | null {
+export function saveBeforeUnread(world: World): ProposedStep | null {
   return saveFromBrokers(world, null, () => NONE, 'deep')
 }
 
@@ -63,7 +63,7 @@ export function saveFromBrokers(
   toStop: { readonly broker: number; readonly isUrgent: boolean } | null = null,
   due = AHEAD,
   extent: Extent = toStop?.isUrgent === true ? 'urgent' : 'newest',
-): Draft | null {
+): ProposedStep | null {
   const isFailing = (broker: number): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
   const wantedOf = (failing: boolean): Wanted[] => {
     const isSource = ({ source, broker }: Replica): boolean =>
@@ -86,13 +86,13 @@ export function saveFromBrokers(
  * before the broker is back. A log that may have been emptied is saved whole if it is small, also before an urgent stop.
  */
 function takenAway(
-  { cases }: World,
+  { partitions }: World,
   isSource: (replica: Replica) => boolean,
   extent: Extent,
   wanted: readonly Wanted[],
 ): Wanted[] {
   const covered = new Set(wanted.map(({ partition }) => partition))
-  const contested = cases.flatMap((partition) => {
+  const contested = partitions.flatMap((partition) => {
     const { state, replicas, saves } = partition
     const own = replicas.find(isSource)
     const isAlone = state.leader === null || (state.leader === own?.broker && state.isr.length === 1)
@@ -111,7 +111,7 @@ function takenAway(
 }
 
 /** The records that a mounted disk has to give, one broker at a time. */
-export function saveFromDisk(world: World, due = AHEAD): Draft | null {
+export function saveFromDisk(world: World, due = AHEAD): ProposedStep | null {
   for (const { id, disks } of world.hosts.values()) {
     if (disks.mounts.length === 0) continue
     const toCopy = new Set(copyOffers(world).map(({ source }) => source))
@@ -131,7 +131,7 @@ export function saveFromMounts(
   { hosts }: World,
   broker: number,
   parts: readonly { readonly partition: Partition; readonly ranges: readonly LostRange[] }[],
-): Draft {
+): ProposedStep {
   const wanted = parts.map(
     ({ partition, ranges }): Wanted => ({ partition, replicas: [{ broker, ranges }], diverged: ranges }),
   )
@@ -194,7 +194,7 @@ function saveDraft(
   wanted: readonly Wanted[],
   disk: { readonly broker: number; readonly mounts: readonly string[] } | null,
   failingBrokers: readonly number[],
-): Draft {
+): ProposedStep {
   const records = wanted.map(({ partition: { state }, replicas }) => ({
     topic: state.topic,
     partition: state.partition,

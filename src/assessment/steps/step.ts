@@ -51,7 +51,7 @@ export interface ChangedDisk {
 export type StateQuestion = 'down' | 'directory' | 'returned'
 
 /** mount: where this machine can read the broker's disk. copy: where it can write a surviving broker's directories. */
-export type Question = StateQuestion | 'mount' | 'copy'
+export type DiskQuestion = StateQuestion | 'mount' | 'copy'
 
 /** The brokers with readable disks, and those that could take their logs, the most useful one first. */
 export interface CopyChoice {
@@ -105,7 +105,7 @@ export type Action =
   | {
       readonly kind: 'declare'
       readonly broker: number
-      readonly question: Question
+      readonly question: DiskQuestion
       readonly logDir: string | null
       /** Present for the question `copy`. */
       readonly copy?: CopyChoice
@@ -214,7 +214,7 @@ export type Action =
   | { readonly kind: 'produce'; readonly folders: readonly string[]; readonly offsets: number }
 
 /** A step as a rule gives it, before it has an id and words. */
-export interface Draft {
+export interface ProposedStep {
   readonly action: Action
   readonly partitions: readonly TopicPartition[]
   readonly accept?: readonly StepCode[]

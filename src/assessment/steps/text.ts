@@ -6,7 +6,7 @@ import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/
 import type { Blocker } from './check-start.js'
 import { FREE, type Harm, isCheaper, worstOf } from './cost.js'
 import { controllersText, quorumWords } from './quorum-text.js'
-import type { Action, ChangedDisk, Draft, StateQuestion, Step } from './step.js'
+import type { Action, ChangedDisk, ProposedStep, StateQuestion, Step } from './step.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
 type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }
@@ -24,7 +24,7 @@ function topicsText(topics: readonly string[]): string {
 }
 
 /** An imperative title, and the reason for the step. */
-export function stepWords({ action, partitions }: Draft, state: Step['state'] = 'ready'): Words {
+export function stepWords({ action, partitions }: ProposedStep, state: Step['state'] = 'ready'): Words {
   const names = partitionsText(partitions)
   switch (action.kind) {
     case 'restoreQuorum':

@@ -5,21 +5,21 @@ import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { type DecidedPartition, isPlanned, type VerdictKind } from '../plan/plan.js'
 import type { Choice } from './choices.js'
-import { codesOf, planOf } from './elect-rules.js'
+import { codesOf, plannedElection } from './elect-rules.js'
 import { candidateOf } from './outlook.js'
 import { type Partition, type Replica, replicaOn } from './partition.js'
 import type { Step, StepCode } from './step.js'
-import type { Scene } from './world.js'
+import type { LazyWorld } from './world.js'
 
 const DOUBTS: ReadonlySet<StepCode> = new Set(ACCEPTABLE_CODES)
 
 /** What the steps do with one offline partition. The getters compute on each call, so that a verdict stays small. */
 export class Verdict {
-  readonly #scene: Scene
+  readonly #scene: LazyWorld
   readonly kind: VerdictKind
 
   constructor(
-    scene: Scene,
+    scene: LazyWorld,
     readonly state: PartitionState,
     /** The first step that decides the partition. Null: the steps end before one does, as they do without a quorum. */
     readonly step: Step | null,
@@ -70,7 +70,7 @@ export class Verdict {
    */
   get plan(): DecidedPartition | null {
     const [{ world }, partition] = [this.#scene, this.#partition]
-    return planOf(world, partition, this.leader ?? candidateOf(world, partition)?.broker ?? null)
+    return plannedElection(world, partition, this.leader ?? candidateOf(world, partition)?.broker ?? null)
   }
 
   /** What the election of `leader` truncates. Null: there is no `leader`. */
@@ -98,11 +98,11 @@ export class Verdict {
 
 /** The verdicts of all offline partitions, worked out at the first look-up. */
 export class Verdicts {
-  readonly #scene: () => Scene
+  readonly #scene: () => LazyWorld
   readonly #steps: readonly Step[]
   #all: readonly Verdict[] | null = null
 
-  constructor(scene: () => Scene, steps: readonly Step[]) {
+  constructor(scene: () => LazyWorld, steps: readonly Step[]) {
     this.#scene = scene
     this.#steps = steps
   }
@@ -112,7 +112,7 @@ export class Verdicts {
     if (this.#all !== null) return this.#all
     const decisions = decisionsOf(this.#steps)
     const scene = this.#scene()
-    this.#all = scene.world.view.snapshot.partitions
+    this.#all = scene.world.reading.snapshot.partitions
       .filter(({ leader }) => leader === null)
       .map((state) => {
         const { step = null, leader = null } = decisions.get(state) ?? {}

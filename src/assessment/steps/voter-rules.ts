@@ -11,7 +11,7 @@ import {
   type NodeOnHost,
 } from '../../kafka/cluster/nodes.js'
 import { fixFirst, knownFaults, lookAtHosts, remedyFaults } from './host-rules.js'
-import { brokerOf, type Draft, type QuorumObstacle, stepKey } from './step.js'
+import { brokerOf, type ProposedStep, type QuorumObstacle, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** The faults of a metadata directory that a controller meets too. It opens no partition. */
@@ -31,7 +31,7 @@ const OF_CONTROLLER: readonly string[] = [
  *
  * The remedies of partitions come after that, since a supervisor would start the remedied nodes with both roles.
  */
-export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonly Draft[] {
+export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
   const nodes = found.map((node) => (world.settled.has(`restoreQuorum-${node.id}`) ? asStarted(node) : node))
   const asked = world.incident.progress.asked?.step
   // The start of a broker takes its vote away for a moment, and nothing else is done about that node meanwhile.
@@ -54,7 +54,7 @@ export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonl
   const stopped = voters
     .filter((node) => node.process === 'stopped' && node !== atWork && lastStartOf(world, node) !== 'begun')
     .map(({ id }) => id)
-  const isAboutStopped = ({ action }: Draft): boolean => stopped.includes(brokerOf(action) ?? -1)
+  const isAboutStopped = ({ action }: ProposedStep): boolean => stopped.includes(brokerOf(action) ?? -1)
   const looks = lookAtHosts(world).filter((draft) => isAboutStopped(draft) && !world.settled.has(stepKey(draft.action)))
   if (looks.length > 0) return looks
   const held = isBack ? [] : stopped.flatMap((id) => holdForMetadata(world, id) ?? [])
@@ -68,9 +68,9 @@ export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonl
     return [startOf(next, nodes, stops)]
   }
   if (counted.length < majorityOf(nodes) || next === 'staleMajority') return [byHand(world, nodes, next)]
-  const wait: Draft = { action: { kind: 'wait', until: 'fenced', broker: null }, partitions: [] }
+  const wait: ProposedStep = { action: { kind: 'wait', until: 'fenced', broker: null }, partitions: [] }
   // A broker that answers still reports no quorum. Unless a voter has just started, the hosts do not show why.
-  if (world.view.snapshot.brokers.some(({ state }) => state === 'up'))
+  if (world.reading.snapshot.brokers.some(({ state }) => state === 'up'))
     return nodes.some((node) => lastStartOf(world, node) !== undefined) || world.isForecast ? [wait] : []
   const isElected = hasMajorityRunning(found) || atWork !== undefined
   return isElected && (isBack || atWork?.isVoter === true) && !awaitsFencing(nodes) ? [] : [wait]
@@ -88,7 +88,7 @@ function lastStartOf({ incident }: World, { id }: NodeOnHost): StepResult | unde
 }
 
 /** Logs that are newer than the best metadata would be set aside or deleted, once a quorum confirms that metadata. */
-function holdForMetadata(world: World, id: number): Draft | null {
+function holdForMetadata(world: World, id: number): ProposedStep | null {
   const host = world.hosts.get(id)
   if (host === undefined || !knownFaults(world, host).some(({ code }) => code === 'metadataLost')) return null
   return fixFirst(world, host)
@@ -148,7 +148,7 @@ function nextVoter(
   return next ?? 'tooFewVoters'
 }
 
-function startOf(node: NodeOnHost, nodes: readonly NodeOnHost[], stops: readonly number[]): Draft {
+function startOf(node: NodeOnHost, nodes: readonly NodeOnHost[], stops: readonly number[]): ProposedStep {
   const isProven = nodes.filter(hasWholeLog).length >= majorityOf(nodes)
   const controllerOnly = node.isBroker ? [node.id] : []
   const others = nodes.filter((other) => isProven && other !== node && hasWholeLog(other)).map(({ id }) => id)
@@ -159,7 +159,7 @@ function startOf(node: NodeOnHost, nodes: readonly NodeOnHost[], stops: readonly
   }
 }
 
-function byHand(world: World, nodes: readonly NodeOnHost[], obstacle: QuorumObstacle): Draft {
+function byHand(world: World, nodes: readonly NodeOnHost[], obstacle: QuorumObstacle): ProposedStep {
   const faults = nodes.flatMap((node) => (node.isVoter ? obstaclesOf(world, node) : []))
   const survivors = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
   const held = { obstacle, nodes, faults }

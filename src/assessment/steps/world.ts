@@ -2,7 +2,7 @@ import { type Declared, declaredBrokers } from '../../incident/detectors/declara
 import { hasOlderThan } from '../../incident/detectors/held-logs.js'
 import { beginning, LEAST_EPOCH } from '../../incident/detectors/led-to-read.js'
 import { isSurelyEmpty, seenEmptyIndex } from '../../incident/detectors/seen-empty.js'
-import { cutByStart } from '../../incident/detectors/unread-disks.js'
+import { truncatedByStart } from '../../incident/detectors/unread-disks.js'
 import { type BrokerDisks, disksIn } from '../../incident/disks.js'
 import type { Reading } from '../../incident/reading.js'
 import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
@@ -32,12 +32,12 @@ export interface Host {
 
 /** The cluster as the rules see it: as it is, or as it is expected to be after some steps. */
 export interface World {
-  readonly view: Reading
+  readonly reading: Reading
   readonly incident: Incident
   readonly declared: Declared
   /** Brokers that hold replicas or could. */
   readonly hosts: ReadonlyMap<number, Host>
-  readonly cases: readonly Partition[]
+  readonly partitions: readonly Partition[]
   /** Keys of steps that need not be given again: the forecast has done them, or the operator has skipped them. */
   readonly settled: ReadonlySet<string>
   /** Why the saved choices could not be read. */
@@ -46,7 +46,7 @@ export interface World {
   readonly copies: readonly CopyTarget[]
 
   /** Offsets that the forecast has saved and expects to be cut. */
-  readonly expectedCut: number
+  readonly expectedTruncation: number
   readonly isForecast: boolean
   /** What the forecast takes a stop of unknown kind for. */
   readonly assumedStop: StopKind
@@ -58,7 +58,7 @@ export interface World {
 export const STRIDE = 128
 
 /** A world before its partitions are listed, and the means to describe them one at a time. */
-export interface Scene {
+export interface LazyWorld {
   readonly world: World
   readonly choices: Choices
   /** Whether some step may be about the partition. */
@@ -67,16 +67,16 @@ export interface Scene {
 }
 
 /** Lists the partitions of a scene. Yields where a caller can pause. */
-export function* describing({ world, isAtRisk, describe }: Scene): Generator<void, World> {
-  const cases: Partition[] = []
-  for (const state of world.view.snapshot.partitions) {
-    if (isAtRisk(state) && cases.push(describe(state)) % STRIDE === 0) yield
+export function* describing({ world, isAtRisk, describe }: LazyWorld): Generator<void, World> {
+  const partitions: Partition[] = []
+  for (const state of world.reading.snapshot.partitions) {
+    if (isAtRisk(state) && partitions.push(describe(state)) % STRIDE === 0) yield
   }
-  return { ...world, cases }
+  return { ...world, partitions }
 }
 
-export function worldOf(view: Reading, incident: Incident): World {
-  return runAtOnce(describing(sceneOf(view, incident, NO_CHOICES)))
+export function worldOf(reading: Reading, incident: Incident): World {
+  return runAtOnce(describing(lazyWorldOf(reading, incident, NO_CHOICES)))
 }
 
 export function classOf(
@@ -92,8 +92,8 @@ export function classOf(
   return peers
 }
 
-export function sceneOf(view: Reading, incident: Incident, choices: Choices): Scene {
-  const { snapshot, alarms, doubts } = view
+export function lazyWorldOf(reading: Reading, incident: Incident, choices: Choices): LazyWorld {
+  const { snapshot, alarms, doubts } = reading
   const { remembered, progress } = incident
   const disks = disksIn(incident)
   // A dead broker leaves the metadata with its last replica, and its disk may still have to be saved.
@@ -105,11 +105,11 @@ export function sceneOf(view: Reading, incident: Incident, choices: Choices): Sc
   )
   const namesOf = (lists: readonly { readonly partitions: readonly { topic: string; partition: number }[] }[]) =>
     new Set(lists.flatMap(({ partitions }) => partitions.map(partitionName)))
-  const unread = cutByStart(remembered.unreadDisks, snapshot)
+  const unread = truncatedByStart(remembered.unreadDisks, snapshot)
   const facts: Facts = {
     choices,
     classes: new Map(),
-    view,
+    reading,
     hosts,
     disks,
     declared: declaredBrokers(remembered.declarations),
@@ -126,18 +126,18 @@ export function sceneOf(view: Reading, incident: Incident, choices: Choices): Sc
   for (const { partitions } of [...unread, ...doubts]) for (const partition of partitions) named.set(partition, true)
   const { declared, classes } = facts
   const world: World = {
-    view,
+    reading,
     incident,
     declared,
     hosts,
-    cases: NONE,
+    partitions: NONE,
     classes,
     settled: skippedKeys(incident),
     choicesProblem: choices.problem ?? null,
     settings: progress.settings,
     copies: progress.copies ?? NONE,
 
-    expectedCut: 0,
+    expectedTruncation: 0,
     isForecast: false,
     assumedStop: choices.assumesKills ? 'unclean' : 'clean',
   }
@@ -163,7 +163,7 @@ export function skippedKeys({ progress }: Incident): ReadonlySet<string> {
 
 interface Facts extends Pick<World, 'classes'> {
   readonly choices: Choices
-  readonly view: Reading
+  readonly reading: Reading
   readonly hosts: ReadonlyMap<number, Host>
   readonly disks: (broker: number) => BrokerDisks
   readonly declared: Declared
@@ -176,8 +176,8 @@ interface Facts extends Pick<World, 'classes'> {
 
 function partitionOf(state: PartitionState, watched: WatchedPartition | undefined, facts: Facts): Partition {
   const name = partitionName(state)
-  const evidence = facts.view.logs.get(name) ?? null
-  const saved = watched?.saved.filter(({ folder }) => !facts.view.missingFolders.has(folder)) ?? NONE
+  const evidence = facts.reading.logs.get(name) ?? null
+  const saved = watched?.saved.filter(({ folder }) => !facts.reading.missingFolders.has(folder)) ?? NONE
   const isWatched = watched !== undefined
   const givenUp = watched?.givenUp ?? NONE
   const replicas = holdersOf(state, watched).map((broker) => replicaOf(broker, state, name, evidence, watched, facts))
@@ -189,12 +189,12 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
     evidence,
     choice:
       state.leader === null
-        ? checkedChoice(facts.choices.entries.get(name)?.choice, evidence, facts.view.planning)
+        ? checkedChoice(facts.choices.entries.get(name)?.choice, evidence, facts.reading.planning)
         : null,
     peers: classOf(facts, { state, replicas, isWatched }),
     findings: null,
     isWatched,
-    isInternal: isInternal(state.topic, facts.view.planning.internalTopics),
+    isInternal: isInternal(state.topic, facts.reading.planning.internalTopics),
     isDoubtful:
       facts.doubtful.has(name) || replicas.some(({ broker, log }) => leadsAloneWithoutHistory(broker, state, log)),
   }

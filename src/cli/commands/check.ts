@@ -27,11 +27,11 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, o
     const { snapshot } = checked
     const disks = disksOf(connected.hosts, assessment)
     const onHosts = (connected.hosts.settings === null ? [] : snapshot.brokers).map((broker) => {
-      const host = lastHostOf(broker.id, assessment.view, assessment.incident.progress)
+      const host = lastHostOf(broker.id, assessment.reading, assessment.incident.progress)
       return checkHost(disks, snapshot, { ...broker, host }, connected.repairCommands)
     })
     const hosts = (await context.interruption.whileReading(Promise.all(onHosts))).flat()
-    if (output.json) output.document({ ...checkToJson(checked, assessment.view.alarms), hosts })
+    if (output.json) output.document({ ...checkToJson(checked, assessment.reading.alarms), hosts })
     else {
       output.text([
         clusterHeading(checked.snapshot, name, readOnly),

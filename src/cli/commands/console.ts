@@ -11,7 +11,7 @@ import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { type Connected, whileConnected } from '../tasks/connected.js'
 import { seenFolder } from '../tasks/journals.js'
-import { accountIn } from '../tasks/read-account.js'
+import { summaryIn } from '../tasks/read-summary.js'
 import { DEMO_PORTS, recordPortsOf } from '../tasks/session.js'
 
 export interface ScreenOptions {
@@ -197,6 +197,6 @@ export function stepToolsFor(
   return {
     folders,
     demo,
-    account: (clusterId, progress) => accountIn({ reports: folders.reports, seen: recordFolder }, clusterId, progress),
+    summary: (clusterId, progress) => summaryIn({ reports: folders.reports, seen: recordFolder }, clusterId, progress),
   }
 }

@@ -8,8 +8,8 @@ import { totalsOf } from '../../incident/totals.js'
 import { Driver, type Performed } from '../../recovery/drive/driver.js'
 import type { Operator } from '../../recovery/drive/operator.js'
 import { planOfStep } from '../../recovery/drive/perform-elect.js'
-import { accountOf } from '../../views/account.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
+import { incidentSummaryOf } from '../../views/incident-summary.js'
 import { endLines, offlineIn } from '../../views/recover-text.js'
 import { factLines } from '../../views/status-screen.js'
 import { labelled, screenWidth } from '../../views/steps-text.js'
@@ -51,14 +51,14 @@ async function play({ output }: CommandContext, session: Session, stage: Stage, 
   }
   const first = await session.read()
   const before = liveAssessmentOf(first)
-  say(output, ...factLines(statusOf(before.view), before, width), '')
+  say(output, ...factLines(statusOf(before.reading), before, width), '')
 
   const { reading, turn } = await driver.auto(first)
   const after = liveAssessmentOf(reading)
   // The salvages are removed with the demo's folder.
-  const account = { ...accountOf(after.incident.progress, { reports: [], repairs: [] }), folders: [] }
+  const summary = { ...incidentSummaryOf(after.incident.progress, { reports: [], repairs: [] }), folders: [] }
   say(output, '')
-  if (turn === 'next') say(output, ...endLines(after, account, width))
+  if (turn === 'next') say(output, ...endLines(after, summary, width))
   else tell('The demo cannot do this step, and stops here.')
   if (scenario.teaches !== undefined) tell(`Lesson: ${scenario.teaches}.`)
   if (output.json) output.document(demoToJson(before, after, driver.performed))
@@ -69,7 +69,7 @@ async function play({ output }: CommandContext, session: Session, stage: Stage, 
 function demoToJson(before: Assessment, after: Assessment, performed: readonly Performed[]): object {
   const elections = performed.flatMap(({ outcome }) => outcome.election ?? [])
   const plan = {
-    ...(elections[0]?.plan ?? planOfStep(before.view, { kind: 'elect', leaders: [] })),
+    ...(elections[0]?.plan ?? planOfStep(before.reading, { kind: 'elect', leaders: [] })),
     partitions: elections.flatMap((election) => election.plan.partitions),
   }
   const reports = elections.map(({ report }) => report)

@@ -10,8 +10,8 @@ import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { counted } from '../../lib/text/wording.js'
 import { reportContents, runByThisUser } from '../../recovery/history/kept-run.js'
 import { reportsOf } from '../../recovery/history/list-runs.js'
-import { accountOf, isDuring } from '../../views/account.js'
 import { runLines } from '../../views/command-line.js'
+import { incidentSummaryOf, isDuring } from '../../views/incident-summary.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import type { Output } from '../process/output.js'
@@ -52,7 +52,7 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
     const what = counted(reordered, 'reordered assignment')
     output.note(`warning: journals are not exported: run kafka-recovery restore on this machine for ${what}`)
   }
-  const { folders } = accountOf(progress, kept)
+  const { folders } = incidentSummaryOf(progress, kept)
   if (output.json) {
     output.document({ file: resolve(file), clusterId, reports: reports.map(({ path }) => path), folders })
     return EXIT.done

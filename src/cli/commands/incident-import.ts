@@ -25,7 +25,7 @@ import { CliError, EXIT } from '../process/exit.js'
 import { importInspection } from '../tasks/import-inspection.js'
 import { type Candidates, candidateClusters, type IncidentOptions } from '../tasks/incident-cluster.js'
 import { localStores, seenFolder } from '../tasks/journals.js'
-import { readAccount } from '../tasks/read-account.js'
+import { readSummary } from '../tasks/read-summary.js'
 
 interface Parts {
   readonly remembered: Remembered
@@ -53,7 +53,7 @@ export const incidentImport: CommandHandler<IncidentOptions> = async (context, o
   const candidates = await candidateClusters(context, options)
   checkCluster(file, clusterId, parts, candidates)
   const { changed, remembered, progress } = await merge(exported, parts, candidates.servers)
-  const { folders } = await readAccount(output, clusterId, progress)
+  const { folders } = await readSummary(output, clusterId, progress)
   const missingFolders = folders.filter((folder) => !existsSync(folder))
   const warnings = [
     ...contradictionAlarms(remembered.declarations).map(({ text }) => text),

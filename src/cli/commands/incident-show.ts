@@ -1,11 +1,11 @@
-import type { Account } from '../../views/account.js'
-import { incidentSummary } from '../../views/account-parts.js'
+import type { IncidentSummary } from '../../views/incident-summary.js'
+import { summaryDocument } from '../../views/incident-summary-parts.js'
 import { documentMarkdown, documentText } from '../../views/render.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'
 import { localStores } from '../tasks/journals.js'
-import { readAccount } from '../tasks/read-account.js'
+import { readSummary } from '../tasks/read-summary.js'
 
 interface ShowOptions extends IncidentOptions {
   readonly markdown?: boolean
@@ -21,18 +21,21 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
       `no incident of cluster ${clusterId} is recorded; kafka-recovery history lists elections`,
     )
   }
-  const account = await readAccount(output, clusterId, progress)
+  const summary = await readSummary(output, clusterId, progress)
   if (output.json) {
-    output.document(accountToJson(clusterId, account))
+    output.document(summaryToJson(clusterId, summary))
   } else {
-    const summary = incidentSummary(clusterId, account)
+    const document = summaryDocument(clusterId, summary)
     const page = { width: output.columns, all: true }
-    output.text(options.markdown === true ? documentMarkdown(summary) : documentText(summary, page))
+    output.text(options.markdown === true ? documentMarkdown(document) : documentText(document, page))
   }
   return EXIT.done
 }
 
-function accountToJson(clusterId: string, { startedAt, finishedAt, timeline, totals, folders }: Account): object {
+function summaryToJson(
+  clusterId: string,
+  { startedAt, finishedAt, timeline, totals, folders }: IncidentSummary,
+): object {
   const { partitions, ...sums } = totals
   return {
     clusterId,

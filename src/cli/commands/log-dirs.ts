@@ -18,8 +18,8 @@ export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption>
     const { name, readOnly, connection } = connected
     const { output } = context
     const assessment = await assessDirectories(context, connected, {})
-    const { snapshot } = assessment.view
-    const directories = assessment.view.directories?.all ?? []
+    const { snapshot } = assessment.reading
+    const directories = assessment.reading.directories?.all ?? []
     if (output.json) {
       for (const line of dangerLines(assessment, screenWidth(output.columns))) output.note(line)
       output.document({ logDirs: directories.flatMap(directoryToJson), problems: snapshot.problems })

@@ -19,7 +19,7 @@ import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
-import { readAccount } from '../tasks/read-account.js'
+import { readSummary } from '../tasks/read-summary.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
@@ -60,12 +60,12 @@ async function drive(
   const driven = driveSession(session, limits)
   const driver = new Driver(driven, operator)
   const first = await session.read()
-  say(output, ...headingOf(first.assessment.view.snapshot, session.target, width))
+  say(output, ...headingOf(first.assessment.reading.snapshot, session.target, width))
   if (first.assessment.steps.length > 0) say(output, ...lossLines(first.assessment, width))
   if (first.connected === null) say(output, 'No broker answers. These steps come from the incident state.')
-  const source = fromControllersText(first.assessment.view.snapshot)
+  const source = fromControllersText(first.assessment.reading.snapshot)
   if (source !== null) say(output, ...labelled('', source, 0, width))
-  say(output, ...voterLines(first.assessment.view.snapshot, width))
+  say(output, ...voterLines(first.assessment.reading.snapshot, width))
   const previewing = () => previewingPath(first.assessment, driven, false, driven.portsAt(first).maxBytesPerSecond)
   const path = options.dryRun === true ? runAtOnce(previewing()) : null
   const driving = async (): Promise<Ended> => {
@@ -102,7 +102,7 @@ async function closingLines(
   if (step === undefined) {
     return endLines(
       assessment,
-      await readAccount(output, assessment.view.snapshot.clusterId, assessment.incident.progress),
+      await readSummary(output, assessment.reading.snapshot.clusterId, assessment.incident.progress),
       width,
     )
   }

@@ -62,15 +62,15 @@ async function list(
   const { output } = context
   const { name, readOnly, connection } = connected
   const assessment = await assessDirectories(context, connected, { broker, writtenOff })
-  const { view, incident } = assessment
+  const { reading, incident } = assessment
   const repairs = repairsOf(assessment, broker, writtenOff)
   if (output.json) {
     noteDanger(context, assessment)
-    const unreadDisks = disksToSave(incident.remembered, view.snapshot).filter((disk) => disk.broker === broker)
+    const unreadDisks = disksToSave(incident.remembered, reading.snapshot).filter((disk) => disk.broker === broker)
     output.document({ broker, repairs: repairs.map(repairInShort), unreadDisks })
     return EXIT.done
   }
-  const paths = view.directories?.all.map(({ path }) => path).join(', ')
+  const paths = reading.directories?.all.map(({ path }) => path).join(', ')
   const nothing = `Nothing to repair: no log directory of broker ${broker} is known to have failed (${paths}).`
   const report: Document = [
     ...(repairs.length === 0 ? sentences([nothing]) : repairsReport(broker, repairs)),
@@ -80,7 +80,7 @@ async function list(
     ]),
   ]
   output.text([
-    clusterHeading(view.snapshot, name, readOnly),
+    clusterHeading(reading.snapshot, name, readOnly),
     ...documentText(report, { width: output.columns, all: true }),
     ...nextStepLines(assessment, connection, output.columns),
   ])
@@ -96,7 +96,7 @@ function show({ output }: CommandContext, connected: Connected, found: Repair, o
     output.document({ repair: repairToJson(found) })
   } else {
     output.text([
-      clusterHeading(assessment.view.snapshot, connected.name, connected.readOnly),
+      clusterHeading(assessment.reading.snapshot, connected.name, connected.readOnly),
       ...documentText(repairReport(found, programOn(connected.connection), page.all), page),
       ...nextStepLines(assessment, connected.connection, output.columns),
     ])
@@ -128,7 +128,7 @@ function watchReturn(
       const urgent = phase === 'emptyBack' ? nextStepLines(assessment, connection, output.columns) : []
       const page = { width: output.columns, all }
       const lines = [...urgent, ...documentText(returnReport(progress), page)]
-      if (previous === null) output.text([clusterHeading(assessment.view.snapshot, name, readOnly)])
+      if (previous === null) output.text([clusterHeading(assessment.reading.snapshot, name, readOnly)])
       if (JSON.stringify(lines) !== shown) output.text(lines)
       shown = JSON.stringify(lines)
       if (phase === 'wiped' || phase === 'nothing') output.text(documentText(repairSummary(found), page))

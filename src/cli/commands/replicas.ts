@@ -49,7 +49,7 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
         }),
       )
       .finally(progress.stop)
-    const { snapshot, logs, planning } = assessment.view
+    const { snapshot, logs, planning } = assessment.reading
     noteProblems(output, snapshot.problems)
     noteAmbiguousNames(context, given, snapshot)
     const selected = selectPartitions(selection, snapshot)

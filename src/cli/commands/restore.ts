@@ -5,7 +5,7 @@ import {
   RESTORE_DEFAULTS,
   type RestoreOptions,
   type RestoreReport,
-  restoreOrders,
+  restoreReplicaOrder,
 } from '../../election/restore/restore.js'
 import { restoreRefusal } from '../../election/restore/restore-refusal.js'
 import { type RestoreWait, restoreWaitText } from '../../election/restore/wait-text.js'
@@ -61,7 +61,7 @@ export const restore: CommandHandler<RestoreCommandOptions> = (context, options)
     interruption.deferTo(output.note)
     // Also where nothing is to be sent: journals whose orders all stand as before are closed.
     const progress = startProgress(output)
-    const report = await restoreOrders(
+    const report = await restoreReplicaOrder(
       cluster,
       journals,
       { journals: place, clock: systemClock },

@@ -4,9 +4,9 @@ import { acknowledgeWiped, record } from '../../incident/incident-stores.js'
 import { recentTotalLosses } from '../../incident/totals.js'
 import { fromControllersText, partitionName, SHOWN_WITH_BROKERS, someNames } from '../../kafka/cluster/snapshot.js'
 import { withFailedDirectories } from '../../recovery/read/read-directories.js'
-import { recentLossLine } from '../../views/account-parts.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
+import { recentLossLine } from '../../views/incident-summary-parts.js'
 import { plainText, type TextLine } from '../../views/lines.js'
 import { statusScreen } from '../../views/status-screen.js'
 import { statusText } from '../../views/status-text.js'
@@ -53,8 +53,8 @@ export const status: CommandHandler<StatusOptions> = (context, options) =>
 
 /** What is wiped by now is read first, so that no partition is acknowledged that was never reported. */
 async function acknowledge({ output }: CommandContext, session: Session): Promise<void> {
-  const { view } = liveAssessmentOf(await session.read())
-  const known = await acknowledgeWiped(session.ports.memory, view.snapshot.clusterId)
+  const { reading } = liveAssessmentOf(await session.read())
+  const known = await acknowledgeWiped(session.ports.memory, reading.snapshot.clusterId)
   output.note(
     known.length === 0
       ? 'nothing to acknowledge: no wiped partition is remembered'
@@ -64,7 +64,7 @@ async function acknowledge({ output }: CommandContext, session: Session): Promis
 
 /** Its start is no longer held up by what only its disk holds. */
 async function giveUp({ output }: CommandContext, session: Session, broker: number): Promise<void> {
-  const { view, incident, steps } = (await session.read()).assessment
+  const { reading, incident, steps } = (await session.read()).assessment
   const asked = steps.filter(
     ({ action, broker: about }) =>
       about === broker && (action.kind === 'giveUp' || (action.kind === 'declare' && action.question === 'mount')),
@@ -77,7 +77,7 @@ async function giveUp({ output }: CommandContext, session: Session, broker: numb
     [...unread, ...asked].flatMap(({ partitions }) => partitions.map((at) => [partitionName(at), at])),
   )
   const text = `acknowledged: what only the disk of broker ${broker} holds of ${someNames([...known.values()])} may be deleted`
-  await record(session.ports, view.snapshot.clusterId, { type: 'diskGivenUp', broker, at: new Date() })
+  await record(session.ports, reading.snapshot.clusterId, { type: 'diskGivenUp', broker, at: new Date() })
   output.note(text)
 }
 
@@ -92,13 +92,13 @@ interface Current {
 /** Null: not read this time, which `tolerant` allows. */
 async function readOnce(context: CommandContext, session: Session, tolerant: boolean): Promise<Current | null> {
   try {
-    const reading = await session.read()
-    if (reading.connected === null) return { reading, status: null, seen: [] }
-    const { view } = reading.assessment
+    const read = await session.read()
+    if (read.connected === null) return { reading: read, status: null, seen: [] }
+    const { snapshot } = read.assessment.reading
     const problems: string[] = []
-    const seen = seenFailures(view.snapshot, await withFailedDirectories(reading.assessment, session.ports, problems))
+    const seen = seenFailures(snapshot, await withFailedDirectories(read.assessment, session.ports, problems))
     for (const problem of problems) context.output.note(`warning: ${problem}`)
-    return { reading, status: statusOf(view), seen }
+    return { reading: read, status: statusOf(read.assessment.reading), seen }
   } catch (error) {
     if (!tolerant || context.interruption.exit !== null) throw error
     context.output.note(`not read: ${messageOf(error)}`)
@@ -115,7 +115,7 @@ function show(
   options: StatusOptions,
 ): string {
   const { assessment, connection } = reading
-  const { snapshot, ordersLeft } = assessment.view
+  const { snapshot, ordersLeft } = assessment.reading
   if (output.json) {
     const steps = stepsToJson(assessment)
     const lostEntirely = recentTotalLosses(assessment.incident.progress, snapshot.readAt)

@@ -50,7 +50,7 @@ export interface StepsInput extends RepairFacts {
 
 type Known = 'seen' | 'seenAt' | 'command' | 'partitions'
 
-interface Draft extends Omit<ChecklistStep, Known | 'status'>, Partial<Pick<ChecklistStep, Known>> {
+interface PartialChecklistStep extends Omit<ChecklistStep, Known | 'status'>, Partial<Pick<ChecklistStep, Known>> {
   /** Absent or null: the cluster does not show it. */
   readonly isDone?: boolean | null
   /** False: it must not be done yet. */
@@ -64,7 +64,9 @@ export function repairChecklist(input: StepsInput): ChecklistStep[] {
   if (phase === 'wiped' || phase === 'nothing') return []
   const drafts = [
     noteStep(input),
-    ...causeWork(input).map((work): Draft => ({ ...work, command: work.id === 'checkDisk' ? work.id : null })),
+    ...causeWork(input).map(
+      (work): PartialChecklistStep => ({ ...work, command: work.id === 'checkDisk' ? work.id : null }),
+    ),
     ...(method === 'keep' && !isEmptied(input) ? keepSteps(input) : emptyingSteps(input)),
     watchStep(input),
   ]
@@ -98,7 +100,7 @@ function isRegistering({ runs, brokerState }: StepsInput): boolean {
   return brokerState === 'fenced' && last?.step === 'start' && last.end.kind === 'exited' && last.end.code === 0
 }
 
-function noteStep({ held }: StepsInput): Draft {
+function noteStep({ held }: StepsInput): PartialChecklistStep {
   return {
     id: 'note',
     title: 'Record the affected partitions',
@@ -113,7 +115,7 @@ function noteStep({ held }: StepsInput): Draft {
   }
 }
 
-function keepSteps(input: StepsInput): Draft[] {
+function keepSteps(input: StepsInput): PartialChecklistStep[] {
   const { broker, path, brokerState, directory } = input
   const start = startStep(input)
   return [
@@ -133,14 +135,14 @@ function keepSteps(input: StepsInput): Draft[] {
 }
 
 /** The directory is replaced by an empty one, or taken out: the broker rebuilds its replicas from the others. */
-function emptyingSteps(input: StepsInput): Draft[] {
+function emptyingSteps(input: StepsInput): PartialChecklistStep[] {
   const { method, progress, assessment, seenEmptiedAt } = input
   const mayEmpty = input.gate.open || isBack(input)
   const seen = 'its log was seen empty'
-  const known = (): Partial<Draft> => {
+  const known = (): Partial<PartialChecklistStep> => {
     if (method === 'keep') return { seen, isReady: false }
     if (method === 'replace') return isEmptied(input) ? { seen, seenAt: seenEmptiedAt ?? progress.at } : {}
-    const logDirs = assessment.view.directories?.config?.logDirs
+    const logDirs = assessment.reading.directories?.config?.logDirs
     return {
       seen: logDirs === undefined ? null : `the broker reported log.dirs=${logDirs.join(',')}`,
       isDone: progress.directory === 'missing' ? true : null,
@@ -159,7 +161,7 @@ function emptyingSteps(input: StepsInput): Draft[] {
   ]
 }
 
-function electStep(input: StepsInput): Draft {
+function electStep(input: StepsInput): PartialChecklistStep {
   const { broker, method, gate, phase, brokerState } = input
   const partitions = toElect(gate)
   const isNeeded = partitions.length > 0
@@ -182,7 +184,7 @@ function electStep(input: StepsInput): Draft {
   }
 }
 
-function gateStep(input: StepsInput, isDone: boolean): Draft {
+function gateStep(input: StepsInput, isDone: boolean): PartialChecklistStep {
   const { broker, path, gate } = input
   const keep = isEmptied(input)
     ? 'only the previous disk may have it: KEEP it as it is, unformatted'
@@ -208,7 +210,7 @@ function gateStep(input: StepsInput, isDone: boolean): Draft {
 const WHY_SIGTERM =
   'After SIGTERM the controller knows at once. After SIGKILL it counts the broker as alive until its session runs out (broker.session.timeout.ms, 9 s), and may still make it leader. Only if SIGTERM does not stop it within seconds: SIGKILL, and start nothing before it is fenced'
 
-function stopStep(input: StepsInput): Draft {
+function stopStep(input: StepsInput): PartialChecklistStep {
   const { broker, brokerState, impact, phase } = input
   const cost = costText(impact)
   const urgent = phase === 'emptyBack'
@@ -233,7 +235,7 @@ function stopStep(input: StepsInput): Draft {
 }
 
 /** The step that saves what the start would truncate; none if no blocker asks for it. */
-function saveSteps(input: StepsInput): Draft[] {
+function saveSteps(input: StepsInput): PartialChecklistStep[] {
   const { broker, method, unreadDisks } = input
   const blockers = gateFor(input, method).blockers.filter(({ code }) => code === 'unsaved' || code === 'unreadDisk')
   if (blockers.length === 0 || isBack(input) || isRegistering(input)) return []
@@ -253,7 +255,7 @@ function saveSteps(input: StepsInput): Draft[] {
   ]
 }
 
-function startStep(input: StepsInput): Draft {
+function startStep(input: StepsInput): PartialChecklistStep {
   const { broker, brokerState } = input
   const gate = gateFor(input, input.method)
   const isReady = gate.open || isBack(input)
@@ -270,7 +272,7 @@ function startStep(input: StepsInput): Draft {
   }
 }
 
-function watchStep(input: StepsInput): Draft {
+function watchStep(input: StepsInput): PartialChecklistStep {
   const { broker, progress, held } = input
   const registering = isRegistering(input)
     ? `broker ${broker} was started and is still fenced: wait until the controller unfences it. `

@@ -11,7 +11,7 @@ import { repairChecklist } from './repair-checklist.js'
 export function repairToJson(repair: Repair) {
   const { broker, path, brokerState, directory, phase, held, affected, impact, gate, wiped, progress } = repair
   const { method, reason, runs } = repair
-  const { view } = repair.assessment
+  const { reading } = repair.assessment
   const start = gateFor(repair, method)
   return {
     broker,
@@ -49,7 +49,12 @@ export function repairToJson(repair: Repair) {
       blockers: blockersToJson(gate),
     },
     start: { open: start.open, blockers: blockersToJson(start) },
-    alarms: view.alarms.map(({ code, text, broker: about, partitions }) => ({ code, text, broker: about, partitions })),
+    alarms: reading.alarms.map(({ code, text, broker: about, partitions }) => ({
+      code,
+      text,
+      broker: about,
+      partitions,
+    })),
     otherFailed: repair.otherFailed,
     wiped,
     progress: progressToJson(progress),
@@ -72,8 +77,8 @@ export function repairToJson(repair: Repair) {
       partitions: partitions.map(place),
     })),
     runs: runs.map((run) => ({ ...run, startedAt: run.startedAt.toISOString() })),
-    problems: view.directories?.problems ?? [],
-    readAt: view.snapshot.readAt.toISOString(),
+    problems: reading.directories?.problems ?? [],
+    readAt: reading.snapshot.readAt.toISOString(),
   }
 }
 

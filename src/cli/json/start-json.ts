@@ -12,9 +12,9 @@ import { eligibleLogs, isEmptyLog } from '../../kafka/replication/rank.js'
 import { startAdvice } from './start-advice.js'
 
 /** The released key `start`: the brokers that the steps start, in their order. None while a start may do harm. */
-export function startsToJson({ view, incident: { remembered }, steps }: Assessment) {
-  if (forbidsStarts(view.alarms) || steps.some((step) => step.state === 'ready' && isDanger(step))) return []
-  const { snapshot, logs, planning } = view
+export function startsToJson({ reading, incident: { remembered }, steps }: Assessment) {
+  if (forbidsStarts(reading.alarms) || steps.some((step) => step.state === 'ready' && isDanger(step))) return []
+  const { snapshot, logs, planning } = reading
   const emptied = new Set(seenEmptyAway(remembered.seenEmpty, snapshot).map(({ broker }) => broker))
   const advice = startAdvice(logs.values(), planning, emptied)
   const unread = disksToSave(remembered, snapshot)
@@ -41,10 +41,10 @@ function isDanger({ action, partitions, isUrgent }: Step): boolean {
 
 /** The released key `electBeforeStart`: what can be elected now, and has to be before a broker that was seen empty starts. */
 export function electableBeforeStarts({
-  view,
+  reading,
   incident: { remembered },
-}: Pick<Assessment, 'view' | 'incident'>): TopicPartition[] {
-  const away = seenEmptyAway(remembered.seenEmpty, view.snapshot)
+}: Pick<Assessment, 'reading' | 'incident'>): TopicPartition[] {
+  const away = seenEmptyAway(remembered.seenEmpty, reading.snapshot)
   const endangered = new Map(away.flatMap(({ partitions }) => partitions.map((at) => [partitionName(at), at])))
   const hasNothing = replicasWithNothing(remembered.seenEmpty)
   const forbidden = new Set(away.map(({ broker }) => broker))
@@ -52,7 +52,7 @@ export function electableBeforeStarts({
   const waitsForForbidden = ({ replicas, ...at }: SeenEmptyPartition): boolean =>
     replicas.some((id) => forbidden.has(id) && !hasNothing(id, at))
   return [...endangered]
-    .filter(([name, at]) => hasCandidate(view.logs.get(name), view) && !waitsForForbidden(at))
+    .filter(([name, at]) => hasCandidate(reading.logs.get(name), reading) && !waitsForForbidden(at))
     .map(([, { topic, partition }]) => ({ topic, partition }))
     .sort(byTopicPartition)
 }

@@ -17,10 +17,10 @@ import { electableBeforeStarts, startsToJson } from './start-json.js'
 
 /** docs/commands.md, "status". `name`: of the saved profile; null: connected without one. `seen`: of brokers that are down, as remembered. */
 export function statusToJson(assessment: Assessment, name: string | null, seen: readonly SeenFailure[]) {
-  const { view, incident } = assessment
-  const { snapshot } = view
+  const { reading, incident } = assessment
+  const { snapshot } = reading
   const { remembered } = incident
-  const status = statusOf(view)
+  const status = statusOf(reading)
   const context = clusterContext(snapshot)
   const byController = status.offline.filter((state) => uncleanByController(state, context, snapshot))
   return {
@@ -63,9 +63,9 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
     })),
     unreadDisks: disksToSave(remembered, snapshot),
     electBeforeStart: electableBeforeStarts(assessment),
-    uncleanElections: uncleanTopics(view.doubts, snapshot, context),
+    uncleanElections: uncleanTopics(reading.doubts, snapshot, context),
     uncleanElectionsByController: [...new Set(byController.map(({ topic }) => topic))].sort(),
-    unsureLeaders: view.doubts,
+    unsureLeaders: reading.doubts,
     wiped: remembered.wiped,
     fromControllers: fromControllersText(snapshot) !== null,
     controllers: controllersToJson(snapshot),

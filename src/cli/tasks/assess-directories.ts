@@ -14,7 +14,7 @@ export async function assessDirectories(
 ): Promise<Assessment> {
   const assessment = await interruption.whileReading(assessmentFor(connected, { directories: query }))
   if (isRepeated) return assessment
-  const { snapshot, directories } = assessment.view
+  const { snapshot, directories } = assessment.reading
   // A repair shows the brokers that are down.
   noteProblems(
     output,

@@ -47,7 +47,7 @@ export function termsOf(
     lost = new Map(),
   }: { readonly tool?: PolicyGround['tool']; readonly lost?: PolicyGround['lost'] } = {},
 ): Terms {
-  const ground = { alarms: assessment.view.alarms, lost: lostLogsOf(assessment, lost), tool }
+  const ground = { alarms: assessment.reading.alarms, lost: lostLogsOf(assessment, lost), tool }
   const given = new Set<string>(accept)
   return {
     ...electionTerms(plan, ground),

@@ -10,7 +10,7 @@ import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { HostOptions } from '../../kafka/config/host-settings.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import type { Operator, Question, Reply } from '../../recovery/drive/operator.js'
+import type { Operator, Reply, StepQuestion } from '../../recovery/drive/operator.js'
 import { startFaultsIn } from '../../simulator/model/start-faults.js'
 import type { ScenarioBroker } from '../../simulator/scenario/scenario-schema.js'
 import type { Scenario } from '../../simulator/scenario.js'
@@ -26,7 +26,7 @@ export interface Stage {
 /** Plays the operator of a scenario: answers as its `disks` say, confirms everything, and works on the simulated hosts. */
 export function demoOperator(stage: Stage, { stop, progress, confirm: print }: Operator): Operator {
   const { stateOf, pathsOf, onHost } = demoHands(stage)
-  const reply = async (question: Question): Promise<Reply> => {
+  const reply = async (question: StepQuestion): Promise<Reply> => {
     const disks = stateOf(question)
     return { disks, paths: await pathsOf(question, disks) }
   }
@@ -51,7 +51,7 @@ function brokerOf({ scenario }: Stage, id: number): ScenarioBroker {
   return scenario.brokers.find((broker) => broker.id === id) ?? { id, logDirs: [] }
 }
 
-async function truePaths(stage: Stage, { action }: Question, disks: DiskState | null): Promise<string[]> {
+async function truePaths(stage: Stage, { action }: StepQuestion, disks: DiskState | null): Promise<string[]> {
   const { broker, question, logDir } = action
   const host = brokerOf(stage, broker)
   if (question === 'copy') {
@@ -68,14 +68,14 @@ async function truePaths(stage: Stage, { action }: Question, disks: DiskState | 
   return mounts
 }
 
-function trueState({ id, disks }: ScenarioBroker, asked: Question): DiskState | null {
-  const [{ question }, { partitions }, { view }] = [asked.action, asked.step, asked.assessment]
+function trueState({ id, disks }: ScenarioBroker, asked: StepQuestion): DiskState | null {
+  const [{ question }, { partitions }, { reading }] = [asked.action, asked.step, asked.assessment]
   if (question === 'mount' || question === 'copy') return null
   if (question === 'directory' && disks === 'gone') return 'emptied'
   if (question !== 'returned') return disks ?? 'intact'
   if (disks === 'intact' || disks === 'emptied') return disks
   const isEmpty = partitions.some((partition) => {
-    const log = reportedLog(view.logs.get(partitionName(partition))?.replicas.find(({ broker }) => broker === id))
+    const log = reportedLog(reading.logs.get(partitionName(partition))?.replicas.find(({ broker }) => broker === id))
     return log !== undefined && isEmptyLog(log)
   })
   return isEmpty ? 'emptied' : 'intact'

@@ -48,7 +48,7 @@ export async function electWhenBetter<Given extends ElectionOptions>(
   const begun = holdForBetter(first.plan, lostLogsOf(first.assessment))
   if (begun.held.length === 0) return electOnce(first, options)
   await refuseElection(first, connected, options)
-  if (isDangerousToWait(first.assessment.view.alarms)) {
+  if (isDangerousToWait(first.assessment.reading.alarms)) {
     noteDanger(output, connected, first.assessment)
     throw new CliError(EXIT.refused, `${DANGEROUS_TO_WAIT}, then elect without --wait-for-better; nothing was sent`)
   }

@@ -1,5 +1,5 @@
 import { capitalized } from '../../lib/text/wording.js'
-import type { Question, Reply } from '../../recovery/drive/operator.js'
+import type { Reply, StepQuestion } from '../../recovery/drive/operator.js'
 import { typedReply } from '../../recovery/drive/statement.js'
 import { type Document, facts, sentences } from '../../views/document.js'
 import { documentText } from '../../views/render.js'
@@ -8,7 +8,7 @@ import { ask } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 
 /** Lists the questions once, and takes a line for each. "all intact" answers the rest too. Null: an empty state. */
-export async function askForm(context: CommandContext, questions: readonly Question[]): Promise<Reply[] | null> {
+export async function askForm(context: CommandContext, questions: readonly StepQuestion[]): Promise<Reply[] | null> {
   const { output } = context
   const page = { width: screenWidth(output.stderrColumns), all: true }
   const show = (document: Document): void => documentText(document, page).forEach(output.note)
@@ -33,7 +33,7 @@ export async function askForm(context: CommandContext, questions: readonly Quest
 }
 
 /** Questions of one kind share their explanation. */
-function formView(questions: readonly Question[]): Document {
+function formView(questions: readonly StepQuestion[]): Document {
   const kinds = [...new Set(questions.map(({ action }) => action.question))]
   const explained = kinds.flatMap((kind): Document => {
     const same = questions.filter(({ action }) => action.question === kind)

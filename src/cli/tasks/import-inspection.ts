@@ -28,7 +28,7 @@ export function importInspection(
     const { output } = context
     const { broker, host, inspectedAt } = inspection
     const reading = await session.read()
-    const { clusterId } = reading.assessment.view.snapshot
+    const { clusterId } = reading.assessment.reading.snapshot
     if (options.cluster !== undefined && options.cluster !== clusterId) {
       throw new CliError(EXIT.refused, `--cluster is ${options.cluster}, but these servers are of cluster ${clusterId}`)
     }

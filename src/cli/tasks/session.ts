@@ -36,7 +36,7 @@ export function liveAssessmentOf(reading: SessionRead): Assessment {
 
 /** False: the steps come from the controllers or from the record, since no broker answers. */
 export function hasBroker({ connected, assessment }: SessionRead): boolean {
-  return connected !== null && fromControllersText(assessment.view.snapshot) === null
+  return connected !== null && fromControllersText(assessment.reading.snapshot) === null
 }
 
 /** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */

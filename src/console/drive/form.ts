@@ -1,4 +1,4 @@
-import type { Question, Reply } from '../../recovery/drive/operator.js'
+import type { Reply, StepQuestion } from '../../recovery/drive/operator.js'
 import { typedReply } from '../../recovery/drive/statement.js'
 import { sentences } from '../../views/document.js'
 import type { ConsoleControl } from '../app/screen.js'
@@ -11,7 +11,7 @@ const IN_DEMO = 'The demo has filled in the true answers. It also mounts every d
 /** All questions on one screen. Null: it was cancelled. In a demo the replies have no paths yet. */
 export async function askForm(
   control: ConsoleControl<ConsoleData>,
-  questions: readonly Question[],
+  questions: readonly StepQuestion[],
   demo: DemoHands | null,
 ): Promise<Reply[] | null> {
   const fields = questions.flatMap((question, index) => fieldsOf(question, index, demo))
@@ -25,7 +25,7 @@ export async function askForm(
   )
 }
 
-function fieldsOf(question: Question, index: number, demo: DemoHands | null): Field[] {
+function fieldsOf(question: StepQuestion, index: number, demo: DemoHands | null): Field[] {
   const { step, subject, choices, paths, advice, refused } = question
   const hasStates = Object.keys(choices).length > 0
   const state: Field = {

@@ -12,8 +12,8 @@ import {
   type HostCommand,
   type Operator,
   type Preview,
-  type Question,
   type Reply,
+  type StepQuestion,
   untilStopped,
 } from '../../recovery/drive/operator.js'
 import { type Document, sentences } from '../../views/document.js'
@@ -118,7 +118,7 @@ class Dialogs {
     this.#before = control.data.stepRun
   }
 
-  async ask(questions: readonly Question[]): Promise<readonly Reply[] | null> {
+  async ask(questions: readonly StepQuestion[]): Promise<readonly Reply[] | null> {
     const { demo } = this.services.stepTools
     this.#pause()
     const replies = await askForm(this.control, questions, demo)

@@ -38,7 +38,7 @@ function sessionOf(data: ConsoleData, services: ConsoleServices, { readvise }: P
       const fresh = await services.live.assessNow()
       return { assessment: (await readvise?.(fresh)) ?? fresh }
     },
-    portsAt: ({ assessment }) => (assessment.view.isLive ? ports : { ...ports, cluster: null }),
+    portsAt: ({ assessment }) => (assessment.reading.isLive ? ports : { ...ports, cluster: null }),
   }
 }
 

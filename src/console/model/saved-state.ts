@@ -1,7 +1,7 @@
 import type { SalvagedFile, SalvageManifest } from '../../salvage/manifest.js'
 import type { Transactions } from '../../salvage/reading/transactions.js'
 import type { RecordCells } from '../../salvage/show/record-cells.js'
-import type { Account } from '../../views/account.js'
+import type { IncidentSummary } from '../../views/incident-summary.js'
 
 /** A salvage that this machine knows for the cluster. */
 export interface SavedFolder {
@@ -30,8 +30,8 @@ export interface ReadPage {
   readonly transactions: Transactions
 }
 
-export interface ReadAccount {
-  readonly account: Account
+export interface LoadedSummary {
+  readonly summary: IncidentSummary
   /** Reports that cannot be read, one line each. */
   readonly problems: readonly string[]
 }
@@ -41,7 +41,7 @@ export interface SavedState {
   /** Newest first. */
   readonly folders: readonly SavedFolder[] | null
   readonly page: SavedPage | null
-  readonly account: ReadAccount | null
+  readonly summary: LoadedSummary | null
 }
 
-export const NOTHING_READ: SavedState = { folders: null, page: null, account: null }
+export const NOTHING_READ: SavedState = { folders: null, page: null, summary: null }

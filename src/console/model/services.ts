@@ -8,14 +8,14 @@ import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
 import type { Progress } from '../../incident/record.js'
 import type { Watcher } from '../../kafka/cluster/watcher.js'
-import type { Question } from '../../recovery/drive/operator.js'
+import type { StepQuestion } from '../../recovery/drive/operator.js'
 import type { Performer } from '../../recovery/drive/performing.js'
 import type { DeclarePorts } from '../../recovery/drive/statement.js'
 import type { RecordPorts } from '../../recovery/read/read-assessment.js'
 import type { Watch } from '../../recovery/watch/watch.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from './console-data.js'
-import type { ReadAccount } from './saved-state.js'
+import type { LoadedSummary } from './saved-state.js'
 
 /** What the screens' actions work with: the use cases, and the ports that they are handed. */
 export interface ConsoleServices {
@@ -50,16 +50,16 @@ export interface StepTools {
   readonly folders: Performer['folders']
   /** Null: the cluster is not a demo's. */
   readonly demo: DemoHands | null
-  /** The account of an incident, with this machine's reports. */
-  account(clusterId: string, progress: Progress): Promise<ReadAccount>
+  /** The summary of an incident, with this machine's reports. */
+  summary(clusterId: string, progress: Progress): Promise<LoadedSummary>
 }
 
 /** In a demo the simulator stands in for the person at the brokers' hosts. */
 export interface DemoHands {
   /** The true state of the disk that is asked about. Null: only paths are asked for. */
-  stateOf(question: Question): DiskState | null
+  stateOf(question: StepQuestion): DiskState | null
   /** Mounts what can be read of a disk in this state. */
-  pathsOf(question: Question, disks: DiskState | null): Promise<readonly string[]>
+  pathsOf(question: StepQuestion, disks: DiskState | null): Promise<readonly string[]>
   /** Stops or starts the step's broker, after any work on its disks that the step names. */
   onHost(step: Step): Promise<void>
   /** Does the work on the disk of a stopped broker. */

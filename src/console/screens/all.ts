@@ -2,7 +2,6 @@ import type { AppView, Screen } from '../app/screen.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
 import { listOf } from '../state/ui-state.js'
-import { accountScreen } from './account/account-screen.js'
 import { activityScreen } from './activity/activity-screen.js'
 import { brokersScreen } from './cluster/brokers-screen.js'
 import { logDirsScreen } from './cluster/log-dirs-screen.js'
@@ -24,6 +23,7 @@ import { restoreScreen } from './restore/restore-screen.js'
 import { savedScreen } from './saved/folders-screen.js'
 import { savedPartitionsScreen } from './saved/partitions-screen.js'
 import { savedRecordsScreen } from './saved/records-screen.js'
+import { summaryScreen } from './summary/summary-screen.js'
 import { TABS } from './tabs.js'
 
 export const FIRST_SCREEN = RECOVERY_SCREEN
@@ -58,7 +58,7 @@ export function createScreens(services: ConsoleServices): Screen<ConsoleData>[] 
     savedScreen(services),
     savedPartitionsScreen(services),
     savedRecordsScreen(),
-    accountScreen(),
+    summaryScreen(),
   ]
   return screens.map((screen) => {
     const tab = TABS.find((one) => one.screen === screen.id)

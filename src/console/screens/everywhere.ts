@@ -2,7 +2,6 @@ import type { ActionContext } from '../app/screen.js'
 import type { Action } from '../engine/keys/registry.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
-import { accountAction } from './account/account-screen.js'
 import { ACTIVITY_SCREEN } from './activity/activity-screen.js'
 import { openCompare } from './compare/open-compare.js'
 import { pathActions } from './dry-run-screen.js'
@@ -11,6 +10,7 @@ import { openRecovery, RECOVERY_SCREEN } from './listing/open-recovery.js'
 import { PLAN_SCREEN } from './plan/draft/open-plan.js'
 import { EARLIER_SCREEN, openEarlierRuns } from './plan/run/earlier-runs.js'
 import { REPORT_SCREEN } from './plan/run/runs.js'
+import { summaryAction } from './summary/summary-screen.js'
 
 type Context = ActionContext<ConsoleData>
 
@@ -22,7 +22,7 @@ export function everywhereActions(services: ConsoleServices): Action<Context>[] 
   const { live, reportsFolder, journals } = services
   return [
     ...pathActions(services),
-    accountAction(services),
+    summaryAction(services),
     {
       id: 'read',
       keys: ['ctrl+r'],

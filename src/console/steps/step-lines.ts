@@ -40,7 +40,7 @@ export function keptStopped({ assessment }: AdvisedSteps): number[] {
   if (assessment === null) return []
   const started = assessment.steps.filter(({ kind, state }) => kind === 'start' && state === 'ready')
   const disks = disksIn(assessment.incident)
-  const down = assessment.view.snapshot.brokers.filter(({ id, state }) => state === 'down' && disks(id).returns)
+  const down = assessment.reading.snapshot.brokers.filter(({ id, state }) => state === 'down' && disks(id).returns)
   const idle = idleBrokers(assessment)
   return down.map(({ id }) => id).filter((id) => !idle.includes(id) && !started.some(({ broker }) => broker === id))
 }

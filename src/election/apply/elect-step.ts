@@ -3,7 +3,7 @@ import { groupBy } from '../../lib/groups.js'
 import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Candidate, undecided, type Verdict } from './candidate.js'
-import { assess, verdictOnState } from './recheck.js'
+import { recheckCandidate, verdictOnState } from './recheck.js'
 import { enterPhase, lookNow, namesOf, noteInJournal, pauseBeforeRetry, type Run, readNow } from './run.js'
 import { sendWrite, type WriteResult } from './write.js'
 
@@ -65,7 +65,7 @@ async function untilReady(run: Run, candidates: readonly Candidate[]): Promise<C
     const ready: Candidate[] = []
     let waiting = false
     for (const candidate of undecided(candidates)) {
-      const assessment = assess(candidate, reading, run, candidate.orderForElection)
+      const assessment = recheckCandidate(candidate, reading, run, candidate.orderForElection)
       if (assessment.kind === 'ready') ready.push(candidate)
       else if (assessment.kind === 'decided') candidate.decide(afterElections(candidate, assessment.verdict))
       else if (late) candidate.decide(assessment.ifNever)

@@ -9,7 +9,7 @@ import { systemClock } from '../../lib/clock.js'
 import { chunks } from '../../lib/groups.js'
 import { delayBeforeRetry, LOOK_AGAIN, STEP_RETRIES } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { type Reading, readStates } from './reading.js'
+import { type FreshStates, readStates } from './reading.js'
 import { sameMembers, sameOrder } from './restore-guard.js'
 import { namesOf } from './run.js'
 import { sendWrite, type WriteResult } from './write.js'
@@ -43,7 +43,7 @@ export interface MoveView {
   readonly move: ReplicaMove
   readonly state: PartitionState
   readonly pending: PendingMove | undefined
-  readonly brokers: Reading['brokers']
+  readonly brokers: FreshStates['brokers']
   /** The controller has `to` as the target, or as the assignment. */
   readonly taken: boolean
   /** The last write for it, if the controller accepted that. */
@@ -118,7 +118,7 @@ async function runBatch(
 }
 
 /** A string: why nothing more is sent for it. */
-function viewOf({ move, last }: Progress, reading: Reading): MoveView | string {
+function viewOf({ move, last }: Progress, reading: FreshStates): MoveView | string {
   const name = partitionName(move)
   const { from, to } = move
   if (to.length === 0 || new Set(to).size < to.length) return `[${to.join(', ')}] is not a valid assignment`

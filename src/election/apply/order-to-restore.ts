@@ -4,7 +4,7 @@ import type { Clock } from '../../lib/clock.js'
 import type { RetryPolicy } from '../../lib/retry.js'
 import type { JournalledOrder } from '../journal/entry.js'
 import type { OrdersOfCluster } from './ports.js'
-import { isOlder, type Reading } from './reading.js'
+import { type FreshStates, isOlder } from './reading.js'
 import { judgeRestore, type RestoreVerdict, reassignmentJson, showsElectionOrder } from './restore-guard.js'
 
 /** What is known of the re-ordering that is to be undone. */
@@ -110,7 +110,7 @@ export interface Pending {
 }
 
 /** What comes next for it, by a state read just now: settled, to be sent, or to be looked at again. */
-export function nextStep(one: Pending, reading: Reading, deps: RestoreDeps): OrderResult | 'send' | 'look' {
+export function nextStep(one: Pending, reading: FreshStates, deps: RestoreDeps): OrderResult | 'send' | 'look' {
   const { order, reordering } = one.item
   const late = deps.clock.monotonicMs() >= one.waitUntil
   const shown = reading.states.get(one.name)

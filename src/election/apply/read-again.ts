@@ -2,7 +2,7 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { delayBeforeRetry } from '../../lib/retry.js'
 import type { Candidate } from './candidate.js'
 import { persistently } from './reading.js'
-import { assess } from './recheck.js'
+import { recheckCandidate } from './recheck.js'
 import { sameMembers, sameOrder } from './restore-guard.js'
 import { enterPhase, type Run, readNow } from './run.js'
 
@@ -36,7 +36,7 @@ export async function readAgain(run: Run, candidates: readonly Candidate[], batc
   }
   for (const candidate of candidates) {
     decideIfReordered(candidate)
-    const assessment = assess(candidate, reading, run, candidate.original)
+    const assessment = recheckCandidate(candidate, reading, run, candidate.original)
     if (assessment.kind === 'decided') candidate.decide(assessment.verdict)
     else if (assessment.kind === 'lookAgain') candidate.decide(assessment.ifNever)
     if (!fitsTogether(candidate)) {

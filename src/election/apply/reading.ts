@@ -12,7 +12,7 @@ import { errorText } from '../../lib/text/error-text.js'
 import type { OrdersOfCluster } from './ports.js'
 
 /** The state of some partitions, read just now. */
-export interface Reading {
+export interface FreshStates {
   readonly states: ReadonlyMap<string, PartitionState>
   /** Named and not found, by partitionName. One that is in neither map was simply not reported: ask again. */
   readonly missing: ReadonlyMap<string, PartitionsRead['missing'][number]>
@@ -36,7 +36,7 @@ export async function readStates(
   clusterId: string,
   clock: Clock,
   policy: RetryPolicy,
-): Promise<Reading> {
+): Promise<FreshStates> {
   const { read, reassigning } = await persistently(clock, policy, async () => ({
     read: await cluster.readPartitions(partitions),
     reassigning: await cluster.pendingMoves(partitions),
@@ -59,7 +59,7 @@ export async function readStatesAlone(
   clusterId: string,
   clock: Clock,
   policy: RetryPolicy,
-): Promise<Reading['states']> {
+): Promise<FreshStates['states']> {
   const read = await persistently(clock, policy, () => cluster.readPartitions(partitions, { elr: false }))
   refuseOtherCluster(read, clusterId)
   return new Map(read.found.map((state) => [partitionName(state), state]))

@@ -13,7 +13,7 @@ import { acceptableAsLeader, predictedWinner } from '../../kafka/replication/pre
 import { brokerList } from '../../lib/text/wording.js'
 import type { Candidate, Verdict } from './candidate.js'
 import { otherLeaderText } from './other-leaders.js'
-import type { Reading } from './reading.js'
+import type { FreshStates } from './reading.js'
 import { keepsTarget, sameMembers, sameOrder } from './restore-guard.js'
 import type { Run } from './run.js'
 
@@ -28,7 +28,12 @@ export type Recheck =
  * the same topic, the same members in the order that we expect, nothing changed since the plan, and the controller would take
  * the designated leader.
  */
-export function assess(candidate: Candidate, reading: Reading, run: Run, expected: readonly number[]): Recheck {
+export function recheckCandidate(
+  candidate: Candidate,
+  reading: FreshStates,
+  run: Run,
+  expected: readonly number[],
+): Recheck {
   const { planned, name } = candidate
   const state = reading.states.get(name)
   if (state === undefined) return notFound(candidate, reading)
@@ -55,7 +60,7 @@ export function assess(candidate: Candidate, reading: Reading, run: Run, expecte
   return judged(candidate, state, run, { ...reading, strategy: run.options.context.strategy })
 }
 
-type ChangeContext = Pick<PlanningContext, 'brokers' | 'strategy'> & Pick<Reading, 'reassigning'>
+type ChangeContext = Pick<PlanningContext, 'brokers' | 'strategy'> & Pick<FreshStates, 'reassigning'>
 
 /** The parts that need no look at the order any more. */
 function judged(candidate: Candidate, state: PartitionState, run: Run, context: ChangeContext): Recheck {
@@ -127,7 +132,7 @@ function otherTopic({ touched }: Candidate): Verdict {
     : { kind: 'stale', code: 'topicId', text }
 }
 
-function notFound(candidate: Candidate, { missing }: Reading): Recheck {
+function notFound(candidate: Candidate, { missing }: FreshStates): Recheck {
   const why = missing.get(candidate.name)
   const code = why?.code ?? 'unread'
   const text = why?.text ?? 'it reported no state'

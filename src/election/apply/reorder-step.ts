@@ -1,6 +1,6 @@
 import { errorText } from '../../lib/text/error-text.js'
 import { type Candidate, undecided } from './candidate.js'
-import { assess } from './recheck.js'
+import { recheckCandidate } from './recheck.js'
 import { requestFor, sameOrder } from './restore-guard.js'
 import { enterPhase, namesOf, noteInJournal, pauseBeforeRetry, type Run, readNow } from './run.js'
 import { sendWrite, type WriteResult } from './write.js'
@@ -51,7 +51,7 @@ async function reorderOnce(run: Run, candidates: readonly Candidate[], last: boo
       candidate.reordering = 'done'
       continue
     }
-    const assessment = assess(candidate, reading, run, candidate.original)
+    const assessment = recheckCandidate(candidate, reading, run, candidate.original)
     if (assessment.kind === 'ready') ready.push(candidate)
     else if (assessment.kind === 'decided') candidate.decide(assessment.verdict)
     else if (last) candidate.decide(assessment.ifNever)

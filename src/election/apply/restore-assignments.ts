@@ -5,7 +5,7 @@ import { errorText } from '../../lib/text/error-text.js'
 import type { JournalledOrder } from '../journal/entry.js'
 import { nextStep, type OrderResult, type OrderToRestore, type Pending, type RestoreDeps } from './order-to-restore.js'
 import type { OrdersOfCluster } from './ports.js'
-import { ClusterLostError, type Reading, readStates } from './reading.js'
+import { ClusterLostError, type FreshStates, readStates } from './reading.js'
 import { reassignmentJson, requestFor } from './restore-guard.js'
 import { sendWrite, type WriteResult } from './write.js'
 
@@ -77,7 +77,7 @@ async function readOrLost(
   pending: readonly Pending[],
   deps: RestoreDeps,
   seen: Map<string, PartitionState>,
-): Promise<Reading | ClusterLostError> {
+): Promise<FreshStates | ClusterLostError> {
   try {
     const partitions = pending.map(({ item }) => item.order)
     const reads: Pick<OrdersOfCluster, 'readPartitions' | 'pendingMoves'> = {

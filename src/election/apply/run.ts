@@ -6,7 +6,7 @@ import type { JournalEntry } from '../journal/entry.js'
 import type { Journal } from '../journal/journal.js'
 import type { OrderLeft, OrderReplaced, RecoveryEvent, RecoveryPhase } from './outcome.js'
 import type { ApplyOptions, ApplyPorts, ClusterToRecover } from './ports.js'
-import { type Reading, readStates, readStatesAlone } from './reading.js'
+import { type FreshStates, readStates, readStatesAlone } from './reading.js'
 
 /** One application of a plan: what its steps share. */
 export interface Run {
@@ -26,12 +26,12 @@ export interface Run {
   readonly ordersReplaced: OrderReplaced[]
 }
 
-export function readNow(run: Run, partitions: readonly TopicPartition[]): Promise<Reading> {
+export function readNow(run: Run, partitions: readonly TopicPartition[]): Promise<FreshStates> {
   return readStates(run.cluster, partitions, run.plan.clusterId, run.ports.clock, run.policy)
 }
 
 /** Who leads, read now: for looking alone, never before a write. */
-export function lookNow(run: Run, partitions: readonly TopicPartition[]): Promise<Reading['states']> {
+export function lookNow(run: Run, partitions: readonly TopicPartition[]): Promise<FreshStates['states']> {
   return readStatesAlone(run.cluster, partitions, run.plan.clusterId, run.ports.clock, run.policy)
 }
 

@@ -23,7 +23,7 @@ async function electFileOf(document: JsonDocument): Promise<ElectFile> {
     const { partitions } = document.value
     if (!Array.isArray(partitions) || partitions.length > 0) partitionsOf(document)
     // The schema library costs start-up time: only a plan with evidence needs it.
-    const { planOf } = await import('./plan-file.js')
+    const { planFromDocument: planOf } = await import('./plan-file.js')
     return { kind: 'plan', plan: planOf(document) }
   }
   const { partitions, extraFields } = partitionsOf(document)

@@ -167,7 +167,7 @@ export type PlanDocument = Pick<JsonDocument, 'value' | 'errorAt' | 'place'>
  * A plan from a document that readStrictJson gave; InputFileError at the first thing that does not fit. The document's lists are emptied meanwhile: a large
  * plan does not take its memory twice.
  */
-export function planOf(document: PlanDocument): Plan {
+export function planFromDocument(document: PlanDocument): Plan {
   const { createdAt, partitions, skipped, ...head } = parsed(document, plan, document.value, [])
   const lists = document.value as Pick<z.input<typeof plan>, 'partitions' | 'skipped'>
   lists.partitions.length = 0

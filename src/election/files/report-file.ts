@@ -7,7 +7,7 @@ import { firstIssue } from '../../lib/schema-issue.js'
 import { isJsonObject, type JsonDocument, pathText, readStrictJson } from '../../lib/strict-json.js'
 import type { LeaderLog, RecoveryReport } from '../apply/outcome.js'
 import { leaderLogIn } from '../apply/partition-outcome.js'
-import { planOf } from './plan-file.js'
+import { planFromDocument } from './plan-file.js'
 
 /** What the report of an election says about the leaders that it made. */
 export interface ElectionReport {
@@ -100,7 +100,7 @@ export const reportFromJson = z.object({
  */
 export function parseReportFile(bytes: Uint8Array, file: string): ElectionReport {
   const document = readStrictJson(bytes, file)
-  if (isJsonObject(document.value) && document.value.planId !== undefined) return asElected(planOf(document))
+  if (isJsonObject(document.value) && document.value.planId !== undefined) return asElected(planFromDocument(document))
   const parsed = reportFromJson
     .required({ clusterId: true })
     .extend({ salvage: z.object({ folder: z.string() }).nullable().default(null) })
@@ -161,7 +161,7 @@ function perhapsElected(unknown: readonly TopicPartition[], report: JsonDocument
 
 /** The plan that a report file keeps beside its outcome. @throws InputFileError at the first thing that does not fit */
 export function planInReport({ value, errorAt }: Pick<JsonDocument, 'value' | 'errorAt'>): Plan {
-  return planOf({
+  return planFromDocument({
     value: isJsonObject(value) ? value.plan : null,
     errorAt: (path, what) => errorAt(['plan', ...path], what),
     place: (path) => pathText(['plan', ...path]),

@@ -62,7 +62,7 @@ export interface RestoreReport {
  * Restores what interrupted runs have left re-ordered on this cluster, under the guards of restore-guard.ts, and closes their journals
  * when everything in them is settled or reported. Throws RefusedError before anything is sent; never rejects after that.
  */
-export async function restoreOrders(
+export async function restoreReplicaOrder(
   cluster: OrdersOfCluster,
   journals: readonly FoundJournal[],
   ports: RestorePorts,

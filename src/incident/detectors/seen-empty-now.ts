@@ -22,7 +22,7 @@ import {
   readLog,
 } from './held-logs.js'
 import { followsFirst } from './replaced-disks.js'
-import { replicasWithNothing, type SeenEmpty, withNothing } from './seen-empty.js'
+import { emptyReplicaLookup, replicasWithNothing, type SeenEmpty } from './seen-empty.js'
 import {
   type HeldLog,
   type SeenEmptyPartition,
@@ -30,7 +30,14 @@ import {
   statesOfTopics,
   type WipedPartition,
 } from './seen-partition.js'
-import { areHoldersCut, furthestHeld, hasCaughtUp, isLossKnown, wipedPartition, wipedSince } from './wiped-partition.js'
+import {
+  areHoldersTruncated,
+  furthestHeld,
+  hasCaughtUp,
+  isLossKnown,
+  wipedPartition,
+  wipedSince,
+} from './wiped-partition.js'
 
 export interface SeenEmptyNow {
   readonly seenEmpty: readonly SeenEmpty[]
@@ -97,7 +104,7 @@ export function seenEmptyNow(
         if (!settled) note(broker, seenAt, { ...seen, lossKnownEpoch })
       } else if (settled) {
         wiped.push(...wipedSince({ broker, seenAt, seen, state, log, hadNothing: (id) => hadNothing(id, one), now }))
-      } else if (areHoldersCut(seen, evidence, (id) => hadNothing(id, one))) {
+      } else if (areHoldersTruncated(seen, evidence, (id) => hadNothing(id, one))) {
         wiped.push(wipedPartition(broker, seen, seenAt, now))
         note(broker, seenAt, { ...seen, lossKnownEpoch: state.leaderEpoch })
       } else note(broker, seenAt, seen)
@@ -115,7 +122,9 @@ export function seenEmptyNow(
     }
     note(broker, now, unsure ? { ...seen, unsure } : seen)
   }
-  const hasNothing = withNothing([...found].map(([broker, { partitions }]) => [broker, [...partitions.values()]]))
+  const hasNothing = emptyReplicaLookup(
+    [...found].map(([broker, { partitions }]) => [broker, [...partitions.values()]]),
+  )
   const dangerous = (broker: number, seen: SeenEmptyPartition) => {
     if (seen.replicas.length > 0 && seen.replicas.every((id) => hasNothing(id, seen))) return false
     const state = states.get(partitionName(seen))

@@ -79,10 +79,12 @@ type HasNothing = (broker: number, partition: TopicPartition) => boolean
  * which all were has nothing to be saved: nothing was ever written to it, or all is lost.
  */
 export function replicasWithNothing(seen: readonly SeenEmpty[]): HasNothing {
-  return withNothing(seen.map(({ broker, partitions, elected }) => [broker, [...partitions, ...elected]]))
+  return emptyReplicaLookup(seen.map(({ broker, partitions, elected }) => [broker, [...partitions, ...elected]]))
 }
 
-export function withNothing(remembered: readonly (readonly [number, readonly SeenEmptyPartition[]])[]): HasNothing {
+export function emptyReplicaLookup(
+  remembered: readonly (readonly [number, readonly SeenEmptyPartition[]])[],
+): HasNothing {
   const byName = new Map<string, Set<number>>()
   for (const [broker, partitions] of remembered) {
     for (const one of partitions) {

@@ -3,12 +3,12 @@ import { groupBy } from '../../lib/groups.js'
 import { brokerList, capitalized, counted } from '../../lib/text/wording.js'
 import { isWhollyLost } from './declarations.js'
 import type { Remembered } from './remembered.js'
-import { cutByStart, type UnreadDisk } from './unread-disks.js'
+import { truncatedByStart, type UnreadDisk } from './unread-disks.js'
 
 /** The logs that elections left unread and that the next start of their broker truncates. By broker. */
 export function disksToSave({ unreadDisks, declarations = [] }: Remembered, snapshot: ClusterSnapshot): UnreadDisk[] {
   const lost = new Set(declarations.filter(isWhollyLost).map(({ broker }) => broker))
-  return cutByStart(unreadDisks, snapshot).filter(({ broker }) => !lost.has(broker))
+  return truncatedByStart(unreadDisks, snapshot).filter(({ broker }) => !lost.has(broker))
 }
 
 /** What comes before the start of brokers whose disks an election left unread. */

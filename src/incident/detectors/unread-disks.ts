@@ -124,7 +124,7 @@ function logKey(broker: number, report: string | null, { topic, partition, leade
 }
 
 /** Those that the next start of their broker would cut: it is down or fenced, or the log directory has failed; and another replica was elected. */
-export function cutByStart(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
+export function truncatedByStart(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
   return withoutOver(disks, snapshot, ({ broker, state: brokerState }, one, state) => {
     if (state.leaderEpoch <= one.leaderEpoch) return true
     return isCountedOn(brokerState) && !state.offlineReplicas.includes(broker)

@@ -47,7 +47,7 @@ function lacksOldRecords(seen: SeenEmptyPartition, log: ReplicaLog): boolean {
 }
 
 /** Whether the records that were read are gone, under any leader, and no unread replica may still have them. */
-export function areHoldersCut(
+export function areHoldersTruncated(
   seen: SeenEmptyPartition,
   evidence: PartitionEvidence | undefined,
   hadNothing: Settled['hadNothing'],

@@ -31,8 +31,8 @@ export async function declare(
 ): Promise<{ readonly declarations: readonly Declaration[]; readonly text: string }> {
   const copy = copyQuestionFor(asked, statement)
   if (copy !== null) return { declarations: [], text: await nameCopyTarget(assessment, copy, statement.logDirs, ports) }
-  const { view, incident } = assessment
-  const { snapshot } = view
+  const { reading, incident } = assessment
+  const { snapshot } = reading
   const { broker, disks, isOldDiskBack } = statement
   const state = snapshot.brokers.find(({ id }) => id === broker)?.state
   if (state === undefined) {
@@ -80,7 +80,7 @@ export async function declare(
       at,
       by: 'operator',
       phase: !isUp ? 'down' : isFailed ? 'failed' : 'returned',
-      lastLed: ledLastBy(broker, view),
+      lastLed: ledLastBy(broker, reading),
       ...(isOldDiskBack ? { isOldDiskBack } : {}),
     }
   })
@@ -152,7 +152,7 @@ async function sortPaths(
   assessment: Assessment,
   { identify }: DeclarePorts,
 ): Promise<{ readonly mounts: readonly string[]; readonly named: readonly string[] }> {
-  const { clusterId } = assessment.view.snapshot
+  const { clusterId } = assessment.reading.snapshot
   const mounts: string[] = []
   for (const path of logDirs) {
     const found = await identify(path, { assessment, mayRun: false }).catch(errorText)
@@ -197,7 +197,7 @@ async function nameCopyTarget(
   paths: readonly string[],
   ports: DeclarePorts,
 ): Promise<string> {
-  const { clusterId, readAt: at } = assessment.view.snapshot
+  const { clusterId, readAt: at } = assessment.reading.snapshot
   let target: CopyChoice['targets'][number] | undefined
   for (const path of paths) {
     const owner = await ports.identify(path, { assessment, mayRun: true })

@@ -23,7 +23,7 @@ export async function doubtOfPlace(
   { broker, disks, inspection }: Examined & BrokerPlace,
   stores: IncidentStores,
 ): Promise<string | null> {
-  const { controllers, partitions } = assessment.view.snapshot
+  const { controllers, partitions } = assessment.reading.snapshot
   const dirs = logDirsOf(inspection)
   const registered = controllers?.history?.brokers.get(broker)?.directories ?? []
   const unread = registered.filter((id) => !dirs.some(({ directoryId }) => directoryId === id))
@@ -42,7 +42,7 @@ export async function doubtOfPlace(
   // While no broker answers, the record knows only some of the partitions.
   const lacksLogs =
     replicas.some((one) => one.state.replicas.includes(broker) && !hasFolder(one)) ||
-    (!assessment.view.isLive && dirs.every(({ logs }) => logs.length === 0))
+    (!assessment.reading.isLive && dirs.every(({ logs }) => logs.length === 0))
   for (const [index, { path, directoryId, logs }] of dirs.entries()) {
     if (reported.has(read[index] ?? path) || registered.includes(directoryId ?? '')) continue
     if (logs.length === 0 && lacksLogs) return `${path} holds no log, and the cluster has not reported that directory`
@@ -52,9 +52,9 @@ export async function doubtOfPlace(
 }
 
 /** The paths that the broker gave for its directories while it ran, as far as they were recorded. */
-async function reportedPaths({ view, incident }: Assessment, broker: number, stores: IncidentStores) {
+async function reportedPaths({ reading, incident }: Assessment, broker: number, stores: IncidentStores) {
   const { failedDirs, partitions } = incident.progress
-  const { directories } = await loadOrNothing(stores, view.snapshot, [])
+  const { directories } = await loadOrNothing(stores, reading.snapshot, [])
   const ofLogs = partitions.flatMap(({ logs }) =>
     logs.flatMap(({ log, source }) => (source === 'broker' ? { broker: log.broker, path: log.logDir } : [])),
   )

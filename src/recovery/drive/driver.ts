@@ -17,7 +17,7 @@ import { declare } from './declare.js'
 import { awaitedCommand, type HostAccess, hostCommandOf, runHostStep } from './host-command.js'
 import { type EarlyLooks, isLook, lookAhead } from './look.js'
 import type { DriveEvent, StepOutcome } from './operator.js'
-import { type HostCommand, type Operator, type Preview, type Question, untilStopped } from './operator.js'
+import { type HostCommand, type Operator, type Preview, type StepQuestion, untilStopped } from './operator.js'
 import { isLocal, performStep, skipStep, writesToCluster } from './perform.js'
 import { previewOfCopy } from './perform-copy.js'
 import { previewOfReplay } from './perform-produce.js'
@@ -263,7 +263,7 @@ export class Driver<R extends Read> {
     while (questions.length > 0) {
       const replies = await operator.ask(questions)
       if (replies === null) return 'decision'
-      const refused: Question[] = []
+      const refused: StepQuestion[] = []
       for (const [index, question] of questions.entries()) {
         const reply = replies[index] ?? { disks: null, paths: [] }
         try {
@@ -327,7 +327,7 @@ export class Driver<R extends Read> {
   #watchOf(step: Step, reading: R): { readonly watch: StartWatch; said: string } | null {
     const { broker, kind } = step
     const { assessment } = reading
-    if (!['start', 'restoreQuorum'].includes(kind) || broker === null || assessment.view.hostsVia === undefined)
+    if (!['start', 'restoreQuorum'].includes(kind) || broker === null || assessment.reading.hostsVia === undefined)
       return null
     const id = watchKey(step)
     const disks = (): Disks => disksOf(this.session.portsAt(reading).hosts, assessment)
@@ -354,7 +354,7 @@ export class Driver<R extends Read> {
       { type: 'step', step, result: 'failed', text, at },
       { type: 'hostChanged', broker: step.broker, at },
     ] as const
-    await record(ports, reading.assessment.view.snapshot.clusterId, ...events)
+    await record(ports, reading.assessment.reading.snapshot.clusterId, ...events)
     this.#awaited.delete(step.id)
     this.performed.push({ step, outcome: { isDone: false, text, notes: [] } })
     operator.progress({ type: 'result', isDone: false, text })
@@ -463,6 +463,6 @@ function isRepairOf(broker: number | null, { action }: Step): boolean {
   return action.kind === 'stop' && action.cause === 'repair' && action.broker === broker
 }
 
-function isStillDown({ broker }: Step, { view }: Assessment): boolean {
-  return view.snapshot.brokers.some(({ id, state }) => id === broker && state === 'down')
+function isStillDown({ broker }: Step, { reading }: Assessment): boolean {
+  return reading.snapshot.brokers.some(({ id, state }) => id === broker && state === 'down')
 }

@@ -133,7 +133,7 @@ export async function runElection(ports: DrivePorts, election: Election, operato
   // A partition that has a leader by now is not elected, and its replicas follow that leader already.
   const partitions = plan.partitions.filter((planned) => !hasLeader(planned, snapshot))
   if (saving !== null && partitions.length > 0) {
-    salvage = await saveCut(ports, { ...plan, partitions }, { ...saving, timeLimitMs }, operator)
+    salvage = await saveTruncated(ports, { ...plan, partitions }, { ...saving, timeLimitMs }, operator)
     operator.stop.throwIfAborted()
     plan = withSalvage(plan, salvage)
     plan = await withUnsavedDecided(plan, terms.isAccepted, operator)
@@ -241,12 +241,12 @@ async function recheck(
   since: string,
 ): Promise<ElectionGround> {
   operator.progress({ type: 'reading', text: 'Reading the cluster again.' })
-  const reading = Promise.all([election.read(), ports.cluster.capabilities()])
-  const [{ view }, capabilities] = await untilStopped(reading, operator.stop)
-  if (!view.isLive) throw new RefusedError('election', 'no broker answers; nothing was sent')
-  const ground = { ...election, snapshot: view.snapshot, capabilities }
+  const reads = Promise.all([election.read(), ports.cluster.capabilities()])
+  const [{ reading }, capabilities] = await untilStopped(reads, operator.stop)
+  if (!reading.isLive) throw new RefusedError('election', 'no broker answers; nothing was sent')
+  const ground = { ...election, snapshot: reading.snapshot, capabilities }
   await untilStopped(refuseElection(ports, ground), operator.stop)
-  const alarmed = alarmRefusals(view.alarms)
+  const alarmed = alarmRefusals(reading.alarms)
   const refused = election.plan.partitions.flatMap((planned) => {
     const refusal = alarmed(planned)
     return refusal === null ? [] : { planned, ...refusal }
@@ -260,7 +260,7 @@ async function recheck(
  * Saves what a plan truncates, and notes the folder in the incident state. It elects nothing. A stop ends it at once: what
  * was saved stays, and the same plan goes on in that folder.
  */
-export async function saveCut(
+export async function saveTruncated(
   ports: SavePorts,
   plan: PlanToSave,
   { folder, readAnyway = [], timeLimitMs }: Saving,

@@ -56,8 +56,8 @@ export function hasRecords({ offsets }: InspectedLog): boolean {
 }
 
 /** What the cluster knows of a broker, for the checks of its start. `layout` null: its host is not reached. */
-export function expectedBy({ view, incident }: Assessment, broker: number, layout: Layout | null): Expected {
-  const { snapshot, isLive } = view
+export function expectedBy({ reading, incident }: Assessment, broker: number, layout: Layout | null): Expected {
+  const { snapshot, isLive } = reading
   const { partitions: watched, voters = snapshot.quorum?.voters } = incident.progress
   return {
     broker,
@@ -90,7 +90,7 @@ export async function placeOnHost(
   disks: Disks,
   logDir: string | null = null,
 ): Promise<BrokerPlace> {
-  const { clusterId } = assessment.view.snapshot
+  const { clusterId } = assessment.reading.snapshot
   const scopes = disksIn(assessment.incident)(broker)
     .pending.filter((fact) => fact.disks === 'emptied' || fact.disks === 'gone')
     .flatMap((fact) => (logDir === null || fact.logDir === logDir ? hostPath(broker, fact.logDir ?? '') : []))
@@ -118,7 +118,7 @@ export async function examine(
   { broker, mounts, disks, lost = [], unusable = [], unchanged }: BrokerPlace,
   ports: ExaminePorts,
 ): Promise<Examined> {
-  const { view, incident } = assessment
+  const { reading, incident } = assessment
   const { clock, stop } = ports
   const asked = incident.progress.asked?.step
   const isOnHost = mounts.some((path) => parseHostPath(path) !== null)
@@ -136,7 +136,7 @@ export async function examine(
     config: layout?.config ?? null,
     now: clock.now(),
     broker,
-    isCompacted: (topic) => isCompacted(view.snapshot.topicConfigs.get(topic)),
+    isCompacted: (topic) => isCompacted(reading.snapshot.topicConfigs.get(topic)),
     unchanged,
     stop,
     onCount: countsTo(ports.onEvent, 'read disk'),
@@ -161,7 +161,7 @@ export async function examine(
 /** Performs the reading of a disk whose place is declared. */
 export async function inspect({ assessment, action }: Job<'inspect'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { broker, mounts } = action
-  const { clusterId } = assessment.view.snapshot
+  const { clusterId } = assessment.reading.snapshot
   const place = { broker, mounts, disks: disksOf(performer.hosts, assessment) }
   const { dirs, joined, findings } = await untilStopped(examine(assessment, place, performer), performer.stop)
   const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)

@@ -28,18 +28,18 @@ export interface HostAccess {
 /** The profile's command for a step. A string: why it cannot be used. Null: there is none, or nothing may be changed. */
 export function hostCommandOf(
   { action, broker }: Step,
-  { view, incident: { progress } }: Assessment,
+  { reading, incident: { progress } }: Assessment,
   { repairCommands, readOnly }: HostAccess,
 ): HostCommand | string | null {
   const name = commandNameOf(action)
   if (name === null || broker === null || readOnly) return null
   const filled = (which: HostCommand['name'], id: number): FilledCommand => {
-    const host = lastHostOf(id, view, progress)
+    const host = lastHostOf(id, reading, progress)
     return fillCommand(repairCommands, which, { broker: id, host, logDir: onlyDirectoryOf(action, progress) })
   }
   const own = filled(name, broker)
   if (own.kind !== 'command') return own.kind === 'none' ? null : own.reason
-  const roles = rolesOf(action, view, progress)
+  const roles = rolesOf(action, reading, progress)
   const start = action.kind === 'restoreQuorum' ? action.start : undefined
   const isRestart = action.kind === 'start' && action.restoreRoles === true
   const stops = (start?.stops ?? (isRestart ? [broker] : [])).map((id) => filled('stop', id))
@@ -47,7 +47,8 @@ export function hostCommandOf(
   if (refusal !== null) return refusal
   if (stops.some(({ kind }) => kind !== 'command')) return 'The profile has no stop command that fits this step'
   // The command is written for brokers, and on a host that has both it would start the broker.
-  const isShared = start?.node.isBroker === false && view.snapshot.brokers.some(({ host }) => host === start.node.host)
+  const isShared =
+    start?.node.isBroker === false && reading.snapshot.brokers.some(({ host }) => host === start.node.host)
   if (isShared && repairCommands?.start?.some((word) => word.includes('{broker}')) !== true)
     return "The profile's start command would also fit the broker on the host of this controller"
   return {
@@ -61,12 +62,12 @@ export function hostCommandOf(
 /** The program takes the broker role only from a node whose file it can change, and gives back only what it has taken. */
 function rolesOf(
   action: Action,
-  view: Assessment['view'],
+  reading: Assessment['reading'],
   { timeline }: Progress,
 ): NonNullable<HostCommand['roles']> | null {
   if (action.kind === 'restoreQuorum')
     return action.start?.node.isBroker && action.start.node.rolesFile ? 'controller' : null
-  if (action.kind !== 'start' || view.hostsVia === undefined) return null
+  if (action.kind !== 'start' || reading.hostsVia === undefined) return null
   const last = timeline.findLast(
     ({ step }) =>
       step?.broker === action.broker &&
@@ -154,7 +155,7 @@ interface HostJob {
 export async function runHostStep(job: HostJob, ports: HostPorts, operator: Operator): Promise<StepOutcome> {
   const { step, assessment, command, timeLimitMs } = job
   const note = (result: 'begun' | 'failed', text: string): Promise<unknown> =>
-    record(ports, assessment.view.snapshot.clusterId, { type: 'step', step, result, text, at: ports.clock.now() })
+    record(ports, assessment.reading.snapshot.clusterId, { type: 'step', step, result, text, at: ports.clock.now() })
   const roles = command.roles === undefined ? '' : ` ${ROLES_TEXT[command.roles]}`
   await note('begun', `Running the profile's ${command.name} command for broker ${step.broker}.${roles}`)
   if (command.name === 'inspect') {

@@ -62,7 +62,7 @@ export async function joinInspection(
   const step: StepSummary = asked ?? { id, kind: 'inspect', title: text, reason: '', broker, partitions: [] }
   const isRepeated = assessment.done.some((done) => done.id === step.id)
   const noted: IncidentEvent[] = isRepeated ? [] : [{ type: 'step', step, result: 'done', text, at: event.at }]
-  await record(ports, assessment.view.snapshot.clusterId, event, ...faults, ...noted)
+  await record(ports, assessment.reading.snapshot.clusterId, event, ...faults, ...noted)
   return joined
 }
 
@@ -78,7 +78,7 @@ export function faultsNoted(
 }
 
 function refuseUnfit(assessment: Assessment, inspection: Inspection, source: string): void {
-  const { snapshot } = assessment.view
+  const { snapshot } = assessment.reading
   const { clusterId, broker } = inspection
   const refusal = (why: string, reason: 'otherCluster' | 'contradicted' = 'contradicted'): RefusedError =>
     new RefusedError(reason, `${source}: ${why}; nothing was recorded`)
@@ -93,7 +93,7 @@ function refuseUnfit(assessment: Assessment, inspection: Inspection, source: str
   // Without a cluster id, only its logs show whose disk it is.
   if (clusterId === null && found.every(({ current }) => current.length === 0))
     throw refusal('holds no log of a partition of this cluster')
-  if (!assessment.view.isLive && found.length === 0 && logsOf(inspection).length > 0) {
+  if (!assessment.reading.isLive && found.length === 0 && logsOf(inspection).length > 0) {
     throw refusal(
       'holds no log of a partition that was seen before the outage. With --host-prefix, recover reads the disks itself',
     )
@@ -115,7 +115,7 @@ export async function diskReadOf(
   ports: Omit<JoinPorts, keyof IncidentStores>,
 ): Promise<Joined> {
   const { broker, directories } = inspection
-  const { snapshot, planning, isLive } = assessment.view
+  const { snapshot, planning, isLive } = assessment.reading
   const isUp = planning.brokers.get(broker) === 'up'
   const states = snapshot.partitions.filter(({ offlineReplicas }) => !isUp || offlineReplicas.includes(broker))
   const own = replicasIn(inspection, states).filter(

@@ -85,7 +85,7 @@ export function loadedLogs(assessment: Assessment, inspection: Inspection, repli
       .toSorted((a, b) => (b.offsets?.logEndOffset ?? 0) - (a.offsets?.logEndOffset ?? 0))
     const source = log?.logEndOffset === 0 && !onDisk?.logEndOffset ? setAside : first
     const held = source === undefined ? null : logIn(broker, source)
-    const isTiered = assessment.view.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true
+    const isTiered = assessment.reading.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true
     const holes = [
       ...current.flatMap(({ offsets }) =>
         offsets === null || isTiered || offsets.firstSegmentOffset <= offsets.logStartOffset
@@ -163,11 +163,11 @@ function noveltyTest({ incident }: Assessment, inspection: Inspection): (replica
  * many must be read as any broker was seen with, and the disks have to show a trace of the loss.
  */
 function absenceTest(
-  { view, incident }: Assessment,
+  { reading, incident }: Assessment,
   inspection: Inspection,
 ): (replica: Replica, needsNoTrace?: boolean) => boolean {
   const [{ broker }, directories] = [inspection, logDirsOf(inspection)]
-  const { logDirs, controllers } = view.snapshot
+  const { logDirs, controllers } = reading.snapshot
   const registered = controllers?.history?.brokers.get(broker)?.directories.length ?? 0
   const { partitions, failedDirs } = incident.progress
   const seen = [

@@ -82,7 +82,7 @@ export async function look(
   const faults = examined === null || examined instanceof Error ? [] : examined.findings.filter(isHarmful).map(faultOf)
   const via = performer.hosts?.key ?? null
   // Whose logs count is known only once the brokers are fenced, and a supervisor may start this one until then.
-  const isProvisional = awaitsFencing(assessment.view.snapshot.nodes)
+  const isProvisional = awaitsFencing(assessment.reading.snapshot.nodes)
   const at = performer.clock.now()
   const looked = { type: 'hostRead', broker, logDir, faults, via, at, ...(isProvisional && { isProvisional }) } as const
   if (examined instanceof Error) {
@@ -154,9 +154,9 @@ function placeAdvice(broker: number): string {
 }
 
 /** Whether a directory has an empty log of an offline partition, and may be a new disk on which the broker has run. */
-function mayBeReplaced({ view }: Assessment, { inspection }: Examined): boolean {
+function mayBeReplaced({ reading }: Assessment, { inspection }: Examined): boolean {
   const offline = new Map(
-    view.snapshot.partitions.flatMap((state) => (state.leader === null ? [[partitionName(state), state]] : [])),
+    reading.snapshot.partitions.flatMap((state) => (state.leader === null ? [[partitionName(state), state]] : [])),
   )
   const isOld = ({ offsets }: InspectedLog): boolean =>
     offsets === null ||
@@ -193,13 +193,13 @@ function stateOf(
 }
 
 function declaration(
-  { view }: Assessment,
+  { reading }: Assessment,
   { broker, mounts: read }: BrokerPlace,
   logDir: string | null,
   disks: 'intact' | 'emptied',
   pending: readonly Declaration[],
 ): IncidentEvent {
-  const at = view.snapshot.readAt
+  const at = reading.snapshot.readAt
   const mounts = disks === 'intact' ? read : []
   const phase = logDir === null ? 'down' : 'failed'
   const found: Declaration = {
@@ -210,7 +210,7 @@ function declaration(
     at,
     by: 'operator',
     phase,
-    lastLed: ledLastBy(broker, view),
+    lastLed: ledLastBy(broker, reading),
   }
   const declarations = pending.length === 0 ? [found] : pending.map((fact) => ({ ...fact, mounts }))
   return { type: 'declared', declarations, isOldDiskBack: false, at }

@@ -24,7 +24,7 @@ export interface Operator {
   /** Aborted when the operator stops the work. Reading ends at once, and a write ends cleanly. */
   readonly stop: AbortSignal
   /** One form, with a reply for each question. Null: there is none, and the recovery stops here. */
-  ask(questions: readonly Question[]): Promise<readonly Reply[] | null>
+  ask(questions: readonly StepQuestion[]): Promise<readonly Reply[] | null>
   confirm(request: Confirmation): Promise<Answer>
   progress(event: DriveEvent): void
   /** Stops or starts a simulated node at once. Absent: a person or a profile's command does it. */
@@ -35,7 +35,7 @@ export interface Operator {
 export type Answer = 'yes' | 'skip' | 'no'
 
 /** What a `declare` step needs to know: the state of a disk, paths, or both. */
-export interface Question {
+export interface StepQuestion {
   readonly step: Step
   readonly action: Action & { readonly kind: 'declare' }
   readonly assessment: Assessment

@@ -27,8 +27,8 @@ export function whyOutdated(
   )
 }
 
-function serving({ view, incident }: Assessment, broker: number, logs: readonly Replica[]): string | null {
-  const state = view.planning.brokers.get(broker)
+function serving({ reading, incident }: Assessment, broker: number, logs: readonly Replica[]): string | null {
+  const state = reading.planning.brokers.get(broker)
   const hasFailedDir = incident.progress.failedDirs.some((dir) => dir.broker === broker)
   if (state === 'fenced' && !hasFailedDir) return 'the broker is running, though fenced'
   const served = logs.find(
@@ -39,8 +39,8 @@ function serving({ view, incident }: Assessment, broker: number, logs: readonly 
   return `the cluster counts on the broker's replica of ${partitionName(served.state)}`
 }
 
-function otherDirectory({ view }: Assessment, { broker, directories }: Inspection): string | null {
-  const registered = view.snapshot.controllers?.history?.brokers.get(broker)?.directories ?? []
+function otherDirectory({ reading }: Assessment, { broker, directories }: Inspection): string | null {
+  const registered = reading.snapshot.controllers?.history?.brokers.get(broker)?.directories ?? []
   // A directory without logs is a new volume, which the broker has yet to register.
   const other = directories.find(
     ({ directoryId, logs }) => directoryId !== null && !registered.includes(directoryId) && logs.length > 0,
@@ -49,8 +49,11 @@ function otherDirectory({ view }: Assessment, { broker, directories }: Inspectio
 }
 
 /** A broker's epoch is the offset of its registration in the metadata log, which it copies before it loads any log. */
-function sinceRegistration({ view }: Assessment, { broker, directories }: Inspection): 'older' | 'current' | 'unknown' {
-  const epoch = view.snapshot.controllers?.history?.brokers.get(broker)?.epoch
+function sinceRegistration(
+  { reading }: Assessment,
+  { broker, directories }: Inspection,
+): 'older' | 'current' | 'unknown' {
+  const epoch = reading.snapshot.controllers?.history?.brokers.get(broker)?.epoch
   const marks = directories.flatMap(({ cleanShutdown, metadataEndOffset }) =>
     [cleanShutdown?.brokerEpoch ?? null, metadataEndOffset === null ? null : metadataEndOffset - 1].filter(
       (mark) => mark !== null,
@@ -63,7 +66,7 @@ function sinceRegistration({ view }: Assessment, { broker, directories }: Inspec
 
 /** What shows that the broker has had a later log than one of these. A damaged log proves nothing: it may lack anything. */
 export function laterLog(
-  { view, incident }: Assessment,
+  { reading, incident }: Assessment,
   inspection: Inspection,
   replicas: readonly Replica[],
 ): string | null {
@@ -71,7 +74,7 @@ export function laterLog(
   const { partitions, disks } = incident.progress
   const watched = new Map(partitions.map((partition) => [partitionName(partition), partition.logs]))
   // A crash can lose records that were not flushed. It cannot lose a leader epoch, which is flushed at once.
-  const isFlushed = kindOfStop(view.snapshot, inspection, false).isFlushed === true
+  const isFlushed = kindOfStop(reading.snapshot, inspection, false).isFlushed === true
   const imported = disks.find((disk) => disk.broker === broker)?.inspectedAt
   const isEarlier = imported !== undefined && new Date(inspection.inspectedAt) < imported
   for (const { state, current } of replicas) {
@@ -92,7 +95,7 @@ export function laterLog(
       return `the broker was seen with a later log of ${name}`
     }
     if (state.leader !== null) continue
-    const others = (view.logs.get(name)?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
+    const others = (reading.logs.get(name)?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
     // The epoch alone proves nothing: a broker can be elected after it has died. Records of that epoch do.
     const ledEpoch = state.leaderEpoch - 1
     const hasLed = lastLeader(state) === broker && others.some(({ epochs }) => epochs.at(-1)?.epoch === ledEpoch)
@@ -105,9 +108,9 @@ export function laterLog(
   return null
 }
 
-function laterRun({ view, incident }: Assessment, { broker, host, inspectedAt }: Inspection): string | null {
+function laterRun({ reading, incident }: Assessment, { broker, host, inspectedAt }: Inspection): string | null {
   const made = new Date(inspectedAt)
-  const registeredAt = view.snapshot.controllers?.history?.brokers.get(broker)?.registeredAt ?? null
+  const registeredAt = reading.snapshot.controllers?.history?.brokers.get(broker)?.registeredAt ?? null
   const seenAt = incident.progress.ranAfter?.find((run) => run.broker === broker)?.at ?? null
   if (![registeredAt, seenAt].some((at) => at !== null && made <= at)) return null
   return `the broker has run after ${utcText(made)}, the file's time by the clock of ${host}`

@@ -93,7 +93,7 @@ function requestOf(
   hosts: Hosts | undefined,
 ): CopyRequest {
   const { broker, dirs, from, logs, folder } = action
-  const { clusterId, topicConfigs } = assessment.view.snapshot
+  const { clusterId, topicConfigs } = assessment.reading.snapshot
   return {
     clusterId,
     source: { broker: from.broker, dirs: from.mounts },

@@ -7,7 +7,7 @@ import type { LeaderChoice } from '../../assessment/plan/plan-partition.js'
 import { overruling, stepPlanning } from '../../assessment/steps/elect-rules.js'
 import { isDone } from '../../election/apply/report.js'
 import { findRestorable, unfinishedOn } from '../../election/journal/found.js'
-import { RESTORE_DEFAULTS, restoreOrders } from '../../election/restore/restore.js'
+import { RESTORE_DEFAULTS, restoreReplicaOrder } from '../../election/restore/restore.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Progress } from '../../incident/record.js'
 import { mayHoldUnseen, type PartitionEvidence } from '../../kafka/cluster/replica-log.js'
@@ -54,13 +54,13 @@ export function planOfStep(
 /** The step's codes and phrase have confirmed this election, and `assessment` was read after them. */
 export async function elect({ assessment, action }: Job<'elect'>, performer: Performer): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, stop, onEvent } = performer
-  const { view } = assessment
-  const plan = planOfStep(view, action)
+  const { reading } = assessment
+  const plan = planOfStep(reading, action)
   const election: Election = {
     plan,
-    context: stepPlanning(view.planning),
-    snapshot: view.snapshot,
-    capabilities: view.capabilities ?? (await cluster.capabilities()),
+    context: stepPlanning(reading.planning),
+    snapshot: reading.snapshot,
+    capabilities: reading.capabilities ?? (await cluster.capabilities()),
     // An unfinished journal comes first among the steps, and refuses a new journal.
     unfinished: [],
     method: 'auto',
@@ -96,10 +96,15 @@ export async function elect({ assessment, action }: Job<'elect'>, performer: Per
 
 export async function restoreAssignments(assessment: Assessment, performer: Performer): Promise<StepOutcome> {
   const { cluster, journals, clock, readOnly, requestTimeoutMs } = performer
-  const { clusterId, topicConfigs } = assessment.view.snapshot
+  const { clusterId, topicConfigs } = assessment.reading.snapshot
   const found = unfinishedOn(await findRestorable(journals.storage, journals.processes), clusterId)
   const options = { clusterId, readOnly, requestTimeoutMs, ...RESTORE_DEFAULTS, topicConfigs }
-  const { restored, left, unknown, notes, complete } = await restoreOrders(cluster, found, { journals, clock }, options)
+  const { restored, left, unknown, notes, complete } = await restoreReplicaOrder(
+    cluster,
+    found,
+    { journals, clock },
+    options,
+  )
   const open = [...left, ...unknown]
   return {
     isDone: open.length === 0 && complete,

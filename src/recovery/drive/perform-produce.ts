@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { assessing } from '../../assessment/assessment.js'
 import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
-import { toProduce } from '../../assessment/steps/rules.js'
+import { rangesToReplay } from '../../assessment/steps/rules.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { unlessStopped, untilStopped } from '../../lib/deadline.js'
@@ -17,12 +17,12 @@ import type { StepOutcome } from './operator.js'
 import type { Job, LocalPerformer, Performer } from './performing.js'
 
 /** The steps as they would be if producing had never been skipped: the operator may change their mind. */
-export async function withProduceOffered(assessment: Assessment): Promise<Assessment> {
+export async function withReplayOffered(assessment: Assessment): Promise<Assessment> {
   const { remembered, progress } = assessment.incident
   const timeline = progress.timeline.filter(({ step }) => step?.kind !== 'produce' || step.result !== 'skipped')
   if (timeline.length === progress.timeline.length) return assessment
   const unskipped = { remembered, progress: { ...progress, timeline } }
-  const offered = await runInSlices(assessing(assessment.view, unskipped, assessment.choices), sharedSlices)
+  const offered = await runInSlices(assessing(assessment.reading, unskipped, assessment.choices), sharedSlices)
   return { ...offered, incident: assessment.incident }
 }
 
@@ -35,12 +35,12 @@ export async function previewOfReplay(
   { cluster, ...ports }: Pick<LocalPerformer, 'cluster'> & ComparePorts,
 ): Promise<ProducePlan | undefined> {
   const { action } = step
-  if (action.kind !== 'produce' || cluster === null || !assessment.view.isLive) return undefined
-  return planOfProduce({ assessment, step, action }, { ...ports, cluster })
+  if (action.kind !== 'produce' || cluster === null || !assessment.reading.isLive) return undefined
+  return replayPlanOf({ assessment, step, action }, { ...ports, cluster })
 }
 
 /** Compares the step's salvages with the leaders' logs. Sends nothing that writes. */
-function planOfProduce(
+function replayPlanOf(
   { assessment, step, action }: Job<'produce'>,
   { cluster, clock, folders, stop, onEvent }: Pick<Performer, 'cluster'> & ComparePorts,
 ): Promise<ProducePlan> {
@@ -54,7 +54,7 @@ function planOfProduce(
   const knownSalvages = (clusterId: string): ReturnType<typeof rememberedSalvages> =>
     rememberedSalvages(folders.salvageIndex, clusterId)
   const ports = { clock, knownSalvages, onCount: countsTo(onEvent, 'compare'), ...(stop && { stop }) }
-  return planProduce(cluster, assessment.view.snapshot.clusterId, action.folders, choice, ports)
+  return planProduce(cluster, assessment.reading.snapshot.clusterId, action.folders, choice, ports)
 }
 
 function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
@@ -67,8 +67,8 @@ function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
 
 export async function produce(job: Job<'produce'>, performer: Performer): Promise<StepOutcome> {
   const { cluster, clock, journals, requestTimeoutMs, stop, folders, previewed } = performer
-  const { view, incident } = job.assessment
-  const plan = await unlessStopped(planOfProduce(job, performer), stop)
+  const { reading, incident } = job.assessment
+  const plan = await unlessStopped(replayPlanOf(job, performer), stop)
   if (plan === null) return { isDone: false, text: 'Stopped before anything was replayed.', notes: [] }
   let done = 0
   const onStored = (records: number): void => {
@@ -81,7 +81,8 @@ export async function produce(job: Job<'produce'>, performer: Performer): Promis
     { clock, processes: journals.processes },
     { requestTimeoutMs, stop, onStored },
   )
-  for (const folder of job.action.folders) await rememberSalvage(folders.salvageIndex, view.snapshot.clusterId, folder)
+  for (const folder of job.action.folders)
+    await rememberSalvage(folders.salvageIndex, reading.snapshot.clusterId, folder)
   const failures = report.partitions.filter(({ failure }) => failure !== null)
   const stored = new Map([
     ...plan.finished.map(({ to, stored: records }): [string, number] => [partitionName(to), records]),
@@ -95,7 +96,7 @@ export async function produce(job: Job<'produce'>, performer: Performer): Promis
     const [records, found] = [stored.get(partitionName(watched)), findingsOf.get(partitionName(watched))]
     if (records === undefined && found === undefined) return []
     const { topic, partition } = watched
-    const ranges = records === undefined ? [] : toProduce(watched, view.missingFolders)
+    const ranges = records === undefined ? [] : rangesToReplay(watched, reading.missingFolders)
     return [{ topic, partition, records: records ?? 0, ranges, leftWrong: leftWrong(found ?? []) }]
   })
   const hanging = await untilStopped(hangingTransactions(cluster, job.step.partitions), stop).catch(() => [])

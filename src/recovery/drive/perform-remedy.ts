@@ -22,11 +22,11 @@ export async function planRemedy(
 ): Promise<RemedyPlan | undefined> {
   if (action.kind !== 'remedy') return undefined
   const place = await placeOnHost(assessment, action.broker, disksOf(ports.hosts, assessment))
-  return planOf(await examine(assessment, place, ports), action)
+  return remedyPlanOf(await examine(assessment, place, ports), action)
 }
 
 /** A step has either all automatic remedies, or one that is offered. */
-function planOf({ findings: all, writable }: Examined, { faults: [first] }: Job<'remedy'>['action']): RemedyPlan {
+function remedyPlanOf({ findings: all, writable }: Examined, { faults: [first] }: Job<'remedy'>['action']): RemedyPlan {
   const findings = all.filter(({ isAutomatic, accept, code }) =>
     first?.accept === undefined ? isAutomatic : accept === first.accept && code === first.code,
   )
@@ -54,12 +54,12 @@ export async function remedy({ assessment, action }: Job<'remedy'>, performer: L
   return withHold(disks, target, async (held) => {
     const place = await placeOnHost(assessment, broker, throughHold(disks))
     const examined = await examine(assessment, place, performer)
-    const { findings, ...now } = planOf(examined, action)
+    const { findings, ...now } = remedyPlanOf(examined, action)
     if (!isDeepStrictEqual([now.dirs, now.changes], [dirs, changes])) {
       return { isDone: false, text: 'The disks have changed since the preview, and nothing was changed.', notes: [] }
     }
     const folder = newFolder(performer.folders.salvages, 'remedy', performer.clock.now())
-    const { clusterId } = assessment.view.snapshot
+    const { clusterId } = assessment.reading.snapshot
     const onProgress = (done: number): void =>
       performer.onEvent({ type: 'count', done, total: changes.length, unit: 'file' })
     const plan = { clusterId, broker, name: basename(folder), dirs, changes, faults: findings.map(faultOf) }

@@ -29,7 +29,7 @@ import { rangesByPartition, savedEvent } from './record-salvage.js'
 /** Saves the step's records into a new folder. What it could not read stays wanted, unless that was accepted. */
 export async function save({ assessment, step, action }: Job<'save'>, performer: LocalPerformer): Promise<StepOutcome> {
   const { folders, clock, journals, stop, requestTimeoutMs } = performer
-  const { snapshot } = assessment.view
+  const { snapshot } = assessment.reading
   const { clusterId } = snapshot
   const source = await unlessStopped(sourceOf({ assessment, action }, performer), stop)
   // A rejection would count as a failed save, after which the next one may give these records up.
@@ -108,7 +108,7 @@ async function sourceOf(
   { assessment, action }: Omit<Job<'save'>, 'step'>,
   { cluster, hosts, stop, onEvent }: LocalPerformer,
 ): Promise<Source> {
-  const { snapshot, logs } = assessment.view
+  const { snapshot, logs } = assessment.reading
   if (action.disk !== null) {
     const states = action.records.flatMap((records) => findPartition(snapshot.partitions, records) ?? [])
     const dirs = await openLogDirs(action.disk.mounts, {

@@ -31,7 +31,7 @@ export function writesToCluster({ kind }: Step): boolean {
  * `assessment`: read after the step was confirmed. Rejects, with nothing sent, if the step is refused or cannot be journalled.
  */
 export async function performStep(assessment: Assessment, step: Step, performer: LocalPerformer): Promise<StepOutcome> {
-  const { clusterId } = assessment.view.snapshot
+  const { clusterId } = assessment.reading.snapshot
   const { clock } = performer
   if (writesToCluster(step)) {
     if (performer.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
@@ -52,11 +52,11 @@ export async function performStep(assessment: Assessment, step: Step, performer:
 }
 
 /** Leaves an optional step out for the rest of this incident. */
-export async function skipStep({ view }: Assessment, step: Step, stores: IncidentStores): Promise<void> {
+export async function skipStep({ reading }: Assessment, step: Step, stores: IncidentStores): Promise<void> {
   if (!canSkip(step))
     throw new RefusedError('step', `step ${step.id} cannot be skipped: later steps are unsafe without it`)
   const { action } = step
-  const { clusterId } = view.snapshot
+  const { clusterId } = reading.snapshot
   const skipped = { type: 'step', step, result: 'skipped', text: `Skipped: ${step.title}`, at: new Date() } as const
   const givenUp: IncidentEvent[] =
     action.kind === 'save' ? [{ type: 'recordsGivenUp', partitions: wantedRanges(action), at: skipped.at }] : []
@@ -98,7 +98,7 @@ async function run(assessment: Assessment, step: Step, local: LocalPerformer): P
   if (action.kind === 'copy') return copy({ ...job, action }, local)
   if (action.kind === 'save') return save({ ...job, action }, local)
   const { cluster } = local
-  if (cluster === null || !assessment.view.isLive) throw new TypeError(`step ${step.id} needs a broker`)
+  if (cluster === null || !assessment.reading.isLive) throw new TypeError(`step ${step.id} needs a broker`)
   const performer = { ...local, cluster }
   switch (action.kind) {
     case 'elect':
@@ -115,7 +115,7 @@ async function run(assessment: Assessment, step: Step, local: LocalPerformer): P
     case 'reassign':
       return move({ ...job, action }, performer)
     case 'acknowledgeWiped': {
-      const wiped = await acknowledgeWiped(performer.memory, assessment.view.snapshot.clusterId)
+      const wiped = await acknowledgeWiped(performer.memory, assessment.reading.snapshot.clusterId)
       return { isDone: true, text: `Acknowledged the wipe of ${counted(wiped.length, 'partition')}.`, notes: [] }
     }
     default:
@@ -135,7 +135,7 @@ async function disableUnclean(
   const { cluster, requestTimeoutMs, clock } = performer
   const before = await readUncleanOverrides(cluster, action.topics)
   const settings = [...before].map(([topic, value]) => ({ topic, before: value }))
-  await record(performer, assessment.view.snapshot.clusterId, { type: 'settingsChanged', settings, at: clock.now() })
+  await record(performer, assessment.reading.snapshot.clusterId, { type: 'settingsChanged', settings, at: clock.now() })
   const results = await setUncleanOverrides(
     cluster,
     new Map(action.topics.map((topic) => [topic, false])),
@@ -168,7 +168,7 @@ async function move({ assessment, action }: Job<'recreate' | 'reassign'>, perfor
   const { cluster, requestTimeoutMs: timeoutMs, stop } = performer
   const total = action.moves.length
   const onProgress = (done: number): void => performer.onEvent({ type: 'count', done, total, unit: 'partition' })
-  const options = { clusterId: assessment.view.snapshot.clusterId, timeoutMs, stop, onProgress }
+  const options = { clusterId: assessment.reading.snapshot.clusterId, timeoutMs, stop, onProgress }
   const results = await (action.kind === 'recreate' ? recreateEmpty : moveReplicas)(cluster, action.moves, options)
   const notes = results.flatMap((result) =>
     result.problem === null ? [] : [`${partitionName(result)}: ${result.problem}`],

@@ -40,8 +40,10 @@ export function commandFor(
 }
 
 /** The disks for one step, on hosts as the cluster or the record names them. */
-export function disksOf(hosts: Hosts | undefined, { view, incident }: Assessment): Disks {
-  return hosts?.disks((broker) => lastHostOf(broker, view, incident.progress), view.snapshot.clusterId) ?? localDisks
+export function disksOf(hosts: Hosts | undefined, { reading, incident }: Assessment): Disks {
+  return (
+    hosts?.disks((broker) => lastHostOf(broker, reading, incident.progress), reading.snapshot.clusterId) ?? localDisks
+  )
 }
 
 /** For the steps that work on disks and on the record. `cluster` null: no broker answers. */

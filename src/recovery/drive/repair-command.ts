@@ -11,7 +11,7 @@ import { capitalized } from '../../lib/text/wording.js'
 import { declare } from './declare.js'
 import { runHostCommand } from './host-command.js'
 import type { HostCommand, Operator } from './operator.js'
-import type { CommandResult, KnownEnd } from './run-command.js'
+import type { CommandExit, CommandResult } from './run-command.js'
 
 export interface RepairOrder extends RunAsked {
   readonly command: HostCommand
@@ -51,8 +51,8 @@ export async function driveRepairCommand(
   const failed = (error: unknown): void => void failures.push(error)
   // A restart is how the start step is done where the directory is kept.
   const run = { broker, path, step: name === 'restart' ? 'start' : name, argv }
-  const recordRun = async ({ end, durationMs }: KnownEnd): Promise<void> =>
-    stores.runs?.add(shown.assessment.view.snapshot.clusterId, { ...run, startedAt, end, durationMs })
+  const recordRun = async ({ end, durationMs }: CommandExit): Promise<void> =>
+    stores.runs?.add(shown.assessment.reading.snapshot.clusterId, { ...run, startedAt, end, durationMs })
   const result = await runHostCommand(operator, {
     command,
     timeLimitMs,
@@ -114,5 +114,5 @@ async function expectChange(
   const title = `${capitalized(kind)} broker ${broker} for the repair of ${path}.`
   const own = { id: `repair-${at.getTime()}`, kind, title, reason: '', broker, partitions: [] }
   const next = assessment.steps.find((step) => step.kind === kind && step.broker === broker) ?? own
-  await record(stores, assessment.view.snapshot.clusterId, { type: 'advised', next, at })
+  await record(stores, assessment.reading.snapshot.clusterId, { type: 'advised', next, at })
 }

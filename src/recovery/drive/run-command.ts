@@ -208,14 +208,14 @@ class BoundedLines {
 }
 
 /** How a command ended, as far as it is known. notSeen: this program was killed meanwhile, or it still runs. */
-export interface KnownEnd {
+export interface CommandExit {
   readonly end: CommandResult['end'] | { readonly kind: 'notSeen' }
   /** ms; null: its end was not seen */
   readonly durationMs: number | null
 }
 
 /** `exit 0 after 3.2 s`. */
-export function endText({ end, durationMs }: KnownEnd): string {
+export function endText({ end, durationMs }: CommandExit): string {
   const seconds = durationMs === null ? 'an unknown time' : secondsText(durationMs)
   switch (end.kind) {
     case 'notSeen':
@@ -233,6 +233,6 @@ export function endText({ end, durationMs }: KnownEnd): string {
   }
 }
 
-export function succeeded({ end }: Pick<KnownEnd, 'end'>): boolean {
+export function succeeded({ end }: Pick<CommandExit, 'end'>): boolean {
   return end.kind === 'exited' && end.code === 0
 }

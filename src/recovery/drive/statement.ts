@@ -7,7 +7,7 @@ import { lookAt } from '../../incident/host-reads.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import { causesText } from '../../incident/start-faults.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import type { Question, Reply } from './operator.js'
+import type { Reply, StepQuestion } from './operator.js'
 
 /** What the operator says about a broker. */
 export interface Statement {
@@ -44,15 +44,15 @@ const ADVICE: Readonly<Record<Exclude<StateQuestion, 'down'>, string>> = {
   returned: HOW_TO_CHECK,
 }
 
-function downAdvice(broker: number, { view, incident }: Assessment): string {
+function downAdvice(broker: number, { reading, incident }: Assessment): string {
   const { faults = [] } = lookAt(incident.progress, broker, null) ?? {}
   if (faults.length > 0) return `Its disks show: ${causesText(faults)}`
-  const instead = view.hostsVia === undefined ? ` ${LOOK_INSTEAD}` : ''
+  const instead = reading.hostsVia === undefined ? ` ${LOOK_INSTEAD}` : ''
   return `${HOW_TO_CHECK} ${HOW_TO_MOUNT} If the host does not answer and you cannot wait, say gone.${instead}`
 }
 
 /** Null: the step is no question. */
-export function questionOf(step: Step, assessment: Assessment): Question | null {
+export function questionOf(step: Step, assessment: Assessment): StepQuestion | null {
   const { action } = step
   if (action.kind !== 'declare') return null
   const { broker, question, logDir } = action
@@ -84,7 +84,7 @@ export function questionOf(step: Step, assessment: Assessment): Question | null 
 }
 
 /** @throws InputFileError if the reply has paths that its state has no use for */
-export function statementOf({ action, assessment, subject }: Question, { disks: given, paths }: Reply): Statement {
+export function statementOf({ action, assessment, subject }: StepQuestion, { disks: given, paths }: Reply): Statement {
   const { broker, question, logDir } = action
   const known = question === 'mount' ? disksIn(assessment.incident)(broker).pending.at(-1)?.disks : undefined
   const disks = given ?? known ?? 'intact'
@@ -96,14 +96,14 @@ export function statementOf({ action, assessment, subject }: Question, { disks: 
 }
 
 /** A typed state and typed paths as a reply. Null: the state is none of the choices. */
-export function typedReply({ choices }: Question, state: string, paths: string): Reply | null {
+export function typedReply({ choices }: StepQuestion, state: string, paths: string): Reply | null {
   const disks = DISK_STATES.find((known) => known === state && Object.hasOwn(choices, known)) ?? null
   if (disks === null && Object.keys(choices).length > 0) return null
   return { disks, paths: paths.split(',').flatMap((path) => path.trim() || []) }
 }
 
 /** What the copy needs, and where the broker keeps its logs. */
-export function copyAdvice({ action }: Step, { view: { snapshot }, incident }: Assessment): string {
+export function copyAdvice({ action }: Step, { reading: { snapshot }, incident }: Assessment): string {
   const [first, ...others] = action.kind === 'declare' ? (action.copy?.targets ?? []) : []
   if (first === undefined) return ''
   const { host, state } = snapshot.brokers.find(({ id }) => id === first.broker) ?? {}

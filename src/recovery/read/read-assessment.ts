@@ -79,13 +79,13 @@ export async function readAssessment(
   options: ReadOptions,
 ): Promise<Assessment> {
   const { snapshot: given, previous } = options
-  const first = given?.logDirs == null ? await takeSnapshot(cluster, true, previous?.view.snapshot ?? given) : given
+  const first = given?.logDirs == null ? await takeSnapshot(cluster, true, previous?.reading.snapshot ?? given) : given
   const { clusterId } = first
   const stored = await ports.progress.load(clusterId).then(
     (progress) => ({ progress, trouble: null }),
     (error: unknown) => ({ progress: NO_PROGRESS, trouble: notKept(error) }),
   )
-  const last = previous?.view.snapshot.clusterId === clusterId ? previous.incident.remembered : undefined
+  const last = previous?.reading.snapshot.clusterId === clusterId ? previous.incident.remembered : undefined
   const facts: Facts = {
     before: last?.trouble === undefined ? await loadFacts(ports.memory, clusterId) : last,
     add: (before, event) => keepFacts(ports.memory, clusterId, event, before),
@@ -110,7 +110,7 @@ export async function readAssessment(
   const returned = snapshot.brokers
     .filter(({ id, state }) => state === 'up' && first.brokers.some((was) => was.id === id && was.state === 'down'))
     .map(({ id }) => id)
-  const view: Reading = {
+  const reading: Reading = {
     snapshot,
     isLive: snapshot.problems.every(({ code }) => code !== 'noMetadata'),
     ...(returned.length > 0 && { returned }),
@@ -132,7 +132,7 @@ export async function readAssessment(
     ...voters,
     missingFolders,
   }
-  const assessment = await observeAndAssess(view, { remembered, progress: stored.progress }, ports, stored.trouble)
+  const assessment = await observeAndAssess(reading, { remembered, progress: stored.progress }, ports, stored.trouble)
   const { directories, durationMs } = options
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
 }
@@ -182,7 +182,7 @@ export async function observeAndAssess(
   trouble: string | null = null,
 ): Promise<Assessment> {
   const at = read.snapshot.readAt
-  const observed = { type: 'observed', view: read, servers: ports.servers, at } satisfies IncidentEvent
+  const observed = { type: 'observed', reading: read, servers: ports.servers, at } satisfies IncidentEvent
   const incident = await runInSlices(observing(before, observed), sharedSlices)
   const alarms = read.isLive ? withRememberedAlarms(read.alarms, incident.remembered) : read.alarms
   const held: Reading = {
@@ -191,37 +191,37 @@ export async function observeAndAssess(
     ...(ports.hosts?.key != null && { hostsVia: ports.hosts.key }),
     ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }),
   }
-  const view = withInspectable(withDiskLogs(held, incident), incident.progress, ports.canInspect)
+  const reading = withInspectable(withDiskLogs(held, incident), incident.progress, ports.canInspect)
   const saved = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
   const choices = isOfEarlierIncident(saved, incident.progress) ? NO_CHOICES : saved
   const advise = (from: Reading): Promise<Assessment> => runInSlices(assessing(from, incident, choices), sharedSlices)
   const troubled = async (text: string): Promise<Assessment> => {
     const alarm: Alarm = { code: 'memoryFails', text, broker: null, partitions: [] }
-    return advise({ ...view, alarms: [...view.alarms, alarm] })
+    return advise({ ...reading, alarms: [...reading.alarms, alarm] })
   }
   if (trouble !== null) return troubled(trouble)
-  const advice = await advise(view)
+  const advice = await advise(reading)
   if (before.remembered.trouble !== undefined) return advice
   if (advice.steps.length === 0 && !isOpen(before.progress)) {
-    return { ...advice, view, incident: { ...incident, progress: before.progress } }
+    return { ...advice, reading, incident: { ...incident, progress: before.progress } }
   }
   const advised: IncidentEvent = {
     type: 'advised',
     next: advice.steps[0] ?? null,
-    nodes: nodesAskedBy(advice.steps, view),
+    nodes: nodesAskedBy(advice.steps, reading),
     at,
   }
   const applied = { before, after: update(incident, advised) }
-  return recordApplied(ports, view.snapshot.clusterId, [observed, advised], applied).then(
-    (recorded) => ({ ...advice, view, incident: recorded }),
+  return recordApplied(ports, reading.snapshot.clusterId, [observed, advised], applied).then(
+    (recorded) => ({ ...advice, reading, incident: recorded }),
     (error: unknown) => troubled(notKept(error)),
   )
 }
 
-function withDiskLogs(view: Reading, incident: Incident): Reading {
-  const diskLogs = diskLogsIn(incident, view.snapshot)
-  if (diskLogs === NO_DISK_LOGS) return view
-  return { ...view, logs: new Map([...view.logs].map(([name, evidence]) => [name, diskLogs(evidence)])) }
+function withDiskLogs(reading: Reading, incident: Incident): Reading {
+  const diskLogs = diskLogsIn(incident, reading.snapshot)
+  if (diskLogs === NO_DISK_LOGS) return reading
+  return { ...reading, logs: new Map([...reading.logs].map(([name, evidence]) => [name, diskLogs(evidence)])) }
 }
 
 /**

@@ -64,16 +64,16 @@ export async function withDirectories(
   query: DirectoryQuery,
   durationMs: number,
 ): Promise<Assessment> {
-  const { view } = assessment
+  const { reading } = assessment
   const { broker = null, path = null, writtenOff = [] } = query
   const problems: string[] = []
   const only = query.skipsOthers === true ? broker : null
   const [placed, recorded] = await Promise.all([
-    readPlacements(cluster, view.snapshot, only),
-    loadOrNothing(stores, view.snapshot, problems),
+    readPlacements(cluster, reading.snapshot, only),
+    loadOrNothing(stores, reading.snapshot, problems),
   ])
-  const snapshot = { ...view.snapshot, logDirs: placed }
-  const reading: DirectoryReading = {
+  const snapshot = { ...reading.snapshot, logDirs: placed }
+  const directories: DirectoryReading = {
     broker,
     path,
     all: describeDirectories(snapshot, recorded, broker),
@@ -87,7 +87,7 @@ export async function withDirectories(
   }
   const withReading = (more: Partial<DirectoryReading>): Assessment => ({
     ...assessment,
-    view: { ...view, directories: { ...reading, ...more } },
+    reading: { ...reading, directories: { ...directories, ...more } },
   })
   const save = (read: Omit<DirectoriesRead, 'snapshot'>): Promise<Incident> =>
     recordRead(stores, { ...assessment.incident, directories: recorded }, { ...read, snapshot }, problems)
@@ -129,7 +129,7 @@ export async function withDirectories(
  * recorded, because nothing shows its replicas once the broker is stopped. Sends nothing, and never rejects.
  */
 export async function withFailedDirectories(
-  { view: { snapshot }, incident }: Assessment,
+  { reading: { snapshot }, incident }: Assessment,
   stores: IncidentStores,
   problems: string[],
 ): Promise<Incident> {

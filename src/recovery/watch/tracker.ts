@@ -112,11 +112,11 @@ export class Tracker {
   }
 
   /** `hasSameGround`: only their own logs and steps can have changed the verdicts since the last assessment. */
-  async takeVerdicts({ view, verdicts }: Assessment, hasSameGround: boolean): Promise<void> {
+  async takeVerdicts({ reading, verdicts }: Assessment, hasSameGround: boolean): Promise<void> {
     await eachInSlices(this.#all, sharedSlices, 8, (tracked) => {
       const { shown } = tracked
       const verdict = verdicts.of(shown)
-      const evidence = view.logs.get(partitionName(shown))
+      const evidence = reading.logs.get(partitionName(shown))
       if (verdict === undefined || evidence?.state.topicId !== shown.state.topicId) return
       const outdated = tracked.assessedVersion !== tracked.version || !sameState(evidence.state, shown.state)
       const isSame = outdated === shown.outdated && shown.evidence !== null && sameEvidence(shown.evidence, evidence)
@@ -128,7 +128,7 @@ export class Tracker {
       if (isSame && hasSameGround && isAsDecided) return
       const next = {
         ...shown,
-        ...summaryOf(verdict, evidence, view.planning),
+        ...summaryOf(verdict, evidence, reading.planning),
         outdated,
         evidence: isSame ? shown.evidence : evidence,
       }

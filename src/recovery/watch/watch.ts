@@ -255,7 +255,7 @@ export class Watch {
     if (fullReadAt !== before.fullReadAt && before.fullReadAt !== null) {
       this.#schedule.everythingRead()
       // These rest on the logs of partitions with a leader, which only an assessment reads.
-      const { alarms = [], doubts = [] } = this.#live?.view ?? {}
+      const { alarms = [], doubts = [] } = this.#live?.reading ?? {}
       this.#isDue ||= alarms.length + doubts.length + (this.#live?.incident.remembered.seenEmpty.length ?? 0) > 0
     }
     if (await this.#schedule.takeArrived()) {
@@ -302,7 +302,7 @@ export class Watch {
       hasChanged ||
       !isDeepStrictEqual(surroundingsOf(before), surroundingsOf(snapshot))
     ) {
-      this.#changed({ isUrgent: brokers.length > 0 || (this.#live?.view.alarms.length ?? 0) > 0 })
+      this.#changed({ isUrgent: brokers.length > 0 || (this.#live?.reading.alarms.length ?? 0) > 0 })
     }
     // The steps also depend on partitions with a leader, and a wait ends with time.
     this.#isDue ||=
@@ -343,11 +343,11 @@ export class Watch {
     const isBusy = this.#isBusy()
     try {
       const assessment = await (isBusy ? this.#readInBetween(options) : this.#read(options))
-      if (assessment.view.isLive) await this.#updates.run(() => this.#take(assessment))
+      if (assessment.reading.isLive) await this.#updates.run(() => this.#take(assessment))
       // The steps stay as they were while one runs, but a check before a write needs the alarms.
       const kept = isBusy ? this.#advised : null
-      const { alarms } = assessment.view
-      this.#advised = kept === null ? assessment : { ...kept, view: { ...kept.view, alarms } }
+      const { alarms } = assessment.reading
+      this.#advised = kept === null ? assessment : { ...kept, reading: { ...kept.reading, alarms } }
       this.#problem = null
       this.#assessedAt = isBusy ? -1 : changes
       this.#wasBusy ||= isBusy
@@ -381,7 +381,7 @@ export class Watch {
     try {
       const assessment = await readAssessment(cluster, ports, { durationMs, ...known, ...previous, ...followed })
       // The record must not be shown an older state after a newer one: it would find the same wipe again.
-      this.#isSnapshotOld ||= assessment.view.snapshot.readAt !== known.snapshot?.readAt
+      this.#isSnapshotOld ||= assessment.reading.snapshot.readAt !== known.snapshot?.readAt
       return assessment
     } catch (error) {
       const clusterId = this.#seen.snapshot?.clusterId
@@ -402,21 +402,21 @@ export class Watch {
     const factsOnly = { memory: this.#record.memory, progress: unwritten(this.#record.progress) }
     const elected = new Set(this.#electing)
     if (elected.size === 0) return this.#read(known, factsOnly)
-    const before = this.#live?.view.alarms ?? []
+    const before = this.#live?.reading.alarms ?? []
     const isNew = (alarm: Alarm): boolean =>
       !before.some(({ code, broker }) => code === alarm.code && broker === alarm.broker)
     const isOurs = ({ partitions }: Alarm): boolean =>
       partitions.length > 0 && partitions.every((partition) => elected.has(partitionName(partition)))
     const assessment = await this.#read(known, { ...factsOnly, memory: unwritten(factsOnly.memory) })
-    const alarms = assessment.view.alarms.filter((alarm) => !isNew(alarm) || !isOurs(alarm))
+    const alarms = assessment.reading.alarms.filter((alarm) => !isNew(alarm) || !isOurs(alarm))
     if (alarms.some(isNew)) await this.#read(known, factsOnly)
-    return { ...assessment, view: { ...assessment.view, alarms } }
+    return { ...assessment, reading: { ...assessment.reading, alarms } }
   }
 
   async #take(assessment: Assessment): Promise<void> {
     const hasSameGround = this.#live !== null && isDeepStrictEqual(groundOf(this.#live), groundOf(assessment))
     await this.#tracker.takeVerdicts(assessment, hasSameGround && this.#live?.choices === assessment.choices)
-    this.#note(await this.#alarms.update(assessment.view))
+    this.#note(await this.#alarms.update(assessment.reading))
     this.#live = assessment
     if (!hasSameGround) this.#planning = null
   }
@@ -427,7 +427,7 @@ export class Watch {
     try {
       const elections = electionsBy(this.sources.method, capabilities)
       this.#methodProblem = null
-      return this.#planning?.elections === elections ? this.#planning : { ...this.#live.view.planning, elections }
+      return this.#planning?.elections === elections ? this.#planning : { ...this.#live.reading.planning, elections }
     } catch (error) {
       this.#methodProblem = errorText(error)
       return null
@@ -452,7 +452,7 @@ export class Watch {
       clusterId: snapshot.clusterId,
       ...this.#tracker.listed(snapshot.internalTopics),
       assessment: this.#live,
-      alarms: this.#live?.view.alarms ?? NONE,
+      alarms: this.#live?.reading.alarms ?? NONE,
       planning: this.#planning,
       reading: this.#schedule.reading,
       confirmedAt: this.#schedule.confirmedAt,
@@ -503,6 +503,6 @@ function surroundingsOf({ topicConfigs, internalTopics, logDirs, problems, refus
 }
 
 /** What the plan of a partition depends on, beside its own logs. */
-function groundOf({ view, incident }: Assessment): unknown {
-  return [view.planning, view.alarms, incident.remembered]
+function groundOf({ reading, incident }: Assessment): unknown {
+  return [reading.planning, reading.alarms, incident.remembered]
 }

@@ -36,7 +36,7 @@ async function plansOf(
   const cluster = modelCluster(world, async () => {})
   const ports = memoryPorts()
   const read = () => readAssessment(cluster, ports, { durationMs: 200 })
-  for (const { id: broker } of (await read()).view.snapshot.brokers) {
+  for (const { id: broker } of (await read()).reading.snapshot.brokers) {
     const mounts = world.disksOf(broker).flatMap((disk) => (world.isLive(disk) ? [] : mountOf(disk)))
     if (mounts.length === 0) continue
     const statement = { broker, disks: 'intact', logDirs: mounts, isOldDiskBack: false } as const
@@ -46,7 +46,7 @@ async function plansOf(
     await record(
       ports,
       clusterId,
-      ...new ModelSalvages(world).perform(assessment, step, assessment.view.snapshot.readAt)!.events,
+      ...new ModelSalvages(world).perform(assessment, step, assessment.reading.snapshot.readAt)!.events,
     )
   }
   const options = { durationMs: 200, strategy: 'rank', method: 'auto', accepted: new Set(ACCEPTABLE_CODES) } as const

@@ -105,7 +105,7 @@ test('partitions share findings and outlooks only if each would have the same al
   const property = fc.property(partitions, (generated) => {
     const view = { planning: { elections: 'stock' }, snapshot: {} }
     const world = {
-      view,
+      reading: view,
       incident: { progress: NO_PROGRESS },
       settled: new Set(),
       classes: new Map(),

@@ -8,15 +8,15 @@ import { assessed } from './assessed.js'
 
 test('where the best running replica is suspect, each partition has the cost of electing another one', async () => {
   // Broker 2 has 3 records more than broker 3 in one partition, and 7 more in the other. The last leader is unread.
-  const { view, incident } = await assessed({
+  const { reading, incident } = await assessed({
     partitions: [
       [1, 2, 3],
       [1, 2, 3],
     ],
     history: [write(10), write(10, 1), stop(3), write(3), write(7, 1), stop(2), kill(1), start(2), start(3)],
   })
-  const world = worldOf(view, incident)
-  const elections = world.cases.map((partition) => {
+  const world = worldOf(reading, incident)
+  const elections = world.partitions.map((partition) => {
     const replicas = partition.replicas.map((replica) => ({ ...replica, isSuspect: replica.broker === 2 }))
     const peers = classOf(world, { ...partition, replicas })
     const { broker, cost } = outlookOf(world, changed(partition, { replicas, peers })).election!

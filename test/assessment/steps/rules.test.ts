@@ -202,26 +202,26 @@ describe('the rules', () => {
       'waiting',
     ],
   ])('%s', async (_, change, path, verdict) => {
-    const { view, incident } = await assessed({ ...USUAL, declared: { 1: 'intact' } })
-    const assessment = assess({ ...view, ...change }, incident)
+    const { reading, incident } = await assessed({ ...USUAL, declared: { 1: 'intact' } })
+    const assessment = assess({ ...reading, ...change }, incident)
     expect([pathOf(assessment), assessment.verdicts.all[0]?.kind]).toEqual([path, verdict])
   })
 })
 
 describe('the record', () => {
   test('of a wipe is acknowledged before anything is elected', async () => {
-    const { view, incident } = await assessed({ ...USUAL, declared: { 1: 'gone' } })
+    const { reading, incident } = await assessed({ ...USUAL, declared: { 1: 'gone' } })
     const remembered = { ...incident.remembered, wiped: [{ topic: 'other', partition: 0 } as WipedPartition] }
-    expect(pathOf(assess(view, { ...incident, remembered }))).toBe('acknowledgeWiped(wiped) elect')
+    expect(pathOf(assess(reading, { ...incident, remembered }))).toBe('acknowledgeWiped(wiped) elect')
   })
 
   test.each([
     [29_000, 'wait-3 elect'],
     [30_000, 'elect'],
   ])('of a broker that has been silent for %i ms gives: %s', async (ms, path) => {
-    const { view, incident } = await assessed({ ...USUAL, declared: { 1: 'gone' } })
-    const silent = [{ broker: 3, since: new Date(view.snapshot.readAt.getTime() - ms) }]
-    expect(pathOf(assess(view, { ...incident, progress: { ...incident.progress, silent } }))).toBe(path)
+    const { reading, incident } = await assessed({ ...USUAL, declared: { 1: 'gone' } })
+    const silent = [{ broker: 3, since: new Date(reading.snapshot.readAt.getTime() - ms) }]
+    expect(pathOf(assess(reading, { ...incident, progress: { ...incident.progress, silent } }))).toBe(path)
   })
 })
 
@@ -239,8 +239,8 @@ describe('a start', () => {
       'emptiedLeader unreadDisk',
     ],
   ])('%s', async (_, outage, broker, disks, codes) => {
-    const { view, incident } = await assessed(outage)
-    const blockers = checkStart(view, incident, broker, disks === 'intact' ? [] : [{ path: null, disks }])
+    const { reading, incident } = await assessed(outage)
+    const blockers = checkStart(reading, incident, broker, disks === 'intact' ? [] : [{ path: null, disks }])
     expect([...new Set(blockers.map(({ code }) => code))].join(' ')).toBe(codes)
   })
 })

@@ -11,8 +11,13 @@ import { assessed, pathOf, USUAL } from './assessed.js'
 const T0 = { topic: 't', partition: 0 }
 const GONE = { ...USUAL, declared: { 1: 'gone' } } as const
 
-function choosing(broker: number, { view }: Assessment): Draft {
-  const chosen = chooseLeader(emptyDraft(view.snapshot.clusterId), view.logs.get('t-0')!, broker, view.planning)
+function choosing(broker: number, { reading }: Assessment): Draft {
+  const chosen = chooseLeader(
+    emptyDraft(reading.snapshot.clusterId),
+    reading.logs.get('t-0')!,
+    broker,
+    reading.planning,
+  )
   if (chosen.kind === 'refused') throw new Error(chosen.reason)
   return chosen.draft
 }
@@ -55,7 +60,7 @@ describe('a verdict', () => {
 describe('a choice made by hand', () => {
   test('is elected instead of waiting, after what it truncates is saved', async () => {
     const before = await assessed({ ...USUAL, declared: { 1: 'intact' } })
-    const after = assess(before.view, before.incident, choosing(3, before))
+    const after = assess(before.reading, before.incident, choosing(3, before))
     expect(pathOf(after)).toBe('save declare-1 elect(committedLoss,betterMissing) start-1')
     expect(electionIn(after)).toMatchObject({
       title: 'Elect broker 3 for t-0.',
@@ -75,8 +80,8 @@ describe('a choice made by hand', () => {
 
   test('is not followed once the logs have changed, and the step says so', async () => {
     const draft = choosing(3, await assessed(GONE))
-    const { view, incident } = await assessed({ ...GONE, history: [write(1), ...GONE.history] })
-    const after = assess(view, incident, draft)
+    const { reading, incident } = await assessed({ ...GONE, history: [write(1), ...GONE.history] })
+    const after = assess(reading, incident, draft)
     expect(electionIn(after)?.title).toBe('Elect broker 2 for t-0.')
     expect(electionIn(after)?.reason).toMatch(
       /^The choice of broker 3 for t-0 no longer counts: the log of broker 3 ended at 10, and ends at 11\./,
@@ -85,8 +90,8 @@ describe('a choice made by hand', () => {
   })
 
   test('that takes a partition out holds it, and no emptied broker starts over it', async () => {
-    const { view, incident } = await assessed({ ...USUAL, declared: { 1: 'emptied' } })
-    const after = assess(view, incident, takeOut(emptyDraft(view.snapshot.clusterId), [T0]))
+    const { reading, incident } = await assessed({ ...USUAL, declared: { 1: 'emptied' } })
+    const after = assess(reading, incident, takeOut(emptyDraft(reading.snapshot.clusterId), [T0]))
     expect(pathOf(after)).toBe('chooseLeader')
     expect(after.verdicts.of(T0)).toMatchObject({
       kind: 'held',
@@ -101,7 +106,7 @@ describe('a choice made by hand', () => {
     await nodeDraftStorage(folder).save(choosing(3, before), new Date())
     const files = await readdir(folder)
     await writeFile(join(folder, files[0]!), '{')
-    const after = assess(before.view, before.incident, await savedChoices(folder, before.view.snapshot.clusterId))
+    const after = assess(before.reading, before.incident, await savedChoices(folder, before.reading.snapshot.clusterId))
     expect(electionIn(after)?.reason).toMatch(/^The choices saved by the console are ignored: .*draft-/)
     expect(await readdir(folder)).toEqual(files)
   })

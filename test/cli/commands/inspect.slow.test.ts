@@ -223,8 +223,8 @@ describe('a broker that has run since its disk was read', () => {
   const withHistory = (assessment: Assessment, change: Partial<BrokerHistory>): Assessment => {
     const broker = { epoch: 70, registeredAt: null, directories: [], replaced: [], ...change }
     const history = { since: null, brokers: new Map([[3, broker]]), partitions: new Map() }
-    const snapshot = { ...assessment.view.snapshot, controllers: { uncleanLeaderElection: false, history } }
-    return { ...assessment, view: { ...assessment.view, snapshot } }
+    const snapshot = { ...assessment.reading.snapshot, controllers: { uncleanLeaderElection: false, history } }
+    return { ...assessment, reading: { ...assessment.reading, snapshot } }
   }
   const tomorrow = new Date(Date.now() + 86_400_000)
   const clean = (brokerEpoch: number) => ({ cleanShutdown: { brokerEpoch } })
@@ -280,8 +280,8 @@ describe('a broker that has run since its disk was read', () => {
         [70, 'disk'],
         [71, 'broker'],
       ] as const) {
-        const { view, incident } = withHistory((await session.read()).assessment, { epoch })
-        await observeAndAssess(view, incident, session.ports)
+        const { reading, incident } = withHistory((await session.read()).assessment, { epoch })
+        await observeAndAssess(reading, incident, session.ports)
         expect((await night.seen())?.source).toBe(source)
       }
     })

@@ -13,9 +13,14 @@ test('status, plan and recover follow a leader that the console has saved in its
   expect((await night.run('status')).stdout).toMatch(/Elect broker 2 for orders-0/)
 
   const context = contextOf('kafka-recovery', false, [], [])
-  const { view } = (await withSession(context, { bootstrapServer: night.server[1]! }, (session) => session.read()))
+  const { reading } = (await withSession(context, { bootstrapServer: night.server[1]! }, (session) => session.read()))
     .assessment
-  const chosen = chooseLeader(emptyDraft(view.snapshot.clusterId), view.logs.get('orders-0')!, 1, view.planning)
+  const chosen = chooseLeader(
+    emptyDraft(reading.snapshot.clusterId),
+    reading.logs.get('orders-0')!,
+    1,
+    reading.planning,
+  )
   if (chosen.kind === 'refused') throw new Error(chosen.reason)
   await nodeDraftStorage(inStateFolder('drafts')).save(chosen.draft, new Date())
   expect((await night.run('status')).stdout).toMatch(/Elect broker 1 for orders-0/)

@@ -11,10 +11,10 @@ test('metadata that lags behind the controller does not show that no step is lef
     topics: [],
   })
   await withSession(contextOf('', false, [], []), { bootstrapServer: server[1]! }, async ({ read, ports }) => {
-    const { view, incident, steps } = (await read()).assessment
+    const { reading, incident, steps } = (await read()).assessment
     expect(steps).toEqual([])
     const problems = [{ code: 'staleView', broker: null, text: 'view may be stale' }] as const
-    const stale = await observeAndAssess({ ...view, snapshot: { ...view.snapshot, problems } }, incident, ports)
+    const stale = await observeAndAssess({ ...reading, snapshot: { ...reading.snapshot, problems } }, incident, ports)
     expect(stale.steps).toMatchObject([{ id: 'wait-freshView' }])
   })
 })

@@ -28,7 +28,7 @@ function compare(data: ConsoleData, partition: string, cursor?: string, columns 
 
 function replicas({ outage }: ConsoleData, name: string, isSpoken = false): string[] {
   const assessment = outage!.assessment!
-  return replicasText(assessment, [assessment.view.logs.get(name)!], { width: 80, all: false, isSpoken }).map(textOf)
+  return replicasText(assessment, [assessment.reading.logs.get(name)!], { width: 80, all: false, isSpoken }).map(textOf)
 }
 
 describe('on a bad night', () => {

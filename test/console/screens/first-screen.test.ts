@@ -8,7 +8,7 @@ import { topView } from '../../../src/console/state/ui-state.js'
 import { newlyWatched } from '../../../src/incident/observe-partitions.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
-import { accountOf } from '../../../src/views/account.js'
+import { incidentSummaryOf } from '../../../src/views/incident-summary.js'
 import { plainText } from '../../../src/views/layout/line.js'
 import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { NightConsole } from '../app/night-console.js'
@@ -117,7 +117,7 @@ describe('the first screen of the default night', () => {
     const lost = (topic: string) => ({ ...newlyWatched({ topic, partition: 0 }), unknownOn: [6] })
     const progress = { ...assessment.incident.progress, partitions: [lost('ledger')] }
     // An election's report knows of one more than the record.
-    const account = accountOf({ ...progress, partitions: [lost('audit'), lost('ledger')] })
+    const summary = incidentSummaryOf({ ...progress, partitions: [lost('audit'), lost('ledger')] })
     const outage = data.outage!
     const over: ConsoleData = {
       ...data,
@@ -131,7 +131,7 @@ describe('the first screen of the default night', () => {
           incident: { ...assessment.incident, progress },
         },
       },
-      saved: { ...data.saved, account: { account, problems: [] } },
+      saved: { ...data.saved, summary: { summary, problems: [] } },
     }
     expect(shown(over, 80, 24)).toMatch(/FINISHED Recovered .* Truncated: unknown\. Replayed: 0 records\./)
     expect(shown(over, 120, 40)).toContain('So far loss unknown in 2 partitions, 0 records replayed')

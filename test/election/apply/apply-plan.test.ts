@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { runPlan } from '../../../src/election/apply/apply-plan.js'
 import { exitCodeOf } from '../../../src/election/apply/report.js'
 import { findRestorable, findUnfinished } from '../../../src/election/journal/found.js'
-import { restoreOrders } from '../../../src/election/restore/restore.js'
+import { restoreReplicaOrder } from '../../../src/election/restore/restore.js'
 import { FakeProcesses, MemoryStorage } from '../journal/memory-storage.js'
 import { FakeCluster, type Fault } from './fake-cluster.js'
 import { OPTIONS, offlinePartition, outcomeFor, planOf, portsFor, RESTORE_OPTIONS, run } from './recovery-bench.js'
@@ -238,11 +238,11 @@ describe('between re-ordering and electing', () => {
     // And found by restore, which restores it as soon as that is safe.
     const journals = await findRestorable(storage, new FakeProcesses())
     expect(journals).toHaveLength(1)
-    const before = await restoreOrders(fake, journals, portsFor(fake, storage), RESTORE_OPTIONS)
+    const before = await restoreReplicaOrder(fake, journals, portsFor(fake, storage), RESTORE_OPTIONS)
     expect(before.left).toMatchObject([{ topic: 't', partition: 0, stands: true }])
     fake.leaderAppears('t-0', 3)
     const again = await findRestorable(storage, new FakeProcesses())
-    const after = await restoreOrders(fake, again, portsFor(fake, storage), RESTORE_OPTIONS)
+    const after = await restoreReplicaOrder(fake, again, portsFor(fake, storage), RESTORE_OPTIONS)
     expect(after).toMatchObject({ restored: [{ topic: 't', partition: 0 }], left: [], complete: true })
     expect(fake.partition('t-0').replicas).toEqual([1, 2, 3])
     expect(await findRestorable(storage, new FakeProcesses())).toEqual([])

@@ -4,7 +4,7 @@ import { runPlan } from '../../../src/election/apply/apply-plan.js'
 import { findUnfinished } from '../../../src/election/journal/found.js'
 import { decodeLine } from '../../../src/election/journal/line.js'
 import { planRestore } from '../../../src/election/restore/plan-restore.js'
-import { restoreOrders } from '../../../src/election/restore/restore.js'
+import { restoreReplicaOrder } from '../../../src/election/restore/restore.js'
 import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
 import { runs } from '../../runs.js'
 import { type CutMode, FakeProcesses, MemoryStorage, Power } from '../journal/memory-storage.js'
@@ -67,13 +67,13 @@ test('after a death at any step, every order is as before once restore has run, 
         const storage = new MemoryStorage(disk, power)
         const ports = portsFor(fake, storage, processes)
         await findUnfinished(storage, processes)
-          .then((found) => restoreOrders(power.supply(fake), found, ports, RESTORE_OPTIONS))
+          .then((found) => restoreReplicaOrder(power.supply(fake), found, ports, RESTORE_OPTIONS))
           .catch(() => {})
         processes.restart()
       }
       const storage = new MemoryStorage(disk)
       const unfinished = await findUnfinished(storage, processes)
-      const report = await restoreOrders(fake, unfinished, portsFor(fake, storage, processes), RESTORE_OPTIONS)
+      const report = await restoreReplicaOrder(fake, unfinished, portsFor(fake, storage, processes), RESTORE_OPTIONS)
       expect(report.unknown).toEqual([])
       // What a restore that died has written down as left was on its screen: it is not said again.
       const left = [...report.left, ...leftByJournals(disk)].map(partitionName)
@@ -98,7 +98,7 @@ test('restoring elects nobody: what leads after it led before, or came back by i
       const ledBefore = new Map(NAMES.map((name) => [name, fake.leaders.get(name)?.length ?? 0]))
       const storage = new MemoryStorage(disk)
       fake.holdStill()
-      await restoreOrders(
+      await restoreReplicaOrder(
         fake,
         await findUnfinished(storage, processes),
         portsFor(fake, storage, processes),
@@ -125,7 +125,7 @@ test('the preview says what restoring then does, when nothing moves in between',
       const writes = fake.writes.length
       const preview = await planRestore(fake, unfinished, fake.clock, RESTORE_OPTIONS)
       expect(fake.writes).toHaveLength(writes)
-      const report = await restoreOrders(fake, unfinished, portsFor(fake, storage, processes), RESTORE_OPTIONS)
+      const report = await restoreReplicaOrder(fake, unfinished, portsFor(fake, storage, processes), RESTORE_OPTIONS)
       expect(report.restored.map(partitionName).sort()).toEqual(preview.toRestore.map(partitionName).sort())
       expect(report.left.map(partitionName).sort()).toEqual(preview.left.map(partitionName).sort())
       expect(report.inPlace.map(partitionName).sort()).toEqual(preview.inPlace.map(partitionName).sort())
@@ -147,7 +147,7 @@ test('after a death, the next run is refused while something is left, and goes o
         const writes = fake.writes.length
         await expect(run(fake, plan, { ports })).rejects.toMatchObject({ reason: 'unfinishedJournal' })
         expect(fake.writes).toHaveLength(writes)
-        await restoreOrders(fake, unfinished, ports, RESTORE_OPTIONS)
+        await restoreReplicaOrder(fake, unfinished, ports, RESTORE_OPTIONS)
       }
       const { report } = await run(fake, plan, { ports })
       expect(report.outcome).toHaveLength(NAMES.length)

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { previewRequests, requestLines } from '../../../src/election/apply/requests-preview.js'
 import { findUnfinished } from '../../../src/election/journal/found.js'
-import { restoreOrders } from '../../../src/election/restore/restore.js'
+import { restoreReplicaOrder } from '../../../src/election/restore/restore.js'
 import { RequestFailedError } from '../../../src/kafka/cluster/cluster.js'
 import { systemClock } from '../../../src/lib/clock.js'
 import { planFromFile } from '../../read-status.js'
@@ -89,7 +89,7 @@ test.each([
   const processes = new FakeProcesses()
   const ports = { journals: { storage, processes }, clock: systemClock }
   const options = { ...RESTORE_OPTIONS, clusterId: OPTIONS.clusterId }
-  const report = await restoreOrders(cluster, await findUnfinished(storage, processes), ports, options)
+  const report = await restoreReplicaOrder(cluster, await findUnfinished(storage, processes), ports, options)
   expect(report).toMatchObject({ restored: [T0], complete: true })
   expect((await it.state()).replicas).toEqual(end)
 })

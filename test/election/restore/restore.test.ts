@@ -4,7 +4,7 @@ import { runPlan } from '../../../src/election/apply/apply-plan.js'
 import { findRestorable, findUnfinished } from '../../../src/election/journal/found.js'
 import { startJournal } from '../../../src/election/journal/journal.js'
 import { planRestore } from '../../../src/election/restore/plan-restore.js'
-import { type RestoreOptions, restoreOrders } from '../../../src/election/restore/restore.js'
+import { type RestoreOptions, restoreReplicaOrder } from '../../../src/election/restore/restore.js'
 import { type RestoreWait, restoreWaitText } from '../../../src/election/restore/wait-text.js'
 import { type AssignmentOrder, RequestFailedError } from '../../../src/kafka/cluster/cluster.js'
 import { runs } from '../../runs.js'
@@ -32,11 +32,15 @@ async function interrupted(at = ELECT, fault: Fault = { kind: 'gone' }, attempts
   fake.isGone = false
   fake.holdStill()
   const restore = async (options: Partial<RestoreOptions> = {}) =>
-    restoreOrders(fake, await findUnfinished(storage, new FakeProcesses()), ports, { ...RESTORE_OPTIONS, ...options })
+    restoreReplicaOrder(fake, await findUnfinished(storage, new FakeProcesses()), ports, {
+      ...RESTORE_OPTIONS,
+      ...options,
+    })
   const preview = async () =>
     planRestore(fake, await findUnfinished(storage, new FakeProcesses()), fake.clock, RESTORE_OPTIONS)
   const unfinished = () => findUnfinished(storage, new FakeProcesses())
-  const journals = (read: Awaited<ReturnType<typeof unfinished>>) => restoreOrders(fake, read, ports, RESTORE_OPTIONS)
+  const journals = (read: Awaited<ReturnType<typeof unfinished>>) =>
+    restoreReplicaOrder(fake, read, ports, RESTORE_OPTIONS)
   return { fake, report, restore, preview, unfinished, journals }
 }
 
@@ -102,7 +106,12 @@ test('a re-ordering that comes after the process died is waited for, and undone'
   await run(fake, await planOf(fake, ['t-0']), { ports, options: { electionAttempts: 0 } })
   fake.isGone = false
   fake.holdStill()
-  const report = await restoreOrders(fake, await findUnfinished(storage, new FakeProcesses()), ports, RESTORE_OPTIONS)
+  const report = await restoreReplicaOrder(
+    fake,
+    await findUnfinished(storage, new FakeProcesses()),
+    ports,
+    RESTORE_OPTIONS,
+  )
   fake.finishLate()
   expect(report.restored).toHaveLength(1)
   expect(fake.partition('t-0').replicas).toEqual([1, 2, 3])
@@ -135,7 +144,7 @@ test('a putting back that comes after the process died is waited for: without a 
 
   const storage = new MemoryStorage(disk)
   const place = portsFor(fake, storage, processes)
-  const report = await restoreOrders(fake, await findUnfinished(storage, processes), place, RESTORE_OPTIONS)
+  const report = await restoreReplicaOrder(fake, await findUnfinished(storage, processes), place, RESTORE_OPTIONS)
   expect(report.restored).toHaveLength(1)
   expect(fake.late).toBe(0)
   expect(fake.partition('t-0')).toMatchObject({ leader: null, replicas: [1, 2, 3] })
@@ -162,7 +171,7 @@ test('one that is seen in place is put back without waiting for what cannot come
   }
   const storage = new MemoryStorage(disk)
   const before = fake.clock.monotonicMs()
-  const report = await restoreOrders(
+  const report = await restoreReplicaOrder(
     fake,
     await findUnfinished(storage, processes),
     portsFor(fake, storage, processes),
@@ -308,7 +317,7 @@ describe('several runs have left their order on one partition', () => {
       fake,
       found,
       preview: async () => planRestore(fake, await found(), fake.clock, RESTORE_OPTIONS),
-      restore: async () => restoreOrders(fake, await found(), ports, RESTORE_OPTIONS),
+      restore: async () => restoreReplicaOrder(fake, await found(), ports, RESTORE_OPTIONS),
     }
   }
 

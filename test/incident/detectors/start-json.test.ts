@@ -50,8 +50,8 @@ function assessed(evidences: readonly PartitionEvidence[], context: PlanningCont
       NO_LED,
     ),
   )
-  const { view, incident } = observedNight(snapshot, evidences, remembered)
-  return assess({ ...view, alarms: alarmsAndDoubts(examined, remembered).alarms }, incident)
+  const { reading, incident } = observedNight(snapshot, evidences, remembered)
+  return assess({ ...reading, alarms: alarmsAndDoubts(examined, remembered).alarms }, incident)
 }
 
 describe('the keys about starts in the JSON of status', () => {
@@ -65,7 +65,7 @@ describe('the keys about starts in the JSON of status', () => {
           state: { ...evidence.state, partition },
         }))
         const assessment = assessed(evidences, context)
-        if (anyStartHarms(assessment.view.alarms)) expect(startsToJson(assessment)).toEqual([])
+        if (anyStartHarms(assessment.reading.alarms)) expect(startsToJson(assessment)).toEqual([])
       }),
     )
   })

@@ -122,8 +122,8 @@ describe.each(withoutSilent(scenarios, 'slow-and-silent', 'no quorum'))('%s', (_
     // `plan` goes by rank, and the console by the steps where those prefer another log.
     const byRank = { ...outage, partitions: outage.partitions.map((one) => ({ ...one, overridesRank: false })) }
     expect(planned(planOfAll(byRank, { spread }))).toEqual(planned(plan.plan))
-    expect(alarmsOf(status.alarms)).toEqual(alarmsOf(plan.assessment.view.alarms))
-    expect(alarmsOf(outage.alarms)).toEqual(alarmsOf(plan.assessment.view.alarms))
+    expect(alarmsOf(status.alarms)).toEqual(alarmsOf(plan.assessment.reading.alarms))
+    expect(alarmsOf(outage.alarms)).toEqual(alarmsOf(plan.assessment.reading.alarms))
     const groups = { ready: 'A', waiting: 'B', undecided: 'C', held: 'D' }
     expect(outage.partitions.map(({ group }) => group)).toEqual(
       plan.assessment.verdicts.all.map(({ kind }) => groups[kind]),

@@ -20,7 +20,7 @@ export function outageOf(
   const readAt = new Date(0)
   const states = evidences.map(({ state }) => state).sort(byTopicPartition)
   const topicConfigs = new Map([...states.map(({ topic }) => [topic, UNCLEAN_OFF] as const), ...planning.topicConfigs])
-  const view: Reading = {
+  const reading: Reading = {
     snapshot: {
       clusterId: 'here',
       simulated: false,
@@ -51,11 +51,11 @@ export function outageOf(
     hasUnfinishedJournal: false,
     missingFolders: new Set(),
   }
-  const assessment = assess(view, { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS })
+  const assessment = assess(reading, { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS })
   const partitions = assessment.verdicts.all.map((verdict) => {
     const { state } = verdict
     const since = { kind: 'before', at: readAt } as const
-    const evidence = view.logs.get(partitionName(state))!
+    const evidence = reading.logs.get(partitionName(state))!
     return {
       topic: state.topic,
       partition: state.partition,
@@ -63,7 +63,7 @@ export function outageOf(
       since,
       evidence,
       outdated: false,
-      ...summaryOf(verdict, evidence, view.planning),
+      ...summaryOf(verdict, evidence, reading.planning),
     }
   })
   const groups = groupsOf(partitions, planning.internalTopics)

@@ -32,7 +32,7 @@ async function shown(night: WatchedNight, live: Watch) {
 }
 
 const seenEmptyIn = ({ assessment }: Outage) =>
-  seenEmptyAway(assessment!.incident.remembered.seenEmpty, assessment!.view.snapshot)
+  seenEmptyAway(assessment!.incident.remembered.seenEmpty, assessment!.reading.snapshot)
 
 describe.each([
   ['keeps what it saw', false],

@@ -92,7 +92,7 @@ describe('the steps of a watched cluster', () => {
     night.brokers.set(1, 'up')
     night.alter('a-0', { offlineReplicas: [] }, { 1: 0, 2: 40 }).show()
     await expect
-      .poll(() => live.current().steps.assessment?.view.alarms)
+      .poll(() => live.current().steps.assessment?.reading.alarms)
       .toMatchObject([{ code: 'emptyLogMayLead', broker: 1 }])
     expect(live.current().steps).toMatchObject({ isCurrent: false, assessment: { steps } })
     expect(await ports.progress.load('night')).toBe(progress)

@@ -94,8 +94,10 @@ describe('whatever happens', () => {
         expect(timeless(partitions.map(({ evidence }) => evidence))).toEqual(
           timeless(offline.map((state) => night.evidenceOf(state))),
         )
-        const { verdicts, view } = steps.assessment!
-        const fresh = verdicts.all.map((one) => summaryOf(one, view.logs.get(partitionName(one.state))!, view.planning))
+        const { verdicts, reading } = steps.assessment!
+        const fresh = verdicts.all.map((one) =>
+          summaryOf(one, reading.logs.get(partitionName(one.state))!, reading.planning),
+        )
         expect(partitions).toMatchObject(fresh)
       }),
       { numRuns: runs(150) },

@@ -197,7 +197,7 @@ describe('a watcher', () => {
     const now = live.current().outage!
     expect(cluster.logReads[1]).toEqual(['a-0', 'a-1', 'b-0'])
     expect(now.groups).toBe(before.groups)
-    expect(now.assessment?.view.logs.get('a-0')).toBe(before.assessment?.view.logs.get('a-0'))
+    expect(now.assessment?.reading.logs.get('a-0')).toBe(before.assessment?.reading.logs.get('a-0'))
     expect(now.confirmedAt).toEqual(cluster.clock.now())
     expect(planOfAll(now).partitions[0]?.evidence.readAt).toEqual(cluster.clock.now())
     await live.stop()

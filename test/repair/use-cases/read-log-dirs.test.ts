@@ -18,9 +18,9 @@ test('what is read for the log directories is enough to see alarms, too: roles, 
   })
   try {
     const ports = memoryPorts()
-    const { view, incident } = await readAssessment(cluster, ports, { durationMs: 10_000, directories: {} })
-    const { snapshot } = view
-    const { all: directories, problems } = view.directories!
+    const { reading, incident } = await readAssessment(cluster, ports, { durationMs: 10_000, directories: {} })
+    const { snapshot } = reading
+    const { all: directories, problems } = reading.directories!
     expect(incident.directories?.directories).toHaveLength(directories.length)
     expect(await ports.directories?.load(snapshot.clusterId)).toBe(incident.directories)
     expect(problems).toEqual([])

@@ -252,7 +252,7 @@ async function overrule({ control, data }: Context, code: AcceptableCode, { rows
     draft,
     code,
     left.flatMap(({ evidence }) => evidence ?? []),
-    assessment.view.planning,
+    assessment.reading.planning,
   )
   changeDraft(control, () => accepted.draft)
   const [first] = accepted.stillLeft

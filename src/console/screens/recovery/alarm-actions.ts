@@ -25,8 +25,8 @@ export function openedAlarm({ alarmOpened, outage }: ConsoleData): Alarm | null 
 /** An alarm with every offline partition that any alarm has named for its broker. Null: there is none. */
 export function withAlarmsOf(alarm: Alarm | null, outage: ConsoleData['outage']): Alarm | null {
   if (alarm?.broker == null || outage?.assessment == null) return null
-  const { incident, view } = outage.assessment
-  const seenEmpty = seenEmptyAway(incident.remembered.seenEmpty, view.snapshot)
+  const { incident, reading } = outage.assessment
+  const seenEmpty = seenEmptyAway(incident.remembered.seenEmpty, reading.snapshot)
   // An alarm ends when its broker stops, which is when its partitions can be elected.
   const parts = [alarm, ...outage.alarms, ...seenEmpty].filter(({ broker }) => broker === alarm.broker)
   const named = parts.flatMap(({ partitions }): readonly TopicPartition[] => partitions)

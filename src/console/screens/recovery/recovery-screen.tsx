@@ -9,12 +9,12 @@ import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import { cursorOf, moveCursor } from '../../state/list-state.js'
-import { useAccount } from '../account/follow-account.js'
 import { openCompare } from '../compare/open-compare.js'
 import { groupPlanActions } from '../listing/list-actions.js'
 import { openPartitions } from '../listing/open-partitions.js'
 import { OFFLINE_LIST, RECOVERY_SCREEN } from '../listing/open-recovery.js'
 import { changeDraft } from '../plan/draft/change-draft.js'
+import { useSummary } from '../summary/follow-summary.js'
 import { alarmActions } from './alarm-actions.js'
 import { dashboard } from './panels/dashboard.js'
 import { nowPanel } from './panels/now-panel.js'
@@ -54,7 +54,7 @@ function Dashboard({
   readonly view: AppView<ConsoleData>
   readonly services: ConsoleServices
 }): ReactElement {
-  useAccount(view.data, services)
+  useSummary(view.data, services)
   return <Panels rows={dashboard(view)} />
 }
 

@@ -13,7 +13,7 @@ export function alarmedDirectory({ broker, partitions }: Alarm, { steps }: Conso
   if (broker === null) return null
   const counts = new Map<string, number>()
   for (const one of partitions) {
-    const evidence = steps.assessment?.view.logs.get(partitionName(one))
+    const evidence = steps.assessment?.reading.logs.get(partitionName(one))
     const log = reportedLog(evidence?.replicas.find((read) => read.broker === broker))
     if (log?.logDir != null) countUp(counts, log.logDir)
   }

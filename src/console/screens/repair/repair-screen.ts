@@ -270,7 +270,7 @@ function reportScreen(): Screen<ConsoleData> {
     document(view) {
       const repair = repairIn(view)
       if (repair === null) return []
-      const unread = sentences(repair.assessment.view.directories?.problems ?? [], 'warning')
+      const unread = sentences(repair.assessment.reading.directories?.problems ?? [], 'warning')
       return [...unread, ...repairReport(repair, programIn(view.data), true)]
     },
     empty: 'No line matches the filter.',

@@ -66,8 +66,8 @@ function queryOf({ broker, path, writtenOff }: RepairChoices): DirectoryQuery {
   return { broker, path, writtenOff, skipsOthers: true }
 }
 
-function isAbout({ view }: Assessment, { broker, path }: RepairTarget): boolean {
-  return view.directories?.broker === broker && view.directories.path === path
+function isAbout({ reading }: Assessment, { broker, path }: RepairTarget): boolean {
+  return reading.directories?.broker === broker && reading.directories.path === path
 }
 
 /** Called often: has the watcher read the directory whose repair is on the screen, and takes up its assessment. */
@@ -76,10 +76,10 @@ export function followRepair(control: Control, { live }: Pick<ConsoleServices, '
   live.follow(state && queryOf(state))
   const { assessment } = control.data.steps
   if (state === null || assessment === null || !isAbout(assessment, state)) return
-  const shown = state.repair?.assessment.view
+  const shown = state.repair?.assessment.reading
   if (
     shown &&
-    (assessment.view.directories === shown.directories || assessment.view.snapshot.readAt < shown.snapshot.readAt)
+    (assessment.reading.directories === shown.directories || assessment.reading.snapshot.readAt < shown.snapshot.readAt)
   )
     return
   try {

@@ -1,5 +1,5 @@
 import { planRestore } from '../../../election/restore/plan-restore.js'
-import { RESTORE_DEFAULTS, type RestoreOptions, restoreOrders } from '../../../election/restore/restore.js'
+import { RESTORE_DEFAULTS, type RestoreOptions, restoreReplicaOrder } from '../../../election/restore/restore.js'
 import { restoreRefusal } from '../../../election/restore/restore-refusal.js'
 import { systemClock } from '../../../lib/clock.js'
 import { errorText } from '../../../lib/text/error-text.js'
@@ -59,7 +59,7 @@ export async function confirmRestore(control: Control, services: ConsoleServices
   await services.runs.hold(control, async (over) => {
     set(control, { kind: 'running', waiting: null })
     try {
-      const report = await restoreOrders(
+      const report = await restoreReplicaOrder(
         services.cluster,
         unfinished,
         { journals: services.journals, clock: systemClock },

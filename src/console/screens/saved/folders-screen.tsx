@@ -3,9 +3,9 @@ import { type ReactElement, useEffect } from 'react'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../../lib/text/bytes.js'
 import { count, utcText } from '../../../lib/text/wording.js'
-import { withProduceOffered } from '../../../recovery/drive/perform-produce.js'
-import { lossSummary } from '../../../views/account-parts.js'
+import { withReplayOffered } from '../../../recovery/drive/perform-produce.js'
 import { type Document, sentences } from '../../../views/document.js'
+import { lossSummary } from '../../../views/incident-summary-parts.js'
 import type { Column } from '../../../views/layout/columns.js'
 import { span } from '../../../views/layout/line.js'
 import { missingRecords, type SavedAmounts, savedAmounts } from '../../../views/salvage.js'
@@ -16,8 +16,8 @@ import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { SavedFolder } from '../../model/saved-state.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { shownAccount, useAccount } from '../account/follow-account.js'
 import { openRow } from '../listing/open-row.js'
+import { shownSummary, useSummary } from '../summary/follow-summary.js'
 import { manifestOf, readFolders, SAVED_FILES_SCREEN, SAVED_SCREEN } from './read-saved.js'
 
 interface FolderRow extends SavedFolder {
@@ -40,7 +40,7 @@ export function savedScreen(services: ConsoleServices): Screen<ConsoleData> {
     all: ({ data: { saved } }) => rows([saved.folders], () => (saved.folders ?? []).map(folderRow)),
     columns: ({ length }) => (length === 0 ? [] : COLUMNS),
     headTitle: () => 'This incident',
-    head: ({ data }) => summary([data.steps.assessment, data.saved.account], () => lossesIn(data)),
+    head: ({ data }) => summary([data.steps.assessment, data.saved.summary], () => lossesIn(data)),
     empty({ data: { saved } }) {
       if (saved.folders === null) return 'Reading the folders.'
       return saved.folders.length === 0 ? 'No records are saved for this cluster.' : 'No folder matches the filter.'
@@ -70,7 +70,7 @@ export function savedScreen(services: ConsoleServices): Screen<ConsoleData> {
 
 /** Draws nothing, and keeps the folders and the totals current while the screen shows. */
 function FollowFolders({ data, services }: { data: ConsoleData; services: ConsoleServices }): ReactElement | null {
-  useAccount(data, services)
+  useSummary(data, services)
   // Each save adds to the timeline, whichever program makes it.
   const events = data.steps.assessment?.incident.progress.timeline.length
   // biome-ignore lint/correctness/useExhaustiveDependencies: the folders are read again after each event
@@ -79,9 +79,9 @@ function FollowFolders({ data, services }: { data: ConsoleData; services: Consol
 }
 
 function lossesIn(data: ConsoleData): Document {
-  const account = shownAccount(data)
-  if (account === null) return sentences(['The incident state has not been read yet.'], 'muted')
-  return account.startedAt === null ? sentences(['No incident is recorded.']) : lossSummary(account)
+  const summary = shownSummary(data)
+  if (summary === null) return sentences(['The incident state has not been read yet.'], 'muted')
+  return summary.startedAt === null ? sentences(['No incident is recorded.']) : lossSummary(summary)
 }
 
 function folderRow(saved: SavedFolder): FolderRow {
@@ -126,13 +126,13 @@ export function replayAction(scope: string, services: ConsoleServices): Action<A
     enabled: ({ data }) => data.steps.isCurrent || 'the steps are not current: wait a moment',
     async run({ control, data }) {
       if (data.steps.assessment === null) return
-      const assessment = await withProduceOffered(data.steps.assessment)
+      const assessment = await withReplayOffered(data.steps.assessment)
       const step = assessment.steps.find(({ kind }) => kind === 'produce')
       if (step === undefined) return control.notice('The leaders lack no saved record of this incident.', 'ok')
       if (step.state !== 'ready') {
         return control.notice('Finish the earlier steps first: they decide which records are truncated.', 'warning')
       }
-      await doStep(control, services, { step, assessment, readvise: withProduceOffered })
+      await doStep(control, services, { step, assessment, readvise: withReplayOffered })
     },
   }
 }

@@ -7,7 +7,7 @@ import { checkFiles, savedPartitions, surveyPartition } from '../../../salvage/r
 import type { Transactions } from '../../../salvage/reading/transactions.js'
 import { savedEntries } from '../../../salvage/show/read-saved.js'
 import { type RecordCells, recordCells } from '../../../salvage/show/record-cells.js'
-import { accountOf } from '../../../views/account.js'
+import { incidentSummaryOf } from '../../../views/incident-summary.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ReadPage, SavedFolder, SavedPage, SavedState } from '../../model/saved-state.js'
@@ -33,9 +33,9 @@ export async function readFolders(control: Control, { stepTools }: Pick<ConsoleS
   if (assessment === null) return
   // The index names real paths, and the record names them as they were given.
   const recorded = await Promise.all(
-    accountOf(assessment.incident.progress).folders.map((folder) => realpath(folder).catch(() => folder)),
+    incidentSummaryOf(assessment.incident.progress).folders.map((folder) => realpath(folder).catch(() => folder)),
   )
-  const indexed = await rememberedSalvages(stepTools.folders.salvageIndex, assessment.view.snapshot.clusterId)
+  const indexed = await rememberedSalvages(stepTools.folders.salvageIndex, assessment.reading.snapshot.clusterId)
   const folders: SavedFolder[] = []
   for (const folder of new Set([...recorded, ...indexed.folders])) {
     const manifest = await openSalvage(folder).then((salvage) => salvage.manifest, errorText)

@@ -16,7 +16,7 @@ export interface Awaited {
  * up with a failed disk is not missing: what it may hold is acknowledged before the election, as `betterMissing`.
  */
 export function awaitedBy(partitions: readonly TopicPartition[], { outage }: Pick<ConsoleData, 'outage'>): Awaited {
-  const { verdicts, view } = outage?.assessment ?? {}
+  const { verdicts, reading } = outage?.assessment ?? {}
   const brokers = new Set<number>()
   let waiting = 0
   for (const partition of partitions) {
@@ -24,7 +24,7 @@ export function awaitedBy(partitions: readonly TopicPartition[], { outage }: Pic
     if (verdict?.kind !== 'waiting') continue
     const awaited = verdict.replicas.filter((replica) => {
       const { broker } = replica
-      const isMissing = view?.planning.brokers.get(broker) !== 'up'
+      const isMissing = reading?.planning.brokers.get(broker) !== 'up'
       return isMissing && mayHold(replica) && (broker === verdict.waitsFor || hasRole(broker, verdict.state))
     })
     for (const { broker } of awaited) brokers.add(broker)

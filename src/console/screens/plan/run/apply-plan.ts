@@ -14,7 +14,7 @@ import {
   type Election,
   refusalOf,
   runElection,
-  saveCut,
+  saveTruncated,
 } from '../../../../recovery/drive/election.js'
 import {
   type Answer,
@@ -55,7 +55,7 @@ export function termsIn(assessment: Assessment | null, { scope }: OpenedPlan, pl
     scope.whileDown === undefined ? [] : [[scope.whileDown, new Set(scope.partitions.map(partitionName))]],
   )
   const lost = assessment === null ? repaired : lostLogsOf(assessment, repaired)
-  const terms = electionTerms(plan, { alarms: assessment?.view.alarms ?? [], lost, tool: 'kafka-recovery' })
+  const terms = electionTerms(plan, { alarms: assessment?.reading.alarms ?? [], lost, tool: 'kafka-recovery' })
   return { ...terms, isAccepted: () => false }
 }
 
@@ -110,8 +110,8 @@ export function electionOnScreen(
   const isSaved = saving.first && cutsRecords(plan.partitions)
   const election: Election = {
     plan,
-    context: steps.assessment.view.planning,
-    snapshot: watched.snapshot ?? steps.assessment.view.snapshot,
+    context: steps.assessment.reading.planning,
+    snapshot: watched.snapshot ?? steps.assessment.reading.snapshot,
     capabilities: target?.capabilities ?? ASSUMED,
     method: services.method,
     unfinished,
@@ -225,7 +225,7 @@ export async function saveOnly(control: Control, services: ConsoleServices): Pro
     if (!(await isTyped(control, operator, { label: 'Save these records?', expected: 'y', body }))) return null
     operator.progress({ type: 'reading', text: `Saving to ${folder}.` })
     operator.stop.throwIfAborted()
-    const report = await saveCut(
+    const report = await saveTruncated(
       drivePortsIn(control.data, services),
       plan,
       { folder },

@@ -2,7 +2,7 @@ import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
-import { recentLossLine } from '../../../../views/account-parts.js'
+import { recentLossLine } from '../../../../views/incident-summary-parts.js'
 import type { Token } from '../../../../views/layout/line.js'
 import { type Line, lineWidth, type Span, span } from '../../../../views/layout/line.js'
 import { sentenceLines } from '../../../../views/layout/sentence.js'
@@ -15,9 +15,9 @@ import type { ConsoleData } from '../../../model/console-data.js'
 import type { StepRun } from '../../../model/steps-state.js'
 import { askingIn } from '../../../state/ui-state.js'
 import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lines.js'
-import { shownAccount, verdictTexts } from '../../account/follow-account.js'
 import { alarmsSentence, reachabilityIn } from '../../listing/counts.js'
 import { everyLeader } from '../../partitions/health-lines.js'
+import { shownSummary, verdictTexts } from '../../summary/follow-summary.js'
 import { hasOfflineFocus } from './offline-rows.js'
 import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
 
@@ -58,7 +58,7 @@ export function nowPanel(
     ...dangers.map((text): Text => ['danger', text]),
     ...(lost === null ? [] : [['offline', lost] as const]),
     ...((dangers.length > 0 ? !isNextUrgent : isCut) ? [['title', `${heading}.`] as const] : []),
-    ...(assessment?.view.isLive === false
+    ...(assessment?.reading.isLive === false
       ? [['warning', 'No broker answers. These steps come from the incident state.'] as const]
       : []),
     ...texts.filter(([, text]) => text !== '' && text !== urgent?.reason),
@@ -164,7 +164,7 @@ function nextStep(data: ConsoleData): Explained {
     const offline = outage.partitions.length
     const reachability = reachabilityIn(snapshot)
     const unanswered = reachability.ledByUnreachable.length + reachability.unserved.length
-    const account = assessment.done.length > 0 ? shownAccount(data) : null
+    const summary = assessment.done.length > 0 ? shownSummary(data) : null
     const isWell = offline + unanswered === 0
     const state =
       offline === 0 ? everyLeader(snapshot) : `No step recovers the ${counted(offline, 'offline partition')}.`
@@ -174,7 +174,7 @@ function nextStep(data: ConsoleData): Explained {
       texts: [
         [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(outage)}`],
         ['offline', unservedText(reachability) ?? ''],
-        ...(account === null ? [] : verdictTexts(account)).map((text): Text => ['plain', text]),
+        ...(summary === null ? [] : verdictTexts(summary)).map((text): Text => ['plain', text]),
         ['plain', leftBrokersText(assessment) ?? ''],
       ],
     }

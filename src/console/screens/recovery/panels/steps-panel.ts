@@ -3,8 +3,8 @@ import type { Step } from '../../../../assessment/steps/step.js'
 import { PHASES } from '../../../../assessment/steps/traits.js'
 import type { IncidentTotals } from '../../../../incident/totals.js'
 import { count, counted } from '../../../../lib/text/wording.js'
-import { uncertainOf } from '../../../../views/account-parts.js'
 import { phaseName, phaseSummary } from '../../../../views/dry-run.js'
+import { uncertainOf } from '../../../../views/incident-summary-parts.js'
 import { type Line, lineWidth, type Span, span, type Token, withRight } from '../../../../views/layout/line.js'
 import { clauseWithin } from '../../../../views/layout/sentence.js'
 import type { AppView } from '../../../app/screen.js'
@@ -14,7 +14,7 @@ import { barSpans } from '../../../components/progress-bar.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { cursorOf } from '../../../state/list-state.js'
 import { stepNumber } from '../../../steps/step-lines.js'
-import { shownAccount } from '../../account/follow-account.js'
+import { shownSummary } from '../../summary/follow-summary.js'
 import { hasOfflineFocus } from './offline-rows.js'
 import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
 
@@ -31,7 +31,7 @@ export function phasesPanel(view: View, width: number, height: number): PanelPro
   const phases = assessment === null ? [] : phasesOf(assessment)
   return {
     title: progressTitle(view),
-    lines: [...phases.map((phase) => phaseLine(phase, cells, view)), totalsLine(shownAccount(data)?.totals)],
+    lines: [...phases.map((phase) => phaseLine(phase, cells, view)), totalsLine(shownSummary(data)?.totals)],
     footer: lesson === null ? '' : [span('muted', clauseWithin(`Demo: ${lesson}`, width - 6, look.glyphs.ellipsis))],
     width,
     height,

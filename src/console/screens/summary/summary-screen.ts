@@ -1,16 +1,16 @@
-import { incidentSummary } from '../../../views/account-parts.js'
 import { section, sentences } from '../../../views/document.js'
+import { summaryDocument } from '../../../views/incident-summary-parts.js'
 import { documentScreen } from '../../app/list-screen.js'
 import type { ActionContext, Screen } from '../../app/screen.js'
 import type { Action } from '../../engine/keys/registry.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
-import { readAccount } from './follow-account.js'
+import { readSummary } from './follow-summary.js'
 
-const ACCOUNT_SCREEN = 'account'
+const SUMMARY_SCREEN = 'account'
 
 /** Reads the incident summary as `incident show` does, and opens it. */
-export function accountAction(services: ConsoleServices): Action<ActionContext<ConsoleData>> {
+export function summaryAction(services: ConsoleServices): Action<ActionContext<ConsoleData>> {
   return {
     id: 'account',
     keys: ['A'],
@@ -23,28 +23,28 @@ export function accountAction(services: ConsoleServices): Action<ActionContext<C
     hintOrder: 25,
     scope: 'global',
     enabled({ data: { steps }, screen }) {
-      if (screen.id === ACCOUNT_SCREEN) return false
+      if (screen.id === SUMMARY_SCREEN) return false
       if (steps.assessment === null) return 'the incident state has not been read yet'
       return steps.assessment.incident.progress.id !== null || 'no incident is recorded'
     },
     async run({ control }) {
-      await readAccount(control, services)
-      control.open(ACCOUNT_SCREEN)
+      await readSummary(control, services)
+      control.open(SUMMARY_SCREEN)
     },
   }
 }
 
 /** What `incident show` prints. */
-export function accountScreen(): Screen<ConsoleData> {
+export function summaryScreen(): Screen<ConsoleData> {
   return documentScreen<ConsoleData>({
-    id: ACCOUNT_SCREEN,
+    id: SUMMARY_SCREEN,
     title: 'Incident summary',
-    parts: ({ data }) => [data.saved.account],
+    parts: ({ data }) => [data.saved.summary],
     document({ data: { saved, steps } }) {
-      if (saved.account === null) return []
+      if (saved.summary === null) return []
       return [
-        ...incidentSummary(steps.assessment?.view.snapshot.clusterId ?? '', saved.account.account),
-        ...section('Reports that cannot be read', sentences(saved.account.problems, 'warning')),
+        ...summaryDocument(steps.assessment?.reading.snapshot.clusterId ?? '', saved.summary.summary),
+        ...section('Reports that cannot be read', sentences(saved.summary.problems, 'warning')),
       ]
     },
     empty: 'No line matches the filter.',

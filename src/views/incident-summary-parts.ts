@@ -6,8 +6,8 @@ import { INTERNAL_TOPICS, partitionName, someNames, type TopicPartition } from '
 import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'
 import { groupBy } from '../lib/groups.js'
 import { brokerList, count, counted, durationText, offsetsText, utcText } from '../lib/text/wording.js'
-import type { Account, AccountEntry } from './account.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
+import type { IncidentSummary, TimelineRow } from './incident-summary.js'
 import type { Cell } from './layout/columns.js'
 import { span } from './layout/line.js'
 
@@ -39,47 +39,47 @@ export function totalLossLine(losses: readonly TotalLoss[]): string | null {
 /** The same above the state of a cluster. */
 export function recentLossLine({
   incident,
-  view,
+  reading,
 }: {
   readonly incident: Incident
-  readonly view: Reading
+  readonly reading: Reading
 }): string | null {
-  return totalLossLine(recentTotalLosses(incident.progress, view.snapshot.readAt))
+  return totalLossLine(recentTotalLosses(incident.progress, reading.snapshot.readAt))
 }
 
 /** What the incident has cost, total losses first. */
-export function lossSummary({ totals }: Account): Document {
+export function lossSummary({ totals }: IncidentSummary): Document {
   const lost = totalLossText(totals.lostEntirely)
   return facts(lost === null ? null : [LOST_ENTIRELY, lost, 'danger'], ...costFacts(totals))
 }
 
 /** The same as sentences, without the total losses and with the place of the saved records. */
-export function accountSummary(account: Account): string[] {
-  const { totals, folders } = account
+export function summaryLines(summary: IncidentSummary): string[] {
+  const { totals, folders } = summary
   const [folder] = folders
   const where = folders.length === 1 ? folder : `${count(folders.length)} folders; incident show lists them`
   const [truncated, replayed, ...others] = costFacts(totals).map(([label, text]) => `${label}: ${text}.`)
-  const saved = folder === undefined ? [] : [`Saved in ${where}`, precautionText(account)]
+  const saved = folder === undefined ? [] : [`Saved in ${where}`, precautionText(summary)]
   return [`${truncated} ${replayed}`, ...others, ...saved.filter((line) => line !== null)]
 }
 
 /** Null: nothing was saved, or some of it was truncated or still may be. */
-function precautionText({ totals, folders, finishedAt }: Account): string | null {
+function precautionText({ totals, folders, finishedAt }: IncidentSummary): string | null {
   const isUnused = folders.length > 0 && finishedAt !== null && totals.partitions.length === 0
   return isUnused ? 'These records were saved as a precaution. The leaders have them, so they need no replay.' : null
 }
 
 /** The incident summary: what was lost, in which partitions, where records are saved, and what happened when. */
-export function incidentSummary(clusterId: string, account: Account): Document {
-  const { startedAt, finishedAt, timeline, totals, folders } = account
+export function summaryDocument(clusterId: string, summary: IncidentSummary): Document {
+  const { startedAt, finishedAt, timeline, totals, folders } = summary
   const heading = { heading: `Incident of cluster ${clusterId}` }
   if (startedAt === null) return [heading, { sentence: 'No incident is recorded.' }]
   const finished = (at: Date): string => `${utcText(at)}, after ${durationText(at.getTime() - startedAt.getTime())}`
   return [
     heading,
-    ...lossSummary(account),
+    ...lossSummary(summary),
     ...section('Partitions', partitionTable(totals)),
-    ...section('Saved records', sentences([...folders, precautionText(account)])),
+    ...section('Saved records', sentences([...folders, precautionText(summary)])),
     ...section(
       'Timeline (UTC)',
       facts(
@@ -91,7 +91,7 @@ export function incidentSummary(clusterId: string, account: Account): Document {
   ]
 }
 
-function timelineFact({ at, text, result, remark }: AccountEntry): Fact {
+function timelineFact({ at, text, result, remark }: TimelineRow): Fact {
   const time = at.toISOString().slice(0, 19).replace('T', ' ')
   const after = remark ? ` (${remark})` : result === null ? '' : RESULT_REMARKS[result]
   return [time, `${text}${after}`, result === 'failed' ? 'warning' : 'plain']

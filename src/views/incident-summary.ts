@@ -9,7 +9,7 @@ import { mergeRanges, offsetsIn } from '../kafka/replication/ranges.js'
 import { count } from '../lib/text/wording.js'
 import type { KeptReport } from '../recovery/history/list-runs.js'
 
-export interface AccountEntry {
+export interface TimelineRow {
   readonly at: Date
   /** observed: a change in the cluster. step: of the guided recovery. election: a kept report. repair: a command. */
   readonly source: 'observed' | 'step' | 'election' | 'repair'
@@ -23,13 +23,13 @@ export interface AccountEntry {
 }
 
 /** What happened in one incident, and what it cost. */
-export interface Account {
+export interface IncidentSummary {
   /** Null: no incident is recorded. */
   readonly startedAt: Date | null
   /** Null: steps were left when the cluster was last read. */
   readonly finishedAt: Date | null
   /** Oldest first. */
-  readonly timeline: readonly AccountEntry[]
+  readonly timeline: readonly TimelineRow[]
   readonly totals: IncidentTotals
   /** The salvage folders, ascending. */
   readonly folders: readonly string[]
@@ -41,7 +41,10 @@ export interface KeptElsewhere {
   readonly repairs?: readonly { readonly at: Date; readonly text: string }[]
 }
 
-export function accountOf(progress: Progress, { reports = [], repairs = [] }: KeptElsewhere = {}): Account {
+export function incidentSummaryOf(
+  progress: Progress,
+  { reports = [], repairs = [] }: KeptElsewhere = {},
+): IncidentSummary {
   const elections = reports.filter(({ run }) => isDuring(progress, run.endedAt))
   const partitions = withElections(progress, elections)
   const timeline = [
@@ -49,7 +52,7 @@ export function accountOf(progress: Progress, { reports = [], repairs = [] }: Ke
     ...elections.map(electionEntry),
     ...repairs
       .filter(({ at }) => isDuring(progress, at))
-      .map(({ at, text }): AccountEntry => ({ at, source: 'repair', text, result: null, report: null })),
+      .map(({ at, text }): TimelineRow => ({ at, source: 'repair', text, result: null, report: null })),
   ]
   return {
     startedAt: progress.id === null ? null : new Date(progress.id),
@@ -65,9 +68,9 @@ export function isDuring({ id, finishedAt }: Progress, at: Date): boolean {
 }
 
 /** The beginning of a step is shown only if its next entry is not its result. */
-function recordedEntries(timeline: readonly TimelineEntry[]): AccountEntry[] {
+function recordedEntries(timeline: readonly TimelineEntry[]): TimelineRow[] {
   const nextResult = new Map<string, StepResult>()
-  const entries: AccountEntry[] = []
+  const entries: TimelineRow[] = []
   for (const { at, text, step } of timeline.toReversed()) {
     const hasEnded = step?.result === 'begun' && (nextResult.get(step.id) ?? 'begun') !== 'begun'
     if (step !== null) nextResult.set(step.id, step.result)
@@ -80,7 +83,7 @@ function recordedEntries(timeline: readonly TimelineEntry[]): AccountEntry[] {
   return entries.reverse()
 }
 
-function electionEntry({ path, run: { endedAt, by, report, plan } }: KeptReport): AccountEntry {
+function electionEntry({ path, run: { endedAt, by, report, plan } }: KeptReport): TimelineRow {
   const who = by === null ? '' : ` by ${by.user ?? 'an unknown user'} on ${by.host}`
   const elected = report.outcome.filter(({ result }) => result === 'elected')
   const text = `Election ${plan.planId.slice(0, 8)}${who}: ${countsInWords(report.summary, count).join(', ')}.`

@@ -1,0 +1,60 @@
+import { useEffect } from 'react'
+import type { Progress } from '../../../incident/record.js'
+import { type IncidentSummary, incidentSummaryOf } from '../../../views/incident-summary.js'
+import { summaryLines } from '../../../views/incident-summary-parts.js'
+import type { ConsoleControl } from '../../app/screen.js'
+import type { ConsoleData } from '../../model/console-data.js'
+import type { ConsoleServices } from '../../model/services.js'
+
+/** Reads the summary as `incident show` does: the incident record together with the reports of elections. */
+export async function readSummary(
+  control: ConsoleControl<ConsoleData>,
+  { stepTools, recordPorts }: ConsoleServices,
+): Promise<void> {
+  const clusterId = control.data.steps.assessment?.reading.snapshot.clusterId
+  if (clusterId === undefined) return
+  // The steps' own copy of the record lags behind a step that has just ended.
+  const summary = await stepTools.summary(clusterId, await recordPorts.progress.load(clusterId))
+  control.update((data) => ({ ...data, saved: { ...data.saved, summary } }), 'now')
+}
+
+/** Keeps the summary current while a screen shows its figures. Reports can be large, so only news reads them again. */
+export function useSummary({ steps: { assessment }, finished }: ConsoleData, services: ConsoleServices): void {
+  const progress = assessment?.incident.progress
+  const totals = progress === undefined ? undefined : recorded(progress).totals
+  const news = [
+    progress?.id,
+    progress?.timeline.length,
+    totals?.cut,
+    totals?.saved,
+    totals?.produced,
+    totals?.unknown,
+    totals?.lostEntirely.map(({ isOffline }) => isOffline),
+  ]
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the summary is read again when its sources have news
+  useEffect(() => {
+    if (progress?.id != null) services.inBackground((control) => readSummary(control, services))
+  }, [news.join(), finished])
+}
+
+/** The one source of every screen's totals. Until the reports are read it is the record alone. Null: nothing is read. */
+export function shownSummary({ steps: { assessment }, saved }: ConsoleData): IncidentSummary | null {
+  if (assessment === null) return null
+  const ofRecord = recorded(assessment.incident.progress)
+  const read = saved.summary?.summary
+  return read !== undefined && read.startedAt?.getTime() === ofRecord.startedAt?.getTime() ? read : ofRecord
+}
+
+/** What the incident has cost in records, and where that is unknown. */
+export function verdictTexts(summary: IncidentSummary): string[] {
+  return summaryLines({ ...summary, folders: [] })
+}
+
+/** Every frame asks, and the record can name 10,000 partitions. */
+const known = new WeakMap<Progress, IncidentSummary>()
+
+function recorded(progress: Progress): IncidentSummary {
+  const summary = known.get(progress) ?? incidentSummaryOf(progress)
+  known.set(progress, summary)
+  return summary
+}
