@@ -80,7 +80,7 @@ function started({ answers = [] as (string | null)[], isAlarmed = false }) {
     method: 'auto',
     terms: { refused: [], wanted: [], isAccepted: () => false },
     saving: { folder: path },
-    read: async () => ({ view: { isLive: true, snapshot, alarms } }),
+    read: async () => ({ reading: { isLive: true, snapshot, alarms } }),
   }
   /** Resolves to the run as its election would begin: the played cluster serves records, and elects nothing. */
   const run = async () => {
