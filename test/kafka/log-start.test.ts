@@ -13,7 +13,7 @@ const PARTITION = { topic: TOPIC, partition: 0 }
 
 ownFolder()
 
-/** The older ones in `npm run test:kafka:all`, which sets KAFKA_LINES. */
+/** The older versions run with the table of versions, which sets KAFKA_LINES. */
 const VERSIONS = process.env.KAFKA_LINES === undefined ? ['4.4.0'] : ['4.0.2', '3.9.2']
 
 describe.each(VERSIONS)('Kafka %s', (version) => {

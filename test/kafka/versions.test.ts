@@ -5,27 +5,29 @@ import { startJavaClients } from './harness/java-clients.js'
 import { PartitionWriter } from './harness/partition-writer.js'
 import { connectTo } from './harness/replica-records.js'
 import { startZookeeperCluster } from './harness/zookeeper.js'
+import { operatorsOverSsh } from './hosts/reached.js'
 import { type Column, type Proven, recordCompatibility } from './versions/compatibility.js'
+import { recoverWithClients } from './versions/guided-recovery.js'
 import { type KafkaLine, linesToRun } from './versions/lines.js'
 
 // The brokers that people run: each line reads, elects the best log where Kafka would take another, restores the order, saves records and produces them
-// again, and shows a failed directory and an emptied leader. One cluster for each line, used for all of it.
+// again, and shows a failed directory and an emptied leader, all on one cluster. A second cluster has a guided recovery.
 
 const own = ownFolder()
+const operator = operatorsOverSsh()
 const results = new Map<KafkaLine, Proven>()
 afterAll(async () => {
-  // Only `npm run test:kafka:all` sets it.
   if (process.env.KAFKA_LINES !== undefined) await recordCompatibility(results)
 })
 
 describe.each(linesToRun())('Kafka $version, $mode', (line) => {
-  const { version, mode, disks } = line
   const proven: Record<Column, string> = {
     reading: '',
     election: '',
     salvage: '',
     'failed directory': '',
     'emptied leader': '',
+    'guided recovery': '',
   }
   /** A test, and its cell in the table. */
   const proves = (column: Column, title: string, prove: () => Promise<void>) => {
@@ -36,6 +38,17 @@ describe.each(linesToRun())('Kafka $version, $mode', (line) => {
       proven[column] = 'yes'
     })
   }
+  proves('guided recovery', 'recovers over ssh, and keeps every acknowledged record', () =>
+    recoverWithClients(line, operator),
+  )
+  describe('single commands', () => singleCommands(line, proven, proves))
+})
+
+function singleCommands(
+  { version, mode, disks }: KafkaLine,
+  proven: Record<Column, string>,
+  proves: (column: Column, title: string, prove: () => Promise<void>) => void,
+): void {
   const assignment = [[3, 1, 2]]
   const others = mode === 'zookeeper' ? [4] : []
   let kafka: TestCluster
@@ -162,4 +175,4 @@ describe.each(linesToRun())('Kafka $version, $mode', (line) => {
       .poll(async () => documentOf(await recovery('status', ...server, '--json')).alarms, { timeout: 120_000 })
       .toContainEqual(expect.objectContaining({ code, broker: 1, topic: 'emptied', partition: 0 }))
   })
-})
+}

@@ -13,25 +13,14 @@ import { Site } from './site.js'
 
 const VERSION = '4.4.0'
 
-/** One incident on a cluster whose brokers all run, and which has no topic. */
-export class Stage {
+/** A cluster with its operators, and the transcript of what they do. */
+export class Operated {
   readonly kafka: TestCluster
   readonly transcript: string[] = []
-  readonly #topics: TopicToCreate[] = []
   readonly #startedAt = Date.now()
 
-  constructor(
-    readonly site: Site,
-    readonly auditor: Auditor,
-  ) {
+  constructor(readonly site: Site) {
     this.kafka = site.kafka
-  }
-
-  /** A topic of two partitions for the incident to create. It is checked at the end, and deleted. */
-  topic(name: string, replicas: readonly number[], config: Settings = {}): TopicToCreate {
-    const topic = { name, assignment: [replicas, replicas], config }
-    this.#topics.push(topic)
-    return topic
   }
 
   /** An operator with a fresh state folder. */
@@ -42,6 +31,25 @@ export class Stage {
 
   log(line: string): void {
     this.transcript.push(`${((Date.now() - this.#startedAt) / 1_000).toFixed(1)} s ${line}`)
+  }
+}
+
+/** One incident on a cluster whose brokers all run, and which has no topic. */
+export class Stage extends Operated {
+  readonly #topics: TopicToCreate[] = []
+
+  constructor(
+    site: Site,
+    readonly auditor: Auditor,
+  ) {
+    super(site)
+  }
+
+  /** A topic of two partitions for the incident to create. It is checked at the end, and deleted. */
+  topic(name: string, replicas: readonly number[], config: Settings = {}): TopicToCreate {
+    const topic = { name, assignment: [replicas, replicas], config }
+    this.#topics.push(topic)
+    return topic
   }
 
   /** The records are back, the topics are set as they were created, and the account of the incident is right. */

@@ -9,6 +9,8 @@ import type { Settings } from './server-properties.js'
 import { until } from './until.js'
 
 const SOURCE = fileURLToPath(new URL('java/LiveLoad.java', import.meta.url))
+/** These clients work with every supported broker, and their producer is idempotent, so a duplicate is the recovery's fault. */
+const CLIENT_VERSION = '4.4.0'
 const JVM_OPTIONS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
 
 /** For a cluster of three brokers or more: the group's offsets are replicated like the topics, and share their incident. */
@@ -33,7 +35,7 @@ export async function startLoad(kafka: TestCluster, topics: readonly TopicToCrea
   const errors = new Set<string>()
   let isFlushed = false
 
-  const { classpath } = await kafkaJars(kafka.version)
+  const { classpath } = await kafkaJars(CLIENT_VERSION)
   const sizes = topics.map(({ name, assignment }) => `${name}:${assignment.length}`)
   const quiet = '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'
   const java = execa('java', [...JVM_OPTIONS, quiet, '-cp', classpath, SOURCE, kafka.bootstrapServers, ...sizes], {

@@ -3,13 +3,15 @@ import { afterAll, beforeAll } from 'vitest'
 import { type SshServer, startSshServer } from '../../ssh/ssh-server.js'
 import { saveProfile } from '../guided/host-commands.js'
 import type { Robot } from '../guided/robot.js'
-import type { Stage } from '../guided/stage.js'
+import type { Operated } from '../guided/stage.js'
 
 /** The brokers' user, who is neither root nor the login. */
 export const BROKER_USER = 65_534
 
+export type OperatorOverSsh = (stage: Operated, withControllers?: boolean) => Promise<Robot>
+
 /** Gives the suite an sshd, and makes operators who reach the hosts through it and whose profile stops and starts brokers. */
-export function operatorsOverSsh(): (stage: Stage, withControllers?: boolean) => Promise<Robot> {
+export function operatorsOverSsh(): OperatorOverSsh {
   let ssh: SshServer
   beforeAll(async () => {
     ssh = await startSshServer()

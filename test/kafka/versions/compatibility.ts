@@ -5,7 +5,7 @@ import type { KafkaLine } from './lines.js'
 const DOCUMENT = fileURLToPath(new URL('../../../docs/compatibility.md', import.meta.url))
 
 /** What is proven of each line, in the order of the document's columns. */
-const COLUMNS = ['reading', 'election', 'salvage', 'failed directory', 'emptied leader'] as const
+const COLUMNS = ['reading', 'election', 'salvage', 'failed directory', 'emptied leader', 'guided recovery'] as const
 export type Column = (typeof COLUMNS)[number]
 /** yes, or why not. */
 export type Proven = Readonly<Record<Column, string>>
@@ -23,7 +23,7 @@ export async function recordCompatibility(results: ReadonlyMap<KafkaLine, Proven
     rows.set(keyOf(cells), cells)
   }
   const sorted = [...rows.values()].sort((a, b) => keyOf(b).localeCompare(keyOf(a), 'en', { numeric: true }))
-  const header = cellsOf(lines[first - 2] ?? '')
+  const header = ['Kafka', 'mode', ...COLUMNS, 'tested']
   const widths = header.map((title, column) =>
     Math.max(title.length, ...sorted.map((cells) => cells[column]?.length ?? 0)),
   )

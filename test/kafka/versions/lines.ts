@@ -9,7 +9,7 @@ export interface KafkaLine {
 const kraft = (version: string, disks: 1 | 2 = 2): KafkaLine => ({ version, mode: 'kraft', disks })
 const zookeeper = (version: string): KafkaLine => ({ version, mode: 'zookeeper', disks: 2 })
 
-/** All that `npm run test:kafka:all` runs, the oldest first. */
+/** The rows of docs/compatibility.md, the oldest first. */
 const EVERY_LINE: readonly KafkaLine[] = [
   zookeeper('2.4.1'),
   zookeeper('2.8.2'),
@@ -38,11 +38,12 @@ const SHORT: readonly string[] = ['3.9.2 kraft', '2.8.2 zookeeper']
 const nameOf = ({ version, mode }: KafkaLine): string => `${version} ${mode}`
 
 /**
- * The lines to run. $KAFKA_LINES: `all`, or names such as `3.6.2 kraft`, parted by commas; left out: those that CI runs.
+ * The lines to run. $KAFKA_LINES: `all`, a mode, or names such as `3.6.2 kraft` with commas between them. The default is SHORT.
  * @throws Error for a line that is not in the list
  */
 export function linesToRun(wanted = process.env.KAFKA_LINES): readonly KafkaLine[] {
   if (wanted === 'all') return EVERY_LINE
+  if (wanted === 'kraft' || wanted === 'zookeeper') return EVERY_LINE.filter(({ mode }) => mode === wanted)
   const names = wanted?.split(',') ?? SHORT
   return names.map((name) => {
     const found = EVERY_LINE.find((line) => nameOf(line) === name.trim())
