@@ -3,7 +3,6 @@ import { importingBuild } from './test/build.js'
 import { FileOrder } from './test/file-order.js'
 import { scratchInMemory } from './test/scratch.js'
 import { SAMPLED_FILES, SLOW_FILES } from './test/slow-files.js'
-import { STARTS_PROGRAMS } from './test/starts-programs.js'
 
 // CONTRIBUTING.md names the command of each project. Real-broker files run one after the other: two cores.
 
@@ -74,8 +73,6 @@ export default defineConfig({
           env: { ...unit.env, FC_RUNS: process.env.FC_RUNS ?? '0.25' },
         },
       },
-      // A part of `unit`: what needs no program, and so no build.
-      { test: { ...unit, name: 'fast', exclude: [...NOT_UNIT, SLOW_BY_NAME, ...STARTS_PROGRAMS] } },
       {
         test: {
           name: 'long',
@@ -140,90 +137,33 @@ export default defineConfig({
       },
       {
         test: {
-          // Every release line of Kafka that is supported; writes docs/compatibility.md.
-          name: 'kafka-all',
-          expect,
-          chaiConfig,
-          env: { ...EXECUTABLES, KAFKA_LINES: process.env.KAFKA_LINES ?? 'all' },
-          globalSetup: ['test/build.ts', 'test/kafka/harness/class-archive.ts'],
-          // Some lines that were asked for by name renew their rows alone.
-          include: [
-            'test/kafka/versions.test.ts',
-            ...(process.env.KAFKA_LINES === undefined ? ['test/kafka/log-start.test.ts'] : []),
-          ],
-          testTimeout: 900_000,
-          hookTimeout: 600_000,
-          fileParallelism: false,
-          maxWorkers: 1,
-        },
-      },
-      {
-        test: {
-          name: 'ssh',
+          // What an installation and a login over SSH need of the system.
+          name: 'system',
           expect,
           chaiConfig,
           env: EXECUTABLES,
-          globalSetup: ['test/build.ts'],
-          include: ['test/ssh/**/*.test.ts'],
-          testTimeout: 120_000,
+          globalSetup: ['test/build.ts', 'test/packages/make.ts'],
+          include: ['test/packages/*.test.ts', 'test/ssh/*.test.ts'],
+          testTimeout: 300_000,
           hookTimeout: 300_000,
         },
       },
       {
         test: {
-          name: 'packages',
+          // These files measure or write something, and are run by name.
+          name: 'tools',
           expect,
           chaiConfig,
           env: EXECUTABLES,
-          globalSetup: ['test/packages/make.ts'],
-          include: ['test/packages/*.test.ts'],
-          testTimeout: 300_000,
-          hookTimeout: 120_000,
-        },
-      },
-      {
-        test: {
-          // Writes a file of test/contract/releases/: see CONTRIBUTING.md.
-          name: 'record-contract',
-          include: ['test/contract/record.ts'],
-          testTimeout: 300_000,
-        },
-      },
-      {
-        test: {
-          name: 'soak',
-          expect,
-          chaiConfig,
           globalSetup: ['test/build.ts'],
-          include: ['test/soak/*.soak.ts'],
-        },
-      },
-      {
-        test: {
-          name: 'bench-paint',
-          include: ['test/bench/console-paint.bench.ts'],
+          include: [
+            'test/bench/**/*.bench.ts',
+            'test/screenshots/*.shots.ts',
+            'test/soak/*.soak.ts',
+            'test/contract/record.ts',
+          ],
+          disableConsoleIntercept: true,
           testTimeout: 900_000,
-        },
-      },
-      { test: { name: 'bench-copy', include: ['test/bench/copy.bench.ts'], testTimeout: 900_000 } },
-      {
-        test: {
-          name: 'bench-kafka',
-          expect,
-          chaiConfig,
-          env: EXECUTABLES,
-          globalSetup: ['test/build.ts'],
-          include: ['test/bench/kafka/*.bench.ts'],
-        },
-      },
-      {
-        test: {
-          name: 'screenshots',
-          expect,
-          chaiConfig,
-          globalSetup: ['test/build.ts'],
-          include: ['test/screenshots/*.shots.ts'],
-          testTimeout: 120_000,
           fileParallelism: false,
         },
       },

@@ -1,6 +1,6 @@
 // Ends the check: what failed is told once more, since of a long output often only the end is kept; then the line "N passed, N failed".
 //
-//   node .ci/totals.mjs FOLDER [FAILED-STEP...]      FOLDER: vitest's JSON reports, each named after its npm script
+//   node .ci/totals.mjs FOLDER [FAILED-STEP...]      FOLDER: vitest's JSON reports, each named after its step
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -12,7 +12,7 @@ const MAX_CHARS = 4_000
 const [folder, ...failedSteps] = process.argv.slice(2)
 let passed = 0
 let failed = 0
-/** Scripts of which a failure was told. */
+/** The steps whose failures were printed. */
 const explained = new Set()
 
 for (const report of readdirSync(folder).filter((name) => name.endsWith('.json'))) {
@@ -29,8 +29,8 @@ for (const report of readdirSync(folder).filter((name) => name.endsWith('.json')
     if (failures.length > 0 || none) explained.add(script)
   }
 }
-// Steps are named after their script ("npm run test:long"). The others: steps that are no test runs, a run that ended without its report, an error outside of any test.
-const unexplained = failedSteps.filter((step) => !explained.has(step.split(' ').at(-1)))
+// A step can also fail without a failed test: it runs none, it ends without its report, or an error comes outside of any test.
+const unexplained = failedSteps.filter((step) => !explained.has(step))
 for (const step of unexplained) console.log(`FAILED: ${step}: see its output above`)
 console.log(`${passed} passed, ${failed + unexplained.length} failed`)
 

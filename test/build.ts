@@ -22,7 +22,7 @@ const KEPT_BUILDS = 3
 
 /**
  * Tests run the real executables, built from the sources as they are now, in a folder of this run's own: two runs side by side
- * must not change each other's program. Types are checked by `npm run types`, so a type error does not end a test run here.
+ * must not change each other's program. Types are checked by `npm run check`, so a type error does not end a test run here.
  */
 export default async function setup({ provide }: TestProject): Promise<() => Promise<void>> {
   const dist = join(await currentBuild(), 'dist')

@@ -1,5 +1,5 @@
-// `npm run test:node`: `npm test` on each Node.js that people run, from the npm registry.
-//   npm run test:node [-- VERSION... [-- ARGUMENTS OF VITEST]]      default: all
+// Runs the unit tests on each Node.js that people run, from the npm registry.
+//   node test/on-node.mjs [VERSION... [-- ARGUMENTS OF VITEST]]      default: all
 import { spawnSync } from 'node:child_process'
 
 const VERSIONS = ['20', '22', '24', 'latest']

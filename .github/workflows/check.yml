@@ -5,35 +5,34 @@ on:
     branches: [main]
   pull_request:
   schedule:
-    # Nightly: .ci/run full
+    # Nightly, and on request: every part of .ci/run full
     - cron: "17 1 * * *"
-    # Weekly: .ci/run versions. TIER below names this schedule.
-    - cron: "17 8 * * 0"
   workflow_dispatch:
-    inputs:
-      tier:
-        description: The tier of .ci/run
-        type: choice
-        options: [full, versions, change]
 
 permissions:
   contents: read
 
 concurrency:
-  # A run of several hours must not hold up the check of a push.
-  group: check-${{ github.ref }}-${{ inputs.tier || github.event.schedule || 'change' }}
+  # The full check must not hold up the check of a push.
+  group: check-${{ github.ref }}-${{ github.event_name }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ (github.event.schedule || inputs.tier) && 360 || 60 }}
-    env:
-      TIER: ${{ inputs.tier || (github.event.schedule == '17 8 * * 0' && 'versions') || (github.event.schedule && 'full') || 'change' }}
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        arguments: >-
+          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '[""]' ||
+          '["full unit", "full long", "full kafka-1", "full kafka-2", "full kafka-3", "full versions-kraft", "full versions-zookeeper", "full audit"]') }}
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          # .ci/run counts the commits to choose a share of the tests.
+          fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
           node-version-file: .nvmrc
@@ -42,4 +41,4 @@ jobs:
           distribution: temurin
           java-version: 17
       # .ci/run installs Debian packages, so it needs root. sudo would drop the Node.js and Java chosen above.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" CI=true bash .ci/run "$TIER"
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" CI=true bash .ci/run ${{ matrix.arguments }}

@@ -10,7 +10,7 @@ const RUN_BY_CI = [
   'npm ci && npm run demo',
   'npm ci && npm test',
   'npm run test:long',
-  'npm run test:ssh',
+  'npm run test:system',
   'npm run test:kafka',
   'npm run bench',
   'bash .ci/run',

@@ -6,7 +6,7 @@ import { pressOn, startDemo } from '../terminal/harness/played-demo.js'
 import { animationOf, type Frame } from './animation.js'
 import { svgOf } from './svg.js'
 
-// Makes screenshots/recording.svg (`npm run recording`): the default demo by Auto in a pty, with a frame
+// Makes screenshots/recording.svg (`npm run screenshots`): the default demo by Auto in a pty, with a frame
 // before each key and for each step.
 // Waiting is left out, so the recording does not depend on the speed of the machine.
 

@@ -2,7 +2,7 @@ import { it } from 'vitest'
 import { expectSteady } from './expect-steady.js'
 import { soak } from './soak.js'
 
-// `npm run soak`, SOAK_SECONDS=N for another time: the console open for 20 minutes on a flapping cluster grows in nothing.
+// `npx vitest run --project tools soak`, SOAK_SECONDS=N for another time: the console open for 20 minutes on a flapping cluster grows in nothing.
 
 const SECONDS = Number(process.env.SOAK_SECONDS ?? 1_200)
 
