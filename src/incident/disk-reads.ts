@@ -13,12 +13,12 @@ import type { IncidentEvent } from './event.js'
 import { rangesOf } from './observe-partitions.js'
 import { type HandledDisk, type Incident, isUntruncated, type Progress, type WatchedPartition } from './record.js'
 
-/** Whether an inspection of the broker's disks is in the record, and the broker has not run since. */
+/** Whether the incident state holds an inspection of the broker's disks, and the broker has not run since. */
 export function hasInspection({ disks }: Progress, broker: number): boolean {
   return disks.some((disk) => disk.broker === broker && disk.inspectedAt !== undefined)
 }
 
-/** The record with the logs that were read on a broker's disks. */
+/** Adds the logs that were read on a broker's disks to the incident state. */
 export function diskRead(incident: Incident, event: IncidentEvent & { readonly type: 'diskRead' }): Incident {
   const { broker, mounts, logs, isPartial = false, marks = {} } = event
   const { progress } = incident
@@ -35,7 +35,8 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
     return !isRefilled && dirsOfTarget(progress, broker) === null
   }
   const partitions = changed(progress, kept, (watched, { state, log, isDamaged, salvageable, isRecreated }) => {
-    // Of an offline partition, the last leader has or has lost all that went with a follower's folder.
+    // If a follower's folder of an offline partition is gone, that adds no unknown loss. Whatever it held, the last
+    // leader held too.
     if (log === null && isRecreated && state.leader === null && (lastLeader(state) ?? broker) !== broker) return watched
     if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
     const others = watched.logs.filter((seen) => seen.log.broker !== broker)
@@ -55,7 +56,7 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
   )
   const isAllRead =
     !isPartial &&
-    // Damage leaves the loss of its own partition unknown, which the summary says of that partition.
+    // A damaged log still counts as read. The incident summary reports the unknown loss for that partition alone.
     logs.every(({ state }) => found.has(partitionName(state))) &&
     isUntruncated(progress, broker) &&
     !hasLostData &&
@@ -79,8 +80,8 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
 }
 
 /**
- * A disk that gives its broker an empty log of an offline partition is remembered as a running broker with one is, so
- * the same alarms follow its start. That ends when the disk, read again, has the records back.
+ * Remembers the empty logs of offline partitions that a disk shows, just as if the running broker had reported them, so
+ * that its start raises the same alarms. A log is forgotten when a later read of the disk finds its old records.
  */
 function seenEmptyAfter(
   incident: Incident,
@@ -109,7 +110,7 @@ function seenEmptyAfter(
   }
   const isEmpty = (partition: TopicPartition): boolean => !refilled.has(partitionName(partition))
   const entry = remembered.seenEmpty.find((seen) => seen.broker === broker)
-  // The next reading moves those that the broker cannot lead to `elected`.
+  // All new entries count as dangerous. The next reading moves those that the broker cannot lead to `elected`.
   const partitions = [...(entry?.partitions.filter(isEmpty) ?? []), ...(disksIn(incident)(broker).returns ? added : [])]
   const elected = entry?.elected.filter(isEmpty) ?? []
   const own =
@@ -117,7 +118,7 @@ function seenEmptyAfter(
   return [...remembered.seenEmpty.filter((seen) => seen !== entry), ...own].sort((a, b) => a.broker - b.broker)
 }
 
-/** An operator who gave no path may decide otherwise once an inspection shows what only that disk holds. */
+/** Lets the steps ask for a mount again: an inspection may change the mind of an operator who gave no path. */
 function withMountUnasked(remembered: Incident['remembered'], broker: number): Incident['remembered'] {
   const declarations = remembered.declarations?.map((fact) => {
     const { mountAsked: _, ...unasked } = fact

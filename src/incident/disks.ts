@@ -8,35 +8,40 @@ import { isSurelyEmpty, seenEmptyIndex } from './detectors/seen-empty.js'
 import type { Incident, SeenLog } from './record.js'
 
 /**
- * What became of the records of an unavailable replica. kept: they return with the broker. lost: they do not.
- * readable: only its mounted disk gives them. unsure: the replica returns either whole or empty.
+ * What becomes of the records of an unavailable replica.
+ * - kept: they return with the broker.
+ * - lost: they do not return.
+ * - readable: they can be read only from the mounted disk.
+ * - unsure: the replica returns either intact or empty.
  */
 export type Fate = 'kept' | 'lost' | 'readable' | 'unsure'
 
 const FATES: Readonly<Record<DiskState, Fate>> = { intact: 'kept', emptied: 'lost', gone: 'lost', readable: 'readable' }
 
-/** What the incident record says about the disks of one broker. Without a declaration they are taken to be intact. */
+/** What the incident state knows about one broker's disks. Without a declaration, they are assumed to be intact. */
 export interface BrokerDisks {
-  /** The declarations that say what its next start brings. */
+  /** The declarations that describe the disks with which the broker will next start. */
   readonly pending: readonly Declaration[]
+  /** Whether the broker can start again, with or without its data. */
   readonly returns: boolean
-  /** It was stopped by a step, so its logs are as they were last read. */
+  /** Whether a recovery step stopped the broker, so that its logs are as they were last read. */
   readonly isAsLastRead: boolean
-  /** The kind of stop that its next start reports to the controller. Null: unknown. */
+  /** Whether the controller will count the last stop as clean or unclean at the next start. Null if unknown. */
   readonly stop: StopKind | null
-  /** Its stop lost no record, whatever kind the controller counts. */
+  /** Whether the broker flushed all records when it stopped, even if the controller counts the stop as unclean. */
   readonly isFlushed: boolean
   readonly failedDirs: readonly string[]
   readonly mounts: readonly string[]
   readonly unreadMounts: readonly string[]
+  /** Whether the operator has given up the records that only this broker's disks hold. */
   readonly isGivenUp: boolean
   /** Whether the replica was online until a step stopped the broker, and so had followed its leader. */
   wasOnline(partition: TopicPartition): boolean
-  /** `seen`: the replica's log as it was last read, which names its directory. */
+  /** What becomes of a replica's records. `seen` is its log as last read, which shows its directory. */
   fateOf(partition: TopicPartition, seen: SeenLog | undefined): Fate
 }
 
-/** Looks up the disks of each broker. */
+/** Builds a cached lookup of what the incident state knows about each broker's disks. */
 export function disksIn(incident: Incident): (broker: number) => BrokerDisks {
   const found = new Map<number, BrokerDisks>()
   const seenEmpty = seenEmptyIndex(incident.remembered.seenEmpty)
@@ -65,11 +70,11 @@ function disksOf(
   )
   const handled = progress.disks.find((disk) => disk.broker === broker)
   const absent = new Set(handled?.absent)
-  // The directories that a copy writes are the disk itself. A mount may be an image of it.
+  // Prefer the directories that a log copy writes to: they are the real disk, while a mount may be only an image.
   const written = whole?.disks === 'intact' ? dirsOfTarget(progress, broker) : null
   const mounts = written ?? [...new Set(pending.flatMap((fact) => fact.mounts))]
   // A mistyped path must not make the directory that was meant count as intact.
-  const isSpelledAsSeen = [...changed.keys()].every(
+  const areDeclaredPathsKnown = [...changed.keys()].every(
     (path) =>
       failed.has(path) ||
       progress.partitions.some(({ logs }) => logs.some(({ log }) => log.broker === broker && log.logDir === path)),
@@ -79,20 +84,21 @@ function disksOf(
     if (absent.has(partitionName(partition)) && [...changed.values()].every((fate) => fate === 'lost')) return 'lost'
     const onHost = hostDirOf(seen)
     if (onHost !== null) return changed.get(onHost) ?? 'kept'
-    // A log that was found on a mounted disk is in none of the directories whose data is lost.
+    // A log that was found on a mounted disk cannot be in a directory whose data is lost.
     if (seen?.source === 'disk' && [...changed.values()].every((fate) => fate === 'lost')) return 'kept'
     const name = partitionName(partition)
     // The path of a log on a mounted disk is not its path on the broker.
-    const seenIn = seen?.source === 'broker' && isSpelledAsSeen ? seen.log.logDir : null
+    const seenIn = seen?.source === 'broker' && areDeclaredPathsKnown ? seen.log.logDir : null
     const paths = seenIn !== null ? [seenIn] : [...failed].flatMap(([path, held]) => (held.has(name) ? [path] : []))
+    // The replica's directory is unknown. It is unaffected only if we know what each declared directory held.
     if (paths.length === 0) return [...changed.keys()].every((path) => failed.has(path)) ? 'kept' : 'unsure'
     const [fate = 'kept', ...others] = new Set(paths.map((path): Fate => changed.get(path) ?? 'kept'))
     return others.length === 0 ? fate : 'unsure'
   }
   const isWhollyChanged = whole !== undefined && whole.disks !== 'intact'
   const isAsStopped = !isWhollyChanged && changed.size + failed.size === 0
-  // A disk that is declared emptied may not be so yet, or may have taken records since it was.
-  const isStillThere = (partition: TopicPartition, seen: SeenLog | undefined): boolean => {
+  // A disk that is declared emptied may still hold records: it was not wiped yet, or has been written to since.
+  const isStillOnDisk = (partition: TopicPartition, seen: SeenLog | undefined): boolean => {
     const dir = seen?.log.logEndOffset === 0 ? null : hostDirOf(seen)
     return dir !== null && mounts.includes(hostPath(broker, dir)) && !absent.has(partitionName(partition))
   }
@@ -100,7 +106,7 @@ function disksOf(
     pending,
     returns: whole === undefined || whole.disks === 'intact' || whole.disks === 'emptied',
     isAsLastRead: whole?.by === 'stop',
-    // A new or repaired directory has no marker of a clean stop, and one that is left out is not asked for it.
+    // If a directory is replaced, repaired or left out, the markers that were read no longer prove a clean stop.
     stop: handled?.stop === 'clean' && !isAsStopped ? null : (handled?.stop ?? null),
     isFlushed: isAsStopped && (handled?.isFlushed ?? handled?.stop === 'clean'),
     failedDirs: [...failed.keys()],
@@ -111,15 +117,16 @@ function disksOf(
       whole?.by === 'stop' && ![...failed.values()].some((held) => held.has(partitionName(partition))),
     fateOf(partition, seen) {
       const fate = isWhollyChanged ? FATES[whole.disks] : fateInDirectory(partition, seen)
-      if (fate === 'lost' && isStillThere(partition, seen)) return 'readable'
-      // "Intact" after an empty log was seen means either that the original disk is back, or that a leader cut the log.
+      if (fate === 'lost' && isStillOnDisk(partition, seen)) return 'readable'
+      // If the operator declares a disk intact after its log was seen empty, either the original disk is back or a
+      // leader truncated the log.
       const isDisputed = whole?.by === 'operator' && seen?.source !== 'disk' && wasSeenEmpty(partition)
       return fate === 'kept' && isDisputed ? 'unsure' : fate
     },
   }
 }
 
-/** The log directory of a log that was read on its broker's host. Null: it was read elsewhere. */
+/** The log directory of a log that was read on its broker's host, or null if it was read in another way. */
 function hostDirOf(seen: SeenLog | undefined): string | null {
   const folder = seen?.source === 'disk' ? parseHostPath(seen.log.logDir ?? '') : null
   return folder === null ? null : posix.dirname(folder.path)

@@ -19,15 +19,16 @@ import {
 } from './record.js'
 
 /**
- * Notes the brokers that have run again. What was read on their disks is then only a log that was once seen, and their
- * disks are unread again. `after`: the record once the view's brokers are observed.
+ * Invalidates what was read on the disks of brokers that have run since. A running broker can truncate or extend its
+ * logs, so they no longer count as exact, and its disks count as unread again.
+ * @param after the incident state with the broker states of this reading already applied
  */
 export function withoutOutdatedReads(before: Incident, after: Incident, reading: Reading, at: Date): Incident {
   const { progress } = after
   const { snapshot, planning } = reading
   const read = before.progress.disks.filter(wasRead)
-  // A broker registers, loads its logs and answers before it is unfenced. Until then it follows no leader, and the
-  // start that a step has asked for must stay the next step.
+  // A starting broker is fenced while it loads its logs, and follows no leader yet. So a broker that a step has asked
+  // to start does not count as running until it is unfenced, and its start remains the next step.
   const starting = progress.asked?.step.kind === 'start' ? progress.asked.step.broker : null
   const isRunning = (id: number): boolean =>
     isCountedOn(planning.brokers.get(id)) || (planning.brokers.get(id) === 'fenced' && id !== starting)
@@ -38,15 +39,15 @@ export function withoutOutdatedReads(before: Incident, after: Incident, reading:
   const isBack = ({ broker }: HandledDisk): boolean =>
     returned.includes(broker) || !progress.disks.some((disk) => disk.broker === broker)
   const unseen = read.filter(
-    (disk) => !isBack(disk) && hasRunUnseen(disk, before, after, reading, disk.broker === starting),
+    (disk) => !isBack(disk) && hasRunUnnoticed(disk, before, after, reading, disk.broker === starting),
   )
   const outdated = [...read.filter(isBack), ...unseen]
   const ran = new Set(outdated.map(({ broker }) => broker))
   const partitions = progress.partitions.map((watched) => {
     if (!watched.logs.some(({ source }) => source === 'disk')) return watched
     const state = findPartition(snapshot.partitions, watched)
-    // A broker has no replica to change where it has left the assignment.
-    return withoutExact(
+    // A broker that has left the assignment cannot have changed this log, so the read stays valid.
+    return downgradeDiskLogs(
       watched,
       (id) =>
         state?.replicas.includes(id) === true &&
@@ -55,7 +56,8 @@ export function withoutOutdatedReads(before: Incident, after: Incident, reading:
   })
   const runs = [
     ...[...returned, ...read.filter(isBack).map(({ broker }) => broker)].map((broker) => ({ broker, at })),
-    // The inspecting host's clock may be ahead, and the time of an unseen run is unknown.
+    // A run is also noted at the time of each outdated inspection, so that importing it again is refused. The real time
+    // of an unnoticed run is unknown, and the inspecting host's clock may be ahead of ours.
     ...outdated.flatMap(({ broker, inspectedAt }) => (inspectedAt === undefined ? [] : [{ broker, at: inspectedAt }])),
   ]
   return {
@@ -74,13 +76,13 @@ export function withoutOutdatedReads(before: Incident, after: Incident, reading:
   }
 }
 
-/** The latest of each broker, ascending. */
 export function latestRuns(runs: NonNullable<Progress['ranAfter']>): NonNullable<Progress['ranAfter']> {
   const ordered = [...runs].sort((a, b) => a.broker - b.broker || a.at.getTime() - b.at.getTime())
   return [...new Map(ordered.map((run) => [run.broker, run])).values()]
 }
 
-function hasRunUnseen(
+/** Whether the broker has started and stopped again since its disk was read, without any reading showing it up. */
+function hasRunUnnoticed(
   { broker, brokerEpoch }: HandledDisk,
   before: Incident,
   after: Incident,
@@ -88,10 +90,11 @@ function hasRunUnseen(
   isStarting: boolean,
 ): boolean {
   const { snapshot, isLive } = reading
-  // This run is seen: its host shows the start that a step has asked for.
+  // The host shows that the broker is starting as a step asked, so this run has not gone unnoticed.
   if (isStarting && snapshot.nodes?.some(({ id, process }) => id === broker && process === 'starting') === true)
     return false
   const epoch = snapshot.controllers?.history?.brokers.get(broker)?.epoch
+  // Each registration raises the broker epoch, so the controllers give the exact answer.
   if (epoch !== undefined && brokerEpoch !== undefined && !isStarting) return epoch > brokerEpoch
   const hasExpired = (before.remembered.declarations ?? []).some(
     (fact, index) =>
@@ -99,24 +102,27 @@ function hasRunUnseen(
   )
   const showsRun = ({ state }: WatchedPartition): boolean => {
     const now = state?.offlineReplicas.includes(broker) === true ? findPartition(snapshot.partitions, state) : undefined
-    return state !== null && now !== undefined && hasTakenPart(broker, state, now)
+    return state !== null && now !== undefined && hasLedOrJoinedIsr(broker, state, now)
   }
   return hasExpired || (isLive && before.progress.partitions.some(showsRun))
 }
 
 /** Whether a broker whose replica was offline has led the partition, or has come into its ISR, between two states. */
-function hasTakenPart(broker: number, before: PartitionState, now: PartitionState): boolean {
+function hasLedOrJoinedIsr(broker: number, before: PartitionState, now: PartitionState): boolean {
   if (now.isr.includes(broker) && !before.isr.includes(broker)) return true
   if (now.leader !== null || lastLeader(now) !== broker) return false
   const wasLast = before.leader === null && lastLeader(before) === broker
   return now.leaderEpoch >= before.leaderEpoch + (wasLast ? EPOCHS_OF_A_LEADERSHIP : 1)
 }
 
-/** The path of a log on a disk is not its directory on the broker, so it is dropped. */
-function withoutExact(watched: WatchedPartition, hasRun: (broker: number) => boolean): WatchedPartition {
+/**
+ * Downgrades the logs that were read from the disk of a broker that has run since: they now count only as logs that
+ * were once seen. Their directory is dropped, because a path on a mounted disk is not the path on the broker.
+ */
+function downgradeDiskLogs(watched: WatchedPartition, hasRun: (broker: number) => boolean): WatchedPartition {
   const isOutdated = ({ source, log }: SeenLog): boolean => source === 'disk' && hasRun(log.broker)
   if (!watched.logs.some(isOutdated)) return watched
-  // The log cannot have grown before its broker ran, whatever has raised the epoch of the offline partition since.
+  // The log cannot have changed while its broker was down, so it was still valid in the offline partition's epoch.
   const offlineEpoch = watched.state?.leader === null ? watched.state.leaderEpoch : 0
   const logs = watched.logs.map((seen): SeenLog => {
     if (!isOutdated(seen)) return seen
@@ -127,8 +133,8 @@ function withoutExact(watched: WatchedPartition, hasRun: (broker: number) => boo
 }
 
 /**
- * Whether the broker has not run since its disk was read, and no later declaration is about another disk. This is
- * stricter than `withoutOutdatedReads`, which keeps the read of a starting broker, and whose result an import can undo.
+ * Whether the broker has not run since its disk was read, and no later declaration describes another disk. This is
+ * stricter than `withoutOutdatedDiskReads`, which keeps the read of a starting broker and can be undone by an import.
  */
 export function isAsRead(
   { broker, readAt, inspectedAt, brokerEpoch }: HandledDisk,
@@ -148,8 +154,9 @@ export function isAsRead(
 }
 
 /**
- * Whether the partition's state leaves room for a run of the broker that no one saw: it may have earned its role under
- * a later leader. The last leader's own stop raises the epoch once.
+ * Whether the broker may have run unnoticed since its log was read, and joined the ISR or ELR under a later leader.
+ * Example: the log was read in epoch 7. Epoch 8 is expected if this broker led, because its stop raises the epoch once.
+ * Epoch 9 leaves room for a run.
  */
 export function mayHaveRun({ log: { broker }, leaderEpoch }: SeenLog, state: PartitionState): boolean {
   return hasRole(broker, state) && state.leaderEpoch > leaderEpoch + (lastLeader(state) === broker ? 1 : 0)

@@ -16,13 +16,13 @@ import type { WipedPartition } from './seen-partition.js'
 import type { StoppingCost } from './stopping-cost.js'
 import { furthestHeld } from './wiped-partition.js'
 
-/** " (directory /d1)"; nothing where none is known. */
+/** Formats log directories as " (directory /d1)". Returns an empty string if none is known. */
 function directoriesText(directories: readonly string[]): string {
   if (directories.length === 0) return ''
   return ` (${directories.length === 1 ? 'directory' : 'directories'} ${directories.join(', ')})`
 }
 
-/** The alarm about an emptied broker that leads: what would be lost, and what stopping it costs. */
+/** The alarm text for a broker that leads with an emptied log: what would be lost, and what a stop costs. */
 export function emptyLeaderLine(
   { broker, partitions, directories, whole, cut, writtenSince }: EmptyLeader,
   { host, cost }: { readonly host: string | null; readonly cost: StoppingCost | null },
@@ -50,7 +50,7 @@ export function allEmptyLine(broker: number, host: string | null, partitions: nu
   return `${name} is up and every one of the ${count(partitions)} logs that were read of it is EMPTY, though their partitions were led before: are its disks mounted? NOW stop it, mount its original disks, and start it again. Until then, elect no leader for these partitions.`
 }
 
-/** The alarm about lost records: what the followers held, and what may be left on their disks. */
+/** The alarm text for wiped partitions: what the followers held, and how to rescue what is left on their disks. */
 export function wipedLine(wiped: readonly WipedPartition[]): string {
   const known = wiped.filter((one) => furthestHeld(one) > 0)
   const unknown = wiped.length - known.length
@@ -72,9 +72,9 @@ function heldText({ held, seenAt }: WipedPartition): string {
 }
 
 /**
- * How to keep the segments that followers cut. No Kafka API lists segments, so only the disk shows whether any are
- * left. A hard link outlives both the delayed deletion and a restart, so no broker has to stop. Measured on 4.4.0 by
- * test/kafka/log-dirs-wiped.test.ts.
+ * Advice on keeping the segments that followers have truncated. No Kafka API lists segments, so only the disk shows
+ * whether any are left. A hard link outlives both Kafka's delayed deletion and a restart, so no broker has to stop
+ * (measured on 4.4.0 by test/kafka/log-dirs-wiped.test.ts).
  */
 export const CUT_SEGMENTS_ADVICE: string = [
   'Look for *.log.deleted files in the partition folders on every follower, and hard-link each (ln FILE FILE.keep).',
@@ -82,10 +82,10 @@ export const CUT_SEGMENTS_ADVICE: string = [
   'Kafka deletes them file.delete.delay.ms after the truncation (60 s by default), or when a stopped broker starts.',
 ].join(' ')
 
-/** The same advice for a header line. */
+/** A version of `TRUNCATED_SEGMENTS_ADVICE` that fits into a header line. */
 export const CUT_SEGMENTS_SHORT: string = 'Hard-link their *.log.deleted files now, if any exist (ln FILE FILE.keep)'
 
-/** What is remembered about a cluster of which no broker answers, for commands that give no steps. */
+/** Warnings about emptied brokers and wiped partitions, which commands without steps print if no broker answers. */
 export function rememberedLines({ seenEmpty, wiped }: Remembered): string[] {
   return [
     ...seenEmpty.filter(({ partitions }) => partitions.length > 0).map(seenEmptyText),

@@ -1,41 +1,42 @@
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 
-/**
- * emptyLogLeads: a broker leads with an emptied log while other replicas, which still hold the records, are unavailable.
- * emptyLogMayLead, shorterLogMayLead: an alive broker that the controller makes leader at the next touch, though others hold
- * what it lacks (docs/contributing/kafka.md, an emptied leader). unreadLogMayLead: the same, but its log is not known, so it may also be all right.
- * uncleanElection: unclean elections are on, and the controller may elect a replica that lacks what others hold (unclean-elections.ts).
- * allLogsEmpty: a broker is up and none of its logs has a record, though they were led before. wiped: records that were seen are
- * gone from every replica in sync. noQuorum: nothing can be elected. memoryFails: what was seen of emptied disks cannot be read or kept.
- * declarationContradicted: the cluster shows something else than the operator has declared.
- */
 export type AlarmCode =
+  /** A broker leads with an emptied log, while the replicas that still hold the records are unavailable. */
   | 'emptyLogLeads'
+  /** The next election would pick a running broker with an empty log, and the other replicas would truncate to it. */
   | 'emptyLogMayLead'
+  /** The next election would pick a running broker that lacks records which other replicas hold. */
   | 'shorterLogMayLead'
+  /** The next election may pick a running broker whose log was not read, so the harm is unknown. */
   | 'unreadLogMayLead'
+  /** Unclean election is enabled, so the controller may elect a replica that lacks records which others hold. */
   | 'uncleanElection'
+  /** A broker is up and all of its logs are empty, although their partitions have had leaders before. */
   | 'allLogsEmpty'
+  /** Records that were seen earlier are gone from every in-sync replica. */
   | 'wiped'
+  /** The controllers have no quorum, so no leader can be elected. */
   | 'noQuorum'
+  /** The incident state, which remembers emptied disks, cannot be read or written. */
   | 'memoryFails'
+  /** The cluster contradicts what the operator has declared about a broker's disks. */
   | 'declarationContradicted'
 
-/** One alarm with everything that it is about. */
+/** A warning that needs the operator's attention now, with the broker and the partitions that it concerns. */
 export interface Alarm {
   readonly code: AlarmCode
-  /** One line: what may happen, and what to do now. */
+  /** One line that says what may happen and what to do now. */
   readonly text: string
   readonly broker: number | null
-  /** By topic, then partition; empty: of the whole cluster. */
+  /** Sorted by topic and partition. The list is empty if the alarm is not about particular partitions. */
   readonly partitions: readonly TopicPartition[]
-  /** To be stopped together with it: replicas that have truncated their logs to its empty one. Left out: none. */
+  /** Other brokers to stop together with `broker`, because they have already truncated to its empty log. */
   readonly alsoStop?: readonly number[]
-  /** Whole lines for a shell that do what the text says. Left out: none. */
+  /** Complete shell commands that do what the text advises, if there are any. */
   readonly commands?: readonly string[]
 }
 
-/** What an alarm is about, in two or three words: for a row or a heading. */
+/** Names the subject of an alarm in a few words, for a table row or a heading. */
 export function alarmSubject({ code, broker }: Pick<Alarm, 'code' | 'broker'>): string {
   if (broker !== null) return `broker ${broker}`
   switch (code) {
@@ -57,7 +58,6 @@ export function alarmSubject({ code, broker }: Pick<Alarm, 'code' | 'broker'>): 
   }
 }
 
-/** The brokers that alarms say to stop. */
 export function alarmedBrokers(alarms: readonly Alarm[]): ReadonlySet<number> {
   return new Set(
     alarms.flatMap(({ broker, partitions, alsoStop = [] }) =>
@@ -66,12 +66,12 @@ export function alarmedBrokers(alarms: readonly Alarm[]): ReadonlySet<number> {
   )
 }
 
-/** Whether any start may set off what these warn of. */
+/** Whether starting any broker may trigger an election that one of these alarms warns about. */
 export function anyStartHarms(alarms: readonly Alarm[]): boolean {
   return alarms.some(({ code, partitions }) => code !== 'wiped' && partitions.length > 0)
 }
 
-/** No start is to be advised: it may do harm, no controller can elect what it would need, or what was seen of the disks is unknown. */
+/** Whether no broker should start: it may lose records, there is no quorum, or the incident state is unusable. */
 export function forbidsStarts(alarms: readonly Alarm[]): boolean {
   return anyStartHarms(alarms) || alarms.some(({ code }) => code === 'noQuorum' || code === 'memoryFails')
 }

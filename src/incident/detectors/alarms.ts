@@ -15,16 +15,17 @@ import type { WipedPartition } from './seen-partition.js'
 import { costOfStopping } from './stopping-cost.js'
 import { maybeElectedUncleanly, type UncleanFinding, uncleanAlarm } from './unclean-elections.js'
 
-/** What alarms follow from, beside the snapshot. */
+/** The results of the detectors, from which the alarms are built. */
 export interface AlarmFindings {
+  /** The predicted election of each offline partition in which a running broker may become leader. */
   readonly touches: readonly TouchFinding[]
   readonly led: LedFindings
-  /** Brokers none of whose logs has a record, with the partitions that were read. */
+  /** The brokers whose logs are all empty, each with the partitions that were read on it. */
   readonly allEmpty: ReadonlyMap<number, readonly TopicPartition[]>
   readonly remembered: Pick<Remembered, 'seenEmpty' | 'wiped' | 'trouble' | 'declarations'>
 }
 
-/** One reading, and what the detectors find in it whatever is remembered. */
+/** One reading of the cluster, with the findings that do not depend on the incident state. */
 export interface Examined extends Pick<AlarmFindings, 'touches' | 'allEmpty'> {
   readonly snapshot: ClusterSnapshot
   readonly led: LedReading
@@ -32,7 +33,7 @@ export interface Examined extends Pick<AlarmFindings, 'touches' | 'allEmpty'> {
   readonly offline: readonly PartitionEvidence[]
 }
 
-/** The alarms, and where it is unknown whether one is due. Pure. */
+/** Returns the alarms of a reading, and the leaders that may have been emptied but raise no alarm. It is pure. */
 export function alarmsAndDoubts(
   { snapshot, touches, offline, led, allEmpty }: Examined,
   remembered: AlarmFindings['remembered'],
@@ -47,20 +48,20 @@ export function alarmsAndDoubts(
     snapshot.controllers,
   )
   const doubtful = new Set(doubtfulTouches(touches, offline, snapshot, remembered.seenEmpty))
-  const certain = doubtful.size === 0 ? touches : touches.filter((touch) => !doubtful.has(touch))
+  const certain = doubtful.size === 0 ? touches : touches.filter((election) => !doubtful.has(election))
   const unmounted: typeof allEmpty = allEmpty.size > 0 && looksNew(snapshot, offline) ? new Map() : allEmpty
   const alarms = alarmsAmong(snapshot, { touches: certain, led: leaders, allEmpty: unmounted, remembered }, context)
   return { alarms, unsure: [...leaders.unsure, ...unsureOnStart([...doubtful])] }
 }
 
-/** What to shout about, the gravest first. */
+/** Turns the findings of the detectors into alarms, the most urgent first. */
 export function alarmsAmong(
   snapshot: Pick<ClusterSnapshot, 'brokers' | 'partitions' | 'problems' | 'internalTopics'>,
   { touches: found, led, allEmpty, remembered }: AlarmFindings,
   context: Pick<PlanningContext, 'brokers' | 'topicConfigs'>,
 ): Alarm[] {
   const declared = declaredBrokers(remembered.declarations)
-  const touches = withRemembered(found, remembered.seenEmpty, declared)
+  const touches = correctedByRememberedLogs(found, remembered.seenEmpty, declared)
   const hosts = new Map(snapshot.brokers.map(({ id, host }) => [id, host]))
   const cost = (...brokers: readonly number[]) =>
     costOfStopping(new Set(brokers), snapshot.partitions, context.topicConfigs)
@@ -83,7 +84,7 @@ export function alarmsAmong(
       code: alarm.empty ? 'emptyLogMayLead' : 'shorterLogMayLead',
       text: brokerAlarmLine(alarm, {
         host: hosts.get(alarm.broker) ?? null,
-        // Said above, where that has it stopped already.
+        // If an `emptyLogLeads` alarm already asks to stop this broker, that alarm has stated the cost.
         cost: toStop.has(alarm.broker) ? null : cost(alarm.broker),
       }),
       broker: alarm.broker,
@@ -111,12 +112,12 @@ export function alarmsAmong(
   )
   const stopped = alarmedBrokers([...leading, ...harmful, ...nothing])
   const elected = stopped.size === 0 ? [] : maybeElectedUncleanly(stopped, snapshot.partitions, context)
-  const unclean = uncleanAlarm(touches.flatMap(uncleanFinding), { stopped, partitions: elected }, snapshot.brokers)
+  const unclean = uncleanAlarm(touches.flatMap(uncleanRiskOf), { stopped, partitions: elected }, snapshot.brokers)
   const { trouble } = remembered
   return [
     ...quorum,
     ...(trouble === undefined ? [] : [{ code: 'memoryFails' as const, text: trouble, broker: null, partitions: [] }]),
-    // Before any stop.
+    // Unclean election must be switched off before any broker is stopped, so this alarm precedes those below.
     ...(unclean === null ? [] : [unclean]),
     ...leading,
     ...harmful,
@@ -126,27 +127,24 @@ export function alarmsAmong(
   ]
 }
 
-/** The alarms that last from one reading to the next. */
+/** The alarms that come from the incident state, and therefore last from one reading to the next. */
 function rememberedAlarms({ wiped, declarations }: Pick<Remembered, 'wiped' | 'declarations'>): Alarm[] {
   return [...wipedAlarm(wiped), ...contradictionAlarms(declarations)]
 }
 
-/** The alarms once their reading is in the record, which may have shown a wipe or contradicted a declaration. */
+/** Refreshes the alarms after a reading is stored, since storing it may reveal a wipe or a wrong declaration. */
 export function withRememberedAlarms(alarms: readonly Alarm[], remembered: Remembered): Alarm[] {
   const others = alarms.filter(({ code }) => code !== 'wiped' && code !== 'declarationContradicted')
   return [...others, ...rememberedAlarms(remembered)]
 }
 
-function uncleanFinding({ topic, partition, effect, unclean }: TouchFinding): UncleanFinding[] {
+function uncleanRiskOf({ topic, partition, effect, unclean }: TouchFinding): UncleanFinding[] {
   if (unclean === null) return []
   return [{ topic, partition, leaders: effect.kind === 'leads' ? [effect.broker] : effect.among, risk: unclean }]
 }
 
-/**
- * A winner that is remembered with an empty log, and whose log shows nothing older, was emptied, whatever was written to it since: its
- * newer epoch makes it look best. An empty one is no danger where every other replica was seen with nothing, too.
- */
-function withRemembered(
+/** Corrects the predicted elections with what the incident state remembers about empty logs. */
+function correctedByRememberedLogs(
   touches: readonly TouchFinding[],
   seen: readonly SeenEmpty[],
   { withoutRecords }: Declared,
@@ -154,13 +152,18 @@ function withRemembered(
   if (seen.length + withoutRecords.size === 0) return touches
   const seenEmpty = seenEmptyIndex(seen)
   const seenWithNothing = replicasWithNothing(seen)
-  const hasNothing = (id: number, touch: TouchFinding): boolean => withoutRecords.has(id) || seenWithNothing(id, touch)
-  return touches.map((touch): TouchFinding => {
-    const { effect, mayHold } = touch
-    const alone = effect.kind === 'leads' && effect.holds === 'nothing' && mayHold.every((id) => hasNothing(id, touch))
-    if (alone) return { ...touch, harmful: false }
-    if (touch.harmful || effect.kind !== 'leads' || !isSurelyEmpty(seenEmpty(effect.broker, touch))) return touch
-    return { ...touch, harmful: true, effect: { ...effect, holds: 'nothing' } }
+  const hasNothing = (id: number, election: TouchFinding): boolean =>
+    withoutRecords.has(id) || seenWithNothing(id, election)
+  return touches.map((election): TouchFinding => {
+    const { effect, mayHold } = election
+    // An empty leader truncates nothing if no other replica has a record either.
+    const alone =
+      effect.kind === 'leads' && effect.holds === 'nothing' && mayHold.every((id) => hasNothing(id, election))
+    if (alone) return { ...election, harmful: false }
+    if (election.harmful || effect.kind !== 'leads' || !isSurelyEmpty(seenEmpty(effect.broker, election)))
+      return election
+    // The winner was seen emptied. Records written since then have a newer epoch, so its log only appears to be best.
+    return { ...election, harmful: true, effect: { ...effect, holds: 'nothing' } }
   })
 }
 

@@ -1,25 +1,27 @@
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import type { BrokerState, ClusterSnapshot, PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 
-/** Fewer empty logs are no sign: topics that were never written to. */
-const LEAST_LOGS = 5
+/** Fewer empty logs than this are no sign of a lost disk: their topics may never have been written to. */
+const MIN_EMPTY_LOGS = 5
 
-interface Read {
+interface LogsOfBroker {
   readonly empty: TopicPartition[]
   records: boolean
 }
 
 /**
- * Brokers that are up, whose logs of at least five partitions without a leader were read, and are all empty, though those partitions were
- * led before (a leader epoch above 0): most often a volume that is not mounted. In sync with another leader it has records, or may have: then it is none.
- * @param partitions of the whole cluster
+ * Finds the running brokers that seem to have started without their data, most often because a volume is not mounted.
+ * Every log that was read on such a broker is empty, and at least five of them belong to offline partitions that have
+ * had a leader change (a leader epoch above 0). A broker in the ISR of an online partition may have records there, so
+ * it is left out.
+ * @param partitions all partitions of the cluster
  */
 export function allEmptyBrokers(
   offline: readonly PartitionEvidence[],
   partitions: readonly PartitionState[],
   brokers: ReadonlyMap<number, BrokerState>,
 ): ReadonlyMap<number, readonly TopicPartition[]> {
-  const logs = new Map<number, Read>()
+  const logs = new Map<number, LogsOfBroker>()
   for (const { state, replicas } of offline) {
     for (const log of replicas) {
       if (log.kind !== 'read' || brokers.get(log.broker) !== 'up') continue
@@ -31,7 +33,7 @@ export function allEmptyBrokers(
   }
   return new Map(
     [...logs]
-      .filter(([, { empty, records }]) => !records && empty.length >= LEAST_LOGS)
+      .filter(([, { empty, records }]) => !records && empty.length >= MIN_EMPTY_LOGS)
       .filter(([broker]) => !partitions.some(({ leader, isr }) => leader !== null && isr.includes(broker)))
       .sort(([a], [b]) => a - b)
       .map(([broker, { empty }]) => [broker, empty]),
@@ -39,8 +41,8 @@ export function allEmptyBrokers(
 }
 
 /**
- * No log that was read has a record, and no internal topic was ever needed: most probably a new cluster, which an alarm would stop whole. Its partitions
- * still need a decision. `offline`: of partitions without a leader.
+ * Whether the cluster is probably new: no log of an offline partition has a record, and no internal topic exists. An
+ * alarm would ask to stop all brokers of such a cluster, so none is raised. Its partitions still need a decision.
  */
 export function looksNew(
   snapshot: Pick<ClusterSnapshot, 'partitions' | 'internalTopics'>,
@@ -56,7 +58,7 @@ export function hasRecords(evidences: Iterable<PartitionEvidence>): boolean {
   return false
 }
 
-/** A cluster that was ever used has one: of its consumer groups, mostly. */
+/** Almost every cluster that has been used has an internal topic, usually `__consumer_offsets`. */
 export function hasInternalTopic({
   partitions,
   internalTopics,

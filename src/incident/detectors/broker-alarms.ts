@@ -22,52 +22,53 @@ import { uncleanRisk } from './unclean-elections.js'
 
 type AlarmContext = Pick<PlanningContext, 'brokers' | 'topicConfigs'>
 
-/** An alive broker that Kafka would make leader, with less than others hold, at the next touch: all its partitions together. */
+/** A running broker that the next election would make leader, although other replicas hold records that it lacks. */
 export interface BrokerAlarm {
   readonly broker: number
-  /** Ordered by topic, then partition. */
   readonly partitions: readonly TopicPartition[]
-  /** It has an empty log of each of them. */
+  /** Whether the broker's log is empty for every one of these partitions. */
   readonly empty: boolean
-  /** It led each of them last. */
+  /** Whether the broker was the last leader of every one of these partitions. */
   readonly ledLast: boolean
-  /** Who would be truncated, by id. */
+  /** The ids of the brokers that would truncate their logs. */
   readonly wipes: readonly number[]
-  /** It leads only once one of these starts. Empty: at any moment. */
+  /** The brokers whose start would trigger the election. If there are none, it can happen at any moment. */
   readonly wokenBy: readonly number[]
 }
 
-/** What touching one partition would do, where someone alive may become its leader. */
+/** What Kafka's next election would do to an offline partition in which a running broker may become leader. */
 export interface TouchFinding extends TopicPartition {
   readonly effect: Extract<LeaderEffect, { kind: 'leads' | 'unknown' }>
-  /** It would lead with less than others hold. */
+  /** Whether the new leader would lack records that other replicas hold. */
   readonly harmful: boolean
-  /** The leader-to-be led it last. */
+  /** Whether the new leader was also the partition's last leader. */
   readonly ledLast: boolean
-  /** Brokers whose start does it: after an unclean stop they leave the ELR when they register. Empty: anything does, a timer too. */
+  /** The brokers whose start would trigger the election. If there are none, anything can, even a Kafka timer. */
   readonly wokenBy: readonly number[]
-  /** Other replicas that may have records: those that were not read with an empty log. */
+  /** The other replicas that may have records, which is all of them except those read with an empty log. */
   readonly mayHold: readonly number[]
-  /** The empty log with which it would lead, where no other that was reported has a record: perhaps nothing was ever written there. */
+  /** The new leader's empty log, if no other reported log has a record: the partition may never have had any. */
   readonly unwritten: ReplicaLog | null
-  /** The topic allows unclean elections: whose records one may lose (uncleanRisk). Such a finding is an alarm of its own. */
+  /** The replicas that may lose records to an unclean election, which has its own alarm, or null if none may. */
   readonly unclean: readonly number[] | null
 }
 
-/** Null: it has a leader, or no live replica would become one. */
+/** Returns null if the partition has a leader, or if no running replica would become its leader. */
 export function touchFinding(evidence: PartitionEvidence, context: AlarmContext): TouchFinding | null {
   const now = effectOfTouch(evidence, context)
-  if (now.kind === 'leads' || now.kind === 'unknown') return findingOf(now, [], evidence, context)
+  if (now.kind === 'leads' || now.kind === 'unknown') return predictionOf(now, [], evidence, context)
   if (now.kind !== 'staysOffline') return null
-  const woken = wokenLeader(evidence, context)
-  return woken === null ? null : findingOf(woken.effect, woken.by, evidence, context)
+  const woken = leaderAfterKilledBrokerStarts(evidence, context)
+  return woken === null ? null : predictionOf(woken.effect, woken.by, evidence, context)
 }
 
 /**
- * A live replica that becomes leader when a missing one starts which was killed: that one leaves the ELR as it registers, and then nothing stands before
- * the last known leader (measured on 4.4.0: test/kafka/emptied-leader.test.ts). Null: none, or it would lead with no less than others are known to hold.
+ * Finds the running replica that becomes leader when a killed ELR member starts. The killed broker leaves the ELR as it
+ * registers, and Kafka then elects the last known leader (measured on 4.4.0: test/kafka/emptied-leader.test.ts).
+ * Example: the ELR is [2], broker 2 was killed with 13 records, and the last known leader 1 is up with an empty log.
+ * Starting broker 2 elects broker 1, and broker 2 truncates to 0. Returns null if no such election can do harm.
  */
-function wokenLeader(
+function leaderAfterKilledBrokerStarts(
   evidence: PartitionEvidence,
   context: AlarmContext,
 ): { readonly effect: Extract<LeaderEffect, { kind: 'leads' }>; readonly by: readonly number[] } | null {
@@ -81,13 +82,13 @@ function wokenLeader(
     const unread = effect.holds === 'ledLast' || effect.holds === 'unknown'
     if (!unread && !isHarmful(effect, evidence)) continue
     by.push(broker)
-    // What was in the ELR has all that was acknowledged, whether or not it was read.
+    // An ELR member has every committed record, so it is at risk even if its log was not read.
     found = { ...effect, mayLose: [...new Set([...effect.mayLose, broker])].sort((a, b) => a - b) }
   }
   return found === null ? null : { effect: found, by }
 }
 
-function findingOf(
+function predictionOf(
   effect: TouchFinding['effect'],
   wokenBy: readonly number[],
   evidence: PartitionEvidence,
@@ -111,20 +112,20 @@ function findingOf(
   }
 }
 
-/** One alarm for each such broker, the one with the most partitions first: what stands above everything on a screen. */
-export function brokerAlarmsAmong(touches: readonly TouchFinding[]): BrokerAlarm[] {
-  const found = new Map<number, Found>()
-  for (const { topic, partition, effect, harmful, ledLast, wokenBy, mayHold } of touches) {
+/** Groups the harmful elections into one alarm for each new leader. The one with the most partitions is first. */
+export function brokerAlarmsAmong(elections: readonly TouchFinding[]): BrokerAlarm[] {
+  const found = new Map<number, AlarmParts>()
+  for (const { topic, partition, effect, harmful, ledLast, wokenBy, mayHold } of elections) {
     if (effect.kind !== 'leads' || !harmful) continue
-    const entry = found.get(effect.broker) ?? newFound()
+    const entry = found.get(effect.broker) ?? newAlarmParts()
     found.set(effect.broker, entry)
     entry.partitions.push({ topic, partition })
-    // To an empty log each loses all that it has, whether or not it was read.
+    // Under an empty leader, every other replica loses all of its records, whether or not its log was read.
     for (const loser of effect.holds === 'nothing' ? mayHold : effect.mayLose) entry.wipes.add(loser)
     entry.empty &&= effect.holds === 'nothing'
     entry.ledLast &&= ledLast
     entry.anyMoment ||= wokenBy.length === 0
-    for (const waker of wokenBy) entry.wokenBy.add(waker)
+    for (const starter of wokenBy) entry.wokenBy.add(starter)
   }
   return [...found]
     .map(([broker, { partitions, wipes, empty, ledLast, wokenBy, anyMoment }]) => ({
@@ -138,27 +139,27 @@ export function brokerAlarmsAmong(touches: readonly TouchFinding[]): BrokerAlarm
     .sort((a, b) => b.partitions.length - a.partitions.length || a.broker - b.broker)
 }
 
-interface Found {
+interface AlarmParts {
   readonly partitions: TopicPartition[]
   readonly wipes: Set<number>
   readonly wokenBy: Set<number>
-  /** Some of them at any moment. */
+  /** Whether at least one of the partitions can be elected without the start of another broker. */
   anyMoment: boolean
   empty: boolean
   ledLast: boolean
 }
 
-function newFound(): Found {
+function newAlarmParts(): AlarmParts {
   return { partitions: [], wipes: new Set(), wokenBy: new Set(), anyMoment: false, empty: true, ledLast: true }
 }
 
-/** What the line says besides, where it is known. */
+/** Details that the alarm text includes if they are known. */
 export interface BrokerAlarmDetails {
   readonly host: string | null
   readonly cost: StoppingCost | null
 }
 
-/** The danger, and what a stop would cost. It gives no order: the steps decide whether a stop is the way out. */
+/** Describes the danger and the cost of a stop. It gives no instruction, since the steps decide about stops. */
 export function brokerAlarmLine(alarm: BrokerAlarm, { host, cost }: BrokerAlarmDetails): string {
   const { broker, partitions, empty, ledLast, wipes, wokenBy } = alarm
   const log = empty ? 'an EMPTY log' : 'a SHORTER log'
@@ -175,7 +176,7 @@ export function brokerAlarmLine(alarm: BrokerAlarm, { host, cost }: BrokerAlarmD
   return `${brokerWithHost(broker, host)} is up with ${log} of ${names}${role}. ${when}, and then ${loss}.${price}`
 }
 
-/** What stopping these brokers costs, as the last part of an alarm. */
+/** The closing sentences of an alarm, which say what stopping these brokers costs. */
 export function costText(
   { offline, underMinIsr, minIsrUnknown }: StoppingCost,
   brokers: readonly number[] = [],
@@ -192,21 +193,16 @@ export function costText(
   return `Stopping ${them} takes ${more} offline${below}${until}.${unknown}`
 }
 
-/**
- * Alive brokers that Kafka may make leader although their logs were not read, by id: whether that is an alarm is unknown, and
- * must be said as such.
- */
-export function unreadLeadersAmong(touches: readonly TouchFinding[]): ReadonlyMap<number, readonly TopicPartition[]> {
+/** Finds the running brokers that Kafka may elect although their logs were not read, so the harm is unknown. */
+export function unreadLeadersAmong(elections: readonly TouchFinding[]): ReadonlyMap<number, readonly TopicPartition[]> {
   const found = new Map<number, TopicPartition[]>()
-  for (const { topic, partition, effect, unclean } of touches) {
+  for (const { topic, partition, effect, unclean } of elections) {
     if (unclean !== null) continue
-    const unread =
-      effect.kind === 'unknown'
-        ? effect.among
-        : effect.holds === 'ledLast' || effect.holds === 'unknown'
-          ? [effect.broker]
-          : []
-    for (const broker of unread) addTo(found, broker, { topic, partition })
+    if (effect.kind === 'unknown') {
+      for (const broker of effect.among) addTo(found, broker, { topic, partition })
+    } else if (effect.holds === 'ledLast' || effect.holds === 'unknown') {
+      addTo(found, effect.broker, { topic, partition })
+    }
   }
   return new Map([...found].sort(([a], [b]) => a - b))
 }

@@ -2,15 +2,21 @@ import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Alarm } from './alarm.js'
 
 /**
- * intact: the broker can start with its original data. emptied: it can start, and the data is lost.
- * readable: it cannot start, and its disk can be read. gone: neither broker nor data will return.
+ * What the operator can declare about a broker's disks.
+ * - intact: the broker can start with its original data.
+ * - emptied: the broker can start, but its data is lost.
+ * - readable: the broker cannot start, but its disk can be read.
+ * - gone: neither the broker nor its data will return.
  */
 export const DISK_STATES = ['intact', 'emptied', 'readable', 'gone'] as const
 export type DiskState = (typeof DISK_STATES)[number]
 
 /**
- * failed: the broker runs, and the directory is offline. down: the broker is down, and this is how it would start.
- * returned: the broker runs with these disks. past: it has stopped since, so only the history still counts.
+ * The phases that a declaration passes through as its broker stops and starts.
+ * - failed: the broker runs, and the declared directory is offline.
+ * - down: the broker is down, and the declaration describes the disks that it would start with.
+ * - returned: the broker runs with the declared disks.
+ * - past: the broker has stopped again since, so the declaration is only history.
  */
 export const DECLARATION_PHASES = ['failed', 'down', 'returned', 'past'] as const
 type DeclarationPhase = (typeof DECLARATION_PHASES)[number]
@@ -19,44 +25,44 @@ type DeclarationPhase = (typeof DECLARATION_PHASES)[number]
 export interface Declaration {
   readonly broker: number
   readonly disks: DiskState
-  /** The one log directory that it is about, by its path on the broker. Null: all of them. */
+  /** The path on the broker of the declared log directory, or null if the declaration covers all of them. */
   readonly logDir: string | null
   /** Absolute paths at which this machine can read the broker's log directories. */
   readonly mounts: readonly string[]
   readonly at: Date
-  /** stop: no one was asked, since the broker was stopped by a step and its logs are as they were last read. */
+  /** Who made the declaration. `stop` means a step that stopped the broker, whose logs are then as last read. */
   readonly by: 'operator' | 'stop'
   readonly phase: DeclarationPhase
   /**
-   * The offline partitions that the broker had led last. Any other shows that it has run since, unseen.
-   * Null: no broker has answered since the declaration.
+   * The offline partitions whose last leader was this broker. If another one appears later, the broker has run
+   * unnoticed. It is null until a broker answers after the declaration.
    */
   readonly lastLed: readonly (TopicPartition & { readonly leaderEpoch: number })[] | null
-  /** It answered the question where the disk can be read, so the question is not repeated. */
+  /** The operator was already asked where the disk is mounted, so the question is not repeated. */
   readonly mountAsked?: true
-  /** The original disks are back, whatever was seen of the broker or the controllers say. */
+  /** The original disks are back. This overrides earlier readings and the controllers' metadata. */
   readonly isOldDiskBack?: true
-  /** The evidence against it, as a clause. */
+  /** The evidence against the declaration, worded to follow "Broker 2 was declared intact, but". */
   readonly contradiction?: string
 }
 
-/** Whether the declaration says what the broker's next start brings. */
+/** Whether the declaration is uncontradicted, and describes the disks that the broker will next start with. */
 export function isPending({ phase, contradiction }: Declaration): boolean {
   return (phase === 'down' || phase === 'failed') && contradiction === undefined
 }
 
-/** Whether no disk of the broker has a record left to save. */
+/** Whether the declaration says that no disk of the broker has a record left to save. */
 export function isWhollyLost(fact: Declaration): boolean {
   return isPending(fact) && fact.logDir === null && (fact.disks === 'gone' || fact.disks === 'emptied')
 }
 
-/** What the detectors of emptied logs need to know of the declarations. */
+/** The brokers grouped by what was declared about their disks, as the detectors of emptied logs need them. */
 export interface Declared {
-  /** Brokers that are down and will not come back with a record: no leader can cut anything from them. */
+  /** Brokers that are down and will not return with any record, so no leader can truncate anything on them. */
   readonly withoutRecords: ReadonlySet<number>
   /** Brokers that have lost a disk in this incident. */
   readonly emptied: ReadonlySet<number>
-  /** Running brokers about whose disks the operator has answered. */
+  /** Running brokers whose current disks the operator has declared. */
   readonly explained: ReadonlySet<number>
 }
 

@@ -9,16 +9,19 @@ import { inSyncElsewhere } from './led-to-read.js'
 import { isSurelyEmpty, type SeenEmpty, seenEmptyIndex } from './seen-empty.js'
 
 /**
- * Those of which it is unknown whether they wipe anything: the start of a missing broker makes an empty log leader, and perhaps nothing was ever written
- * there. One that may lead at any moment is none of them: with its original disk it had been elected as soon as it was up.
+ * Selects the harmful elections that may be harmless after all: the start of a missing broker would elect an empty log,
+ * but the partition may never have had a record. An empty log that can be elected at any moment is not among them,
+ * because with its original disk that broker would have been elected as soon as it was up.
  */
 export function doubtfulTouches(
-  touches: readonly TouchFinding[],
+  elections: readonly TouchFinding[],
   offline: readonly PartitionEvidence[],
   snapshot: Pick<ClusterSnapshot, 'partitions' | 'internalTopics'>,
   seen: readonly SeenEmpty[],
 ): TouchFinding[] {
-  const empty = touches.filter(({ harmful, unwritten, wokenBy }) => harmful && unwritten !== null && wokenBy.length > 0)
+  const empty = elections.filter(
+    ({ harmful, unwritten, wokenBy }) => harmful && unwritten !== null && wokenBy.length > 0,
+  )
   if (empty.length === 0) return []
   const brokers = new Set(empty.flatMap(({ unwritten }) => unwritten?.broker ?? []))
   const records = [...brokers]
@@ -27,16 +30,16 @@ export function doubtfulTouches(
   const looksEmptied = emptiedLogs(records, offline, seen, looksNew(snapshot, offline))
   const logSeen = seenEmptyIndex(seen)
   return empty.filter(
-    (touch) =>
-      touch.unwritten !== null &&
-      !isSurelyEmpty(logSeen(touch.unwritten.broker, touch)) &&
-      !looksEmptied(touch.unwritten),
+    (election) =>
+      election.unwritten !== null &&
+      !isSurelyEmpty(logSeen(election.unwritten.broker, election)) &&
+      !looksEmptied(election.unwritten),
   )
 }
 
-/** By the broker that would lead. */
-export function unsureOnStart(touches: readonly TouchFinding[]): UnsureLeaders[] {
-  return [...groupBy(touches, ({ unwritten }) => unwritten?.broker)].flatMap(([broker, found]) =>
+/** Groups the elections of `electionsOfMaybeUnwrittenLogs` by the broker that would become leader. */
+export function unsureOnStart(elections: readonly TouchFinding[]): UnsureLeaders[] {
+  return [...groupBy(elections, ({ unwritten }) => unwritten?.broker)].flatMap(([broker, found]) =>
     broker === undefined
       ? []
       : [

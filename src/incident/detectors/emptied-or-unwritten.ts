@@ -2,21 +2,28 @@ import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-
 import { hasOlderThan } from './held-logs.js'
 import { isSurelyEmpty, type SeenEmpty } from './seen-empty.js'
 
-/** A directory with records of partitions that are in no doubt themselves. */
+/** A log directory that holds records of partitions which are not suspected of having been emptied. */
 export interface RecordsOnDisk {
   readonly broker: number
-  /** Null: in some directory of this broker. */
+  /** Null if the broker has records, but their directory is unknown. */
   readonly logDir: string | null
 }
 
-/** Whether a log without a record was emptied. `anywhere`: records in another directory of its broker speak against it, too. */
+/**
+ * Tests whether a log without records has lost them. Normally only records in the log's own directory count as evidence
+ * against that. With `anywhere`, records in any directory of its broker do.
+ */
 export type LooksEmptied = (log: ReplicaLog, anywhere?: boolean) => boolean
 
 /**
- * The one rule that tells an emptied log from one that nothing was ever written to. Of themselves they look the same, also by their epochs: a broker that
- * restarts forgets those of an empty log (Kafka's LogLoader). So what else lies there decides: a replaced disk is empty as a whole. Beside records it
- * may be either, since a replaced disk fills again from other brokers, and a lost replica may be made again in a directory that is whole: that is a
- * doubt, no alarm, which would stop a healthy broker. So it is where nothing was ever written that can be seen: a new cluster.
+ * Builds the test that distinguishes an emptied log from one that was never written to. The two look the same, even by
+ * their epochs, because Kafka's LogLoader drops the epochs of an empty log at a restart. The rest of the directory
+ * therefore decides: a replaced disk is empty as a whole.
+ *
+ * Example: broker 1 has an empty log of orders-0 in /d1. If /d1 holds no other records, the log counts as emptied. If
+ * /d1 also holds 500 records of payments-0, either is possible, since a replaced disk refills from other brokers and
+ * Kafka may recreate a lost replica in a healthy directory. The test then fails, because a wrong alarm would stop a
+ * healthy broker. It also fails in a cluster that looks new (`nothingWritten`).
  */
 export function emptiedLogs(
   records: readonly RecordsOnDisk[],

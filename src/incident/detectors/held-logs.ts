@@ -3,11 +3,11 @@ import { lastLeader, type PartitionState, type TopicPartition } from '../../kafk
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { HeldLog, SeenPartition } from './seen-partition.js'
 
-/** The logs of one reading. */
+/** Access to the replica logs that one reading of the cluster has fetched. */
 export interface LogsOfReading {
-  /** Undefined: its logs were not read. */
+  /** Returns undefined if the partition's logs were not read. */
   readonly evidenceOf: (partition: TopicPartition) => PartitionEvidence | undefined
-  /** Of partitions without a leader. */
+  /** The logs of the partitions without a leader. */
   readonly offline: () => Iterable<PartitionEvidence>
 }
 
@@ -21,8 +21,9 @@ export function leaderLog({ leader }: PartitionState, evidence: PartitionEvidenc
 }
 
 /**
- * Of replicas that do not follow it: those with nothing, and those with records from before it was seen empty. Records of `epoch` and later ones may be
- * copies of what was written since.
+ * Returns the log ends of the other replicas, which show what an emptied log on `broker` has lost. It skips in-sync
+ * replicas of an online partition, which have the leader's log. It also skips logs that only have records of `epoch` or
+ * later, since those may be copies of what was written after the log was emptied.
  */
 export function heldByOthers(broker: number, evidence: PartitionEvidence | undefined, epoch: number | null): HeldLog[] {
   if (evidence === undefined) return []
@@ -39,29 +40,32 @@ export function firstEpoch(log: ReplicaLog | null): number | null {
   return log === null || isEmptyLog(log) ? null : (log.epochs[0]?.epoch ?? null)
 }
 
-/** Whether the log has records of an epoch below this one. */
 export function hasOlderThan(epoch: number, log: ReplicaLog): boolean {
   const { epochs, lastWrittenEpoch } = log
   const oldest = epochs[0]?.epoch ?? (lastWrittenEpoch.kind === 'epoch' ? lastWrittenEpoch.epoch : null)
   return !isEmptyLog(log) && oldest !== null && oldest < epoch
 }
 
-/** Its log shows records from before it was seen empty: an emptied log that was written to since has none. */
+/**
+ * Whether a log that was seen empty has its old records again. Example: broker 1 was seen empty in epoch 7. Records of
+ * epoch 5 can only come from its original disk, while records of epoch 7 or later were written since.
+ */
 export function oldDiskIsBack(
   broker: number,
   seen: SeenPartition,
   { leader }: Pick<PartitionState, 'leader'>,
   evidence: PartitionEvidence | undefined,
 ): boolean {
-  // Records of a follower may be copies of its leader's: until it is in sync they do not show which disk it has.
+  // A follower may have copied its old records from the leader, so they do not show which disk it has.
   if (leader !== null && leader !== broker) return false
   const log = readLog(broker, evidence)
   return log !== null && hasOlderThan(seen.leaderEpoch, log)
 }
 
 /**
- * It led last, and another replica has records of that leadership behind older ones than it was seen empty with: a follower keeps only what its leader
- * has, so it had them back by then. `leaderEpoch` rises once when the leader is lost.
+ * Whether another replica's log proves that the broker, although seen empty, later led with its original records. A
+ * follower keeps only what its leader has. Example: broker 1 was seen empty in epoch 7, and led last in epoch 9. If
+ * broker 2 has records of epochs 5 and 9, then broker 1 had epoch 5 when it led.
  */
 export function hadRecordsBack(
   broker: number,
@@ -70,6 +74,7 @@ export function hadRecordsBack(
   evidence: PartitionEvidence | undefined,
 ): boolean {
   if (evidence === undefined || state.leader !== null || lastLeader(state) !== broker) return false
+  // The leader epoch rose by one when the partition lost its leader.
   const ledLast = state.leaderEpoch - 1
   return evidence.replicas.some((replica) => {
     const log = reportedLog(replica)

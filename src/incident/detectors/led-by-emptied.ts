@@ -15,52 +15,53 @@ import { haveKeptDisks } from './replaced-disks.js'
 import { isSurelyEmpty, replicasWithNothing, type SeenEmpty, seenEmptyIndex, surelyEmptyOn } from './seen-empty.js'
 import { hasCaughtUp } from './wiped-partition.js'
 
-/** What was read of partitions that have a leader. */
+/** The logs that were read of online partitions in order to detect emptied leaders. */
 export interface LedReading {
-  /** All logs of those whose leader may have been emptied, and of those that are remembered. */
+  /** All logs of the partitions whose leader may have been emptied, or that were seen with an empty log before. */
   readonly suspects: readonly PartitionEvidence[]
-  /** On the disks of their leaders. */
+  /** The directories in which the leaders of those partitions hold other records. */
   readonly records: readonly RecordsOnDisk[]
-  /** No disk of their leaders has a record of anything, and no internal topic was ever needed: most probably a new cluster. */
+  /** Whether the cluster looks new: those leaders have no records on any disk, and no internal topic exists. */
   readonly nothingWritten: boolean
 }
 
 export const NO_LED: LedReading = { suspects: [], records: [], nothingWritten: false }
 
 /**
- * A broker that leads partitions with an emptied log while other replicas are unavailable. They are whole: their start would cut them
- * to it (measured on 4.4.0: test/kafka/emptied-leader.test.ts).
+ * A broker that leads partitions with an emptied log while other replicas are unavailable. Example: broker 1 returns
+ * with a new disk and leads at offset 0, while broker 2 is down with 13 records. If broker 2 starts now, it truncates
+ * all 13 (measured on 4.4.0: test/kafka/emptied-leader.test.ts).
  */
 export interface EmptyLeader {
   readonly broker: number
-  /** By topic, then partition. */
   readonly partitions: readonly TopicPartition[]
-  /** Of its emptied logs, as far as they are known. */
+  /** The directories of the emptied logs, as far as they are known. */
   readonly directories: readonly string[]
-  /** Unavailable replicas that may still hold the records: those that were not seen empty. By id. */
+  /** The ids of the unavailable replicas that were not seen empty, and so may still hold the records. */
   readonly whole: readonly number[]
-  /** Replicas in sync with it: cut to it already. By id. */
+  /** The ids of the in-sync followers, which have already truncated to the emptied log. */
   readonly cut: readonly number[]
-  /** Offsets written to it since: the rescue loses them. */
+  /** How many offsets were written to the emptied logs. Restoring the old records truncates them. */
   readonly writtenSince: number
 }
 
-/** Partitions of which it is unknown whether the leader's log was emptied, all with the same reason. */
+/** Leaders that may or may not have been emptied, grouped by the reason for the doubt. */
 export interface UnsureLeaders {
   /**
-   * maybeEmptied: its log begins with its present leadership, or with one of the last before, and nothing shows whether others had records then.
-   * unread: its log could not be read. mayLead: it does not lead yet, but would with its empty log once one of `away` starts.
+   * - maybeEmptied: the leader's log begins in a recent epoch, and it is unknown whether older records existed.
+   * - unread: the leader's log could not be read.
+   * - mayLead: the broker does not lead yet, but would lead with its empty log once a broker in `away` starts.
    */
   readonly why: 'maybeEmptied' | 'unread' | 'mayLead'
-  /** The leaders, by id. */
+  /** The ids of the leaders. */
   readonly brokers: readonly number[]
   readonly partitions: readonly TopicPartition[]
-  /** The unavailable replicas, by id. */
+  /** The ids of the unavailable replicas. */
   readonly away: readonly number[]
 }
 
 export interface LedFindings {
-  /** The one with the most partitions first. */
+  /** The leader with the most partitions comes first. */
   readonly emptied: readonly EmptyLeader[]
   readonly unsure: readonly UnsureLeaders[]
 }
@@ -68,8 +69,8 @@ export interface LedFindings {
 export const NOTHING_LED: LedFindings = { emptied: [], unsure: [] }
 
 /**
- * Which leaders were emptied, by their own logs and by what is remembered. Stopping a leader and all replicas in sync with it costs far more than stopping
- * one that leads alone: so there records anywhere on the leader's disks make it a doubt. Pure.
+ * Finds the leaders whose logs were emptied, or may have been, from their logs, the incident state and the operator's
+ * declarations. Only partitions with an unavailable replica that may still hold the records count. It is pure.
  */
 export function ledFindings(
   { suspects, records, nothingWritten }: LedReading,
@@ -81,41 +82,48 @@ export function ledFindings(
 ): LedFindings {
   if (suspects.length === 0) return NOTHING_LED
   const declared = declaredBrokers(declarations)
-  // A broker that was seen with an emptied log is stopped at once, so no one is asked to declare it.
+  // A broker that was seen emptied is stopped at once without a declaration, so it counts as declared emptied.
   const seenEmptied = seen.filter(({ broker }) => surelyEmptyOn(broker, seen).length > 0).map(({ broker }) => broker)
   const emptiedBrokers = new Set([...declared.emptied, ...seenEmptied])
   const logOf = seenEmptyIndex(seen)
-  // A partition that is read only because a follower was emptied still shows that its leader's disk has records.
-  const ledWell = suspects.flatMap((evidence) => {
+  // Some partitions were read only because a follower was emptied. If their leader has old records, that is evidence
+  // that the leader's directory was not replaced.
+  const leaderLogsWithOldRecords = suspects.flatMap((evidence) => {
     const log = leaderLog(evidence.state, evidence)
-    const isOld = log !== null && beginningOf(log, evidence.state) === 'older'
+    const isOld = log !== null && logAgeOf(log, evidence.state) === 'older'
     return isOld && logOf(log.broker, evidence.state) === undefined ? log : []
   })
-  const known: Known = {
+  const known: LeaderEvidence = {
     logOf,
     hasNothing: replicasWithNothing(seen),
-    looksEmptied: emptiedLogs([...records, ...ledWell], offline, seen, nothingWritten && !hasRecords(offline)),
+    looksEmptied: emptiedLogs(
+      [...records, ...leaderLogsWithOldRecords],
+      offline,
+      seen,
+      nothingWritten && !hasRecords(offline),
+    ),
     controllers,
   }
-  const emptied = new Map<number, Found>()
-  const unsure = new Map<UnsureLeaders['why'], FoundUnsure>()
+  const emptied = new Map<number, EmptiedLeaderParts>()
+  const unsure = new Map<UnsureLeaders['why'], UnsureLeaderParts>()
   for (const evidence of suspects) {
     const { state } = evidence
     const { topic, partition } = state
     const leader = leaderOf(state)
     const away = leader === null ? [] : unavailable(state, brokers)
     const maybeWhole = away.filter((id) => !known.hasNothing(id, state) && !declared.withoutRecords.has(id))
-    // A log that is in doubt itself is not to be started first: where it has a role it would lead, and cut the others.
+    // The alarm names the replicas to start first. One that may itself be emptied is named only as a last resort,
+    // because it could become leader and truncate the others.
     const undoubted = maybeWhole.filter((id) => known.logOf(id, state) === undefined)
     const whole = undoubted.length > 0 ? undoubted : maybeWhole
     if (leader === null || whole.length === 0) continue
     const log = readLog(leader, evidence)
-    const found = kindOf(evidence, leader, log, known, brokers)
+    const found = judgeLeader(evidence, leader, log, known, brokers)
     const kind =
-      found === 'maybeEmptied' ? asDeclared(state, leader, log, declared, emptiedBrokers, controllers) : found
+      found === 'maybeEmptied' ? judgeByDeclarations(state, leader, log, declared, emptiedBrokers, controllers) : found
     if (kind === 'well') continue
     if (kind === 'emptied') {
-      const entry = emptied.get(leader) ?? newFound()
+      const entry = emptied.get(leader) ?? newLeaderParts()
       emptied.set(leader, entry)
       entry.partitions.push({ topic, partition })
       if (log?.logDir != null) entry.directories.add(log.logDir)
@@ -136,44 +144,45 @@ export function ledFindings(
       .sort((a, b) => b.partitions.length - a.partitions.length || a.broker - b.broker),
     unsure: [...unsure].map(([why, one]) => ({
       why,
-      brokers: byId(one.brokers),
+      brokers: sortedIds(one.brokers),
       partitions: one.partitions.sort(byTopicPartition),
-      away: byId(one.away),
+      away: sortedIds(one.away),
     })),
   }
 }
 
-/** How the log of a leader begins; `older` also where its oldest records have no epochs. */
-function beginningOf(log: ReplicaLog, { leaderEpoch }: PartitionState): 'older' | 'begins' | 'late' {
+/** Classifies a leader's log as `LeaderLogAge` describes. Records without leader epochs count as `older`. */
+function logAgeOf(log: ReplicaLog, { leaderEpoch }: PartitionState): 'older' | 'begins' | 'late' {
   if (isEmptyLog(log)) return log.logEndOffset === 0 ? 'begins' : 'older'
   const [first] = log.epochs
   return log.logStartOffset > 0 || first === undefined ? 'older' : beginning(first.epoch, leaderEpoch)
 }
 
-/** The leader; where it has no address on this listener, the only replica in sync. Null: unknown. */
+/** Returns the leader's id. A leader without an address on this listener is known only if it is alone in the ISR. */
 function leaderOf({ leader, isr }: PartitionState): number | null {
   if (leader === null || typeof leader === 'number') return leader
   const [only, ...others] = isr
   return only !== undefined && others.length === 0 ? only : null
 }
 
-interface Known {
+interface LeaderEvidence {
   readonly logOf: ReturnType<typeof seenEmptyIndex>
   readonly hasNothing: ReturnType<typeof replicasWithNothing>
   readonly looksEmptied: LooksEmptied
   readonly controllers: ClusterSnapshot['controllers']
 }
 
-function kindOf(
+/** Judges whether the leader of one partition has an emptied log. `well` means that there is no sign of it. */
+function judgeLeader(
   evidence: PartitionEvidence,
   leader: number,
   log: ReplicaLog | null,
-  known: Known,
+  known: LeaderEvidence,
   brokers: BrokerStates,
 ): 'emptied' | 'well' | UnsureLeaders['why'] {
   const { state } = evidence
   const alone = state.isr.length === 1
-  // A replica that follows the leader has its log.
+  // In-sync followers have the leader's log, so what is remembered about them is evidence about the leader too.
   const entries = [leader, ...state.isr].flatMap((id) => {
     const seen = known.logOf(id, state)
     return seen === undefined || hasCaughtUp(id, seen, state) ? [] : seen
@@ -181,47 +190,51 @@ function kindOf(
   const remembered = entries.filter(isSurelyEmpty)
   if (remembered.length > 0) {
     if (log === null) return isSurelyEmpty(known.logOf(leader, state)) ? 'emptied' : 'unread'
+    // The leader has records from before the log was seen empty, so the old records have survived.
     if (remembered.some((one) => hasOlderThan(one.leaderEpoch, log))) return 'well'
-    // It was read before it led, and had nothing either.
+    // If the leader was already empty before it led, its log does not show that a wipe has truncated it.
     const hadNothing = remembered.every(({ held }) =>
       held.some((one) => one.broker === leader && one.logEndOffset === 0),
     )
     return hadNothing ? 'maybeEmptied' : 'emptied'
   }
   if (!mayBeLedByEmptied(state, brokers) || hasUnbrokenLead(state, brokers, known.controllers)) return 'well'
+  // An unread leader is reported only if it is alone in the ISR. Otherwise a later reading tries again.
   if (log === null) return alone ? 'unread' : 'well'
-  const begins = beginningOf(log, state)
+  const begins = logAgeOf(log, state)
   if (begins === 'older') {
-    // A doubt stands, however many leaderships ago it was, until a log with something older leads.
+    // An earlier doubt remains, however many epochs ago it arose, until the leader has records from before it.
     return entries.every((one) => hasOlderThan(one.leaderEpoch, log)) ? 'well' : 'maybeEmptied'
   }
-  // With records that were written since, a wrong alarm would have them lost.
+  // The log has recent records, which the rescue would truncate. A guess is not enough to raise that alarm.
   if (begins === 'late' || !isEmptyLog(log)) return 'maybeEmptied'
+  // The alarm asks to stop the whole ISR, which costs far more than stopping one broker. So if the leader has in-sync
+  // followers, records on any of its disks reduce the alarm to a doubt.
   return known.looksEmptied(log, !alone) ? 'emptied' : 'maybeEmptied'
 }
 
-/**
- * What the operator's declarations make of a leader that may have been emptied. The rescue stops every replica in sync,
- * so a log without any record, which most often was never written to, needs the leader itself emptied and alone.
- */
-function asDeclared(
+/** Uses the declarations to settle the doubt about a leader that may have been emptied. */
+function judgeByDeclarations(
   state: PartitionState,
   leader: number,
   log: ReplicaLog | null,
   { emptied, explained }: Declared,
   emptiedBrokers: ReadonlySet<number>,
-  controllers: Known['controllers'],
+  controllers: LeaderEvidence['controllers'],
 ): 'emptied' | 'well' | 'maybeEmptied' {
   const { isr, replicas } = state
   if (!replicas.some((id) => emptiedBrokers.has(id))) {
+    // No replica is known to have lost a disk. The controllers' history or the operator can clear the leader.
     const isUnused = log?.logEndOffset === 0 && haveKeptDisks(state, controllers)
     return isUnused || isr.every((id) => explained.has(id)) ? 'well' : 'maybeEmptied'
   }
+  // The rescue stops every in-sync replica, so it takes two of three signs: the leader is declared emptied, it is alone
+  // in the ISR, and its log has records. A log without records has most often just never been written to.
   const signs = [emptied.has(leader), isr.length === 1, log !== null && !isEmptyLog(log)]
   return signs.filter(Boolean).length >= 2 ? 'emptied' : 'maybeEmptied'
 }
 
-interface Found {
+interface EmptiedLeaderParts {
   readonly partitions: TopicPartition[]
   readonly directories: Set<string>
   readonly whole: Set<number>
@@ -229,27 +242,30 @@ interface Found {
   writtenSince: number
 }
 
-interface FoundUnsure {
+interface UnsureLeaderParts {
   readonly brokers: Set<number>
   readonly partitions: TopicPartition[]
   readonly away: Set<number>
 }
 
-function newFound(): Found {
+function newLeaderParts(): EmptiedLeaderParts {
   return { partitions: [], directories: new Set(), whole: new Set(), cut: new Set(), writtenSince: 0 }
 }
 
-function byId(ids: ReadonlySet<number>): number[] {
+function sortedIds(ids: ReadonlySet<number>): number[] {
   return [...ids].sort((a, b) => a - b)
 }
 
-function emptyLeader(broker: number, { partitions, directories, whole, cut, writtenSince }: Found): EmptyLeader {
+function emptyLeader(
+  broker: number,
+  { partitions, directories, whole, cut, writtenSince }: EmptiedLeaderParts,
+): EmptyLeader {
   return {
     broker,
     partitions: partitions.sort(byTopicPartition),
     directories: [...directories].sort(),
-    whole: byId(whole),
-    cut: byId(cut),
+    whole: sortedIds(whole),
+    cut: sortedIds(cut),
     writtenSince,
   }
 }

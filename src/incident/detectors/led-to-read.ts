@@ -12,14 +12,14 @@ import type { RecordsOnDisk } from './emptied-or-unwritten.js'
 import { type SeenEmpty, seenEmptyNames } from './seen-empty.js'
 
 /**
- * An emptied log becomes leader of a partition that lost its leader and got one again: that is two epochs after the first. Below it,
- * a log is empty because nothing was written.
+ * The lowest leader epoch in which an emptied log can lead. The partition must lose its first leader and get one again,
+ * and each change raises the epoch. In epochs 0 and 1, an empty log has simply never been written to.
  */
 export const LEAST_EPOCH = 2
 
 export type BrokerStates = ReadonlyMap<number, BrokerState>
 
-/** Replicas out of sync that cannot follow now: down, fenced, or in a failed directory. */
+/** The replicas outside the ISR that cannot follow now, because they are down, fenced or in a failed directory. */
 export function unavailable(state: PartitionState, brokers: BrokerStates): number[] {
   return state.replicas.filter((id) => isUnavailable(id, state, brokers))
 }
@@ -28,13 +28,16 @@ function isUnavailable(id: number, { isr, offlineReplicas }: PartitionState, bro
   return !isr.includes(id) && (!isCountedOn(brokers.get(id)) || offlineReplicas.includes(id))
 }
 
-/** Has a leader, and unavailable replicas that hold the only records if the leader's log was emptied. Asked of all partitions at each look. */
+/**
+ * Whether the partition could have an emptied leader, and has an unavailable replica that would then hold the only
+ * records. This test must stay cheap, because every reading runs it on all partitions.
+ */
 export function mayBeLedByEmptied(state: PartitionState, brokers: BrokerStates): boolean {
   const { leader, leaderEpoch, replicas } = state
   return leader !== null && leaderEpoch >= LEAST_EPOCH && replicas.some((id) => isUnavailable(id, state, brokers))
 }
 
-/** Of these the log starts of the leaders tell whether more has to be read. */
+/** Selects the partitions whose leaders are asked for their log start, which shows whether to read all logs. */
 export function leadersToAsk(
   { partitions, controllers }: Pick<ClusterSnapshot, 'partitions' | 'controllers'>,
   brokers: BrokerStates,
@@ -45,8 +48,8 @@ export function leadersToAsk(
 }
 
 /**
- * Whether the controllers show that leadership has stayed within the ISR since each unavailable replica left it. No
- * emptied log can have led since, so an empty one was never written.
+ * Whether the controllers show that every leader came from the ISR since each unavailable replica left it. No emptied
+ * log can have led in that time, so an empty log has never been written to.
  */
 export function hasUnbrokenLead(
   state: PartitionState,
@@ -59,7 +62,7 @@ export function hasUnbrokenLead(
   return unavailable(state, brokers).every((broker) => succeeded.includes(broker))
 }
 
-/** Partitions with a leader that are remembered with an empty log, on whichever broker. */
+/** The online partitions of which any replica is remembered with an empty log. */
 export function rememberedAndLed(
   { partitions }: Pick<ClusterSnapshot, 'partitions'>,
   seen: readonly SeenEmpty[],
@@ -70,13 +73,15 @@ export function rememberedAndLed(
 }
 
 /**
- * older: the leader's log has records from well before its present leadership, or had some (it starts above 0). begins: it begins with that leadership,
- * whether or not anything was written since. late: it begins with one of the last leaderships before, so that an emptied leader of this outage
- * may have written it. unread: its start was not reported.
+ * How far back a leader's log goes. A leader that was emptied has no old records. The examples are for leader epoch 9.
+ * - older: the first record is of epoch 6 or earlier, or the log starts above offset 0 and so once had records.
+ * - late: the first record is of epoch 7 or 8, so an emptied leader may have written it during this outage.
+ * - begins: the first record is of epoch 9, or the log has no record.
+ * - unread: the leader did not report its log start.
  */
 export type LeaderStart = 'older' | 'begins' | 'late' | 'unread'
 
-/** So many leaderships before the present one are of the same outage, most probably. */
+/** How many epochs before the current one are assumed to belong to the same outage. */
 const LATE_EPOCHS = 2
 
 export function leaderStart({ leaderEpoch }: PartitionState, start: LogStart | undefined): LeaderStart {
@@ -85,31 +90,32 @@ export function leaderStart({ leaderEpoch }: PartitionState, start: LogStart | u
   return start.epoch === null ? 'begins' : beginning(start.epoch, leaderEpoch)
 }
 
-/** Of a log that starts at offset 0 with that epoch. */
+/** Classifies a log that starts at offset 0 by the epoch of its first record. See `LeaderLogAge`. */
 export function beginning(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
   if (firstEpoch >= leaderEpoch) return 'begins'
   return firstEpoch >= LEAST_EPOCH && firstEpoch >= leaderEpoch - LATE_EPOCHS ? 'late' : 'older'
 }
 
-/** Whether all of its logs have to be read: the leader may have been emptied. One of several in sync that was not read is asked again later. */
+/**
+ * Whether all replica logs of the partition must be read, because its leader may have been emptied. If the leader's log
+ * start is unknown and it has in-sync followers, a later reading asks for the log start again instead.
+ */
 export function isSuspect(state: PartitionState, start: LeaderStart): boolean {
   return start === 'begins' || start === 'late' || (start === 'unread' && state.isr.length === 1)
 }
 
-/** Where one replica lies. */
 export interface Placed {
   readonly logDir: string
   readonly sizeBytes: number
 }
 
-/** The directories of one broker. */
 export interface Disks {
   readonly broker: number
-  /** Null: not reported. */
+  /** Null if the broker did not report its directories. */
   readonly logDirs: readonly Pick<LogDir, 'path' | 'replicas'>[] | null
 }
 
-/** Where these brokers have records of partitions that are in no doubt; `inDoubt`: partitionName of the others. */
+/** Finds the directories with records, ignoring the suspect partitions that `inDoubt` lists by name. */
 export function recordsOnDisks(
   disks: readonly Disks[],
   snapshot: Pick<ClusterSnapshot, 'partitions'>,
@@ -124,7 +130,7 @@ export function recordsOnDisks(
   })
 }
 
-/** Whether it is in sync with the leader of another partition, of which it has all records then. */
+/** Whether the broker is in the ISR of an online partition outside `except`, and so has that partition's records. */
 export function inSyncElsewhere(
   broker: number,
   { partitions }: Pick<ClusterSnapshot, 'partitions'>,
@@ -135,7 +141,7 @@ export function inSyncElsewhere(
   )
 }
 
-/** Which directory each replica of one broker is in, as far as the broker reported it. */
+/** Maps each replica that a broker has reported to its log directory and size. Future replicas are skipped. */
 export function placementIndex(logDirs: readonly Pick<LogDir, 'path' | 'replicas'>[]): PartitionMap<Placed> {
   const index = new PartitionMap<Placed>()
   for (const { path, replicas } of logDirs) {

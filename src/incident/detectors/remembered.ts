@@ -8,28 +8,28 @@ import type { WipedPartition } from './seen-partition.js'
 import type { UnreadDisk } from './unread-disks.js'
 import { furthestHeld } from './wiped-partition.js'
 
-/** What is kept about one cluster from run to run. A hint, never a proof. */
+/** The safety facts about one cluster that are kept between runs. They are hints, and never proof. */
 export interface Remembered {
-  /** `host:port` at which it was reached or which its brokers gave: they name it while no broker answers. Ascending. */
+  /** The cluster's known `host:port` addresses, sorted. They identify the cluster while no broker answers. */
   readonly servers: readonly string[]
-  /** By broker. */
+  /** The logs that were seen empty, with one entry for each broker. */
   readonly seenEmpty: readonly SeenEmpty[]
-  /** Until an operator acknowledges them. */
+  /** The wiped partitions, which stay here until the operator acknowledges them. */
   readonly wiped: readonly WipedPartition[]
-  /** Logs that elections left unread, until their broker is in sync, they are saved, or an operator acknowledges them. By broker. */
+  /** Logs that elections left unread. Each stays until its broker is in sync, or it is saved or acknowledged. */
   readonly unreadDisks: readonly UnreadDisk[]
-  /** What is known of brokers' disks that the cluster cannot show. Absent: nothing. */
+  /** What was declared about the brokers' disks, if anything. */
   readonly declarations?: readonly Declaration[]
-  /** Why its file cannot be read or written, one line: an alarm. The facts then last as long as this run. */
+  /** Why the file cannot be read or written. This raises an alarm, since the facts then last only for this run. */
   readonly trouble?: string
 }
 
 export const NOTHING_REMEMBERED: Remembered = { servers: [], seenEmpty: [], wiped: [], unreadDisks: [] }
 
-/** Keeps it between runs, for each cluster. A port. */
+/** The interface of the storage that keeps each cluster's safety facts between runs. */
 export type SeenEmptyStorage = ClusterStore<Remembered>
 
-/** With the replicas that the controllers know to be emptied. */
+/** Adds the replicas that the controllers know to have lost their disk to the logs that were seen empty. */
 export function withReplacedDisks(
   remembered: Remembered,
   snapshot: Parameters<typeof emptiedByReplacement>[0],
@@ -38,7 +38,10 @@ export function withReplacedDisks(
   return added.length === 0 ? remembered : { ...remembered, seenEmpty: [...remembered.seenEmpty, ...added] }
 }
 
-/** With the wipes that the incident record has shown, and without those of partitions that it knows to be `unwritten`. */
+/**
+ * Adds the newly detected wipes in `shown`. It drops earlier wipes of partitions that turned out never to have been
+ * written to (`unwritten`), unless one of their replicas was seen with records.
+ */
 export function withWipes(
   remembered: Remembered,
   shown: readonly WipedPartition[],
@@ -50,12 +53,11 @@ export function withWipes(
   return { ...remembered, seenEmpty: withLossKnown(remembered.seenEmpty, epochs), wiped: [...kept, ...shown] }
 }
 
-/** Whether there is anything to keep. */
 export function isNothing({ seenEmpty, wiped, unreadDisks, declarations = [] }: Omit<Remembered, 'servers'>): boolean {
   return seenEmpty.length + wiped.length + unreadDisks.length + declarations.length === 0
 }
 
-/** Whether writing `b` over `a` would add nothing. */
+/** Whether the facts are equal in all that matters, so that the file need not be written again. */
 export function sameRemembered(a: Remembered, b: Remembered): boolean {
   return (
     sameSeen(a.seenEmpty, b.seenEmpty) &&

@@ -13,13 +13,13 @@ import { type SeenEmptyPartition, seenPartition } from './seen-partition.js'
 /** A log directory that its broker registered earlier, and then started without. */
 export interface ReplacedDisk {
   readonly broker: number
-  /** Its id, as in its meta.properties. The controllers do not know its path. */
+  /** The directory id from its meta.properties. The controllers do not know the path. */
   readonly directory: string
-  /** The start without it. Null: before the oldest change in the metadata log. */
+  /** When the broker started without it. Null if that was before the oldest change in the metadata log. */
   readonly at: Date | null
 }
 
-/** The newest first. Null: the controllers' metadata log was not read. */
+/** Lists the replaced disks, newest first. Returns null if the controllers' metadata log was not read. */
 export function replacedDisks({ controllers }: Pick<ClusterSnapshot, 'controllers'>): ReplacedDisk[] | null {
   const history = controllers?.history ?? null
   if (history === null) return null
@@ -29,8 +29,8 @@ export function replacedDisks({ controllers }: Pick<ClusterSnapshot, 'controller
 }
 
 /**
- * Whether the metadata log goes back to when the partition's replicas fell out of sync, and shows that none of their
- * brokers has lost a directory. That answers what the operator would be asked.
+ * Whether the metadata log goes back to when the partition's replicas left the ISR, and shows that none of their
+ * brokers has lost a directory. If so, the operator need not be asked about their disks.
  */
 export function haveKeptDisks(state: PartitionState, controllers: ClusterSnapshot['controllers']): boolean {
   const history = controllers?.history
@@ -43,20 +43,19 @@ export function haveKeptDisks(state: PartitionState, controllers: ClusterSnapsho
   )
 }
 
-/** "at 2026-01-31 02:15:00 UTC" */
+/** Formats the time of a disk replacement, such as "at 2026-01-31 02:15:00 UTC". */
 export function replacedWhen({ at }: ReplacedDisk): string {
   return at === null ? 'at an unknown time' : `at ${utcText(at)}`
 }
 
-/** A sentence that names the disk. */
 export function replacedDiskText(disk: ReplacedDisk): string {
   return `Broker ${disk.broker} started without its disk ${disk.directory} ${replacedWhen(disk)}.`
 }
 
 /**
- * The replicas that the controllers know to have lost their directory, and that this machine has not seen empty. They
- * count as seen empty from then on, so the same rules raise the alarms and end them: a log with older records shows that
- * the files were moved to the new disk.
+ * Finds the replicas that the controllers know to have lost their directory, and that were not seen empty yet. They
+ * count as seen empty from then on, so the usual rules raise and clear their alarms. For example, the alarm clears if
+ * the log turns out to have old records, because its files were copied to the new disk.
  */
 export function emptiedByReplacement(
   {
@@ -80,9 +79,9 @@ export function emptiedByReplacement(
     if (state.isr.length === state.replicas.length && state.leader !== null) continue
     for (const { broker, emptied } of history.partitions.get(partitionName(state))?.replicas ?? []) {
       if (emptied === null || restored.has(broker) || isKnown(broker, state) !== undefined) continue
-      // The brokers' metadata can be newer than what the controllers were read with.
+      // The brokers' metadata can be newer than the controllers' history, and may show that the replica has caught up.
       if (isInSyncFollower(broker, state)) continue
-      // A running broker that has not created the log again still has the directory, as a failed one.
+      // If a running broker has not recreated the log, its directory has only failed and was not replaced.
       if (up.has(broker) && state.offlineReplicas.includes(broker)) continue
       const entry = found.get(broker) ?? { broker, seenAt: emptied.at ?? readAt, partitions: [], elected: [] }
       found.set(broker, entry)
@@ -94,8 +93,8 @@ export function emptiedByReplacement(
 }
 
 /**
- * Whether an emptied replica has been out of the ISR ever since, and has no role by which Kafka would elect it as it is.
- * Null: the controllers do not show it as emptied, as they no longer do once it has caught up.
+ * Whether an emptied replica has stayed out of the ISR since it was emptied, and Kafka cannot elect it before it has
+ * caught up. Returns null if the controllers do not show it as emptied, which they stop doing once it has caught up.
  */
 export function followsFirst(
   broker: number,

@@ -51,7 +51,7 @@ const declaration = z.object({
   isOldDiskBack: z.literal(true).exactOptional(),
   contradiction: z.string().exactOptional(),
 } satisfies Record<keyof Declaration, z.ZodType>)
-/** What is missing was not written by older versions: it is unknown. */
+/** The schema of the file. The defaults stand for keys that older releases did not write. */
 const contents = z.object({
   format: z.literal(SEEN_EMPTY_FORMAT).optional(),
   clusterId: z.string(),
@@ -62,13 +62,12 @@ const contents = z.object({
   declarations: z.array(declaration).exactOptional(),
 })
 
-/** What is remembered about one cluster, as a file of ours. */
 export function rememberedText(clusterId: string, remembered: Remembered): string {
   const { servers, seenEmpty, wiped, unreadDisks, declarations } = remembered
   return `${JSON.stringify({ format: SEEN_EMPTY_FORMAT, clusterId, servers, seenEmpty, wiped, unreadDisks, declarations })}\n`
 }
 
-/** Reads it back. Null: it cannot be understood, be it in one entry: half of it would look like all. */
+/** Returns null if any entry cannot be parsed, because a partial result would be mistaken for all the facts. */
 export function rememberedOf(
   bytes: Uint8Array,
   path: string,
@@ -96,8 +95,8 @@ const FORMAT: StoredFormat<Remembered> = {
 }
 
 /**
- * In a folder of this machine, one file for each cluster, for its owner alone (folder 0700, file 0600). `servers`: where the cluster is reached; kept
- * with what is remembered.
+ * Stores the safety facts in a local folder, with one file for each cluster that only its owner can read. `servers` are
+ * the cluster's addresses, which are saved with the facts.
  */
 export function nodeSeenEmptyStorage(folder: string, servers: readonly string[] = []): SeenEmptyStorage {
   const store = nodeClusterStore(folder, FORMAT)
@@ -111,7 +110,7 @@ export function nodeSeenEmptyStorage(folder: string, servers: readonly string[] 
   }
 }
 
-/** What is remembered about clusters that were reached at one of these servers. Unreadable files count as nothing. */
+/** Loads the facts of the clusters that were reached at any of these addresses. Unreadable files are skipped. */
 export async function rememberedAt(
   folder: string,
   servers: readonly string[],

@@ -41,16 +41,19 @@ import {
 
 export interface SeenEmptyNow {
   readonly seenEmpty: readonly SeenEmpty[]
-  /** What this reading shows to be wiped. */
+  /** The partitions that this reading shows to be wiped. */
   readonly wiped: readonly WipedPartition[]
 }
 
 /**
- * What is to be remembered after this reading: what alarms show now, and what was remembered and still holds. Forgotten is what is settled: the broker is
- * in sync under another leader (or leads, with every replica in sync); its own log, without another leader to copy from, shows records from before it was
- * seen empty; or another log shows that it had them back. Being named in ISR, ELR or last known ELR without a leader proves nothing, after however many
- * epochs: an empty log that led for a moment is named there, too (measured: test/kafka/emptied-leader.test.ts). Nor do records that were
- * written since.
+ * Updates the remembered empty logs after a reading, and detects wipes. It adds the empty logs that the reading shows,
+ * and forgets an earlier one when its danger has passed:
+ * - the broker is in sync under a leader that has the old records, or every replica is in sync;
+ * - its own log has records from before it was seen empty, and it cannot have copied them from a leader;
+ * - another replica's log shows that it led with those records.
+ *
+ * A place in the ISR, ELR or last known ELR of an offline partition proves nothing, because an empty log that led for a
+ * moment is listed there too (test/kafka/emptied-leader.test.ts). Records written since prove nothing either.
  */
 export function seenEmptyNow(
   before: readonly SeenEmpty[],
@@ -62,7 +65,7 @@ export function seenEmptyNow(
   const fresh = sightings(alarms, doubtful, logs)
   if (before.length === 0 && fresh.length === 0) return { seenEmpty: [], wiped: [] }
   const states = statesOf(snapshot, before, fresh)
-  const found = new Map<number, Found>()
+  const found = new Map<number, EmptyLogsOfBroker>()
   const wiped: WipedPartition[] = []
   const note = (broker: number, seenAt: Date, seen: SeenEmptyPartition) => {
     const entry = found.get(broker) ?? { seenAt, partitions: new Map() }
@@ -70,7 +73,7 @@ export function seenEmptyNow(
     if (seenAt > entry.seenAt) entry.seenAt = seenAt
     const name = partitionName(seen)
     const earlier = entry.partitions.get(name)
-    entry.partitions.set(name, earlier === undefined ? seen : merged(earlier, seen))
+    entry.partitions.set(name, earlier === undefined ? seen : mergeSightings(earlier, seen))
   }
   const hadNothing = replicasWithNothing(before)
   const knownLosses = knownLossEpochs(before, logs)
@@ -79,14 +82,14 @@ export function seenEmptyNow(
       const state = states.get(partitionName(one))
       if (state === undefined || !sameTopic(one, state.topicId) || !state.replicas.includes(broker)) continue
       const evidence = logs.evidenceOf(one)
-      const held = heldNow(broker, one, state, evidence)
+      const held = updatedLogEnds(broker, one, state, evidence)
       const { unsure, lossKnownEpoch: _, followsFirst: followed, ...rest } = one
       const seen: SeenEmptyPartition = {
         ...rest,
         topicId: one.topicId ?? state.topicId,
         replicas: state.replicas,
         held,
-        // Where another has records there is no doubt any more.
+        // Once another replica is seen with records, the log was certainly emptied and not just never written to.
         ...(unsure === true && furthestHeld({ held }) === 0 ? { unsure } : {}),
         ...((followsFirst(broker, state, snapshot) ?? followed) && { followsFirst: true }),
       }
@@ -95,11 +98,14 @@ export function seenEmptyNow(
       const log = leaderLog(state, evidence)
       const lossKnownEpoch = knownLosses.get(partitionName(one))
       const settled = log !== null && isSettled(broker, seen, state, log)
-      // `held` keeps the earlier end of a log that was cut to nothing, so that log gets an entry of its own.
+      // Another replica may have been truncated to offset 0 since. `held` keeps its earlier end, so it needs an entry
+      // of its own to be remembered as empty.
       const leadsEmpty = !settled && log?.logEndOffset === 0 && log.broker !== broker && lossKnownEpoch === undefined
       for (const { broker: cut, logDir } of state.leader === null || leadsEmpty ? emptiedSince(held, evidence) : []) {
         note(cut, now, { ...seenPartition(state), replicas: state.replicas, logDir, held: [] })
       }
+      // The outcomes, in order: the loss is already reported; the partition is settled, with or without a wipe; it is
+      // not settled but every copy is truncated, which is a wipe; or the danger remains and the entry is kept.
       if (lossKnownEpoch !== undefined) {
         if (!settled) note(broker, seenAt, { ...seen, lossKnownEpoch })
       } else if (settled) {
@@ -126,13 +132,14 @@ export function seenEmptyNow(
     [...found].map(([broker, { partitions }]) => [broker, [...partitions.values()]]),
   )
   const dangerous = (broker: number, seen: SeenEmptyPartition) => {
+    // If every replica is empty, no start can lose a record.
     if (seen.replicas.length > 0 && seen.replicas.every((id) => hasNothing(id, seen))) return false
     const state = states.get(partitionName(seen))
     const unclean = snapshot.topicConfigs.get(seen.topic)?.uncleanLeaderElection === true
     return state !== undefined && seen.unsure !== true && mayLeadOnStart(broker, state, unclean)
   }
   return {
-    // The last entry of a partition is kept: the one that knows most of what was held.
+    // Only the last entry of each partition is stored, so the one with the highest known log end goes last.
     wiped: wiped.sort((a, b) => furthestHeld(a) - furthestHeld(b)),
     seenEmpty: [...found]
       .sort(([a], [b]) => a - b)
@@ -148,7 +155,7 @@ export function seenEmptyNow(
   }
 }
 
-/** By partition name, since a loss is reported once however many of its replicas were seen empty. */
+/** Maps partition names to the epoch of their reported loss, so that several empty replicas report it only once. */
 function knownLossEpochs(before: readonly SeenEmpty[], logs: LogsOfReading): Map<string, number | undefined> {
   const known = before
     .flatMap(({ partitions, elected }) => [...partitions, ...elected])
@@ -156,13 +163,16 @@ function knownLossEpochs(before: readonly SeenEmpty[], logs: LogsOfReading): Map
   return new Map(known.map((seen) => [partitionName(seen), seen.lossKnownEpoch]))
 }
 
-interface Found {
+interface EmptyLogsOfBroker {
   seenAt: Date
   readonly partitions: Map<string, SeenEmptyPartition>
 }
 
-/** The most that others were read with. One that had nothing and is in sync with a log that has records now has them, too. */
-function heldNow(
+/**
+ * Updates what is known of the other replicas' log ends. A replica that was empty is dropped from the list once it is
+ * in sync with a leader that has records, since it then has them too.
+ */
+function updatedLogEnds(
   broker: number,
   { held, leaderEpoch }: SeenEmptyPartition,
   state: PartitionState,
@@ -178,7 +188,7 @@ function heldNow(
   return held.filter((one) => one.logEndOffset > 0 || !state.isr.includes(one.broker))
 }
 
-/** A log end never shrinks in memory: the earlier end is the only evidence of the records that were lost. */
+/** Keeps each broker's highest log end, because after a truncation it is the only evidence of the lost records. */
 function withHighestEnds(earlier: readonly HeldLog[], later: readonly HeldLog[]): HeldLog[] {
   const highest = new Map(later.map((log) => [log.broker, log]))
   for (const log of earlier) {
@@ -187,7 +197,7 @@ function withHighestEnds(earlier: readonly HeldLog[], later: readonly HeldLog[])
   return [...highest.values()]
 }
 
-/** The logs that had records, and now end at offset 0. */
+/** Finds the logs that had records in an earlier reading, and now end at offset 0. */
 function emptiedSince(held: readonly HeldLog[], evidence: PartitionEvidence | undefined): ReplicaLog[] {
   return held.flatMap(({ broker, logEndOffset }) => {
     const log = readLog(broker, evidence)
@@ -195,8 +205,8 @@ function emptiedSince(held: readonly HeldLog[], evidence: PartitionEvidence | un
   })
 }
 
-/** The last epoch it was seen empty in; of the rest what is known. What was certain once stays so. */
-function merged(earlier: SeenEmptyPartition, later: SeenEmptyPartition): SeenEmptyPartition {
+/** Merges two sightings of one empty log. The later epoch counts, and the result is unsure only if both are. */
+function mergeSightings(earlier: SeenEmptyPartition, later: SeenEmptyPartition): SeenEmptyPartition {
   const { unsure, ...rest } = later
   const { lossKnownEpoch } = earlier
   return {
@@ -223,14 +233,16 @@ function statesOf(
 }
 
 /**
- * Whatever its log lacked is there again, or is lost: every replica that could hold more follows the same leader. Or it follows another leader that has
- * older records, or begins beyond what others held. A leader without older records was cut to the emptied log before: then those that are
- * unavailable may still hold them. `log`: the leader's.
+ * Whether the old records of an emptied replica are either safe or lost for good, so that it can be forgotten. Example:
+ * broker 1 was seen empty in epoch 7, and now follows broker 2. If broker 2 has records of epoch 5, they are safe. If
+ * it begins with epoch 7, it was truncated too, and an unavailable broker 3 may still hold the only copy.
+ * @param log the leader's log
  */
 function isSettled(broker: number, seen: SeenEmptyPartition, state: PartitionState, log: ReplicaLog): boolean {
   if (allInSync(state)) return true
   if (!isInSyncFollower(broker, state)) return false
   const held = furthestHeld(seen)
+  // A leader whose log starts beyond all that the others held has deleted those records by retention.
   return hasOlderThan(seen.leaderEpoch, log) || (held > 0 && log.logStartOffset >= held)
 }
 
@@ -239,8 +251,8 @@ function allInSync({ replicas, isr }: PartitionState): boolean {
 }
 
 /**
- * Whether its start may make it leader: without a leader, where it has a role, its roles are unknown, or the topic elects by order. So it is while it
- * leads: then nothing else is needed for it to have a role once it is stopped.
+ * Whether Kafka may elect the broker when it starts: it is in the ISR, ELR or last known ELR, those lists are unknown,
+ * or the topic allows unclean elections. A current leader counts too, since it keeps such a place when it stops.
  */
 function mayLeadOnStart(broker: number, state: PartitionState, unclean: boolean): boolean {
   if (state.leader !== null) return state.leader === broker
@@ -248,17 +260,17 @@ function mayLeadOnStart(broker: number, state: PartitionState, unclean: boolean)
   return rolesUnknown || unclean || hasRole(broker, state)
 }
 
-/** What a reading shows of emptied logs. */
+/** The emptied logs, certain or suspected, that one reading shows. */
 export interface ShownEmpty {
   readonly alarms: readonly Alarm[]
-  /** Partitions whose leader, or last leader where they have none, may have been emptied. */
+  /** Partitions whose leader may have been emptied. For an offline partition, this means its last leader. */
   readonly doubtful: readonly TopicPartition[]
 }
 
 interface Sighting {
   readonly broker: number
   readonly partition: TopicPartition
-  /** Of the first record that was written since; null: the log is empty. */
+  /** The epoch of the first record written since the log was emptied, or null if it is still empty. */
   readonly leaderEpoch: number | null
   readonly logDir: string | null
   readonly held: readonly HeldLog[]
@@ -266,8 +278,9 @@ interface Sighting {
 }
 
 /**
- * What alarms show empty, with what follows an emptied leader; what may be so (`doubtful`); and every log without a record of a partition
- * without a leader of which others hold some: another role, or the next election, makes that as dangerous.
+ * Collects the empty logs to remember from one reading: those that alarms name, those of doubtful leaders, and the
+ * followers of both. It adds any empty log of an offline partition for which another replica has records, because a
+ * change of the ELR or the next election can make that log just as dangerous.
  */
 function sightings(
   alarms: readonly Alarm[],
@@ -282,11 +295,13 @@ function sightings(
     known.add(name)
   }
   for (const { code, broker, partitions } of alarms) {
-    if (broker === null || !EMPTIED.has(code)) continue
+    if (broker === null || !EMPTY_LOG_ALARMS.has(code)) continue
     for (const partition of partitions) {
       const evidence = evidenceOf(partition)
       const log = readLog(broker, evidence)
-      if (code !== 'emptyLogLeads' && (log === null ? code === 'shorterLogMayLead' : !isEmptyLog(log))) continue
+      // For a broker that does not lead yet, the log must be empty. If it was not read, the alarm's code decides.
+      const isEmpty = log === null ? code !== 'shorterLogMayLead' : isEmptyLog(log)
+      if (code !== 'emptyLogLeads' && !isEmpty) continue
       add(sightingOf(broker, partition, log, evidence))
       if (code === 'emptyLogLeads') for (const one of followersOf(broker, partition, evidence)) add(one)
     }
@@ -329,7 +344,7 @@ function sightingOf(
   }
 }
 
-/** Replicas in sync with an emptied leader have its log, and no other. */
+/** The in-sync followers of an emptied leader have truncated to its log, so they count as emptied too. */
 function followersOf(leader: number, partition: TopicPartition, evidence: PartitionEvidence | undefined): Sighting[] {
   if (evidence === undefined) return []
   return evidence.replicas.flatMap((log) => {
@@ -338,4 +353,4 @@ function followersOf(leader: number, partition: TopicPartition, evidence: Partit
   })
 }
 
-const EMPTIED: ReadonlySet<Alarm['code']> = new Set(['emptyLogMayLead', 'shorterLogMayLead', 'emptyLogLeads'])
+const EMPTY_LOG_ALARMS: ReadonlySet<Alarm['code']> = new Set(['emptyLogMayLead', 'shorterLogMayLead', 'emptyLogLeads'])

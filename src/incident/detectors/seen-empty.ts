@@ -2,43 +2,43 @@ import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../
 import type { SeenEmptyPartition } from './seen-partition.js'
 
 /**
- * A broker that was seen up with empty logs of partitions that others hold (alarms emptyLogMayLead, emptyLogLeads). Once it is stopped, as
- * the alarm says, nothing in the cluster shows that its disk is not the original one: so it is remembered until it is in sync under
- * another leader, or its log shows older records.
+ * A broker that was seen with empty logs of partitions whose records other replicas hold. Once it is stopped, nothing
+ * in the cluster shows that its disk is not the original one. It is therefore remembered until it is in sync under
+ * another leader, or its log has the old records again.
  */
 export interface SeenEmpty {
   readonly broker: number
-  /** When it was last seen so. */
+  /** When the broker was last seen with an empty log. */
   readonly seenAt: Date
-  /** Dangerous now: no other broker leads it, and this one may when it starts. */
+  /** The partitions that are in danger: no other broker leads them, and this one may when it starts. */
   readonly partitions: readonly SeenEmptyPartition[]
-  /** The others: they have a leader, or this broker has no role in them. Its start costs nothing there. */
+  /** The partitions that its start does not endanger: another broker leads them, or Kafka would not elect it. */
   readonly elected: readonly SeenEmptyPartition[]
 }
 
-/** Times and exact log ends aside: they would have the file written each time a watch looks. */
+/** Compares two lists but ignores times and exact log ends, which would cause a file write after every reading. */
 export function sameSeen(a: readonly SeenEmpty[], b: readonly SeenEmpty[]): boolean {
   const plain = (seen: readonly SeenEmpty[]) =>
     JSON.stringify(
       seen.map(({ broker, partitions, elected }) => [
         broker,
-        partitions.map(plainPartition),
-        elected.map(plainPartition),
+        partitions.map(comparablePartition),
+        elected.map(comparablePartition),
       ]),
     )
   return plain(a) === plain(b)
 }
 
-function plainPartition({ held, lossKnownEpoch, ...rest }: SeenEmptyPartition) {
+function comparablePartition({ held, lossKnownEpoch, ...rest }: SeenEmptyPartition) {
   return { ...rest, lossKnownEpoch, held: held.length > 0, records: held.some(({ logEndOffset }) => logEndOffset > 0) }
 }
 
-/** Everything that was seen empty on that broker, dangerous now or not. */
+/** Lists all partitions that were seen empty on the broker, whether or not they are in danger now. */
 function seenEmptyOn(broker: number, seen: readonly SeenEmpty[]): readonly SeenEmptyPartition[] {
   return seen.filter((one) => one.broker === broker).flatMap((one) => [...one.partitions, ...one.elected])
 }
 
-/** Without those that nothing was ever written to, perhaps: they show nothing about the directory in which they lie. */
+/** Lists the broker's emptied logs. Those that may never have had a record say nothing about its disks. */
 export function surelyEmptyOn(broker: number, seen: readonly SeenEmpty[]): readonly SeenEmptyPartition[] {
   return seenEmptyOn(broker, seen).filter(isSurelyEmpty)
 }
@@ -47,7 +47,7 @@ export function isSurelyEmpty(seen: Pick<SeenEmptyPartition, 'unsure'> | undefin
   return seen !== undefined && seen.unsure !== true
 }
 
-/** Finds what is remembered of a broker's log of a partition; undefined: nothing. There may be 100,000 to look up, so it is made once for all. */
+/** Builds an index of the remembered empty logs by broker and partition, since callers look up 100,000 or more. */
 export function seenEmptyIndex(
   seen: readonly SeenEmpty[],
 ): (broker: number, partition: TopicPartition) => SeenEmptyPartition | undefined {
@@ -63,7 +63,7 @@ export function seenEmptyIndex(
   return (broker, partition) => byBroker.get(broker)?.get(partitionName(partition))
 }
 
-/** Notes the leader epochs, by partitionName, in which losses were reported or chosen: they are not reported again. */
+/** Marks the loss of each partition in `epochs` as reported in that epoch, so that it raises no second alarm. */
 export function withLossKnown(seen: readonly SeenEmpty[], epochs: ReadonlyMap<string, number>): SeenEmpty[] {
   const mark = (log: SeenEmptyPartition): SeenEmptyPartition => {
     const lossKnownEpoch = epochs.get(partitionName(log))
@@ -72,19 +72,19 @@ export function withLossKnown(seen: readonly SeenEmpty[], epochs: ReadonlyMap<st
   return seen.map((one) => ({ ...one, partitions: one.partitions.map(mark), elected: one.elected.map(mark) }))
 }
 
-type HasNothing = (broker: number, partition: TopicPartition) => boolean
+type EmptyReplicaTest = (broker: number, partition: TopicPartition) => boolean
 
 /**
- * Which replicas were seen without a record, of what is remembered: on their own account, or as those that were read beside an emptied log. A partition of
- * which all were has nothing to be saved: nothing was ever written to it, or all is lost.
+ * Builds a test of whether a replica was seen without records, either as an emptied log or as another replica of its
+ * partition. If that holds for all replicas, there is nothing to save: the partition was never used, or all is lost.
  */
-export function replicasWithNothing(seen: readonly SeenEmpty[]): HasNothing {
+export function replicasWithNothing(seen: readonly SeenEmpty[]): EmptyReplicaTest {
   return emptyReplicaLookup(seen.map(({ broker, partitions, elected }) => [broker, [...partitions, ...elected]]))
 }
 
 export function emptyReplicaLookup(
   remembered: readonly (readonly [number, readonly SeenEmptyPartition[]])[],
-): HasNothing {
+): EmptyReplicaTest {
   const byName = new Map<string, Set<number>>()
   for (const [broker, partitions] of remembered) {
     for (const one of partitions) {
@@ -98,12 +98,12 @@ export function emptyReplicaLookup(
   return (broker, partition) => byName.get(partitionName(partition))?.has(broker) === true
 }
 
-/** partitionName of everything that was seen empty, on whichever broker. */
+/** The names of the partitions that were seen empty on any broker. */
 export function seenEmptyNames(seen: readonly SeenEmpty[]): ReadonlySet<string> {
   return new Set(seen.flatMap(({ partitions, elected }) => [...partitions, ...elected].map(partitionName)))
 }
 
-/** Those whose start would be a danger: of brokers that are down or fenced. About one that is up the alarm itself speaks. */
+/** The down or fenced brokers that may lead with an empty log if they start. Running ones have an alarm instead. */
 export function seenEmptyAway(
   seen: readonly SeenEmpty[],
   { brokers }: Pick<ClusterSnapshot, 'brokers'>,
@@ -113,8 +113,8 @@ export function seenEmptyAway(
 }
 
 /**
- * Brokers that are down or fenced, and whose emptied directories are no danger any more: they refill when it starts. Without those that nothing was ever
- * written to, as far as it is known: there is nothing to refill.
+ * The down or fenced brokers whose emptied logs are no longer a danger, because they refill from the leaders after a
+ * start. Logs with nothing to refill are left out: their partition was never written to, or its records are lost.
  */
 export function refillsOnStart(
   seen: readonly SeenEmpty[],

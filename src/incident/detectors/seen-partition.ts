@@ -1,13 +1,13 @@
 import { type ClusterSnapshot, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 
-/** A partition as it was when something about it was noted. */
+/** Identifies a partition, and the leader epoch in which something was observed about it. */
 export type SeenPartition = Pick<PartitionState, 'topic' | 'topicId' | 'partition' | 'leaderEpoch'>
 
 export function seenPartition({ topic, topicId, partition, leaderEpoch }: SeenPartition): SeenPartition {
   return { topic, topicId, partition, leaderEpoch }
 }
 
-/** By partitionName, how these topics' partitions are now. There may be 200,000 partitions, and this is looked at again and again. */
+/** Indexes partition states by name. It covers only these topics, since it runs often on up to 200,000 partitions. */
 export function statesOfTopics(
   { partitions }: Pick<ClusterSnapshot, 'partitions'>,
   topics: ReadonlySet<string>,
@@ -17,39 +17,42 @@ export function statesOfTopics(
   return states
 }
 
-/** How far a log went when it was read. 0: it was empty. */
+/** The log end offset that a replica had when it was read. */
 export interface HeldLog {
   readonly broker: number
   readonly logEndOffset: number
 }
 
 /**
- * A partition of which a broker was seen with an empty log, or with one that begins with its own leadership. `leaderEpoch`: when it was last seen
- * empty; records of that epoch or a later one were written after it was emptied.
+ * A partition for which a broker was seen with an empty log, or with a log that begins with its own leadership.
+ * `leaderEpoch` is the epoch in which it was last seen empty. Records of that epoch or later were written since.
  */
 export interface SeenEmptyPartition extends SeenPartition {
-  /** The directory of the empty log. Null: unknown. */
+  /** The directory of the empty log, or null if it is unknown. */
   readonly logDir: string | null
-  /** The assignment. Empty: unknown (noted by an older version). */
+  /** The replica assignment. It is empty if an older release stored the entry. */
   readonly replicas: readonly number[]
   /** The highest log ends that other replicas were read with. A replica that is missing here was not read. */
   readonly held: readonly HeldLog[]
-  /** Perhaps nothing was ever written to it: its directory had older records of other partitions, and no other log with records was read. */
+  /**
+   * Set if the partition may never have been written to: no replica was read with records, and the log's directory had
+   * older records of other partitions.
+   */
   readonly unsure?: true
-  /** The controllers showed that it has not led since it was emptied, and can do so only after copying from a leader. */
+  /** The controllers showed that the replica has not led since it was emptied, and must catch up before it can. */
   readonly followsFirst?: true
-  /** The leader epoch in which the loss of `held` was reported, or chosen by an election. It is not reported again. */
+  /** The leader epoch in which the loss was reported, or accepted in an election. It is not reported again. */
   readonly lossKnownEpoch?: number
 }
 
-/** A partition whose records are lost from every replica in sync: an empty log became its leader, and the others were truncated to it. */
+/** A partition that lost its records: an empty log became leader, and the other replicas truncated to it. */
 export interface WipedPartition extends SeenPartition {
-  /** Whose log was seen empty. */
+  /** The broker whose log was seen empty. */
   readonly broker: number
-  /** What other replicas held when they were last read. Empty, or all 0: what they held is unknown. */
+  /** The log ends of the other replicas before the wipe. If none is above 0, what they held is unknown. */
   readonly held: readonly HeldLog[]
   /** When the empty log was last seen. */
   readonly seenAt: Date
-  /** When it was first seen that the records are lost. */
+  /** When the loss of the records was first detected. */
   readonly noticedAt: Date
 }

@@ -1,17 +1,17 @@
 import type { PartitionState, TopicConfig } from '../../kafka/cluster/snapshot.js'
 import { neededInSync } from '../../kafka/replication/in-sync.js'
 
-/** What stopping a broker takes from partitions that are well without it. */
+/** How stopping some brokers would affect the partitions that are online now. */
 export interface StoppingCost {
   /** Partitions that would lose their leader: no other replica is in their ISR. */
   readonly offline: number
-  /** Partitions that keep a leader, and would come below min.insync.replicas. At least so many. */
+  /** Partitions that would keep a leader but fall below min.insync.replicas. This is a lower bound. */
   readonly underMinIsr: number
-  /** The configuration of some of their topics was not read, so that there may be more. */
+  /** Whether `underMinIsr` may be too low, because the configuration of some topics was not read. */
   readonly minIsrUnknown: boolean
 }
 
-/** Works out from the cluster as it is what stopping these together takes; ELR aside, which only helps once the ISR is below its minimum. */
+/** Computes the cost of stopping these brokers together. The ELR is ignored, as it only matters below min ISR. */
 export function costOfStopping(
   brokers: ReadonlySet<number>,
   partitions: readonly PartitionState[],

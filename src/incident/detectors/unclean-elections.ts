@@ -17,16 +17,17 @@ import type { Alarm } from './alarm.js'
 import type { UnsureLeaders } from './led-by-emptied.js'
 
 /**
- * Topics with unclean.leader.election.enable: the controller elects any live replica of a partition without a leader, whenever a broker starts, and
- * by a timer (unclean.leader.election.interval.ms, default 300000). Measured on 4.4.0: test/kafka/twin/unclean-topics.test.ts.
+ * With this setting, the controller elects any live replica of an offline partition whenever a broker starts, and on a
+ * timer (every 5 minutes by default). Measured on 4.4.0: test/kafka/twin/unclean-topics.test.ts.
  */
 const SETTING = 'unclean.leader.election.enable'
 
 type UncleanContext = Pick<PlanningContext, 'brokers' | 'topicConfigs'>
 
 /**
- * Which replicas may hold records that an unclean election of the controller's own making would lose, by id. Null: the topic allows none, a role
- * decides instead, or nothing can be lost.
+ * Returns the replicas that may lose records if the controller holds an unclean election by itself. Example: broker 1
+ * is down with 15 records, and broker 2 is up with 13. Kafka elects broker 2, so the result is [1]. Returns null if the
+ * topic forbids unclean elections, the winner comes from the ISR or ELR, or nothing can be lost.
  */
 export function uncleanRisk(
   effect: LeaderEffect,
@@ -38,28 +39,34 @@ export function uncleanRisk(
   if (effect.kind === 'unknown') return replicas.length > 1 ? replicas : null
   if (effect.kind !== 'leads' || effect.by !== 'order') return null
   const { broker, holds, mayLose } = effect
-  // What it holds itself was not read: any other may hold more.
-  const compared = holds === 'unknown' ? replicas : holds === 'less' || holds === 'nothing' ? mayLose : []
-  const risk = new Set([...passedOver(effect, evidence), ...compared])
+  const risk = new Set(passedOver(effect, evidence))
+  // If the winner's own log was not read, any other replica may hold more.
+  if (holds === 'unknown') for (const id of replicas) risk.add(id)
+  if (holds === 'less' || holds === 'nothing') for (const id of mayLose) risk.add(id)
   risk.delete(broker)
   return risk.size === 0 ? null : [...risk].sort((a, b) => a - b)
 }
 
-/** Whether the topic allows unclean elections is unknown, and if it does, the controller elects the next replica that is up, without a role. */
+/**
+ * Whether Kafka may elect this partition uncleanly for all we know: the topic's setting is unknown, the partition is
+ * offline, and no running replica can be elected cleanly.
+ */
 export function uncleanUnknown(state: PartitionState, context: UncleanContext): boolean {
   return (
-    (context.topicConfigs.get(state.topic)?.uncleanLeaderElection ?? null) === null && noRoleDecides(state, context)
+    (context.topicConfigs.get(state.topic)?.uncleanLeaderElection ?? null) === null &&
+    hasNoCleanCandidate(state, context)
   )
 }
 
-function noRoleDecides(state: PartitionState, { brokers }: Pick<UncleanContext, 'brokers'>): boolean {
+function hasNoCleanCandidate(state: PartitionState, { brokers }: Pick<UncleanContext, 'brokers'>): boolean {
   if (state.leader !== null) return false
   return predictedWinner(state, state.replicas, acceptableAsLeader(state, brokers), 'touch').kind !== 'broker'
 }
 
 /**
- * Partitions of topics that allow unclean elections, which may get one when these brokers stop, and when any starts: those without a leader, and those
- * in which no other is in sync. The controller elects any replica that is up then, however little it has, and else the first that starts.
+ * Finds the partitions that Kafka may elect uncleanly once these brokers stop, or when any broker starts. Their topic
+ * allows it, and they are either offline without a clean candidate or have only stopped brokers in the ISR. The
+ * controller then elects any replica that is up, however short its log, or else the first one that starts.
  */
 export function maybeElectedUncleanly(
   stopped: ReadonlySet<number>,
@@ -70,11 +77,11 @@ export function maybeElectedUncleanly(
   if (topics.size === 0) return []
   return partitions.filter((state) => {
     if (!topics.has(state.topic) || state.replicas.length < 2) return false
-    return state.leader === null ? noRoleDecides(state, context) : state.isr.every((id) => stopped.has(id))
+    return state.leader === null ? hasNoCleanCandidate(state, context) : state.isr.every((id) => stopped.has(id))
   })
 }
 
-/** Topics in which that may happen by what is advised though there is no alarm, by name: starts, and the stops that a note speaks of. */
+/** The topics in which an advised start, or the stop of a doubtful leader, may cause an unclean election. */
 export function uncleanTopics(
   unsure: readonly UnsureLeaders[],
   { partitions }: Pick<ClusterSnapshot, 'partitions'>,
@@ -88,8 +95,8 @@ export function uncleanTopics(
 }
 
 /**
- * Whether the controllers allow them is unknown, though the brokers do not: the setting is not made for the topic or the cluster, and controllers that are
- * no brokers go by their own server.properties, which no broker shows.
+ * Whether a dedicated controller may allow unclean elections although the brokers report them as off. Unless the topic
+ * or the cluster has a dynamic value, the controller uses its own server.properties, which no broker reports.
  */
 export function uncleanByController(
   state: PartitionState,
@@ -103,21 +110,21 @@ export function uncleanByController(
   return uncleanUnknown(state, { ...context, topicConfigs: new Map() })
 }
 
-/** A partition with what an unclean election would make of it. */
+/** A partition that an unclean election may harm. */
 export interface UncleanFinding extends TopicPartition {
-  /** Which replica would lead; several: one of them. */
+  /** The replica that would be elected, or all candidates if the winner is unknown. */
   readonly leaders: readonly number[]
-  /** Whose records may be lost. */
+  /** The replicas whose records may be lost. */
   readonly risk: readonly number[]
 }
 
-/** `atStop`: what the stops that other alarms ask for have elected uncleanly (maybeElectedUncleanly). */
+/** The brokers that other alarms ask to stop, and the partitions that Kafka may then elect uncleanly. */
 export interface UncleanOnStop {
   readonly stopped: ReadonlySet<number>
   readonly partitions: readonly TopicPartition[]
 }
 
-/** All of them as one alarm; null: there is none. `brokers`: for an address in the commands. */
+/** Combines all risks of unclean elections into one alarm, if any. `brokers` supplies an address for its commands. */
 export function uncleanAlarm(
   findings: readonly UncleanFinding[],
   atStop: UncleanOnStop,
@@ -159,12 +166,11 @@ export function uncleanAlarm(
   }
 }
 
-/** By name. */
 export function topicsOf(partitions: readonly TopicPartition[]): string[] {
   return [...new Set(partitions.map(({ topic }) => topic))].sort()
 }
 
-/** Before any start, where no alarm says so. One line each; none where they are off. */
+/** Advises switching unclean election off before any start, for the cases in which no alarm says so. */
 export function uncleanTopicsLines(topics: readonly string[], brokers: readonly Broker[]): string[] {
   if (topics.length === 0) return []
   return [
@@ -173,27 +179,27 @@ export function uncleanTopicsLines(topics: readonly string[], brokers: readonly 
   ]
 }
 
-/** Up to so many topics have a line each. */
-const LINES = 3
+/** Maximum topics that get a command each. More topics are handled by one shell loop. */
+const MAX_COMMANDS = 3
 
-/** Whole lines for a shell. Topic names need no quotes: they are made of letters, digits, dots, underscores and dashes. */
+/** Builds the shell commands. Topic names need no quoting, as Kafka allows only letters, digits, ".", "_" and "-". */
 function switchOffCommands(topics: readonly string[], brokers: readonly Broker[]): string[] {
   const line = (topic: string) =>
     `${configsCommand(brokers)} --alter --entity-type topics --entity-name ${topic} --add-config ${SETTING}=false`
-  if (topics.length <= LINES) return topics.map(line)
+  if (topics.length <= MAX_COMMANDS) return topics.map(line)
   return [`for topic in ${topics.join(' ')}; do ${line('"$topic"')}; done`]
 }
 
-/** Connected to a broker that is up. A login is not known here: its file has to be added. */
+/** A kafka-configs.sh command that connects to a running broker. The operator has to add any login settings. */
 function configsCommand(brokers: readonly Broker[]): string {
   return commandText(['kafka-configs.sh', ...connectingWords(connectionTo(brokers))])
 }
 
-const NAMED = 5
+const MAX_NAMED_TOPICS = 5
 
 function topicList(topics: readonly string[]): string {
-  const more = topics.length - NAMED
-  const names = topics.slice(0, NAMED).join(', ')
+  const more = topics.length - MAX_NAMED_TOPICS
+  const names = topics.slice(0, MAX_NAMED_TOPICS).join(', ')
   return `${topics.length === 1 ? 'topic' : 'topics'} ${names}${more > 0 ? ` and ${count(more)} more` : ''}`
 }
 

@@ -5,31 +5,31 @@ import { isWhollyLost } from './declarations.js'
 import type { Remembered } from './remembered.js'
 import { truncatedByStart, type UnreadDisk } from './unread-disks.js'
 
-/** The logs that elections left unread and that the next start of their broker truncates. By broker. */
+/** Lists, for each broker, the logs that elections left unread and that its next start would truncate. */
 export function disksToSave({ unreadDisks, declarations = [] }: Remembered, snapshot: ClusterSnapshot): UnreadDisk[] {
   const lost = new Set(declarations.filter(isWhollyLost).map(({ broker }) => broker))
   return truncatedByStart(unreadDisks, snapshot).filter(({ broker }) => !lost.has(broker))
 }
 
-/** What comes before the start of brokers whose disks an election left unread. */
+/** Advice to save the disks that an election left unread, before their brokers start. */
 export interface SaveDisksStep {
   readonly brokers: readonly number[]
-  /** A clause: "before broker 3 starts again, ...". */
+  /** The advice as a clause, such as "before broker 3 starts again, ...". */
   readonly why: string
-  /** The same as sentences, with the partitions that it is about. */
+  /** The advice as whole sentences that also name the partitions. */
   readonly text: string
-  /** Words of the kafka-recovery command; empty: there is none. */
+  /** The arguments of the kafka-recovery command that saves the disks. Empty if no command applies. */
   readonly words: readonly string[]
 }
 
-/** One for each election, since its report names the leaders that a disk is compared with. */
+/** Gives separate advice for each election, because a disk is compared with the leaders in that election's report. */
 export function saveDisksSteps(disks: readonly UnreadDisk[]): SaveDisksStep[] {
   return [...groupBy(disks, ({ report }) => report)].flatMap(([report, some]) => {
     const perhaps = some.filter(({ partitions }) => partitions.every(({ unsure }) => unsure === true))
     const surely = some.filter((disk) => !perhaps.includes(disk))
     return [
       ...(surely.length === 0 ? [] : [stepFor(surely, report)]),
-      ...(perhaps.length === 0 ? [] : [stepIfMissing(perhaps, report)]),
+      ...(perhaps.length === 0 ? [] : [stepForMaybeUnwritten(perhaps, report)]),
     ]
   })
 }
@@ -46,41 +46,41 @@ function stepFor(disks: readonly UnreadDisk[], report: string | null): SaveDisks
   const why = `before ${brokerList(brokers)} ${one ? 'starts' : 'start'} again, ${save}: starting deletes ${report === null ? `what only ${one ? 'it holds' : 'they hold'}` : 'it'}`
   const names = partitionsOf(disks, false)
   const logs = one ? 'Its log' : 'Their logs'
-  const text = `${capitalized(why)}. ${logs} of ${counted(names.length, 'partition')} ${one ? 'was' : 'were'} not read when other replicas were elected: ${someNames(names)}.${report === null ? '' : inPlace(one)}`
-  return { brokers, why, text, words: wordsFor(report) }
+  const text = `${capitalized(why)}. ${logs} of ${counted(names.length, 'partition')} ${one ? 'was' : 'were'} not read when other replicas were elected: ${someNames(names)}.${report === null ? '' : saveInPlaceText(one)}`
+  return { brokers, why, text, words: salvageArguments(report) }
 }
 
-/** Not every broker that is down has lost its host. */
-function inPlace(one: boolean): string {
+/** Explains how to save a disk without moving it, since the host of a broker that is down may still work. */
+function saveInPlaceText(one: boolean): string {
   const together = one ? '' : ' Repeat --log-dir to save all of them at once.'
   return `${together} Where ${one ? 'the' : 'a'} disk is still in its host, run the command there, with a copy of the report, while ${one ? 'the' : 'its'} broker is stopped.`
 }
 
-/** For a disk that a repair replaces: a sentence or two for each election, and the words of the command. No start deletes what is on it. */
+/** Advice and a command to save a disk that a repair replaces. It is not urgent, as no start truncates that disk. */
 export function saveOldDiskSteps(disks: readonly UnreadDisk[]): Pick<SaveDisksStep, 'text' | 'words'>[] {
   return [...groupBy(disks, ({ report }) => report)].map(([report, some]) => {
     const names = partitionsOf(some)
     const save = report === null ? 'copy its log directory' : 'save them, if it can still be read'
     const text = `Only the old disk may hold records of ${counted(names.length, 'partition')}, not read when other replicas were elected: ${someNames(names)}. Mount the old disk elsewhere, read-only, and ${save}.`
-    return { text, words: wordsFor(report) }
+    return { text, words: salvageArguments(report) }
   })
 }
 
-/** Where every log that was read was empty, an unread disk holds either nothing or the only copy. */
-function stepIfMissing(disks: readonly UnreadDisk[], report: string | null): SaveDisksStep {
+/** Advice for partitions whose known logs were all empty: the unread disk holds either nothing or the only copy. */
+function stepForMaybeUnwritten(disks: readonly UnreadDisk[], report: string | null): SaveDisksStep {
   const brokers = disks.map(({ broker }) => broker)
   const names = partitionsOf(disks, true)
   const why = `if records are missing in ${someNames(names)}, save them from the disk of ${brokerList(brokers)} before it starts`
   const text = `Every log of ${someNames(names)} that was read was empty: whether the unread logs hold records is unknown. ${capitalized(why)}.`
-  return { brokers, why, text, words: wordsFor(report) }
+  return { brokers, why, text, words: salvageArguments(report) }
 }
 
-function wordsFor(report: string | null): string[] {
+function salvageArguments(report: string | null): string[] {
   if (report === null) return []
   return ['salvage', 'take', '--log-dir', 'MOUNTED_DIR', '--report', report, '--output', 'NEW_DIR']
 }
 
-/** Each once, in order. `unsure` left out: of both kinds. */
+/** Lists the disks' partitions, sorted and without duplicates. If `unsure` is given, it filters by that flag. */
 function partitionsOf(disks: readonly UnreadDisk[], unsure?: boolean) {
   const all = disks.flatMap(({ partitions }) =>
     partitions.filter((one) => unsure === undefined || (one.unsure === true) === unsure),

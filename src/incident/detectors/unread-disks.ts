@@ -15,21 +15,22 @@ import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { addTo, groupBy } from '../../lib/groups.js'
 import { type SeenPartition, seenPartition } from './seen-partition.js'
 
-/** `leaderEpoch`: right before the election. */
+/** A partition with a log that an election left unread. `leaderEpoch` is the epoch just before the election. */
 export interface UnreadPartition extends SeenPartition {
-  /** The replica that was elected, or is to be. Missing in what earlier builds noted. */
+  /** The replica that was elected, or is about to be. Older releases did not store it. */
   readonly electedLeader?: number
-  /** Every log that was read was empty: perhaps nothing was ever written to it. */
+  /** Every log that was read was empty, so the partition may never have been written to. */
   readonly unsure?: true
 }
 
 /**
- * Logs of a broker that were not read when other replicas were elected: they may hold records that no other log has. The broker deletes those once it
- * follows the new leaders, so they are saved from its disk before it starts.
+ * The logs of a broker that were not read when other replicas were elected. They may hold records that no other log
+ * has. The broker truncates those once it follows the new leaders, so they must be saved from its disk before it
+ * starts.
  */
 export interface UnreadDisk {
   readonly broker: number
-  /** Path of the report of that election, by which the disk is compared. Null: the run has not finished, or was killed. */
+  /** The path of the election's report, for comparing the disk. Null if the run is unfinished or was killed. */
   readonly report: string | null
   readonly partitions: readonly UnreadPartition[]
 }
@@ -41,9 +42,9 @@ export interface Election {
 }
 
 /**
- * The disks that electing these leaves unread, by broker. Without replicas that cannot hold more: those that were seen empty, those that a fenced broker
- * reported and the elected log has whole, and those without a role where the elected replica is in ISR or ELR and has all that was committed.
- * A log that was read from its disk counts by what it holds.
+ * Lists, for each broker, the unread logs that may hold more than the replicas which these elections choose. Example:
+ * broker 2 is elected with 13 records while the last leader, broker 1, is down. Broker 1 may have 15, and would
+ * truncate two of them when it starts. Replicas that were seen empty (`hasNothing`) are left out.
  */
 export function disksLeftUnread(
   partitions: readonly Election[],
@@ -56,7 +57,7 @@ export function disksLeftUnread(
     const logs = replicas.flatMap((replica) => (replica.kind === 'read' ? replica : (replica.onDisk?.log ?? [])))
     const unsure = logs.every(isEmptyLog)
     const unread = { ...seenPartition(state), electedLeader: designatedLeader }
-    for (const broker of mayHoldMore(evidence, designatedLeader)) {
+    for (const broker of unreadReplicasThatMayHoldMore(evidence, designatedLeader)) {
       if (hasNothing(broker, state)) continue
       addTo(byBroker, broker, unsure ? { ...unread, unsure } : unread)
     }
@@ -64,22 +65,25 @@ export function disksLeftUnread(
   return inOrder([...byBroker].map(([broker, some]) => ({ broker, report, partitions: some })))
 }
 
-function mayHoldMore({ state, replicas }: PartitionEvidence, leader: number): number[] {
+function unreadReplicasThatMayHoldMore({ state, replicas }: PartitionEvidence, leader: number): number[] {
   const elected = replicas.find(({ broker }) => broker === leader)
   const hasCommitted = state.isr.includes(leader) || state.elr?.includes(leader) === true
   return replicas.flatMap((replica) => {
     if (replica.kind === 'read' || replica.broker === leader) return []
     const { shown, onDisk } = replica
     const lostOnDisk = onDisk !== undefined && elected?.kind === 'read' ? lossOnDisk(elected, onDisk) : null
+    // If the log was read from its disk, the comparison with the elected log decides.
     if (lostOnDisk?.offsets === 0) return []
     if (lostOnDisk !== null && lostOnDisk.ranges.length > 0) return replica.broker
+    // A leader from the ISR or ELR has every committed record, so replicas that had fallen behind do not count.
     if (hasCommitted && !hasRole(replica.broker, state)) return []
+    // A fenced broker may still have reported its log, which the elected log may contain entirely.
     const isCovered = shown !== undefined && elected?.kind === 'read' && lossOf(elected, shown).offsets === 0
     return isCovered ? [] : replica.broker
   })
 }
 
-/** With what a new election has left unread. Of the same log the newest election counts: its leader lacks what the one before lacked. */
+/** Adds the logs that a new election left unread. Its entry replaces an earlier entry for the same log. */
 export function withNewer(before: readonly UnreadDisk[], newer: readonly UnreadDisk[]): UnreadDisk[] {
   const names = new Map(newer.map(({ broker, partitions }) => [broker, new Set(partitions.map(partitionName))]))
   return inOrder([
@@ -88,33 +92,33 @@ export function withNewer(before: readonly UnreadDisk[], newer: readonly UnreadD
   ])
 }
 
-/** Without those that `isOver` says. */
+/** Removes the logs that match the predicate, and any disk that has no log left. */
 export function withoutPartitions(
   disks: readonly UnreadDisk[],
-  isOver: (broker: number, partition: UnreadPartition, report: string | null) => boolean,
+  shouldRemove: (broker: number, partition: UnreadPartition, report: string | null) => boolean,
 ): UnreadDisk[] {
   return disks.flatMap((disk) => {
-    const partitions = disk.partitions.filter((one) => !isOver(disk.broker, one, disk.report))
+    const partitions = disk.partitions.filter((one) => !shouldRemove(disk.broker, one, disk.report))
     return partitions.length === 0 ? [] : { ...disk, partitions }
   })
 }
 
 type Metadata = Pick<ClusterSnapshot, 'partitions' | 'brokers'>
 
-/**
- * Those of which there may still be something to save. Over is it where the broker is in sync under a later leader, since it has cut its log then; where
- * the topic was deleted, or created again; and where the replica was moved away and the broker is up, which deletes it. Nor was there an election where
- * another of the unread ones leads next: that one came back by itself, before what was planned was done.
- */
+/** Drops the unread logs that no longer have anything to save. */
 export function stillUnread(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
   const unread = new Set(
     disks.flatMap(({ broker, report, partitions }) => partitions.map((one) => logKey(broker, report, one))),
   )
-  return withoutOver(disks, snapshot, ({ broker, report, state: brokerState }, one, state) => {
+  return withoutLogsWhere(disks, snapshot, ({ broker, report, state: brokerState }, one, state) => {
+    // The topic was deleted and created again.
     if (!sameTopic(one, state.topicId)) return true
+    // If the very next leader is one of the unread replicas, it returned before the planned election took place.
     const cameBack = typeof state.leader === 'number' && unread.has(logKey(state.leader, report, one))
     if (cameBack && state.leaderEpoch === one.leaderEpoch + 1) return true
+    // A running broker deletes a replica that was reassigned away from it.
     if (!state.replicas.includes(broker)) return brokerState === 'up'
+    // A broker that is in sync under a later leader has already truncated its log.
     return state.leader !== null && state.leaderEpoch > one.leaderEpoch && state.isr.includes(broker)
   })
 }
@@ -123,19 +127,19 @@ function logKey(broker: number, report: string | null, { topic, partition, leade
   return `${broker} ${topic} ${partition} ${leaderEpoch} ${report}`
 }
 
-/** Those that the next start of their broker would cut: it is down or fenced, or the log directory has failed; and another replica was elected. */
+/** Keeps the logs that a start would truncate: an election has happened, and the replica is still unavailable. */
 export function truncatedByStart(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
-  return withoutOver(disks, snapshot, ({ broker, state: brokerState }, one, state) => {
+  return withoutLogsWhere(disks, snapshot, ({ broker, state: brokerState }, one, state) => {
     if (state.leaderEpoch <= one.leaderEpoch) return true
     return isCountedOn(brokerState) && !state.offlineReplicas.includes(broker)
   })
 }
 
-/** Without those that `isOver` says, given how the broker of the disk and the partition are now; nor those whose partition is gone. */
-function withoutOver(
+/** Removes the logs whose partition no longer exists, or that match the predicate in the current cluster state. */
+function withoutLogsWhere(
   disks: readonly UnreadDisk[],
   snapshot: Metadata,
-  isOver: (
+  shouldRemove: (
     disk: Pick<UnreadDisk, 'broker' | 'report'> & { readonly state: BrokerState | undefined },
     one: UnreadPartition,
     state: PartitionState,
@@ -148,11 +152,11 @@ function withoutOver(
   const brokers = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
   return withoutPartitions(disks, (broker, one, report) => {
     const state = states.get(one) ?? null
-    return state === null || isOver({ broker, report, state: brokers.get(broker) }, one, state)
+    return state === null || shouldRemove({ broker, report, state: brokers.get(broker) }, one, state)
   })
 }
 
-/** By broker; one for each report. */
+/** Merges the entries that have the same broker and report, and sorts them by broker. */
 export function inOrder(disks: readonly UnreadDisk[]): UnreadDisk[] {
   return [...groupBy(disks, ({ broker, report }) => `${broker} ${report}`).values()]
     .flatMap((same) => {
@@ -162,28 +166,29 @@ export function inOrder(disks: readonly UnreadDisk[]): UnreadDisk[] {
     .sort((a, b) => a.broker - b.broker)
 }
 
-/** Without what was noted for elections from the same leader epochs, as far as `isOver` says so of their report. */
+/** Removes the logs that were noted for these elections (same partition and epoch), if their report matches. */
 export function withoutElections(
   disks: readonly UnreadDisk[],
   elections: readonly Election[],
-  isOver: (report: string | null) => boolean,
+  shouldRemove: (report: string | null) => boolean,
 ): UnreadDisk[] {
   const epochs = new Map(elections.map(({ evidence: { state } }) => [partitionName(state), state.leaderEpoch]))
   return withoutPartitions(
     disks,
-    (_, one, report) => isOver(report) && epochs.get(partitionName(one)) === one.leaderEpoch,
+    (_, one, report) => shouldRemove(report) && epochs.get(partitionName(one)) === one.leaderEpoch,
   )
 }
 
-/** A log that was saved whole from a mounted disk, as far as one election has cut it. */
+/** A log from which everything that one election truncates was saved, by reading a mounted disk. */
 export interface SavedLog extends TopicPartition {
   readonly leader: number
   readonly leaderLog: { readonly leaderEpoch?: number }
 }
 
 /**
- * Without the logs that were saved from a broker's disk, unless their partition was elected again: the later leader may lack more.
- * `path`: of the report that the disk was compared with. It identifies the election where the report has no leader epochs.
+ * Removes the logs that were saved from a broker's disk. A log stays if its partition was elected again since, because
+ * the later leader may lack more. `path` is the report that the disk was compared with, and identifies the election if
+ * that report has no leader epochs.
  */
 export function withoutSaved(
   disks: readonly UnreadDisk[],

@@ -4,32 +4,34 @@ import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { hasOlderThan, leaderLog, readLog } from './held-logs.js'
 import { type SeenEmptyPartition, seenPartition, type WipedPartition } from './seen-partition.js'
 
-/** A remembered empty log whose partition is settled: `log` is that of its leader, which every replica in sync follows. */
+/** A remembered empty log whose old records are now either safe or lost for good. `log` is the leader's log. */
 export interface Settled {
   readonly broker: number
   readonly seenAt: Date
   readonly seen: SeenEmptyPartition
   readonly state: PartitionState
   readonly log: ReplicaLog | null
-  /** Whether that replica was seen without a record. */
+  /** Whether the given replica was seen without any record. */
   readonly hadNothing: (broker: number) => boolean
   readonly now: Date
 }
 
 /**
- * The partition, if the records that others held are gone: the leader's log has none of an epoch from before, and does not begin beyond what
- * they held (retention would explain that). Where nothing is known of the others, only where the emptied broker itself leads, and was surely emptied:
- * topics that nothing was ever written to look the same after each outage.
+ * Returns the partition as wiped if the records that other replicas held are gone. Example: broker 1 was seen empty in
+ * epoch 7, while broker 2 held 13 records. If the leader's log now starts at offset 0 with epoch 7 or later, they are
+ * lost. If it starts at offset 13 or later, retention may have deleted them, which is no wipe.
  */
 export function wipedSince({ broker, seenAt, seen, state, log, hadNothing, now }: Settled): WipedPartition[] {
   const furthest = furthestHeld(seen)
+  // A topic that was never written to looks wiped after every outage. So if no replica was seen with records, the log
+  // must surely have been emptied, its broker must lead, and another replica must possibly have had records.
   if (furthest === 0 && seen.unsure === true) return []
   const nothingToLose = seen.replicas.every((id) => id === broker || hadNothing(id))
   if (log === null || (furthest === 0 && (state.leader !== broker || nothingToLose))) return []
   return lacksOldRecords(seen, log) ? [wipedPartition(broker, seen, seenAt, now)] : []
 }
 
-/** Whether an emptied replica is in sync by copying. It has cut no other log, so its own explains nothing any more. */
+/** Whether an emptied replica rejoined the ISR without ever leading, and so cannot have truncated any other log. */
 export function hasCaughtUp(broker: number, seen: SeenEmptyPartition, { leader, isr }: PartitionState): boolean {
   return seen.followsFirst === true && furthestHeld(seen) === 0 && leader !== null && isr.includes(broker)
 }
@@ -42,11 +44,11 @@ function lacksOldRecords(seen: SeenEmptyPartition, log: ReplicaLog): boolean {
   const furthest = furthestHeld(seen)
   if (furthest > 0 && log.logStartOffset >= furthest) return false
   const [first] = log.epochs
-  // Records without epochs: whether they are the old ones is unknown.
+  // If the records have no epochs, they may be the old ones, so the log does not count as lacking them.
   return isEmptyLog(log) || (first !== undefined && first.epoch >= seen.leaderEpoch)
 }
 
-/** Whether the records that were read are gone, under any leader, and no unread replica may still have them. */
+/** Whether every replica has lost the records that were seen earlier, and no unread replica may still have them. */
 export function areHoldersTruncated(
   seen: SeenEmptyPartition,
   evidence: PartitionEvidence | undefined,
@@ -54,7 +56,7 @@ export function areHoldersTruncated(
 ): boolean {
   if (evidence === undefined || furthestHeld(seen) === 0 || showsOldRecords(seen, evidence)) return false
   const { state } = evidence
-  // Only a leader cuts logs. If none has led since, an empty log is a disk that is not mounted.
+  // Logs are truncated only under a leader. If none was elected since, an empty log means an unmounted disk.
   if (state.leaderEpoch <= seen.leaderEpoch) return false
   return state.replicas.every((broker) => {
     const log = readLog(broker, evidence) ?? (state.isr.includes(broker) ? leaderLog(state, evidence) : null)
@@ -62,7 +64,7 @@ export function areHoldersTruncated(
   })
 }
 
-/** Whether the known loss still stands. Records that turn up in a later outage can be lost again. */
+/** Whether a loss was reported and still applies. Records that reappear in a later outage can be lost again. */
 export function isLossKnown(seen: SeenEmptyPartition, evidence: PartitionEvidence | undefined): boolean {
   if (seen.lossKnownEpoch === undefined) return false
   if (evidence?.state.leader !== null || evidence.state.leaderEpoch < seen.lossKnownEpoch) return true
@@ -73,7 +75,7 @@ function showsOldRecords({ leaderEpoch }: SeenEmptyPartition, { replicas }: Part
   return replicas.some((log) => log.kind === 'read' && hasOlderThan(leaderEpoch, log))
 }
 
-/** The furthest end that others were read with; 0: nothing is known. */
+/** Returns the highest log end that the other replicas were read with, or 0 if none was read with records. */
 export function furthestHeld({ held }: Pick<SeenEmptyPartition, 'held'>): number {
   return Math.max(0, ...held.map(({ logEndOffset }) => logEndOffset))
 }

@@ -6,41 +6,41 @@ import type { Line } from './node.js'
 import type { Scene } from './scene.js'
 import type { DirFacts, LogFacts } from './start-facts.js'
 
-/** What the program can do about one file or folder. */
+/** The file changes with which the program can fix a fault in one file or folder. */
 export interface Remedy {
   readonly changes: readonly Change[]
-  /** The risk that the operator has to accept. Absent: the evidence excludes every other explanation of the fault. */
+  /** The risk that the operator has to accept. It is absent if the evidence proves that the remedy is right. */
   readonly accept?: RemedyCode
 }
 
 /** One file or folder with a fault. */
 export interface Hit {
   readonly path: string
-  /** Absent: that of the check. */
+  /** Kafka's reaction to this particular path, if it differs from the check's usual reaction. */
   readonly reaction?: Reaction
-  /** Null: it takes a person. */
+  /** Null if the operator has to fix the fault by hand. */
   readonly remedy: Remedy | null
 }
 
-type Words = string | ((dir: DirFacts, scene: Scene) => string | null)
+type MessageText = string | ((dir: DirFacts, facts: Scene) => string | null)
 
-/** One kind of fault. A check is true only where test/kafka/starts has seen a real broker agree with it. */
+/** A check for one kind of fault. Trust its reactions only where test/kafka/starts confirms them on a real broker. */
 export interface StartCheck {
-  /** What each kind of Kafka does about it. Null: it is no fault there. */
+  /** How each kind of Kafka reacts to the fault. Null means that it is no fault for that kind. */
   readonly reactions: Readonly<Record<Line, Reaction | null>>
-  /** Follows the path in a sentence. */
+  /** Describes the fault in words that follow the path in a sentence, such as "is damaged". */
   readonly is: string
-  /** What the changes do. Absent: there are never any. */
+  /** Describes the remedy to the operator. It is absent if the program never has one for this fault. */
   readonly remedy?: string
-  /** The other explanation, under which an unproven remedy is wrong. */
-  readonly risk?: Words
-  /** What the remedy costs even where it is right. */
-  readonly cost?: Words
-  /** What a person does where there are no changes. */
-  readonly byHand?: Words
-  /** Kafka may give up the directory before it reads any log, and then never meets the other faults. */
+  /** Describes what goes wrong if the fault has another cause than the one that an unproven remedy assumes. */
+  readonly risk?: MessageText
+  /** Describes the side effects that the remedy has even when it is right. */
+  readonly cost?: MessageText
+  /** Instructions for the operator, for the cases in which the program has no remedy. */
+  readonly byHand?: MessageText
+  /** Kafka may give up on the directory for this fault before it reads any log, and never meet the other faults. */
   readonly isMetFirst?: true
-  find(dir: DirFacts, scene: Scene): readonly Hit[]
+  find(dir: DirFacts, facts: Scene): readonly Hit[]
 }
 
 export const MOVE = 'Move it out of the log directory.'
@@ -57,41 +57,49 @@ export function aside(path: string): Change {
   return { kind: 'aside', path }
 }
 
-/** Writes a file in place of the one that may be there. */
+/** The changes that write a file, after moving any existing one aside. */
 export function rewrite(path: string, text: string, exists: boolean, { user }: Scene): Change[] {
   const { uid, gid, mode } = user
   return [...(exists ? [aside(path)] : []), { kind: 'write', path, text, owner: { uid, gid, mode } }]
 }
 
-/** A remedy that is automatic with proof, and offered without. */
+/** Builds a remedy that is automatic if it is proven right. Otherwise the operator has to accept a risk first. */
 export function provenIf(isProven: boolean, changes: readonly Change[]): Remedy {
   return isProven ? { changes } : { changes, accept: 'unprovenRemedy' }
 }
 
-/** Beside the root of a volume lies another file system, which a container discards. So no record is moved there. */
+/**
+ * Withholds a remedy that moves records out of a log directory if that directory is the root of a volume. They would
+ * land beside it on another file system, which a container discards when it stops.
+ */
 export function ifRecordsMayMove({ isMountPoint }: DirFacts, remedy: Remedy): Remedy | null {
   return isMountPoint ? null : remedy
 }
 
+/** Returns a list with one faulty path if `isFound` is true, and an empty list otherwise. */
 export function when(isFound: boolean, path: string, remedy: Remedy | null, reaction?: Reaction): Hit[] {
   return isFound ? [{ path, remedy, ...(reaction && { reaction }) }] : []
 }
 
-type OfLog<Result> = (log: LogFacts, scene: Scene, dir: DirFacts) => Result
+type LogFunction<Result> = (log: LogFacts, facts: Scene, dir: DirFacts) => Result
 
-/** For the logs that Kafka loads, whatever their suffix. */
-export function ofEachLog(find: OfLog<readonly Hit[]>): StartCheck['find'] {
-  return (dir, scene) => (dir.isScanned ? dir.logs.flatMap((log) => find(log, scene, dir)) : [])
+/** Runs `find` on every log folder that Kafka loads, including -stray, -future and -delete folders. */
+export function ofEachLog(find: LogFunction<readonly Hit[]>): StartCheck['find'] {
+  return (dir, facts) => (dir.isScanned ? dir.logs.flatMap((log) => find(log, facts, dir)) : [])
 }
 
-/** @param file the one in the log's folder that has the fault */
-export function eachLog(isFound: OfLog<boolean>, file = '', remedyOf?: OfLog<Remedy | null>): StartCheck['find'] {
-  return ofEachLog((log, scene, dir) =>
-    isFound(log, scene, dir) ? [{ path: join(log.path, file), remedy: remedyOf?.(log, scene, dir) ?? null }] : [],
+/** Reports a fault for each log that matches `isFound`. `file` names the faulty file within the log's folder. */
+export function eachLog(
+  isFound: LogFunction<boolean>,
+  file = '',
+  remedyOf?: LogFunction<Remedy | null>,
+): StartCheck['find'] {
+  return ofEachLog((log, facts, dir) =>
+    isFound(log, facts, dir) ? [{ path: join(log.path, file), remedy: remedyOf?.(log, facts, dir) ?? null }] : [],
   )
 }
 
-/** How to keep the records of a broker's disks before a start that can destroy them. */
+/** Builds the command that saves a broker's records before a start that could destroy them. */
 export function saveAdvice({ dirs, layout }: Scene, logs: readonly LogFacts[] = []): string {
   const paths = dirs.filter(({ isScanned }) => isScanned).flatMap(({ path }) => ['--log-dir', path])
   const topics = [...new Set(logs.map(({ topic }) => topic))].flatMap((topic) => ['--topic', topic])

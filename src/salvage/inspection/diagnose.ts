@@ -25,13 +25,13 @@ export interface Diagnosis {
   /** Worst first. */
   readonly findings: readonly Finding[]
   readonly start: NonNullable<Inspection['start']>
-  /** By each directory that a remedy can write to: its path without links. */
+  /** Maps each directory that a remedy can write to onto its real path, with symbolic links resolved. */
   readonly writable: ReadonlyMap<string, string>
-  /** Whether the topic ids were compared with all of the cluster's. */
+  /** Whether the topic ids on disk were compared with a complete list of the cluster's partitions. */
   readonly isCompared: boolean
 }
 
-/** What is known of a broker without a cluster. */
+/** The expectations for a broker whose cluster cannot be read: only its id and its host's layout are known. */
 export function expectedOf(broker: number, layout: Layout | null): Expected {
   return {
     broker,
@@ -61,9 +61,9 @@ const EFFECTS: Readonly<Record<Reaction, string>> = {
   starts: '',
 }
 
-const REAPPEAR = 'Records that were deleted with DeleteRecords, and are still in a segment, reappear.'
+const DELETED_RECORDS_RISK = 'Records that were deleted with DeleteRecords, and are still in a segment, reappear.'
 
-/** It writes nothing. `unusable`: the broker's directories that the inspection lacks, since they cannot be listed. */
+/** Runs all start checks, and writes nothing. `unusable` names the directories that could not even be listed. */
 export async function diagnose(
   files: Files,
   inspection: Inspection,
@@ -71,17 +71,22 @@ export async function diagnose(
   unusable: readonly UnusableDir[],
   stop?: AbortSignal,
 ): Promise<Diagnosis> {
-  const scene = sceneOf(await readStartFacts(files, inspection, expected.layout, stop), expected)
-  const all = [...unusable.map(noDirectory), ...scene.dirs.flatMap((dir) => findingsIn(dir, scene))]
-  // A hold hides whose disks they are, and all else is judged once it is released.
+  const facts = sceneOf(await readStartFacts(files, inspection, expected.layout, stop), expected)
+  const all = [...unusable.map(noDirectory), ...facts.dirs.flatMap((dir) => findingsIn(dir, facts))]
+  // A copy or remedy holds a broker down by replacing meta.properties. Other faults are judged once that is restored.
   const held = all.filter(({ code }) => code === 'held')
   const findings = (held.length > 0 ? held : all).sort(
     (a, b) => REACTIONS.indexOf(a.reaction) - REACTIONS.indexOf(b.reaction),
   )
-  const writable = scene.dirs
+  const writable = facts.dirs
     .filter(({ space }) => !space.isReadOnly)
     .map(({ path, realPath }) => [path, realPath] as const)
-  return { findings, start: startOf(findings, scene), writable: new Map(writable), isCompared: scene.hasAllPartitions }
+  return {
+    findings,
+    start: predictStart(findings, facts),
+    writable: new Map(writable),
+    isCompared: facts.hasAllPartitions,
+  }
 }
 
 function noDirectory({ path, code }: UnusableDir): Finding {
@@ -98,54 +103,56 @@ function noDirectory({ path, code }: UnusableDir): Finding {
   }
 }
 
-function findingsIn(dir: DirFacts, scene: Scene): Finding[] {
-  const all = findingsBy(dir, scene, true)
+function findingsIn(dir: DirFacts, facts: Scene): Finding[] {
+  const all = findingsBy(dir, facts, true)
   if (!all.some(isForeign)) return all
-  // Nothing else is changed on a disk that may belong elsewhere. What a start on it would destroy still holds the start.
-  const destructive = all.some((one) => isForeign(one) && isRemediable(one)) ? findingsBy(dir, scene, false) : []
+  // Nothing else is changed on a disk that may belong to another broker. Faults that would destroy records are still
+  // reported, without remedies, so that they block the start.
+  const destructive = all.some((one) => isForeign(one) && isRemediable(one)) ? findingsBy(dir, facts, false) : []
   return [...all.filter((one) => isForeign(one) || one.code === 'held'), ...destructive.filter(isDestructive)]
 }
 
-function findingsBy(dir: DirFacts, scene: Scene, hasRemedies: boolean): Finding[] {
+function findingsBy(dir: DirFacts, facts: Scene, hasRemedies: boolean): Finding[] {
   return CHECKS.flatMap(([code, check]) => {
-    const found = check.find(dir, scene).map((hit) => (hasRemedies ? hit : { ...hit, remedy: null }))
-    const hits = found.flatMap((hit) => judged(hit, check, dir, scene) ?? [])
+    const found = check.find(dir, facts).map((hit) => (hasRemedies ? hit : { ...hit, remedy: null }))
+    const hits = found.flatMap((hit) => judgeForKafkaKind(hit, check, dir, facts) ?? [])
     const alike = groupBy(hits, ({ reaction, remedy }) => `${reaction} ${remedy === null} ${remedy?.accept}`)
-    return [...alike.values()].flatMap(([first, ...more]) => (first ? findingOf(code, first, more, dir, scene) : []))
+    return [...alike.values()].flatMap(([first, ...more]) => (first ? findingOf(code, first, more, dir, facts) : []))
   })
 }
 
-/** Whether the directory is not shown to be this broker's, so that its logs say nothing about the broker's replicas. */
+/** Whether the fault leaves open that the directory belongs to another broker, so that its logs prove nothing. */
 export function isForeign({ code, isAutomatic }: Pick<StartFault, 'code' | 'isAutomatic'>): boolean {
   return !isAutomatic && ['otherCluster', 'otherNode', 'noMeta', 'unformatted', 'held', 'noDirectory'].includes(code)
 }
 
-type Judged = Required<Hit>
+type JudgedFault = Required<Hit>
 
-/** Applies what holds for every check: it counts only for the kinds of Kafka that it names. Null: not for this one. */
-function judged(hit: Hit, { reactions }: StartCheck, dir: DirFacts, scene: Scene): Judged | null {
-  const [usual = null, ...others] = new Set((scene.line === null ? LINES : [scene.line]).map((line) => reactions[line]))
-  const remedy = hit.remedy !== null && isPermitted(hit.remedy, dir, scene) ? hit.remedy : null
+/** Decides the reaction and remedy for this broker's kind of Kafka. Returns null if it is no fault for that kind. */
+function judgeForKafkaKind(hit: Hit, { reactions }: StartCheck, dir: DirFacts, facts: Scene): JudgedFault | null {
+  const [usual = null, ...others] = new Set((facts.line === null ? LINES : [facts.line]).map((line) => reactions[line]))
+  const remedy = hit.remedy !== null && isPermitted(hit.remedy, dir, facts) ? hit.remedy : null
   if (others.length > 0) {
+    // The kind of Kafka is unknown and the kinds react differently, so no remedy can be proven right.
     return { ...hit, reaction: 'unknown', remedy: remedy && { accept: 'unprovenRemedy', ...remedy } }
   }
   if (usual === null) return null
   const reaction = hit.reaction ?? usual
-  return { ...hit, reaction: reaction === 'offline' ? reactionToFailure(dir, scene) : reaction, remedy }
+  return { ...hit, reaction: reaction === 'offline' ? reactionToFailure(dir, facts) : reaction, remedy }
 }
 
-/** What becomes of a broker if this directory fails while it starts. */
+/** Predicts whether the broker exits or runs on if this directory fails during its start. */
 function reactionToFailure(dir: DirFacts, { layout, dirs, metadataDir, line, role }: Scene): Reaction {
   // A broker halts without the directory of its metadata log, and without its last log directory.
   const isOnlyDir = layout?.logDirs.length === dirs.filter(({ isScanned }) => !isScanned).length + 1
   if (isOnlyDir || (dir === metadataDir && line !== 'zookeeper')) return 'exits'
-  // In ZooKeeper mode 3.9 goes on without the directory and 2.8 exits, and the disks do not tell the two apart.
+  // In ZooKeeper mode, Kafka 3.9 runs on without the directory and 2.8 exits. The disks do not show the version.
   if (line === 'zookeeper') return 'unknown'
-  // A combined node of 3.9 that was killed then refuses the partitions of its other directories too.
+  // On 3.9, a combined broker and controller that was killed also refuses the partitions of its other directories.
   return role !== 'broker' && !dir.isCleanShutdown ? 'unknown' : 'offline'
 }
 
-/** No remedy writes to a read-only mount, or moves a directory that a setting names, or a folder above one. */
+/** A remedy must not write to a read-only mount, or move a path that the broker's settings name, or its parent. */
 function isPermitted({ changes }: Remedy, dir: DirFacts, { layout, dirs }: Scene): boolean {
   const configured = [
     ...(layout?.logDirs ?? []),
@@ -158,12 +165,18 @@ function isPermitted({ changes }: Remedy, dir: DirFacts, { layout, dirs }: Scene
   return !dir.space.isReadOnly && !spellings.some(isConfigured)
 }
 
-function findingOf(code: CheckCode, first: Judged, more: readonly Judged[], dir: DirFacts, scene: Scene): Finding {
+function findingOf(
+  code: CheckCode,
+  first: JudgedFault,
+  more: readonly JudgedFault[],
+  dir: DirFacts,
+  facts: Scene,
+): Finding {
   const check: StartCheck = START_CHECKS[code]
   const { reaction, remedy } = first
   const words = (text: StartCheck['cost']): string | null =>
-    typeof text === 'function' ? text(dir, scene) : (text ?? null)
-  const risk = remedy?.accept === 'deletedRecords' ? REAPPEAR : remedy?.accept && words(check.risk)
+    typeof text === 'function' ? text(dir, facts) : (text ?? null)
+  const risk = remedy?.accept === 'deletedRecords' ? DELETED_RECORDS_RISK : remedy?.accept && words(check.risk)
   const others = more.length === 0 ? '' : ` (and ${count(more.length)} more)`
   return {
     code,
@@ -180,10 +193,11 @@ function findingOf(code: CheckCode, first: Judged, more: readonly Judged[], dir:
 }
 
 /**
- * Each reaction is that to one fault alone. Example: a foreign folder ends a start, but not in a directory that Kafka
- * may not lock, since it then never lists that directory. So an exit is certain only where no such fault can hide it.
+ * Predicts whether the broker starts, given all faults together. One fault can mask another. Example: a foreign folder
+ * makes Kafka exit, but not in a directory that it cannot lock, because it never lists that directory. So an exit is
+ * certain only if no other fault masks it.
  */
-function startOf(findings: readonly Finding[], { dirs }: Scene): Diagnosis['start'] {
+function predictStart(findings: readonly Finding[], { dirs }: Scene): Diagnosis['start'] {
   const has = (...reactions: Reaction[]): boolean => findings.some(({ reaction }) => reactions.includes(reaction))
   const hides = (other: Finding, exit: Finding): boolean => {
     if (other.reaction === 'exits') return false
@@ -202,8 +216,8 @@ function startOf(findings: readonly Finding[], { dirs }: Scene): Diagnosis['star
 }
 
 /**
- * The changes of all findings, in an order in which each can be made: owners first, and nothing inside a folder that
- * another remedy moves. A later diagnosis finds what is left.
+ * Orders the changes of all remedies so that each can be made. Changes of ownership come first. Changes inside a folder
+ * that another remedy moves are dropped, and the next diagnosis finds those faults again.
  */
 export function changesOf(findings: readonly Finding[]): Change[] {
   const moved = new Set(
@@ -217,12 +231,13 @@ export function changesOf(findings: readonly Finding[]): Change[] {
   return [...all.filter(({ kind }) => kind === 'own'), ...all.filter(({ kind }) => kind !== 'own')]
 }
 
-/** The inspection with its findings, and with the directories and folders that Kafka will use, where that is known. */
+/** Adds the faults to an inspection, and marks which directories and logs Kafka will serve, if that is known. */
 export function withDiagnosis(inspection: Inspection, { findings, start }: Diagnosis): Inspection {
   const unserved = new Set(
-    findings.flatMap(({ code, reaction, paths }) =>
-      code === 'setAside' ? paths : reaction === 'empty' ? paths.map((path) => dirname(path)) : [],
-    ),
+    findings.flatMap(({ code, reaction, paths }) => {
+      if (code === 'setAside') return paths
+      return reaction === 'empty' ? paths.map((path) => dirname(path)) : []
+    }),
   )
   const directories = inspection.directories.map((directory) => {
     const isOffline = findings.some((one) => one.reaction === 'offline' && one.directory === directory.path)

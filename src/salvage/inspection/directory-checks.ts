@@ -22,7 +22,7 @@ import type { DirFacts, LogFacts } from './start-facts.js'
 /** Kafka needs room for checkpoints and for the metadata log before it serves anything. */
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
 
-/** The file system of a log directory, and the entries beside its logs. */
+/** The checks of a log directory's file system, and of the files and folders that lie beside its logs. */
 export const DIRECTORY_CHECKS = {
   readOnly: {
     reactions: everywhere('offline'),
@@ -33,7 +33,7 @@ export const DIRECTORY_CHECKS = {
     find: ({ path, space }) => when(space.isReadOnly, path, null),
   },
   full: {
-    // After a clean stop, Kafka may start in the room that its own files free, and fail later.
+    // After a clean stop, Kafka may start in the space that it frees by deleting its own files, and fail later.
     reactions: everywhere('unknown'),
     is: 'is on a full disk',
     byHand: waysToMakeRoom,
@@ -78,18 +78,18 @@ export const DIRECTORY_CHECKS = {
       missing === undefined
         ? 'Move it out of the log directory, to a file system that lasts. If it is a log or metadata directory of its own, change the setting that names it too.'
         : `No directory has the log of ${missing}. If this folder is that log, rename it back. Otherwise move it out of the log directory.`,
-    find: (dir, scene) =>
+    find: (dir, facts) =>
       dir.foreign.flatMap((folder) =>
         // Kafka takes any name that ends with a number for a partition.
-        when(true, folder.path, moveForeign(folder, dir, scene), isLogFolder(folder) ? 'unknown' : undefined),
+        when(true, folder.path, moveForeign(folder, dir, facts), isLogFolder(folder) ? 'unknown' : undefined),
       ),
   },
   logStartCheckpoint: {
     reactions: everywhere('offline'),
     is: 'is damaged',
     remedy: MOVE,
-    find(dir, scene) {
-      const isAtRisk = dir.logs.some((log) => holdsRecords(log) && mayRevealDeleted(log, scene))
+    find(dir, facts) {
+      const isAtRisk = dir.logs.some((log) => holdsRecords(log) && mayRevealDeleted(log, facts))
       return checkpointHits(dir, true, isAtRisk ? { accept: 'deletedRecords' } : {})
     },
   },
@@ -129,19 +129,24 @@ export const DIRECTORY_CHECKS = {
   },
 } as const satisfies Record<string, StartCheck>
 
-/** Only an empty folder, and what a check of the file system has found, can be of no use where they are. */
+/** Offers to move a foreign folder out. Only an empty folder and lost+found are certainly safe to move. */
 function moveForeign(
   { path, name, names, info }: DirFacts['foreign'][number],
   dir: DirFacts,
-  scene: Scene,
+  facts: Scene,
 ): Remedy | null {
   const changes = [aside(path)]
-  const mayBeLog = scene.missingLogs.length > 0 && names?.some((one) => one.endsWith('.log')) === true
+  const mayBeLog = facts.missingLogs.length > 0 && names?.some((one) => one.endsWith('.log')) === true
+  // The folder may be another volume, a log directory of its own, or a renamed log, so the operator has to decide.
   if (info.device !== dir.device || names?.includes(META_PROPERTIES) === true || mayBeLog) return null
   return names?.length === 0 ? { changes } : ifRecordsMayMove(dir, provenIf(name === 'lost+found', changes))
 }
 
-/** Kafka moves the first leader epoch with the log start, so that file still shows a deletion. */
+/**
+ * Whether DeleteRecords has moved the log start into the middle of a segment. Kafka moves the first entry of
+ * leader-epoch-checkpoint with it. Example: a first epoch at offset 140 in segment 100 shows that 100 to 139 were
+ * deleted.
+ */
 function beginsWithinSegment(log: LogFacts): boolean {
   return (
     holdsRecords(log) &&
@@ -165,7 +170,7 @@ function checkpointHits({ checkpoints, logs }: DirFacts, isOfLogStart: boolean, 
     })
 }
 
-/** None of them removes the only copy of a record. */
+/** Lists the options for freeing disk space. None of them removes the only copy of a record. */
 function waysToMakeRoom({ logs, space }: DirFacts, { dirs, spare }: Scene): string {
   const bytesOf = (some: readonly LogFacts[]): string =>
     bytesText(some.reduce((sum, { offsets }) => sum + (offsets?.sizeBytes ?? 0), 0))

@@ -41,21 +41,24 @@ const FIND_TOPIC_ID = `Write the id that kafka-topics --describe shows into the 
 const OLD_TOPIC = 'If the topic was deleted and created again, this is a log of the old one, and its records return.'
 const RENAME_BACK = `Move the empty log of that partition out, if there is one, and rename this folder back. ${CHECK_AFTER_RENAME}`
 
-/** Which folder Kafka takes for a replica, and what becomes of the others. */
+/** The checks of which folder Kafka uses for a replica, and of what it does with the partition's other folders. */
 export const FOLDER_CHECKS = {
   twin: {
     reactions: everywhere('exits'),
     is: 'is also in another log directory',
     remedy: 'Move it out: it is empty, or of a deleted topic, or the other folder has the same records.',
     byHand: 'Save both with salvage take --log-dir, and move the one with the older epoch or the shorter log out.',
-    find: ofEachLog((log, scene, dir) => {
-      const [kept, ...others] = loadedOf(log, scene).toSorted((a, b) => keepingOrder(a, b, scene))
+    find: ofEachLog((log, facts, dir) => {
+      // Kafka exits if two log directories hold the same partition. The extra folder is moved out only if no record is
+      // lost: it is empty, identical to the kept one, or of a deleted topic.
+      const [kept, ...others] = logsCheckedForDuplicates(log, facts).toSorted((a, b) => keepingOrder(a, b, facts))
       if (kept === undefined || !others.includes(log)) return []
-      const isSame = log.topicId === kept.topicId && isDeepStrictEqual(historyOf(log), historyOf(kept)) && isSound(kept)
-      const isOld = hasOtherId(log, scene) && hasPresentId(kept, scene)
+      const isSame =
+        log.topicId === kept.topicId && isDeepStrictEqual(fingerprintOf(log), fingerprintOf(kept)) && isSound(kept)
+      const isOld = hasOtherId(log, facts) && hasPresentId(kept, facts)
       const remedy = { changes: [aside(log.path)] }
-      const safe = isEmpty(log) && !hasPresentId(log, scene) === !hasPresentId(kept, scene) ? remedy : null
-      // Kafka notices a twin only once it has loaded both folders.
+      const safe = isEmpty(log) && !hasPresentId(log, facts) === !hasPresentId(kept, facts) ? remedy : null
+      // Kafka notices a duplicate only after it has loaded both folders, so damage in either may stop it earlier.
       const reaction = isSound(kept) && (isSound(log) || isEmpty(log)) ? undefined : 'unknown'
       return when(true, log.path, safe ?? (isSame || isOld ? ifRecordsMayMove(dir, remedy) : null), reaction)
     }),
@@ -66,9 +69,9 @@ export const FOLDER_CHECKS = {
     remedy: WRITE_TOPIC_ID,
     risk: OLD_TOPIC,
     byHand: `${FIND_TOPIC_ID} If the topic was deleted, or the folder has a suffix, move the whole folder out.`,
-    find: ofEachLog((log, scene) => {
-      if (log.idText === null || hasWholeId(log, scene)) return []
-      const remedy = log.role === 'current' ? writeTopicId(log, scene) : null
+    find: ofEachLog((log, facts) => {
+      if (log.idText === null || hasWholeId(log, facts)) return []
+      const remedy = log.role === 'current' ? writeTopicId(log, facts) : null
       return when(true, join(log.path, TOPIC_ID_FILE), remedy, reactionToId(log.idText))
     }),
   },
@@ -80,8 +83,8 @@ export const FOLDER_CHECKS = {
     risk: OLD_TOPIC,
     byHand: FIND_TOPIC_ID,
     find: eachLog(
-      (log, scene) =>
-        holdsRecords(log) && log.idText === null && mayBeAssigned(log, scene) && !isSuperseded(log, scene),
+      (log, facts) =>
+        holdsRecords(log) && log.idText === null && mayBeAssigned(log, facts) && !isSuperseded(log, facts),
       TOPIC_ID_FILE,
       writeTopicId,
     ),
@@ -92,7 +95,9 @@ export const FOLDER_CHECKS = {
     remedy: WRITE_TOPIC_ID,
     risk: OLD_TOPIC,
     byHand: 'If the topic was deleted and created again, move the folder out.',
-    find: eachLog(isMisnamed, TOPIC_ID_FILE, (log, scene) => provenIf(false, writeTopicId(log, scene)?.changes ?? [])),
+    find: eachLog(hasWrongTopicId, TOPIC_ID_FILE, (log, facts) =>
+      provenIf(false, writeTopicId(log, facts)?.changes ?? []),
+    ),
   },
   stray: {
     reactions: everywhere('empty'),
@@ -100,7 +105,7 @@ export const FOLDER_CHECKS = {
     remedy: RENAME_BACK,
     risk: OLD_TOPIC,
     find: eachLog(
-      (log, scene) => log.role === 'stray' && isOnlyCopy(log, scene) && isCountedOn(log, scene),
+      (log, facts) => log.role === 'stray' && isOnlyCopy(log, facts) && isCountedOn(log, facts),
       '',
       renameBack,
     ),
@@ -111,10 +116,10 @@ export const FOLDER_CHECKS = {
     remedy: RENAME_BACK,
     risk: 'A -future folder may be an unfinished move, which lacks the newest records. A -delete folder may have been deleted on purpose.',
     find: eachLog(
-      (log, scene) =>
+      (log, facts) =>
         (log.role === 'future' || log.role === 'delete') &&
-        isOnlyCopy(log, scene) &&
-        (log.role === 'future' ? !isLedElsewhere(log, scene) : isCountedOn(log, scene)),
+        isOnlyCopy(log, facts) &&
+        (log.role === 'future' ? !isLedElsewhere(log, facts) : isCountedOn(log, facts)),
       '',
       renameBack,
     ),
@@ -123,39 +128,43 @@ export const FOLDER_CHECKS = {
     reactions: everywhere('unknown'),
     is: 'is a move between directories that Kafka cannot have left like this',
     byHand: "If the partition's own folder has all of its records, move this one out of the log directory.",
-    find: eachLog((log, scene, dir) => {
-      if (log.role !== 'future' || isOnlyCopy(log, scene)) return false
+    find: eachLog((log, facts, dir) => {
+      if (log.role !== 'future' || isOnlyCopy(log, facts)) return false
       const isAlike = (other: LogFacts): boolean => other !== log && partitionName(other) === partitionName(log)
-      const futures = scene.dirs.flatMap(({ logs }) =>
+      const futures = facts.dirs.flatMap(({ logs }) =>
         logs.filter((other) => other.role === 'future' && isAlike(other)),
       )
       const isBeside = dir.logs.some((other) => other.role === 'current' && isAlike(other))
-      return isBeside || futures.length > 0 || (log.idText === null && scene.line !== 'zookeeper')
+      return isBeside || futures.length > 0 || (log.idText === null && facts.line !== 'zookeeper')
     }),
   },
   unknownLog: {
     reactions: { kraft: null, earlyKraft: 'destroys', zookeeper: null },
     is: 'has a topic id that the cluster does not know, and this version of Kafka deletes such a log',
-    byHand: (_, scene) =>
-      `If its topic was deleted, go on without this step. Otherwise move the folder out, or save its records with ${saveAdvice(scene)}.`,
-    find: eachLog((log, scene) => isOfNoTopic(log, scene) && !isMisnamed(log, scene) && !isSaved(log, scene)),
+    byHand: (_, facts) =>
+      `If its topic was deleted, go on without this step. Otherwise move the folder out, or save its records with ${saveAdvice(facts)}.`,
+    find: eachLog(
+      (log, facts) => hasUnknownTopicId(log, facts) && !hasWrongTopicId(log, facts) && !isSaved(log, facts),
+    ),
   },
   missingLog: {
     reactions: everywhere('starts'),
     is: 'is listed in a checkpoint, and has no folder in these directories',
     byHand:
       'If it was moved or renamed, put it back. Otherwise the replica starts empty, and as a leader of a tiered topic it deletes the remote segments.',
-    find: (dir, scene) =>
+    find: (dir, facts) =>
       dir.missingLogs.flatMap((name) => {
-        const state = scene.partitions.get(name)
-        if (!scene.missingLogs.includes(name) || state?.replicas.includes(scene.broker) !== true) return []
-        const mayLead = (state.leader ?? scene.broker) === scene.broker
-        const isRenamed = scene.dirs.some(({ logs, isScanned }) =>
+        const state = facts.partitions.get(name)
+        if (!facts.missingLogs.includes(name) || state?.replicas.includes(facts.broker) !== true) return []
+        // A missing log is recreated empty. That destroys records if this broker may lead, and either the topic is
+        // tiered or the records are in a folder that Kafka does not load as this replica.
+        const mayLead = (state.leader ?? facts.broker) === facts.broker
+        const isRenamed = facts.dirs.some(({ logs, isScanned }) =>
           logs.some(
-            (log) => log.topicId === state.topicId && endOf(log) > 0 && !(isScanned && mayBeAssigned(log, scene)),
+            (log) => log.topicId === state.topicId && endOf(log) > 0 && !(isScanned && mayBeAssigned(log, facts)),
           ),
         )
-        const reaction = isTiered(state, scene) === true || isRenamed ? 'destroys' : undefined
+        const reaction = isTiered(state, facts) === true || isRenamed ? 'destroys' : undefined
         return when(true, join(dir.path, name), null, mayLead ? reaction : undefined)
       }),
   },
@@ -163,10 +172,10 @@ export const FOLDER_CHECKS = {
     reactions: everywhere('unknown'),
     is: 'has the name of a partition, and is no folder',
     byHand: 'Move it out of the log directory.',
-    find: ({ entries, isScanned }, scene) =>
+    find: ({ entries, isScanned }, facts) =>
       entries
         .filter(
-          ({ name, info }) => isScanned && info.kind !== 'directory' && parseFolder(name) && scene.partitions.has(name),
+          ({ name, info }) => isScanned && info.kind !== 'directory' && parseFolder(name) && facts.partitions.has(name),
         )
         .map(({ path }) => ({ path, remedy: null })),
   },
@@ -174,109 +183,120 @@ export const FOLDER_CHECKS = {
     reactions: everywhere('starts'),
     is: 'holds records that Kafka has set aside, and does not serve',
     byHand: `If they are not of a deleted topic or a moved replica, move the new empty folder out, rename the stray back, and see that its partition.metadata has the topic's id. ${CHECK_AFTER_RENAME}`,
-    find: eachLog((log, scene) => {
-      if (log.role !== 'stray' || endOf(log) === 0 || !mayBeAssigned(log, scene)) return false
-      const isReplaced = namesakesOf(log, scene).some(holdsRecords)
-      return !isReplaced && (stateOf(log, scene) === undefined || hasOtherId(log, scene))
+    find: eachLog((log, facts) => {
+      if (log.role !== 'stray' || endOf(log) === 0 || !mayBeAssigned(log, facts)) return false
+      const isReplaced = namesakesOf(log, facts).some(holdsRecords)
+      return !isReplaced && (stateOf(log, facts) === undefined || hasOtherId(log, facts))
     }),
   },
   setAside: {
     reactions: everywhere('starts'),
     is: 'does not count as a replica of this broker, and Kafka does not serve it',
-    find: (dir, scene) =>
+    find: (dir, facts) =>
       dir.logs
-        .filter((log) => log.role === 'current' && (!dir.isScanned || isRightlySetAside(log, scene)))
+        .filter((log) => log.role === 'current' && (!dir.isScanned || isRightlySetAside(log, facts)))
         .map(({ path }) => ({ path, remedy: null })),
   },
 } as const satisfies Record<string, StartCheck>
 
-/** Whether Kafka leaves a current log unserved, and no other check has a reason to object. */
-function isRightlySetAside(log: LogFacts, scene: Scene): boolean {
-  if (!mayBeAssigned(log, scene)) return true
-  if (hasOtherId(log, scene)) return !isMisnamed(log, scene)
-  return scene.line === 'kraft' && log.idText === null && (!holdsRecords(log) || isSuperseded(log, scene))
+/** Whether Kafka will not serve this log, and is right not to, so that no other check reports it as a fault. */
+function isRightlySetAside(log: LogFacts, facts: Scene): boolean {
+  if (!mayBeAssigned(log, facts)) return true
+  if (hasOtherId(log, facts)) return !hasWrongTopicId(log, facts)
+  return facts.line === 'kraft' && log.idText === null && (!holdsRecords(log) || isSuperseded(log, facts))
 }
 
-/** The current logs of that name which Kafka does not set aside before it looks for twins. */
-function loadedOf(log: LogFacts, scene: Scene): readonly LogFacts[] {
-  const named = namesakesOf(log, scene)
-  if (scene.line !== 'kraft') return named
-  return named.filter((one) => one.idText !== null && !hasOtherId(one, scene) && mayBeAssigned(one, scene))
-}
-
-/** Whether another folder of that name is the replica: it has the present topic id, and records unless this one has none. */
-function isSuperseded(log: LogFacts, scene: Scene): boolean {
-  const isReplica = (other: LogFacts): boolean =>
-    hasWholeId(other, scene) &&
-    !hasOtherId(other, scene) &&
-    (holdsRecords(other) || !holdsRecords(log) || hasOtherId(log, scene))
-  return namesakesOf(log, scene).some((other) => other !== log && isReplica(other))
-}
-
-/** Whether a log has the id of another topic, and the broker has no other folder for a replica that was in sync. */
-function isMisnamed(log: LogFacts, scene: Scene): boolean {
-  return holdsRecords(log) && hasOtherId(log, scene) && isCountedOn(log, scene) && !isSuperseded(log, scene)
-}
-
-function isOfNoTopic(log: LogFacts, scene: Scene): boolean {
-  if (!holdsRecords(log) || !hasWholeId(log, scene) || !scene.hasAllPartitions) return false
-  return !scene.topicIds.has(log.topicId) && namesakesOf(log, scene).length === 1
-}
-
-/** Whether a folder with a suffix is the longest of the present topic, while no current log has a record. */
-function isOnlyCopy(log: LogFacts, scene: Scene): boolean {
-  const isCandidate = (one: LogFacts): boolean =>
-    one.role !== 'current' && partitionName(one) === partitionName(log) && endOf(one) > 0 && !hasOtherId(one, scene)
-  if (!isCandidate(log) || !mayBeAssigned(log, scene) || !namesakesOf(log, scene).every(isEmpty)) return false
-  return scene.dirs.flatMap(({ logs }) => logs.filter(isCandidate)).sort((a, b) => endOf(b) - endOf(a))[0] === log
-}
-
-/** Only Kafka's own stray with the present topic id is proven to be the replica. A later look writes a missing id. */
-function renameBack(log: LogFacts, scene: Scene, dir: DirFacts): Remedy {
-  const back = { kind: 'rename', path: log.path, to: join(dir.path, partitionName(log)) } as const
-  const changes = [...namesakesOf(log, scene).map(({ path }) => aside(path)), back]
-  const remedy = provenIf(log.role === 'stray' && hasPresentId(log, scene), changes)
-  return remedy.accept === undefined && mayRevealDeleted(log, scene) ? { changes, accept: 'deletedRecords' } : remedy
+/** The partition's logs that Kafka checks for duplicates. From 3.7 on, KRaft first sets strays aside. */
+function logsCheckedForDuplicates(log: LogFacts, facts: Scene): readonly LogFacts[] {
+  const named = namesakesOf(log, facts)
+  if (facts.line !== 'kraft') return named
+  return named.filter((one) => one.idText !== null && !hasOtherId(one, facts) && mayBeAssigned(one, facts))
 }
 
 /**
- * A broker that was in sync has had a log of the present topic. So if this is its only folder of that name, in all of
- * its directories, and has no epoch that the partition has not reached, it is that log. Otherwise it may be left from a
- * topic that was deleted while its directory was offline. Without a cluster, other logs of the topic suggest the id.
+ * Whether another folder of the partition is the real replica. That folder needs the current topic id. It also needs
+ * records, unless this log has none or belongs to another topic.
  */
-function writeTopicId(log: LogFacts, scene: Scene): Remedy | null {
-  const state = stateOf(log, scene)
-  const siblings = scene.hasAllPartitions
+function isSuperseded(log: LogFacts, facts: Scene): boolean {
+  const isReplica = (other: LogFacts): boolean =>
+    hasWholeId(other, facts) &&
+    !hasOtherId(other, facts) &&
+    (holdsRecords(other) || !holdsRecords(log) || hasOtherId(log, facts))
+  return namesakesOf(log, facts).some((other) => other !== log && isReplica(other))
+}
+
+/** Whether the log has another topic's id, although it is the broker's only folder for a replica that was in sync. */
+function hasWrongTopicId(log: LogFacts, facts: Scene): boolean {
+  return holdsRecords(log) && hasOtherId(log, facts) && isCountedOn(log, facts) && !isSuperseded(log, facts)
+}
+
+function hasUnknownTopicId(log: LogFacts, facts: Scene): boolean {
+  if (!holdsRecords(log) || !hasWholeId(log, facts) || !facts.hasAllPartitions) return false
+  return !facts.topicIds.has(log.topicId) && namesakesOf(log, facts).length === 1
+}
+
+/** Whether this -stray, -future or -delete folder is the partition's longest, while its current logs are empty. */
+function isOnlyCopy(log: LogFacts, facts: Scene): boolean {
+  const isCandidate = (one: LogFacts): boolean =>
+    one.role !== 'current' && partitionName(one) === partitionName(log) && endOf(one) > 0 && !hasOtherId(one, facts)
+  if (!isCandidate(log) || !mayBeAssigned(log, facts) || !namesakesOf(log, facts).every(isEmpty)) return false
+  return facts.dirs.flatMap(({ logs }) => logs.filter(isCandidate)).sort((a, b) => endOf(b) - endOf(a))[0] === log
+}
+
+/**
+ * Renames a folder back to its partition's name. That is proven right only for a stray with the current topic id. If
+ * the topic id is missing, the next inspection writes it.
+ */
+function renameBack(log: LogFacts, facts: Scene, dir: DirFacts): Remedy {
+  const back = { kind: 'rename', path: log.path, to: join(dir.path, partitionName(log)) } as const
+  const changes = [...namesakesOf(log, facts).map(({ path }) => aside(path)), back]
+  const remedy = provenIf(log.role === 'stray' && hasPresentId(log, facts), changes)
+  return remedy.accept === undefined && mayRevealDeleted(log, facts) ? { changes, accept: 'deletedRecords' } : remedy
+}
+
+/**
+ * Builds the remedy that restores partition.metadata. A broker that was in sync had a log of the current topic. So if
+ * this is its only folder of the partition, and has no epoch beyond the partition's, it must be that log. Otherwise it
+ * may be left from a topic that was deleted while its directory was offline, and the remedy is only offered. Example: a
+ * log with epoch 12 cannot belong to a partition in epoch 3. Without a cluster, the topic's other logs supply the id.
+ */
+function writeTopicId(log: LogFacts, facts: Scene): Remedy | null {
+  const state = stateOf(log, facts)
+  const siblings = facts.hasAllPartitions
     ? []
-    : [...scene.current.values()].flat().filter(({ topic }) => topic === log.topic)
-  const [agreed, other] = new Set(siblings.filter((one) => hasWholeId(one, scene)).map(({ topicId }) => topicId))
+    : [...facts.current.values()].flat().filter(({ topic }) => topic === log.topic)
+  const [agreed, other] = new Set(siblings.filter((one) => hasWholeId(one, facts)).map(({ topicId }) => topicId))
   const topicId = state?.topicId ?? (other === undefined ? agreed : null)
-  if (topicId == null || isSuperseded(log, scene)) return null
-  const isAllRead = scene.layout === null || scene.dirs.length >= scene.layout.logDirs.length
-  const isOnly = isAllRead && namesakesOf(log, scene).length === 1
+  if (topicId == null || isSuperseded(log, facts)) return null
+  const isAllRead = facts.layout === null || facts.dirs.length >= facts.layout.logDirs.length
+  const isOnly = isAllRead && namesakesOf(log, facts).length === 1
   const fitsEpochs = (log.offsets?.latestEpoch ?? 0) <= (state?.leaderEpoch ?? -1)
   const path = join(log.path, TOPIC_ID_FILE)
   // In ZooKeeper mode, Kafka writes the present id into a missing file by itself.
   const changes =
-    scene.line === 'zookeeper' ? [aside(path)] : rewrite(path, topicIdText(topicId), log.idText !== null, scene)
-  return provenIf(isEmpty(log) || (isCountedOn(log, scene) && isOnly && fitsEpochs), changes)
+    facts.line === 'zookeeper' ? [aside(path)] : rewrite(path, topicIdText(topicId), log.idText !== null, facts)
+  return provenIf(isEmpty(log) || (isCountedOn(log, facts) && isOnly && fitsEpochs), changes)
 }
 
-/** @param text undefined: the file cannot be read */
+/** Kafka's reaction to a damaged partition.metadata. `text` is undefined if the file cannot be read. */
 function reactionToId(text: string | undefined): Reaction {
+  // As measured on 4.4.0, Kafka exits on an empty or cut-off file, and takes the directory offline for a zeroed one.
   if (text === '' || /^version: 0\ntopic_id: [\w-]{1,20}$/.test(text ?? '')) return 'exits'
   return text?.replaceAll('\0', '') === '' ? 'offline' : 'unknown'
 }
 
-/** The twin that stays has the present topic id, the most records, and its entries in the checkpoints of its directory. */
-function keepingOrder(a: LogFacts, b: LogFacts, scene: Scene): number {
+/**
+ * Sorts duplicate logs so that the one to keep is first. It prefers the current topic id, then the higher log end, then
+ * the higher log start, and then the log that its directory's high watermark checkpoint lists.
+ */
+function keepingOrder(a: LogFacts, b: LogFacts, facts: Scene): number {
   const isListed = ({ offsets }: LogFacts): number => Number(offsets?.highWatermark != null)
   const startOf = ({ offsets }: LogFacts): number => offsets?.logStartOffset ?? 0
-  const byId = Number(hasOtherId(a, scene)) - Number(hasOtherId(b, scene))
+  const byId = Number(hasOtherId(a, facts)) - Number(hasOtherId(b, facts))
   return byId || endOf(b) - endOf(a) || startOf(b) - startOf(a) || isListed(b) - isListed(a)
 }
 
-function historyOf({ offsets }: LogFacts): unknown {
+function fingerprintOf({ offsets }: LogFacts): unknown {
   return [offsets?.firstSegmentOffset, offsets?.logEndOffset, offsets?.sizeBytes, offsets?.epochs.at(-1)?.epoch]
 }
 

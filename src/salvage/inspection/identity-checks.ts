@@ -9,21 +9,22 @@ const NEW_ID =
   'Kafka assigns a new directory id, and its partitions may stay without a leader until you restart the broker again.'
 const OTHER_DISK = "If this is another broker's disk, this broker serves its logs as its own."
 
-/** Whose directory it is, by meta.properties. No remedy changes a cluster id. */
+/** The checks of which cluster and broker meta.properties names. No remedy changes a cluster id. */
 export const IDENTITY_CHECKS = {
   held: {
     reactions: everywhere('exits'),
     is: 'still holds the broker down after an interrupted copy or remedy',
     remedy: `Release the broker: move ${HELD_META} back over it.`,
-    find: (dir) => inMeta(dir, isHeld(dir), { changes: [{ kind: 'release', path: join(dir.path, META_PROPERTIES) }] }),
+    find: (dir) =>
+      metaFaultIf(dir, isHeld(dir), { changes: [{ kind: 'release', path: join(dir.path, META_PROPERTIES) }] }),
   },
   otherCluster: {
     reactions: everywhere('exits'),
     is: 'names another cluster',
     byHand:
       'Mount the right disk, restore meta.properties from a backup, or point the broker at its old controllers. Do not edit the id or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.',
-    find: (dir, scene) =>
-      inMeta(dir, isWhole(dir) && (dir.meta?.clusterId ?? clusterOf(scene)) !== clusterOf(scene), null),
+    find: (dir, facts) =>
+      metaFaultIf(dir, hasValidMeta(dir) && (dir.meta?.clusterId ?? clusterOf(facts)) !== clusterOf(facts), null),
   },
   otherNode: {
     reactions: everywhere('exits'),
@@ -32,15 +33,15 @@ export const IDENTITY_CHECKS = {
     risk: OTHER_DISK,
     byHand:
       "Mount this broker's own disk. Correct node.id in the file only if you are sure that this disk is the right one.",
-    find(dir, scene) {
+    find(dir, facts) {
       const { meta } = dir
-      if (meta === null || meta.broker === scene.broker || meta.clusterId !== clusterOf(scene) || !isWhole(dir))
+      if (meta === null || meta.broker === facts.broker || meta.clusterId !== clusterOf(facts) || !hasValidMeta(dir))
         return []
-      // It may be the disk of another broker or of a controller, in the wrong host or behind a wrong setting.
-      const isRegistered = scene.directoryIds.includes(meta.directoryId ?? '')
-      const mayBeOwn = scene.directoryIds.length === 0 && scene.brokers?.includes(meta.broker) === false
-      const isOffered = isRegistered || (mayBeOwn && dir.logs.some((log) => isOwnReplica(log, scene)))
-      return inMeta(dir, true, isOffered ? provenIf(isRegistered, writeMeta(dir, scene, meta.directoryId)) : null)
+      // The disk may belong to another broker or a controller, and be here through a wrong mount or setting.
+      const isRegistered = facts.directoryIds.includes(meta.directoryId ?? '')
+      const mayBeOwn = facts.directoryIds.length === 0 && facts.brokers?.includes(meta.broker) === false
+      const isOffered = isRegistered || (mayBeOwn && dir.logs.some((log) => isOwnReplica(log, facts)))
+      return metaFaultIf(dir, true, isOffered ? provenIf(isRegistered, writeMeta(dir, facts, meta.directoryId)) : null)
     },
   },
   unformatted: {
@@ -59,17 +60,17 @@ export const IDENTITY_CHECKS = {
     is: 'is missing or damaged',
     remedy: 'Write it again. If you moved it to hold the broker down, this releases the broker.',
     risk: OTHER_DISK,
-    cost: (dir, scene) => (scene.line === 'kraft' && directoryIdOf(dir, scene) === null ? NEW_ID : null),
+    cost: (dir, facts) => (facts.line === 'kraft' && directoryIdOf(dir, facts) === null ? NEW_ID : null),
     byHand:
       "If these logs are this broker's, restore the file from a backup. Formatting would change the directory id.",
     isMetFirst: true,
-    find(dir, scene) {
-      if (isWhole(dir) || (dir.meta === null && isBlank(dir))) return []
-      const owned = ownership(dir, scene)
-      const hasId = scene.layout?.config?.hasNodeId === true || scene.dirs.some(isWhole)
-      if (scene.line === 'zookeeper' && dir.metaText === null && hasId && owned === 'proven') return []
-      const isOffered = owned !== 'none' && clusterOf(scene) !== null && scene.line !== null
-      const remedy = provenIf(owned === 'proven', writeMeta(dir, scene, directoryIdOf(dir, scene)))
+    find(dir, facts) {
+      if (hasValidMeta(dir) || (dir.meta === null && isBlank(dir))) return []
+      const owned = ownership(dir, facts)
+      const hasId = facts.layout?.config?.hasNodeId === true || facts.dirs.some(hasValidMeta)
+      if (facts.line === 'zookeeper' && dir.metaText === null && hasId && owned === 'proven') return []
+      const isOffered = owned !== 'none' && clusterOf(facts) !== null && facts.line !== null
+      const remedy = provenIf(owned === 'proven', writeMeta(dir, facts, directoryIdOf(dir, facts)))
       const path = join(dir.path, META_PROPERTIES)
       return when(true, path, isOffered ? remedy : null, dir.metaText === null ? undefined : 'unknown')
     },
@@ -79,16 +80,16 @@ export const IDENTITY_CHECKS = {
     is: 'has the directory id of another directory',
     remedy: 'Write it again without that id.',
     risk: 'If this directory is a copy of the other one, its logs are old copies.',
-    cost: (_, scene) => (unclaimedId(scene) === null ? NEW_ID : null),
-    find(dir, scene) {
+    cost: (_, facts) => (unclaimedId(facts) === null ? NEW_ID : null),
+    find(dir, facts) {
       const id = dir.meta?.directoryId ?? null
-      const isSecond = id !== null && scene.dirs.find(({ meta }) => meta?.directoryId === id) !== dir
-      const isOwn = dir.meta?.broker === scene.broker && dir.meta.clusterId === clusterOf(scene)
-      const hasTwins = dir.logs.some(({ folder }) => (scene.current.get(folder)?.length ?? 0) > 1)
-      return inMeta(
+      const isSecond = id !== null && facts.dirs.find(({ meta }) => meta?.directoryId === id) !== dir
+      const isOwn = dir.meta?.broker === facts.broker && dir.meta.clusterId === clusterOf(facts)
+      const hasTwins = dir.logs.some(({ folder }) => (facts.current.get(folder)?.length ?? 0) > 1)
+      return metaFaultIf(
         dir,
-        isSecond && isOwn && isWhole(dir),
-        provenIf(!hasTwins, writeMeta(dir, scene, unclaimedId(scene))),
+        isSecond && isOwn && hasValidMeta(dir),
+        provenIf(!hasTwins, writeMeta(dir, facts, unclaimedId(facts))),
       )
     },
   },
@@ -99,12 +100,12 @@ export const IDENTITY_CHECKS = {
     find(dir, { directoryIds }) {
       const id = dir.meta?.directoryId ?? null
       const isNew = id === null || (directoryIds.length > 0 && !directoryIds.includes(id))
-      return inMeta(dir, isNew && isWhole(dir) && dir.isScanned && dir.logs.some(holdsRecords), null)
+      return metaFaultIf(dir, isNew && hasValidMeta(dir) && dir.isScanned && dir.logs.some(holdsRecords), null)
     },
   },
 } as const satisfies Record<string, StartCheck>
 
-function inMeta({ path }: DirFacts, isFound: boolean, remedy: Remedy | null): Hit[] {
+function metaFaultIf({ path }: DirFacts, isFound: boolean, remedy: Remedy | null): Hit[] {
   return when(isFound, join(path, META_PROPERTIES), remedy)
 }
 
@@ -116,8 +117,8 @@ function isBlank({ logs, metadata }: DirFacts): boolean {
   return logs.length === 0 && metadata === null
 }
 
-/** Whether meta.properties has the keys that Kafka needs, nothing but settings, and is not cut off. */
-function isWhole({ meta, metaText }: DirFacts): boolean {
+/** Whether meta.properties has the keys that Kafka needs, contains only settings, and is not cut off. */
+function hasValidMeta({ meta, metaText }: DirFacts): boolean {
   if (meta === null || metaText === null) return false
   const lines = metaText.split(/\r?\n/).filter((line) => !/^\s*(#|$)/.test(line))
   const isSetting = (line: string): boolean => /^\s*[\w.]+\s*[=:][ -~]+$/.test(line)
@@ -129,53 +130,55 @@ function isWhole({ meta, metaText }: DirFacts): boolean {
 }
 
 /**
- * What the logs show of a directory without a usable meta.properties. none: no log is a replica of this broker, and
- * giving it this broker's ids would turn them all into strays. proven: each log is such a replica, and one is a log
- * that no other broker has, or that this broker had in sync and has in no other directory.
+ * Judges from its logs whether a directory without a usable meta.properties belongs to this broker.
+ * - proven: the broker registered its directory id. Or its logs are assigned to the broker, are in no other directory,
+ *   and include a replica that was in sync or is the only one.
+ * - none: nothing links it to this broker. Giving it this broker's ids would turn all of its logs into strays.
+ * - possible: anything in between.
  */
-function ownership(dir: DirFacts, scene: Scene): 'proven' | 'possible' | 'none' {
-  if (scene.directoryIds.includes(dir.meta?.directoryId ?? '')) return 'proven'
+function ownership(dir: DirFacts, facts: Scene): 'proven' | 'possible' | 'none' {
+  if (facts.directoryIds.includes(dir.meta?.directoryId ?? '')) return 'proven'
   const logs = dir.logs.filter(({ role }) => role === 'current')
-  const own = logs.filter((log) => isOwnReplica(log, scene))
+  const own = logs.filter((log) => isOwnReplica(log, facts))
   if (own.length === 0) {
     const mayBeOwn = (log: LogFacts): boolean =>
-      mayBeAssigned(log, scene) && !(scene.hasAllPartitions && hasWholeId(log, scene))
+      mayBeAssigned(log, facts) && !(facts.hasAllPartitions && hasWholeId(log, facts))
     const isUnknown = logs.length === 0 || logs.some(mayBeOwn)
-    return isUnknown && scene.dirs.some((other) => isWhole(other) && other.meta?.broker === scene.broker)
+    return isUnknown && facts.dirs.some((other) => hasValidMeta(other) && other.meta?.broker === facts.broker)
       ? 'possible'
       : 'none'
   }
-  const isAlone = own.every(({ folder }) => scene.current.get(folder)?.length === 1)
-  const isNeeded = own.some((log) => isCountedOn(log, scene))
-  return isAlone && isNeeded && logs.every((log) => mayBeAssigned(log, scene)) ? 'proven' : 'possible'
+  const isAlone = own.every(({ folder }) => facts.current.get(folder)?.length === 1)
+  const isNeeded = own.some((log) => isCountedOn(log, facts))
+  return isAlone && isNeeded && logs.every((log) => mayBeAssigned(log, facts)) ? 'proven' : 'possible'
 }
 
-function isOwnReplica(log: LogFacts, scene: Scene): boolean {
-  return mayBeAssigned(log, scene) && hasPresentId(log, scene)
+function isOwnReplica(log: LogFacts, facts: Scene): boolean {
+  return mayBeAssigned(log, facts) && hasPresentId(log, facts)
 }
 
-/** The registered id that no directory has. Null: there is none, or it is unknown which directory had it. */
+/** Returns the registered directory id that no directory has, if exactly one id and one directory are left over. */
 function unclaimedId({ directoryIds, dirs, layout }: Scene): string | null {
   const scanned = dirs.filter(({ isScanned }) => isScanned)
-  const claimed = new Set(scanned.filter(isWhole).flatMap(({ meta }) => meta?.directoryId ?? []))
+  const claimed = new Set(scanned.filter(hasValidMeta).flatMap(({ meta }) => meta?.directoryId ?? []))
   const [only = null, ...others] = directoryIds.filter((id) => !claimed.has(id))
   const isAllRead = dirs.length >= (layout?.logDirs.length ?? 0)
   return others.length === 0 && scanned.length - claimed.size === 1 && isAllRead ? only : null
 }
 
-/** The id that a damaged file still has, or else the one that is left over. */
-function directoryIdOf({ metaText, isScanned }: DirFacts, scene: Scene): string | null {
-  return /^directory\.id=([\w-]{22})$/m.exec(metaText ?? '')?.[1] ?? (isScanned ? unclaimedId(scene) : null)
+/** Recovers a directory's id from its damaged meta.properties, or else takes the unclaimed registered id. */
+function directoryIdOf({ metaText, isScanned }: DirFacts, facts: Scene): string | null {
+  return /^directory\.id=([\w-]{22})$/m.exec(metaText ?? '')?.[1] ?? (isScanned ? unclaimedId(facts) : null)
 }
 
-function writeMeta({ path: dir, metaText }: DirFacts, scene: Scene, directoryId: string | null): Change[] {
+function writeMeta({ path: dir, metaText }: DirFacts, facts: Scene, directoryId: string | null): Change[] {
   const path = join(dir, META_PROPERTIES)
   const node =
-    scene.line === 'zookeeper' ? [`broker.id=${scene.broker}`, 'version=0'] : [`node.id=${scene.broker}`, 'version=1']
+    facts.line === 'zookeeper' ? [`broker.id=${facts.broker}`, 'version=0'] : [`node.id=${facts.broker}`, 'version=1']
   const lines = [
-    `cluster.id=${clusterOf(scene)}`,
+    `cluster.id=${clusterOf(facts)}`,
     ...node,
     ...(directoryId === null ? [] : [`directory.id=${directoryId}`]),
   ]
-  return rewrite(path, `${lines.join('\n')}\n`, metaText !== null, scene)
+  return rewrite(path, `${lines.join('\n')}\n`, metaText !== null, facts)
 }

@@ -15,30 +15,30 @@ import type { SegmentFlaw, SegmentsChecked } from '../log-dir/segment-flaws.js'
 import { type Loading, StoredLog } from '../log-dir/stored-log.js'
 import { type InspectedDirectory, type InspectedLog, type Inspection, MOST_LOGS, offsetsSchema } from './inspection.js'
 
-/** What an inspection reads beyond the ends of the logs, shared equally among them. Bytes. */
+/** How many bytes an inspection reads in addition to the ends of the logs. All logs get an equal share. */
 const EXTRA_BYTES = 32 * 1024 * 1024
 
-/** The metadata log has a reader of its own. */
+/** The result for the metadata log, whose segments `readMetadataLog` checks instead. */
 const NOT_CHECKED: SegmentsChecked = { flaws: [], unreadBytes: 0 }
 
 export interface InspectOptions {
   readonly now: Date
-  /** The broker that is to start on them, whatever they say. Absent: they must agree on one. */
+  /** The broker that will start on these directories. If it is absent, they must all name the same broker. */
   readonly broker?: number
-  /** What the cluster knows of a topic. Without it, only the cleaner's checkpoint and the batches show compaction. */
+  /** Whether the cluster reports a topic as compacted. Without it, only the files on disk can show compaction. */
   readonly isCompacted?: (topic: string) => boolean
-  /** The node's settings, which say whether a directory is one of log.dirs. Without them, its contents do. */
+  /** The node's settings, which show whether a directory is in log.dirs. Without them, its contents decide. */
   readonly config?: NodeConfig | null
-  /** By path: logs that were read while the broker was held down, as it still is. They are not read again. */
+  /** Logs, by path, that need not be read again, because the broker has been held down since they were read. */
   readonly unchanged?: ReadonlyMap<string, InspectedLog> | undefined
   readonly stop?: AbortSignal
-  /** Counts the logs of all directories. */
+  /** Reports progress as a number of logs, over all directories. */
   readonly onCount?: OnCount
 }
 
 /**
- * Reads the checkpoints and tails of every log. It writes nothing.
- * @throws InputFileError in one line unless the directories are of one broker, which stays stopped
+ * Reads the checkpoints and the end of every log. It writes nothing.
+ * @throws InputFileError if the directories belong to different brokers, or a broker starts on them meanwhile
  */
 export async function inspectDirs(dirs: readonly MountedLogDir[], options: InspectOptions): Promise<Inspection> {
   const identity = commonOwnerOf(dirs, options.broker)
@@ -116,7 +116,7 @@ async function inspectDir(
   }
 }
 
-/** Null: it is a file with the name of a log, which Kafka ignores too. */
+/** Returns null for a plain file that is named like a log folder, which Kafka ignores too. */
 async function inspectLog(
   dir: MountedLogDir,
   name: NamedFolder,
@@ -131,7 +131,7 @@ async function inspectLog(
   try {
     const isCompacted = options.isCompacted?.(name.topic)
     const stored = await StoredLog.open({ dir, path }, { ...name, isCompacted }, 'tail', (text) => warnings.push(text))
-    // What this user may not read, the broker may.
+    // A segment that this user may not open only looks damaged. Opening it throws, so it is reported as unreadable.
     for (const { path: segment } of stored.hasDamagedTail ? stored.files.segments.slice(-1) : []) {
       if (!stored.files.absent.includes(segment)) await (await dir.files.open(segment)).close()
     }
@@ -157,21 +157,21 @@ async function inspectLog(
   }
 }
 
-/** Adds the damage that lies before the ends of the segments, and what Kafka truncates for it. */
+/** Adds the damage found inside segments, and lowers the log end to where Kafka's recovery would truncate. */
 function withFlaws(loading: Loading, flaws: readonly SegmentFlaw[], { files, log }: StoredLog): Loading {
   const inner = flaws.filter(({ rest, leavesGap }) => leavesGap === true || rest === 'records')
   const lines = inner
     .map(({ file, rest, intactBytes }) => [join(files.folder, file), rest, intactBytes] as const)
     .filter(([path]) => !loading.damage.some((line) => line.includes(path)))
     .map(([path, rest, at]) => `${path} ${rest === 'none' ? 'ends too early,' : 'is damaged'} at byte ${at}`)
-  const cuts = flaws.flatMap(({ file, rest, recovery, endOffset }) => {
+  const truncations = flaws.flatMap(({ file, rest, recovery, endOffset }) => {
     if (recovery !== 'log' || rest === 'none') return []
     // Where offsets go back, Kafka empties the whole segment.
     return rest === 'repeats' ? Number.parseInt(file, 10) : endOffset
   })
   return {
     damage: [...loading.damage, ...lines],
-    endOffset: Math.max(log.logStartOffset, Math.min(loading.endOffset, ...cuts)),
+    endOffset: Math.max(log.logStartOffset, Math.min(loading.endOffset, ...truncations)),
     isIntact: loading.isIntact && inner.length === 0,
   }
 }
@@ -185,11 +185,12 @@ function offsetsOf({ intact, files, context }: StoredLog): InspectedLog['offsets
     firstSegmentOffset: files.segments[0]?.baseOffset ?? logStartOffset,
     highWatermark: highWatermark === null ? null : Math.min(Math.max(highWatermark, logStartOffset), logEndOffset),
     epochs: [...epochs],
-    latestEpoch: files.epochs.length + epochs.length === 0 ? null : Math.max(...[files.epochs, epochs].map(lastOf)),
+    latestEpoch:
+      files.epochs.length + epochs.length === 0 ? null : Math.max(...[files.epochs, epochs].map(lastEpochOf)),
     sizeBytes: files.bytes,
   }
 }
 
-function lastOf(epochs: readonly { readonly epoch: number }[]): number {
+function lastEpochOf(epochs: readonly { readonly epoch: number }[]): number {
   return epochs.at(-1)?.epoch ?? 0
 }

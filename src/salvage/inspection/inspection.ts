@@ -7,7 +7,7 @@ import { isJsonObject, pathText, readStrictJson } from '../../lib/strict-json.js
 import { FOLDER_ROLES } from '../log-dir/folder-names.js'
 import { segmentFlawSchema } from '../log-dir/segment-flaws.js'
 
-/** Maximum logs of one broker. */
+/** Maximum logs in one inspected directory. */
 export const MOST_LOGS = 200_000
 
 const whole = z.int().min(0)
@@ -17,15 +17,15 @@ const lines = z.array(z.string().max(20_000))
 export const offsetsSchema = z
   .strictObject({
     logStartOffset: whole,
-    /** Exclusive: after the last intact batch. With damage and without `loaded`, it may be that of a checkpoint. */
+    /** The offset after the last intact batch. For a damaged log without `loaded`, it may come from a checkpoint. */
     logEndOffset: whole,
-    /** Above the log start, the older segments are in remote storage or missing. */
+    /** If this is above the log start, the older segments are in remote storage or missing. */
     firstSegmentOffset: whole,
-    /** Of the last checkpoint, at most the log end. Null: there is none. */
+    /** The checkpointed high watermark, capped at the log end. Null if the checkpoint has no entry for the log. */
     highWatermark: whole.nullable(),
     /** The leader epochs that have records, ascending. */
     epochs: z.array(z.strictObject({ epoch: whole, startOffset: whole })),
-    /** The last epoch that the broker knew of, also if it led without writing. Null: none is kept. */
+    /** The last epoch that the broker knew of, even if it has no records. Null if the log has no epochs. */
     latestEpoch: whole.nullable(),
     sizeBytes: whole,
   })
@@ -45,54 +45,54 @@ const log = z.strictObject({
   topic: id,
   partition: whole,
   topicId: id.nullable(),
-  /** Null: the folder cannot be read. */
+  /** Null if the folder cannot be read. */
   offsets: offsetsSchema.nullable(),
-  /** One line each. With any, the log end is in doubt. */
+  /** One message for each damage that was found. If there is any, the log end is uncertain. */
   damage: lines,
-  /** With damage: the log end with which a broker starts, and whether all that is wrong is that the log went further. */
+  /** For a damaged log: its end after Kafka's recovery, and whether the batches that remain are undamaged. */
   loaded: z.strictObject({ endOffset: whole, isIntact: z.boolean() }).exactOptional(),
-  /** One line each: what a crash leaves and Kafka repairs. */
+  /** One message for each normal trace of a crash, which Kafka repairs by itself. */
   warnings: lines,
-  /** Whether Kafka will serve it after a start. Absent: that is not known. */
+  /** Whether Kafka will serve the log after a start. Absent if that is unknown. */
   served: z.boolean().exactOptional(),
-  /** Its segments that are neither as Kafka closes one nor as a crash leaves one. Absent: none was found. */
+  /** The segments in a state that neither a clean shutdown nor a crash explains, if any were found. */
   flaws: z.array(segmentFlawSchema).exactOptional(),
-  /** What was not read of its segments. Absent: all was. */
+  /** How many bytes of the segments were not read. Absent if all were read. */
   unreadBytes: whole.exactOptional(),
 })
 
 const directory = z.strictObject({
-  /** Absolute, on the host that read it. */
+  /** The absolute path on the host that read the directory. */
   path: z.string().min(1).max(4096),
   directoryId: id.nullable(),
-  /** Its `.kafka_cleanshutdown`. Null: it has none. `brokerEpoch` null: the file is empty or damaged, or says -1. */
+  /** The `.kafka_cleanshutdown` marker, if any. `brokerEpoch` is null if the file is empty or damaged, or says -1. */
   cleanShutdown: z.strictObject({ brokerEpoch: whole.nullable() }).nullable(),
-  /** The end of the broker's copy of the metadata log, which dates the directory without a clock. Null: not here. */
+  /** The end offset of the metadata log, if it is here. It shows when the broker last ran without using a clock. */
   metadataEndOffset: whole.nullable(),
-  /** It is a metadata.log.dir outside log.dirs. Absent: it is not, or an earlier release wrote this. */
+  /** Set if this is a metadata.log.dir outside log.dirs. Earlier releases never set it. */
   isMetadataOnly: z.literal(true).exactOptional(),
   warnings: lines,
-  /** The logs that its checkpoint lists, and that have no folder. Absent: none. */
+  /** The logs that the directory's checkpoint lists but that have no folder, if there are any. */
   missingLogs: lines.exactOptional(),
   logs: z.array(log).max(MOST_LOGS),
-  /** Whether Kafka will use it after a start. Absent: that is not known. */
+  /** Whether Kafka will use the directory after a start. Absent if that is unknown. */
   online: z.boolean().exactOptional(),
 })
 
 /** What the log directories of one stopped broker hold. */
 const inspectionSchema = z.strictObject({
-  /** Null: no directory notes one. */
+  /** Null if no directory has a cluster id. */
   clusterId: id.nullable(),
   broker: whole,
   /** The host that read the directories, and the time by its clock. */
   host: z.string().max(255),
   inspectedAt: z.iso.datetime(),
   directories: z.array(directory).min(1).max(1_000),
-  /** What Kafka will meet at its start, worst first. Absent: it was not checked. */
+  /** The faults that Kafka will meet when it starts, worst first. Absent if the start checks were not run. */
   faults: z.array(startFaultSchema).exactOptional(),
-  /** The error of the broker's last start, from server.log. Absent: none was read. */
+  /** The error of the broker's last start, if one was read from server.log. */
   lastStart: z.string().max(20_000).exactOptional(),
-  /** Whether the broker starts on these directories. Absent: it was not checked. */
+  /** Whether the broker starts on these directories. Absent if the start checks were not run. */
   start: z.enum(['starts', 'exits', 'unknown']).exactOptional(),
 })
 
@@ -100,12 +100,11 @@ export type Inspection = z.output<typeof inspectionSchema>
 export type InspectedDirectory = z.output<typeof directory>
 export type InspectedLog = z.output<typeof log>
 
-/** The logs of all directories. */
 export function logsOf({ directories }: Inspection): InspectedLog[] {
   return directories.flatMap(({ logs }) => logs)
 }
 
-/** The directories of log.dirs. */
+/** The inspected directories that are in log.dirs, which excludes a separate metadata.log.dir. */
 export function logDirsOf({ directories }: Inspection): InspectedDirectory[] {
   return directories.filter(({ isMetadataOnly }) => isMetadataOnly !== true)
 }
@@ -113,22 +112,25 @@ export function logDirsOf({ directories }: Inspection): InspectedDirectory[] {
 const KIND = 'kafka-recovery inspection'
 const FORMAT = 1
 
-/** Maximum size of the file: about 600 bytes for each of the most logs. Bytes. */
+/** Maximum size of an inspection file in bytes, which allows about 600 bytes for each of 200,000 logs. */
 export const INSPECTION_BYTES = 128 * 1024 * 1024
 
-/** The contents of the file. */
+/** Builds the JSON contents of an inspection file, with its format number and checksum. */
 export function inspectionDocument(inspection: Inspection): object {
   const checked = inspectionSchema.parse(inspection)
   return { kind: KIND, format: FORMAT, sha256: checksumOf(checked), ...checked }
 }
 
-/** Whether a file claims to be an inspection, however damaged it is otherwise. Other files name the kind only escaped. */
+/**
+ * Whether a file claims to be an inspection, however damaged it is. The search includes the quotes around the kind,
+ * which would be escaped if another JSON file merely mentioned it.
+ */
 export function looksLikeInspection(bytes: Uint8Array): boolean {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   return text.includes(`"${KIND}"`)
 }
 
-/** @throws InputFileError in one line if the file is no inspection, has a newer format, or was changed */
+/** @throws InputFileError if the file is not an inspection, has a newer format, or was edited */
 export function parseInspection(bytes: Uint8Array, file: string): Inspection {
   if (bytes.length > INSPECTION_BYTES) throw new InputFileError(`${file}: ${tooLargeText(INSPECTION_BYTES, false)}`)
   const { value } = readStrictJson(bytes, file)
@@ -151,7 +153,7 @@ export function parseInspection(bytes: Uint8Array, file: string): Inspection {
   return parsed.data
 }
 
-/** `checked`: from the schema, which puts the keys in its own order. So a reformatted file still matches. */
+/** `checked` must come from the schema, which fixes the order of the keys, so a reformatted file still matches. */
 function checksumOf(checked: Inspection): string {
   return createHash('sha256').update(JSON.stringify(checked)).digest('hex')
 }

@@ -1,14 +1,14 @@
 import { IDENTITY_CHECKS } from './identity-checks.js'
 
-/** An error about a login can quote a part of its settings, such as the second word of a password. */
+/** Matches login errors. They are never quoted, since they can contain a part of a password. */
 export const LOGIN = /jaas|LoginModule|LoginException/i
 
-/** A phrase does not show which file is at fault, or whether it still is. */
+/** The advice for errors about files. The message does not show which file is at fault, or whether it still is. */
 const CHECK_DISKS = 'Run inspect or recover to check its disks and find the remedy.'
 
 /**
- * What ends a start, by its phrase in the log, and what to do. The first row that matches counts. The host's limits
- * come first, since Kafka reports them as an error of whichever healthy file it was opening.
+ * The known causes of a failed start, each with its phrase in server.log and the advice. The first match counts. The
+ * host's limits come first, because Kafka reports them as an error of whichever healthy file it was opening.
  */
 export const LOG_CAUSES: readonly (readonly [phrase: RegExp, advice: string])[] = [
   [/Too many open files/, 'Raise its limit of open files (LimitNOFILE or ulimit -n). The file is not at fault.'],

@@ -1,24 +1,24 @@
-/** One event of a log. */
+/** One logged event in a broker's server.log. */
 export interface LogEntry {
   readonly isError: boolean
-  /** Its message without time and level, and then its stack trace. */
+  /** The message without its time and level, followed by the lines of its stack trace. */
   readonly lines: string[]
 }
 
-/** What collectors put before each line, in their order: compose or kubectl; a time or CRI; syslog or journald. */
+/** Prefixes that log collectors add, outermost first: compose or kubectl; a timestamp or CRI; syslog or journald. */
 const PREFIXES = [
   /^([\w.-]+ +\||\[pod\/\S+\]) ?/,
   /^\d{4}-\d\d-\d\dT\S+ ((stdout|stderr) [FP] |[\w.-]+ [\w.@-]+\[\d+\]: )?/,
   /^[A-Z][a-z]{2} [ \d]\d [\d:.]+ \S+ [\w.@-]+(\[\d+\])?: /,
 ]
-/** The level follows at most a time and a thread in the layouts of log4j, log4j2 and slf4j-simple. */
+/** Matches the start of an entry. In log4j, log4j2 and slf4j-simple, only a time and a thread precede the level. */
 const HEAD = /^(?:[\d[].{0,160}?[ []|\[)??(TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\]?:? +/
-/** The JVM cannot start. It says so without a level. */
+/** Matches the messages of a JVM that cannot start, which have no log level. */
 export const NO_JVM = /^(Error occurred during init|Error: (Could not find|Exception thrown)|Unrecognized (VM )?option)/
-/** The JVM or systemd reports the end of the process, also without a level. */
+/** Matches the messages in which the JVM or systemd reports that the process died, which have no log level. */
 export const ENDED = /^(Exception in thread "main"|# There is insufficient|Terminating due to|\S+: .* the OOM killer)/
 
-/** The entries of a log in any usual format. It has none in a format that is not understood. */
+/** Splits a server log in any common format into entries. An unknown format gives no entries. */
 export function entriesIn(log: string): LogEntry[] {
   const entries: LogEntry[] = []
   for (const line of log.split(/\r?\n/).flatMap(unwrapped)) {
@@ -30,7 +30,7 @@ export function entriesIn(log: string): LogEntry[] {
   return entries
 }
 
-/** The lines that Kafka would have written in its own layout. */
+/** Strips a collector's prefix or JSON wrapper from a line, and returns the lines as Kafka would write them. */
 function unwrapped(raw: string): string[] {
   const line = PREFIXES.reduce((rest, prefix) => rest.replace(prefix, ''), raw)
   const event = line.startsWith('{') ? parsed(line) : null
@@ -51,7 +51,7 @@ function parsed(line: string): unknown {
   }
 }
 
-/** A dotted name is one key, or a path of nested keys. */
+/** Reads a string field of a JSON event. A dotted name may be either one key or a path of nested keys. */
 function textAt(event: unknown, name: string): string | undefined {
   const at = (value: unknown, key: string): unknown => Reflect.get(Object(value), key)
   const value = at(event, name) ?? name.split('.').reduce(at, event)

@@ -8,19 +8,19 @@ import { BOOTSTRAP_FILE, type DirFacts, type LogFacts, type MetadataFacts } from
 
 const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
-/** The metadata log. A broker fetches its copy again, but that of the only voter is all that knows the topics. */
+/** The checks of the KRaft metadata log. A broker can fetch it again, but a sole controller has the only copy. */
 export const METADATA_CHECKS = {
   metadataLost: {
     reactions: inKraft('destroys'),
     is: 'is missing, damaged or older than the logs, and no other controller is known to have the metadata',
-    byHand: (_, scene) =>
-      `Kafka sets aside or deletes each log whose topic it does not know. Restore the folder from a backup, or from a broker that has a copy. If the metadata is lost for good, save the disks with ${saveAdvice(scene)}, and replay them into a new cluster.`,
-    find(dir, scene) {
-      const isLost = mayBeOnlyCopy(scene)
-        ? isMetadataLost(dir.metadata, scene)
-        : scene.ranToTheEnd && hasNewerLog(scene)
+    byHand: (_, facts) =>
+      `Kafka sets aside or deletes each log whose topic it does not know. Restore the folder from a backup, or from a broker that has a copy. If the metadata is lost for good, save the disks with ${saveAdvice(facts)}, and replay them into a new cluster.`,
+    find(dir, facts) {
+      const isLost = mayBeOnlyCopy(facts)
+        ? isMetadataLost(dir.metadata, facts)
+        : facts.ranToTheEnd && hasNewerLog(facts)
       return when(
-        isLost && dir === scene.metadataDir,
+        isLost && dir === facts.metadataDir,
         dir.metadata?.damage?.path ?? join(dir.path, METADATA_FOLDER),
         null,
       )
@@ -30,10 +30,10 @@ export const METADATA_CHECKS = {
     reactions: inKraft('unrecognised'),
     is: 'has no metadata log, nor has any other directory that was read',
     byHand: `If metadata.log.dir is a separate directory, add it with --log-dir: other faults may show only then. If ${METADATA_FOLDER} is lost on the only controller, do not start it: Kafka would set every log aside, or delete it.`,
-    find(dir, scene) {
+    find(dir, facts) {
       const isUnseen =
-        dir === scene.dirs[0] && scene.metadataDir === undefined && scene.layout?.config?.metadataDir == null
-      return when(isUnseen && mayBeOnlyCopy(scene), dir.path, null, scene.role === 'onlyVoter' ? 'unknown' : undefined)
+        dir === facts.dirs[0] && facts.metadataDir === undefined && facts.layout?.config?.metadataDir == null
+      return when(isUnseen && mayBeOnlyCopy(facts), dir.path, null, facts.role === 'onlyVoter' ? 'unknown' : undefined)
     },
   },
   metadataSnapshot: {
@@ -41,15 +41,15 @@ export const METADATA_CHECKS = {
     is: 'is damaged',
     remedy: `Move ${METADATA_FOLDER} out; the broker fetches it from the controllers again.`,
     byHand: `On a broker without the controller role, whose controllers have its cluster id, move ${METADATA_FOLDER} out. On a controller it may be the only copy of the metadata.`,
-    find: inMetadata(({ damage, path }, scene, { meta }) => {
-      if (!isDamaged(damage) || mayBeOnlyCopy(scene)) return []
+    find: inMetadata(({ damage, path }, facts, { meta }) => {
+      if (!isDamaged(damage) || mayBeOnlyCopy(facts)) return []
       // With the metadata of another cluster, every log becomes a stray.
-      const isSafe = scene.role === 'broker' && scene.hasAllPartitions && meta?.clusterId === scene.clusterId
+      const isSafe = facts.role === 'broker' && facts.hasAllPartitions && meta?.clusterId === facts.clusterId
       return when(true, damage.path, isSafe ? { changes: [aside(path)] } : null)
     }),
   },
   quorumState: {
-    // 3.6 discards a file that it cannot parse.
+    // Kafka 3.6 discards a quorum-state file that it cannot parse.
     reactions: { kraft: 'exits', earlyKraft: 'unknown', zookeeper: null },
     is: 'is damaged',
     remedy: MOVE,
@@ -58,7 +58,7 @@ export const METADATA_CHECKS = {
     find: inMetadata(({ quorumState, path: folder }, { role }) => {
       if (quorumState === null || isJson(quorumState)) return []
       const path = join(folder, QUORUM_STATE)
-      // A voter that forgets its vote can vote twice in one epoch, which takes a second candidate.
+      // A voter that forgets its vote could vote twice in one epoch. That is harmless only if it is the sole voter.
       const remedy = role === 'broker' || role === 'onlyVoter' ? { changes: [aside(path)] } : null
       return when(true, path, remedy, quorumState.includes('}') ? 'unknown' : undefined)
     }),
@@ -99,17 +99,20 @@ export const METADATA_CHECKS = {
 } as const satisfies Record<string, StartCheck>
 
 function inMetadata(
-  find: (metadata: MetadataFacts, scene: Scene, dir: DirFacts) => readonly Hit[],
+  find: (metadata: MetadataFacts, facts: Scene, dir: DirFacts) => readonly Hit[],
 ): StartCheck['find'] {
-  return (dir, scene) => (dir === scene.metadataDir && dir.metadata !== null ? find(dir.metadata, scene, dir) : [])
+  return (dir, facts) => (dir === facts.metadataDir && dir.metadata !== null ? find(dir.metadata, facts, dir) : [])
 }
 
-/** Without its role, only a cluster that answers shows that other nodes have the metadata. */
+/**
+ * Whether this node may hold the only copy of the metadata. If its role is unknown, that is assumed unless the cluster
+ * answers, which proves that other nodes have the metadata.
+ */
 function mayBeOnlyCopy({ role, hasAllPartitions }: Scene): boolean {
   return role === 'onlyVoter' || (role === null && !hasAllPartitions)
 }
 
-/** Half a batch at the end is what any crash leaves. */
+/** Half a batch at the end of the log does not count as damage, since any crash can leave one. */
 function isDamaged(damage: MetadataFacts['damage']): damage is NonNullable<MetadataFacts['damage']> {
   return damage !== null && damage.of !== 'end'
 }
@@ -118,20 +121,23 @@ function logsWithRecords({ dirs }: Scene): LogFacts[] {
   return dirs.flatMap((dir) => dir.logs.filter(holdsRecords))
 }
 
-function isMetadataLost(metadata: MetadataFacts | null, scene: Scene): boolean {
-  if (metadata === null || !metadata.hasSegment) return logsWithRecords(scene).length > 0
-  return isDamaged(metadata.damage) || (scene.role === 'onlyVoter' && hasNewerLog(scene))
+function isMetadataLost(metadata: MetadataFacts | null, facts: Scene): boolean {
+  if (metadata === null || !metadata.hasSegment) return logsWithRecords(facts).length > 0
+  return isDamaged(metadata.damage) || (facts.role === 'onlyVoter' && hasNewerLog(facts))
 }
 
-/** A node makes the folder of a partition, and notes a leader epoch in it, only after the metadata log has them. */
-function hasNewerLog(scene: Scene): boolean {
+/**
+ * Whether a partition's log is newer than the metadata, which proves that metadata was lost. A node creates a folder,
+ * or notes a leader epoch, only after the metadata log has it. Example: a log has epoch 8, and the metadata says 5.
+ */
+function hasNewerLog(facts: Scene): boolean {
   const isAhead = (log: LogFacts): boolean => {
-    const state = stateOf(log, scene)
+    const state = stateOf(log, facts)
     if (state === undefined)
-      return log.offsets?.highWatermark != null || (log.topicId !== null && !scene.topicIds.has(log.topicId))
+      return log.offsets?.highWatermark != null || (log.topicId !== null && !facts.topicIds.has(log.topicId))
     return log.topicId === state.topicId && (log.offsets?.latestEpoch ?? 0) > state.leaderEpoch
   }
-  return scene.hasAllPartitions && logsWithRecords(scene).some(isAhead)
+  return facts.hasAllPartitions && logsWithRecords(facts).some(isAhead)
 }
 
 function isJson(text: string): boolean {

@@ -20,27 +20,27 @@ const SNAPSHOT = /^\d{20}-\d{10}\.checkpoint$/
 const SEGMENT = /^\d{20}\.log$/
 /** The types of KRaft's control records. */
 const [SNAPSHOT_FOOTER, VOTERS] = [4, 6]
-/** What is read of a metadata log that other nodes have too. Bytes. */
+/** How many bytes are read of a metadata log that other nodes have too. */
 const COPY_BYTES = 4 * 1024 * 1024
-/** Twice KRaft's limit, so that a damaged length does not fill the memory. Bytes. */
-const MOST_BATCH_BYTES = 16 * 1024 * 1024
+/** Maximum bytes read for one batch. It is twice KRaft's limit, and keeps a damaged length from filling the memory. */
+const MAX_BATCH_BYTES = 16 * 1024 * 1024
 
 /** A node's copy of the metadata log, as Kafka would load it. */
 export interface MetadataLog {
   /**
-   * The first file that is not whole. snapshot: the newest one, which Kafka loads. segment: one that has damage, or
-   * follows a gap. end: the last segment, which ends with half a batch, as after a crash. Null: none.
+   * The first damaged file, if any. `snapshot` is the newest snapshot, which Kafka loads. `segment` has damage or
+   * follows a gap. `end` is a last segment that ends with half a batch, as after a crash.
    */
   readonly damage: { readonly path: string; readonly of: 'snapshot' | 'segment' | 'end' } | null
-  /** The cluster up to that damage. Null: other nodes have the log too, or it has records of a newer Kafka. */
+  /** The cluster's metadata up to the damage. Null if the log was read as a `copy`, or has unknown records. */
   readonly image: MetadataImage | null
-  /** The voters that the log or quorum-state names last. Only a dynamic quorum gives more than ids. Null: neither does. */
+  /** The latest voters in the log or in quorum-state, if any. Only a dynamic quorum records more than their ids. */
   readonly voters:
     | readonly { readonly id: number; readonly host: string | null; readonly directoryId: string | null }[]
     | null
-  /** Of what was read. Null: it has no record. */
+  /** The epoch and end offset of the part that was read, or null if it has no record. */
   readonly end: LogEnd | null
-  /** When the last batch was written, ms since 1970. 0: the snapshot is the end. */
+  /** When the last batch was written, in ms since 1970. It is 0 if no batch follows the snapshot. */
   readonly writtenAt: number
 }
 
@@ -51,13 +51,13 @@ export interface MetadataLog {
  * - copy: the first few megabytes, and without an image, since other nodes have the log too.
  * - recent: what follows the snapshot, which is enough for the image and the end.
  */
-type Reach = 'whole' | 'copy' | 'recent'
+type ReadScope = 'whole' | 'copy' | 'recent'
 
-/** @param unclean the controllers' own unclean.leader.election.enable, for the image. Null: unknown. */
+/** Reads a node's metadata log. `unclean` is the controllers' unclean.leader.election.enable, or null if unknown. */
 export async function readMetadataLog(
   files: Files,
   dir: string,
-  reach: Reach,
+  reach: ReadScope,
   unclean: boolean | null = null,
 ): Promise<MetadataLog> {
   const folder = join(dir, METADATA_FOLDER)
@@ -83,7 +83,7 @@ export async function readMetadataLog(
   return { damage, image: reader.image(unclean), voters: reader.voters, end: reader.end, writtenAt: reader.writtenAt }
 }
 
-/** Whether a file is a whole snapshot, as bootstrap.checkpoint is too. */
+/** Whether a file is a complete metadata snapshot. bootstrap.checkpoint has the same format. */
 export async function isWholeSnapshot(files: Files, path: string): Promise<boolean> {
   return (await new LogReader(files, 'copy', null).snapshot(path)) === null
 }
@@ -101,7 +101,7 @@ function* leadingBatches(bytes: Buffer): Generator<RecordBatch> {
 }
 
 /** Where a batch begins in its file, and its first offset. */
-interface Place {
+interface BatchPosition {
   readonly at: number
   readonly offset: number
 }
@@ -114,7 +114,7 @@ class LogReader {
 
   constructor(
     private readonly files: Files,
-    private readonly reach: Reach,
+    private readonly reach: ReadScope,
     public voters: MetadataLog['voters'],
   ) {
     this.#replay = reach === 'copy' ? null : new MetadataReplay()
@@ -137,7 +137,7 @@ class LogReader {
     let next: number | null = null
     for (const path of paths) {
       const base = Number(path.slice(-24, -4))
-      // Kafka deletes old segments only up to a snapshot.
+      // Kafka deletes only segments that a snapshot covers, so any other gap means that a segment is lost.
       if (base > Math.max(next ?? 0, appliedTo)) return { path, of: 'segment' }
       next = base
       const start = (this.reach === 'recent' && (await this.#before(path, base, appliedTo))) || { at: 0, offset: base }
@@ -154,9 +154,9 @@ class LogReader {
     return null
   }
 
-  /** A batch of the segment at or before this offset, by its index. Null: the index gives none. */
-  async #before(path: string, base: number, offset: number): Promise<Place | null> {
-    const find = (file: DiskFile): Promise<Place | null> =>
+  /** Uses the segment's index to find a batch before this offset. Returns null if the index has none. */
+  async #before(path: string, base: number, offset: number): Promise<BatchPosition | null> {
+    const find = (file: DiskFile): Promise<BatchPosition | null> =>
       fromLastEntry(this.files, path, file.size, async ({ position: at, offset: relative }) => {
         const header = base + relative < offset ? await headerAt(file, at) : null
         return header !== null && header.from >= base && header.from < offset ? { at, offset: header.from } : null
@@ -164,8 +164,8 @@ class LogReader {
     return offset <= base ? null : DiskFile.use(this.files, path, find, PAGE_BYTES).catch(unusable)
   }
 
-  /** Passes on the batches that follow each other from this place on. @returns what follows them. Null: unread. */
-  async #read(path: string, start: Place, use: (batch: RecordBatch) => void): Promise<Tail | null> {
+  /** Passes each consecutive batch from `start` to `use`. Returns what follows them, or null at the read limit. */
+  async #read(path: string, start: BatchPosition, use: (batch: RecordBatch) => void): Promise<Tail | null> {
     const read = async (file: DiskFile): Promise<Tail | null> => {
       let { at, offset } = start
       for (let from = -1; from < at && at < file.size; ) {
@@ -178,8 +178,8 @@ class LogReader {
           return null
         }
         from = at
-        // The log has a small batch for each half second, so it is parsed a window at a time.
-        const length = Math.min(Math.max(WINDOW_BYTES, ((await headerAt(file, at))?.end ?? 0) - at), MOST_BATCH_BYTES)
+        // Kafka appends a small batch every half second, so many batches are read and parsed at once.
+        const length = Math.min(Math.max(WINDOW_BYTES, ((await headerAt(file, at))?.end ?? 0) - at), MAX_BATCH_BYTES)
         for (const batch of leadingBatches(await file.bytes(at, length))) {
           if (batch.baseOffset !== offset) return 'damaged'
           use(batch)
@@ -193,7 +193,7 @@ class LogReader {
     return DiskFile.use(this.files, path, read).catch((error: unknown) => unusable(error) ?? 'damaged')
   }
 
-  /** @param at when it was written; null: it is of a snapshot. @returns the type of its last control record */
+  /** Replays a batch, and returns the type of its last control record. `at` is its time, or null in a snapshot. */
   #apply(batch: RecordBatch, at: number | null): number | null {
     let type: number | null = null
     for (const { key, value } of recordsOf(batch)) {
@@ -213,7 +213,7 @@ class LogReader {
         const record = this.#replay && decodeMetadataRecord(value)
         if (record !== null) this.#replay?.apply(record, at)
       } catch {
-        // An image without that record would be a guess. The batches are still checked.
+        // The metadata would be a guess without that record, so the replay stops. The batches are still checked.
         this.#replay = null
       }
     }

@@ -5,25 +5,25 @@ import { type Entry, mostCommonOwner } from '../log-dir/entries.js'
 import type { MetadataLog } from './metadata-log.js'
 
 /**
- * The kinds of Kafka that treat a disk differently. kraft: KRaft from 3.7 on, which notes directory ids and renames a
- * log that it does not know to a stray. earlyKraft: KRaft before that, which deletes such a log.
+ * The kinds of Kafka that treat a disk differently. `kraft` is KRaft from 3.7 on, which has directory ids and renames
+ * an unknown log to a stray. `earlyKraft` is KRaft before 3.7, which deletes such a log.
  */
 export const LINES = ['kraft', 'earlyKraft', 'zookeeper'] as const
 export type Line = (typeof LINES)[number]
 
-/** onlyVoter: its metadata log is the cluster's only one that counts. */
+/** A node's role in the KRaft quorum. An `onlyVoter` holds the only authoritative copy of the metadata log. */
 export type Role = 'broker' | 'voter' | 'onlyVoter'
 
 /** The user that the broker runs as, with the mode of a new file. */
 export interface User extends Ownership {
-  /** False: the files allow several users, and this is the likeliest. */
+  /** False if the files suggest several users, of which this is the most likely. */
   readonly isCertain: boolean
 }
 
 /**
- * The disks show the version that wrote them last, which is the one that starts unless it is being upgraded.
- * Null: neither server.properties nor any meta.properties shows the mode.
- * @param metaVersions of the meta.properties files, which is 0 in ZooKeeper mode
+ * Detects the kind of Kafka that last wrote the disks, which is the one that will start unless it is being upgraded.
+ * Returns null if server.properties and the meta.properties files do not show it.
+ * @param metaVersions the `version` of each meta.properties, which is 0 in ZooKeeper mode
  */
 export function lineOf(
   config: NodeConfig | null,
@@ -31,17 +31,18 @@ export function lineOf(
   hasDirectoryIds: boolean,
 ): Line | null {
   const [version, other] = new Set(metaVersions)
-  const byDisks = version === undefined || other !== undefined ? null : version === 0 ? 'zookeeper' : 'kraft'
-  const mode = config?.mode ?? byDisks
+  const modeOnDisk = version === 0 ? 'zookeeper' : 'kraft'
+  const doDisksAgree = version !== undefined && other === undefined
+  const mode = config?.mode ?? (doDisksAgree ? modeOnDisk : null)
   if (mode !== 'kraft') return mode
   if (hasDirectoryIds) return 'kraft'
   return version === undefined ? null : 'earlyKraft'
 }
 
 /**
- * A node is the only voter if everything that counts the voters says so: its settings, its metadata log and the
- * cluster. Null: nothing shows whether it votes, or whether others do.
- * @param clusterVoters as the cluster has reported them. Null: it has not.
+ * Detects the node's role in the quorum. It is the only voter if its settings, its metadata log and the cluster all
+ * count one voter, as far as they give a count. Returns null if nothing shows whether it votes, or whether others do.
+ * @param clusterVoters the voters that the cluster has reported, or null if it has not
  */
 export function roleOf(
   broker: number,
@@ -59,10 +60,10 @@ export function roleOf(
 }
 
 /**
- * The broker's process or service names it. Otherwise it is the owner of server.log, which Kafka itself writes. Without
- * one, the owners of the log directories have to agree. Root counts as an owner in neither case: a restore leaves a whole
- * directory to root, and a broker that does run as root may use anything. Example: directories of root and of 999 give
- * 999; those of 1001 and of 999 leave the user uncertain.
+ * Detects the user that the broker runs as. The best evidence is its process or service, then the owner of server.log,
+ * and then the owners of the log directories. Files owned by root are ignored: a restore can leave a whole directory to
+ * root, and a broker that does run as root can use any file. Example: directories of root and of user 999 give 999,
+ * while directories of users 1001 and 999 leave the user uncertain.
  * @param tops the entries of each log directory
  */
 export async function userOf(files: Files, tops: readonly (readonly Entry[])[], layout: Layout | null): Promise<User> {

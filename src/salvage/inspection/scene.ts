@@ -12,49 +12,52 @@ import type { Layout } from '../files/layout.js'
 import { type Line, lineOf, type Role, roleOf } from './node.js'
 import type { DirFacts, LogFacts, StartFacts } from './start-facts.js'
 
-/** What is known of the broker from outside its disks. */
+/** What the cluster, the host and the incident state know about a broker. Its disks are checked against this. */
 export interface Expected {
   readonly broker: number
-  /** Null: no host is reached. */
+  /** The broker's paths and settings on its host, or null without access to the host. */
   readonly layout: Layout | null
-  /** Null: no cluster was read. */
+  /** Null if no cluster was read. */
   readonly clusterId: string | null
-  /** By partitionName. While no broker answers, the incident state has only some of them. */
+  /** The partitions by name. While no broker answers, they come from the incident state and may be incomplete. */
   readonly partitions: ReadonlyMap<string, PartitionState>
   readonly hasAllPartitions: boolean
-  /** Of the topics whose configuration was read. */
+  /** The configuration of each topic for which it was read. */
   readonly topicConfigs: ReadonlyMap<string, TopicConfig>
-  /** The ids of all brokers. Null: unknown. */
+  /** The ids of all brokers, or null if they are unknown. */
   readonly brokers: readonly number[] | null
-  /** The directory ids that the broker last registered. Empty: unknown. */
+  /** The directory ids that the broker last registered. The list is empty if they are unknown. */
   readonly directoryIds: readonly string[]
-  /** The ids of the controllers. Null: unknown. */
+  /** The ids of the controllers, or null if they are unknown. */
   readonly voters: readonly number[] | null
-  /** Whether the partitions are from the voters' disks, whose metadata ends while this broker still runs. */
+  /** Whether the partitions were read from the controllers' disks, and this broker was running when that log ends. */
   readonly ranToTheEnd: boolean
-  /** partitionName of the logs whose every record a running leader holds. */
+  /** The names of the partitions for which a running leader holds every record of this broker's log. */
   readonly spare: ReadonlySet<string>
-  /** By partitionName: the offsets that are saved, or that the operator has given up. */
+  /** The offsets that are saved, or that the operator has given up, by partition name. */
   readonly saved: ReadonlyMap<string, readonly LostRange[]>
 }
 
-/** The facts of all directories, with what the checks look up in them. */
+/** Everything that the start checks know about a broker: its disks, the expectations, and lookups built from both. */
 export interface Scene extends StartFacts, Expected {
   readonly line: Line | null
   readonly role: Role | null
-  /** The directory in which Kafka looks for the metadata log. Undefined: it is none of those that were read. */
+  /** The directory in which Kafka looks for the metadata log, or undefined if it is not among those read. */
   readonly metadataDir: DirFacts | undefined
-  /** The current logs by partitionName. */
+  /** The logs whose folders have no -stray, -future or -delete suffix, by partition name. */
   readonly current: ReadonlyMap<string, readonly LogFacts[]>
-  /** Those of `partitions`. */
+  /** The topic ids that occur in `partitions`. */
   readonly topicIds: ReadonlySet<string | null>
-  /** partitionName of the logs that a checkpoint lists, and that no directory has a folder of. */
+  /** The names of the partitions that a checkpoint lists, but that have no folder in any directory. */
   readonly missingLogs: readonly string[]
 }
 
-/** The metadata log of the only voter is what that node will know at its start, so it stands for the cluster. */
-export function sceneOf(facts: StartFacts, given: Expected): Scene {
-  const { dirs } = facts
+/**
+ * Combines the facts from a broker's disks with the expectations. If the node is the only voter, its own metadata log
+ * replaces what the cluster reported, because that log is all that the node will know when it starts.
+ */
+export function sceneOf(onDisk: StartFacts, given: Expected): Scene {
+  const { dirs } = onDisk
   const config = given.layout?.config ?? null
   const metadataDir = dirs.find(({ path, metadata }) => (config?.metadataDir ?? (metadata && path)) === path)
   const { voters = null, image = null, damage = null } = metadataDir?.metadata ?? {}
@@ -70,14 +73,14 @@ export function sceneOf(facts: StartFacts, given: Expected): Scene {
         brokers: image.brokers.map(({ id }) => id),
         directoryIds: image.history.brokers.get(given.broker)?.directories ?? [],
       }
-  const versions = dirs.flatMap(({ meta, metaText }) =>
-    meta === null ? [] : /^version=1/m.test(metaText ?? '') ? 1 : 0,
-  )
+  const versions = dirs
+    .filter(({ meta }) => meta !== null)
+    .map((dir) => (/^version=1/m.test(dir.metaText ?? '') ? 1 : 0))
   const hasDirectoryIds = expected.directoryIds.length > 0 || dirs.some(({ meta }) => meta?.directoryId != null)
   const logs = dirs.flatMap((dir) => (dir.isScanned ? dir.logs : []))
   const named = new Set(logs.map(partitionName))
   return {
-    ...facts,
+    ...onDisk,
     ...expected,
     line: lineOf(config, versions, hasDirectoryIds),
     role,
@@ -91,7 +94,7 @@ export function sceneOf(facts: StartFacts, given: Expected): Scene {
   }
 }
 
-/** Without a cluster, the directory of the metadata log decides, as it does for Kafka. */
+/** The id that the cluster reports. Without one, the metadata log's directory decides, as it does for Kafka. */
 export function clusterOf({ clusterId, dirs }: Scene): string | null {
   const named = dirs.filter(({ meta }) => meta?.clusterId != null)
   return clusterId ?? (named.find(({ metadata }) => metadata !== null) ?? named[0])?.meta?.clusterId ?? null
@@ -101,7 +104,7 @@ export function stateOf(log: LogFacts, { partitions }: Scene): PartitionState | 
   return partitions.get(partitionName(log))
 }
 
-/** The current logs of that name, this one included. */
+/** Lists the folders without a suffix that this log's partition has in all directories. */
 export function namesakesOf(log: LogFacts, { current }: Scene): readonly LogFacts[] {
   return current.get(partitionName(log)) ?? []
 }
@@ -118,28 +121,29 @@ export function holdsRecords(log: LogFacts): boolean {
   return log.role === 'current' && endOf(log) > 0
 }
 
-export function mayBeAssigned(log: LogFacts, scene: Scene): boolean {
-  const state = stateOf(log, scene)
-  return state === undefined ? !scene.hasAllPartitions && log.hasSegment : state.replicas.includes(scene.broker)
+/** Whether the log is a replica of this broker, or may be one because the list of partitions is incomplete. */
+export function mayBeAssigned(log: LogFacts, facts: Scene): boolean {
+  const state = stateOf(log, facts)
+  return state === undefined ? !facts.hasAllPartitions && log.hasSegment : state.replicas.includes(facts.broker)
 }
 
-/** Whether the broker was in sync when it stopped, or is the only replica. It has then had a log of the present topic. */
-export function isCountedOn(log: LogFacts, scene: Scene): boolean {
-  const state = stateOf(log, scene)
+/** Whether the broker was in sync when it stopped, or is the only replica. If so, it had a log of the current topic. */
+export function isCountedOn(log: LogFacts, facts: Scene): boolean {
+  const state = stateOf(log, facts)
   if (state === undefined) return false
-  return hasRole(scene.broker, state) || lastLeader(state) === scene.broker || isOnlyReplica(log, scene)
+  return hasRole(facts.broker, state) || lastLeader(state) === facts.broker || isOnlyReplica(log, facts)
 }
 
-export function isOnlyReplica(log: LogFacts, scene: Scene): boolean {
-  return stateOf(log, scene)?.replicas.every((id) => id === scene.broker) === true
+export function isOnlyReplica(log: LogFacts, facts: Scene): boolean {
+  return stateOf(log, facts)?.replicas.every((id) => id === facts.broker) === true
 }
 
 /** Whether another broker leads the partition, and this one returns as a follower that is out of sync. */
-export function isLedElsewhere(log: LogFacts, scene: Scene): boolean {
-  return (stateOf(log, scene)?.leader ?? scene.broker) !== scene.broker && !isCountedOn(log, scene)
+export function isLedElsewhere(log: LogFacts, facts: Scene): boolean {
+  return (stateOf(log, facts)?.leader ?? facts.broker) !== facts.broker && !isCountedOn(log, facts)
 }
 
-/** Whether a salvage reaches the end of this log. The steps save all that a start truncates, or nothing. */
+/** Whether a salvage holds the log's last record. That suffices, as the steps save all truncated records or none. */
 export function isSaved(log: LogFacts, { saved }: Scene): boolean {
   const [last, epoch] = [endOf(log) - 1, log.offsets?.epochs.at(-1)?.epoch]
   return (saved.get(partitionName(log)) ?? []).some(
@@ -147,21 +151,21 @@ export function isSaved(log: LogFacts, { saved }: Scene): boolean {
   )
 }
 
-/** Whether Kafka can read partition.metadata. An id has 22 characters of base64url. */
-export function hasWholeId(log: LogFacts, scene: Scene): boolean {
+/** Whether Kafka can parse the log's partition.metadata. A topic id has 22 base64url characters. */
+export function hasWholeId(log: LogFacts, facts: Scene): boolean {
   const id = /^version: *0\r?\ntopic_id: *([\w-]+)(\r?\n|$)/.exec(log.idText ?? '')?.[1]
-  return id !== undefined && (id.length === 22 || id === stateOf(log, scene)?.topicId)
+  return id !== undefined && (id.length === 22 || id === stateOf(log, facts)?.topicId)
 }
 
-export function hasOtherId(log: LogFacts, scene: Scene): boolean {
-  return hasWholeId(log, scene) && log.topicId !== (stateOf(log, scene)?.topicId ?? log.topicId)
+export function hasOtherId(log: LogFacts, facts: Scene): boolean {
+  return hasWholeId(log, facts) && log.topicId !== (stateOf(log, facts)?.topicId ?? log.topicId)
 }
 
-export function hasPresentId(log: LogFacts, scene: Scene): boolean {
-  return hasWholeId(log, scene) && log.topicId === stateOf(log, scene)?.topicId
+export function hasPresentId(log: LogFacts, facts: Scene): boolean {
+  return hasWholeId(log, facts) && log.topicId === stateOf(log, facts)?.topicId
 }
 
-/** Whether the topic keeps segments in remote storage. Null: unknown. */
+/** Whether the topic keeps segments in remote storage, or null if that is unknown. */
 export function isTiered({ topic }: Pick<LogFacts, 'topic'>, { layout, topicConfigs }: Scene): boolean | null {
   const ofTopic = topicConfigs.get(topic)?.remoteStorage ?? null
   if (ofTopic !== null) return ofTopic
@@ -173,8 +177,8 @@ export function isTiered({ topic }: Pick<LogFacts, 'topic'>, { layout, topicConf
  * first segment, and serves what DeleteRecords had removed from that segment. Example: segment 100 with a first epoch
  * that starts at 100 has nothing to bring back; with one that starts at 140, offsets 100 to 139 reappear.
  */
-export function mayRevealDeleted(log: LogFacts, scene: Scene): boolean {
-  if (log.offsets?.sizeBytes === 0 && isTiered(log, scene) === false) return false
-  const first = isTiered(log, scene) === false ? (log.offsets?.firstSegmentOffset ?? 0) : 0
+export function mayRevealDeleted(log: LogFacts, facts: Scene): boolean {
+  if (log.offsets?.sizeBytes === 0 && isTiered(log, facts) === false) return false
+  const first = isTiered(log, facts) === false ? (log.offsets?.firstSegmentOffset ?? 0) : 0
   return endOf(log) > 0 && (log.firstEpochStart === null || log.firstEpochStart > first)
 }

@@ -27,19 +27,19 @@ const MAY_BE_TIERED =
   'It is not known whether the topic is tiered. If it is, the epochs of its remote segments are lost, and the leader deletes those segments.'
 const OTHER_EPOCHS =
   'Copy the file from another replica that was in sync. Without one, move it out with the recovery-point checkpoint and .kafka_cleanshutdown, and Kafka rebuilds it from the segments on this disk.'
-/** Kafka ignores fewer bytes than the beginning of a batch header. */
+/** Kafka ignores up to this many bytes at the end of a segment, since they are too few for a batch header. */
 const HEADER_BYTES = 17
-/** Kafka takes the beginning of each name with such an ending for an offset. */
+/** Kafka parses the name of every file with one of these extensions as an offset. */
 const PARSED_NAME = /\.(log|index|timeindex|txnindex|snapshot|cleaned|swap)$/
 
-/** The files in the folder of a log. */
+/** The checks of the files inside a log's folder: segments, indexes and the leader epoch checkpoint. */
 export const SEGMENT_CHECKS = {
   remoteEpochs: {
     reactions: everywhere('destroys'),
     is: 'is damaged or missing, and no other file has the leader epochs of the remote segments',
     byHand:
       'A leader deletes each remote segment whose epoch is not in that file. Copy the file from another replica that was in sync, or write it from the leader epoch index of the newest remote segment and the epochs that inspect shows.',
-    find: eachLog((log, scene) => lacksEpochs(log) && hasRemoteEpochs(log, scene) === true, EPOCH_CHECKPOINT),
+    find: eachLog((log, facts) => lacksEpochs(log) && hasRemoteEpochs(log, facts) === true, EPOCH_CHECKPOINT),
   },
   tieredLog: {
     reactions: everywhere('unknown'),
@@ -47,8 +47,8 @@ export const SEGMENT_CHECKS = {
     byHand:
       'If it leads with a shorter log, it can delete remote segments. Let another replica lead, or copy the remote segments first, and then go on without this step.',
     find: eachLog(
-      (log, scene) =>
-        log.role === 'current' && log.damage.length > 0 && isTiered(log, scene) === true && !isLedElsewhere(log, scene),
+      (log, facts) =>
+        log.role === 'current' && log.damage.length > 0 && isTiered(log, facts) === true && !isLedElsewhere(log, facts),
     ),
   },
   epochCheckpoint: {
@@ -57,10 +57,10 @@ export const SEGMENT_CHECKS = {
     remedy: WRITE_EPOCHS,
     risk: MAY_BE_TIERED,
     byHand: OTHER_EPOCHS,
-    find: ofEachLog((log, scene, dir) => {
-      if ((log.epochsFile !== 'refused' && log.epochsFile !== 'odd') || !mayWriteEpochs(log, scene, dir)) return []
+    find: ofEachLog((log, facts, dir) => {
+      if ((log.epochsFile !== 'refused' && log.epochsFile !== 'odd') || !mayWriteEpochs(log, facts, dir)) return []
       const reaction = log.epochsFile === 'odd' ? 'unknown' : undefined
-      return when(true, join(log.path, EPOCH_CHECKPOINT), writeEpochs(log, scene), reaction)
+      return when(true, join(log.path, EPOCH_CHECKPOINT), writeEpochs(log, facts), reaction)
     }),
   },
   noEpochs: {
@@ -69,12 +69,12 @@ export const SEGMENT_CHECKS = {
     remedy: WRITE_EPOCHS,
     risk: MAY_BE_TIERED,
     find: eachLog(
-      (log, scene, dir) =>
+      (log, facts, dir) =>
         (log.epochsFile === 'missing' || log.epochsFile === 'empty') &&
         lacksEpochs(log) &&
         log.offsets?.sizeBytes !== 0 &&
-        mayBeAssigned(log, scene) &&
-        mayWriteEpochs(log, scene, dir),
+        mayBeAssigned(log, facts) &&
+        mayWriteEpochs(log, facts, dir),
       EPOCH_CHECKPOINT,
       writeEpochs,
     ),
@@ -95,7 +95,7 @@ export const SEGMENT_CHECKS = {
     remedy: "Move the segment's offset index out, and Kafka rebuilds all of its indexes.",
     find: eachFlaw((flaw, path, log) => {
       // Kafka never closes a stray or a log that it is about to delete, so their time indexes stay padded with zeros.
-      // That matters only once such a folder is renamed back, and the next look then finds it.
+      // That matters only once such a folder is renamed back, and the next inspection then finds it.
       const isLeftOpen = log.role === 'stray' || log.role === 'delete'
       const names = flaw.unsoundIndexes.filter((name) => !(isLeftOpen && isTimeIndex(name)))
       return names.flatMap((name, index) => {
@@ -109,16 +109,16 @@ export const SEGMENT_CHECKS = {
     is: 'is damaged',
     remedy: 'Move it out, and put a copy of its intact batches in its place.',
     risk: 'The bytes after those batches may have held records. The log then lacks them, and only the moved file has what is left.',
-    byHand: (dir, scene) =>
+    byHand: (dir, facts) =>
       `Kafka keeps at most the batches before the damage. Save the records with ${saveAdvice(
-        scene,
+        facts,
         dir.logs.filter(({ flaws }) => flaws !== undefined),
       )}, and then go on without this step.`,
-    find: eachFlaw((flaw, path, log, scene, dir) => {
+    find: eachFlaw((flaw, path, log, facts, dir) => {
       const reaction = reactionToDamage(flaw)
       if (reaction === null) return []
-      const remedy = cutAtDamage(flaw, path, log, scene)
-      const isSecured = flaw.recovery !== 'none' && (isLedElsewhere(log, scene) || isSaved(log, scene))
+      const remedy = truncateAtDamage(flaw, path, log, facts)
+      const isSecured = flaw.recovery !== 'none' && (isLedElsewhere(log, facts) || isSaved(log, facts))
       const offered = remedy && ifRecordsMayMove(dir, remedy)
       return when(offered !== null || !isSecured, path, offered, reaction)
     }),
@@ -135,7 +135,7 @@ export const SEGMENT_CHECKS = {
           file !== oddFiles.find((one) => isRenamedSegment(one) && one.segment?.path === file.segment?.path)
         )
           return []
-        // A remedy moves a segment out only once the copy that replaces it is complete.
+        // A remedy moves a segment out only after its replacement is complete, so a leftover draft is safe to rename.
         return when(
           true,
           file.path,
@@ -170,7 +170,7 @@ export const SEGMENT_CHECKS = {
       ),
   },
   foreignFile: {
-    // Distributions of Kafka keep files of their own here, so none is moved.
+    // Some distributions of Kafka keep their own files in a log's folder, so no remedy moves an unknown file.
     reactions: everywhere('unrecognised'),
     is: 'is not a file that Apache Kafka writes',
     find: (dir) =>
@@ -205,10 +205,10 @@ function isRenamedSegment({ name, info, segment }: OddFile): boolean {
 }
 
 function eachFlaw(
-  find: (flaw: SegmentFlaw, path: string, log: LogFacts, scene: Scene, dir: DirFacts) => readonly Hit[],
+  find: (flaw: SegmentFlaw, path: string, log: LogFacts, facts: Scene, dir: DirFacts) => readonly Hit[],
 ): StartCheck['find'] {
-  return ofEachLog((log, scene, dir) =>
-    (log.flaws ?? []).flatMap((flaw) => find(flaw, join(log.path, flaw.file), log, scene, dir)),
+  return ofEachLog((log, facts, dir) =>
+    (log.flaws ?? []).flatMap((flaw) => find(flaw, join(log.path, flaw.file), log, facts, dir)),
   )
 }
 
@@ -216,28 +216,31 @@ function endsAsAfterCrash({ rest, leavesGap }: SegmentFlaw): boolean {
   return leavesGap === undefined && (rest === 'zeros' || rest === 'torn')
 }
 
-/** Kafka recovers a segment that has no offset index, and writes all of its indexes again. It loses no intact batch here. */
+/** Moves a segment's offset index aside, which makes Kafka recover the segment and rebuild all of its indexes. */
 function rebuildIndexes(segment: string): Change[] {
   return [aside(segment.replace(/log$/, 'index'))]
 }
 
-/** Null: another check has this flaw, or Kafka removes only bytes that are no batch. */
+/** Kafka's reaction to a damaged segment. Null if another check covers the flaw, or Kafka would remove no batch. */
 function reactionToDamage(flaw: SegmentFlaw): Reaction | null {
   const { rest, recovery } = flaw
   if (rest === 'none' || endsAsAfterCrash(flaw)) return null
+  // Kafka does not read a flushed segment at its start, so the damage shows only when that part is fetched.
   if (recovery === 'none') return 'unknown'
+  // Recovery destroys records if it deletes later segments, or if intact batches follow the damage.
   return recovery === 'log' || rest === 'records' || rest === 'repeats' ? 'destroys' : null
 }
 
 /**
- * A replica with a gap in its offsets counts as in sync, and never fetches them again. So a segment is cut only if no
- * intact batch is lost by it, and either no offset is missing afterwards or no other replica could have them.
+ * Builds the remedy that truncates a segment at its damage, if that loses no intact batch and leaves no gap that
+ * another replica could fill. A replica with a gap counts as in sync, and never fetches the missing offsets. Example:
+ * if segment 100 is intact up to offset 119 and segment 200 follows, the replica would lack 120 to 199 for good.
  */
-function cutAtDamage(flaw: SegmentFlaw, path: string, log: LogFacts, scene: Scene): Remedy | null {
+function truncateAtDamage(flaw: SegmentFlaw, path: string, log: LogFacts, facts: Scene): Remedy | null {
   const { rest, leavesGap = false, intactBytes: bytes } = flaw
-  if (rest === 'records' || (leavesGap && !isOnlyReplica(log, scene)) || (bytes === 0 && rest === 'damaged'))
+  if (rest === 'records' || (leavesGap && !isOnlyReplica(log, facts)) || (bytes === 0 && rest === 'damaged'))
     return null
-  const { uid, gid, mode } = scene.user
+  const { uid, gid, mode } = facts.user
   return provenIf(rest === 'zeros' && !leavesGap, [
     aside(path),
     { kind: 'cut', path, bytes, owner: { uid, gid, mode } },
@@ -252,27 +255,31 @@ function lacksEpochs(log: LogFacts): boolean {
 }
 
 /**
- * Whether some of the log's epochs may be only in remote storage. Null: unknown. Example: with epoch 0 in remote segments
- * up to offset 3 and epoch 2 on the disk, the batches give 2@4 alone, and the leader deletes all segments of epoch 0.
+ * Whether some of the log's epochs may exist only in remote storage, or null if that is unknown. Example: offsets 0 to
+ * 3 of epoch 0 are remote, and epoch 2 is on the disk. A checkpoint rebuilt from the disk has only epoch 2, so the
+ * leader would delete all remote segments of epoch 0.
  */
-function hasRemoteEpochs(log: LogFacts, scene: Scene): boolean | null {
+function hasRemoteEpochs(log: LogFacts, facts: Scene): boolean | null {
   if (log.role !== 'current' || log.offsets?.firstSegmentOffset === 0) return false
-  return isTiered(log, scene) ?? (scene.layout?.config?.hasRemoteStorage || null)
-}
-
-/** A lost log start has to be settled first: the first epoch is the evidence for it, and must not be our own. */
-function mayWriteEpochs(log: LogFacts, scene: Scene, { checkpoints }: DirFacts): boolean {
-  const isStartLost = checkpoints.some(({ name, state }) => name === LOG_START_CHECKPOINT && isDamagedCheckpoint(state))
-  return hasRemoteEpochs(log, scene) !== true && !(isStartLost && holdsRecords(log))
+  return isTiered(log, facts) ?? (facts.layout?.config?.hasRemoteStorage || null)
 }
 
 /**
- * Kafka rebuilds this file only after an unclean stop, and then for all logs of the directory. That would cost the broker
- * its place in every ELR, so the file is written from the same batches that Kafka would read.
+ * Whether the epoch checkpoint may be rebuilt now. A damaged log start checkpoint must be fixed first, because the
+ * first epoch entry is the evidence for the log start, and a rebuilt entry would be false evidence.
  */
-function writeEpochs(log: LogFacts, scene: Scene): Remedy | null {
+function mayWriteEpochs(log: LogFacts, facts: Scene, { checkpoints }: DirFacts): boolean {
+  const isStartLost = checkpoints.some(({ name, state }) => name === LOG_START_CHECKPOINT && isDamagedCheckpoint(state))
+  return hasRemoteEpochs(log, facts) !== true && !(isStartLost && holdsRecords(log))
+}
+
+/**
+ * Builds the remedy that writes leader-epoch-checkpoint from the log's batches. Kafka rebuilds this file only after an
+ * unclean stop, and forcing one would cost the broker its place in every ELR.
+ */
+function writeEpochs(log: LogFacts, facts: Scene): Remedy | null {
   const { offsets, epochsFile, path } = log
   if (offsets === null) return null
-  const changes = rewrite(join(path, EPOCH_CHECKPOINT), epochsText(offsets.epochs), epochsFile !== 'missing', scene)
-  return provenIf(hasRemoteEpochs(log, scene) === false, changes)
+  const changes = rewrite(join(path, EPOCH_CHECKPOINT), epochsText(offsets.epochs), epochsFile !== 'missing', facts)
+  return provenIf(hasRemoteEpochs(log, facts) === false, changes)
 }

@@ -2,39 +2,39 @@ import { count } from '../../lib/text/wording.js'
 import { LOG_CAUSES, LOGIN } from './log-causes.js'
 import { ENDED, entriesIn, type LogEntry, NO_JVM } from './log-formats.js'
 
-/** What the end of a broker's log shows of its last start. */
+/** What the end of a broker's server.log shows about its last start. */
 export interface LastStart {
-  /** The last characters of the log. */
+  /** The last characters of the log, by which a later call recognises what it has already seen. */
   readonly end: string
-  /** The process has given up. */
+  /** Whether the log shows that the process has exited. */
   readonly hasExited: boolean
-  /** Sentences: the root cause, and what to do if it is a known one. Null: nothing has failed. */
+  /** The root cause of the failure, with advice if the cause is a known one. Null if nothing has failed. */
   readonly cause: string | null
-  /** One sentence, while the broker loads its logs. Null: it does not. */
+  /** A sentence about the progress of log recovery, or null if the broker is not loading its logs. */
   readonly recovery: string | null
 }
 
-/** Longer than a stack trace, since two attempts can end with the same one. Characters. */
+/** How many characters `end` keeps. It must exceed a stack trace, since two starts can fail with the same one. */
 const END_LENGTH = 32_000
 const QUOTED_LENGTH = 240
 
-const BEGUN = /Registered .?kafka:type=kafka\.Log4jController|Transition from SHUTDOWN to STARTING/
+const STARTING = /Registered .?kafka:type=kafka\.Log4jController|Transition from SHUTDOWN to STARTING/
 const REGISTERED = /Successfully registered broker|Kafka ?Server (id=\d+\] )?started/
 const EXITED = /Exiting Kafka|Encountered fatal fault|Shutdown broker because/
 const FATAL = [EXITED, NO_JVM, ENDED, /Fatal error during \w+ startup/]
-/** With these a broker may run on, without a directory or a thread. */
-const HARMED = /Error while .*(log dir|in dir|checkpoint file|metadata file)|OutOfMemoryError/
+/** Matches errors that a broker may survive, although it loses a log directory or a thread. */
+const NON_FATAL_FAILURE = /Error while .*(log dir|in dir|checkpoint file|metadata file)|OutOfMemoryError/
 const STOPPED = /App info kafka\.server for \d+ unregistered/
 const EXCEPTION = /^\s*(Caused by: )?[\w.$]+(Exception|Error)\b/
 const MAY_HOLD_SECRET = /jaas|sasl|passw|passphrase|secret|token|credential|(api|access|private).?key|:\/\/\S*@/i
 
-/** `after`: the `end` of an earlier reading, up to which nothing counts. Null: the format is not understood. */
+/** Ignores the log up to `after`, the `end` of an earlier result. Returns null if the log format is unknown. */
 export function lastStartIn(log: string, after = ''): LastStart | null {
   const known = after === '' ? -1 : log.lastIndexOf(after)
   const entries = entriesIn(known < 0 ? log : log.slice(known + after.length))
   if (entries.length === 0 && known < 0 && !/^\s*(-- No entries --\s*)?$/.test(log)) return null
-  const begun = entries.findLastIndex((entry) => has(BEGUN)(entry) || has(NO_JVM)(entry))
-  // A log without INFO shows only where the attempt before the last one has ended.
+  const begun = entries.findLastIndex((entry) => has(STARTING)(entry) || has(NO_JVM)(entry))
+  // Without INFO lines, nothing marks a start. The last attempt then begins after the exit of the previous one.
   const afterExits = entries.flatMap((entry, index) => (has(EXITED)(entry) ? index + 1 : []))
   const attempt = entries.slice(begun < 0 ? afterExits.at(-2) : begun)
   const hasExited = attempt.some((entry) => isFatal(entry) || has(STOPPED)(entry))
@@ -50,32 +50,32 @@ function isFatal({ isError, lines: [message = ''] }: LogEntry): boolean {
   return isError && FATAL.some((phrase) => phrase.test(message))
 }
 
-/** The first failure is the root, and later ones follow from it. Other errors do not count: a good start has them too. */
+/** Finds the root cause, which is the first failure. Other errors are ignored, as a healthy start logs some too. */
 function causeIn(attempt: readonly LogEntry[]): string | null {
-  const failures = attempt.filter((entry) => isFatal(entry) || (entry.isError && has(HARMED)(entry)))
+  const failures = attempt.filter((entry) => isFatal(entry) || (entry.isError && has(NON_FATAL_FAILURE)(entry)))
   const fatal = failures.find(isFatal)
-  // An exit with an exception of its own is not explained by a directory that failed before it.
+  // If the fatal error has its own exception, an earlier directory failure is not its cause.
   const roots = fatal && has(EXCEPTION)(fatal) && !has(/KafkaStorageException/)(fatal) ? [fatal] : failures
-  // A failure to register shows only as a wait that was given up. Its reason was logged earlier, in part as INFO.
+  // A failed registration ends in a mere timeout. Kafka logs the real reason earlier, sometimes at INFO level.
   const isWaiting = !attempt.some(has(REGISTERED)) && roots.every(has(/(Cancellation|Timeout)Exception/))
   const evidence = [...roots, ...(isWaiting ? attempt.filter(has(/nable to register|INCONSISTENT_CLUSTER_ID/)) : [])]
   for (const [phrase, advice] of LOG_CAUSES) {
     const entry = evidence.find(has(phrase))
     const line = entry?.lines.find((one) => phrase.test(one))
-    if (entry && line) return `${said(has(LOGIN)(entry) ? null : quotable(line))} ${advice}`
+    if (entry && line) return `${quoteText(has(LOGIN)(entry) ? null : quotable(line))} ${advice}`
   }
   const lines = roots[0]?.lines.filter((line, index) => index === 0 || EXCEPTION.test(line)).map(quotable)
-  return lines === undefined ? null : said(lines.includes(null) ? null : lines.at(-1))
+  return lines === undefined ? null : quoteText(lines.includes(null) ? null : lines.at(-1))
 }
 
-function said(text?: string | null): string {
+function quoteText(text?: string | null): string {
   return text == null ? 'server.log has an error about a login; read it there.' : `server.log says: "${text}".`
 }
 
-/** A line as a message may quote it. Null: it may hold a secret. A path such as /etc/secrets/a.p12 is none. */
+/** Shortens a log line for quoting. Returns null if it may hold a secret, ignoring paths like /etc/secrets/a.p12. */
 export function quotable(line: string): string | null {
   if (MAY_HOLD_SECRET.test(line.replace(/(?<=^|\s)\/[\w./-]+/g, ''))) return null
-  // Kafka's own advice for another node id ends with removing all data.
+  // Kafka's message about a wrong node id goes on to advise removing all data, so that part is dropped.
   const text = line.replace(/^\s*(Caused by:|at) |\. If you moved .*| \([\w.$]+\.[\w$]+\)$/g, '').trim()
   return text.length > QUOTED_LENGTH ? `${text.slice(0, QUOTED_LENGTH)}...` : text
 }

@@ -6,7 +6,7 @@ import { IDENTITY_CHECKS } from './identity-checks.js'
 import { METADATA_CHECKS } from './metadata-checks.js'
 import { SEGMENT_CHECKS } from './segment-checks.js'
 
-/** What Kafka meets at a start, by the code of each fault. No remedy deletes a file. */
+/** All checks for faults that Kafka can meet when it starts, by fault code. No remedy deletes a file. */
 export const START_CHECKS = {
   ...IDENTITY_CHECKS,
   ...DIRECTORY_CHECKS,

@@ -21,28 +21,28 @@ import { isWholeSnapshot, METADATA_FOLDER, type MetadataLog, QUORUM_STATE, readM
 import { type User, userOf } from './node.js'
 
 export const BOOTSTRAP_FILE = 'bootstrap.checkpoint'
-/** The one folder of a log directory that Kafka does not take for a log. */
+/** The only folder in a log directory that Kafka does not treat as a log. */
 const REMOTE_INDEX_CACHE = 'remote-log-index-cache'
 
-/** The files that Kafka writes into the folder of a log, with the names that they have while it replaces them. */
+/** Matches the files that Kafka writes into a log's folder, including their temporary names. */
 const LOG_FILE =
   /^(\d{20}\.(log|index|timeindex|txnindex|snapshot)(\.(deleted|cleaned|swap))?|(leader-epoch-checkpoint|partition\.metadata)(\.tmp)?)$/
-/** Those that it adds to the metadata log. */
+/** Matches the additional files that Kafka writes into the folder of the metadata log. */
 const METADATA_FILE = /^(\d{20}-\d{10}(\.checkpoint(\.deleted)?|\d*\.checkpoint\.part)|quorum-state(\.tmp)?)$/
 
 /** An entry of a log's folder that Kafka did not write. */
 export interface OddFile extends Entry {
-  /** The segment whose offset its name begins with. Null: none. `size` null: its own file is missing. */
+  /** The segment whose base offset starts the file's name, if any. `size` is null if its `.log` file is missing. */
   readonly segment: { readonly path: string; readonly size: number | null } | null
 }
 
-/** What the folder of any log holds, that of the metadata log too. */
+/** The facts about a log's folder that partition logs and the metadata log have in common. */
 interface FolderFacts {
   readonly path: string
-  /** Of partition.metadata. Null: it is missing. Undefined: it cannot be read. */
+  /** The contents of partition.metadata: null if the file is missing, and undefined if it cannot be read. */
   readonly idText: string | null | undefined
   readonly epochsFile: CheckpointState | 'missing'
-  /** Where leader-epoch-checkpoint begins, which Kafka moves with the log start. Null: unknown. */
+  /** The first offset in leader-epoch-checkpoint, which Kafka moves along with the log start. Null if unknown. */
   readonly firstEpochStart: number | null
   readonly hasSegment: boolean
   readonly oddFiles: readonly OddFile[]
@@ -51,27 +51,27 @@ interface FolderFacts {
 export interface LogFacts extends InspectedLog, FolderFacts {}
 
 export interface MetadataFacts extends MetadataLog, FolderFacts {
-  /** Null: it is missing, or cannot be read. */
+  /** The contents of the quorum-state file, or null if it is missing or cannot be read. */
   readonly quorumState: string | null
 }
 
-/** What decides whether Kafka starts on a log directory. */
+/** The facts about one log directory that decide whether Kafka can start on it. */
 export interface DirFacts {
   readonly path: string
-  /** Without links. */
+  /** The path with symbolic links resolved. */
   readonly realPath: string
   readonly entries: readonly Entry[]
-  /** Null: meta.properties is missing, or names no broker. */
+  /** The ids in meta.properties, or null if the file is missing or names no broker. */
   readonly meta: Identity | null
-  /** Null: it is missing. */
+  /** The contents of meta.properties, or null if the file is missing. */
   readonly metaText: string | null
-  /** False: it is only the directory of the metadata log, and Kafka looks for no partition in it. */
+  /** Whether Kafka looks for partitions here. It does not in a directory that is only for the metadata log. */
   readonly isScanned: boolean
   readonly isCleanShutdown: boolean
   readonly logs: readonly LogFacts[]
-  /** partitionName of the logs that its checkpoint lists, and that have no folder here. */
+  /** The names of the partitions that the directory's checkpoint lists, but that have no folder here. */
   readonly missingLogs: readonly string[]
-  /** Folders whose name is not that of a partition. `names` null: it cannot be listed. */
+  /** The folders that are not named like a partition. `names` lists their contents, or is null if that failed. */
   readonly foreign: readonly (Entry & { readonly names: readonly string[] | null })[]
   readonly checkpoints: readonly (Entry & { readonly state: CheckpointState })[]
   /** The entries that the broker's user may not use, each with the permissions that it needs. */
@@ -82,7 +82,7 @@ export interface DirFacts {
   readonly oddCachedIndexes: readonly string[]
   readonly space: Space
   readonly device: number
-  /** Whether its parent is on another file system, as that of a volume's root is. */
+  /** Whether the directory is the root of a volume, so that its parent is on another file system. */
   readonly isMountPoint: boolean
 }
 
@@ -91,14 +91,14 @@ export interface StartFacts {
   readonly user: User
 }
 
-interface Reading {
+interface ReadContext {
   readonly files: Files
   readonly layout: Layout | null
   readonly user: Ownership
   readonly stop: AbortSignal | undefined
 }
 
-/** Reads what an inspection of the logs leaves out. It writes nothing. `layout` null: no host is reached. */
+/** Reads the facts that the start checks need in addition to an inspection. It writes nothing. */
 export async function readStartFacts(
   files: Files,
   inspection: Inspection,
@@ -112,28 +112,35 @@ export async function readStartFacts(
   return { dirs, user }
 }
 
-/** Kafka opens these files for writing. It only reads the others, and replaces them by a rename. */
-function neededBits({ name, info }: Entry): number {
-  return info.kind === 'directory' ? 7 : /\.(log|index|timeindex|txnindex|lock)$/.test(name) ? 6 : 4
+/** The permissions that Kafka needs. It writes segments, indexes and its lock in place, and replaces other files. */
+function neededPermissions({ name, info }: Entry): number {
+  if (info.kind === 'directory') return 7
+  return /\.(log|index|timeindex|txnindex|lock)$/.test(name) ? 6 : 4
 }
 
 function deniedTo({ uid, gid }: Ownership, entries: readonly Entry[]): DirFacts['denied'] {
   return entries.flatMap((entry) => {
     const { info } = entry
-    // The user's other groups are not known, so any group but root's counts.
-    const shift = info.uid === uid ? 6 : info.gid === gid || info.gid !== 0 ? 3 : 0
-    const needs = neededBits(entry)
+    // The user's supplementary groups are unknown, so it is assumed to be in every group except root's.
+    const isInGroup = info.gid === gid || info.gid !== 0
+    const nonOwnerShift = isInGroup ? 3 : 0
+    const shift = info.uid === uid ? 6 : nonOwnerShift
+    const needs = neededPermissions(entry)
     return uid === 0 || ((info.mode >> shift) & needs) === needs ? [] : [{ ...entry, needs }]
   })
 }
 
-/** Null: it is missing. Undefined: it cannot be read. */
+/** Reads a small file. Returns null if it is missing, and undefined if it cannot be read. */
 async function textIn(files: Files, entries: readonly Entry[], name: string): Promise<string | null | undefined> {
   const entry = entries.find((one) => one.name === name)
   return entry === undefined ? null : (await readEnd(files, entry.path).catch(unusable))?.toString()
 }
 
-async function readDir(reading: Reading, directory: InspectedDirectory, entries: readonly Entry[]): Promise<DirFacts> {
+async function readDir(
+  reading: ReadContext,
+  directory: InspectedDirectory,
+  entries: readonly Entry[],
+): Promise<DirFacts> {
   const { files, layout, user, stop } = reading
   const { path, logs } = directory
   const [info, realPath, space] = await Promise.all([files.stat(path), files.realPath(path), files.space(path)])
@@ -162,7 +169,8 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
   )
   const isLogStartLost = !checkpoints.some(({ name, state }) => name === LOG_START_CHECKPOINT && state === 'sound')
   const readLog = async (log: InspectedLog): Promise<LogFacts> => {
-    // The inspection has read the two small files of each log, and they are read again only where more is at stake.
+    // The inspection has already read partition.metadata and the epoch checkpoint. They are read again only if the log
+    // is unusual, the log start checkpoint is lost, or remote storage is enabled.
     const isPlain = log.role === 'current' && log.offsets !== null && log.warnings.length === 0
     const known = isPlain && !isLogStartLost && config?.hasRemoteStorage !== true ? log : null
     return { ...log, ...(await readFolder(files, join(path, log.folder), await inside(log.folder), known)) }
@@ -176,7 +184,7 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
     const areSound = await forEachIn(path, cached, (entry) => isSoundCachedIndex(files, entry.path), stop)
     return cached.filter((_, index) => !areSound[index]).map((entry) => entry.path)
   }
-  // On a host, what is asked for at the same time shares its commands.
+  // These reads run concurrently so that, on a remote host, they are batched into the same shell commands.
   const [parent, meta, metaText = null, logFacts, folders, metadata, isBootstrapWhole, oddCached] = await Promise.all([
     files.stat(dirname(realPath)).catch(unusable),
     metaIn(files, path),
@@ -209,7 +217,7 @@ async function readDir(reading: Reading, directory: InspectedDirectory, entries:
   }
 }
 
-/** @param known an inspection of it that found no fault with its small files. Null: they are read. */
+/** `known` is an inspection that found no fault in the log's small files. If it is null, they are read again. */
 async function readFolder(
   files: Files,
   path: string,
@@ -228,7 +236,8 @@ async function readFolder(
     if (info.kind !== 'file' || isLostSegment(name)) return false
     return LOG_FILE.test(name) || (path.endsWith(METADATA_FOLDER) && METADATA_FILE.test(name))
   }
-  // Kafka deletes a file with these suffixes at its start. It gives them to a segment only together with its indexes.
+  // Kafka deletes `.deleted` and `.cleaned` files at its start, but always renames a segment together with its indexes.
+  // If the indexes still have their normal names, the segment was not renamed by Kafka.
   const isLostSegment = (name: string): boolean => {
     const base = /^(\d{20})\.log\.(deleted|cleaned)$/.exec(name)?.[1]
     const has = (suffix: string): boolean => sizeOf(`${base}.${suffix}`) !== undefined
@@ -236,11 +245,11 @@ async function readFolder(
   }
   const segmentOf = ({ name }: Entry): OddFile['segment'] => {
     const base = /^\d{20}/.exec(name)?.[0]
-    // The draft of a remedy stands for its segment even where the indexes are gone too.
-    const isThere =
+    // A remedy's draft file counts as a trace of its segment even if the indexes are gone too.
+    const hasTrace =
       (isDraft(name) && name.startsWith(`${base}.log.`)) ||
       ['log', 'index', 'timeindex'].some((suffix) => sizeOf(`${base}.${suffix}`) !== undefined)
-    return isThere ? { path: join(path, `${base}.log`), size: sizeOf(`${base}.log`) ?? null } : null
+    return hasTrace ? { path: join(path, `${base}.log`), size: sizeOf(`${base}.log`) ?? null } : null
   }
   return {
     path,
@@ -253,7 +262,7 @@ async function readFolder(
 }
 
 async function readMetadata(
-  { files, layout }: Reading,
+  { files, layout }: ReadContext,
   dir: string,
   entries: readonly Entry[],
 ): Promise<MetadataFacts> {

@@ -5,17 +5,16 @@ import { type Files, readEnd, unusable } from '../files/files.js'
 import { foldersOf } from './folder-names.js'
 import type { MountedLogDir } from './mounted-log-dir.js'
 
-/** A folder that holds a log of a partition. */
 export interface LogCopy {
   readonly dir: MountedLogDir
   readonly path: string
   /** False for a -stray, -future or -delete folder: the broker's current log may be in another directory. */
   readonly isCurrent: boolean
-  /** One line: why its records cannot be taken for those of the elected topic. */
+  /** Why the folder's records may not belong to the elected topic, or null if they do. */
   readonly mismatch: string | null
 }
 
-/** The logs of a partition in these directories, current ones first. */
+/** Finds all folders of a partition in these log directories, with the current logs first. */
 export async function copiesOf(dirs: readonly MountedLogDir[], elected: ElectedPartition): Promise<LogCopy[]> {
   const copies: LogCopy[] = []
   for (const dir of dirs) {
@@ -41,7 +40,7 @@ export function topicIdText(topicId: string): string {
   return `version: 0\ntopic_id: ${topicId}`
 }
 
-/** Null: none is recorded (before Kafka 2.8), or the file is damaged. */
+/** Returns null if the folder has no topic id (as before Kafka 2.8), or if partition.metadata is damaged. */
 export async function topicIdIn(files: Files, folder: string): Promise<string | null> {
   const text = String((await readEnd(files, join(folder, TOPIC_ID_FILE)).catch(unusable)) ?? '')
   return /^topic_id: *([\w-]{1,255})\s*$/m.exec(text)?.[1] ?? null

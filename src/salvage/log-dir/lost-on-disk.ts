@@ -30,18 +30,18 @@ export interface FoundReplica {
   readonly elected: ElectedPartition
   readonly broker: number
   readonly logs: readonly StoredLog[]
-  /** Folders that could not be compared with the leader; one line each. */
+  /** One message for each folder that could not be compared with the leader's log. */
   readonly unreadable: readonly string[]
-  /** False: only -stray, -future or -delete folders were found. */
+  /** False if only -stray, -future or -delete folders were found. */
   readonly hasCurrent: boolean
-  /** It never had a record, though its leader had: this may be a new disk, or a copy that failed. */
+  /** Whether the replica is empty although the leader has records, which suggests a new disk or a failed copy. */
   readonly isEmpty: boolean
 }
 
-/** What disks hold beyond the leaders that were elected without them. */
+/** The records that disks hold and that the leaders lack, because they were elected without those disks. */
 export interface LostOnDisk {
   readonly plan: PlanToSave
-  /** Reads the disks as a salvage reads brokers. */
+  /** An adapter through which a salvage reads the disks as if they were brokers. */
   readonly disk: ClusterToSave
   readonly replicas: readonly FoundReplica[]
   /** Partitions of the report that no directory holds. */
@@ -50,16 +50,17 @@ export interface LostOnDisk {
 }
 
 export interface DiskReading {
-  /** `tail` reads the ends of the logs, and later only what is saved. Default: `whole`, which finds all damage in the newest segments. */
+  /** `whole`, the default, finds all damage in the newest segments. `tail` reads only log ends and what is saved. */
   readonly depth?: 'whole' | 'tail'
   readonly stop?: AbortSignal
-  /** Counts partitions. */
+  /** Reports progress as a number of partitions. */
   readonly onCount?: OnCount
 }
 
 /**
- * Compares the logs in directories of one or more brokers with those that the elections of a report made leaders.
- * @param before what was saved before that election
+ * Compares the logs on the disks of one or more brokers with the leaders' logs in an election report. Example: broker 2
+ * was elected with 13 records, and the disk of broker 1 has 15. Offsets 13 and 14 then have to be saved.
+ * @param before the offsets that were already saved before that election
  * @throws InputFileError for a disk of another cluster
  */
 export async function lostOnDisk(
@@ -87,7 +88,7 @@ export async function lostOnDisk(
     counted()
     return { elected, found, warned }
   }
-  // A directory of this machine limits the open files, so it sets the pace for all.
+  // Local directories are limited by open files, so the lowest concurrency of any directory applies to all.
   const place = dirs.map(({ path }) => path).sort((a, b) => readAtOnce(a) - readAtOnce(b))[0] ?? ''
   for (const { elected, found, warned } of await forEachIn(place, report.elected, open, stop)) {
     warnings.push(...warned)
@@ -97,7 +98,8 @@ export async function lostOnDisk(
     if (logs.length === 0) continue
     logsByName.set(partitionName(elected), logs)
     const lost = lossOfDisks(elected, logs)
-    // Where another leader may lack more, what was saved lies in the middle. A gap there could hide an abort marker.
+    // If the election's result is unknown, saved offsets are saved again: skipping them could leave a gap in the middle
+    // of the range, and hide a transaction's abort marker.
     partitions.push(isResultKnown(elected) ? { ...lost, loss: before.withoutSaved(lost, lost.loss) } : lost)
   }
   const plan = { clusterId, planId: null, partitions }
@@ -140,7 +142,7 @@ function isElectedLog({ leaderLog }: ElectedPartition, { log, doubt }: StoredLog
   return doubt === null && lossOf(leaderLog, log).ranges.every(({ epoch }) => epoch !== null && epoch > leaderEpoch)
 }
 
-/** All that any possible leader cuts from a broker's logs. What the real one still has is left out when producing. */
+/** The offsets that any possible leader would truncate on a broker. Replay skips those that the real leader has. */
 function replicaLoss(elected: ElectedPartition, broker: number, logs: readonly StoredLog[]): ReplicaLoss {
   const { leaderLog, possibleLeaders } = elected
   const leaders: readonly EpochHistory[] = possibleLeaders?.filter((log) => log.broker !== broker) ?? [leaderLog]
@@ -179,7 +181,7 @@ function lossOfDisks(elected: ElectedPartition, logs: readonly StoredLog[]): Par
   }
 }
 
-/** Lets a take read mounted logs as it reads brokers. @param logs by partitionName */
+/** Wraps the logs on disk, keyed by partition name, in the interface through which a salvage reads brokers. */
 function diskCluster(
   clusterId: string,
   partitions: readonly PartitionLoss[],
@@ -194,7 +196,7 @@ function diskCluster(
       clusterId,
     }),
     directories: async () => ({ kind: 'read', logDirs: [], topics: new Set() }),
-    // A take needs configs and log bounds only to explain gaps, and a disk explains each gap in its answer.
+    // A salvage needs topic configs and log bounds only to explain gaps, and `fetch` below explains each gap itself.
     topicConfigs: async () => new Map(),
     readReplicaLogs: async () => [],
     records: {
@@ -203,7 +205,7 @@ function diskCluster(
         let room = maxBytes
         const answers = requests.map((request, index) => {
           const copies = (logs.get(partitionName(request)) ?? []).filter(({ log }) => log.broker === broker)
-          // Small logs share their round trips. A large one is read alone, as a disk does that best.
+          // Small logs are read together to save round trips. A large log is read alone, which is fastest on a disk.
           const hasRoom = ({ at, end }: Run): boolean => {
             if (index > 0 && end - at > room) return false
             room -= end - at
@@ -217,7 +219,10 @@ function diskCluster(
   }
 }
 
-/** Batches from the first copy that has the offset, or else the gap up to where any copy may have one. Null: no room. */
+/**
+ * Answers a fetch from the first folder that has the offset. If none has it, the answer is a gap up to the next offset
+ * that any folder may have. Returns null if the response has no room left.
+ */
 async function answerFrom(
   copies: readonly StoredLog[],
   request: LogRequest,
@@ -248,9 +253,9 @@ async function answerFrom(
 }
 
 /**
- * The files of these partitions that can still be produced. All are read: a record that is left out because of them may have no other copy once the
- * disk's broker starts. Never rejects.
- * @returns with one line for the folder, or for each partition, that cannot be used
+ * Returns the files of an earlier salvage that can still be replayed for these partitions, and a message for each
+ * folder or partition that cannot. It verifies every file, because a record that is skipped as already saved may have
+ * no other copy once the disk's broker starts. It never rejects.
  */
 export async function intactFiles(
   folder: string,
@@ -273,22 +278,22 @@ export async function intactFiles(
   return { files, problems }
 }
 
-/** What the salvage of an election has already: replicas mostly hold the same, so a disk need not supply it again. */
+/** The offsets that an election's salvage already holds. Replicas overlap, so these are not saved again from a disk. */
 export class AlreadySaved {
   private readonly ranges = new Map<string, LostRange[]>()
 
   constructor(files: SalvageManifest['files']) {
     for (const file of files) {
-      // What it lacks is not known in offsets.
+      // An incomplete file does not say which of its offsets are missing, so none of them counts as saved.
       if (!file.complete) continue
       const key = keyOf(file)
-      // Records without epochs do not compare.
+      // Without a leader epoch, equal offsets on two replicas need not be the same records.
       const ranges = file.ranges.filter(({ epoch }) => epoch !== null)
       this.ranges.set(key, [...(this.ranges.get(key) ?? []), ...ranges])
     }
   }
 
-  /** The loss without it. */
+  /** Subtracts the saved offsets from a partition's loss. */
   withoutSaved(partition: TopicPartition & { readonly topicId: string | null }, loss: Loss): Loss {
     const saved = this.ranges.get(keyOf(partition)) ?? []
     if (saved.length === 0) return loss

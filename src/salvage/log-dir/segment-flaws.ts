@@ -13,29 +13,29 @@ import { oldFormatOf, type SegmentName, type SegmentScan, type StoredSegment } f
 export const segmentFlawSchema = z.strictObject({
   /** The name of the segment's file. */
   file: z.string().max(255),
-  /** The intact batches at its beginning, with ascending offsets. Bytes. */
+  /** The size of the intact batches with ascending offsets at the start of the file, in bytes. */
   intactBytes: z.int().min(0),
-  /** The offset after them. */
+  /** The offset that follows the last of those intact batches. */
   endOffset: z.int().min(0),
-  /** What follows them. repeats: intact batches whose offsets go back. records: intact batches with later offsets. */
+  /** What follows the intact batches. `repeats` and `records` are more batches, with earlier or later offsets. */
   rest: z.enum(['none', 'zeros', 'torn', 'damaged', 'repeats', 'records']),
   restBytes: z.int().min(0),
-  /** Whether offsets lie between those batches and the next segment. Absent: it is the last segment. */
+  /** Whether offsets are missing between the intact batches and the next segment. Absent for the last segment. */
   leavesGap: z.boolean().exactOptional(),
   /**
-   * What a starting broker does with it. segment: it truncates the segment after `intactBytes`. log: it also deletes
-   * all later segments. none: it trusts the file.
+   * What a starting broker does with the segment. With `segment`, it truncates the file after `intactBytes`. With
+   * `log`, it also deletes all later segments. With `none`, it trusts the file without reading it.
    */
   recovery: z.enum(['none', 'segment', 'log']),
-  /** The names of its index files that Kafka would trust, and that do not fit the batches. */
+  /** The names of the index files that Kafka would trust, although they do not match the batches. */
   unsoundIndexes: z.array(z.string().max(255)),
 })
 
-/** A segment that is neither as Kafka closes one, nor as a crash leaves one. */
+/** A segment in a state that neither a clean shutdown nor a crash explains. */
 export type SegmentFlaw = z.output<typeof segmentFlawSchema>
 
 export interface SegmentsChecked {
-  /** Ascending. */
+  /** The flaws in offset order. */
   readonly flaws: readonly SegmentFlaw[]
   readonly unreadBytes: number
 }
@@ -47,20 +47,20 @@ interface Walk extends Pick<SegmentFlaw, 'intactBytes' | 'endOffset' | 'rest'> {
   readonly showsCompaction: boolean
 }
 
-/** A segment in its log. */
-interface Placed {
+/** A segment to check, with what its position in the log implies. */
+interface SegmentToCheck {
   readonly segment: StoredSegment
-  /** The base offset of the next segment. Undefined: it is the last one. */
+  /** The base offset of the next segment, or undefined for the last segment. */
   readonly next: number | undefined
-  /** Bytes. */
+  /** The size of the segment's file, in bytes. */
   readonly size: number
-  /** Whether it reaches beyond the recovery point, after an unclean stop. */
+  /** Whether the broker stopped uncleanly and the segment reaches beyond the recovery point. */
   readonly isUnflushed: boolean
-  /** Whether it may be read whole although nothing suggests damage. */
-  readonly isAllowed: boolean
+  /** Whether the read allowance covers the whole segment, so that it is read even without a sign of damage. */
+  readonly isWithinAllowance: boolean
 }
 
-/** Opening a segment and its indexes costs about as much as reading this much. Bytes. */
+/** Opening a segment and its indexes takes about as long as reading this many bytes. */
 const OPENING_BYTES = 16 * 1024
 
 /**
@@ -80,14 +80,14 @@ export async function checkSegments(
   allowance: number,
 ): Promise<SegmentsChecked> {
   let left = allowance
-  const newestFirst = [...segments.entries()].reverse().flatMap(([index, segment]): Placed[] => {
+  const newestFirst = [...segments.entries()].reverse().flatMap(([index, segment]): SegmentToCheck[] => {
     const { path, isSwap } = segment.name
     if (isSwap || files.absent.includes(path)) return []
     const [next, size] = [segments[index + 1]?.name.baseOffset, files.sizes[index] ?? 0]
     const isUnflushed = !isCleanShutdown && (next === undefined || next > (recoveryPoint ?? 0))
-    const isAllowed = size === 0 || size + OPENING_BYTES <= left
-    if (isAllowed) left -= size + OPENING_BYTES
-    return [{ segment, next, size, isUnflushed, isAllowed }]
+    const isWithinAllowance = size === 0 || size + OPENING_BYTES <= left
+    if (isWithinAllowance) left -= size + OPENING_BYTES
+    return [{ segment, next, size, isUnflushed, isWithinAllowance }]
   })
   const checked = await forEachIn(files.folder, newestFirst.reverse(), (one) => checkSegment(one, files, isCompacted))
   return {
@@ -96,20 +96,25 @@ export async function checkSegments(
   }
 }
 
-async function checkSegment(placed: Placed, { names }: LogFiles, isCompacted: boolean): Promise<SegmentsChecked> {
-  const { segment, next, size, isUnflushed, isAllowed } = placed
+async function checkSegment(
+  placed: SegmentToCheck,
+  { names }: LogFiles,
+  isCompacted: boolean,
+): Promise<SegmentsChecked> {
+  const { segment, next, size, isUnflushed, isWithinAllowance } = placed
   const { name } = segment
   const isEndRead = next === undefined || isUnflushed
   const unread = { flaws: [], unreadBytes: size }
-  if (!isAllowed && !isEndRead) return unread
+  if (!isWithinAllowance && !isEndRead) return unread
   const hasIndex = names.has(basename(name.path).replace(/log$/, 'index'))
-  const recovery = !hasIndex ? 'segment' : isUnflushed ? 'log' : 'none'
+  const recovery = recoveryAtStart(hasIndex, isUnflushed)
+  // A crash can leave any bytes after the last batch of the last segment, and Kafka's recovery removes them.
   const isAsAfterCrash = next === undefined && recovery !== 'none'
   const isNormal = ({ rest }: Walk): boolean =>
     rest === 'none' || (isAsAfterCrash && rest !== 'repeats' && rest !== 'records')
   const ending = isEndRead ? walkOf(await segment.ending(), name) : null
   const isWhole = ending?.from === 0 && ending.rest === 'none'
-  let walk = ending !== null && (isWhole || (!isAllowed && isNormal(ending))) ? ending : await walkWhole(name)
+  let walk = ending !== null && (isWhole || (!isWithinAllowance && isNormal(ending))) ? ending : await walkWhole(name)
   if (walk === null) return unread
   const unsound = recovery === 'none' ? await unsoundIndexes(name, names, walk.endOffset) : []
   // Kafka reads the whole segment to rebuild an index, and truncates it at any damage.
@@ -123,7 +128,14 @@ async function checkSegment(placed: Placed, { names }: LogFiles, isCompacted: bo
   return { flaws: [{ ...found, ...gap, recovery, unsoundIndexes: unsound }], unreadBytes: from }
 }
 
-/** Null: the scan has found damage, which only a walk through the whole segment tells apart. */
+function recoveryAtStart(hasIndex: boolean, isUnflushed: boolean): SegmentFlaw['recovery'] {
+  // Kafka rebuilds a missing index while it loads the segment, and truncates only that segment at a bad batch.
+  if (!hasIndex) return 'segment'
+  // In the recovery after an unclean stop, a bad batch also costs all later segments.
+  return isUnflushed ? 'log' : 'none'
+}
+
+/** Converts a scan of a segment's end. Returns null if it found damage, which only a full read can classify. */
 function walkOf({ from, runs, tail, showsCompaction }: SegmentScan, { baseOffset }: SegmentName): Walk | null {
   if (tail === 'damaged' || runs.some((run, index) => run.at !== (runs[index - 1]?.end ?? from))) return null
   const { end, to } = runs.at(-1) ?? { end: from, to: baseOffset - 1 }
@@ -131,8 +143,8 @@ function walkOf({ from, runs, tail, showsCompaction }: SegmentScan, { baseOffset
 }
 
 /**
- * A file that cannot be opened counts as damaged from its first byte. Null: it begins with messages from before Kafka
- * 0.11, which Kafka loads and this program cannot check.
+ * Reads a whole segment. A file that cannot be opened counts as damaged from its first byte. Returns null if it begins
+ * with messages from before Kafka 0.11, which Kafka loads but this program cannot check.
  */
 async function walkWhole(name: SegmentName): Promise<Walk | null> {
   const start = { from: 0, intactBytes: 0, endOffset: name.baseOffset, showsCompaction: false }

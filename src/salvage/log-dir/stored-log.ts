@@ -17,7 +17,7 @@ export interface KnownLog extends TopicPartition {
   /** Whether the cluster shows that the topic is, or was, compacted. */
   readonly isCompacted?: boolean | undefined
   readonly isTiered?: boolean | undefined
-  /** The log end offset of the elected leader. Absent: without a checkpoint, the log begins with its first segment. */
+  /** The log end offset of the elected leader. It is the assumed log start if no checkpoint gives one. */
   readonly leaderEnd?: number
 }
 
@@ -25,15 +25,15 @@ interface LogContext extends KnownLog {
   readonly checkpoints: LogCheckpoints
 }
 
-/** What a log has at an offset. */
+/** What a log holds at an offset: either a gap, or a run of intact batches in a segment. */
 export type Finding = Gap | { readonly kind: 'run'; readonly segment: StoredSegment; readonly run: Run }
 
-/** What a starting broker finds in a log. */
+/** The damage that a starting broker finds in a log, and where the log ends afterwards. */
 export interface Loading {
   readonly damage: readonly string[]
-  /** The log end offset with which it starts. */
+  /** The log end offset after Kafka's recovery has truncated the log. */
   readonly endOffset: number
-  /** All that is wrong is that the log once went further. */
+  /** Whether the remaining batches are undamaged, although the log may once have been longer. */
   readonly isIntact: boolean
 }
 
@@ -45,11 +45,11 @@ export class StoredLog {
     private readonly swaps: readonly StoredSegment[],
     readonly context: LogContext,
     readonly log: ReplicaLog,
-    /** One line: why the log may have held offsets beyond those of `log`. */
+    /** Why the log may have held offsets beyond the end of `log`, or null if its end is certain. */
     readonly doubt: string | null,
-    /** `log` up to its last intact batch, whatever other files say of its end. */
+    /** The part of `log` up to its last intact batch, even if other files show that it was longer. */
     readonly intact: ReplicaLog,
-    /** Bytes that no crash explains follow that batch, or cannot be read. */
+    /** Whether the last intact batch is followed by unreadable bytes, or by bytes that a crash does not explain. */
     readonly hasDamagedTail: boolean,
   ) {}
 
@@ -65,7 +65,7 @@ export class StoredLog {
     warn: Warn = () => {},
   ): Promise<StoredLog> {
     const [files, recorded] = [await listLogFiles(dir.files, folder, warn), dir.checkpointsOf(known)]
-    // The checkpoints are of the current log, and not of a stray or a future one.
+    // The directory's checkpoints describe the current log, and not a stray or future folder of the partition.
     const checkpoints = basename(folder) === partitionName(known) ? recorded : NO_CHECKPOINTS
     const isCompacted = known.isCompacted === true || recorded.cleanedTo !== null
     const context = { ...known, checkpoints, isCompacted }
@@ -82,7 +82,7 @@ export class StoredLog {
     const swapEnd = ((await newestRuns(swaps)).at(-1)?.to ?? -1) + 1
     const logEndOffset = Math.max(end.offset, swapEnd)
     const logStartOffset = Math.min(logEndOffset, logStartOf(files, context))
-    const epochs = (await historyOf(segments, checkpoint, logStartOffset))
+    const epochs = (await epochHistoryOf(segments, checkpoint, logStartOffset))
       .map(({ epoch, startOffset }, index) => ({
         epoch,
         startOffset: index === 0 ? logStartOffset : Math.max(startOffset, logStartOffset),
@@ -101,7 +101,7 @@ export class StoredLog {
     return new StoredLog(files, segments, swaps, context, log, doubt, intact, (ending?.tail ?? 'damaged') === 'damaged')
   }
 
-  /** What the segment has at this offset, followed by what a swap file has there. */
+  /** Returns what the segments hold at this offset. If that is a gap, it adds what a swap file holds there. */
   async find(offset: number): Promise<Finding[]> {
     const found = await this.findInSegments(offset)
     const swap = this.swaps.findLast(({ name }) => name.baseOffset <= offset)
@@ -110,31 +110,32 @@ export class StoredLog {
     return offset > (runs.at(-1)?.to ?? -1) ? [found] : [found, await this.findIn(swap, offset, undefined)]
   }
 
-  /** Of the segments that have been read so far. */
+  /** Lists the damage that was skipped in the segments that have been read so far. */
   async skippedDamage(): Promise<Damage[]> {
     return (await Promise.all(this.segments.map((segment) => segment.skippedDamage()))).flat()
   }
 
   /**
-   * The damage that the ends of the newest segments show, one line each, and what a starting broker makes of it. After
-   * a crash Kafka checks the segments above the recovery point, and truncates the log at the first bad batch in them.
+   * Predicts how a starting broker loads the log, from the ends of its newest segments. After a crash, Kafka checks the
+   * segments above the recovery point, and truncates the log at the first bad batch. Example: with recovery point 150,
+   * a bad batch at offset 180 makes the log end at 180, even if intact batches follow up to offset 300.
    */
   async loading(): Promise<Loading> {
     const { isCleanShutdown, recoveryPoint } = this.context.checkpoints
     const flushed = isCleanShutdown ? Number.POSITIVE_INFINITY : (recoveryPoint ?? 0)
     const inner = this.files.absent.map((path) => `${path} is missing`)
     const atEnd = this.doubt === null ? [] : [this.doubt]
-    const cuts = [this.intact.logEndOffset]
+    const truncations = [this.intact.logEndOffset]
     for (const [index, segment] of this.segments.entries()) {
       const next = this.segments[index + 1]
       if (next !== undefined && next.name.baseOffset <= flushed) continue
       const { runs, tail, damageText } = await segment.ending()
       const { end, to } = runs.at(-1) ?? { end: 0, to: segment.name.baseOffset - 1 }
-      if (!isCleanShutdown) cuts.push(...(await segment.skippedDamage()).slice(0, 1).map(({ from }) => from))
+      if (!isCleanShutdown) truncations.push(...(await segment.skippedDamage()).slice(0, 1).map(({ from }) => from))
       if (next === undefined && this.doubt !== null) continue
       if (next !== undefined && tail !== 'none') {
         inner.push(damageText(end))
-        if (!this.files.absent.includes(segment.name.path)) cuts.push(to + 1)
+        if (!this.files.absent.includes(segment.name.path)) truncations.push(to + 1)
       } else if (to + 1 < (next?.name.baseOffset ?? this.log.logEndOffset)) {
         const gap = (await this.find(to + 1)).at(-1)
         if (gap?.kind === 'gap' && gap.damage !== null) (next === undefined ? atEnd : inner).push(gap.damage)
@@ -143,14 +144,14 @@ export class StoredLog {
     inner.push(...(await this.skippedDamage()).map(({ text }) => text))
     return {
       damage: [...new Set([...atEnd, ...inner])],
-      endOffset: Math.max(this.log.logStartOffset, Math.min(...cuts)),
+      endOffset: Math.max(this.log.logStartOffset, Math.min(...truncations)),
       isIntact: inner.length === 0 && !this.hasDamagedTail,
     }
   }
 
   /**
-   * What a starting broker meets in the segments.
-   * @param checkpoints of its partition, which Kafka applies to a stray too. `allowance`: see `checkSegments`.
+   * Checks the segments for flaws that a starting broker would meet. `checkSegments` explains `allowance`.
+   * @param checkpoints the partition's checkpoints, which Kafka applies to a stray folder too
    */
   check(checkpoints: LogCheckpoints, allowance: number): Promise<SegmentsChecked> {
     return checkSegments(this.segments, this.files, checkpoints, this.context.isCompacted === true, allowance)
@@ -177,11 +178,14 @@ export class StoredLog {
     const at = before?.end ?? 0
     const end = Math.min(run?.from ?? Number.POSITIVE_INFINITY, next?.name.baseOffset ?? this.log.logEndOffset)
     const gap = (damage: string | null): Gap => ({ kind: 'gap', end, damage })
+    // Bytes that are no batch lie where the offset should be.
     if (run === undefined ? tail !== 'none' : run.at > at) return gap(damageText(at, run?.at))
     if (run !== undefined) {
+      // Two adjacent batches skip the offset, which only compaction explains.
       if (this.context.isCompacted || isSwap) return gap(null)
       return gap(`${path} skips them at byte ${at}, and the topic is not known to be compacted`)
     }
+    // The offset lies beyond the segment's last batch. An index entry beyond that batch proves that data was lost.
     const isTruncated = indexed.some(({ endOffset }) => endOffset > (before?.to ?? -1) + 1)
     if (!isTruncated && next !== undefined && (await this.isCleanedBetween(segment, next))) return gap(null)
     return gap(
@@ -189,7 +193,7 @@ export class StoredLog {
     )
   }
 
-  /** A lost file also leaves a gap between segments, so the cleaner must be known to have come this far. */
+  /** Whether compaction explains a gap between segments. A lost file leaves the same gap, so this needs evidence. */
   private async isCleanedBetween(segment: StoredSegment, next: StoredSegment): Promise<boolean> {
     const { isCompacted, checkpoints } = this.context
     if (!isCompacted) return false
@@ -204,7 +208,7 @@ export class StoredLog {
 
 type DiskOffsets = Pick<ReplicaLog, 'logStartOffset' | 'logEndOffset' | 'epochs' | 'highWatermark' | 'sizeBytes'>
 
-/** A log on a disk in the form of one that a broker reports. */
+/** Describes a log on a disk in the same form as a log that a running broker reports. */
 export function replicaLogOn(broker: number, folder: string | null, offsets: DiskOffsets): ReplicaLog {
   const { logStartOffset, logEndOffset, epochs, highWatermark, sizeBytes } = offsets
   const [first, last] = [epochs[0], epochs.at(-1)]
@@ -216,15 +220,24 @@ export function replicaLogOn(broker: number, folder: string | null, offsets: Dis
     logEndOffset,
     lastWrittenEpoch: last === undefined ? { kind: isEmpty ? 'none' : 'unknown' } : writtenEpoch(last.epoch),
     epochs,
-    epochCoverage:
-      isEmpty || first?.startOffset === logStartOffset ? 'whole' : first === undefined ? 'none' : 'partial',
+    epochCoverage: epochCoverageOf(isEmpty, first, logStartOffset),
     highWatermark,
     sizeBytes,
     logDir: folder,
   }
 }
 
-/** A log on a disk without its offsets from `end` on. */
+function epochCoverageOf(
+  isEmpty: boolean,
+  first: EpochStart | undefined,
+  logStart: number,
+): ReplicaLog['epochCoverage'] {
+  if (isEmpty) return 'whole'
+  if (first === undefined) return 'none'
+  return first.startOffset === logStart ? 'whole' : 'partial'
+}
+
+/** Returns the description of the log without its offsets from `end` on. */
 export function upTo(log: ReplicaLog, end: number): ReplicaLog {
   if (end >= log.logEndOffset) return log
   const logEndOffset = Math.max(end, log.logStartOffset)
@@ -233,17 +246,21 @@ export function upTo(log: ReplicaLog, end: number): ReplicaLog {
   return replicaLogOn(log.broker, log.logDir, { ...log, logEndOffset, epochs, highWatermark })
 }
 
-/** Below the first segment if segments are missing: retention would have moved the checkpoints too. */
+/**
+ * Returns the offset at which the log should start. Retention moves the checkpoints when it deletes segments, so a
+ * checkpoint below the first segment means lost files. Example: if the first epoch starts at 100 and the first segment
+ * at 300, the log starts at 100, and offsets 100 to 299 are missing.
+ */
 function logStartOf({ segments, epochs, isHeadDeleted }: LogFiles, context: LogContext): number {
   const { checkpoints, isTiered, leaderEnd = Number.POSITIVE_INFINITY } = context
   const recorded = epochs[0]?.startOffset ?? checkpoints.logStart ?? leaderEnd
   const first = segments[0]?.baseOffset ?? recorded
-  // The oldest segments of a tiered log are remote. Their absence matters only where the leader does not reach.
+  // The oldest segments of a tiered log are remote. They count as missing only beyond the elected leader's log end.
   const expected = isTiered ? Math.max(recorded, leaderEnd) : recorded
   return Math.max(checkpoints.logStart ?? 0, isHeadDeleted ? first : Math.min(first, expected))
 }
 
-/** The runs of the last segment that has any. */
+/** Returns the runs of intact batches in the last segment that has any. */
 async function newestRuns(segments: readonly StoredSegment[]): Promise<readonly Run[]> {
   for (const segment of [...segments].reverse()) {
     const { runs } = await segment.ending()
@@ -252,8 +269,8 @@ async function newestRuns(segments: readonly StoredSegment[]): Promise<readonly 
   return []
 }
 
-/** The checkpoint, preceded by the epochs of the batches that it does not cover. */
-async function historyOf(
+/** Builds the epoch history from the epoch checkpoint, and from the batches for any offsets before its first entry. */
+async function epochHistoryOf(
   segments: readonly StoredSegment[],
   checkpoint: readonly EpochStart[],
   logStartOffset: number,
@@ -266,7 +283,7 @@ async function historyOf(
       if (run.from < first.startOffset && run.epoch <= first.epoch) appendAscending(runs, run)
     }
   }
-  // A gap between two epochs counts as the later one, so that it is wanted whenever the leader may lack it.
+  // A gap between two epochs is assigned to the later one, so that a salvage includes it if the leader may lack it.
   const read = runs.map(({ epoch }, index) => ({ epoch, startOffset: (runs[index - 1]?.to ?? -1) + 1 }))
   return [...read, ...checkpoint].filter(({ epoch }, index, all) => epoch !== all[index - 1]?.epoch)
 }
@@ -279,24 +296,25 @@ async function unknownLastEpoch(segments: readonly StoredSegment[], log: Replica
 }
 
 interface LogEnd {
-  /** Exclusive. The log reached at least this offset. */
+  /** The log end offset (exclusive). The log reached at least this far. */
   readonly offset: number
-  /** One line: why the log may have reached further. */
+  /** Why the log may have reached further, or null if its end is certain. */
   readonly doubt: string | null
-  /** One line about bytes after the end that were taken for the remains of a crash. */
+  /** A warning about bytes after the last batch that were treated as the remains of a crash. */
   readonly warning: string | null
 }
 
-/** The offset after the last intact batch. A starting broker lowers its checkpoints to it. @param scan of the last segment */
+/** The offset after the last intact batch, to which a starting broker lowers its checkpoints. */
 function intactEndOf(files: LogFiles, scan: SegmentScan | undefined): number {
   const lastRun = scan?.runs.at(-1)
   return lastRun === undefined ? (files.segments.at(-1)?.baseOffset ?? 0) : lastRun.to + 1
 }
 
 /**
- * Where a log ended before any damage. Zeros or half a batch after the last intact batch are normal after a crash.
- * They are damage if the broker shut down cleanly, or if another file shows that the log went further.
- * @param scan of the last segment
+ * Determines where a log ended before any damage. Zeros or half a batch after the last intact batch are normal after a
+ * crash. They are damage if the broker shut down cleanly, or if another file shows that the log went further. Example:
+ * if the batches end at offset 90 and the high watermark checkpoint says 100, at least ten offsets are missing.
+ * @param scan the scan of the last segment
  */
 function logEndOf(files: LogFiles, scan: SegmentScan | undefined, checkpoints: LogCheckpoints): LogEnd {
   const segment = files.segments.at(-1)
