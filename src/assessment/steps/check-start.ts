@@ -15,11 +15,15 @@ import type { Host, World } from './world.js'
 /** Why a broker must not start yet. */
 export interface Blocker {
   /**
-   * Beside the risks of one partition: noQuorum; record: the incident record cannot be read or kept; unclean: Kafka may
-   * elect any replica; danger: `holder` has to be stopped first; doubt: whether `holder` was emptied is unknown;
-   * wipes, waitsFor: another order of steps keeps more of what `holder` has, which runs or is unavailable;
-   * onlyCopy: a disk that is about to be emptied holds the only copy of an offline partition; unheld: the stop of
-   * `holder` is not yet seen to hold.
+   * One of the codes of `StartRisk`, or one of these:
+   * - noQuorum: the controllers have no quorum.
+   * - record: the incident state cannot be read or written.
+   * - unclean: unclean election is on, so Kafka may elect any replica.
+   * - danger: `holder` could be elected with a shorter log, and has to be stopped first.
+   * - doubt: it is unknown whether the log of `holder` was emptied.
+   * - wipes, waitsFor: another order keeps more records of `holder`, which runs (wipes) or is unavailable (waitsFor).
+   * - onlyCopy: a disk that is about to be emptied holds the only copy of an offline partition.
+   * - unheld: `holder` was stopped so recently that a supervisor may still be restarting it.
    */
   readonly code:
     | Risk['code']
@@ -32,19 +36,19 @@ export interface Blocker {
     | 'doubt'
     | 'onlyCopy'
     | 'unheld'
-  /** The broker whose records, or whose log, it is about. */
+  /** The broker whose records are at risk, or whose log is the danger. Null if the blocker concerns the whole cluster. */
   readonly holder: number | null
   readonly partition: TopicPartition | null
 }
 
-/** Whether the operator has dealt with a broker's disk: all that could be saved from it is, or it is given up. */
-function isHandled({ hosts }: World, partition: Partition, broker: number): boolean {
+/** Whether a broker's disk needs no more protection: its log of this partition is saved whole, or the disk is given up. */
+function isSavedOrGivenUp({ hosts }: World, partition: Partition, broker: number): boolean {
   if (hosts.get(broker)?.disks.isGivenUp === true) return true
   const replica = partition.replicas.find((candidate) => candidate.broker === broker)
   return replica?.source === 'disk' && lastResortRanges(partition, broker).length === 0
 }
 
-/** Everything on a broker's disk that no salvage holds: what it loses if no order of steps lets it lead. */
+/** All offsets of a broker's replica that are not saved yet. They are saved if no order of steps lets that replica lead. */
 export function lastResortRanges({ replicas, secured }: Partition, broker: number): readonly LostRange[] {
   const held = replicas.find((replica) => replica.broker === broker)?.held
   return held == null ? [] : withoutRanges(rangesOf(held), secured)
@@ -52,7 +56,7 @@ export function lastResortRanges({ replicas, secured }: Partition, broker: numbe
 
 const stopsCache = new WeakMap<World, ReadonlyMap<number, readonly Partition[]>>()
 
-/** The running brokers that have to be stopped, each with the partitions that it endangers. Followers come first. */
+/** The running brokers that have to be stopped, each with the partitions that it endangers. Followers precede leaders. */
 export function brokersToStop(world: World): ReadonlyMap<number, readonly Partition[]> {
   const known = stopsCache.get(world)
   if (known !== undefined) return known
@@ -60,20 +64,24 @@ export function brokersToStop(world: World): ReadonlyMap<number, readonly Partit
   for (const partition of indexOf(world).endangered) {
     for (const { broker, holders } of findingsOf(partition).dangers) {
       const isOpen = holders.some(
-        (replica) => replica.access !== 'away' || !isHandled(world, partition, replica.broker),
+        (replica) => replica.access !== 'away' || !isSavedOrGivenUp(world, partition, replica.broker),
       )
       if (isOpen || partition.state.leader === null) addTo(found, broker, partition)
     }
   }
-  const stops = new Map([...found].filter(([broker, cases]) => isWorthStopping(world, broker, cases)))
+  const stops = new Map([...found].filter(([broker, partitions]) => isWorthStopping(world, broker, partitions)))
   stopsCache.set(world, stops)
   return stops
 }
 
-/** A stop takes more partitions offline, so it has to keep committed records, or to hold an emptied log back. */
-function isWorthStopping(world: World, broker: number, cases: readonly Partition[]): boolean {
-  if (cases.some(({ state }) => state.leader !== null)) return true
-  const isEmptied = cases.some(({ replicas }) =>
+/**
+ * A stop takes more partitions offline, so it is advised only if the broker already leads with a suspect log, or if the
+ * stop makes the recovery cheaper. For an intact log, only committed records count towards that. For an emptied log,
+ * uncommitted records count too.
+ */
+function isWorthStopping(world: World, broker: number, partitions: readonly Partition[]): boolean {
+  if (partitions.some(({ state }) => state.leader !== null)) return true
+  const isEmptied = partitions.some(({ replicas }) =>
     replicas.some((replica) => replica.broker === broker && (replica.isSuspect || replica.log?.logEndOffset === 0)),
   )
   const { cost } = pathOf(afterStop(world, broker)).best
@@ -84,18 +92,18 @@ function isUnreadHolder(replica: Replica): boolean {
   return replica.access === 'away' && replica.log === null && !replica.hasFollowed && mayHold(replica)
 }
 
-/** Running brokers about which the operator has to say whether they came back with their data. */
+/** The running brokers that may have returned with an emptied log, so that the operator has to be asked about their disks. */
 export function doubtedBrokers({ declared }: World, { state, replicas, isDoubtful }: Partition): number[] {
   if (!isDoubtful) return []
   const suspects = replicas.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
-  // Records that were read on a stopped broker's disk leave the doubt standing.
+  // The question also matters if a stopped broker's disk was read, and has records that one of these brokers lacks.
   const holdsMore = (holder: Replica): boolean =>
     holder.source === 'disk' && mayHold(holder) && suspects.some(({ log }) => log !== null && lacks(log, holder))
   if (!replicas.some((replica) => isUnreadHolder(replica) || holdsMore(replica))) return []
   return suspects.map(({ broker }) => broker).filter((broker) => !declared.explained.has(broker))
 }
 
-/** Whether a disk was declared readable, may hold records that nothing else has, and is neither read here nor given up. */
+/** Whether a disk that was declared readable still has to be read here, because it may hold the only copy of records. */
 export function isReadableUnread(world: World, { id, disks }: Host): boolean {
   const { pending, mounts, unreadMounts, isGivenUp } = disks
   if (isGivenUp || !pending.some((fact) => fact.disks === 'readable')) return false
@@ -103,7 +111,7 @@ export function isReadableUnread(world: World, { id, disks }: Host): boolean {
   return !hasInspection(world.incident.progress, id) || onlyOnDisk(world, id).length > 0
 }
 
-/** The partitions of which a broker's unmounted disk holds unsaved records that the others lack, or may. */
+/** The partitions for which a broker's unmounted disk holds, or may hold, unsaved records that the other replicas lack. */
 export function onlyOnDisk(world: World, broker: number): TopicPartition[] {
   const holdsMore = (partition: Partition): boolean => {
     const { state, replicas, secured } = partition
@@ -124,7 +132,17 @@ export function alarmOf({ reading }: World, code: Alarm['code']): Alarm | undefi
   return reading.alarms.find((alarm) => alarm.code === code)
 }
 
-/** What forbids the start of a broker, with its disks as the world has them. Empty: it may start. */
+/**
+ * Lists every reason why a broker must not start now. An empty list means that it may start.
+ *
+ * A start can destroy records in three ways:
+ * - The broker is elected, and the others truncate to its log. Example: the last leader, broker 1, returns with an
+ * empty disk, and broker 2 truncates its offsets 0-12 to nothing.
+ * - The broker follows a leader, and truncates its own log. Example: broker 1 returns with offsets 0-14 while broker 2
+ * leads with 0-12, and loses 13-14.
+ * - The start makes the controller look at every offline partition, even those without a replica on this broker, and
+ * elect a running replica that has an emptied or shorter log.
+ */
 export function blockersOf(world: World, broker: number): Blocker[] {
   const general = (code: Blocker['code']): Blocker => ({ code, holder: null, partition: null })
   const blockers = [
@@ -135,13 +153,13 @@ export function blockersOf(world: World, broker: number): Blocker[] {
   const host = world.hosts.get(broker)
   if (host !== undefined && isReadableUnread(world, host))
     blockers.push({ code: 'unreadDisk', holder: broker, partition: null })
-  // Any start makes the controller look at every offline partition.
-  for (const [holder, cases] of brokersToStop(world)) {
-    for (const { state } of cases)
+  // Any start can trigger the election of a dangerous replica, whichever broker it is on.
+  for (const [holder, partitions] of brokersToStop(world)) {
+    for (const { state } of partitions)
       if (state.leader === null) blockers.push({ code: 'danger', holder, partition: state })
   }
-  const dearer = new Map(dearerThanBest(world, broker).map((blocker) => [blocker.partition, blocker]))
-  for (const blocker of dearer.values()) blockers.push(blocker)
+  const costlier = new Map(costlierOrderBlockers(world, broker).map((blocker) => [blocker.partition, blocker]))
+  for (const blocker of costlier.values()) blockers.push(blocker)
   for (const partition of world.partitions) {
     const { state } = partition
     const { starts, touched } = findingsOf(partition)
@@ -149,31 +167,35 @@ export function blockersOf(world: World, broker: number): Blocker[] {
     const effect = starts.find((start) => start.broker === broker)
     if (effect === undefined) continue
     for (const holder of doubtedBrokers(world, partition)) blockers.push({ code: 'doubt', holder, partition: state })
-    // What a better order keeps in the log needs no saving.
-    const isNeeded = !dearer.has(state)
-    const risks = effect.risks.filter(({ code }) => isNeeded || code !== 'replaces')
+    // If another order is cheaper for this partition, that already blocks the start, and the records that the other
+    // order keeps in the log need not be saved.
+    const isCheapestOrder = !costlier.has(state)
+    const risks = effect.risks.filter(({ code }) => isCheapestOrder || code !== 'replaces')
     for (const { code, holder } of risks.concat(
-      unsavedRisks(partition, effect, isNeeded),
-      unexplained(world, partition, broker),
+      unsavedRisks(partition, effect, isCheapestOrder),
+      possibleWipeRisks(world, partition, broker),
     )) {
+      // Every risk but silent and unsaved ends once the endangered disk is saved or given up. For emptiedLeader, the
+      // endangered disk is that of the starting broker.
       const owner = code === 'emptiedLeader' ? broker : holder
-      const isLifted = code !== 'silent' && code !== 'unsaved' && isHandled(world, partition, owner)
+      const isLifted = code !== 'silent' && code !== 'unsaved' && isSavedOrGivenUp(world, partition, owner)
       if (!isLifted) blockers.push({ code, holder, partition: state })
     }
   }
-  // Skipping the step that names a silent broker's partitions is the operator's decision to go on without its logs.
+  // By skipping the chooseLeader step, the operator has decided to go on without the logs of a silent broker.
   return world.settled.has('chooseLeader') ? blockers.filter(({ code }) => code !== 'silent') : blockers
 }
 
 /**
- * A start that gives an offline partition its leader truncates the running replicas at once, and the started one.
- * `isWhole` false: only what any likely leader truncates counts.
+ * The risks for unsaved records if a start gives an offline partition a leader. The running replicas and the started
+ * one then truncate at once. If `countsAnyLeader` is false, only the records that the findings already list as unsaved
+ * count, and not those that just the leaders of this particular start lack.
  */
-function unsavedRisks(partition: Partition, { broker, leaders }: StartEffect, isWhole: boolean): Risk[] {
+function unsavedRisks(partition: Partition, { broker, leaders }: StartEffect, countsAnyLeader: boolean): Risk[] {
   if (leaders.length === 0) return []
   const follows = ({ replica }: Unsaved): boolean =>
     replica.broker === broker ? leaders.some((id) => id !== broker) : replica.access !== 'away'
-  const truncated = isWhole ? truncatedUnder(partition, leaders, broker) : []
+  const truncated = countsAnyLeader ? truncatedUnder(partition, leaders, broker) : []
   const unsaved = findingsOf(partition).unsaved.filter(follows).concat(truncated)
   return [...new Set(unsaved.map(({ replica }) => replica))].map(({ source, broker: holder }) => ({
     code: source === null ? 'unreadDisk' : 'unsaved',
@@ -181,8 +203,11 @@ function unsavedRisks(partition: Partition, { broker, leaders }: StartEffect, is
   }))
 }
 
-/** The partitions that lose more if this broker starts now than on the cheapest path, unless others make up for it. */
-function dearerThanBest(world: World, broker: number): Blocker[] {
+/**
+ * One blocker for each partition that loses more if this broker starts now than it does in the cheapest order. There
+ * are none if starting it now loses no more over all partitions together.
+ */
+function costlierOrderBlockers(world: World, broker: number): Blocker[] {
   const path = pathOf(world)
   if (!isCheaper(path.best.cost, path.starting(broker).cost, 'tailMoved')) return []
   return path.partitions
@@ -200,24 +225,29 @@ function dearerThanBest(world: World, broker: number): Blocker[] {
 }
 
 /**
- * A leader's log begins late, and a replica of the partition has lost its disk: either nothing was ever written, or an
- * empty log has led. That is too little to stop brokers for, so the unread disk has to be looked at.
+ * Holds back an unread replica if the leader's log has no old records and some replica has lost its disk. Either
+ * nothing was written earlier, or an empty log has been elected. That is too little evidence to stop the leader, but
+ * the unread disk may be the last copy, so it has to be read before its broker starts.
  */
-function unexplained({ declared }: World, { state, replicas, isDoubtful }: Partition, broker: number): Risk[] {
+function possibleWipeRisks({ declared }: World, { state, replicas, isDoubtful }: Partition, broker: number): Risk[] {
   const hasLostDisk = (id: number): boolean => declared.emptied.has(id) || declared.withoutRecords.has(id)
   if (!isDoubtful || state.leader === null || !state.replicas.some(hasLostDisk)) return []
   const isUnread = replicas.some((replica) => replica.broker === broker && isUnreadHolder(replica))
   return isUnread ? [{ code: 'unreadDisk', holder: broker }] : []
 }
 
-/** Topics in which Kafka may elect any replica by itself, by name. */
+/** The names of the topics in which unclean election is on, or may be, so that Kafka could elect any replica by itself. */
 interface UncleanTopics {
   readonly on: readonly string[]
-  /** The setting was not read, or the controllers' own default decides and nothing shows what it is. */
+  /** Topics whose setting was not read, or that inherit the controllers' default while that default is unknown. */
   readonly unknown: readonly string[]
 }
 
-/** Among the topics with a partition that is offline, or will be while one of the `stopped` groups of brokers is. */
+/**
+ * Checks the unclean election setting of each topic that has an offline partition, or will have one while one of the
+ * `stopped` groups of brokers is down. With the setting on, any start or Kafka's own timer elects the first live
+ * replica. Example: broker 2 is elected with offsets 0-12, and broker 1, which is down with 0-14, loses 13-14.
+ */
 export function uncleanTopics(world: World, stopped: readonly (readonly number[])[] = []): UncleanTopics {
   const { snapshot, isLive } = world.reading
   const atRisk = new Map<string, boolean>()
@@ -231,13 +261,15 @@ export function uncleanTopics(world: World, stopped: readonly (readonly number[]
     if (state.leader !== null && stopped.some((group) => state.isr.every((id) => group.includes(id)))) note(state, true)
   }
   const controller = snapshot.quorum?.leader ?? null
+  // A controller that is not a broker elects by its own default, which the brokers do not report.
   const isDefaultUnknown =
     controller !== null && !world.hosts.has(controller) && world.incident.progress.isUncleanOffByDefault !== true
   const switchedOff = new Set(world.settings.map(({ topic }) => topic))
   const on: string[] = []
   const unknown: string[] = []
   for (const [topic, mayStart] of atRisk) {
-    // The configuration of a healthy topic is not read, and that of a forecast is the one from before its steps.
+    // A healthy topic's setting is not read, and a forecast still has the value from before its steps. In both cases,
+    // trust that a topic which a step has switched off is still off.
     const isUnread =
       world.isForecast ||
       !snapshot.topicConfigs.has(topic) ||

@@ -7,42 +7,49 @@ import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { lackedBy, lacks, mayHold, type Partition, type Replica, ranked, rankedWithDisks } from './partition.js'
 
 /**
- * What a recovery can cost, the heaviest first. Logs that were compared count in offsets. A log that was not read
- * counts as one partition, or as half of one where the risk is smaller or depends on the kind of a stop.
+ * The kinds of harm that a recovery can do, the worst first. Costs are compared in this order, and a later harm only
+ * breaks a tie. Example: truncating 1,000 committed offsets that are saved ('moved') is cheaper than truncating one
+ * that is not ('lost'), because saved records can be replayed.
+ *
+ * Where logs were compared, a harm counts offsets. Where a log was not read, the amount is unknown, so the harm counts
+ * partitions. A partition counts as a fraction if the risk is smaller, or depends on the kind of a stop.
  */
 const HARMS = [
-  /** Partitions: an empty log leads, and an unread log is truncated unsaved. */
+  /** Counts partitions in which an empty log becomes leader, and an unread log is truncated without being saved. */
   'wiped',
-  /** Committed offsets that are truncated unsaved. */
+  /** Counts committed offsets that are truncated without being saved. */
   'lost',
-  /** Partitions: a log that is or may be empty leads, and a whole log has to be saved first. */
+  /** Counts partitions in which a possibly empty log becomes leader, so that a whole log has to be saved first. */
   'replaced',
-  /** Partitions: an unread log that probably has more committed records is truncated unsaved. */
+  /** Counts partitions in which an unread log that probably has more committed records is truncated without being saved. */
   'passedOver',
-  /** Committed offsets that leave the log of an internal topic, whose records cannot be replayed. */
+  /** Counts committed offsets that are truncated from an internal topic, whose records cannot be replayed. */
   'internalMoved',
-  /** Committed offsets that leave the log, and return at new offsets if they are saved. */
+  /** Counts committed offsets that are truncated from the best log. If saved, the records are replayed at new offsets. */
   'moved',
-  /** Partitions: the same, with a leader whose log is not read yet. */
+  /** Counts partitions in which committed records can be saved but may be truncated. An unread log hides how many. */
   'mayMove',
-  /** Partitions: the leader may have lost unflushed records, and a log that may have them is truncated unsaved. */
+  /** Counts partitions whose leader may have lost unflushed records, while a log that may have them is truncated unsaved. */
   'unflushed',
-  /** Uncommitted offsets that are truncated unsaved. */
+  /** Counts uncommitted offsets that are truncated without being saved. */
   'tailLost',
-  /** Partitions: the last leader's uncommitted records, if it has any, are truncated unsaved. */
+  /** Counts partitions whose last leader is unread, so that any uncommitted records on it are truncated unsaved. */
   'tailUnread',
-  /** Uncommitted offsets that leave the log. */
+  /** Counts uncommitted offsets that are truncated from the best log. */
   'tailMoved',
-  /** Partitions: a log that should hold nothing more is not compared, superseded records move, or a mishap could wipe. */
+  /**
+   * Counts partitions with an unlikely or minor harm: a log that should hold nothing more is not compared, superseded
+   * records are truncated, or a broker that returns unplanned could cause a wipe.
+   */
   'remote',
-  /** Partitions: a broker is started twice. */
+  /** Counts partitions for which a broker has to be started twice. */
   'restarts',
   'elections',
 ] as const
 
 export type Harm = (typeof HARMS)[number]
 
-/** One amount for each harm, in their order. */
+/** What a recovery costs: one amount for each entry of `HARMS`, in the same order. */
 export type Cost = readonly number[]
 
 export const FREE: Cost = HARMS.map(() => 0)
@@ -51,7 +58,7 @@ export function costOf(amounts: Partial<Record<Harm, number>>): Cost {
   return HARMS.map((harm) => amounts[harm] ?? 0)
 }
 
-/** The heaviest harm of a cost. Null: it is free. */
+/** The worst harm that a cost contains, with its amount. Null if the cost is zero. */
 export function worstOf(cost: Cost): { readonly harm: Harm; readonly amount: number } | null {
   const index = cost.findIndex((amount) => amount !== 0)
   const [harm, amount] = [HARMS[index], cost[index]]
@@ -60,7 +67,7 @@ export function worstOf(cost: Cost): { readonly harm: Harm; readonly amount: num
 
 const MOVED = (['internalMoved', 'moved', 'tailMoved'] as const).map((harm) => HARMS.indexOf(harm))
 
-/** The offsets that are known to leave the log. */
+/** The number of offsets, committed or not, that are known to be truncated from the best logs at this cost. */
 export function movedIn(cost: Cost): number {
   return Math.ceil(MOVED.reduce((sum, index) => sum + (cost[index] ?? 0), 0))
 }
@@ -69,26 +76,26 @@ export function plus(cost: Cost, other: Cost, times = 1): Cost {
   return cost.map((amount, index) => amount + times * (other[index] ?? 0))
 }
 
-/** Whether `cost` is less than `other`, by the harms down to `lightest`. */
+/** Whether `cost` is less than `other`. The worst harm in which they differ decides. Harms after `lightest` are ignored. */
 export function isCheaper(cost: Cost, other: Cost, lightest: Harm = 'elections'): boolean {
   const first = cost.findIndex((amount, index) => amount !== other[index])
   return first >= 0 && first <= HARMS.indexOf(lightest) && (cost[first] ?? 0) < (other[first] ?? 0)
 }
 
-/** The moment at which an offline partition gets its leader. */
+/** The circumstances in which an offline partition gets its leader. */
 interface Takeover {
-  /** The roles just before it. */
+  /** The partition's ISR and ELR just before the election. */
   readonly state: PartitionState
   readonly leader: Replica
-  /** The leader's broker is known, or assumed, to have stopped cleanly. */
+  /** Whether the leader's broker is known, or assumed, to have stopped cleanly. */
   readonly isClean: boolean
-  /** The operator elects it, and so takes the best of the running replicas once they are read. */
+  /** Whether a step picks the leader from the running replicas after comparing their logs. If not, it is imposed. */
   readonly isChosen: boolean
-  /** The replicas that were running before it, and so could be read and saved. */
+  /** The replicas that ran before the election, so that their records could be read and saved. */
   readonly running: readonly Replica[]
 }
 
-/** What it costs that this replica leads, after everything in reach is saved. */
+/** What it costs if `takeover.leader` is elected, assuming that every record that can be read is saved first. */
 export function leaderCost(partition: Partition, takeover: Takeover): Cost {
   const { leader, running } = takeover
   const canBeSaved = (replica: Replica): boolean => replica.source === 'disk' || running.includes(replica)
@@ -104,6 +111,11 @@ export function leaderCost(partition: Partition, takeover: Takeover): Cost {
   return costOf(amounts)
 }
 
+/**
+ * The harms that follow from comparing known logs with the leader's. Example: broker 1 holds offsets 0-14 with high
+ * watermark 13, and broker 2 leads with 0-9. That costs 3 'moved' (10-12) and 2 'tailMoved' (13-14). If the records of
+ * broker 1 cannot be saved, it also costs 3 'lost' and 2 'tailLost'.
+ */
 function comparedHarms(
   { state, replicas, secured, isInternal }: Partition,
   leader: ReplicaLog,
@@ -111,9 +123,9 @@ function comparedHarms(
 ): Partial<Record<Harm, number>> {
   const lackedOf = ({ held }: Replica): readonly LostRange[] => (held === null ? [] : lackedBy(leader, held))
   if (replicas.every((replica) => lackedOf(replica).length === 0)) return {}
-  // What the best log lacks was superseded by an earlier election, and has no offsets left to lose.
+  // Only the best log counts for moved offsets. Records that it lacks were superseded by an earlier election.
   const [best] = rankedWithDisks({ state, replicas }, () => true)
-  // The last writes to an emptied leader are no reason to let it wipe the older history.
+  // Unsaved writes to an emptied leader do not count as lost, or they could justify wiping the original log.
   const isReplaced = ({ fate, isRefilled }: Replica): boolean =>
     fate === 'kept' && isRefilled && best?.isRefilled === false
   const saved = secured.concat(...replicas.filter(canBeSaved).map(lackedOf))
@@ -131,7 +143,11 @@ function comparedHarms(
   }
 }
 
-/** Below any high watermark. A checkpointed one lags by seconds, so also what all replicas with a role share. */
+/**
+ * The offsets that count as committed: those below the high watermark of any replica. A checkpointed high watermark
+ * lags by seconds, so if several known logs have a role (ISR, ELR or last known ELR), the offsets that they all hold
+ * count too. Example: with logs 0-14 and 0-12 in the ELR, 0-12 are committed even if both checkpoints say 10.
+ */
 export function committedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
   const below = replicas.flatMap(({ held }) =>
     held === null ? [] : byEpoch(held, held.logStartOffset, held.highWatermark ?? held.logEndOffset),
@@ -142,7 +158,11 @@ export function committedRanges(state: PartitionState, replicas: readonly Replic
   return first === undefined || others.length === 0 ? below : below.concat(others.reduce(commonRanges, first))
 }
 
-/** What the roles promise, where the leader's log or the other one is not known. */
+/**
+ * Estimates the harm to `other` from the roles, where its log or the leader's is unknown. A replica with a role had all
+ * committed records, unless it is suspect, or was killed before it flushed them. Example: broker 1 is in the ELR, down
+ * and unread. Electing broker 2, which has no role, costs one 'passedOver', or 'mayMove' if 1 can be saved.
+ */
 function presumedHarm(
   { replicas }: Partition,
   { state, leader, isClean, isChosen, running }: Takeover,
@@ -151,33 +171,37 @@ function presumedHarm(
 ): readonly [Harm, number] {
   const isTrusted = (replica: Replica): boolean => hasRole(replica.broker, state) && !replica.isSuspect
   const { log } = leader
-  // The logs with all committed records that the leader is known to hold.
+  // The trusted replicas whose records the leader is known to hold. If there is one, the leader has what was committed.
   const covered = replicas.filter(
     (replica) =>
       isTrusted(replica) && (replica === leader || (replica !== other && log !== null && holdsAllOf(log, replica))),
   )
+  // The leader may be empty, so the other replica may lose its whole log.
   if (covered.length === 0 && (leader.isSuspect || (log !== null && isEmptyLog(log)))) {
     return [canBeSaved ? 'replaced' : 'wiped', 1]
   }
+  // Both replicas run, so their logs are compared before the election and the better one is chosen.
   if (isChosen && running.includes(other)) return ['remote', 0]
   if (other.isOwed && !canBeSaved) return ['passedOver', 1]
   const weight = isTrusted(other) ? 1 : 0.5
   const isKnownElsewhere = replicas.some(
     (replica) => isTrusted(replica) && (replica.held !== null || running.includes(replica)),
   )
+  // Nothing shows that the leader has the committed records, and the other replica may have them.
   if (covered.length === 0 && (isTrusted(other) || !isKnownElsewhere || log === null)) {
     return [canBeSaved ? 'mayMove' : 'passedOver', weight]
   }
   // The repair of a disk can take hours, and no partition stays offline that long for a replica that had fallen behind.
   if (other.awaitsRepair && !isTrusted(other)) return ['remote', 0]
   if (canBeSaved) return ['remote', weight / 2]
+  // The leader should have all committed records, unless a kill lost some that were not flushed yet.
   const isFlushed = covered.some(
     (replica) => isEligible(replica.broker, state) && (replica.isFlushed || (replica === leader && isClean)),
   )
   return isFlushed ? ['remote', 1] : ['unflushed', weight]
 }
 
-/** Whether Kafka vouches for the replica. One that has left the ELR was killed, even if its latest stop was clean. */
+/** Whether the broker is in the ISR or ELR. A broker that left the ELR after a kill stays out, even after a later clean stop. */
 export function isEligible(broker: number, { isr, elr }: PartitionState): boolean {
   return isr.includes(broker) || elr?.includes(broker) === true
 }

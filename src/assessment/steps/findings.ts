@@ -1,4 +1,5 @@
 import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { byEpoch, lossOf } from '../../kafka/replication/loss.js'
 import { predictedWinner, winnerOrNull } from '../../kafka/replication/predicted-winner.js'
@@ -24,15 +25,18 @@ import {
 } from './partition.js'
 import { STRIDE, type World } from './world.js'
 
-/** Worked out once for each class. Only the offsets that are unsaved are worked out for each partition. */
+/** The findings of a partition. They are computed once for its class, and only the unsaved offsets for each partition. */
 export function findingsOf(partition: Partition): Findings {
   if (partition.findings !== null) return partition.findings
   partition.peers.findings ??= classFindings(changed(partition, { secured: NONE, saves: 0 }))
   const { common, exposures } = partition.peers.findings
+  if (common === null) {
+    partition.findings = findingsWithLeader(partition)
+    return partition.findings
+  }
   const unsaved =
     exposures.length === 0 ? NONE : exposures.flatMap((exposure) => unsavedOf(partition, exposure) ?? NONE)
-  partition.findings =
-    common === null ? ledFindings(partition) : unsaved.length === 0 ? common : withUnsaved(common, unsaved)
+  partition.findings = unsaved.length === 0 ? common : withUnsaved(common, unsaved)
   return partition.findings
 }
 
@@ -40,26 +44,26 @@ function withUnsaved({ live, touched, dangers, exposed, starts }: Findings, unsa
   return { live, touched, dangers, unsaved, exposed, starts }
 }
 
-/** The partitions of a world that the rules look for, so that no rule has to go through all of them. */
-interface Index {
+/** The partitions of a world, grouped by what the rules look for, so that no rule has to scan all of them. */
+interface PartitionsByFinding {
   readonly offline: Partition[]
-  /** Those with unsaved or exposed records. */
+  /** The partitions whose findings list unsaved offsets or exposed brokers. */
   readonly toSave: Partition[]
   readonly endangered: Partition[]
   readonly doubtful: Partition[]
 }
 
-const indexes = new WeakMap<World['partitions'], Index>()
+const indexes = new WeakMap<World['partitions'], PartitionsByFinding>()
 
-export function indexOf(world: World): Index {
+export function indexOf(world: World): PartitionsByFinding {
   return indexes.get(world.partitions) ?? runAtOnce(indexing(world))
 }
 
-/** `indexOf`, yielding where a caller can pause. Most of the rules' work is in the findings. */
-export function* indexing({ partitions }: World): Generator<void, Index> {
+/** Computes `partitionsByFinding`, and yields where the caller can pause. This is most of the work of an assessment. */
+export function* indexing({ partitions }: World): Generator<void, PartitionsByFinding> {
   const known = indexes.get(partitions)
   if (known !== undefined) return known
-  const index: Index = { offline: [], toSave: [], endangered: [], doubtful: [] }
+  const index: PartitionsByFinding = { offline: [], toSave: [], endangered: [], doubtful: [] }
   const add = (partition: Partition): void => {
     const { unsaved, exposed, dangers } = findingsOf(partition)
     if (partition.state.leader === null) index.offline.push(partition)
@@ -77,27 +81,27 @@ export function* indexing({ partitions }: World): Generator<void, Index> {
 
 function classFindings(partition: Partition): ClassFindings {
   if (partition.state.leader === null) return offlineFindings(partition)
-  const findings = ledFindings(partition)
+  const findings = findingsWithLeader(partition)
   return { common: findings.unsaved.length === 0 ? findings : null, exposures: NONE }
 }
 
-/** The replicas of an offline partition: which should lead, and which Kafka would elect. */
+/** The candidates for leading an offline partition: which replica should lead, and which ones Kafka may elect. */
 interface Contest {
-  /** The best live replica. */
+  /** The best replica among those that can be elected now. */
   readonly live: Replica | null
-  /** The best known log, on a broker that runs or will. */
+  /** The replica with the best known log, among the brokers that run or can start. */
   readonly best: Replica | null
-  /** Unavailable replicas that will return, each with those that may lead once it has. */
+  /** Maps each unavailable replica that will return to the replicas that Kafka may elect when it does. */
   readonly returning: ReadonlyMap<Replica, readonly Replica[]>
-  /** Of those, the ones that may hold records and were not read. */
+  /** The returning replicas that may hold records and whose logs are unknown. */
   readonly unread: readonly Replica[]
-  /** The replica that Kafka elects as soon as anything touches the partition. */
+  /** The running replica that Kafka elects by itself as soon as anything triggers an election. */
   readonly touched: Replica | null
-  /** Every replica that Kafka may elect by itself. */
+  /** Every replica that Kafka may elect by itself, either now or when one broker starts. */
   readonly mayLead: readonly Replica[]
 }
 
-/** Of a partition without a leader. Unclean elections are taken to be off: that is the first step. */
+/** The findings of a partition without a leader. They assume that unclean election is off, which an earlier step ensures. */
 function offlineFindings(partition: Partition): ClassFindings {
   const { state, replicas, isWatched } = partition
   const contest = contestOf(partition)
@@ -143,12 +147,16 @@ function contestOf({ state, replicas }: Partition): Contest {
   }
 }
 
-/** The kinds of stop that the replica's broker may have had. */
+/** The kinds of stop to consider for the replica's broker: the known one, or else both. */
 export function stopsOf({ stop }: Replica): readonly StopKind[] {
   return stop === null ? ['clean', 'unclean'] : [stop]
 }
 
-/** The replica that Kafka elects when `started` returns. If the roles are unknown, that one is taken to have one. */
+/**
+ * The replica that Kafka elects when `started` returns, or null if the partition stays offline. If Kafka's pick cannot
+ * be predicted, `started` is assumed to win. Example: the ELR is [1, 2], broker 1 led last, and both are down. Broker 2
+ * leads if it returns from a clean stop. After a kill it leaves the ELR instead, and no replica leads.
+ */
 export function leaderAfterStart(
   state: PartitionState,
   alive: readonly Replica[],
@@ -159,7 +167,7 @@ export function leaderAfterStart(
   return winner.kind === 'none' ? null : (replicaOn(alive, winnerOrNull(winner)) ?? started)
 }
 
-/** Each once, in the order of first mention. For lists this short it is several times faster than a Set. */
+/** Removes nulls and duplicates, and keeps the order. For lists this short it is several times faster than a Set. */
 function distinct(replicas: readonly (Replica | null)[]): Replica[] {
   return replicas.filter(
     (replica, index): replica is Replica => replica !== null && replicas.indexOf(replica) === index,
@@ -170,12 +178,16 @@ function isLiveEqual({ access, log }: Replica, best: Replica): boolean {
   return access === 'live' && log !== null && !lacks(log, best)
 }
 
-/** Unread replicas that may still have the partition's history. */
-function holdersOf({ unread }: Contest): Replica[] {
+/** The unread replicas that may still hold the partition's original records. */
+function unreadHoldersOf({ unread }: Contest): Replica[] {
   return unread.filter(({ isSuspect, fate }) => !isSuspect || fate === 'unsure')
 }
 
-/** The replicas that lose what they should not, if this one leads. */
+/**
+ * The replicas that would lose records worth keeping if `leader` were elected, since followers truncate to their
+ * leader. Example: if broker 2 leads with offsets 0-12, broker 1 with the best log, 0-14, is a victim. If the leader is
+ * suspect, so is every unread replica that may hold the original records.
+ */
 function victimsOf(leader: Replica, contest: Contest): Replica[] {
   const { best } = contest
   const isBeaten =
@@ -185,7 +197,7 @@ function victimsOf(leader: Replica, contest: Contest): Replica[] {
     (leader.log === null ? leader.isSuspect : lacks(leader.log, best))
   return [
     ...(isBeaten ? [best] : []),
-    ...(leader.isSuspect ? holdersOf(contest).filter((replica) => replica !== leader) : []),
+    ...(leader.isSuspect ? unreadHoldersOf(contest).filter((replica) => replica !== leader) : []),
   ]
 }
 
@@ -193,7 +205,7 @@ function mayLeadUnread(state: PartitionState, { mayLead, unread }: Contest): boo
   return mayLead.some(({ log }) => log === null) || unread.some(({ broker }) => hasRole(broker, state))
 }
 
-/** The exposed offsets that no salvage holds. Null: there are none. */
+/** Turns an exposure into the offsets of this partition that are not saved yet. Returns null if there are none. */
 function unsavedOf({ replicas, secured }: Partition, { broker, leaders, tail }: Exposure): Unsaved | null {
   const replica = replicaOn(replicas, broker)
   const held = replica?.held
@@ -201,17 +213,27 @@ function unsavedOf({ replicas, secured }: Partition, { broker, leaders, tail }: 
   let lost = leaders === 'all' ? lossOf(emptyLog(broker), held).ranges : NONE
   for (const leader of replicas) {
     if (leaders === 'all' || !leaders.includes(leader.broker)) continue
+    // A suspect leader whose log is unknown may be empty, so assume that it lacks everything.
     const log = leader.log ?? (leader.isSuspect ? emptyLog(leader.broker) : null)
     if (log !== null && log !== held) lost = lost.concat(lossOf(log, held).ranges)
   }
-  const from = tail === 'none' ? null : tail === 'all' ? 0 : held.highWatermark
+  const from = tailStart(tail, held)
   const diverged = withoutRanges(mergeRanges(lost), secured)
   const doubtful =
     from === null ? NONE : withoutRanges(byEpoch(held, from, held.logEndOffset), secured.concat(diverged))
   return diverged.length + doubtful.length === 0 ? null : { replica, diverged, doubtful }
 }
 
-/** What is truncated at once, and is unsaved, if one of these brokers leads. `started`: it starts for that. */
+/** The first offset of the tail that has to be saved. Null if there is no tail, or the high watermark is unknown. */
+function tailStart(tail: Exposure['tail'], { highWatermark }: ReplicaLog): number | null {
+  if (tail === 'none') return null
+  return tail === 'all' ? 0 : highWatermark
+}
+
+/**
+ * The unsaved offsets that are truncated at once if one of `leaders` is elected. Only running replicas truncate at
+ * once, and so does the broker `started`, if it is a start that causes the election.
+ */
 export function truncatedUnder(
   partition: Partition,
   leaders: readonly number[],
@@ -228,29 +250,37 @@ export function truncatedUnder(
     )
 }
 
-/** What is saved ahead of any decision, because a likely leader lacks it. */
+/**
+ * Which records of a replica are saved before any decision, because a likely leader lacks them. Null if none are.
+ * Example: broker 2 holds offsets 0-12 with high watermark 10, and the unread broker 1 is in the ELR. Kafka may elect
+ * broker 1, whose role promises only the committed records, so offsets 10-12 are saved from broker 2.
+ */
 function exposureOf(replica: Replica, { state, replicas }: Partition, contest: Contest): Exposure | null {
   const { broker, held, returns, fate, source, access } = replica
   if (held === null) return null
   const { best, live, mayLead } = contest
   const isReplaced = !returns || fate === 'readable'
   const harmless = mayLead.filter((leader) => victimsOf(leader, contest).length === 0)
-  // A disk that returns with its broker can wait until the leader is known.
+  // An unavailable replica that returns with its disk is not compared with the best live one, which may never lead.
   const leaders = distinct([best, access === 'away' && !isReplaced ? null : live, ...harmless])
     .filter(({ log }) => log !== null)
     .map((leader) => leader.broker)
   if (isReplaced) {
     if (source !== 'disk') return null
-    // The disk of a broker that stays down can wait for the leader. One that is replaced for a restart cannot.
+    // The disk of a broker that stays down can be saved once the leader is known. A disk that is replaced so that its
+    // broker can restart has to be saved now.
     if (!returns && replicas.some(mayHold)) return null
     const isOnlyCopy = leaders.length === 0 || !replicas.some(mayHold)
     return { broker, leaders: isOnlyCopy ? 'all' : leaders, tail: 'none' }
   }
-  const mayBeReplaced = replica.isRefilled && holdersOf(contest).length > 0
-  const tail = mayBeReplaced ? 'all' : mayLeadUnread(state, contest) ? 'uncommitted' : 'none'
-  return { broker, leaders, tail: source === null ? 'none' : tail }
+  // A precaution is only possible for records that can be read now.
+  if (source === null) return { broker, leaders, tail: 'none' }
+  // A refilled log is truncated completely if an unread replica returns with the original records and leads.
+  if (replica.isRefilled && unreadHoldersOf(contest).length > 0) return { broker, leaders, tail: 'all' }
+  return { broker, leaders, tail: mayLeadUnread(state, contest) ? 'uncommitted' : 'none' }
 }
 
+/** What the start of one unavailable replica does to an offline partition: which replicas may lead, and at what risk. */
 function startEffect(replica: Replica, partition: Partition, contest: Contest): StartEffect {
   const leaders = contest.returning.get(replica) ?? NONE
   if (leaders.length === 0) return { broker: replica.broker, risks: NONE, leaders: NONE }
@@ -270,10 +300,10 @@ function startEffect(replica: Replica, partition: Partition, contest: Contest): 
   }
 }
 
-/** Salvages of an emptied leader before it is stopped anyway: producers may never pause. */
+/** Maximum saves of an emptied leader before it is stopped anyway. Without a limit, producers could delay the stop forever. */
 export const MOST_SAVES = 3
 
-/** What an unavailable replica is known to truncate once it follows the partition's leader. */
+/** The offsets that an unavailable replica is known to truncate when it returns and follows the current leader. */
 export function lostByFollowing(
   { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
   { held }: Replica,
@@ -284,14 +314,19 @@ export function lostByFollowing(
   return missingFrom(leaderLog, older)
 }
 
-/** Of a partition with a leader: an unavailable replica follows that leader as soon as it is back. */
-function ledFindings({ state, replicas, secured, saves }: Partition): Findings {
+/**
+ * The findings of a partition that has a leader. A returning replica follows that leader at once, and truncates
+ * whatever the leader lacks. Example: broker 2 is down with offsets 0-12, and broker 1 leads with 0-9. Offsets 10-12
+ * must be saved before broker 2 starts. If the log of broker 1 is suspect and ranks lower, broker 1 has to be stopped,
+ * so that broker 2 can lead instead.
+ */
+function findingsWithLeader({ state, replicas, secured, saves }: Partition): Findings {
   const leader = replicas.find(({ broker }) => broker === state.leader)
   const away = replicas.filter(({ access }) => access === 'away')
   const leaderLog = leader?.log ?? null
   const lostBy = (replica: Replica): readonly LostRange[] =>
     withoutRanges(lostByFollowing({ state, replicas }, replica), secured)
-  // Stopping the leader is in vain if its log would be chosen again.
+  // Stopping the leader gains nothing if its log would be elected again.
   const wouldReplaceLeader = (replica: Replica): boolean =>
     leader === undefined || ranked(state, [leader, replica])[0] === replica
   const isHolder = (replica: Replica): boolean =>
@@ -300,10 +335,11 @@ function ledFindings({ state, replicas, secured, saves }: Partition): Findings {
     (!replica.isSuspect || replica.fate === 'unsure') &&
     (replica.log === null || (lostBy(replica).length > 0 && wouldReplaceLeader(replica)))
   const holders = leader?.isSuspect === true ? away.filter(isHolder) : []
-  const written = holders.length > 0 && leaderLog !== null && leader?.isRefilled === true && saves < MOST_SAVES
+  // What producers have written to an emptied leader is truncated once the original log leads again.
+  const savesLeader = holders.length > 0 && leaderLog !== null && leader?.isRefilled === true && saves < MOST_SAVES
   const unsaved: Unsaved[] = [
     ...away.map((replica) => ({ replica, diverged: lostBy(replica), doubtful: [] })),
-    ...(written ? [{ replica: leader, diverged: withoutRanges(rangesOf(leaderLog), secured), doubtful: [] }] : []),
+    ...(savesLeader ? [{ replica: leader, diverged: withoutRanges(rangesOf(leaderLog), secured), doubtful: [] }] : []),
   ].filter(({ diverged }) => diverged.length > 0)
   const risksOf = (replica: Replica): Risk[] => {
     if (leader !== undefined && holders.includes(replica)) return [{ code: 'emptiedLeader', holder: leader.broker }]
@@ -311,20 +347,14 @@ function ledFindings({ state, replicas, secured, saves }: Partition): Findings {
     if (hasUnsaved && replica.source !== null) return [{ code: 'unsaved', holder: replica.broker }]
     return hasUnsaved || replica.isOwed ? [{ code: 'unreadDisk', holder: replica.broker }] : []
   }
-  // Followers that have copied the emptied log would take its place.
-  const cut = replicas.filter(({ broker, access }) => access !== 'away' && state.isr.includes(broker))
+  // Followers in the ISR have copied the suspect log and would take the leader's place, so they are stopped first.
+  const inSync = replicas.filter(({ broker, access }) => access !== 'away' && state.isr.includes(broker))
+  const toStop =
+    holders.length === 0 ? [] : [...inSync.filter((one) => one !== leader), ...inSync.filter((one) => one === leader)]
   return {
     live: null,
     touched: null,
-    dangers:
-      holders.length === 0
-        ? []
-        : [...cut.filter((replica) => replica !== leader), ...cut.filter((replica) => replica === leader)].map(
-            ({ broker }) => ({
-              broker,
-              holders,
-            }),
-          ),
+    dangers: toStop.map(({ broker }) => ({ broker, holders })),
     unsaved,
     exposed: [],
     starts: away.map((replica) => ({ broker: replica.broker, risks: risksOf(replica), leaders: [] })),

@@ -16,8 +16,9 @@ import { type ProposedStep, stepKey, type WantedRecords } from './step.js'
 import { classOf, type Host, type World } from './world.js'
 
 /**
- * The world that is expected after a step. It assumes the best: undeclared disks are intact, and unread logs hold what
- * their roles promise. Only the list of later steps rests on it; each step is advised again from a fresh reading.
+ * The world that is expected after a step. The forecast assumes the best: undeclared disks are intact, and unread logs
+ * hold what their roles promise. That is safe because it only lists the later steps. Before a step is performed, it is
+ * decided again from a fresh reading.
  */
 export function after(before: World, { action, partitions: ofStep }: ProposedStep): World {
   const world: World = { ...before, isForecast: true }
@@ -41,13 +42,13 @@ export function after(before: World, { action, partitions: ofStep }: ProposedSte
     case 'elect': {
       const leaders = new PartitionMap<number | null>()
       for (const elected of action.leaders) leaders.set(elected, elected.leader)
-      const successor = successors()
+      const updated = classPreservingUpdater()
       const partitions = world.partitions.map((partition) => {
         const named = leaders.get(partition.state)
         const leader = named === null ? partition.replicas.find(({ access }) => access === 'live')?.broker : named
         return leader === undefined
           ? partition
-          : successor(partition, ledBy(withOwed(world, partition, leader), leader), leader)
+          : updated(partition, ledBy(withPassedOverMarked(world, partition, leader), leader), leader)
       })
       return { ...world, partitions }
     }
@@ -120,11 +121,11 @@ function withHost(world: World, broker: number, change: (host: Host) => Host): W
   return host === undefined ? world : { ...world, hosts: new Map([...world.hosts, [broker, change(host)]]) }
 }
 
-/** What a step changes of a partition. */
+/** The fields of a partition that a stop, a start or an election changes. */
 type Change = Pick<Partition, 'state' | 'replicas' | 'isDoubtful'>
 
-/** Applies the changes of one step. A class stays together, unless its partitions get different leaders. */
-function successors(): (partition: Partition, change: Change, leader?: number) => Partition {
+/** Returns a function that applies one step to a partition. A class stays together unless its members get different leaders. */
+function classPreservingUpdater(): (partition: Partition, change: Change, leader?: number) => Partition {
   const classes = new Map<PartitionClass, PartitionClass[]>()
   return (partition, { state, replicas, isDoubtful }, leader) => {
     const byLeader = classes.get(partition.peers) ?? []
@@ -140,8 +141,12 @@ function withReplica({ replicas }: Partition, broker: number, change: (replica: 
   return replicas.map((replica) => (replica.broker === broker ? change(replica) : replica))
 }
 
-/** Marks the unread replicas that may hold more than the new leader of an offline partition, as the record will. */
-function withOwed({ hosts }: World, { state, replicas, isDoubtful }: Change, leader: number): Change {
+/**
+ * Sets `isOwed` on the unread replicas that may hold more than the new leader, as the incident state will after the
+ * real election. If the leader has all committed records, only the last leader can hold more: its uncommitted tail.
+ * Example: broker 2 is elected from the ELR while brokers 1 and 3 are unread. Only the last leader, 1, is marked.
+ */
+function withPassedOverMarked({ hosts }: World, { state, replicas, isDoubtful }: Change, leader: number): Change {
   const isTrusted = (replica: Replica): boolean => hasRole(replica.broker, state) && !replica.isSuspect
   const own = replicaOn(replicas, leader)
   const log = own?.log ?? null
@@ -153,7 +158,7 @@ function withOwed({ hosts }: World, { state, replicas, isDoubtful }: Change, lea
     access === 'away' &&
     fate !== 'lost' &&
     source !== 'disk' &&
-    // A broker that a step stops is read and saved first.
+    // A broker that a step stops is read and saved before that stop, so it does not count as unread.
     ((held === null && hosts.get(broker)?.disks.isAsLastRead !== true) ||
       fate === 'unsure' ||
       (mayHaveGrown && held?.logEndOffset !== 0)) &&
@@ -162,7 +167,7 @@ function withOwed({ hosts }: World, { state, replicas, isDoubtful }: Change, lea
   return { state, replicas: replicas.map((one) => (isOwed(one) ? { ...one, isOwed: true } : one)), isDoubtful }
 }
 
-/** Live replicas follow the leader, and are expected to catch up before anything else happens. */
+/** Makes `leader` the leader. The live replicas are expected to copy its log and join the ISR before the next step. */
 function ledBy({ state, replicas }: Change, leader: number): Change {
   const { log = null } = replicas.find(({ broker }) => broker === leader) ?? {}
   const following = replicas.map((replica): Replica => {
@@ -181,22 +186,23 @@ function stateAfterStop(state: PartitionState, broker: number): PartitionState {
   const offlineReplicas = [...new Set([...state.offlineReplicas, broker])]
   if (state.leader === null || !state.isr.includes(broker)) return { ...state, offlineReplicas }
   const isr = state.isr.filter((id) => id !== broker)
-  // Without ELR the last leader stays in the ISR, and with it Kafka elects by the same rule.
+  // The last leader is kept in the ISR, as Kafka does without ELR. With ELR it would move there, and be elected alike.
   if (isr.length === 0) return { ...state, leader: null, leaderEpoch: state.leaderEpoch + 1, offlineReplicas }
   return { ...state, leader: state.leader === broker ? (isr[0] ?? null) : state.leader, isr, offlineReplicas }
 }
 
+/** The world that is expected after a controlled shutdown of the broker, including the partitions that go offline. */
 export function afterStop(world: World, broker: number): World {
-  const partitions = [...world.partitions, ...soleInSync(world, broker)].sort((a, b) =>
+  const partitions = [...world.partitions, ...partitionsGoingOffline(world, broker)].sort((a, b) =>
     byTopicPartition(a.state, b.state),
   )
-  const successor = successors()
+  const updated = classPreservingUpdater()
   const stopped = (partition: Partition): Partition => {
     if (!partition.state.replicas.includes(broker)) return partition
     const replicas = withReplica(partition, broker, (replica) =>
       replica.access === 'away' ? replica : { ...replica, access: 'away', source: null },
     )
-    return successor(partition, {
+    return updated(partition, {
       state: stateAfterStop(partition.state, broker),
       replicas,
       isDoubtful: partition.isDoubtful,
@@ -215,8 +221,8 @@ export function afterStop(world: World, broker: number): World {
   }
 }
 
-/** Healthy partitions that go offline with this broker, since no other running one is in sync. */
-function soleInSync(world: World, broker: number): Partition[] {
+/** The healthy partitions that go offline when this broker stops, because no other running replica is in sync. */
+function partitionsGoingOffline(world: World, broker: number): Partition[] {
   const { reading, partitions, hosts } = world
   const isUp = (id: number): boolean => hosts.get(id)?.state === 'up'
   const isSole = ({ leader, isr, replicas, offlineReplicas }: PartitionState): boolean =>
@@ -241,7 +247,6 @@ function soleInSync(world: World, broker: number): Partition[] {
           log: null,
           held: null,
           isExact: false,
-
           source: null,
           isRefilled: false,
           isSuspect: false,
@@ -271,8 +276,12 @@ function soleInSync(world: World, broker: number): Partition[] {
     })
 }
 
+/**
+ * The world that is expected after the broker starts. In each of its partitions it follows the current leader, or
+ * triggers the election that Kafka's rules predict, or only becomes a running replica that a later step can elect.
+ */
 function afterStart(world: World, broker: number): World {
-  const successor = successors()
+  const updated = classPreservingUpdater()
   const started = (partition: Partition): Partition => {
     const { state, replicas, isDoubtful } = partition
     const away = replicas.find((replica) => replica.broker === broker && replica.access === 'away')
@@ -294,14 +303,14 @@ function afterStart(world: World, broker: number): World {
       replicas: back,
       isDoubtful,
     }
-    if (typeof state.leader === 'number') return successor(partition, ledBy(online, state.leader))
+    if (typeof state.leader === 'number') return updated(partition, ledBy(online, state.leader))
     const isLive = (id: number): boolean =>
       replicas.some((replica) => replica.broker === id && replica.access !== 'away')
     const winner = winnerOfReturn(state, returning, isLive, 'touch')
-    return successor(
+    return updated(
       partition,
       winner.kind === 'broker' && state.leader === null
-        ? ledBy(withOwed(world, online, winner.broker), winner.broker)
+        ? ledBy(withPassedOverMarked(world, online, winner.broker), winner.broker)
         : online,
     )
   }

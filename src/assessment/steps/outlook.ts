@@ -6,23 +6,27 @@ import { findingsOf, leaderAfterStart, stopsOf } from './findings.js'
 import { lacks, type Partition, type PartitionClass, type Replica, ranked, replicaOn, rolesOf } from './partition.js'
 import type { World } from './world.js'
 
-/** The election of a running replica. */
-export interface Election {
+/** The election of a running replica, with what it costs. */
+interface PricedElection {
   readonly broker: number
   readonly cost: Cost
 }
 
 const ONE_ELECTION = costOf({ elections: 1 })
 const ONE_RESTART = costOf({ restarts: 1 })
-const EXPOSED = costOf({ remote: 1 })
+const ONE_REMOTE_RISK = costOf({ remote: 1 })
 
-/** What an offline partition costs under each order in which its brokers start. Equal partitions share one. */
+/**
+ * Prices one offline partition under any order in which its brokers may start, and compares electing now with waiting.
+ * Partitions with equal costs share one instance. Example: broker 2 runs with offsets 0-9, and broker 1 is in the ELR,
+ * down, with 0-14. Electing broker 2 truncates five offsets, while starting broker 1 loses nothing, so it waits.
+ */
 export class Outlook {
-  /** The brokers whose start brings a replica back, ascending. */
+  /** The ids of the brokers whose start brings back a replica of this partition, in ascending order. */
   readonly brokers: readonly number[]
-  /** The best election before any start. Null: no replica runs. */
-  readonly election: Election | null
-  /** The leader is settled: it was chosen by hand, or Kafka elects it at the next occasion whatever is chosen. */
+  /** The cheapest election that is possible before any start. Null if no replica is live. */
+  readonly election: PricedElection | null
+  /** Whether the leader is already settled: the operator chose it, or Kafka elects it whichever replica is requested. */
   readonly #isForced: boolean
   readonly #running: readonly Replica[]
   readonly #waiting = new Map<string, Cost | null>()
@@ -44,26 +48,27 @@ export class Outlook {
     this.election = this.#elect(state, this.#running, forced)
   }
 
-  /** The cost if no one is elected before the first of these brokers starts. Null: none of them has a replica. */
+  /** The cost if no leader is elected before the first broker of `order` starts. Null if that broker has no replica here. */
   waiting(order: readonly number[]): Cost | null {
     const key = order.join()
     if (!this.#waiting.has(key)) this.#waiting.set(key, this.#start(this.partition.state, this.#running, order))
     return this.#waiting.get(key) ?? null
   }
 
-  /** Whether waiting for these starts gains nothing. */
+  /** Whether to elect a leader now, because waiting for the starts in `order` would cost no less. */
   electsNow(order: readonly number[]): boolean {
     const waiting = this.#isForced ? null : this.waiting(order)
     return this.election !== null && (waiting === null || !isCheaper(waiting, this.election.cost))
   }
 
+  /** The cost of the cheaper option under this order of starts: electing now, or waiting. */
   least(order: readonly number[]): Cost {
     return (this.electsNow(order) ? this.election?.cost : this.waiting(order)) ?? FREE
   }
 
-  /** Of equally cheap replicas the one that ranks first. */
-  #elect(state: PartitionState, running: readonly Replica[], only: Replica | null = null): Election | null {
-    let best: Election | null = null
+  /** The cheapest election among the running replicas, or the election of `only`. The ranking breaks a tie. */
+  #elect(state: PartitionState, running: readonly Replica[], only: Replica | null = null): PricedElection | null {
+    let best: PricedElection | null = null
     for (const leader of only === null ? new Set([...ranked(state, running), ...running]) : [only]) {
       const takeover = { state, leader, running, isClean: leader.stop === 'clean', isChosen: only === null }
       const cost = plus(leaderCost(this.partition, takeover), ONE_ELECTION)
@@ -73,8 +78,9 @@ export class Outlook {
   }
 
   /**
-   * The mean over the kinds of stop that the first broker may have had, each followed by the best that is left.
-   * `saved`: the replicas that have run, and were stopped again.
+   * The cost of starting the first broker of the order, and then doing whatever is cheapest: electing, starting the
+   * next one, or stopping this one again. If its kind of stop is unknown, the result is the mean over both kinds.
+   * `saved` lists the replicas that have run and were stopped again, so that their records are saved.
    */
   #start(
     state: PartitionState,
@@ -100,31 +106,31 @@ export class Outlook {
         (least, other) => (other !== null && isCheaper(other, least) ? other : least),
         this.#elect(next, all)?.cost ?? FREE,
       )
-      // The last leader is elected as soon as the ELR is empty, which a broker that returns by itself can bring about.
-      return started.isSuspect && started.broker === lastLeader(state) ? plus(cost, EXPOSED) : cost
+      // Kafka elects this suspect last leader as soon as the ELR is empty, which an unplanned restart can bring about.
+      return started.isSuspect && started.broker === lastLeader(state) ? plus(cost, ONE_REMOTE_RISK) : cost
     })
     return costs.reduce((mean, cost) => plus(mean, cost, 1 / costs.length), FREE)
   }
 }
 
-/** Null: each partition of the class has its own. */
-const ofClasses = new WeakMap<PartitionClass, Outlook | null>()
-/** By the replicas, which a forecast save leaves as they are: the costs take everything in reach to be saved. */
-const ofPartitions = new WeakMap<Partition['replicas'], Outlook>()
-/** Classes that differ only in the order of their offsets share an outlook too. */
-const ofRoles = new WeakMap<World['classes'], Map<string, Outlook>>()
+/** Caches the outlook of each class. Null marks a class whose costs depend on offsets, so each partition has its own. */
+const outlooksByClass = new WeakMap<PartitionClass, Outlook | null>()
+/** Caches those outlooks by the array of replicas. A forecast save keeps that array, and does not change the costs. */
+const outlooksByReplicas = new WeakMap<Partition['replicas'], Outlook>()
+/** Caches outlooks by `replicaStateKey`, so that classes which differ only in the order of their offsets share one. */
+const outlooksByRoles = new WeakMap<World['classes'], Map<string, Outlook>>()
 
-/** `partition`: one without a leader. */
+/** The cached outlook of a partition, which must be offline. */
 export function outlookOf(world: World, partition: Partition): Outlook {
   const { peers, replicas, choice } = partition
-  const shared = choice?.kind === 'leader' ? null : ofClasses.get(peers)
+  const shared = choice?.kind === 'leader' ? null : outlooksByClass.get(peers)
   if (shared === undefined) {
-    ofClasses.set(peers, costsOffsets(partition) ? null : sharedOutlook(world, partition))
+    outlooksByClass.set(peers, costsOffsets(partition) ? null : sharedOutlook(world, partition))
     return outlookOf(world, partition)
   }
   if (shared !== null) return shared
-  const own = ofPartitions.get(replicas) ?? newOutlook(world, partition)
-  ofPartitions.set(replicas, own)
+  const own = outlooksByReplicas.get(replicas) ?? newOutlook(world, partition)
+  outlooksByReplicas.set(replicas, own)
   return own
 }
 
@@ -149,21 +155,21 @@ export function mayStopAgain({ reading, incident, settled }: World, broker: numb
 
 function sharedOutlook(world: World, partition: Partition): Outlook {
   const { classes } = world
-  const known = ofRoles.get(classes) ?? new Map<string, Outlook>()
+  const known = outlooksByRoles.get(classes) ?? new Map<string, Outlook>()
   const empty = partition.replicas.map(({ log }) => log !== null && isEmptyLog(log))
   const key = `${rolesOf(partition)} ${findingsOf(partition).live} ${empty} ${mayStopAgain(world, lastLeader(partition.state))}`
   const outlook = known.get(key) ?? newOutlook(world, partition)
-  ofRoles.set(classes, known.set(key, outlook))
+  outlooksByRoles.set(classes, known.set(key, outlook))
   return outlook
 }
 
-/** The running replica to elect now. Null: there is none, or the partition has a leader. */
+/** The running replica that is cheapest to elect now. Null if no replica is live, or the partition has a leader. */
 export function candidateOf(world: World, partition: Partition): Replica | null {
   const broker = partition.state.leader === null ? outlookOf(world, partition).election?.broker : undefined
   return replicaOn(partition.replicas, broker ?? null)
 }
 
-/** Whether a likely leader may cost known offsets. If none does, the roles decide every cost. */
+/** Whether some likely leader may truncate known offsets. If none does, the costs depend on the roles alone. */
 function costsOffsets(partition: Partition): boolean {
   const { state, replicas } = partition
   const { live } = findingsOf(partition)
@@ -174,7 +180,8 @@ function costsOffsets(partition: Partition): boolean {
     const { broker, log, held, returns } = replica
     if (held !== null && held !== log) return true
     if (log === null || !returns || (broker !== live && !isRival(replica))) return false
-    // The best running replica lacks only superseded records of the other running ones, and those are saved.
+    // What the best live replica lacks of the other running ones costs nothing: those records are superseded, and
+    // saved.
     return replicas.some((other) => (broker !== live || isRival(other)) && lacks(log, other))
   })
 }

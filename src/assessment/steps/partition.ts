@@ -10,71 +10,92 @@ import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
 import type { Choice } from './choices.js'
 
-/** One replica of a partition, with all that the cluster and the record know of it. */
+/** One replica of a partition, with everything that the reading and the incident state show about it. */
 export interface Replica {
   readonly broker: number
-  /** silent: the controller counts on it, and it did not report its log. away: down, fenced or in a failed directory. */
+  /**
+   * live: its broker runs and serves it. silent: the controller could elect it, but its broker did not report the log.
+   * away: its broker is down or fenced, its directory has failed, or it is no longer assigned.
+   */
   readonly access: 'live' | 'silent' | 'away'
-  /** Whether it is there, or its broker can start. */
+  /** Whether the replica is available now, or its broker is able to start again. */
   readonly returns: boolean
   readonly fate: Fate
-  /** The log with which it would lead. Null: unknown. */
+  /** The log that this replica would serve if it became leader. Null if that is unknown. */
   readonly log: ReplicaLog | null
-  /** The records that it was last seen with, if it may still hold them. */
+  /** The log that the replica was last seen with. Null if it was never read, or those records are lost. */
   readonly held: ReplicaLog | null
-  /** `held` was read from its disk, and met no damage. */
+  /** Whether `held` was read from the disk without any damage, and so is exactly what the disk holds. */
   readonly isExact: boolean
-  /** Where its records can be read now. Null: nowhere. */
+  /** Where the replica's records can be read now in order to save them. Null if they are out of reach. */
   readonly source: 'broker' | 'disk' | null
-  /** Its log began again from nothing, or may have. */
+  /**
+   * Whether the log was emptied and began again at offset 0, or may do so when its broker starts. Example: broker 1 had
+   * offsets 0-14, returned with a new disk, and now has 0-3 with other records. See `showsRefill`.
+   */
   readonly isRefilled: boolean
-  /** It is refilled or has shrunk: a role no longer proves that it has the committed records. */
+  /**
+   * Whether the log is refilled or has shrunk, so that a role (ISR, ELR or last known ELR) no longer proves that it has
+   * the committed records. Example: broker 1 had offsets 0-14, has 0-9 after a kill, and is still the last leader.
+   */
   readonly isSuspect: boolean
-  /** It followed the partition's leader until a step stopped its broker, so it holds nothing of its own. */
+  /**
+   * Whether the replica is unread, but was online until a step stopped its broker. Example: broker 3 was following
+   * leader 1 when it was stopped. Followers truncate to their leader, so it holds nothing that broker 1 lacked.
+   */
   readonly hasFollowed: boolean
-  /** It may hold records that no one has read and that the leader lacks. */
+  /**
+   * Whether the replica may hold records that no one has read and that its start would truncate. Example: broker 2 was
+   * elected with offsets 0-12 while the last leader, broker 1, was down and unread. Broker 1 may hold 13 and more.
+   */
   readonly isOwed: boolean
-  /** `log` was read while the partition took writes, and its broker has stopped since. */
+  /**
+   * Whether the replica may hold more than it was last seen with. Example: broker 1 reported offsets 0-99 in leader
+   * epoch 4, and then stopped. The epoch is 5 now and broker 1 has a role, so it may have taken writes after 99.
+   */
   readonly mayHaveGrown: boolean
-  /** How its broker stopped. Null: unknown. */
+  /** Whether the controller will count the broker's last stop as clean. Null if that is unknown, or the replica is online. */
   readonly stop: StopKind | null
-  /** Its broker is known to have lost no record when it stopped. */
+  /** Whether its broker is known to have flushed every record when it stopped. */
   readonly isFlushed: boolean
-  /** It returns only after work on a failed directory of its broker. */
+  /** Whether the replica is unavailable and its broker has a failed log directory, which has to be repaired first. */
   readonly awaitsRepair: boolean
 }
 
-/** A partition that some step may be about. */
+/** A partition that may need a step, with what the rules know about each of its replicas. */
 export interface Partition {
   readonly state: PartitionState
   readonly replicas: readonly Replica[]
-  /** Offsets that are saved, or given up. */
+  /** The offsets that need no further saving, because they are saved or the operator has given them up. */
   readonly secured: readonly LostRange[]
-  /** The number of salvages taken under its present leader. */
+  /** How many times its records have been saved in the current leader epoch. */
   readonly saves: number
-  /** Its logs as they were read. Null: they were not, or the state is a forecast. */
+  /** The logs as the brokers reported them. Null if they were not read, or the forecast has changed the state since. */
   readonly evidence: PartitionEvidence | null
-  /** The record keeps its logs. */
+  /** Whether the incident state keeps the logs of this partition. */
   readonly isWatched: boolean
-  /** Its leader's log, or that of the replica that would lead, may have been emptied. */
+  /** Whether the log of its leader, or of the replica that would lead, may have been emptied. */
   readonly isDoubtful: boolean
   readonly isInternal: boolean
   readonly choice: Choice | null
   readonly peers: PartitionClass
-  /** The cache of `findingsOf`. */
+  /** Caches the result of `partitionFindingsOf` for this partition. Null until the first call. */
   findings: Findings | null
 }
 
 /**
- * The partitions with one `classKey`. They have the same findings, apart from the offsets that are unsaved, and a step
- * changes them alike. A large outage has few classes, so the rules work on each class once.
+ * Stands for all partitions with the same `partitionClassKey`. They have the same findings, apart from their unsaved
+ * offsets, and a step changes them alike. A large outage has few classes, so the rules assess each class once.
  */
 export interface PartitionClass {
-  /** The cache of `findingsOf`. */
+  /** Caches the findings that the partitions of this class share. Null until `partitionFindingsOf` first needs them. */
   findings: ClassFindings | null
 }
 
-/** A copy without the cached findings. Spreading gives each generation of a forecast its own hidden class, which is slow. */
+/**
+ * Copies a partition with some fields changed, and drops its cached findings. The fields are listed one by one because
+ * a spread would give each generation of the forecast its own hidden class in V8, which is slow.
+ */
 export function changed(before: Partition, change: Partial<Partition>): Partition {
   const { state = before.state, replicas = before.replicas } = change
   return {
@@ -92,7 +113,7 @@ export function changed(before: Partition, change: Partial<Partition>): Partitio
   }
 }
 
-/** Small numbers for the values that a replica's fields can have. */
+/** Assigns a small number to each value that a replica's field can have, so that keys stay short. */
 const codes = new Map<unknown, number>([
   [false, 0],
   [true, 1],
@@ -105,7 +126,7 @@ function codeOf(value: unknown): number {
   return code
 }
 
-/** The roles, and every field of the replicas. Of a log it tells only whether it is known. */
+/** Encodes the leader, ISR, ELR and all fields of the replicas as numbers. A log is encoded only as known or unknown. */
 export function rolesOf({ state, replicas }: Pick<Partition, 'state' | 'replicas'>): number[] {
   const key = [codeOf(state.leader), codeOf(state.elr === null), codeOf(state.lastKnownElr === null), replicas.length]
   for (const brokers of [state.replicas, state.isr, state.elr ?? NONE, state.lastKnownElr ?? NONE]) {
@@ -119,10 +140,14 @@ export function rolesOf({ state, replicas }: Pick<Partition, 'state' | 'replicas
   return key
 }
 
-/** With more offsets in a partition's epoch histories, its key costs more than its findings. */
-const MOST_OFFSETS = 100
+/** Maximum offsets in a class key. Beyond that, computing the key takes longer than computing the findings. */
+const MAX_KEY_OFFSETS = 100
 
-/** Findings only compare offsets and epochs, so the key has their order instead of their values. Null: it has none. */
+/**
+ * A key that is equal for partitions with equal findings. Findings only compare offsets and epochs, so the key holds
+ * their order instead of their values: logs that end at 15, 13 and 10 can share a key with logs that end at 900, 40 and
+ * 7. Returns null if the epoch histories are too long for a key to pay off.
+ */
 export function classKey(partition: Pick<Partition, 'state' | 'replicas' | 'isWatched'>): string | null {
   const key = rolesOf(partition)
   const offsets = [0]
@@ -140,7 +165,7 @@ export function classKey(partition: Pick<Partition, 'state' | 'replicas' | 'isWa
     if (log !== null) add(log)
     if (held !== null && held !== log) add(held)
   }
-  if (offsets.length > MOST_OFFSETS) return null
+  if (offsets.length > MAX_KEY_OFFSETS) return null
   for (const values of [offsets, epochs]) for (const value of values) key.push(countBelow(values, value))
   return String.fromCharCode(codeOf(partition.isWatched), ...key)
 }
@@ -152,11 +177,12 @@ function countBelow(values: readonly number[], limit: number): number {
 }
 
 /**
- * Why a start has to wait, as far as one partition shows it.
- * emptiedLeader: it follows `holder`, whose log was emptied.
- * silent: the log on `holder` is unknown although its broker runs, and it would lead or follow a suspect leader.
- * unsaved: records on `holder` can be read and are not saved yet. unreadDisk: those on `holder` cannot be read.
- * replaces: it makes a leader of an emptied log, which would have to be stopped again while `holder` is unavailable.
+ * A reason, found in one partition, why a broker must not start yet.
+ * - emptiedLeader: the broker would follow `holder`, whose log was emptied.
+ * - silent: `holder` runs but did not report its log, and it would lead or would follow a suspect leader.
+ * - unsaved: records on `holder` would be truncated. They can be read, but are not saved yet.
+ * - unreadDisk: records on `holder` may be truncated, and its disk cannot be read from here.
+ * - replaces: an emptied log would lead, and would have to be stopped again while `holder` is unavailable.
  */
 export interface Risk {
   readonly code: 'emptiedLeader' | 'silent' | 'unsaved' | 'unreadDisk' | 'replaces'
@@ -167,66 +193,66 @@ export interface Risk {
 export interface StartEffect {
   readonly broker: number
   readonly risks: readonly Risk[]
-  /** The replicas of which one may lead then. */
+  /** The brokers that Kafka may elect at this start. There can be two if the kind of the last stop is unknown. */
   readonly leaders: readonly number[]
 }
 
-/** Offsets of one replica that no salvage holds yet. */
+/** The offsets of one replica that may be truncated and are not saved yet. */
 export interface Unsaved {
   readonly replica: Replica
-  /** Another log shows that they have diverged. */
+  /** The offsets that a possible leader is known to lack. */
   readonly diverged: readonly LostRange[]
-  /** A leader that was not read may lack them. */
+  /** The offsets that a possible leader may lack, because its log was not read. */
   readonly doubtful: readonly LostRange[]
 }
 
-/** A replica without its logs: it is the same in every partition of a class. */
-type Traits = Omit<Replica, 'log' | 'held'>
+/** The fields of a replica that are the same in every partition of a class. */
+type ReplicaWithoutLogs = Omit<Replica, 'log' | 'held'>
 
 /** A running broker that has to be stopped, and the replicas that it endangers. */
 interface Danger {
   readonly broker: number
-  readonly holders: readonly Traits[]
+  readonly holders: readonly ReplicaWithoutLogs[]
 }
 
-/** What follows from one partition alone. */
+/** What the rules can conclude from one partition, without looking at any other. */
 export interface Findings {
-  /** The broker of the best live replica. Null: there is none, or the partition has a leader. */
+  /** The broker of the best live replica. Null if no replica is live, or the partition has a leader. */
   readonly live: number | null
-  /** The running replica that Kafka elects as soon as anything touches the partition. */
-  readonly touched: Traits | null
+  /** The running replica that Kafka elects by itself as soon as anything triggers an election. Null if there is none. */
+  readonly touched: ReplicaWithoutLogs | null
   readonly dangers: readonly Danger[]
   readonly unsaved: readonly Unsaved[]
-  /** The brokers of the best live log and its equals. An unread replica may lead, so the newest records of one are saved. */
+  /** The brokers with the best live log, if an unread replica may lead instead. One of them gives its newest records. */
   readonly exposed: readonly number[]
   readonly starts: readonly StartEffect[]
 }
 
-/** Which offsets of a broker's replica are to be saved. */
+/** Describes which offsets of one broker's replica have to be saved, in a form that fits every partition of a class. */
 export interface Exposure {
   readonly broker: number
-  /** Those that one of these brokers lacks. 'all': no other replica holds any. */
+  /** Save the offsets that any of these possible leaders lacks. 'all' saves the whole log, since it is the only copy. */
   readonly leaders: readonly number[] | 'all'
-  /** And these, which a leader that was not read may lack. */
+  /** What to save in addition, because an unread replica may lead. 'uncommitted' starts at the high watermark. */
   readonly tail: 'none' | 'uncommitted' | 'all'
 }
 
-/** The findings of a class as if nothing were saved. */
+/** The findings that all partitions of a class share. They are computed as if no record had been saved. */
 export interface ClassFindings {
-  /** Null: they depend on what is saved, so each partition has its own. */
+  /** Null if the findings depend on what is saved, in which case each partition computes its own. */
   readonly common: Findings | null
-  /** `common` has nothing as unsaved: each partition works that out from these. */
+  /** `common` lists no unsaved offsets. Each partition computes its own from these descriptions. */
   readonly exposures: readonly Exposure[]
 }
 
-/** Whether the replica may hold records that come back with it. */
+/** Whether the replica may have records once its broker runs: its disk is not lost, and its log is not known to be empty. */
 export function mayHold({ returns, fate, log }: Replica): boolean {
   return returns && (fate === 'kept' || fate === 'unsure') && (log === null || !isEmptyLog(log))
 }
 
 /**
- * Whether no replica was seen with a record, and one that kept its disk is empty. Nothing then shows that the partition
- * was ever written, although an emptied leader may have taken records alone.
+ * Whether the partition seems never to have been written: no replica was seen with a record, and a replica that kept
+ * its disk is empty. This is no proof, since an emptied leader may have accepted records that no follower copied.
  */
 export function seemsUnwritten({ replicas }: Pick<Partition, 'replicas'>): boolean {
   const isBlank = ({ held }: Replica): boolean => held?.logEndOffset === 0
@@ -236,31 +262,38 @@ export function seemsUnwritten({ replicas }: Pick<Partition, 'replicas'>): boole
   )
 }
 
-/** Logs without epochs can be compared by their ends alone. */
+/** Whether both logs have epochs. A log without epochs can only be compared by its end offset. */
 function isComparable(log: ReplicaLog, other: ReplicaLog): boolean {
   return log.epochs.length > 0 && other.epochs.length > 0
 }
 
-/** The offsets of `other` that `leader` has not got. */
+/** The offsets of `other` that `leader` lacks, and that `other` would therefore truncate as its follower. */
 export function lackedBy(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {
   return isComparable(leader, other)
     ? missingFrom(leader, rangesOf(other))
     : byEpoch(other, leader.logEndOffset, other.logEndOffset)
 }
 
-/** Whether `other` would lead with records that `log` has not got. */
+/** Whether the log of `other` has records that `log` lacks. False if the log of `other` is unknown. */
 export function lacks(log: ReplicaLog, other: Replica): boolean {
   if (other.log === null) return false
   if (other.log.logEndOffset <= log.logEndOffset && sameEpochs(log.epochs, other.log.epochs)) return false
   return isComparable(log, other.log) ? lackedBy(log, other.log).length > 0 : other.log.logEndOffset > log.logEndOffset
 }
 
-type Known = Replica & { readonly log: ReplicaLog }
+type ReplicaWithLog = Replica & { readonly log: ReplicaLog }
 
-/** Replicas whose logs are known, the best first. A refilled log has the newest epoch, and the fewest records. */
+/**
+ * Sorts the replicas that have a known log and can run, the best leader first.
+ *
+ * The usual ranking prefers the newest epoch, but a refilled log has the newest epoch and none of the old records. So
+ * refilled logs come after all original ones, and empty logs come last. Example: broker 2 with offsets 0-12 from epoch
+ * 0 ranks above the emptied broker 1 with offsets 0-3 from epoch 5.
+ */
 export function ranked(state: PartitionState, replicas: readonly Replica[]): Replica[] {
-  const known = replicas.filter((replica): replica is Known => replica.log !== null && replica.returns)
-  // Of two histories that share nothing, the later one counts only if it has as many committed records.
+  const known = replicas.filter((replica): replica is ReplicaWithLog => replica.log !== null && replica.returns)
+  // Two logs that share no epoch are the result of a wipe. The later log is demoted like a refilled one, unless it has
+  // at least as many committed records as the older log has records.
   const beganAgain = (log: ReplicaLog): boolean =>
     log.logStartOffset === 0 &&
     known.some(({ log: other }) => {
@@ -268,12 +301,15 @@ export function ranked(state: PartitionState, replicas: readonly Replica[]): Rep
       const isUnrelated = first !== undefined && last !== undefined && last < first
       return isUnrelated && other.logEndOffset > (log.highWatermark ?? log.logEndOffset)
     })
-  const tier = ({ isRefilled, log }: Known): number => (isEmptyLog(log) ? 2 : isRefilled || beganAgain(log) ? 1 : 0)
+  const tier = ({ isRefilled, log }: ReplicaWithLog): number => {
+    if (isEmptyLog(log)) return 2
+    return isRefilled || beganAgain(log) ? 1 : 0
+  }
   const order = rankOrder(state, 'rank')
   return known.toSorted((a, b) => tier(a) - tier(b) || order(a.log, b.log))
 }
 
-/** `ranked`, as if the readable disks that are counted came back with their brokers. */
+/** Like `replicasBestFirst`, but each readable old disk that `counts` accepts competes as if its broker could use it. */
 export function rankedWithDisks(
   { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
   counts: (disk: Replica) => boolean,

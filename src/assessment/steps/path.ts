@@ -7,7 +7,7 @@ import { type Outlook, outlookOf } from './outlook.js'
 import { lacks, type Partition, replicaOn } from './partition.js'
 import type { Host, World } from './world.js'
 
-/** Running brokers with a failed directory, unless the operator has put their repair off. */
+/** The running brokers that have a failed log directory, unless the operator has skipped the stop for their repair. */
 export function brokersToRepair({ hosts, settled }: World): Host[] {
   return [...hosts.values()].filter(
     ({ id, state, failedDirs }) => state === 'up' && failedDirs.length > 0 && !settled.has(`stop-${id}`),
@@ -15,8 +15,9 @@ export function brokersToRepair({ hosts, settled }: World): Host[] {
 }
 
 /**
- * Brokers that are down or fenced and hold replicas, or are needed for those of a broker that will not return.
- * A node that a step has started as a controller only counts too, since a later one has to restore its roles.
+ * The brokers that are down or fenced and that the recovery needs. One without replicas is normally left out. It counts
+ * if it may have to take the replicas of a broker that will not return, or if a step has started its node as a
+ * controller only, since a later step has to restore its roles.
  */
 export function missingHosts({ hosts, reading, incident }: World): Host[] {
   const missing = [...hosts.values()].filter(({ state }) => state === 'down' || state === 'fenced')
@@ -30,17 +31,21 @@ export function missingHosts({ hosts, reading, incident }: World): Host[] {
 }
 
 /**
- * The cheapest way to a leader for every offline partition: an order of starts, in which each partition is elected at
- * its best moment or left to Kafka. A partition that a copy can restore costs nothing, and is left out.
+ * The cheapest plan that gives every offline partition a leader: an order of starts, in which each partition is either
+ * elected at its best moment or left to Kafka. Partitions that a log copy can restore cost nothing, and are left out.
+ *
+ * The order matters because Kafka elects an eligible replica as soon as it returns, without comparing logs. Example:
+ * brokers 1 (offsets 0-14) and 2 (0-12) stopped cleanly and are in the ELR. If 2 starts first, it leads, and 1 later
+ * truncates 13-14. If 1 starts first, nothing is lost. Other partitions may prefer 2, so their costs are added up.
  */
 export class Path {
   readonly partitions: readonly Partition[]
-  /** The brokers that must not start before a copy is made or declined, since a leader would end that chance. */
+  /** The brokers that must not start until a log copy is made or declined, because a new leader would rule the copy out. */
   readonly awaitCopy: ReadonlySet<number>
   readonly best: StartOrder
   /**
-   * The brokers that would lead with a shorter log as the first start after a blackout. Any other start makes the
-   * controllers fence them, which leaves the choice of those leaders open. The costs of the orders do not show that.
+   * The brokers that would lead with a shorter log if they started first after all nodes were down. If another broker
+   * starts first, the controllers fence them, and those leaders can still be chosen. The costs do not reflect this.
    */
   readonly truncatingFirst = new Set<number>()
   readonly #outlooks = new Map<Outlook, number>()
@@ -55,24 +60,28 @@ export class Path {
     const isFirstStart =
       brokersToFence(world.reading.snapshot.nodes).length > 0 &&
       [...world.hosts.values()].every(({ state }) => state !== 'up')
-    const harms = this.truncatingFirst
+    const truncating = this.truncatingFirst
     for (const partition of this.partitions) {
       countUp(this.#outlooks, outlookOf(world, partition))
       for (const { broker, leaders } of findingsOf(partition).starts) {
         if (leaders.length === 0) continue
         countUp(leads, broker)
         const log = isFirstStart ? replicaOn(partition.replicas, broker)?.log : null
-        if (log != null && partition.replicas.some((other) => lacks(log, other))) harms.add(broker)
+        if (log != null && partition.replicas.some((other) => lacks(log, other))) truncating.add(broker)
       }
     }
-    // Where the costs are equal: brokers that are down before repairs, intact ones first, then the most useful one.
-    const lateness = ({ id, state, disks }: Host): number =>
-      this.awaitCopy.has(id) ? 3 : state === 'up' ? 2 : Number(disks.pending.some((fact) => fact.disks !== 'intact'))
+    // This order breaks ties between equal costs: brokers with intact disks, brokers with changed disks, repairs of
+    // running brokers, and brokers that wait for a copy. Within each group, those that bring more leaders come first.
+    const lateness = ({ id, state, disks }: Host): number => {
+      if (this.awaitCopy.has(id)) return 3
+      if (state === 'up') return 2
+      return Number(disks.pending.some((fact) => fact.disks !== 'intact'))
+    }
     const brokers = [...missingHosts(world).filter(({ disks }) => disks.returns), ...brokersToRepair(world)]
       .sort(
         (a, b) =>
           lateness(a) - lateness(b) ||
-          Number(harms.has(a.id)) - Number(harms.has(b.id)) ||
+          Number(truncating.has(a.id)) - Number(truncating.has(b.id)) ||
           (leads.get(b.id) ?? 0) - (leads.get(a.id) ?? 0) ||
           a.id - b.id,
       )
@@ -80,7 +89,7 @@ export class Path {
     this.best = cheapestOrder(this.#outlooks, brokers, (outlook, order) => outlook.least(order))
   }
 
-  /** Whether the partition is to be elected before the next start. */
+  /** Whether the cheapest plan elects a leader for this partition before the next start. */
   electsNow(partition: Partition): boolean {
     const outlook = outlookOf(this.world, partition)
     return outlook.electsNow(this.#bestOrderOf(outlook))
@@ -109,7 +118,10 @@ export class Path {
     return priceStarting(broker)(outlook, within(this.starting(broker).brokers, outlook.brokers))
   }
 
-  /** The cheapest order of these partitions' brokers if they wait for a start, and what it adds. Null: none returns. */
+  /**
+   * The alternative to electing these partitions now: the cheapest order in which to start their brokers first, and how
+   * much more that costs. Null if none of their brokers will return.
+   */
   waiting(partitions: readonly Partition[]): { readonly brokers: readonly number[]; readonly extra: Cost } | null {
     const held = new Set(partitions.map((partition) => outlookOf(this.world, partition)))
     const awaited = [...new Set([...held].flatMap((outlook) => this.#bestOrderOf(outlook)))]
@@ -139,18 +151,18 @@ export function pathOf(world: World): Path {
   return path
 }
 
-/** Every order of this many brokers is tried. */
-const ALL_ORDERS = 5
-/** With more, each broker in turn moves to its best place, at most this many times. */
-const PASSES = 4
+/** Up to this many brokers that share partitions, the search tries every order of starts. */
+const MAX_BROKERS_TO_PERMUTE = 5
+/** With more brokers, the search moves each one to its best place in turn, and repeats that at most this many times. */
+const MAX_PASSES = 4
 
-/** An order of starts, with what all offline partitions cost under it. */
+/** An order in which to start brokers, with the total cost of all offline partitions under that order. */
 interface StartOrder {
   readonly brokers: readonly number[]
   readonly cost: Cost
 }
 
-/** The partitions that wait for the same brokers. Only the order among these changes their cost. */
+/** The partitions that wait for the same brokers. Their cost depends only on the order among those brokers. */
 interface Group {
   readonly brokers: readonly number[]
   readonly partitions: Map<Outlook, number>
@@ -161,8 +173,11 @@ interface Group {
 type Price = (outlook: Outlook, order: readonly number[]) => Cost
 
 /**
- * The cheapest order of `brokers`. Their given order is always a candidate, and decides between equal ones.
- * `outlooks`: with the number of partitions of each. `first`: this broker starts first, whatever that costs.
+ * Searches for the cheapest order in which to start `brokers`. Their given order is always a candidate, and wins a tie.
+ * Only brokers that share an offline partition with another one are moved. For a few of them every order is tried. For
+ * more, a local search is used, which can miss the cheapest order.
+ * @param outlooks each distinct outlook, with the number of partitions that share it
+ * @param first a broker that has to start first, whatever that costs
  */
 export function cheapestOrder(
   outlooks: ReadonlyMap<Outlook, number>,
@@ -194,14 +209,14 @@ export function cheapestOrder(
   }
   const given = first === null ? brokers : [first, ...brokers.filter((id) => id !== first)]
   const movable = given.filter((id) => id !== first && shared.has(id))
-  if (movable.length <= ALL_ORDERS) {
+  if (movable.length <= MAX_BROKERS_TO_PERMUTE) {
     const placed = (order: readonly number[]): number[] => given.map((id) => order[movable.indexOf(id)] ?? id)
     return permutations(movable)
       .map((order) => priced(placed(order)))
       .reduce((best, other) => (isCheaper(other.cost, best.cost) ? other : best))
   }
   let order = given
-  for (let pass = 0; pass < PASSES; pass += 1) {
+  for (let pass = 0; pass < MAX_PASSES; pass += 1) {
     const before = order
     for (const id of movable) order = withBestPlace(order, id, shared.get(id) ?? [], costIn, first === null ? 0 : 1)
     if (order === before) break
@@ -209,7 +224,7 @@ export function cheapestOrder(
   return priced(order)
 }
 
-/** The members of `order` that are among `brokers`. */
+/** Restricts `order` to the members of `brokers`: [3, 1, 2] among [2, 3] is [3, 2]. */
 export function within(order: readonly number[], brokers: readonly number[]): number[] {
   return order.filter((id) => brokers.includes(id))
 }
@@ -219,7 +234,10 @@ function permutations(ids: readonly number[]): (readonly number[])[] {
   return ids.flatMap((id, index) => permutations(ids.toSpliced(index, 1)).map((rest) => [id, ...rest]))
 }
 
-/** Moving a broker past another changes only the groups that have both, so one sweep prices every place. */
+/**
+ * Moves `broker` to its cheapest place in `order`, at index `earliest` or later. Moving it past another broker changes
+ * only the cost of the groups that contain both, so one sweep over those differences prices every place.
+ */
 function withBestPlace(
   order: readonly number[],
   broker: number,

@@ -23,6 +23,7 @@ import { runAtOnce } from '../../lib/slices.js'
 import { type Choices, checkedChoice, NO_CHOICES } from './choices.js'
 import { classKey, type Partition, type PartitionClass, type Replica } from './partition.js'
 
+/** A broker, with what the incident state knows about its disks. */
 export interface Host {
   readonly id: number
   readonly state: BrokerState
@@ -30,43 +31,43 @@ export interface Host {
   readonly failedDirs: readonly string[]
 }
 
-/** The cluster as the rules see it: as it is, or as it is expected to be after some steps. */
+/** The input of every rule: the cluster as it was read, or as the forecast expects it to be after some steps. */
 export interface World {
   readonly reading: Reading
   readonly incident: Incident
   readonly declared: Declared
-  /** Brokers that hold replicas or could. */
+  /** Every broker that the metadata lists or a declaration names, by its id. */
   readonly hosts: ReadonlyMap<number, Host>
+  /** Only the partitions that may need a step (see `LazyWorld.isAtRisk`), not all of the cluster. */
   readonly partitions: readonly Partition[]
-  /** Keys of steps that need not be given again: the forecast has done them, or the operator has skipped them. */
+  /** The `stepKey` of each step that is not proposed again, because the forecast has applied it or the operator skipped it. */
   readonly settled: ReadonlySet<string>
-  /** Why the saved choices could not be read. */
+  /** Why the operator's saved choices of leaders could not be read. Null if they could. */
   readonly choicesProblem: string | null
   readonly settings: Progress['settings']
   readonly copies: readonly CopyTarget[]
-
-  /** Offsets that the forecast has saved and expects to be cut. */
+  /** The number of offsets that the forecast has saved and expects to be truncated, so that they need a replay. */
   readonly expectedTruncation: number
   readonly isForecast: boolean
-  /** What the forecast takes a stop of unknown kind for. */
+  /** The kind of stop that the forecast assumes for a broker if it is unknown whether that broker was killed. */
   readonly assumedStop: StopKind
-  /** By `classKey`. */
+  /** The partition classes that have been found so far, by their `partitionClassKey`. */
   readonly classes: Map<string, PartitionClass>
 }
 
-/** Partitions between two points at which the caller may pause. */
+/** Long loops yield after this many partitions, so that the caller can pause and keep the console responsive. */
 export const STRIDE = 128
 
-/** A world before its partitions are listed, and the means to describe them one at a time. */
+/** A world whose list of partitions is still empty, with the functions that build each partition on demand. */
 export interface LazyWorld {
   readonly world: World
   readonly choices: Choices
-  /** Whether some step may be about the partition. */
+  /** Whether the partition may need a step: it is offline, watched, in doubt, or has a replica on an unread disk. */
   isAtRisk(state: PartitionState): boolean
   describe(state: PartitionState): Partition
 }
 
-/** Lists the partitions of a scene. Yields where a caller can pause. */
+/** Completes a lazy world by building every partition that is at risk. It yields where the caller can pause. */
 export function* describing({ world, isAtRisk, describe }: LazyWorld): Generator<void, World> {
   const partitions: Partition[] = []
   for (const state of world.reading.snapshot.partitions) {
@@ -79,6 +80,7 @@ export function worldOf(reading: Reading, incident: Incident): World {
   return runAtOnce(describing(lazyWorldOf(reading, incident, NO_CHOICES)))
 }
 
+/** Finds or creates the class of a partition. A partition without a class key gets a class of its own. */
 export function classOf(
   { classes }: Pick<World, 'classes'>,
   partition: Parameters<typeof classKey>[0],
@@ -92,11 +94,12 @@ export function classOf(
   return peers
 }
 
+/** Prepares the world of a reading without building its partitions, which takes long on a large cluster. */
 export function lazyWorldOf(reading: Reading, incident: Incident, choices: Choices): LazyWorld {
   const { snapshot, alarms, doubts } = reading
   const { remembered, progress } = incident
   const disks = disksIn(incident)
-  // A dead broker leaves the metadata with its last replica, and its disk may still have to be saved.
+  // A dead broker disappears from the metadata once it has no replica left, but its disk may still have to be saved.
   const unlisted = (remembered.declarations ?? []).map(({ broker }) => ({ id: broker, state: 'down' as const }))
   const hosts = new Map(
     [...unlisted, ...snapshot.brokers]
@@ -150,8 +153,8 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Choic
 }
 
 /**
- * The id of a step that can be skipped is its key, with a number behind it if the step was done before. Skipping a save
- * gives up its records alone: later saves are still needed.
+ * The `stepKey` of each step that the operator has skipped. A step's id is its key plus a suffix such as ".2" for a
+ * repetition. Saves are left out: skipping one gives up only its own records, and later saves are still needed.
  */
 export function skippedKeys({ progress }: Incident): ReadonlySet<string> {
   return new Set(
@@ -168,7 +171,7 @@ interface Facts extends Pick<World, 'classes'> {
   readonly disks: (broker: number) => BrokerDisks
   readonly declared: Declared
   readonly seenEmpty: ReturnType<typeof seenEmptyIndex>
-  /** "broker partitionName" of the logs that an election left unread. */
+  /** The logs that an election passed over before anyone had read them, each as "<broker> <partitionName>". */
   readonly owed: ReadonlySet<string>
   readonly leadsEmpty: ReadonlySet<string>
   readonly doubtful: ReadonlySet<string>
@@ -200,12 +203,24 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
   }
 }
 
-/** The replicas, and the brokers that were moved out of the assignment while their mounted disks still hold a log. */
+/** The assigned brokers, plus those that were reassigned away while their mounted disks still hold a log. */
 function holdersOf({ replicas }: PartitionState, watched: WatchedPartition | undefined): readonly number[] {
   const former = watched?.logs.map(({ log }) => log.broker).filter((broker) => !replicas.includes(broker)) ?? []
   return former.length === 0 ? replicas : [...replicas, ...former]
 }
 
+/**
+ * Combines the reading and the incident state into one replica, and decides which log the rules may trust.
+ *
+ * Kafka elects by roles without comparing logs, and every follower truncates to its leader. So the rules need to know
+ * the log with which a replica would lead (`log`) apart from the records that it was last seen with (`held`). An
+ * earlier reading is trusted as `log` only if it came from the disk, or a step has stopped the broker since.
+ *
+ * Example: broker 1 reported offsets 0-14 and is down now. `held` is 0-14 in each of these cases.
+ * - A step stopped it, so `log` is 0-14.
+ * - It went down by itself, and may have gained or lost records after the reading, so `log` is null.
+ * - Its disk was replaced and the old one is readable, so `log` is empty, and 0-14 can only be saved or copied.
+ */
 function replicaOf(
   broker: number,
   state: PartitionState,
@@ -227,25 +242,19 @@ function replicaOf(
   const stored = isAway && fate !== 'lost' ? seen : undefined
   const held = reported ?? stored?.salvageable ?? stored?.log ?? null
   const isOnDisk = reported === null && seen?.source === 'disk' && disks.mounts.length > 0
+  const diskSource = isOnDisk ? 'disk' : null
   const isTrusted = reported !== null || seen?.source === 'disk' || disks.isAsLastRead
-  const log =
-    fate === 'kept'
-      ? isTrusted
-        ? (reported ?? stored?.log ?? null)
-        : null
-      : fate === 'unsure'
-        ? null
-        : emptyLog(broker)
+  const log = logToLeadWith(broker, fate, isTrusted ? (reported ?? stored?.log ?? null) : null)
   const isRefilled = fate !== 'kept' || showsRefill(broker, state, name, log, watched, facts)
   return {
     broker,
-    access: isAway ? 'away' : reported === null && evidence !== null ? 'silent' : 'live',
+    access: accessOf(isAway, reported === null && evidence !== null),
     returns: !isAway || disks.returns,
     fate,
     log,
     held,
     isExact: reported === null && seen?.source === 'disk' && seen.isDamaged !== true,
-    source: reported !== null ? 'broker' : isOnDisk ? 'disk' : null,
+    source: reported === null ? diskSource : 'broker',
     isRefilled,
     isSuspect: isRefilled || seen?.hasShrunk === true,
     hasFollowed: isAway && held === null && disks.wasOnline(state),
@@ -263,12 +272,36 @@ function replicaOf(
   }
 }
 
-/** Whether the only replica in sync has a log that begins at offset 0 after at least one outage, as an emptied one does. */
+function logToLeadWith(broker: number, fate: Replica['fate'], trusted: ReplicaLog | null): ReplicaLog | null {
+  if (fate === 'kept') return trusted
+  // The replica returns either whole or empty, and nothing shows which.
+  if (fate === 'unsure') return null
+  // A broker that starts without its old disk creates the missing log again, empty.
+  return emptyLog(broker)
+}
+
+function accessOf(isAway: boolean, hasNotAnswered: boolean): Replica['access'] {
+  if (isAway) return 'away'
+  return hasNotAnswered ? 'silent' : 'live'
+}
+
+/**
+ * Whether the broker leads as the only member of the ISR, with a log that looks emptied: it begins at offset 0, but in
+ * a leader epoch that only comes after an outage. A partition that was first written late looks the same.
+ */
 export function leadsAloneWithoutHistory(broker: number, state: PartitionState, log: ReplicaLog | null): boolean {
   if (state.leader !== broker || state.isr.length > 1 || state.replicas.length === 1) return false
   return log?.logStartOffset === 0 && (log.epochs[0]?.epoch ?? 0) >= LEAST_EPOCH
 }
 
+/**
+ * Whether there is evidence that the replica's log was emptied and began again at offset 0.
+ *
+ * Kafka's metadata does not show this: a broker with a replaced disk recreates its logs, can be elected as the last
+ * known leader, and accepts writes. Its log then has the newest epoch and would rank first, although it lacks all older
+ * records. Example: broker 2 holds offsets 0-12 from epoch 0. Broker 1 was declared emptied, and leads alone with
+ * offsets 0-3 from epoch 5. The log of broker 1 is refilled, and broker 2 must not follow it.
+ */
 function showsRefill(
   broker: number,
   state: PartitionState,
@@ -277,12 +310,16 @@ function showsRefill(
   watched: WatchedPartition | undefined,
   facts: Facts,
 ): boolean {
+  // An alarm reports that an empty log leads, and every member of the ISR has followed that log.
   if (facts.leadsEmpty.has(name) && state.isr.includes(broker)) return true
   const seen = facts.seenEmpty(broker, state)
+  // A log that was once seen empty counts as refilled until it shows records from before that time.
   if (seen !== undefined && isSurelyEmpty(seen)) return log === null || !hasOlderThan(seen.leaderEpoch, log)
   const { emptied } = facts.declared
+  // The remaining signs all need a log that begins at offset 0, and a broker that is declared to have lost a disk.
   if (log === null || log.logStartOffset > 0) return false
   const [first] = log.epochs
+  // The partition was seen with records of an epoch that is older than anything in this log.
   const lacksHistory =
     (first === undefined ? log.logEndOffset : first.startOffset) === 0 &&
     watched?.held.some(({ epoch }) => epoch !== null && epoch < (first?.epoch ?? state.leaderEpoch)) === true
@@ -292,10 +329,11 @@ function showsRefill(
     )
   }
   if (first === undefined) return isEmptyLog(log) && emptied.has(broker)
-  // A follower with its original disk has copied the log of an emptied leader.
+  // A follower that kept its disk is refilled too if it has copied the log of an emptied leader.
   const isOfEmptied = ({ log: other }: SeenLog): boolean =>
     emptied.has(other.broker) && other.epochs[0]?.epoch === first.epoch
   if (lacksHistory && watched.logs.some(isOfEmptied)) return true
+  // Otherwise the log is refilled if it begins in one of the last epochs, which an emptied leader may have written.
   const beginsLate = first.epoch >= LEAST_EPOCH && beginning(first.epoch, state.leaderEpoch - 1) !== 'older'
   return beginsLate && state.replicas.some((id) => emptied.has(id))
 }
