@@ -8,9 +8,10 @@ import type { DecidedPartition, Warning } from './plan.js'
 import { isPlanned } from './plan.js'
 
 /**
- * The replicas that cannot be elected and may hold more than `leader`, in the order of the assignment. A role in ISR,
- * ELR or last known ELR stands for that, unless the log on the broker's disk settles it.
- * @param leader null: none is chosen
+ * The replicas that cannot be elected and may hold more than `leader`, in the order of the assignment. A replica in the
+ * ISR, ELR or last known ELR is assumed to hold more, unless the log on its disk was read and settles the question.
+ * Steps decide this separately (`electionCodesToAccept`), since they also use declarations and must work on a forecast.
+ * @param leader null if no leader is chosen
  */
 export function missingWithMore(
   evidence: PartitionEvidence,
@@ -26,7 +27,7 @@ function mayHoldMore(broker: number, evidence: PartitionEvidence, leader: number
   return holdsMoreOnDisk(broker, evidence, leader) ?? hasRole(broker, evidence.state)
 }
 
-/** Null: its disk was not read, or does not settle it. */
+/** Whether the broker's disk has records that `leader` lacks. Null if the disk was not read, or the logs cannot be compared. */
 function holdsMoreOnDisk(
   broker: number,
   { state, replicas }: PartitionEvidence,
@@ -38,7 +39,7 @@ function holdsMoreOnDisk(
   if (elected?.kind !== 'read') return null
   const { offsets, ranges } = lossOnDisk(elected, disk)
   if (ranges.length === 0) return offsets === null ? null : false
-  // Without a role, a tail from before the leader's last epoch was passed over by an earlier election.
+  // If the replica has no role and ends in an older epoch than the leader, an earlier election superseded its tail.
   return hasRole(broker, state) || lastEpoch(disk.log) >= lastEpoch(elected)
 }
 
@@ -46,7 +47,7 @@ function lastEpoch({ epochs }: ReplicaLog): number {
   return epochs.at(-1)?.epoch ?? -1
 }
 
-/** The warning about these of `missingWithMore`. `gone`: brokers that will not bring their log back, by a declaration. */
+/** The warning about brokers that `missingWithMore` found. `gone` lists those that are declared not to bring their log back. */
 export function betterMissingWarning(
   missing: readonly number[],
   evidence: PartitionEvidence,
@@ -81,7 +82,7 @@ const OBSTACLES: Partial<Record<NotReadCause, string>> = {
   offlineLogDir: 'failed log directory',
 }
 
-/** Replicas that cannot be elected and may hold more. The planned partitions that have one are betterMissing. */
+/** The replicas that cannot be elected and may hold more. A planned partition with any of them gets the code betterMissing. */
 export function betterMissingBrokers(decided: DecidedPartition): number[] {
   const { evidence, ranking } = decided
   return evidence === null

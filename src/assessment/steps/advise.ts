@@ -25,38 +25,38 @@ import { stepWords } from './text.js'
 import { TRAITS } from './traits.js'
 import { describing, type LazyWorld, worldOf } from './world.js'
 
-/** Steps of a path for each broker, and beside those. A forecast that needs more goes in circles, and is cut off. */
+/** A forecast may have this many steps per broker, plus `OTHER_STEPS`. A longer one is looping, and is stopped there. */
 const STEPS_PER_BROKER = 10
 const OTHER_STEPS = 30
 
 /** The steps from the present state to a healthy cluster. Yields where a caller can pause. */
-export function* stepsFrom(scene: LazyWorld): Generator<void, Advice> {
-  const { incident } = scene.world
+export function* stepsFrom(lazyWorld: LazyWorld): Generator<void, Advice> {
+  const { incident } = lazyWorld.world
   const results = incident.progress.timeline.flatMap(({ step }) => step ?? [])
   const done: StepSummary[] = results.filter(({ result }) => result === 'done')
   const usedIds = new Set(done.map(({ id }) => id))
   const failed = new Set(results.filter(({ result }) => result === 'failed').map(({ id }) => id))
   const steps: Step[] = []
-  let world = yield* describing(scene)
+  let world = yield* describing(lazyWorld)
   let nodes = nodesOf(world)
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
   while (steps.length < most) {
     yield* indexing(world)
-    const drafts = safeProposals(world, nodes)
-    if (drafts.length === 0) break
+    const proposals = safeProposals(world, nodes)
+    if (proposals.length === 0) break
 
     const state = steps.length === 0 ? 'ready' : 'blocked'
-    for (const draft of drafts) {
-      const id = freeId(draft.action, usedIds)
+    for (const proposed of proposals) {
+      const id = freeId(proposed.action, usedIds)
       usedIds.add(id)
-      steps.push(stepOf(draft, id, state, failed.has(id)))
+      steps.push(stepOf(proposed, id, state, failed.has(id)))
       yield
-      nodes = nodesAfter(world, nodes, draft)
-      world = after(world, draft)
+      nodes = nodesAfter(world, nodes, proposed)
+      world = after(world, proposed)
     }
-    if (drafts.some(({ action }) => endsForecast(world, action))) break
+    if (proposals.some(({ action }) => endsForecast(world, action))) break
   }
-  return { done, steps: withEarlyQuestions(steps, new Set([...scene.world.settled, ...usedIds])) }
+  return { done, steps: withEarlyQuestions(steps, new Set([...lazyWorld.world.settled, ...usedIds])) }
 }
 
 /**
@@ -71,7 +71,8 @@ function withEarlyQuestions(steps: readonly Step[], asked: ReadonlySet<string>):
     if (index < first || action.kind !== 'declare' || action.question !== 'mount') continue
     const early = { action: { ...action, isEarly: true }, partitions } as const
     const id = stepKey(early.action)
-    // An earlier question about the broker takes the path too, and a start or a stop changes what its disk holds.
+    // Do not move the question past another step about this broker: an earlier question also accepts the mount path,
+    // and a start or a stop changes what the disk holds.
     if (asked.has(id) || steps.slice(0, index).some(({ broker }) => broker === action.broker)) continue
     moved.set(step, stepOf(early, id, first === 0 ? 'ready' : 'blocked', false))
   }
@@ -81,8 +82,8 @@ function withEarlyQuestions(steps: readonly Step[], asked: ReadonlySet<string>):
 }
 
 /**
- * What forbids starting a broker, or restarting one that runs. Empty: it may start. Pure.
- * `changed`: the directories that will not be as declared, or as they were.
+ * Lists the reasons why a broker must not be started, or restarted if it runs. An empty list means that it may start.
+ * `changed` names directories to assume in another state, such as emptied. The incident state is not modified.
  */
 export function checkStart(
   reading: Reading,
@@ -112,7 +113,8 @@ export function checkStart(
     ...(unheld === null ? [] : [{ code: 'unheld', holder: unheld, partition: null } as const]),
   ]
   if (changed.every(({ disks }) => disks === 'intact')) return blockers
-  // A declaration reports a loss that has happened. A change that is only proposed would cause it.
+  // A declaration reports a loss that has already happened. These changes are only proposed, so it is still possible to
+  // refuse one that would destroy the last copy of a partition.
   const hasCopy = ({ replicas }: Partition): boolean => replicas.some(mayHold)
   const before = new Set(
     worldOf(reading, incident)
@@ -130,33 +132,34 @@ export function checkStart(
   ]
 }
 
-/** `elect`, `elect.2`, `start-3`: a step keeps its id while those before it are done. */
+/** An unused id such as `elect`, `elect.2` or `start-3`. A step keeps its id as the steps before it get done. */
 function freeId(action: Action, used: ReadonlySet<string>): string {
-  const broker = brokerOf(action)
-  const name =
-    ['wait', 'remedy', 'fix'].includes(action.kind) || isPartOfCopy(action) || isPrecaution(action)
-      ? stepKey(action)
-      : broker === null
-        ? action.kind
-        : `${action.kind}-${broker}`
+  const name = idWithoutNumber(action)
   let id = name
   for (let number = 2; used.has(id); number += 1) id = `${name}.${number}`
   return id
 }
 
-function stepOf(draft: ProposedStep, id: string, state: Step['state'], hasFailed: boolean): Step {
-  const { action, accept = [] } = draft
+function idWithoutNumber(action: Action): string {
+  if (['wait', 'remedy', 'fix'].includes(action.kind) || isPartOfCopy(action) || isPrecaution(action))
+    return stepKey(action)
+  const broker = brokerOf(action)
+  return broker === null ? action.kind : `${action.kind}-${broker}`
+}
+
+function stepOf(proposed: ProposedStep, id: string, state: Step['state'], hasFailed: boolean): Step {
+  const { action, accept = [] } = proposed
   const { kind } = action
   const isRepair = kind === 'stop' && action.cause === 'repair'
   return {
     id,
     kind,
     state,
-    ...stepWords(draft, state),
+    ...stepWords(proposed, state),
     broker: brokerOf(action) ?? (kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : null),
-    partitions: draft.partitions,
+    partitions: proposed.partitions,
     action,
-    // A second attempt gives up what still cannot be read: else one bad segment would stop the recovery for good.
+    // A second attempt gives up what still cannot be read. Otherwise one bad segment would block the recovery for good.
     accept: kind === 'save' && hasFailed ? [...accept, 'salvageIncomplete'] : accept,
     args: TRAITS[kind].needs === 'operator' ? null : ['recover', '--step', id],
     isOptional:

@@ -21,19 +21,20 @@ import { mayStopAgain } from './outlook.js'
 import { mayHold, type Partition, type Replica, replicaOn } from './partition.js'
 import { pathOf } from './path.js'
 import { saveBefore, saveBeforeUnread, saveFromBrokers, saveFromMounts } from './save-rules.js'
-import type { ChangedDisk, ProposedStep, StopCause } from './step.js'
+import type { ChangedDisk, ProposedStep, StepCode, StopCause } from './step.js'
 import type { Host, World } from './world.js'
 
+/** Stops a broker that leads, or may be elected, with an emptied or shorter log. Its own records are saved first. */
 export function stopDangerous(world: World): ProposedStep | null {
   const [first] = brokersToStop(world)
   if (first === undefined) return null
-  const [broker, cases] = first
-  const cause = cases.some(({ state }) => state.leader !== null) ? 'leads' : 'mayLead'
-  return saveFromBrokers(world, { broker, isUrgent: cause === 'mayLead' }) ?? stopDraft(world, broker, cause, cases)
+  const [broker, affected] = first
+  const cause = affected.some(({ state }) => state.leader !== null) ? 'leads' : 'mayLead'
+  return saveFromBrokers(world, { broker, isUrgent: cause === 'mayLead' }) ?? stopStep(world, broker, cause, affected)
 }
 
-function stopDraft(world: World, broker: number, cause: StopCause, cases: readonly Partition[]): ProposedStep {
-  const victims = cases.map(({ replicas }) =>
+function stopStep(world: World, broker: number, cause: StopCause, affected: readonly Partition[]): ProposedStep {
+  const victims = affected.map(({ replicas }) =>
     replicas.filter(
       (replica) =>
         replica.broker !== broker &&
@@ -47,7 +48,7 @@ function stopDraft(world: World, broker: number, cause: StopCause, cases: readon
   const endangered = {
     brokers: [...new Set(victims.flat().map((replica) => replica.broker))].sort((a, b) => a - b),
     offsets: largest.reduce((sum, offsets) => sum + offsets, 0),
-    isEmpty: cases.every(({ replicas }) =>
+    isEmpty: affected.every(({ replicas }) =>
       replicas.some(
         (replica) =>
           replica.broker === broker && (replica.isRefilled || (replica.log !== null && isEmptyLog(replica.log))),
@@ -58,14 +59,19 @@ function stopDraft(world: World, broker: number, cause: StopCause, cases: readon
   const goOffline = offline(afterStop(world, broker)) - offline(world)
   return {
     action: { kind: 'stop', broker, cause, endangered, goOffline },
-    partitions: cases.map(({ state }) => state),
-    accept: cause === 'repair' ? ['repairDisk'] : cause === 'copy' ? ['stopForCopy'] : [],
+    partitions: affected.map(({ state }) => state),
+    accept: codesOfStop(cause),
   }
 }
 
+function codesOfStop(cause: StopCause): StepCode[] {
+  if (cause === 'repair') return ['repairDisk']
+  return cause === 'copy' ? ['stopForCopy'] : []
+}
+
 /**
- * Starts the next broker of the cheapest path, or one whose start costs no more. If each has something to save first,
- * the step is about that.
+ * Starts the next broker of the cheapest order, or a later one whose start costs no more. If every such broker first
+ * needs a save, a disk or a fix by hand, the result is that step for the first of them.
  */
 export function startBroker(world: World): ProposedStep | readonly ProposedStep[] | null {
   const path = pathOf(world)
@@ -77,22 +83,26 @@ export function startBroker(world: World): ProposedStep | readonly ProposedStep[
     if (place > 0 && path.truncatingFirst.has(id) && !path.truncatingFirst.has(path.best.brokers[0] ?? id)) continue
     const blockers = blockersOf(host.state === 'up' ? afterStop(world, id) : world, id)
     if (blockers.length > 0) {
-      if (blockers.every(({ code }) => ABOUT_RECORDS.has(code)))
+      if (blockers.every(({ code }) => SOLVED_BY_SAVING.has(code)))
         preparations.push(() => prepareStart(world, id, blockers))
       continue
     }
     const fix = fixFirst(world, host)
     if (fix === null) {
-      const draft =
-        (mayLeadUnread(world, id) ? saveBeforeUnread(world) : null) ?? stopAgain(world, id) ?? bringBack(world, host)
-      return draft.action.kind === 'start' ? askedFirst(world, [draft, ...independentStarts(world, id)]) : draft
+      const proposed =
+        (mayLeadUnread(world, id) ? saveBeforeUnread(world) : null) ??
+        stopAgain(world, id) ??
+        startOrRepairStep(world, host)
+      return proposed.action.kind === 'start'
+        ? withBegunStartFirst(world, [proposed, ...independentStarts(world, id)])
+        : proposed
     }
     preparations.push(() => fix)
   }
   return preparations[0]?.() ?? null
 }
 
-/** Stops a killed last leader that a step has started, and that this start could elect (see `mayStopAgain`). */
+/** Stops a killed last leader again, if the start of `starting` could get it elected (see `mayStopLastLeaderAgain`). */
 function stopAgain(world: World, starting: number): ProposedStep | null {
   const { reading, incident } = world
   const wasStarted = (broker: number): boolean =>
@@ -106,37 +116,37 @@ function stopAgain(world: World, starting: number): ProposedStep | null {
     if (isUnread && last?.access === 'live' && leadersAfter(partition, starting).includes(last.broker))
       addTo(exposed, last.broker, partition)
   }
-  for (const [broker, cases] of exposed) {
+  for (const [broker, affected] of exposed) {
     if (!wasStarted(broker) || !mayStopAgain(world, broker)) continue
-    const { cost } = pathOf(after(world, stopDraft(world, broker, 'unflushed', cases))).best
+    const { cost } = pathOf(after(world, stopStep(world, broker, 'unflushed', affected))).best
     if (isCheaper(cost, pathOf(world).best.cost, 'unflushed'))
-      return saveBeforeUnread(world) ?? stopWhenReady(world, broker, 'unflushed', cases)
+      return saveBeforeUnread(world) ?? stopWhenReady(world, broker, 'unflushed', affected)
   }
   return null
 }
 
-/** The record follows the first step, so a start that was begun out of turn takes that place. */
-function askedFirst({ incident }: World, starts: readonly ProposedStep[]): readonly ProposedStep[] {
+/** The incident state tracks the first step, so a start that the operator began out of turn is moved to the front. */
+function withBegunStartFirst({ incident }: World, starts: readonly ProposedStep[]): readonly ProposedStep[] {
   const asked = incident.progress.asked?.step
   const isAsked = ({ action }: ProposedStep): boolean =>
     action.kind === 'start' && asked?.kind === 'start' && asked.broker === action.broker
   return starts.toSorted((a, b) => Number(isAsked(b)) - Number(isAsked(a)))
 }
 
-/** While every partition has a leader, brokers return as followers, and one that does not start holds up no other. */
+/** The other starts that can be done in any order. Once every partition has a leader, brokers return only as followers. */
 function independentStarts(world: World, first: number): ProposedStep[] {
   const path = pathOf(world)
   if (!world.reading.isLive || world.partitions.some(({ state }) => state.leader === null)) return []
   return path.best.brokers.flatMap((id) => {
     const host = world.hosts.get(id)
     if (host === undefined || host.state === 'up' || id === first || path.awaitCopy.has(id)) return []
-    return fixFirst(world, host) === null && blockersOf(world, id).length === 0 ? bringBack(world, host) : []
+    return fixFirst(world, host) === null && blockersOf(world, id).length === 0 ? startOrRepairStep(world, host) : []
   })
 }
 
-const ABOUT_RECORDS: ReadonlySet<Blocker['code']> = new Set(['unsaved', 'unreadDisk', 'replaces'])
+const SOLVED_BY_SAVING: ReadonlySet<Blocker['code']> = new Set(['unsaved', 'unreadDisk', 'replaces'])
 
-/** Saves what is in reach of the records that a start truncates, and then asks for the disk that holds the rest. */
+/** Saves the readable records that a start would truncate. After that, it asks for the disk that holds the rest. */
 function prepareStart(world: World, broker: number, blockers: readonly Blocker[]): ProposedStep | null {
   const unsaved = saveBefore(world, (partition) => truncatedUnder(partition, leadersAfter(partition, broker), broker))
   const holder = blockers[0]?.holder ?? null
@@ -148,7 +158,7 @@ function prepareStart(world: World, broker: number, blockers: readonly Blocker[]
         held.has(state) && replicas.some((one) => one.broker === holder && one.source === 'disk'),
     )
     .map((partition) => ({ partition, ranges: lastResortRanges(partition, holder) }))
-  return whole.length > 0 ? saveFromMounts(world, holder, whole) : reachDisk(world, holder, [...held])
+  return whole.length > 0 ? saveFromMounts(world, holder, whole) : askForDiskOrGiveUp(world, holder, [...held])
 }
 
 /** Whether the broker may lead with a log that was not read, and may have lost its unflushed tail. */
@@ -164,7 +174,8 @@ function leadersAfter(partition: Partition, broker: number): readonly number[] {
   return findingsOf(partition).starts.find((start) => start.broker === broker)?.leaders ?? []
 }
 
-function bringBack(world: World, host: Host): ProposedStep {
+/** The step that starts a broker, with what that start brings back and truncates. A running broker is stopped first. */
+function startOrRepairStep(world: World, host: Host): ProposedStep {
   const { id: broker, state, failedDirs, disks } = host
   if (state === 'up') return stopWhenReady(world, broker, 'repair', [])
 
@@ -189,7 +200,7 @@ function bringBack(world: World, host: Host): ProposedStep {
     return started && leaderAfterStart(roles, alive, started, started.stop ?? stop)
   }
   const dependsOnStop = led.some((one) => leaderIf('clean', one) !== leaderIf('unclean', one))
-  // With a host prefix, a forecast has remedied them by now.
+  // If the hosts can be reached, earlier steps of the forecast have already remedied the faults.
   const faults = world.isForecast && world.reading.hostsVia !== undefined ? [] : knownFaults(world, host)
   const isWiped = disks.pending.some((fact) => fact.logDir === null && fact.disks !== 'intact')
   return {
@@ -221,27 +232,27 @@ function bringBack(world: World, host: Host): ProposedStep {
     partitions: [...led, ...electable, ...emptied].map((partition) => partition.state),
     accept: [
       ...(failedDirs.some((dir) => !isRemedied(world, host, dir)) ? (['repairDisk'] as const) : []),
-      // Without a host to look at again, no step can check a fix, so the start itself asks.
+      // If the host cannot be inspected again, no step can verify a fix, so the start itself needs an acknowledgement.
       ...(faults.some(isDestructive) ? (['destructiveStart'] as const) : []),
     ],
   }
 }
 
-/** The next step towards a stop that can wait. */
+/** The next step towards a stop that is not urgent: wait for followers, then save the broker's records, then stop it. */
 export function stopWhenReady(
   world: World,
   broker: number,
   cause: StopCause,
-  cases: readonly Partition[],
+  affected: readonly Partition[],
 ): ProposedStep {
   return (
     catchUpFirst(world, broker) ??
     saveFromBrokers(world, { broker, isUrgent: false }) ??
-    stopDraft(world, broker, cause, cases)
+    stopStep(world, broker, cause, affected)
   )
 }
 
-/** A restart can wait until running followers have caught up, and then takes less offline. */
+/** Waits for followers that are catching up, if stopping the broker now would take their partitions offline. */
 function catchUpFirst({ reading, hosts, settled, isForecast }: World, broker: number): ProposedStep | null {
   if (isForecast || settled.has('wait-caughtUp')) return null
   const { partitions, topicConfigs } = reading.snapshot
@@ -255,8 +266,8 @@ function catchUpFirst({ reading, hosts, settled, isForecast }: World, broker: nu
     : { action: { kind: 'wait', until: 'caughtUp', broker: null }, partitions: affected }
 }
 
-/** The step that gets at a disk which has not been read: ask where it is mounted, and only then give it up. */
-function reachDisk({ hosts }: World, broker: number, partitions: readonly TopicPartition[]): ProposedStep {
+/** Asks where an unread disk is mounted. If that was asked before, it proposes to give the disk up. */
+function askForDiskOrGiveUp({ hosts }: World, broker: number, partitions: readonly TopicPartition[]): ProposedStep {
   const wasAsked = hosts.get(broker)?.disks.pending.some(({ mountAsked }) => mountAsked) === true
   return wasAsked
     ? { action: { kind: 'giveUp', broker }, partitions, accept: ['unsavedDisk'] }
@@ -264,8 +275,8 @@ function reachDisk({ hosts }: World, broker: number, partitions: readonly TopicP
 }
 
 /**
- * Asks where a disk is mounted before anything depends on it: it was declared readable, or even the cheapest path
- * risks committed records that it may hold.
+ * Asks where a disk is mounted, before any step depends on it. It asks about disks that were declared readable, and
+ * about disks that may hold committed records which even the cheapest order of starts puts at risk.
  */
 export function askForMounts(world: World): ProposedStep[] {
   const { hosts, incident } = world
@@ -287,7 +298,7 @@ export function askForMounts(world: World): ProposedStep[] {
   })
 }
 
-/** What is left of a readable disk once its mounts are read: the rest is found, or given up. */
+/** Asks for a disk that was declared readable and may still hold unsaved records, or proposes to give it up. */
 export function findReadableDisk(world: World): ProposedStep | null {
   for (const host of world.hosts.values()) {
     const { id, disks } = host
@@ -295,9 +306,10 @@ export function findReadableDisk(world: World): ProposedStep | null {
     const owed = world.partitions.filter(({ replicas }) =>
       replicas.some(({ broker, isOwed }) => broker === id && isOwed),
     )
-    if (disks.mounts.length === 0 && isReadableUnread(world, host)) return reachDisk(world, id, onlyOnDisk(world, id))
+    if (disks.mounts.length === 0 && isReadableUnread(world, host))
+      return askForDiskOrGiveUp(world, id, onlyOnDisk(world, id))
     if (owed.length > 0)
-      return reachDisk(
+      return askForDiskOrGiveUp(
         world,
         id,
         owed.map(({ state }) => state),

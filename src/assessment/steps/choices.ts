@@ -4,30 +4,36 @@ import type { PlanningContext } from '../../kafka/replication/planning-context.j
 import type { Draft, DraftChoice } from '../plan/draft.js'
 import { changedSince } from '../plan/stale.js'
 
-/** What the operator has decided by hand. A `Draft` is one. */
+/** The decisions that the operator has made by hand for single partitions. The console's `Draft` satisfies this type. */
 export interface Choices extends Pick<Draft, 'entries'> {
   /** Why the saved choices could not be read. */
   readonly problem?: string
-  /** Absent: they are being made now. */
+  /** When the choices were saved. Absent if the operator is making them in this session. */
   readonly savedAt?: Date
-  /** The forecast takes a stop of unknown kind for a kill. Absent: for a clean stop. */
+  /** Makes the forecast assume a kill wherever the kind of a stop is unknown. By default it assumes a clean stop. */
   readonly assumesKills?: true
 }
 
 export const NO_CHOICES: Choices = { entries: new Map() }
 
-/** Whether choices were saved before this incident began. A partition that was taken out then must not stay offline now. */
+/** Whether the choices were saved before this incident began. A partition that was excluded then must not stay offline now. */
 export function isOfEarlierIncident({ savedAt }: Pick<Choices, 'savedAt'>, { id }: Progress): boolean {
   return savedAt !== undefined && id !== null && savedAt < new Date(id)
 }
 
-/** A choice as the rules take it. outdated: the partition has changed since, so the rules choose, and the step says so. */
+/**
+ * The operator's choice for one partition. leader: elect this broker. takenOut: do not elect the partition. outdated:
+ * the partition has changed since the broker was chosen, so the rules choose instead, and the step says so.
+ */
 export type Choice =
   | { readonly kind: 'leader'; readonly broker: number }
   | { readonly kind: 'outdated'; readonly broker: number; readonly change: string }
   | { readonly kind: 'takenOut' }
 
-/** Of an offline partition. A code that was accepted in a draft is no choice here: a step asks for its own codes. */
+/**
+ * Checks a choice against the current logs of an offline partition. A risk that was only accepted in the console's
+ * draft does not count as a choice, because each step asks for its own acknowledgements.
+ */
 export function checkedChoice(
   made: DraftChoice | undefined,
   evidence: PartitionEvidence | null,

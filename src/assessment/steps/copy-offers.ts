@@ -4,7 +4,7 @@ import { lacks, mayHold, type Partition, type Replica, rankedWithDisks, replicaO
 import { COPY_KEYS } from './step.js'
 import type { World } from './world.js'
 
-/** An offline partition whose best log is on a readable disk, and the replicas that could take it. */
+/** A possible log copy: an offline partition's best log is on a readable disk (`source`), and could replace one of `targets`. */
 export interface CopyOffer {
   readonly partition: Partition
   readonly source: Replica
@@ -17,7 +17,7 @@ function isDeclined({ settled }: World): boolean {
 
 const cache = new WeakMap<World, readonly CopyOffer[]>()
 
-/** The copy that the operator has named a target for, with the logs that are still to be copied. Null: none is. */
+/** The log copy for which the operator has named a target, with the logs that are still to be copied. Null if there is none. */
 export function openCopy(world: World): { readonly target: CopyTarget; readonly offers: readonly CopyOffer[] } | null {
   const target = world.copies.find(({ phase }) => phase === 'named')
   if (target === undefined) return null
@@ -26,7 +26,11 @@ export function openCopy(world: World): { readonly target: CopyTarget; readonly 
   return offers.length === 0 ? null : { target, offers }
 }
 
-/** These partitions are not elected, and their brokers not started, until the copy is made or declined. */
+/**
+ * The offline partitions whose best log can be copied to a surviving replica, which keeps the original offsets. They
+ * are not elected, and their brokers are not started, until the copy is made or declined. Example: broker 1 is dead,
+ * but its disk has offsets 0-14, and broker 2 has 0-9. After an election, 10-14 could only be replayed.
+ */
 export function copyOffers(world: World): readonly CopyOffer[] {
   const known = cache.get(world)
   if (known !== undefined) return known
@@ -44,16 +48,19 @@ function offersIn(world: World): CopyOffer[] {
     if (state.leader !== null) return []
     const name = partitionName(state)
     const earlier = named.get(name)
-    // One attempt for each partition: what one target refuses, the next would be stopped for in vain.
-    if (earlier === undefined ? !reading.isLive || partition.choice?.kind === 'leader' : earlier.phase !== 'named')
-      return []
-    // A pending move can drop the target, and the remote segments of a tiered log were not measured with a copy.
+    // A new offer needs a running cluster, and yields to a leader that the operator has chosen.
+    if (earlier === undefined && (!reading.isLive || partition.choice?.kind === 'leader')) return []
+    // Each partition gets one attempt. If one target has refused the log, stopping another one would be in vain.
+    if (earlier !== undefined && earlier.phase !== 'named') return []
+    // A pending reassignment can remove the target. Copying a log with remote (tiered) segments has not been tested.
     if (reading.moveTargets.has(name) || reading.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true)
       return []
-    // An unread replica that will return may make the copy needless. One that may lead with an empty log is not awaited.
+    // Wait for an unread replica that will return, since it may make the copy needless, unless it could lead while
+    // empty.
     const isAwaited = (replica: Replica): boolean => !replica.isSuspect || !hasRole(replica.broker, state)
     if (partition.replicas.some((replica) => replica.log === null && mayHold(replica) && isAwaited(replica))) return []
-    // An interrupted run may have left the whole log on the target, and not yet its checkpoints.
+    // An interrupted copy may have left the whole log on the target without its checkpoints, so ignore the target's
+    // log.
     const rivals = partition.replicas.filter(({ broker }) => earlier?.folder === undefined || broker !== earlier.broker)
     const source = bestOnReadableDisk(state, rivals)
     const targets = partition.replicas.filter(
@@ -63,7 +70,7 @@ function offersIn(world: World): CopyOffer[] {
   })
 }
 
-/** The mounted disk that will not be used again, if its log is the best and no replica that returns has all of it. */
+/** The replica on a mounted old disk, if it has the best log and every known log that will return lacks some of it. */
 function bestOnReadableDisk(state: PartitionState, replicas: readonly Replica[]): Replica | null {
   const [best] = rankedWithDisks({ state, replicas }, ({ source }) => source === 'disk')
   if (best?.fate !== 'readable' || !best.isExact) return null
@@ -71,7 +78,7 @@ function bestOnReadableDisk(state: PartitionState, replicas: readonly Replica[])
   return isNeeded ? replicaOn(replicas, best.broker) : null
 }
 
-/** The broker has to start again with all of its directories as they are. */
+/** Whether a replica can be the target of a copy: its broker must be able to start with all its directories intact. */
 function canTake({ hosts }: World, { broker, access, fate, returns }: Replica): boolean {
   const host = hosts.get(broker)
   if (host === undefined || host.failedDirs.length > 0) return false

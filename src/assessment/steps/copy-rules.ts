@@ -10,17 +10,17 @@ import { saveFromMounts } from './save-rules.js'
 import type { CopiedLog, ProposedStep } from './step.js'
 import type { World } from './world.js'
 
-/** Keeps the original offsets: asks for a surviving replica's directories, stops its broker, and copies the best logs there. */
+/** The next step of a log copy: ask for a surviving replica's directories, stop its broker, and copy the best logs there. */
 export function copyLogs(world: World): ProposedStep | null {
   const open = openCopy(world)
   if (open === null) return askForTarget(world, copyOffers(world))
   const { target, offers } = open
-  const cases = offers.map(({ partition }) => partition)
-  if (world.hosts.get(target.broker)?.state === 'up') return stopWhenReady(world, target.broker, 'copy', cases)
-  return saveDisplaced(world, target.broker, offers) ?? copyDraft(world, target, offers)
+  const partitions = offers.map(({ partition }) => partition)
+  if (world.hosts.get(target.broker)?.state === 'up') return stopWhenReady(world, target.broker, 'copy', partitions)
+  return saveDisplaced(world, target.broker, offers) ?? copyStep(world, target, offers)
 }
 
-/** The broker that can take the most partitions comes first, and of equal ones one that is stopped already. */
+/** Asks which broker receives the logs. It suggests the one that can take the most, and in a tie one that is already stopped. */
 function askForTarget({ hosts }: World, offers: readonly CopyOffer[]): ProposedStep | null {
   const byBroker = new Map<number, TopicPartition[]>()
   for (const { partition, targets } of offers)
@@ -38,7 +38,7 @@ function askForTarget({ hosts }: World, offers: readonly CopyOffer[]): ProposedS
   }
 }
 
-/** The displaced log is kept whole, but only records in a salvage are produced again. */
+/** Saves the target's records that the copied log lacks. The copy keeps the old log too, but only a save can be replayed. */
 function saveDisplaced(world: World, broker: number, offers: readonly CopyOffer[]): ProposedStep | null {
   const wanted = offers.flatMap(({ partition, source: { held }, targets: [target] }) => {
     if (held === null || target?.held == null || (target.source !== 'disk' && !world.isForecast)) return []
@@ -48,7 +48,7 @@ function saveDisplaced(world: World, broker: number, offers: readonly CopyOffer[
   return wanted.length === 0 ? null : saveFromMounts(world, broker, wanted)
 }
 
-function copyDraft({ hosts }: World, { broker, dirs, folder }: CopyTarget, offers: readonly CopyOffer[]): ProposedStep {
+function copyStep({ hosts }: World, { broker, dirs, folder }: CopyTarget, offers: readonly CopyOffer[]): ProposedStep {
   const from = Math.min(...new Set(offers.map(({ source }) => source.broker)))
   const logs = offers.flatMap(({ partition: { state }, source, targets: [target] }): CopiedLog[] => {
     const { topic, topicId, partition } = state

@@ -18,7 +18,7 @@ import type { World } from './world.js'
 
 const ALL_ACCEPTED = new Set(ACCEPTABLE_CODES)
 
-/** Plans with every doubt overruled: the step names the codes, and the operator acknowledges them before it runs. */
+/** A planning context that accepts every risk. The step lists the risks instead, and the operator acknowledges them there. */
 export function stepPlanning(planning: PlanningContext): PlanningContext {
   return { ...planning, accepted: ALL_ACCEPTED }
 }
@@ -27,7 +27,10 @@ function leaderChoice(designatedLeader: number): LeaderChoice {
   return { designatedLeader, by: 'hand', accepted: ALL_ACCEPTED }
 }
 
-/** The election of `leader`; null: of the replica that ranks first. Null: the state is a forecast, which has no logs. */
+/**
+ * Plans the election of `leader`, or of the best-ranked replica if `leader` is null. Returns null if the partition has
+ * no reported logs to plan from, as after a forecast has changed its state.
+ */
 export function plannedElection(
   { reading }: World,
   { evidence, choice }: Partition,
@@ -43,7 +46,7 @@ export function plannedElection(
   )
 }
 
-/** A step's leader counts as chosen by hand if the operator named it, or if the rank does not put it first. */
+/** Marks `leader` as chosen by hand if the operator named it or the planner ranks another replica first. Else undefined. */
 export function overruling(
   evidence: PartitionEvidence,
   planning: PlanningContext,
@@ -53,10 +56,10 @@ export function overruling(
   return isChosen || rankReplicas(evidence, planning).eligible[0]?.broker !== leader ? leaderChoice(leader) : undefined
 }
 
-/** By the replicas, which a forecast save leaves as they are. */
+/** Caches `codesOfCandidate`. The key is the array of replicas, because a save in the forecast keeps that array. */
 const candidateCodes = new WeakMap<Partition['replicas'], readonly StepCode[] | null>()
 
-/** What the election of the partition's candidate needs acknowledged. Null: it cannot be elected. */
+/** The risks that the operator must acknowledge to elect the partition's candidate. Null if it cannot be elected. */
 function codesOfCandidate(world: World, partition: Partition): readonly StepCode[] | null {
   const known = candidateCodes.get(partition.replicas)
   if (known !== undefined) return known
@@ -65,7 +68,7 @@ function codesOfCandidate(world: World, partition: Partition): readonly StepCode
   return codes
 }
 
-/** What the election of this replica needs acknowledged. Null: it cannot be elected. */
+/** The risks that the operator must acknowledge to elect `leader`. Null if that replica cannot be elected. */
 export function codesOf(world: World, partition: Partition, leader: Replica | null): readonly StepCode[] | null {
   if (leader === null) return null
   const { state, replicas } = partition
@@ -73,29 +76,35 @@ export function codesOf(world: World, partition: Partition, leader: Replica | nu
   if (plan !== null && !isPlanned(plan)) return null
   const codes = new Set<StepCode>(plan && acknowledgementsOf(plan, { lost: new Map(), tool: 'kafka-recovery' }))
   if (plan === null ? leader.log?.logEndOffset === 0 : plan.loss.all === true) codes.add('empty')
-  // An empty log that was in sync once lacks only the newest records, like any stale one. A new replica may lack all.
+  // An empty leader is no special risk if the partition seems unwritten and no other replica may hold records. That
+  // does not hold during a reassignment, where a new replica is empty although the partition may have records.
   const isHarmless = !replicas.some((one) => mayHold(one) || isUnreadDisk(one))
   if (isHarmless && seemsUnwritten(partition) && !world.reading.moveTargets.has(partitionName(state)))
     codes.delete('empty')
   if (plan === null && partition.isInternal) codes.add('internalTopic')
   if (replicas.some(({ access }) => access === 'silent')) codes.add('unread')
-  // The plan goes by the roles. A role promises more only of a log that still exists, and was not compared.
-  const mayHoldMore = (replica: Replica): boolean =>
-    replica.fate === 'readable'
-      ? !replica.isExact || leader.log === null || lacks(leader.log, { ...replica, log: replica.held })
-      : replica.log === null || replica.mayHaveGrown || leader.log === null || lacks(leader.log, replica)
+  // The plan's own betterMissing (plan/better-missing.ts) is replaced, because a step knows more. Example: broker 1 is
+  // in the ELR and down. The plan assumes that it holds more, but it does not if its disk was declared emptied.
   const isBetterMissing = replicas.some(
-    (replica) => replica.access === 'away' && hasRole(replica.broker, state) && mayHoldMore(replica),
+    (replica) => replica.access === 'away' && hasRole(replica.broker, state) && mayHoldMoreThan(leader, replica),
   )
   return orNone(STEP_CODES.filter((code) => (code === 'betterMissing' ? isBetterMissing : codes.has(code))))
+}
+
+/** Whether an unavailable replica may hold records that `leader` lacks. Only a comparison of both logs rules that out. */
+function mayHoldMoreThan({ log }: Replica, replica: Replica): boolean {
+  if (log === null) return true
+  // The broker will not use a readable old disk again, so the records on that disk are in `held`, not in `log`.
+  if (replica.fate === 'readable') return !replica.isExact || lacks(log, { ...replica, log: replica.held })
+  return replica.log === null || replica.mayHaveGrown || lacks(log, replica)
 }
 
 function isUnreadDisk({ fate, isExact }: Replica): boolean {
   return fate === 'readable' && !isExact
 }
 
-/** Those that need no acknowledgement come first, so that an unattended run brings them back. */
-function electDraft(world: World, decided: readonly Partition[]): ProposedStep {
+/** Elects the partitions that need no acknowledgement in a step of their own, so that an unattended run can restore them. */
+function electStep(world: World, decided: readonly Partition[]): ProposedStep {
   const all = decided.map((partition) => ({ partition, codes: codesOfCandidate(world, partition) ?? NONE }))
   const plain = all.filter(({ codes }) => codes.length === 0)
   const chosen = plain.length > 0 ? plain : all
@@ -110,50 +119,53 @@ function electDraft(world: World, decided: readonly Partition[]): ProposedStep {
     }
   })
   const wanted = new Set(chosen.flatMap(({ codes }) => codes))
-  const cases = chosen.map(({ partition }) => partition)
-  const choices = cases.flatMap(({ state: { topic, partition }, choice }, index) => {
+  const partitions = chosen.map(({ partition }) => partition)
+  const choices = partitions.flatMap(({ state: { topic, partition }, choice }, index) => {
     if (choice === null || choice.kind === 'takenOut') return []
-    const isFollowed = choice.kind === 'leader' && leaders[index]?.leader === choice.broker
-    const change = choice.kind === 'outdated' ? choice.change : isFollowed ? null : 'it cannot be elected by then'
-    return [{ topic, partition, broker: choice.broker, change }]
+    const { broker } = choice
+    if (choice.kind === 'outdated') return [{ topic, partition, broker, change: choice.change }]
+    const isFollowed = leaders[index]?.leader === broker
+    return [{ topic, partition, broker, change: isFollowed ? null : 'it cannot be elected by then' }]
   })
   return {
     action: {
       kind: 'elect',
       leaders,
-      missing: missingOf(cases),
+      missing: missingBrokersByFate(partitions),
       ...(choices.length === 0 ? {} : { choices }),
       ...(world.choicesProblem === null ? {} : { choicesProblem: world.choicesProblem }),
-      ...(world.isForecast ? {} : { alternative: pathOf(world).waiting(cases) }),
+      ...(world.isForecast ? {} : { alternative: pathOf(world).waiting(partitions) }),
     },
     partitions: leaders,
     accept: STEP_CODES.filter((code) => wanted.has(code)),
   }
 }
 
-function missingOf(cases: readonly Partition[]): Record<'gone' | 'emptied' | 'returning', number[]> {
+function missingBrokersByFate(partitions: readonly Partition[]): Record<'gone' | 'emptied' | 'returning', number[]> {
   const missing = { gone: new Set<number>(), emptied: new Set<number>(), returning: new Set<number>() }
-  for (const { replicas } of cases) {
+  for (const { replicas } of partitions) {
     for (const replica of replicas) {
-      const fate = !replica.returns ? 'gone' : !mayHold(replica) && replica.isRefilled ? 'emptied' : 'returning'
-      if (replica.access === 'away') missing[fate].add(replica.broker)
+      if (replica.access !== 'away') continue
+      if (!replica.returns) missing.gone.add(replica.broker)
+      else if (!mayHold(replica) && replica.isRefilled) missing.emptied.add(replica.broker)
+      else missing.returning.add(replica.broker)
     }
   }
   const sorted = (brokers: ReadonlySet<number>): number[] => [...brokers].sort((a, b) => a - b)
   return { gone: sorted(missing.gone), emptied: sorted(missing.emptied), returning: sorted(missing.returning) }
 }
 
-/** Whether nothing that a partition held will come back: only new, empty replicas can serve it. */
+/** Whether none of an offline partition's logs will return, so that only new, empty replicas can serve it. */
 function isAbandoned({ reading }: World, { state, replicas }: Partition): boolean {
   if (state.leader !== null) return false
-  // The new replicas of a run that was killed halfway are empty, and its reassignment is pending.
+  // An interrupted recreate step leaves a pending reassignment with empty new replicas, which do not count.
   const isHalfDone = reading.moveTargets.has(partitionName(state)) && replicas.some(({ returns }) => !returns)
   return replicas.every(
     ({ returns, access, log }) => !returns || (isHalfDone && access === 'live' && log?.logEndOffset === 0),
   )
 }
 
-/** Elects where waiting for a broker gains nothing, once all that the elections truncate is saved. */
+/** Elects the partitions that gain nothing by waiting for a broker. It first saves what those elections truncate. */
 export function electDecided(world: World): ProposedStep | null {
   const path = pathOf(world)
   const decided = new Set(
@@ -167,27 +179,28 @@ export function electDecided(world: World): ProposedStep | null {
     const leader = decided.has(partition) ? candidateOf(world, partition) : null
     return leader === null ? [] : truncatedUnder(partition, [leader.broker], null)
   })
-  return unsaved ?? electDraft(world, [...decided])
+  return unsaved ?? electStep(world, [...decided])
 }
 
-/** What is still offline after every other rule: the reason is the planner's. */
+/** Reports the partitions that no other rule can bring online, with the reason why the first one cannot be elected. */
 export function chooseLeader(world: World): ProposedStep | null {
   const left = indexOf(world).offline
   const [first] = left
   if (first === undefined) return null
-  const plan = plannedElection(world, first, candidateOf(world, first)?.broker ?? null)
-  const isAnyLeft = [...world.hosts.values()].some(({ state, disks }) => state !== 'down' || disks.returns)
-  const reason = plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
-  const problem =
-    first.choice?.kind === 'takenOut'
-      ? `you took ${partitionName(first.state)} out of the election: press = on it in the console, or use elect`
-      : isAnyLeft
-        ? reason
-        : 'no broker will return, so start a new one, with a new id and empty disks'
+  const problem = whyStillOffline(world, first)
   return { action: { kind: 'chooseLeader', problem }, partitions: left.map(({ state }) => state) }
 }
 
-/** Brings partitions back empty whose replicas are all on brokers that will not return. */
+function whyStillOffline(world: World, partition: Partition): string {
+  if (partition.choice?.kind === 'takenOut')
+    return `you took ${partitionName(partition.state)} out of the election: press = on it in the console, or use elect`
+  const isAnyLeft = [...world.hosts.values()].some(({ state, disks }) => state !== 'down' || disks.returns)
+  if (!isAnyLeft) return 'no broker will return, so start a new one, with a new id and empty disks'
+  const plan = plannedElection(world, partition, candidateOf(world, partition)?.broker ?? null)
+  return plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
+}
+
+/** Recreates partitions empty on running brokers, if all their replicas are on brokers that will not return. */
 export function recreate(world: World): ProposedStep | null {
   const states = indexOf(world)
     .offline.filter((partition) => isAbandoned(world, partition) && partition.choice?.kind !== 'takenOut')
@@ -198,7 +211,7 @@ export function recreate(world: World): ProposedStep | null {
     : { action: { kind: 'recreate', moves }, partitions: moves, accept: ['recreateEmpty'] }
 }
 
-/** Replaces the replicas on brokers that will not return, where the others cannot make up min ISR. */
+/** Replaces the replicas on brokers that will not return, in partitions whose other replicas are too few for min ISR. */
 export function reassign(world: World): ProposedStep | null {
   const { snapshot, moveTargets } = world.reading
   if ([...world.hosts.values()].every(({ disks }) => disks.returns)) return null
@@ -208,7 +221,7 @@ export function reassign(world: World): ProposedStep | null {
     const target = moveTargets.get(partitionName(state)) ?? state.replicas
     const staying = target.filter((id) => returns(world, id)).length
     const needed = neededInSync({ topic: state.topic, replicas: target }, snapshot.topicConfigs) ?? 1
-    // The forecast has given the others their new replicas already.
+    // A partition that was read without a leader and keeps no replica has already been recreated by the forecast.
     return staying < needed && (state.leader !== null || staying > 0)
   }
   const moves = movesOf(world, snapshot.partitions.filter(isStuck))
@@ -222,7 +235,7 @@ function returns({ hosts }: World, broker: number): boolean {
   return host !== undefined && (host.state === 'up' || host.disks.returns)
 }
 
-/** New replicas go to another rack where there is one, then to the broker with the fewest replicas. */
+/** Picks the new replicas. It prefers a rack that the partition does not use yet, then the broker with the fewest replicas. */
 function movesOf(world: World, states: readonly PartitionState[]): Move[] {
   if (states.length === 0) return []
   const { snapshot, moveTargets } = world.reading
@@ -233,7 +246,7 @@ function movesOf(world: World, states: readonly PartitionState[]): Move[] {
   return states.flatMap((state): Move[] => {
     const { topic, topicId, partition, replicas: from, leader } = state
     const target = moveTargets.get(partitionName(state)) ?? from
-    // A leader that a pending move would remove may hold the only copy.
+    // Keep the leader even if a pending reassignment would remove it, because it may hold the only copy.
     const to = [...new Set([...target, ...(typeof leader === 'number' ? [leader] : [])])].filter((id) =>
       returns(world, id),
     )

@@ -10,7 +10,7 @@ import { missingHosts } from './path.js'
 import { type ProposedStep, stepKey } from './step.js'
 import { type Host, skippedKeys, type World } from './world.js'
 
-/** Where the hosts can be reached, their disks are looked at before anyone is asked about them. */
+/** Inspects stopped brokers and failed directories on their hosts, if those can be reached, before the operator is asked. */
 export function lookAtHosts(world: World): ProposedStep[] {
   if (world.reading.hostsVia === undefined) return []
   const look = (broker: number, logDir: string | null): ProposedStep => ({
@@ -33,18 +33,19 @@ export function lookAtHosts(world: World): ProposedStep[] {
   return [...stopped.map(({ id }) => look(id, null)), ...failed]
 }
 
-/** A look with other settings does not count: they may have been wrong. */
+/** The last inspection on the broker's host. One that used other host settings is ignored, since they may have been wrong. */
 function lastLook({ incident, reading }: World, broker: number, logDir: string | null): HostRead | undefined {
   const last = lookAt(incident.progress, broker, logDir)
   return last?.via === reading.hostsVia ? last : undefined
 }
 
-/** A look is repeated after each later declaration, since the operator may have repaired the host or its disks. */
+/** Whether to inspect a stopped broker's host. Each new declaration repeats that, since the operator may have repaired it. */
 function isToLookAt(world: World, { id, disks }: Host): boolean {
   const { progress } = world.incident
   const { pending, mounts, isGivenUp } = disks
   const isGone = pending.some((fact) => fact.logDir === null && fact.disks === 'gone')
-  // A look would replace the paths of an old disk, or of a copy's target. Any other mount does not show the host's faults.
+  // Inspecting the host would replace the known paths of an old disk or of a copy's target, so those are left alone.
+  // Any other mount does not show the faults of the host, which is therefore still inspected.
   const isReadElsewhere =
     (pending.some((fact) => fact.disks === 'readable') || dirsOfTarget(progress, id) !== null) &&
     (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
@@ -54,19 +55,19 @@ function isToLookAt(world: World, { id, disks }: Host): boolean {
   return last === undefined || (last.isProvisional === true && isSettled) || pending.some(({ at }) => at > last.at)
 }
 
-/** The faults that are known of a stopped broker that is to start again. */
+/** The faults that the last inspection found on a stopped broker that will start again. A later declaration voids them. */
 export function knownFaults({ incident }: World, { id, state, disks }: Host): readonly StartFault[] {
   const last = lookAt(incident.progress, id, null)
   const isCurrent = last !== undefined && !disks.pending.some(({ at }) => at > last.at)
   return state === 'down' && disks.returns && isCurrent ? last.faults : []
 }
 
-/** Those that steps can remedy, or check again. */
+/** The known faults, but only if the current host settings found them, so that a step can remedy or recheck them. */
 function faultsOf(world: World, host: Host): readonly StartFault[] {
   return lastLook(world, host.id, null) === undefined ? [] : knownFaults(world, host)
 }
 
-/** Whether a look found why a directory had failed, and a later one finds no fault on the stopped broker. */
+/** Whether one inspection found why the directory had failed, and a later one found no fault on the stopped broker. */
 export function isRemedied(world: World, host: Host, logDir: string): boolean {
   const isIntact = host.disks.pending.every(({ disks }) => disks === 'intact')
   const [before, after] = [lastLook(world, host.id, logDir), lastLook(world, host.id, null)]
@@ -74,8 +75,8 @@ export function isRemedied(world: World, host: Host, logDir: string): boolean {
 }
 
 /**
- * A log that Kafka would not load counts as empty, so remedies come before any election is chosen. The automatic ones go
- * first, since they may settle the rest. Each of the others is a step of its own, with the risk to accept.
+ * Remedies the faults on stopped brokers' disks. A log that Kafka would not load counts as empty, so this precedes any
+ * election. Automatic remedies go first, since they may settle the rest. Each risky remedy is a step of its own.
  */
 export function remedyFaults(world: World): ProposedStep[] {
   return [...world.hosts.values()].flatMap((host) => {
@@ -83,7 +84,7 @@ export function remedyFaults(world: World): ProposedStep[] {
     const kinds = groupBy(faults.filter(isRemediable), ({ code, accept }) =>
       accept === undefined ? '' : `${code} ${accept}`,
     )
-    const drafts = [...kinds]
+    const remedies = [...kinds]
       .toSorted(([a], [b]) => Number(a !== '') - Number(b !== ''))
       .map(
         ([, alike]): ProposedStep => ({
@@ -92,16 +93,16 @@ export function remedyFaults(world: World): ProposedStep[] {
           accept: alike.slice(0, 1).flatMap(({ accept }) => accept ?? []),
         }),
       )
-    const next = drafts.find(({ action }) => !world.settled.has(stepKey(action)))
-    // An open question about the disks comes before work by hand: its answer may let a step do that work.
+    const next = remedies.find(({ action }) => !world.settled.has(stepKey(action)))
+    // The question about the disks comes before a fix by hand, because its answer may let a step do that work.
     const isAnswered = host.disks.pending.length > 0
     return next ?? (isAnswered && faults.some(hidesLog) ? fixFirst(world, host) : null) ?? []
   })
 }
 
 /**
- * The work by hand that a start needs. A start that exits can cost the broker its place in the ELR. Declining a remedy
- * does not accept what a start would destroy or hide, so such a fault still holds it. Null: none is left.
+ * The step that asks for a fix by hand before the broker starts, or null if none is needed. A failed start can cost the
+ * broker its place in the ELR. A fault that would destroy or hide records needs a fix even if its remedy was declined.
  */
 export function fixFirst(world: World, host: Host): ProposedStep | null {
   const skipped = skippedKeys(world.incident)

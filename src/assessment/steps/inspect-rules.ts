@@ -6,10 +6,11 @@ import type { Broker } from '../../kafka/cluster/snapshot.js'
 import type { Action, ProposedStep } from './step.js'
 import type { Host, World } from './world.js'
 
-/** A disk is read first, here or on its host: its logs take the guesswork out of every later step. */
+/** Reads a disk that is mounted here, or runs the profile's inspect command. Known logs spare later steps from guessing. */
 export function inspect(world: World): ProposedStep | null {
   const hosts = [...world.hosts.values()]
-  // A copy may have stopped the last broker. Other disks wait, since the record alone does not list all partitions.
+  // While no broker answers, read only the target of a copy, which may have been the last running broker. Other disks
+  // wait, because the incident state alone does not list all partitions.
   const mayRead = (broker: number): boolean =>
     world.reading.isLive || dirsOfTarget(world.incident.progress, broker) !== null
   const mounted = hosts.find((host) => host.disks.unreadMounts.length > 0 && mayRead(host.id) && !usesItsDisks(host))
@@ -23,7 +24,7 @@ export function isFetch(action: Action): boolean {
   return action.kind === 'inspect' && action.mounts.length === 0
 }
 
-/** Whether the profile's command is to be offered. A failed one is not offered again until the next declaration. */
+/** Whether to offer the profile's inspect command. After a failure, it is offered again only after a new declaration. */
 function isToFetch({ reading, incident, settled }: World, { id, state, disks }: Host): boolean {
   if (reading.inspectable?.has(id) !== true || state !== 'down' || settled.has(`inspect-${id}`)) return false
   if (disks.isGivenUp || disks.mounts.length > 0 || hasInspection(incident.progress, id)) return false
@@ -36,7 +37,7 @@ function isToFetch({ reading, incident, settled }: World, { id, state, disks }: 
   )
 }
 
-/** The view with the brokers that the profile's command can inspect. */
+/** Adds to a reading the ids of the brokers that the profile's inspect command can reach. */
 export function withInspectable(
   reading: Reading,
   progress: Progress,
@@ -48,7 +49,7 @@ export function withInspectable(
   return brokers.length === 0 ? reading : { ...reading, inspectable: new Set(brokers.map(({ id }) => id)) }
 }
 
-/** The metadata of older clusters has no address for a broker that is down, and the record may. Null: neither has. */
+/** A broker's host name, or null. Older clusters report none while it is down, so the incident state is searched too. */
 export function lastHostOf(broker: number, { snapshot }: Reading, progress: Progress): string | null {
   return (
     [...snapshot.brokers, ...progress.brokers, ...(snapshot.nodes ?? [])].find(
@@ -57,7 +58,7 @@ export function lastHostOf(broker: number, { snapshot }: Reading, progress: Prog
   )
 }
 
-/** A fenced broker runs, and holds every directory that has not failed. */
+/** Whether the broker still has all its disks in use. A fenced broker runs, and locks every directory that has not failed. */
 function usesItsDisks({ state, failedDirs }: Host): boolean {
   return state === 'fenced' && failedDirs.length === 0
 }

@@ -3,9 +3,9 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { type Advice, isPartOfCopy, type Step } from './step.js'
 import { PHASES, type Phase, TRAITS } from './traits.js'
 
-/** It goes by what the record keeps of a step, so a step stays in its phase once it is done. */
+/** The phase of a step. It uses only the fields that the incident state stores, so a finished step keeps its phase. */
 export function phaseOf({ kind, id, broker, partitions }: StepSummary): Phase {
-  // A stop for a repair protects no partition. Those for a copy and between two starts have ids of their own.
+  // Only protective stops are containment. A stop for a repair names no partition, and the other stops have other ids.
   if (kind === 'stop' && (partitions.length === 0 || !id.startsWith('stop-'))) return 'restore'
   if (kind === 'wait' && id.startsWith(`wait-${broker}`)) return 'ask'
   if (id.startsWith('wait-fenced')) return 'contain'
@@ -16,28 +16,28 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): Phase {
 
 export interface PhaseSteps {
   readonly phase: Phase
-  /** current: it has the next step. none: this recovery has no step in it. */
+  /** A phase is 'current' if it contains the next step, and 'none' if this recovery has no step in it. */
   readonly state: 'done' | 'current' | 'later' | 'none'
   readonly done: readonly StepSummary[]
   readonly left: readonly Step[]
 }
 
-/** All five phases, in their order. */
+/** Groups the finished and the remaining steps into all five phases, in order. */
 export function phasesOf({ done, steps }: Advice): PhaseSteps[] {
   return PHASES.map((phase) => {
     const own = <One extends StepSummary>(all: readonly One[]): One[] => all.filter((step) => phaseOf(step) === phase)
     const [finished, left] = [own(done), own(steps)]
-    const state = left.length > 0 ? (left[0] === steps[0] ? 'current' : 'later') : finished.length > 0 ? 'done' : 'none'
-    return { phase, state, done: finished, left }
+    if (left.length === 0) return { phase, state: finished.length > 0 ? 'done' : 'none', done: finished, left }
+    return { phase, state: left[0] === steps[0] ? 'current' : 'later', done: finished, left }
   })
 }
 
 const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
 
 /**
- * The questions, and the readings of disks with the remedies that they need, which nothing but saves and protective
- * steps precedes. Later ones rest on a forecast, except the question about a copy of logs that no start has to show
- * first. Asking it now puts the copy into the first dry run.
+ * The questions, disk inspections and remedies that can be dealt with now: those before the first step of the restore
+ * or replay phase. Later ones rest on a forecast. The question about a log copy is included too, unless a start has to
+ * reveal those logs first, because answering it now puts the copy into the first dry run.
  */
 export function openInquiries({ steps }: Advice): Step[] {
   const end = steps.findIndex((step) => phaseOf(step) === 'restore' || phaseOf(step) === 'replay')

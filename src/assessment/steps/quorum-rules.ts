@@ -3,13 +3,13 @@ import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { type Action, brokerOf, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
-/** How each voter runs. combined: with its broker. alone: as a controller only, or as a node that is no broker. */
+/** How each voter of the controller quorum runs: 'combined' with its broker, 'alone' as a controller only, or not at all. */
 export type Voters = ReadonlyMap<number, 'combined' | 'alone' | 'stopped'>
 
-/** A voter that has stopped is reported as caught up for some seconds more. ms */
+/** How long the quorum may still report a voter as caught up after it has stopped. */
 const LAST_VOTE_MS = 10_000
 
-/** `known`: the voters in the incident record. A voter counts as running only on evidence. */
+/** Determines how each voter runs, using `known` from the incident state too. A voter counts as running only on evidence. */
 export function votersOf({ brokers, quorum, readAt }: ClusterSnapshot, known: readonly Voter[] = []): Voters {
   return new Map(
     (quorum?.voters ?? known).map(({ id }) => {
@@ -24,13 +24,13 @@ export function votersOf({ brokers, quorum, readAt }: ClusterSnapshot, known: re
   )
 }
 
-/** The voters that run, and the number of them that is a majority. */
+/** The ids of the running voters, and how many voters are needed for a majority. */
 export function countVoters(voters: Voters): { readonly running: readonly number[]; readonly needed: number } {
   const running = [...voters].filter(([, runs]) => runs !== 'stopped').map(([id]) => id)
   return { running, needed: Math.floor(voters.size / 2) + 1 }
 }
 
-/** Whether the majority is gone while this node's process is. */
+/** Whether stopping this node leaves fewer than a majority of the voters running. */
 export function endsQuorum(voters: Voters, node: number): boolean {
   const { running, needed } = countVoters(voters)
   return running.includes(node) && running.length - 1 < needed
@@ -44,7 +44,7 @@ export function votersAfter(voters: Voters, action: Action): Voters {
   return next
 }
 
-/** The stopped combined nodes that can vote again: first those that a step has named, and last those with an empty disk. */
+/** The stopped combined nodes that can vote again. Those that a step has named come first, and those with a lost disk last. */
 function startable({ hosts, incident }: World, voters: Voters): number[] {
   const rank = (id: number): number => {
     const disks = hosts.get(id)?.disks
@@ -58,7 +58,7 @@ function startable({ hosts, incident }: World, voters: Voters): number[] {
     .sort((a, b) => rank(a) - rank(b) || a - b)
 }
 
-/** A controller only is the one start that needs no check: its broker does not register, so it can lead nothing. */
+/** Asks to start enough nodes as controllers only. That is always safe for the logs: no broker registers, so none can lead. */
 export function restoreQuorum(world: World, voters: Voters, problem: string): ProposedStep {
   const { running, needed } = countVoters(voters)
   const lacking = Math.max(0, needed - running.filter((id) => voters.get(id) === 'combined').length)
@@ -69,7 +69,7 @@ export function restoreQuorum(world: World, voters: Voters, problem: string): Pr
       kind: 'restoreQuorum',
       problem,
       controllerOnly: nodes.slice(0, lacking),
-      // An emptied voter votes for any log, so it is no substitute.
+      // An emptied voter would vote for any metadata log, so it is not offered as a substitute.
       others: nodes.slice(lacking).filter((id) => !world.declared.emptied.has(id)),
       survivors,
     },
@@ -78,8 +78,8 @@ export function restoreQuorum(world: World, voters: Voters, problem: string): Pr
 }
 
 /**
- * The node that steps have taken down for a copy or a restart, if the quorum returns with it. Every other listed broker
- * answers, so the metadata has missed no stop, and the work on this node can go on. Null: there is none.
+ * The voter that a step has stopped for a copy or a restart, if the quorum returns with it, and otherwise null. Every
+ * other listed broker answers, so the metadata has missed no stop, and the work on this node can continue.
  */
 export function nodeAtWork({ reading, incident }: Pick<World, 'reading' | 'incident'>, voters: Voters): number | null {
   if (reading.snapshot.brokers.some(({ state }) => state === 'unreachable')) return null
@@ -93,21 +93,24 @@ export function nodeAtWork({ reading, incident }: Pick<World, 'reading' | 'incid
   return nodes.find((id) => id !== null && voters.get(id) === 'stopped') ?? null
 }
 
-/** Whether a step on that node needs no controller. */
+/** Whether the step works on `node`, and can be done without a controller. */
 export function isWorkOn(node: number | null, action: Action): boolean {
   return ['save', 'inspect', 'remedy', 'fix', 'copy', 'start'].includes(action.kind) && brokerOf(action) === node
 }
 
-/** A stop or a start with what it takes to keep a majority of the voters running. */
-export function keepingQuorum(world: World, voters: Voters, draft: ProposedStep): ProposedStep {
-  const { action, accept = [] } = draft
-  if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return draft
+/**
+ * Adapts a stop or a start so that a majority of the voters keeps running. Example: nodes 1, 2 and 3 are voters, and 3
+ * is down. Stopping broker 1 would end the quorum, so the step also starts node 1 again as a controller only.
+ */
+export function keepingQuorum(world: World, voters: Voters, proposed: ProposedStep): ProposedStep {
+  const { action, accept = [] } = proposed
+  if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return proposed
   const { broker } = action
-  // The quorum of the only node serves no other broker.
-  if (action.kind === 'stop' && voters.size === 1 && world.hosts.size === 1) return draft
-  const acknowledged: ProposedStep = { ...draft, accept: [...accept, 'endQuorum'] }
+  // In a cluster of one node, no other broker needs the quorum.
+  if (action.kind === 'stop' && voters.size === 1 && world.hosts.size === 1) return proposed
+  const acknowledged: ProposedStep = { ...proposed, accept: [...accept, 'endQuorum'] }
   if (action.kind === 'stop')
-    return endsQuorum(voters, broker) ? { ...acknowledged, action: { ...action, controllerOnly: [broker] } } : draft
+    return endsQuorum(voters, broker) ? { ...acknowledged, action: { ...action, controllerOnly: [broker] } } : proposed
 
   const { isLive } = world.reading
   const { aloneSince, isAsked } = world.incident.progress.voters?.find(({ id }) => id === broker) ?? {}
@@ -115,13 +118,13 @@ export function keepingQuorum(world: World, voters: Voters, draft: ProposedStep)
   const wait = { kind: 'wait', until: 'vote', broker } as const
   if (isUnsure && isLive && !world.settled.has(stepKey(wait))) return { action: wait, partitions: [] }
 
-  // While no broker answers, nothing shows a controller that was asked for.
+  // While no broker answers, a node that was asked to run as a controller only cannot be seen, so assume that it does.
   const isAlone = isUnsure || voters.get(broker) === 'alone'
   const { running, needed } = countVoters(votersAfter(voters, action))
   const others = startable(world, voters).filter((id) => id !== broker)
   const first = isLive ? [] : others.slice(0, Math.max(0, needed - running.length))
   return {
-    ...(endsQuorum(isAlone ? new Map([...voters, [broker, 'alone']]) : voters, broker) ? acknowledged : draft),
+    ...(endsQuorum(isAlone ? new Map([...voters, [broker, 'alone']]) : voters, broker) ? acknowledged : proposed),
     action: {
       ...action,
       ...(first.length === 0 ? {} : { controllerOnly: first }),

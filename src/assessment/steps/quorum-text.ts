@@ -7,7 +7,7 @@ import type { Action, Step } from './step.js'
 type Words = Pick<Step, 'title' | 'reason'>
 type Restore = Action & { readonly kind: 'restoreQuorum' }
 
-/** "node 1 as a controller only", "nodes 1, 2 as controllers only". */
+/** Returns "node 1 as a controller only" or "nodes 1, 2 as controllers only". */
 export function controllersText(ids: readonly number[]): string {
   return ids.length === 1 ? `node ${ids.join()} as a controller only` : `nodes ${ids.join(', ')} as controllers only`
 }

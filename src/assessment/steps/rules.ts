@@ -21,18 +21,18 @@ import { saveAhead, saveFromDisk } from './save-rules.js'
 import { type DiskQuestion, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
-/** Gives its steps, which may be done in any order; null or empty: it has nothing to say. */
+/** A rule returns its next step, or several that may be done in any order. It returns null or [] if it has none. */
 type Rule = (world: World) => ProposedStep | readonly ProposedStep[] | null
 
 /** The order of a recovery. The first rule that has a step gives the next one. */
 const RULES: readonly Rule[] = [
   fixRecord,
-  // Records can be lost at any moment.
+  // These come first, because records can be lost at any moment until they are done.
   disableUnclean,
   stopDangerous,
   saveAhead,
   acknowledgeWiped,
-  // What is known decides the rest.
+  // These establish the facts about brokers and disks on which the later rules decide.
   restoreAssignments,
   awaitAnswers,
   lookAtHosts,
@@ -40,7 +40,7 @@ const RULES: readonly Rule[] = [
   declare,
   askForMounts,
   inspect,
-  // Partitions come back.
+  // These bring the partitions back online.
   electDecided,
   saveFromDisk,
   startBroker,
@@ -49,18 +49,18 @@ const RULES: readonly Rule[] = [
   recreate,
   reassign,
   chooseLeader,
-  // The cluster is put as it was.
+  // These return the cluster to its normal state.
   awaitMinIsr,
   produce,
   restoreUnclean,
   awaitFreshView,
 ]
 
-/** The steps that can be done next; empty: none is left. */
+/** The steps that can be done next, from the first rule that has any. Empty if the recovery is complete. */
 export function nextProposals(world: World): readonly ProposedStep[] {
   for (const rule of RULES) {
-    const drafts = [rule(world) ?? []].flat().filter(({ action }) => !world.settled.has(stepKey(action)))
-    if (drafts.length > 0) return drafts
+    const proposed = [rule(world) ?? []].flat().filter(({ action }) => !world.settled.has(stepKey(action)))
+    if (proposed.length > 0) return proposed
   }
   return []
 }
@@ -103,7 +103,7 @@ function restoreAssignments({ reading }: World): ProposedStep | null {
     : { action: { kind: 'restoreAssignments' }, partitions: ordersLeft }
 }
 
-/** Longer than a broker session, after which the controller fences a broker that has died. ms */
+/** How long to wait for a silent broker. It exceeds the session timeout, after which the controller fences a dead one. */
 const SILENCE_MS = 30_000
 
 function awaitAnswers({ incident, reading, partitions }: World): ProposedStep[] {
@@ -117,12 +117,13 @@ function awaitAnswers({ incident, reading, partitions }: World): ProposedStep[] 
     })
 }
 
-/** Metadata that lags behind the controller cannot show that no step is left. */
+/** Waits while the metadata lags behind the controller, because stale metadata cannot prove that the recovery is complete. */
 function awaitFreshView({ reading, isForecast }: World): ProposedStep | null {
   const isStale = !isForecast && reading.snapshot.problems.some(({ code }) => code === 'staleView')
   return isStale ? { action: { kind: 'wait', until: 'freshView', broker: null }, partitions: [] } : null
 }
 
+/** Asks the operator about disks: of running brokers that may be emptied, of brokers that are down, and failed ones. */
 function declare(world: World): ProposedStep[] {
   const { hosts, reading, incident, declared, settled } = world
   const ask = (
@@ -185,7 +186,7 @@ function awaitMinIsr({ reading, hosts, isForecast }: World): ProposedStep | null
   return behind.length === 0 ? null : { action: { kind: 'wait', until: 'minIsr', broker: null }, partitions: behind }
 }
 
-/** The saved offsets of a partition that its leader lacks, and that no run has produced yet. */
+/** The truncated offsets of a partition that are saved and not yet replayed. Saves in `missing` folders do not count. */
 export function rangesToReplay(
   { topic, cut, saved, produced }: WatchedPartition,
   missing: ReadonlySet<string>,
@@ -195,7 +196,7 @@ export function rangesToReplay(
   return withoutRanges(commonRanges(cut, atHand), produced)
 }
 
-/** Whether the leader that a forecast gives an offline partition lacks saved records. The best log stands in for an unread one. */
+/** Whether the forecast leader of an offline partition lacks saved records. If it is unread, the best known log is used. */
 function willLackSaved({ topic, logs, saved }: WatchedPartition, state: PartitionState, leader?: ReplicaLog): boolean {
   if (state.leader !== null || saved.length === 0 || INTERNAL_TOPICS.has(topic)) return false
   const log = leader ?? logs.map(({ log }) => log).sort(rankOrder(state, 'rank'))[0]
@@ -206,7 +207,7 @@ function produce({ incident, reading, partitions, expectedTruncation, isForecast
   const offline = new Set(
     partitions.filter(({ state }) => state.leader === null).map(({ state }) => partitionName(state)),
   )
-  // The records of a deleted topic have nowhere to go.
+  // Skip deleted topics, since their records cannot be replayed.
   const existing = incident.progress.partitions.flatMap((watched) => {
     const state = findPartition(reading.snapshot.partitions, watched)
     return state === undefined ? [] : [{ watched, state }]

@@ -16,10 +16,13 @@ import { type Action, mustHold, type ProposedStep, type Step } from './step.js'
 import { quorumSteps } from './voter-rules.js'
 import type { World } from './world.js'
 
-/** The processes on the brokers' hosts. The rules choose stops and starts by the logs; these decide how they are done. */
+/**
+ * Which voters run, and which stopped brokers may still come back by themselves. The rules choose stops and starts by
+ * the logs alone. The safeguards then use this state to adapt those steps.
+ */
 export interface Nodes {
   readonly voters: Voters
-  readonly unheld: Unheld
+  readonly unheld: UnconfirmedStops
 }
 
 export function nodesOf(world: World): Nodes {
@@ -30,13 +33,13 @@ export function nodesAfter(world: World, { voters, unheld }: Nodes, { action }: 
   return { voters: votersAfter(voters, action), unheld: unheldAfter(world, unheld, action) }
 }
 
-/** The steps that can be done next, such that the quorum stays and protective stops hold. Empty: none is left. */
+/** The next steps of the rules, adapted so that the quorum survives and stopped brokers stay down. Empty if none is left. */
 export function safeProposals(world: World, { voters, unheld }: Nodes): readonly ProposedStep[] {
   const guarded = (of: World): ProposedStep[] => {
-    const drafts = nextProposals(of)
-    const safe = drafts.map((draft) => keepingQuorum(of, voters, keepingHolds(of, unheld, draft)))
-    // Starts that wait for a hold, or bring a voter back, are not independent.
-    return drafts[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
+    const proposals = nextProposals(of)
+    const safe = proposals.map((proposed) => keepingQuorum(of, voters, keepingHolds(of, unheld, proposed)))
+    // Several starts are offered together only if none of them waits for a stop or changes a voter's roles.
+    return proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
   }
   const { nodes, brokers } = world.reading.snapshot
   const lost = alarmOf(world, 'noQuorum')
@@ -54,7 +57,7 @@ export function safeProposals(world: World, { voters, unheld }: Nodes): readonly
   return onHosts.length > 0 ? onHosts : [restoreQuorum(world, voters, lost.text)]
 }
 
-/** Without a quorum the metadata may be stale, so no forecast goes beyond the steps that bring the quorum back. */
+/** Whether the forecast ends after this step. Without a quorum the metadata may be stale, so later steps cannot be known. */
 export function endsForecast(world: World, action: Action): boolean {
   if (action.kind === 'wait' && (action.until === 'fenced' || action.until === 'started')) return true
   if (action.kind === 'restoreQuorum') return action.start === undefined
@@ -66,12 +69,12 @@ function isPlainStart({ action }: ProposedStep): boolean {
   return action.kind === 'start' && action.controllerOnly === undefined && action.restoreRoles === undefined
 }
 
-/** On a host that is reached, the disks are looked at and remedied after any stop, so a repair's stop has to hold too. */
+/** Whether the stopped broker must stay down. If the hosts can be reached, every stop must, since work on the disks follows. */
 function isToHold(action: Action, reading: Reading): action is Action & { readonly kind: 'stop' } {
   return mustHold(action) || (action.kind === 'stop' && reading.hostsVia !== undefined)
 }
 
-/** What the incident record has to know of a path. */
+/** What the incident state must track for these steps: brokers that must stay down, and nodes to run as controllers only. */
 export function nodesAskedBy(steps: readonly Step[], reading: Reading): AdvisedNodes {
   const next = steps[0]?.action
   return {
@@ -80,19 +83,19 @@ export function nodesAskedBy(steps: readonly Step[], reading: Reading): AdvisedN
   }
 }
 
-/** A supervisor's restart, and a JVM's boot up to its first request to the controllers, take less than this. ms */
+/** How long a stopped broker must stay quiet. A supervisor's restart reaches the controllers in less time than this. */
 const HOLD_MS = 30_000
-/** A simulated broker needs no time to boot. ms */
+/** Replaces `HOLD_MS` in the simulator, where a broker needs no time to boot. */
 const SIMULATED_HOLD_MS = 3_000
 
-/** The brokers whose protective stop is not yet seen to hold. */
-type Unheld = ReadonlySet<number>
+/** The brokers that must stay down, and have not been quiet long enough to rule out a restart by a supervisor. */
+type UnconfirmedStops = ReadonlySet<number>
 
 function holdMsOf({ reading }: World): number {
   return reading.holdMs ?? (reading.snapshot.simulated ? SIMULATED_HOLD_MS : HOLD_MS)
 }
 
-export function unheldIn(world: World): Unheld {
+export function unheldIn(world: World): UnconfirmedStops {
   const { holds = [], timeline } = world.incident.progress
   const now = world.reading.snapshot.readAt.getTime()
   const isSkipped = ({ broker }: Hold): boolean => {
@@ -104,30 +107,30 @@ export function unheldIn(world: World): Unheld {
   return new Set(holds.filter(isOpen).map(({ broker }) => broker))
 }
 
-function unheldAfter(world: World, unheld: Unheld, action: Action): Unheld {
+function unheldAfter(world: World, unheld: UnconfirmedStops, action: Action): UnconfirmedStops {
   if (isToHold(action, world.reading) && holdMsOf(world) > 0) return new Set([...unheld, action.broker])
   const isSeen = action.kind === 'wait' && action.until === 'held'
   if (isSeen) return new Set()
   return action.kind === 'start' ? new Set([...unheld].filter((id) => id !== action.broker)) : unheld
 }
 
-/** The stopped broker that may be booting unseen, and must not run beside the one that starts. Null: there is none. */
-export function unheldFor(world: World, unheld: Unheld, starting: number): number | null {
+/** A stopped broker that may be booting unseen and whose return would be unsafe, so that `starting` has to wait. Or null. */
+export function unheldFor(world: World, unheld: UnconfirmedStops, starting: number): number | null {
   return [...unheld].find((id) => id !== starting && blockersOf(world, id).length > 0) ?? null
 }
 
 /**
- * A start waits for the stops that it relies on. An election does not: it ends the danger, while a wait would give the
- * stopped broker time to return and be elected.
+ * Replaces a start by a wait until the stops that it relies on are confirmed. An election never waits: it ends the
+ * danger, while a wait would give the stopped broker time to return and be elected.
  */
-function keepingHolds(world: World, unheld: Unheld, draft: ProposedStep): ProposedStep {
-  const { action, accept = [] } = draft
+function keepingHolds(world: World, unheld: UnconfirmedStops, proposed: ProposedStep): ProposedStep {
+  const { action, accept = [] } = proposed
   if (action.kind === 'start') {
     const broker = unheldFor(world, unheld, action.broker)
     const seconds = Math.ceil(holdMsOf(world) / 1_000)
-    return broker === null ? draft : { action: { kind: 'wait', until: 'held', broker, seconds }, partitions: [] }
+    return broker === null ? proposed : { action: { kind: 'wait', until: 'held', broker, seconds }, partitions: [] }
   }
-  if (!isToHold(action, world.reading)) return draft
+  if (!isToHold(action, world.reading)) return proposed
   const { returns = 0 } = world.incident.progress.holds?.find(({ broker }) => broker === action.broker) ?? {}
-  return returns === 0 ? draft : { ...draft, action: { ...action, returns }, accept: [...accept, 'supervised'] }
+  return returns === 0 ? proposed : { ...proposed, action: { ...action, returns }, accept: [...accept, 'supervised'] }
 }

@@ -11,13 +11,16 @@ import { type ProposedStep, stepKey, type WantedRecords } from './step.js'
 import { leadsAloneWithoutHistory, type World } from './world.js'
 
 /**
- * A killed broker can lose records that it had not flushed, and still be elected. So the newest records of the best live
- * log are saved before an unread replica may lead: this many bytes over all partitions, which takes seconds.
+ * Maximum bytes of the precautionary save, over all partitions. Saving this much takes seconds.
+ *
+ * A killed broker can lose records that it had not flushed, even committed ones, and still be elected. So the newest
+ * records of the best live log are saved before an unread replica may lead. Example: broker 2 holds offsets 0-12, all
+ * committed. The killed last leader, broker 1, returns with 0-9 and leads, and broker 2 truncates 10-12.
  */
 const PRECAUTION_BYTES = 64 * 1024 * 1024
-/** Maximum offsets of one partition in that precaution, until such a replica is about to start. */
+/** Maximum offsets per partition in the precautionary save. The limit is lifted when the unread replica is about to start. */
 const PRECAUTION_OFFSETS = 1_000
-/** The size that is assumed for a record where the broker does not report that of the log. Bytes. */
+/** The assumed size of a record in bytes, if the broker does not report the size of the log. */
 const ASSUMED_RECORD_BYTES = 10_000
 
 interface Wanted {
@@ -27,68 +30,74 @@ interface Wanted {
 }
 
 /**
- * urgent: what another log is known to lack, and what was written to an emptied log or to the last leader alone.
- * doubtful: also what a leader that was not read may lack above any high watermark. newest: also the precaution below it.
- * deep: that precaution without its limit of offsets.
+ * How much a save covers. Each level includes the ones before it.
+ * - urgent: what another log is known to lack, and the at-risk tail of an emptied log or of the last leader.
+ * - doubtful: also the records above the high watermark of any other replica, which an unread leader may lack.
+ * - newest: also the precautionary save of the newest records (see `PRECAUTION_BYTES`).
+ * - deep: the precautionary save without its limit of offsets.
  */
-type Extent = 'urgent' | 'doubtful' | 'newest' | 'deep'
+type SaveExtent = 'urgent' | 'doubtful' | 'newest' | 'deep'
 
-/** The records of a partition that a step needs saved. Only `AHEAD` is asked about partitions with a leader. */
-type Due = (partition: Partition) => readonly Unsaved[]
+/** Returns the records of a partition that a step needs saved. All but `UNSAVED_FINDINGS` see only offline partitions. */
+type DueRecords = (partition: Partition) => readonly Unsaved[]
 
-const AHEAD: Due = (partition) => findingsOf(partition).unsaved
+const UNSAVED_FINDINGS: DueRecords = (partition) => findingsOf(partition).unsaved
 
-/** Saves ahead of any decision. A precaution against an unread log waits for a look at its host, which may make it needless. */
+/**
+ * Saves at-risk records from running brokers before any decision. While a host is still to be inspected, it saves only
+ * the urgent ones, because reading the unknown logs there may make the precautionary save needless.
+ */
 export function saveAhead(world: World): ProposedStep | null {
   const isLookDue = lookAtHosts(world).some(({ action }) => !world.settled.has(stepKey(action)))
-  return saveFromBrokers(world, null, AHEAD, isLookDue ? 'urgent' : 'newest')
+  return saveFromBrokers(world, null, UNSAVED_FINDINGS, isLookDue ? 'urgent' : 'newest')
 }
 
-/** Saves what a start or an election would truncate. Null: all of it that is in reach is saved. */
-export function saveBefore(world: World, due: Due): ProposedStep | null {
+/** Saves the records that a start or an election would truncate. Returns null once all that can be read are saved. */
+export function saveBefore(world: World, due: DueRecords): ProposedStep | null {
   return saveFromBrokers(world, null, due) ?? saveFromDisk(world, due)
 }
 
-/** The whole precaution, before a start that may make a leader of a replica that was not read. */
+/** The full precautionary save, which is due before a start that may make an unread replica the leader. */
 export function saveBeforeUnread(world: World): ProposedStep | null {
   return saveFromBrokers(world, null, () => NONE, 'deep')
 }
 
 /**
- * The records that running brokers have to give. `toStop`: only those of a broker that is about to be stopped, and
- * without precautions if Kafka may elect it at any moment.
+ * The step that saves at-risk records from running brokers, or null if there are none. `toStop` limits it to a broker
+ * that is about to be stopped. If that stop is urgent, because Kafka may elect the broker, precautions are left out.
  */
 export function saveFromBrokers(
   world: World,
   toStop: { readonly broker: number; readonly isUrgent: boolean } | null = null,
-  due = AHEAD,
-  extent: Extent = toStop?.isUrgent === true ? 'urgent' : 'newest',
+  due = UNSAVED_FINDINGS,
+  extent: SaveExtent = toStop?.isUrgent === true ? 'urgent' : 'newest',
 ): ProposedStep | null {
   const isFailing = (broker: number): boolean => (world.hosts.get(broker)?.failedDirs.length ?? 0) > 0
   const wantedOf = (failing: boolean): Wanted[] => {
     const isSource = ({ source, broker }: Replica): boolean =>
       source === 'broker' && (toStop === null || broker === toStop.broker) && isFailing(broker) === failing
     const wanted = wantedFrom(world, isSource, extent, due)
-    return toStop === null ? wanted : [...wanted, ...takenAway(world, isSource, extent, wanted)]
+    return toStop === null ? wanted : [...wanted, ...unreachableAfterStop(world, isSource, extent, wanted)]
   }
-  // Reading a broker with a failed directory is a risk, so it gives only what no other broker has.
+  // An I/O error during a read takes a whole directory offline, so a broker with a failed directory is read last.
   const healthy = wantedOf(false)
-  if (healthy.length > 0) return saveDraft(healthy, null, [])
+  if (healthy.length > 0) return saveStep(healthy, null, [])
   const failing = [...world.hosts.keys()].some(isFailing) ? wantedOf(true) : []
   if (failing.length === 0) return null
   const brokers = [...new Set(failing.flatMap(({ replicas }) => replicas.map(({ broker }) => broker)))]
   brokers.sort((a, b) => a - b)
-  return { ...saveDraft(failing, null, brokers), accept: ['readFailingBroker'] }
+  return { ...saveStep(failing, null, brokers), accept: ['readFailingBroker'] }
 }
 
 /**
- * The logs that a stop puts out of reach while an unavailable replica may hold other records. That one can be elected
- * before the broker is back. A log that may have been emptied is saved whole if it is small, also before an urgent stop.
+ * The records that a stop puts out of reach while an unavailable replica could be elected before the broker is back.
+ * Normally only the newest are saved. A small log that may have been emptied is saved whole, even before an urgent
+ * stop.
  */
-function takenAway(
+function unreachableAfterStop(
   { partitions }: World,
   isSource: (replica: Replica) => boolean,
-  extent: Extent,
+  extent: SaveExtent,
   wanted: readonly Wanted[],
 ): Wanted[] {
   const covered = new Set(wanted.map(({ partition }) => partition))
@@ -110,8 +119,8 @@ function takenAway(
   })
 }
 
-/** The records that a mounted disk has to give, one broker at a time. */
-export function saveFromDisk(world: World, due = AHEAD): ProposedStep | null {
+/** The step that saves at-risk records from a mounted disk, one broker at a time. Logs that can be copied are left out. */
+export function saveFromDisk(world: World, due = UNSAVED_FINDINGS): ProposedStep | null {
   for (const { id, disks } of world.hosts.values()) {
     if (disks.mounts.length === 0) continue
     const toCopy = new Set(copyOffers(world).map(({ source }) => source))
@@ -121,12 +130,12 @@ export function saveFromDisk(world: World, due = AHEAD): ProposedStep | null {
       'doubtful',
       due,
     )
-    if (wanted.length > 0) return saveDraft(wanted, { broker: id, mounts: disks.mounts }, [])
+    if (wanted.length > 0) return saveStep(wanted, { broker: id, mounts: disks.mounts }, [])
   }
   return null
 }
 
-/** Saves these offsets from a broker's mounted disk. */
+/** The step that saves exactly the given offsets from a broker's mounted disk. */
 export function saveFromMounts(
   { hosts }: World,
   broker: number,
@@ -135,15 +144,20 @@ export function saveFromMounts(
   const wanted = parts.map(
     ({ partition, ranges }): Wanted => ({ partition, replicas: [{ broker, ranges }], diverged: ranges }),
   )
-  return saveDraft(wanted, { broker, mounts: hosts.get(broker)?.disks.mounts ?? [] }, [])
+  return saveStep(wanted, { broker, mounts: hosts.get(broker)?.disks.mounts ?? [] }, [])
 }
 
-function wantedFrom(world: World, isSource: (replica: Replica) => boolean, extent: Extent, due: Due): Wanted[] {
+function wantedFrom(
+  world: World,
+  isSource: (replica: Replica) => boolean,
+  extent: SaveExtent,
+  due: DueRecords,
+): Wanted[] {
   const hasPrecaution = extent === 'newest' || extent === 'deep'
   const { toSave, offline } = indexOf(world)
   const exposedCount = hasPrecaution ? toSave.filter((one) => findingsOf(one).exposed.length > 0).length : 0
   const wanted: Wanted[] = []
-  for (const partition of due === AHEAD ? toSave : offline) {
+  for (const partition of due === UNSAVED_FINDINGS ? toSave : offline) {
     const unsaved = due(partition)
     const exposed = hasPrecaution ? firstSource(partition, findingsOf(partition).exposed, isSource) : undefined
     if (unsaved.length === 0 && exposed === undefined) continue
@@ -179,8 +193,16 @@ function firstSource(
   return undefined
 }
 
-/** The share of each partition grows as others recover, so it is saved again only if much of it is unsaved. */
-function newestRecords({ secured }: Partition, { log }: Replica, bytes: number, extent: Extent): readonly LostRange[] {
+/**
+ * The unsaved records among the newest `bytes` of a log. A partition's share of the budget grows as others recover. To
+ * avoid a new save each time, the result is empty if the newest record is saved (for 'deep', the newest quarter).
+ */
+function newestRecords(
+  { secured }: Partition,
+  { log }: Replica,
+  bytes: number,
+  extent: SaveExtent,
+): readonly LostRange[] {
   if (log === null) return []
   const { logStartOffset, logEndOffset, sizeBytes } = log
   const unsavedOfLast = (offsets: number): readonly LostRange[] =>
@@ -190,7 +212,7 @@ function newestRecords({ secured }: Partition, { log }: Replica, bytes: number, 
   return unsavedOfLast(extent === 'deep' ? share : Math.min(PRECAUTION_OFFSETS, share))
 }
 
-function saveDraft(
+function saveStep(
   wanted: readonly Wanted[],
   disk: { readonly broker: number; readonly mounts: readonly string[] } | null,
   failingBrokers: readonly number[],

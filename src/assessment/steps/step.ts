@@ -8,7 +8,7 @@ import type { LostRange } from '../../kafka/replication/ranges.js'
 import { ACKNOWLEDGED_CODES } from '../plan/plan.js'
 import type { Cost } from './cost.js'
 
-/** What a step can need acknowledged: the codes of an election, and those of the other steps. */
+/** The codes of all risks that a step can ask the operator to acknowledge: those of elections, then those of other steps. */
 export const STEP_CODES = [
   ...ACKNOWLEDGED_CODES,
   'readFailingBroker',
@@ -31,26 +31,26 @@ export interface WantedRecords extends TopicPartition {
   readonly replicas: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
 }
 
-/** A new assignment. */
+/** The reassignment of one partition from its current replicas to new ones. */
 export interface Move extends TopicPartition {
   readonly topicId: string | null
   readonly from: readonly number[]
   readonly to: readonly number[]
 }
 
-/** A log directory that is not as it was when the broker last ran. `path` null: all of the broker's directories. */
+/** A log directory whose state has changed since the broker last ran. A null `path` stands for all its directories. */
 export interface ChangedDisk {
   readonly path: string | null
   readonly disks: DiskState
 }
 
 /**
- * down: what became of a broker that is down. directory: of a failed directory. returned: whether a running broker
- * came back with its original data.
+ * A question about the state of a broker's disks. down: what happened to those of a broker that is down. directory:
+ * what happened to a failed log directory. returned: whether a running broker came back with its original data.
  */
 export type StateQuestion = 'down' | 'directory' | 'returned'
 
-/** mount: where this machine can read the broker's disk. copy: where it can write a surviving broker's directories. */
+/** Any question about disks. mount asks where this machine can read a disk, and copy where it can write a copied log. */
 export type DiskQuestion = StateQuestion | 'mount' | 'copy'
 
 /** The brokers with readable disks, and those that could take their logs, the most useful one first. */
@@ -67,32 +67,37 @@ export interface CopiedLog extends TopicPartition {
 }
 
 /**
- * mayLead: Kafka may elect its shorter log. leads: it serves a log that was emptied. repair: a directory has failed.
- * copy: it takes the logs of a readable disk. unflushed: it is a last leader that was killed, and would be elected
- * before a replica that may have more committed records can be read.
+ * Why a broker is stopped.
+ * - mayLead: Kafka may elect its emptied or shorter log. leads: it already leads with such a log.
+ * - repair: one of its log directories has failed. copy: it receives the logs of a readable disk.
+ * - unflushed: it is a killed last leader, and would be elected before a replica that may have more can be read.
  */
 export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy' | 'unflushed'
 
 /**
- * metadataLost: no voter has a whole log. betterCopy: most voters have lost theirs, and a broker's copy is later than the
- * rest. unreadVoter: one that cannot be read may have the best. staleMajority: voters without the best log run as a majority.
+ * Why no voter may be started.
+ * - metadataLost: no voter has a whole metadata log.
+ * - betterCopy: most voters have lost their log, and a broker has a newer copy than the remaining ones.
+ * - unreadVoter: a voter whose disk cannot be read may have the best log.
+ * - staleMajority: the voters that lack the best log already run as a majority.
+ * - tooFewVoters: not enough voters can start to form a majority with the best log.
  */
 export type QuorumObstacle = 'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'tooFewVoters'
 
-/** What a step does. Front ends show it and perform it, and decide nothing. */
+/** What a step does, with all its parameters. Front ends display and perform an action, and decide nothing themselves. */
 export type Action =
   | { readonly kind: 'fixRecord' | 'chooseLeader'; readonly problem: string }
   | {
       readonly kind: 'restoreQuorum'
       readonly problem: string
-      /** The combined nodes to start as controllers only, and the others that would do. Empty: none is known. */
+      /** The combined nodes to start as controllers only. Empty if none is known. `others` lists possible substitutes. */
       readonly controllerOnly: readonly number[]
       readonly others: readonly number[]
-      /** The brokers that run, and would not come back from a restart. */
+      /** The brokers that still run. They must not be restarted, because no broker starts without a quorum. */
       readonly survivors: readonly number[]
-      /** The one voter to start, where the hosts are read. `stops`: the brokers that wait for a quorum, and stop first. */
+      /** The voter to start, if the hosts were read. `stops` lists the brokers that wait for a quorum and must stop first. */
       readonly start?: { readonly node: NodeOnHost; readonly stops: readonly number[] }
-      /** Why the hosts show that no voter may start. `faults`: those that keep a controller from starting. */
+      /** Why no voter may start, judging by the hosts. `faults` lists the faults that keep a controller from starting. */
       readonly held?: {
         readonly obstacle: QuorumObstacle
         readonly nodes: readonly NodeOnHost[]
@@ -107,22 +112,22 @@ export type Action =
       readonly broker: number
       readonly question: DiskQuestion
       readonly logDir: string | null
-      /** Present for the question `copy`. */
+      /** The possible sources and targets. Present only if `question` is 'copy'. */
       readonly copy?: CopyChoice
-      /** The question `mount` is asked ahead of a leader that may pass this disk over. It returns if that happens. */
+      /** Set if 'mount' is asked before an election can pass this disk over. If skipped, it returns when it is needed. */
       readonly isEarly?: true
     }
   | {
       readonly kind: 'stop'
       readonly broker: number
       readonly cause: StopCause
-      /** Brokers whose copies it endangers, and the offsets that they are known to hold. */
+      /** The brokers that this one endangers, how many offsets they are known to hold, and whether its log is emptied. */
       readonly endangered: { readonly brokers: readonly number[]; readonly offsets: number; readonly isEmpty: boolean }
       /** The number of partitions that lose their leader until it returns. */
       readonly goOffline: number
       /** The broker's own node, if the quorum needs it to start again as a controller only. */
       readonly controllerOnly?: readonly number[]
-      /** How often it has come back from this stop although no step started it. Absent: never. */
+      /** How often the broker has come back after this stop although no step started it. Absent if it never has. */
       readonly returns?: number
     }
   | {
@@ -130,47 +135,47 @@ export type Action =
       readonly broker: number
       readonly changed: readonly ChangedDisk[]
       readonly isFenced: boolean
-      /** The number of partitions that may get a leader, and of those that get a replica to elect. */
+      /** How many partitions may get a leader by this start. `electable` counts those that only gain a replica to elect. */
       readonly recovers: number
       readonly electable: number
-      /** `recovers` if it was killed. Absent: the kind of its stop is known, or decides no leader. */
+      /** The value of `recovers` if the broker was killed. Absent if the kind of its stop is known, or changes no leader. */
       readonly recoversIfKilled?: number
-      /** The partitions that it brings back without any of their records. */
+      /** The partitions that come back without any of their records, because every replica has lost its disk. */
       readonly emptied: readonly TopicPartition[]
-      /** The cluster has no other broker. */
+      /** Set if this is the only broker of the cluster. */
       readonly isAlone?: true
-      /** Whether it follows other leaders with logs that no one has read. */
+      /** Whether the broker returns as a follower with logs that no one has read, so that it may truncate unknown records. */
       readonly followsUnread: boolean
-      /** Offsets of the best logs that the leaders after its start are known to lack. */
+      /** How many offsets of the best logs the leaders after this start are known to lack. */
       readonly truncates: number
       /** Whether a log that was not read may lead a partition of which records were saved. */
       readonly mayCutSaved: boolean
-      /** What is known to keep it from starting or serving, and what no earlier step remedies. Absent: nothing. */
+      /** The known faults that keep the broker from starting or serving, and that no earlier step remedies. Absent if none. */
       readonly faults?: readonly StartFault[]
-      /** Other nodes that have to run first, as controllers only, for it to find a quorum. */
+      /** The other nodes that have to be started first, as controllers only, so that this broker finds a quorum. */
       readonly controllerOnly?: readonly number[]
-      /** Its node runs as a controller only, and is restarted with both roles. */
+      /** Set if the node currently runs as a controller only, and has to be restarted with both roles. */
       readonly restoreRoles?: true
     }
   | {
       readonly kind: 'inspect'
       readonly broker: number
       readonly mounts: readonly string[]
-      /** Present if nothing is declared yet, and the host is to show it. `logDir` null: of all its directories. */
+      /** Set if the disks are inspected on the broker's host to learn their state. A null `logDir` means all directories. */
       readonly look?: { readonly logDir: string | null }
     }
   /**
-   * Faults of a stopped broker's disks. remedy: the program changes files, for all automatic faults or for one kind whose
-   * risk is accepted. fix: a person does, and the program checks.
+   * Both deal with faults on a stopped broker's disks. In a remedy the program changes the files, for all automatic
+   * faults or for one kind whose risk is accepted. In a fix a person does the work, and the program checks it.
    */
   | { readonly kind: 'remedy'; readonly broker: number; readonly faults: readonly StartFault[] }
   | { readonly kind: 'fix'; readonly broker: number; readonly faults: readonly StartFault[] }
   | {
       readonly kind: 'save'
-      /** The broker whose mounted directories are read. Null: running brokers are. */
+      /** The broker whose mounted directories are read. Null if the records are fetched from running brokers. */
       readonly disk: { readonly broker: number; readonly mounts: readonly string[] } | null
       readonly records: readonly WantedRecords[]
-      /** Offsets that are known to be cut. The rest of `records` is a precaution. */
+      /** How many offsets are known to be truncated. The rest of `records` is saved as a precaution. */
       readonly offsets: number
       /** Brokers that are read although one of their directories has failed. */
       readonly failingBrokers: readonly number[]
@@ -183,24 +188,24 @@ export type Action =
       readonly dirs: readonly string[]
       readonly from: { readonly broker: number; readonly mounts: readonly string[] }
       readonly logs: readonly CopiedLog[]
-      /** The folder of an interrupted run, which this one finishes. Null: there was none. */
+      /** The folder of an interrupted copy that this step finishes. Null for a new copy. */
       readonly folder: string | null
-      /** Offsets that it gains. */
+      /** How many offsets the target broker gains by the copy. */
       readonly offsets: number
     }
   | {
       readonly kind: 'elect'
-      /** `leader` null: it is chosen once an earlier step has made the logs readable. */
+      /** The leader of each partition. It is null if it can only be chosen once an earlier step has made the logs readable. */
       readonly leaders: readonly (TopicPartition & { readonly leader: number | null })[]
-      /** Leaders that were chosen by hand. `change`: why the choice is not followed; null: it is. Absent: none. */
+      /** The leaders that the operator chose, if any. `change` says why a choice is not followed, and is null if it is. */
       readonly choices?: readonly (TopicPartition & { readonly broker: number; readonly change: string | null })[]
-      /** The unavailable brokers with a replica of these partitions: by what comes back of it. */
+      /** The unavailable brokers that have a replica of these partitions, grouped by whether they and their data return. */
       readonly missing?: Readonly<Record<'gone' | 'emptied' | 'returning', readonly number[]>>
       /** Why the saved choices could not be read. */
       readonly choicesProblem?: string
       /**
-       * The best alternative: these brokers start first, which costs `extra` more. Null: no broker that will return has
-       * a replica of these partitions. Absent: the step is a forecast.
+       * The best alternative to this election: start `brokers` first, which costs `extra` more. Null if no broker with
+       * a replica of these partitions will return. Absent if the step is only a forecast.
        */
       readonly alternative?: { readonly brokers: readonly number[]; readonly extra: Cost } | null
     }
@@ -213,7 +218,7 @@ export type Action =
   | { readonly kind: 'wait'; readonly until: 'held'; readonly broker: number; readonly seconds: number }
   | { readonly kind: 'produce'; readonly folders: readonly string[]; readonly offsets: number }
 
-/** A step as a rule gives it, before it has an id and words. */
+/** A step as a rule returns it, before it gets an id, a title and a reason. */
 export interface ProposedStep {
   readonly action: Action
   readonly partitions: readonly TopicPartition[]
@@ -226,21 +231,21 @@ export interface Step extends StepSummary {
   readonly state: 'ready' | 'blocked'
   readonly action: Action
   readonly accept: readonly StepCode[]
-  /** The command that does it, without connection options. Null: the operator does it, or time does. */
+  /** The arguments of the command that performs the step, without connection options. Null for manual steps and waits. */
   readonly args: readonly string[] | null
-  /** The recovery can go on without it. */
+  /** Whether the operator may skip this step and continue the recovery. */
   readonly isOptional: boolean
-  /** Records can be lost at any moment until it is done. */
+  /** Whether records can be lost at any moment until this step is done. */
   readonly isUrgent: boolean
 }
 
 export interface Advice {
   readonly done: readonly StepSummary[]
-  /** In order. Empty: nothing is left to do. */
+  /** The remaining steps, in order. Empty if nothing is left to do. */
   readonly steps: readonly Step[]
 }
 
-/** Identifies a step that is given at most once in a path, or that the operator has skipped. */
+/** The key by which a step is recognized as already forecast or skipped, so that the rules do not propose it again. */
 export function stepKey(action: Action): string {
   if (action.kind === 'declare' && action.question === 'copy') return 'copyTarget'
   if (action.kind === 'stop' && action.cause === 'copy') return 'stopForCopy'
@@ -266,19 +271,19 @@ export function brokerOf(action: Action): number | null {
   return 'broker' in action ? action.broker : null
 }
 
-/** Whether the step stops a broker whose early return does harm: it would lead with a short log, or end a copy. */
+/** Whether the step stops a broker that must stay down, because it could lead with a short log or disrupt a log copy. */
 export function mustHold(
   action: Action,
 ): action is Action & { readonly kind: 'stop'; readonly cause: Exclude<StopCause, 'repair' | 'unflushed'> } {
   return action.kind === 'stop' && action.cause !== 'repair' && action.cause !== 'unflushed'
 }
 
-/** Whether the step guards against a loss that nothing shows yet. The operator may skip it for a shorter outage. */
+/** Whether the step guards against a loss for which there is no evidence yet. Skipping it shortens the outage. */
 export function isPrecaution(action: Action): boolean {
   return action.kind === 'declare' ? action.isEarly === true : action.kind === 'stop' && action.cause === 'unflushed'
 }
 
-/** Whether a step on a host ends a process, at a cost that has to be acknowledged first. */
+/** Whether the step stops a broker or controller process at a cost that the operator has to acknowledge first. */
 export function takesDown({ kind, accept }: Step): boolean {
   return (kind === 'stop' && accept.length > 0) || accept.includes('endQuorum')
 }

@@ -13,7 +13,7 @@ type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }
 
 const BEST = 'the best replica'
 
-/** "ledger-0", "ledger-0 and orders-1", "12 partitions". */
+/** Names one or two partitions, and counts more: "ledger-0", "ledger-0 and orders-1", "12 partitions". */
 export function partitionsText(partitions: readonly TopicPartition[]): string {
   const isFew = partitions.length === 1 || partitions.length === 2
   return isFew ? partitions.map(partitionName).join(' and ') : counted(partitions.length, 'partition')
@@ -23,7 +23,7 @@ function topicsText(topics: readonly string[]): string {
   return topics.length === 1 ? `topic ${topics.join()}` : counted(topics.length, 'topic')
 }
 
-/** An imperative title, and the reason for the step. */
+/** The words that the operator sees for a step: a title in the imperative, and the reason for it. */
 export function stepWords({ action, partitions }: ProposedStep, state: Step['state'] = 'ready'): Words {
   const names = partitionsText(partitions)
   switch (action.kind) {
@@ -162,7 +162,7 @@ function electReason({ alternative, missing }: ActionOf<'elect'>): string {
   return cause === '' ? waiting : `${cause}. ${waiting}`
 }
 
-/** What the best alternative to an election would cost. Null: there is none. */
+/** A sentence on what the best alternative to an election would cost. Null if there is no alternative. */
 export function alternativeText({ alternative }: ActionOf<'elect'>): string | null {
   if (alternative == null) return null
   const { brokers, extra } = alternative
@@ -192,7 +192,7 @@ function sentence(text: string): string {
   return `${capitalized(text).replace(/\.$/, '')}.`
 }
 
-/** Adds what a stop or a start means for the node's vote, and what has undone an earlier stop. */
+/** Extends the words of a stop or a start with its effect on the quorum, and says if a supervisor undid a stop. */
 function withNodeWords(action: ActionOf<'stop' | 'start'>, { title, reason }: Words): Words {
   const { broker, controllerOnly } = action
   const plain = title.replace(/\.$/, '')
@@ -216,7 +216,7 @@ function withNodeWords(action: ActionOf<'stop' | 'start'>, { title, reason }: Wo
 export const CONTROLLER_ONLY =
   'To run a node as a controller only, back up its settings, set process.roles=controller and keep only the controller listener in listeners and advertised.listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
 
-/** Why the profile's commands do not do a step. Null: they do. `setsRoles`: this program changes the node's roles. */
+/** Why the profile's commands cannot do this step, or null if they can. `setsRoles`: this program can change the roles. */
 export function byHandReason(action: Action, setsRoles: boolean): string | null {
   if (action.kind === 'stop' && (action.returns ?? 0) > 1)
     return "The profile's stop command has not kept the broker down"
@@ -356,7 +356,7 @@ function ifKilledText({ broker, recovers, recoversIfKilled = 0 }: ActionOf<'star
   return `Nothing shows how broker ${broker} stopped: if it was killed, ${effect}.`
 }
 
-/** The source comes first: two saves may differ in nothing else, and a narrow screen cuts the end of a title. */
+/** The title names the source first, because two saves may differ in nothing else and a narrow screen drops the end. */
 function saveWords({ disk, offsets, records, failingBrokers }: ActionOf<'save'>, names: string): Words {
   const failing = failingBrokers.length > 0 ? ` from ${brokerList(failingBrokers)}:` : ''
   const source = disk === null ? failing : ` from the disk of broker ${disk.broker}:`
@@ -428,7 +428,7 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
   }
 }
 
-/** The answers to each question, and what they mean there. */
+/** The possible answers to each question about the state of disks, each with the explanation that the operator sees. */
 export const ANSWERS: Readonly<Record<StateQuestion, Partial<Record<DiskState, string>>>> = {
   down: {
     intact: 'it can start with its original data',

@@ -1,6 +1,6 @@
 import type { Action } from './step.js'
 
-/** The parts of every recovery. Steps come and go as answers arrive; the phases stay. */
+/** The phases of every recovery, in order. The steps change as answers arrive, but the phases stay the same. */
 export const PHASES = ['contain', 'ask', 'save', 'restore', 'replay'] as const
 export type Phase = (typeof PHASES)[number]
 
@@ -8,15 +8,15 @@ export type Phase = (typeof PHASES)[number]
 interface Traits {
   readonly phase: Phase
   /**
-   * What it takes to do the step. operator: a person, a command of the profile, or time does it. cluster: the program
-   * does it through a running broker. disks: the program does it on disks and the incident state alone.
+   * What the step needs. operator: a person or a command of the profile does it, or it is a wait. cluster: the program
+   * does it through a running broker. disks: the program needs only disks and the incident state.
    */
   readonly needs: 'operator' | 'cluster' | 'disks'
   /** The program changes the cluster or a broker's disk. Such a step is confirmed, journalled, and refused by --read-only. */
   readonly writes: boolean
-  /** It can cost records or take a broker down, so its confirmation is a typed phrase. */
+  /** Whether the step can lose records or take a broker down, so that the operator confirms it by typing a phrase. */
   readonly isRisky: boolean
-  /** The recovery can go on without it. */
+  /** Whether the operator may skip the step and continue the recovery. */
   readonly isOptional: boolean
 }
 

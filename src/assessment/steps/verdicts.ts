@@ -11,22 +11,22 @@ import { type Partition, type Replica, replicaOn } from './partition.js'
 import type { Step, StepCode } from './step.js'
 import type { LazyWorld } from './world.js'
 
-const DOUBTS: ReadonlySet<StepCode> = new Set(ACCEPTABLE_CODES)
+const DECISION_CODES: ReadonlySet<StepCode> = new Set(ACCEPTABLE_CODES)
 
-/** What the steps do with one offline partition. The getters compute on each call, so that a verdict stays small. */
+/** What the steps do with one offline partition. The getters recompute on each call, so that a verdict needs little memory. */
 export class Verdict {
-  readonly #scene: LazyWorld
+  readonly #lazyWorld: LazyWorld
   readonly kind: VerdictKind
 
   constructor(
-    scene: LazyWorld,
+    lazyWorld: LazyWorld,
     readonly state: PartitionState,
-    /** The first step that decides the partition. Null: the steps end before one does, as they do without a quorum. */
+    /** The first step that decides the partition. Null if the forecast ends before that, as it does without a quorum. */
     readonly step: Step | null,
-    /** The broker that `step` elects. Null: it is no election, or the logs have to be read first. */
+    /** The broker that `step` elects. Null if the step is not an election, or the logs have to be read first. */
     readonly leader: number | null,
   ) {
-    this.#scene = scene
+    this.#lazyWorld = lazyWorld
     this.kind = this.#kindOf(step)
   }
 
@@ -39,7 +39,7 @@ export class Verdict {
   }
 
   get #partition(): Partition {
-    return this.#scene.describe(this.state)
+    return this.#lazyWorld.describe(this.state)
   }
 
   get replicas(): readonly Replica[] {
@@ -47,33 +47,33 @@ export class Verdict {
   }
 
   get choice(): Choice | null {
-    return this.#scene.choices.entries.size === 0 ? null : this.#partition.choice
+    return this.#lazyWorld.choices.entries.size === 0 ? null : this.#partition.choice
   }
 
-  /** The broker whose start it waits for. Null: it is not `waiting`. */
+  /** The broker whose start the partition waits for. Null unless the verdict is `waiting`. */
   get waitsFor(): number | null {
     return this.kind === 'waiting' ? (this.step?.broker ?? null) : null
   }
 
-  /** The codes of `step` that this partition needs acknowledged. */
+  /** The risks of `step` that apply to this partition, and that the operator must acknowledge. */
   get accept(): readonly StepCode[] {
     const { accept = NONE, kind } = this.step ?? {}
     if (kind !== 'elect' || accept.length === 0) return accept
-    const [{ world }, partition] = [this.#scene, this.#partition]
+    const [{ world }, partition] = [this.#lazyWorld, this.#partition]
     const own = codesOf(world, partition, replicaOn(partition.replicas, this.leader) ?? candidateOf(world, partition))
     return own?.filter((code) => accept.includes(code)) ?? accept
   }
 
   /**
-   * The election of `leader`, with every doubt overruled. Without a `leader`: that of the best running replica, which
-   * the steps advise against for now. Null: the logs were not read.
+   * The planned election of `leader`, with every risk accepted. Without a `leader`, it is the election of the best
+   * running replica, which the steps advise against for now. Null if the logs were not read.
    */
   get plan(): DecidedPartition | null {
-    const [{ world }, partition] = [this.#scene, this.#partition]
+    const [{ world }, partition] = [this.#lazyWorld, this.#partition]
     return plannedElection(world, partition, this.leader ?? candidateOf(world, partition)?.broker ?? null)
   }
 
-  /** What the election of `leader` truncates. Null: there is no `leader`. */
+  /** The records that the election of `leader` truncates. Null if there is no `leader`. */
   get loss(): Loss | null {
     const plan = this.leader === null ? null : this.plan
     return plan !== null && isPlanned(plan) ? plan.loss : null
@@ -87,8 +87,8 @@ export class Verdict {
       case 'recreate':
         return 'undecided'
       case 'elect': {
-        const mayDoubt = step.accept.some((code) => DOUBTS.has(code)) && this.choice?.kind !== 'leader'
-        return mayDoubt && this.accept.some((code) => DOUBTS.has(code)) ? 'undecided' : 'ready'
+        const mayDoubt = step.accept.some((code) => DECISION_CODES.has(code)) && this.choice?.kind !== 'leader'
+        return mayDoubt && this.accept.some((code) => DECISION_CODES.has(code)) ? 'undecided' : 'ready'
       }
       default:
         return 'held'
@@ -96,32 +96,32 @@ export class Verdict {
   }
 }
 
-/** The verdicts of all offline partitions, worked out at the first look-up. */
+/** The verdicts of all offline partitions. They are computed at the first look-up. */
 export class Verdicts {
-  readonly #scene: () => LazyWorld
+  readonly #lazyWorld: () => LazyWorld
   readonly #steps: readonly Step[]
   #all: readonly Verdict[] | null = null
 
-  constructor(scene: () => LazyWorld, steps: readonly Step[]) {
-    this.#scene = scene
+  constructor(lazyWorld: () => LazyWorld, steps: readonly Step[]) {
+    this.#lazyWorld = lazyWorld
     this.#steps = steps
   }
 
-  /** By topic, then partition. */
+  /** All verdicts, sorted by topic and then by partition. */
   get all(): readonly Verdict[] {
     if (this.#all !== null) return this.#all
     const decisions = decisionsOf(this.#steps)
-    const scene = this.#scene()
-    this.#all = scene.world.reading.snapshot.partitions
+    const lazyWorld = this.#lazyWorld()
+    this.#all = lazyWorld.world.reading.snapshot.partitions
       .filter(({ leader }) => leader === null)
       .map((state) => {
         const { step = null, leader = null } = decisions.get(state) ?? {}
-        return new Verdict(scene, state, step, leader)
+        return new Verdict(lazyWorld, state, step, leader)
       })
     return this.#all
   }
 
-  /** Undefined: the partition is not offline. */
+  /** The verdict of one partition, or undefined if it is not offline. */
   of(partition: TopicPartition): Verdict | undefined {
     return findPartition(this.all, partition)
   }
@@ -130,7 +130,7 @@ export class Verdicts {
 interface Decision {
   readonly step: Step
   readonly leader: number | null
-  /** The step is a start that only adds a replica to compare. A later start, or a block that remains, decides instead. */
+  /** Whether the step is a start that only adds a replica to compare. A later start or chooseLeader step then replaces it. */
   readonly isOpen: boolean
 }
 
@@ -149,7 +149,10 @@ function decisionsOf(steps: readonly Step[]): PartitionMap<Decision> {
   return decisions
 }
 
-/** Saves and waits only prepare. So does the declaration of a missing broker, which the steps take to be intact until then. */
+/**
+ * Whether a step can decide a partition's verdict. Saves and waits only prepare for that. So does the question about a
+ * missing broker's disks, because the steps assume that they are intact until it is answered.
+ */
 function decides({ action }: Step): boolean {
   if (action.kind === 'declare') return action.question === 'returned' || action.question === 'copy'
   return ['elect', 'start', 'stop', 'copy', 'recreate', 'chooseLeader'].includes(action.kind)

@@ -14,8 +14,8 @@ import { fixFirst, knownFaults, lookAtHosts, remedyFaults } from './host-rules.j
 import { brokerOf, type ProposedStep, type QuorumObstacle, stepKey } from './step.js'
 import type { World } from './world.js'
 
-/** The faults of a metadata directory that a controller meets too. It opens no partition. */
-const OF_CONTROLLER: readonly string[] = [
+/** The faults of a metadata directory that also keep a controller from starting. Faults of partition logs do not. */
+const CONTROLLER_FAULTS: readonly string[] = [
   ...['held', 'otherCluster', 'otherNode', 'unformatted', 'noMeta'],
   ...['noDirectory', 'readOnly', 'full', 'noInodes', 'denied'],
   ...['quorumState', 'metadataFile', 'metadataSnapshot'],
@@ -24,17 +24,17 @@ const OF_CONTROLLER: readonly string[] = [
 /**
  * The steps that bring the quorum back, from what the hosts show. Empty: it is back, and the usual rules apply.
  *
- * Every voter starts as a controller only. With both roles, it would lead each partition of which it happens to be
- * fenced last, or before Kafka 4.0 to register first, whatever its log holds.
+ * Every voter starts as a controller only. With both roles it could lead partitions whatever its logs hold: from Kafka
+ * 4.0 on, those in which it happens to be fenced last, and before that, those in which it registers first.
  * Example: nodes 1, 2 and 3 lose power together, and the log of 2 is torn. If the
  * new quorum fences 1, 3 and 2, then broker 2 is elected as it registers, and the others truncate their logs to its own.
  *
- * The remedies of partitions come after that, since a supervisor would start the remedied nodes with both roles.
+ * Partition logs are remedied only afterwards, since a supervisor would start a remedied node with both roles.
  */
 export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
   const nodes = found.map((node) => (world.settled.has(`restoreQuorum-${node.id}`) ? asStarted(node) : node))
   const asked = world.incident.progress.asked?.step
-  // The start of a broker takes its vote away for a moment, and nothing else is done about that node meanwhile.
+  // Restarting a node as a broker interrupts its vote for a moment, so no other step deals with that node meanwhile.
   const isAtWork = ({ id, process }: NodeOnHost): boolean =>
     asked?.kind === 'start' && asked.broker === id && !(process === 'stopped' && awaitsFencing(nodes))
   const atWork = nodes.length === 1 ? nodes[0] : nodes.find(isAtWork)
@@ -55,7 +55,9 @@ export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonl
     .filter((node) => node.process === 'stopped' && node !== atWork && lastStartOf(world, node) !== 'begun')
     .map(({ id }) => id)
   const isAboutStopped = ({ action }: ProposedStep): boolean => stopped.includes(brokerOf(action) ?? -1)
-  const looks = lookAtHosts(world).filter((draft) => isAboutStopped(draft) && !world.settled.has(stepKey(draft.action)))
+  const looks = lookAtHosts(world).filter(
+    (proposed) => isAboutStopped(proposed) && !world.settled.has(stepKey(proposed.action)),
+  )
   if (looks.length > 0) return looks
   const held = isBack ? [] : stopped.flatMap((id) => holdForMetadata(world, id) ?? [])
   if (held.length > 0) return held.slice(0, 1)
@@ -67,27 +69,27 @@ export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonl
     const stops = hasMajority ? [] : nodes.filter(isStarting).map(({ id }) => id)
     return [startOf(next, nodes, stops)]
   }
-  if (counted.length < majorityOf(nodes) || next === 'staleMajority') return [byHand(world, nodes, next)]
+  if (counted.length < majorityOf(nodes) || next === 'staleMajority') return [blockedQuorumStep(world, nodes, next)]
   const wait: ProposedStep = { action: { kind: 'wait', until: 'fenced', broker: null }, partitions: [] }
-  // A broker that answers still reports no quorum. Unless a voter has just started, the hosts do not show why.
+  // A running broker still reports no quorum. Wait if a voter has just started. Otherwise the hosts cannot explain it.
   if (world.reading.snapshot.brokers.some(({ state }) => state === 'up'))
     return nodes.some((node) => lastStartOf(world, node) !== undefined) || world.isForecast ? [wait] : []
   const isElected = hasMajorityRunning(found) || atWork !== undefined
   return isElected && (isBack || atWork?.isVoter === true) && !awaitsFencing(nodes) ? [] : [wait]
 }
 
-/** A forecast expects a voter that it has started to catch up. */
+/** The node as the forecast expects it after its start: it runs as a controller, and has caught up with the metadata. */
 function asStarted(node: NodeOnHost): NodeOnHost {
   return { ...node, process: 'controller', isCurrent: true }
 }
 
-/** What became of the last command that started it as a voter. Undefined: there was none. */
+/** The result of the last step that started this node as a voter. Undefined if there was none. */
 function lastStartOf({ incident }: World, { id }: NodeOnHost): StepResult | undefined {
   return incident.progress.timeline.findLast(({ step }) => step?.kind === 'restoreQuorum' && step.broker === id)?.step
     ?.result
 }
 
-/** Logs that are newer than the best metadata would be set aside or deleted, once a quorum confirms that metadata. */
+/** Holds back a voter whose logs are newer than the best metadata, because Kafka would set them aside or delete them. */
 function holdForMetadata(world: World, id: number): ProposedStep | null {
   const host = world.hosts.get(id)
   if (host === undefined || !knownFaults(world, host).some(({ code }) => code === 'metadataLost')) return null
@@ -97,7 +99,7 @@ function holdForMetadata(world: World, id: number): ProposedStep | null {
 function obstaclesOf(world: World, { id, metadataDir }: NodeOnHost): readonly StartFault[] {
   const host = world.hosts.get(id)
   const faults = host === undefined ? [] : knownFaults(world, host)
-  return faults.filter(({ code, directory }) => directory === metadataDir && OF_CONTROLLER.includes(code))
+  return faults.filter(({ code, directory }) => directory === metadataDir && CONTROLLER_FAULTS.includes(code))
 }
 
 /**
@@ -137,7 +139,7 @@ function nextVoter(
     return isFit && returns && node.problem === null && node.log?.isDamaged !== true && !counted.includes(node)
   }
   if (counted.length + voters.filter(canStart).length < needed) return 'tooFewVoters'
-  // Once a majority runs, a voter that has failed to start is left to the usual steps.
+  // Once a majority runs, a voter that has failed to start is not tried again here. The ordinary rules deal with it.
   const hasFailed = (node: NodeOnHost): boolean => lastStartOf(world, node) === 'failed'
   const isWanted = (node: NodeOnHost): boolean =>
     counted.length < needed || (node.process === 'stopped' && !hasFailed(node))
@@ -159,7 +161,7 @@ function startOf(node: NodeOnHost, nodes: readonly NodeOnHost[], stops: readonly
   }
 }
 
-function byHand(world: World, nodes: readonly NodeOnHost[], obstacle: QuorumObstacle): ProposedStep {
+function blockedQuorumStep(world: World, nodes: readonly NodeOnHost[], obstacle: QuorumObstacle): ProposedStep {
   const faults = nodes.flatMap((node) => (node.isVoter ? obstaclesOf(world, node) : []))
   const survivors = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
   const held = { obstacle, nodes, faults }
