@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import { electionsBy, type MethodChoice } from '../../assessment/plan/election-method.js'
 import { type Choices, NO_CHOICES } from '../../assessment/steps/choices.js'
-import type { Alarm } from '../../incident/detectors/alarm.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
@@ -13,11 +12,14 @@ import { errorText } from '../../lib/text/error-text.js'
 import { assessFromRecord } from '../read/from-record.js'
 import { type ClusterToRead, type ReadOptions, type RecordPorts, readAssessment } from '../read/read-assessment.js'
 import type { DirectoryQuery } from '../read/read-directories.js'
-import { FollowedRecord, unwritten } from './followed-record.js'
+import { assessWhileBusy } from './assess-while-busy.js'
+import { AssessmentTiming } from './assessment-timing.js'
+import { FollowedRecord } from './followed-record.js'
 import { LogSchedule, type ScheduleSources } from './log-schedule.js'
 import { changedBrokers, leftNotices, logDirNotices, type Notice } from './notices.js'
 import { OpenAlarms } from './open-alarms.js'
 import type { Outage } from './outage.js'
+import { SerialQueue } from './serial-queue.js'
 import { Tracker } from './tracker.js'
 
 export interface WatchSources extends ScheduleSources {
@@ -50,16 +52,6 @@ export interface Watched {
 }
 
 const NOTICES_KEPT = 2_000
-/** An assessment is followed by a rest this many times as long, unless something urgent happens. */
-const REST_FACTOR = 4
-/** A reading that waited for a silent broker has cost no work. ms */
-const LONGEST_REST_MS = 30_000
-/** ms */
-const RETRY_MS = 5_000
-/** Between two readings during a wait, while no broker answers and so no snapshot prompts one. ms */
-const WAIT_MS = 1_000
-/** Log reads that an assessment waits for. Partitions that keep changing must not hold the alarms back. */
-const MOST_READS_AWAITED = 2
 
 /**
  * Keeps the assessment of a watched cluster up to date. Snapshots give the offline partitions at once, the log schedule
@@ -72,7 +64,8 @@ export class Watch {
   readonly #dirs = new Map<string, 'failed' | 'good'>()
   readonly #electing = new Set<string>()
   readonly #wellLed: NonNullable<ReadOptions['wellLed']> = new WeakSet()
-  readonly #schedule: LogSchedule
+  readonly #logSchedule: LogSchedule
+  readonly #timing: AssessmentTiming
   readonly #record: FollowedRecord
   readonly #unsubscribe: () => void
 
@@ -92,36 +85,30 @@ export class Watch {
   #planning: PlanningContext | null = null
   #methodProblem: string | null = null
 
-  /** Counts the changes that outdate the steps. They are current if they were assessed at the present count. */
-  #changes = 0
-  #assessedAt = -1
-  #isDue = false
-  #isUrgent = false
   #isRecordDue = false
   /** A step has changed the cluster, or an assessment has read it, since the watcher did. */
   #isSnapshotOld = false
   #wasBusy = false
-  #readsAwaited = 0
-  #cancelRest: (() => void) | null = null
   #isStopped = false
 
   /** Changes of the tracker run one after the other, and so do assessments. */
-  readonly #updates = new Turns()
-  readonly #assessments = new Turns()
+  readonly #updates = new SerialQueue()
+  readonly #assessments = new SerialQueue()
   #isUpdateQueued = false
   /** An update came while an assessment ran, and could not start the next. */
-  #isLookOwed = false
-  #told: Watched | null = null
+  #isUpdateOwed = false
+  #lastNotified: Watched | null = null
 
   constructor(private readonly sources: WatchSources) {
     this.#record = new FollowedRecord(sources.ports)
-    this.#schedule = new LogSchedule(sources, this.#tracker, () => this.#wake())
+    this.#logSchedule = new LogSchedule(sources, this.#tracker, () => this.#wake())
+    this.#timing = new AssessmentTiming(sources.timers, () => this.#wake())
     this.#unsubscribe = sources.watcher.subscribe(() => this.#wake())
     this.#wake()
   }
 
   current(): Watched {
-    const isCurrent = this.#assessedAt === this.#changes && !this.#isBusy()
+    const isCurrent = this.#timing.isCurrent && !this.#isBusy()
     const steps = { assessment: this.#advised, isCurrent, problem: this.#problem }
     if (!hasSameFields(steps, this.#shown.steps)) this.#shown = { ...this.#shown, steps }
     return this.#shown
@@ -142,7 +129,7 @@ export class Watch {
   /** The cluster may have changed since the last snapshot: it is read and assessed again. */
   outdate(): void {
     this.#isSnapshotOld = true
-    this.#changed({ isUrgent: true })
+    this.#timing.changed({ isUrgent: true })
     this.#wake()
   }
 
@@ -150,7 +137,7 @@ export class Watch {
     const before = this.#choices.entries
     this.#choices = choices
     if (before === choices.entries || before.size + choices.entries.size === 0) return
-    this.#changed({ isUrgent: true })
+    this.#timing.changed({ isUrgent: true })
     this.#wake()
   }
 
@@ -159,9 +146,7 @@ export class Watch {
     if (isDeepStrictEqual(directories, this.#directories)) return
     this.#directories = directories
     if (directories === null) return
-    this.#isDue = true
-    this.#isUrgent = true
-    this.#endRest()
+    this.#timing.request({ isUrgent: true })
     this.#wake()
   }
 
@@ -171,7 +156,7 @@ export class Watch {
     for (const name of names) this.#electing.add(name)
     return () => {
       for (const name of names) this.#electing.delete(name)
-      this.#changed({ isUrgent: true })
+      this.#timing.changed({ isUrgent: true })
       this.#wake()
     }
   }
@@ -180,10 +165,10 @@ export class Watch {
   async readNow(): Promise<void> {
     await this.sources.watcher.readNow()
     // A log read that is in progress began too early to count.
-    await this.#schedule.underWay
-    this.#schedule.demandAll()
+    await this.#logSchedule.underWay
+    this.#logSchedule.demandAll()
     await this.#updates.run(() => this.#update())
-    await this.#schedule.underWay
+    await this.#logSchedule.underWay
     await this.#updates.run(() => this.#update())
     await this.#inTurn(() => this.#assess())
   }
@@ -195,7 +180,7 @@ export class Watch {
       // An automated recovery is busy from its first step to its last, and only these readings show how far it is.
       if (this.#isBusy()) {
         this.#advised = assessment
-        this.#tell()
+        this.#notify()
       }
       return assessment
     })
@@ -205,7 +190,7 @@ export class Watch {
   stop(): Promise<void> {
     this.#isStopped = true
     this.#unsubscribe()
-    this.#endRest()
+    this.#timing.stop()
     this.#listeners.clear()
     return this.#record.close()
   }
@@ -225,18 +210,6 @@ export class Watch {
 
   #isElecting = (partition: TopicPartition): boolean => this.#electing.has(partitionName(partition))
 
-  #changed({ isUrgent }: { readonly isUrgent: boolean }): void {
-    this.#changes += 1
-    this.#isDue = true
-    this.#isUrgent ||= isUrgent
-    if (isUrgent) this.#endRest()
-  }
-
-  #endRest(): void {
-    this.#cancelRest?.()
-    this.#cancelRest = null
-  }
-
   #note(notices: readonly Notice[]): void {
     if (notices.length > 0) this.#notices = [...this.#notices, ...notices].slice(-NOTICES_KEPT)
   }
@@ -248,43 +221,40 @@ export class Watch {
     if (failure !== before.failure) {
       const at = new Date()
       this.#note([failure === null ? { at, kind: 'readWorksAgain' } : { at, kind: 'readFailed', text: failure }])
-      this.#changed({ isUrgent: true })
+      this.#timing.changed({ isUrgent: true })
     }
-    if (snapshot !== null && snapshot !== before.snapshot) await this.#see(snapshot, before.snapshot)
+    if (snapshot !== null && snapshot !== before.snapshot) await this.#mergeSnapshot(snapshot, before.snapshot)
     this.#seen = { snapshot, fullReadAt, failure }
     if (fullReadAt !== before.fullReadAt && before.fullReadAt !== null) {
-      this.#schedule.everythingRead()
+      this.#logSchedule.everythingRead()
       // These rest on the logs of partitions with a leader, which only an assessment reads.
       const { alarms = [], doubts = [] } = this.#live?.reading ?? {}
-      this.#isDue ||= alarms.length + doubts.length + (this.#live?.incident.remembered.seenEmpty.length ?? 0) > 0
+      const seenEmpty = this.#live?.incident.remembered.seenEmpty ?? []
+      if (alarms.length + doubts.length + seenEmpty.length > 0) this.#timing.request({ isUrgent: false })
     }
-    if (await this.#schedule.takeArrived()) {
-      this.#readsAwaited += 1
-      this.#changed({ isUrgent: true })
-    }
-    if (this.#wasBusy && !this.#isBusy()) this.#changed({ isUrgent: true })
+    if (await this.#logSchedule.takeArrived()) this.#timing.logsArrived()
+    if (this.#wasBusy && !this.#isBusy()) this.#timing.changed({ isUrgent: true })
     this.#wasBusy = this.#isBusy()
-    this.#schedule.begin()
+    this.#logSchedule.begin()
     this.#publish()
-    this.#isLookOwed = !this.#assessments.isIdle
-    if (snapshot === null || this.#isLookOwed) return
+    this.#isUpdateOwed = !this.#assessments.isIdle
+    if (snapshot === null || this.#isUpdateOwed) return
     void this.#inTurn(async () => {
-      if (this.#isRecordDue || this.#isDue) await this.#noteRecord(snapshot.clusterId)
-      const hasLogs = this.#schedule.isSettled || this.#readsAwaited >= MOST_READS_AWAITED
-      if (this.#isDue && (hasLogs || failure !== null) && this.#cancelRest === null) await this.#assess()
+      if (this.#isRecordDue || this.#timing.isDue) await this.#noteRecord(snapshot.clusterId)
+      if (this.#timing.mayBegin({ awaitsLogs: !this.#logSchedule.isSettled && failure === null })) await this.#assess()
     })
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     return this.#assessments.run(work).finally(() => {
-      if (this.#isLookOwed) this.#wake()
+      if (this.#isUpdateOwed) this.#wake()
     })
   }
 
-  async #see(snapshot: ClusterSnapshot, before: ClusterSnapshot | null): Promise<void> {
+  async #mergeSnapshot(snapshot: ClusterSnapshot, before: ClusterSnapshot | null): Promise<void> {
     const at = snapshot.readAt
     const brokers = before === null ? [] : changedBrokers(before.brokers, snapshot.brokers)
-    this.#schedule.snapshotSeen({ haveBrokersChanged: brokers.length > 0 })
+    this.#logSchedule.snapshotSeen({ haveBrokersChanged: brokers.length > 0 })
     const ids = brokers.map(({ broker }) => broker)
     const { appeared, left, hasChanged } = await this.#tracker.merge(snapshot, ids, {
       kind: before === null ? 'before' : 'at',
@@ -302,11 +272,12 @@ export class Watch {
       hasChanged ||
       !isDeepStrictEqual(surroundingsOf(before), surroundingsOf(snapshot))
     ) {
-      this.#changed({ isUrgent: brokers.length > 0 || (this.#live?.reading.alarms.length ?? 0) > 0 })
+      this.#timing.changed({ isUrgent: brokers.length > 0 || (this.#live?.reading.alarms.length ?? 0) > 0 })
     }
+    if (this.#timing.isDue) return
     // The steps also depend on partitions with a leader, and a wait ends with time.
-    this.#isDue ||=
-      this.#isWaiting() || this.#directories !== null || !isDeepStrictEqual(before?.partitions, snapshot.partitions)
+    if (this.#isWaiting() || this.#directories !== null || !isDeepStrictEqual(before?.partitions, snapshot.partitions))
+      this.#timing.request({ isUrgent: false })
   }
 
   #isWaiting(): boolean {
@@ -318,8 +289,8 @@ export class Watch {
     const change = await this.#record.takeChange(clusterId)
     if (change === null) return
     this.#isSnapshotOld ||= change === 'steps'
-    this.#changed({ isUrgent: true })
-    this.#tell()
+    this.#timing.changed({ isUrgent: true })
+    this.#notify()
   }
 
   /** Never rejects. */
@@ -330,43 +301,39 @@ export class Watch {
       this.#isSnapshotOld = false
       await watcher.readNow()
       await this.#updates.run(() => this.#update())
-      await this.#schedule.underWay
+      await this.#logSchedule.underWay
     }
     const { changes, options } = await this.#updates.run(async () => {
       await this.#update()
-      this.#isDue = false
-      this.#isUrgent = false
-      this.#readsAwaited = 0
-      return { changes: this.#changes, options: this.#known() }
+      return { changes: this.#timing.begin(), options: this.#known() }
     })
     const startedAt = timers.now()
     const isBusy = this.#isBusy()
     try {
-      const assessment = await (isBusy ? this.#readInBetween(options) : this.#read(options))
-      if (assessment.reading.isLive) await this.#updates.run(() => this.#take(assessment))
+      const assessment = await (isBusy ? this.#readWhileBusy(options) : this.#read(options))
+      if (assessment.reading.isLive) await this.#updates.run(() => this.#takeAssessment(assessment))
       // The steps stay as they were while one runs, but a check before a write needs the alarms.
       const kept = isBusy ? this.#advised : null
       const { alarms } = assessment.reading
       this.#advised = kept === null ? assessment : { ...kept, reading: { ...kept.reading, alarms } }
       this.#problem = null
-      this.#assessedAt = isBusy ? -1 : changes
       this.#wasBusy ||= isBusy
     } catch (error) {
       this.#problem = errorText(error)
-      this.#assessedAt = -1
     }
-    const isLostWait = this.#seen.failure !== null && this.#isWaiting()
-    this.#isDue ||= this.#problem !== null || isLostWait
-    const restMs = Math.min((timers.now() - startedAt) * REST_FACTOR, LONGEST_REST_MS)
-    const leastMs = this.#problem !== null ? RETRY_MS : isLostWait ? WAIT_MS : 0
-    this.#rest(this.#isUrgent ? 0 : Math.max(restMs, leastMs))
+    this.#timing.finish({
+      changes: isBusy ? null : changes,
+      durationMs: timers.now() - startedAt,
+      hasFailed: this.#problem !== null,
+      isWaitingWithoutSnapshots: this.#seen.failure !== null && this.#isWaiting(),
+    })
     await this.#updates.run(async () => this.#publish())
   }
 
   /** What the watcher and the schedule have read. Nothing while the cluster does not answer. */
   #known(): Partial<ReadOptions> {
     const { snapshot, failure } = this.#seen
-    const { capabilities } = this.#schedule
+    const { capabilities } = this.#logSchedule
     if (snapshot === null || failure !== null) return {}
     const known = this.#tracker.beginAssessment()
     return { snapshot, known, wellLed: this.#wellLed, ...(capabilities === null ? {} : { capabilities }) }
@@ -394,35 +361,21 @@ export class Watch {
     }
   }
 
-  /**
-   * Looks for alarms while this program changes the cluster. Only safety facts are recorded, and during an election
-   * only for a new alarm about other partitions: what shows of the elected ones meanwhile is this program's doing.
-   */
-  async #readInBetween(known: Partial<ReadOptions>): Promise<Assessment> {
-    const factsOnly = { memory: this.#record.memory, progress: unwritten(this.#record.progress) }
-    const elected = new Set(this.#electing)
-    if (elected.size === 0) return this.#read(known, factsOnly)
-    const before = this.#live?.reading.alarms ?? []
-    const isNew = (alarm: Alarm): boolean =>
-      !before.some(({ code, broker }) => code === alarm.code && broker === alarm.broker)
-    const isOurs = ({ partitions }: Alarm): boolean =>
-      partitions.length > 0 && partitions.every((partition) => elected.has(partitionName(partition)))
-    const assessment = await this.#read(known, { ...factsOnly, memory: unwritten(factsOnly.memory) })
-    const alarms = assessment.reading.alarms.filter((alarm) => !isNew(alarm) || !isOurs(alarm))
-    if (alarms.some(isNew)) await this.#read(known, factsOnly)
-    return { ...assessment, reading: { ...assessment.reading, alarms } }
+  #readWhileBusy(known: Partial<ReadOptions>): Promise<Assessment> {
+    const alarms = this.#live?.reading.alarms ?? []
+    return assessWhileBusy((stores) => this.#read(known, stores), this.#record, new Set(this.#electing), alarms)
   }
 
-  async #take(assessment: Assessment): Promise<void> {
-    const hasSameGround = this.#live !== null && isDeepStrictEqual(groundOf(this.#live), groundOf(assessment))
-    await this.#tracker.takeVerdicts(assessment, hasSameGround && this.#live?.choices === assessment.choices)
+  async #takeAssessment(assessment: Assessment): Promise<void> {
+    const hasSameInputs = this.#live !== null && isDeepStrictEqual(planInputsOf(this.#live), planInputsOf(assessment))
+    await this.#tracker.takeVerdicts(assessment, hasSameInputs && this.#live?.choices === assessment.choices)
     this.#note(await this.#alarms.update(assessment.reading))
     this.#live = assessment
-    if (!hasSameGround) this.#planning = null
+    if (!hasSameInputs) this.#planning = null
   }
 
   #plannedWith(): PlanningContext | null {
-    const { capabilities } = this.#schedule
+    const { capabilities } = this.#logSchedule
     if (capabilities === null || this.#live === null) return null
     try {
       const elections = electionsBy(this.sources.method, capabilities)
@@ -434,61 +387,33 @@ export class Watch {
     }
   }
 
-  #rest(ms: number): void {
-    this.#endRest()
-    if (ms <= 0 || this.#isStopped) return
-    this.#cancelRest = this.sources.timers.after(ms, () => {
-      this.#cancelRest = null
-      this.#wake()
-    })
-  }
-
   #publish(): void {
     const { snapshot } = this.#seen
     const before = this.#shown.outage
     this.#planning = this.#plannedWith()
-    const problems = [...this.#schedule.problems, ...(this.#methodProblem === null ? [] : [this.#methodProblem])]
+    const problems = [...this.#logSchedule.problems, ...(this.#methodProblem === null ? [] : [this.#methodProblem])]
     const outage = snapshot && {
       clusterId: snapshot.clusterId,
       ...this.#tracker.listed(snapshot.internalTopics),
       assessment: this.#live,
       alarms: this.#live?.reading.alarms ?? NONE,
       planning: this.#planning,
-      reading: this.#schedule.reading,
-      confirmedAt: this.#schedule.confirmedAt,
+      reading: this.#logSchedule.reading,
+      confirmedAt: this.#logSchedule.confirmedAt,
       problems: before !== null && isDeepStrictEqual(problems, before.problems) ? before.problems : problems,
     }
     const isSame = outage === null || (before !== null && hasSameFields(outage, before))
     if (!isSame || this.#notices !== this.#shown.notices) {
       this.#shown = { ...this.#shown, outage: isSame ? before : outage, notices: this.#notices }
     }
-    this.#tell()
+    this.#notify()
   }
 
-  #tell(): void {
+  #notify(): void {
     const now = this.current()
-    if (now === this.#told) return
-    this.#told = now
+    if (now === this.#lastNotified) return
+    this.#lastNotified = now
     for (const listener of this.#listeners) listener()
-  }
-}
-
-/** Runs work in the order in which it is given. */
-class Turns {
-  #last: Promise<unknown> = Promise.resolve()
-  #waiting = 0
-
-  get isIdle(): boolean {
-    return this.#waiting === 0
-  }
-
-  run<T>(work: () => Promise<T>): Promise<T> {
-    this.#waiting += 1
-    const result = this.#last.then(work).finally(() => {
-      this.#waiting -= 1
-    })
-    this.#last = result.catch(() => {})
-    return result
   }
 }
 
@@ -503,6 +428,6 @@ function surroundingsOf({ topicConfigs, internalTopics, logDirs, problems, refus
 }
 
 /** What the plan of a partition depends on, beside its own logs. */
-function groundOf({ reading, incident }: Assessment): unknown {
+function planInputsOf({ reading, incident }: Assessment): unknown {
   return [reading.planning, reading.alarms, incident.remembered]
 }

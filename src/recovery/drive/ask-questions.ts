@@ -1,0 +1,53 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { RefusedError } from '../../lib/refused.js'
+import { declare } from './declare.js'
+import type { Operator, StepQuestion } from './operator.js'
+import { type DeclarePorts, questionOf, statementOf } from './statement.js'
+
+/**
+ * Asks the question of `first` and the other questions among `steps` in one form, and records the replies. A reply with
+ * a wrong path is asked for again. Returns false if the operator gives no replies.
+ */
+export async function askQuestions(
+  operator: Operator,
+  first: Step,
+  steps: readonly Step[],
+  assessment: Assessment,
+  current: (mustReadAgain: boolean) => Promise<{ assessment: Assessment; ports: DeclarePorts }>,
+): Promise<boolean> {
+  const due = [first, ...steps.filter((step) => step !== first && belongsInForm(step, steps))]
+  let questions = due.flatMap((step) => questionOf(step, assessment) ?? [])
+  while (questions.length > 0) {
+    const replies = await operator.ask(questions)
+    if (replies === null) return false
+    const refused: StepQuestion[] = []
+    for (const [index, question] of questions.entries()) {
+      const reply = replies[index] ?? { disks: null, paths: [] }
+      try {
+        const latest = await current(operator.deliberates || index > 0)
+        const statement = statementOf(question, reply)
+        const { text } = await declare(latest.assessment, statement, latest.ports, [question.step])
+        operator.progress({ type: 'result', isDone: true, text })
+      } catch (error) {
+        // A mistyped path or a wrong answer is no reason to leave the recovery.
+        const isMistake = error instanceof InputFileError || error instanceof RefusedError
+        if (!isMistake || !operator.deliberates) throw error
+        operator.progress({ type: 'result', isDone: false, text: error.message })
+        // What the cluster contradicts may no longer be a question, and the next reading shows that.
+        if (error instanceof InputFileError) refused.push({ ...question, refused: { reply, problem: error.message } })
+      }
+    }
+    questions = refused
+  }
+  return true
+}
+
+function belongsInForm(step: Step, steps: readonly Step[]): boolean {
+  // The target of a copy can be chosen only after the disks are read.
+  if (step.action.kind !== 'declare' || step.action.question === 'copy') return false
+  if (step.action.question !== 'mount') return true
+  // The question about the state of a disk already asks where it is mounted.
+  return !steps.some((other) => other !== step && other.broker === step.broker && other.kind === 'declare')
+}

@@ -1,0 +1,115 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { record } from '../../incident/incident-stores.js'
+import { isOnHost } from './ceremony.js'
+import { awaitedCommand } from './host-command.js'
+import { type Operator, type StepOutcome, untilStopped } from './operator.js'
+import { type DrivePorts, disksOf, type Local } from './performing.js'
+import { type StartState, StartWatch } from './start-watch.js'
+
+type GetPorts = () => Local<DrivePorts>
+
+/** Tracks the confirmed steps on hosts whose effect the cluster does not show yet, and watches starts on their hosts. */
+export class AwaitedHostSteps {
+  readonly #stepIds = new Set<string>()
+  readonly #starts = new Map<string, { readonly watch: StartWatch; lastNote: string }>()
+
+  constructor(
+    private readonly operator: Operator,
+    private readonly performed: { readonly step: Step; readonly outcome: StepOutcome }[],
+  ) {}
+
+  has({ id }: Step): boolean {
+    return this.#stepIds.has(id)
+  }
+
+  add({ id }: Step): void {
+    this.#stepIds.add(id)
+  }
+
+  /** Called when another step comes first. Withdraws a start that the operator was asked for and may still perform. */
+  stopAwaiting(step: Step, assessment: Assessment): void {
+    if (!this.#stepIds.delete(step.id) || step.kind !== 'start') return
+    const isDown = assessment.reading.snapshot.brokers.some(({ id, state }) => id === step.broker && state === 'down')
+    if (!isDown || awaitedCommand(step, assessment) !== null) return
+    this.operator.progress({ type: 'alert', text: `The cluster has changed: do not start broker ${step.broker} yet.` })
+  }
+
+  /** Whether to begin a step on its host now. If its command has run already, this says so and usually awaits it. */
+  shouldBegin(step: Step, assessment: Assessment, isNamed: boolean, timeLimitMs: number): boolean {
+    if (!isOnHost(step) || this.has(step)) return false
+    const key = startKey(step)
+    const wasStarted = this.performed.some((done) => done.step.id !== step.id && startKey(done.step) === key)
+    // A voter that this run started has exited. Its watch has to report the failure, instead of a second start.
+    if (step.kind === 'restoreQuorum' && wasStarted && this.#starts.has(key)) return false
+    const ran = awaitedCommand(step, assessment)
+    if (ran === null) return true
+    // A script that was killed and rerun names the step again, but its first command may still be working.
+    const isOverdue = Date.now() - ran.at.getTime() > timeLimitMs
+    if (isNamed && (isOverdue || this.operator.deliberates)) {
+      this.operator.progress({ type: 'note', text: ran.text })
+      return true
+    }
+    const text = `${ran.text} Waiting for its effect. If it had none, run recover --step ${step.id}.`
+    this.operator.progress({ type: 'note', text })
+    this.add(step)
+    return false
+  }
+
+  /** Begins to watch a start on its host. Call it right before the start. */
+  async watchStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<void> {
+    await this.#watchOf(step, assessment, getPorts)?.watch.begin()
+  }
+
+  forgetStart(step: Step): void {
+    this.#starts.delete(startKey(step))
+  }
+
+  /** A node that was started as a broker may later start as a controller only again, which needs a new watch. */
+  forgetControllerStart(step: Step): void {
+    this.#starts.delete(startKey({ ...step, kind: 'restoreQuorum' }))
+  }
+
+  /**
+   * Reports what the host shows of a start, or returns null if it cannot be watched. A failure is recorded as a change
+   * on the host, so that the next steps read the disks again and offer a remedy.
+   */
+  async checkStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<StartState['kind'] | null> {
+    const { operator } = this
+    const watched = this.#watchOf(step, assessment, getPorts)
+    const state = watched === null ? null : await untilStopped(watched.watch.state(), operator.stop)
+    if (watched === null || state === null || step.broker === null) return null
+    const { kind, text } = state
+    if (kind !== 'failed') {
+      if (text !== watched.lastNote) operator.progress({ type: 'note', text })
+      watched.lastNote = text
+      return kind
+    }
+    const ports = getPorts()
+    const at = ports.clock.now()
+    const events = [
+      { type: 'step', step, result: 'failed', text, at },
+      { type: 'hostChanged', broker: step.broker, at },
+    ] as const
+    await record(ports, assessment.reading.snapshot.clusterId, ...events)
+    this.#stepIds.delete(step.id)
+    this.performed.push({ step, outcome: { isDone: false, text, notes: [] } })
+    operator.progress({ type: 'result', isDone: false, text })
+    return kind
+  }
+
+  #watchOf(step: Step, assessment: Assessment, getPorts: GetPorts) {
+    const { broker, kind } = step
+    const isStart = kind === 'start' || kind === 'restoreQuorum'
+    if (!isStart || broker === null || assessment.reading.hostsVia === undefined) return null
+    const disks = () => disksOf(getPorts().hosts, assessment)
+    const watched = this.#starts.get(startKey(step)) ?? { watch: new StartWatch(broker, disks), lastNote: '' }
+    this.#starts.set(startKey(step), watched)
+    return watched
+  }
+}
+
+/** Identifies one start. A voter that runs and then exits gets a step with a new id, so its key is the node instead. */
+function startKey({ id, kind, broker }: Step): string {
+  return kind === 'restoreQuorum' ? `${kind}-${broker}` : id
+}
