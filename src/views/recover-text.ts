@@ -5,7 +5,7 @@ import { partitionsText } from '../assessment/steps/text.js'
 import { reachabilityOf, unservedText } from '../kafka/replication/reachability.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { Stop } from '../recovery/drive/driver.js'
-import { copyAdvice, LOOK_INSTEAD } from '../recovery/drive/statement.js'
+import { copyAdvice, hostPrefixHint } from '../recovery/drive/statement.js'
 import type { ConnectionOptions } from './command-line.js'
 import { runLines } from './command-line.js'
 import type { IncidentSummary } from './incident-summary.js'
@@ -127,11 +127,12 @@ function declareLines(
     returned: 'Add --log-dir PATH if only one directory was emptied.',
   }
   const directory = logDir === null ? [] : ['--log-dir', logDir]
+  const hostHint = hostPrefixHint(step, assessment, 'short')
   return [
     ...say(`Stopped: this step needs your answer.${question === 'mount' ? '' : ' STATE is one of:'}`),
     ...answerLines(step),
     ...say(hints[question]),
     ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'STATE', ...directory], width),
-    ...(question === 'down' && assessment.reading.hostsVia === undefined ? say(LOOK_INSTEAD) : []),
+    ...(hostHint === null ? [] : say(hostHint)),
   ]
 }

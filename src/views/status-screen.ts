@@ -15,6 +15,7 @@ import {
 import { unservedText } from '../kafka/replication/reachability.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
+import { hostPrefixHint } from '../recovery/drive/statement.js'
 import type { ConnectionOptions } from './command-line.js'
 import { byTopic, EXAMPLES } from './grouping.js'
 import { recentLossLine } from './incident-summary-parts.js'
@@ -37,8 +38,6 @@ export interface ScreenOptions {
 const LABEL_WIDTH = 12
 /** The path keeps this many rows however long the rest is. */
 const LEAST_ROWS = 2
-const LOOK_HINT =
-  "With --host-prefix 'ssh {host}', the program reads the disks itself instead of asking you, and saves the records that a start would truncate."
 /** Beyond this many, brokers are counted and not named. */
 const NAMED_BROKERS = 6
 
@@ -65,9 +64,9 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   if (assessment.steps.length === 0)
     return [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width))]
   const [head, rows] = [[...top, '', title], rowsBelow(top)]
-  const hint = labelled('', LOOK_HINT, 2, width)
-  const asks = assessment.steps.some(({ action }) => action.kind === 'declare' && action.question === 'down')
-  const shown = asks && assessment.reading.hostsVia === undefined && rows - hint.length >= LEAST_ROWS ? hint : []
+  const [hostHint] = assessment.steps.flatMap((step) => hostPrefixHint(step, assessment, 'long') ?? [])
+  const hint = hostHint === undefined ? [] : labelled('', hostHint, 2, width)
+  const shown = rows - hint.length >= LEAST_ROWS ? hint : []
   return [...head, ...pathLines(assessment, width, Math.max(LEAST_ROWS, rows - shown.length)), ...shown, '', ...next]
 }
 

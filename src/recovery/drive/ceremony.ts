@@ -8,7 +8,7 @@ import type { Step } from '../../assessment/steps/step.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
 import { awaitedCommand, type HostAccess, hostCommandOf } from './host-command.js'
-import type { PathPreview, Preview } from './operator.js'
+import type { HostCommand, PathPreview, Preview } from './operator.js'
 import { writesToCluster } from './perform.js'
 
 /** Whether the step happens on a broker's host, and not in this program. */
@@ -40,12 +40,17 @@ export function* previewingPath(
 ): Generator<void, PathPreview> {
   const ifKilled = yield* dryRunningIfKilled(assessment)
   const onHosts = [...(ifKilled?.assessment.steps ?? []), ...assessment.steps].filter(isOnHost).map((step) => {
+    if (isDemo && isPlayable(step)) return [step.id, 'demo'] as const
     const command = hostCommandOf(step, assessment, access)
-    const by = isDemo && isPlayable(step) ? 'demo' : command === null || typeof command === 'string' ? 'hand' : command
-    return [step.id, by] as const
+    return [step.id, command === null || typeof command === 'string' ? 'hand' : command] as const
   })
   const dryRun = yield* dryRunning(assessment)
-  return { dryRun, ifKilled, offline: offlineTime(dryRun, maxBytesPerSecond), onHosts: new Map(onHosts) }
+  return {
+    dryRun,
+    ifKilled,
+    offline: offlineTime(dryRun, maxBytesPerSecond),
+    onHosts: new Map<string, HostCommand | 'hand' | 'demo'>(onHosts),
+  }
 }
 
 /** What the operator types to confirm a previewed step on the cluster that is saved under this name. Null: it has no risk. */

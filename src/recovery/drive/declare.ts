@@ -49,14 +49,14 @@ export async function declare(
   const mayBeMounts = disks === 'intact' || disks === 'readable' || isAsked('mount')
   const brokerPaths = [...known.failedDirs, ...known.pending.flatMap(({ logDir }) => logDir ?? [])]
   const { mounts, named } = mayBeMounts
-    ? await sortPaths(statement, brokerPaths, assessment, ports)
+    ? await classifyPaths(statement, brokerPaths, assessment, ports)
     : { mounts: [], named: statement.logDirs.map((path) => brokerPath(path, broker, snapshot)) }
   const isUp = state === 'up'
   const open = known.failedDirs.filter((path) => !known.pending.some(({ logDir }) => logDir === path))
   // A broker that runs, or was stopped for a repair, has no disk in question but those that failed.
   const isAboutFailed = (isUp || known.isAsLastRead) && known.failedDirs.length > 0 && !isAsked('returned')
-  const scopes: readonly (string | null)[] =
-    named.length > 0 ? named : isAboutFailed ? failedInQuestion(open, known, disks) : [null]
+  const unnamed = isAboutFailed ? failedDirsMeant(open, known, disks) : [null]
+  const scopes: readonly (string | null)[] = named.length > 0 ? named : unnamed
   const whole = known.pending.find(({ logDir }) => logDir === null)
   if (named.length > 0 && disks === 'intact' && whole !== undefined && whole.disks !== 'intact') {
     const how = 'declare it intact without --log-dir, or name the emptied directories'
@@ -71,6 +71,7 @@ export async function declare(
         `broker ${broker} is up, so it is not ${disks}: stop it first; nothing was recorded`,
       )
     }
+    const phaseIfUp = isFailed ? 'failed' : 'returned'
     const earlier = known.pending.find((fact) => fact.logDir === logDir && fact.disks === disks)
     return {
       broker,
@@ -79,7 +80,7 @@ export async function declare(
       mounts: [...new Set([...(isAsked('mount') ? (earlier?.mounts ?? []) : []), ...mounts])],
       at,
       by: 'operator',
-      phase: !isUp ? 'down' : isFailed ? 'failed' : 'returned',
+      phase: isUp ? phaseIfUp : 'down',
       lastLed: ledLastBy(broker, reading),
       ...(isOldDiskBack ? { isOldDiskBack } : {}),
     }
@@ -112,7 +113,7 @@ export async function declare(
 }
 
 /** Those that are not answered yet; else those that were answered alike, or all. */
-function failedInQuestion(
+function failedDirsMeant(
   open: readonly string[],
   { failedDirs, pending }: BrokerDisks,
   disks: DiskState,
@@ -146,7 +147,7 @@ function brokerPath(path: string, broker: number, { logDirs }: ClusterSnapshot):
 }
 
 /** Separates the paths that this machine can read from those that are known as directories on the broker. */
-async function sortPaths(
+async function classifyPaths(
   { broker, disks, logDirs }: Statement,
   brokerPaths: readonly string[],
   assessment: Assessment,

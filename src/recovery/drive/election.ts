@@ -107,14 +107,14 @@ export interface Elected {
 /** The operator has answered no. */
 export class DeclinedError extends RefusedError {}
 
-type Elector = Pick<Operator, 'deliberates' | 'stop' | 'confirm' | 'progress'>
+type ElectionOperator = Pick<Operator, 'deliberates' | 'stop' | 'confirm' | 'progress'>
 
 /**
  * Carries out an election for every front end: refuses, has it confirmed with its risks, saves what it truncates,
  * checks again, applies, records and keeps the report. It rejects only before the first write.
  * If `unfinished` is given, nothing is awaited before the first question, so keys that follow at once find it open.
  */
-export async function runElection(ports: DrivePorts, election: Election, operator: Elector): Promise<Elected> {
+export async function runElection(ports: DrivePorts, election: Election, operator: ElectionOperator): Promise<Elected> {
   const { terms, saving } = election
   if (election.unfinished === undefined) await refuseElection(ports, election)
   else refuse(ports, election)
@@ -136,7 +136,7 @@ export async function runElection(ports: DrivePorts, election: Election, operato
     salvage = await saveTruncated(ports, { ...plan, partitions }, { ...saving, timeLimitMs }, operator)
     operator.stop.throwIfAborted()
     plan = withSalvage(plan, salvage)
-    plan = await withUnsavedDecided(plan, terms.isAccepted, operator)
+    plan = await decideAboutUnsaved(plan, terms.isAccepted, operator)
     ;({ capabilities } = await recheck(ports, { ...election, plan }, operator, 'while the salvage was taken'))
     timeLimitMs &&= Math.max(1, timeLimitMs - salvage.durationMs)
   }
@@ -172,8 +172,8 @@ async function recordAsStep(ports: DrivePorts, elected: Elected): Promise<Electe
 }
 
 /** Why no election may begin, by what was read already. Null: nothing forbids it. */
-export function refusalOf(readOnly: boolean, ground: ElectionGround): ElectionRefusal | null {
-  const { plan, snapshot, capabilities, method, unfinished = [], whileDown = null } = ground
+export function refusalOf(readOnly: boolean, preconditions: ElectionGround): ElectionRefusal | null {
+  const { plan, snapshot, capabilities, method, unfinished = [], whileDown = null } = preconditions
   // Also if all have a leader by now: an interrupted run may have elected them, and has assignments to restore.
   if (plan.partitions.length + unfinished.length === 0) return null
   const journal = unfinished.find(isUnfinished)
@@ -181,8 +181,8 @@ export function refusalOf(readOnly: boolean, ground: ElectionGround): ElectionRe
   return electionRefusal(snapshot, capabilities, { readOnly, method, unfinished: left, whileDown })
 }
 
-function refuse({ readOnly }: Pick<DrivePorts, 'readOnly'>, ground: ElectionGround): void {
-  const refusal = refusalOf(readOnly, ground)
+function refuse({ readOnly }: Pick<DrivePorts, 'readOnly'>, preconditions: ElectionGround): void {
+  const refusal = refusalOf(readOnly, preconditions)
   if (refusal === null) return
   // A lost quorum is a failure of the cluster, and has another exit code than a refusal.
   throw refusal.reason === 'noQuorum' ? new Error(refusal.text) : new RefusedError('election', refusal.text)
@@ -191,23 +191,23 @@ function refuse({ readOnly }: Pick<DrivePorts, 'readOnly'>, ground: ElectionGrou
 /** Rejects if the cluster, this user's rights or a journal on this machine forbid every election. */
 export async function refuseElection(
   ports: Pick<DrivePorts, 'cluster' | 'journals' | 'readOnly'>,
-  ground: ElectionGround,
+  preconditions: ElectionGround,
 ): Promise<void> {
-  refuse(ports, { ...ground, unfinished: [] })
-  if (ground.plan.partitions.length > 0) await ports.cluster.refuseMixedClusters()
+  refuse(ports, { ...preconditions, unfinished: [] })
+  if (preconditions.plan.partitions.length > 0) await ports.cluster.refuseMixedClusters()
   const found = await findUnfinished(ports.journals.storage, ports.journals.processes).catch((error: unknown) => {
     const way = 'set KAFKA_RECOVERY_HOME to a folder that can be read and written'
     const text = `journals of earlier runs cannot be looked for: ${errorText(error)}; nothing was sent; ${way}`
     throw new RefusedError('journalUnavailable', text)
   })
-  refuse(ports, { ...ground, unfinished: unfinishedOn(found, ground.snapshot.clusterId) })
+  refuse(ports, { ...preconditions, unfinished: unfinishedOn(found, preconditions.snapshot.clusterId) })
 }
 
 /**
  * One confirmation covers the election and all its risks. Only a person accepts a risk by it: options elect no more than
  * they name. After `skip`, the question is about the partitions whose risks were accepted before.
  */
-async function confirmedPlan(whole: Plan, terms: Election['terms'], operator: Elector): Promise<Plan> {
+async function confirmedPlan(whole: Plan, terms: Election['terms'], operator: ElectionOperator): Promise<Plan> {
   const accepted = admittedPlan(whole, terms, terms.isAccepted)
   for (const plan of operator.deliberates ? [admittedPlan(whole, terms, () => true), accepted] : [accepted]) {
     const answer = await operator.confirm({ kind: 'election', plan })
@@ -218,7 +218,7 @@ async function confirmedPlan(whole: Plan, terms: Election['terms'], operator: El
 }
 
 /** What could not be saved is known only after the confirmation, so it has a question of its own. */
-async function withUnsavedDecided(plan: Plan, isAccepted: IsAccepted, operator: Elector): Promise<Plan> {
+async function decideAboutUnsaved(plan: Plan, isAccepted: IsAccepted, operator: ElectionOperator): Promise<Plan> {
   const terms = salvageTerms(plan)
   const [wanted] = missingAcknowledgements(terms, isAccepted)
   if (wanted === undefined) return plan
@@ -237,15 +237,15 @@ async function withUnsavedDecided(plan: Plan, isAccepted: IsAccepted, operator: 
 async function recheck(
   ports: DrivePorts,
   election: Election,
-  operator: Elector,
+  operator: ElectionOperator,
   since: string,
 ): Promise<ElectionGround> {
   operator.progress({ type: 'reading', text: 'Reading the cluster again.' })
   const reads = Promise.all([election.read(), ports.cluster.capabilities()])
   const [{ reading }, capabilities] = await untilStopped(reads, operator.stop)
   if (!reading.isLive) throw new RefusedError('election', 'no broker answers; nothing was sent')
-  const ground = { ...election, snapshot: reading.snapshot, capabilities }
-  await untilStopped(refuseElection(ports, ground), operator.stop)
+  const preconditions = { ...election, snapshot: reading.snapshot, capabilities }
+  await untilStopped(refuseElection(ports, preconditions), operator.stop)
   const alarmed = alarmRefusals(reading.alarms)
   const refused = election.plan.partitions.flatMap((planned) => {
     const refusal = alarmed(planned)
@@ -253,7 +253,7 @@ async function recheck(
   })
   const text = refusedText(refused)
   if (text !== null) throw new RefusedError('election', `${since} ${text}; nothing was sent`)
-  return ground
+  return preconditions
 }
 
 /**
@@ -264,7 +264,7 @@ export async function saveTruncated(
   ports: SavePorts,
   plan: PlanToSave,
   { folder, readAnyway = [], timeLimitMs }: Saving,
-  operator: Elector,
+  operator: ElectionOperator,
 ): Promise<SalvageReport> {
   const { cluster, clock, journals, maxBytesPerSecond, requestTimeoutMs } = ports
   const limits = { maxBytesPerSecond, requestTimeoutMs, timeLimitMs: timeLimitMs ?? null, stop: operator.stop }
@@ -300,7 +300,7 @@ async function apply(
   { cluster, journals, clock, memory, folders, clusterName, readOnly, requestTimeoutMs }: DrivePorts,
   { plan, context, capabilities, attempts = ELECTION_ATTEMPTS, recoveryDurationMs, timeLimitMs }: Election,
   salvage: SalvageReport | null,
-  operator: Elector,
+  operator: ElectionOperator,
 ): Promise<Elected> {
   const options: ApplyOptions = {
     context,

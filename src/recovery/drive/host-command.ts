@@ -80,18 +80,17 @@ function rolesOf(
 function commandNameOf(action: Action): HostCommand['name'] | null {
   if (action.kind === 'start') return action.isFenced ? 'restart' : 'start'
   if (action.kind === 'restoreQuorum') return action.start === undefined ? null : 'start'
-  return action.kind === 'stop' ? 'stop' : isFetch(action) ? 'inspect' : null
+  if (action.kind === 'stop') return 'stop'
+  return isFetch(action) ? 'inspect' : null
 }
 
 /** The directory that a stop or a start repairs. Null: there is none, or there are several. */
 function onlyDirectoryOf(action: Action, { failedDirs }: Progress): string | null {
-  const paths =
-    action.kind === 'start'
-      ? action.changed.map(({ path }) => path)
-      : action.kind === 'stop' && action.cause === 'repair'
-        ? failedDirs.flatMap(({ broker, path }) => (broker === action.broker ? path : []))
-        : []
-  return new Set(paths).size === 1 ? (paths[0] ?? null) : null
+  const only = (paths: readonly (string | null)[]): string | null =>
+    new Set(paths).size === 1 ? (paths[0] ?? null) : null
+  if (action.kind === 'start') return only(action.changed.map(({ path }) => path))
+  if (action.kind !== 'stop' || action.cause !== 'repair') return null
+  return only(failedDirs.flatMap(({ broker, path }) => (broker === action.broker ? path : [])))
 }
 
 /**

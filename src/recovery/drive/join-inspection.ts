@@ -51,7 +51,7 @@ export async function joinInspection(
   source = 'the inspection',
 ): Promise<Joined> {
   const { broker, inspectedAt } = inspection
-  refuseUnfit(assessment, inspection, source)
+  refuseForeignOrOutdated(assessment, inspection, source)
   const joined = await diskReadOf(assessment, inspection, [], ports)
   const { event, text } = joined
   const faults = faultsNoted(assessment, broker, (inspection.faults ?? []).filter(isHarmful), event.at)
@@ -77,7 +77,7 @@ export function faultsNoted(
   return isNews ? [{ type: 'hostRead', broker, logDir: null, faults, via: null, at }] : []
 }
 
-function refuseUnfit(assessment: Assessment, inspection: Inspection, source: string): void {
+function refuseForeignOrOutdated(assessment: Assessment, inspection: Inspection, source: string): void {
   const { snapshot } = assessment.reading
   const { clusterId, broker } = inspection
   const refusal = (why: string, reason: 'otherCluster' | 'contradicted' = 'contradicted'): RefusedError =>
@@ -136,11 +136,12 @@ export async function diskReadOf(
   const evidences = led.length === 0 ? [] : ((await ports.cluster?.readReplicaLogs(led, options)) ?? [])
   const leaders = new Map(evidences.map((read) => [partitionName(read.state), leaderLog(read.state, read)]))
   const notes = [...directories, ...replicas.flatMap(({ current }) => current)].flatMap(({ warnings }) => warnings)
-  const logs = loaded.flatMap(({ problems, ...read }, index): DiskLog[] => {
+  const logs = loaded.flatMap(({ problems, isFolderMissing, ...read }): DiskLog[] => {
     const { state, log, salvageable } = read
     const name = partitionName(state)
     notes.push(...problems.map((problem) => `${name}: ${problem}`))
-    const isAbsent = read.isRecreated === true && replicas[index] !== undefined && !hasFolder(replicas[index])
+    const isAbsent = read.isRecreated === true && isFolderMissing
+    // A log with problems gets a second entry without offsets, since the replica may have held more than it shows.
     const unknown =
       problems.length === 0
         ? []
@@ -152,9 +153,7 @@ export async function diskReadOf(
     return [{ ...read, matters: matters || unknown.length > 0 }, ...unknown]
   })
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
-  const absent = replicas
-    .filter((one, index) => !hasFolder(one) && loaded[index]?.log === null)
-    .map(({ state }) => state)
+  const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)
   if (absent.length > 0) notes.push(`No directory that was read holds ${partitionsText(absent)}: is one left out?`)
   // While no broker answers, the record knows only some of the partitions.
   const isPartial = absent.length > 0 || (!isLive && replicas.filter(hasFolder).length < logsOf(inspection).length)

@@ -32,7 +32,10 @@ export function kindOfStop(
     // Before 3.7, and with ZooKeeper, there are no epochs in markers, no directory ids and no ELR.
     const writesEpochs =
       dirs.some(({ directoryId }) => directoryId !== null) || partitions.some(({ elr }) => elr?.length)
-    return writesEpochs ? { stop: 'unclean' } : isPartial ? {} : { stop: 'clean', isFlushed: true }
+    // On a broker that writes epochs, markers without one are from a start that never registered.
+    if (writesEpochs) return { stop: 'unclean' }
+    // A directory that was not read may lack its marker.
+    return isPartial ? {} : { stop: 'clean', isFlushed: true }
   }
   const flushed = epochs.has(null) || isPartial ? {} : { isFlushed: true as const }
   const registered = controllers?.history?.brokers.get(inspection.broker)

@@ -38,6 +38,8 @@ export interface LoadedLog {
   readonly isDamaged?: true
   /** Kafka finds nothing to load, and creates an empty log. */
   readonly isRecreated?: true
+  /** No directory that was read has any folder of this replica, not even one that Kafka ignores. */
+  readonly isFolderMissing: boolean
   /** One clause each. With any, the replica may have held more than `log`. */
   readonly problems: readonly string[]
 }
@@ -67,23 +69,23 @@ export function hasFolder({ current, rejected, aside }: Replica): boolean {
 /** Judges the replicas of one inspection. */
 export function loadedLogs(assessment: Assessment, inspection: Inspection, replicas: readonly Replica[]): LoadedLog[] {
   const { broker } = inspection
-  const isNowhereElse = absenceTest(assessment, inspection)
-  const isNew = noveltyTest(assessment, inspection)
+  const isSurelyAbsent = surelyAbsentTest(assessment, inspection)
+  const isNewlyAssigned = newlyAssignedTest(assessment, inspection)
   return replicas.map((replica): LoadedLog => {
-    const { state, current, rejected, aside } = replica
+    const { state, current, rejected } = replica
     const [first] = current
-    const isAbsent = first === undefined && (rejected.length > 0 || isNowhereElse(replica, state.leader !== null))
-    if (isAbsent && isNew(replica)) return { state, log: emptyLog(broker), problems: [] }
+    const isFolderMissing = !hasFolder(replica)
     // A broker does not start with two folders of one name, so a rejected one needs no other directory to be read.
-    const isRecreated =
-      first === undefined && state.replicas.includes(broker) && (rejected.length > 0 || isNowhereElse(replica))
+    const loadsNothing = (needsNoTrace: boolean): boolean =>
+      first === undefined && (rejected.length > 0 || isSurelyAbsent(replica, needsNoTrace))
+    if (loadsNothing(state.leader !== null) && isNewlyAssigned(replica))
+      return { state, log: emptyLog(broker), isFolderMissing, problems: [] }
+    const isRecreated = state.replicas.includes(broker) && loadsNothing(false)
     const onDisk = first === undefined ? null : logIn(broker, first)
     const loaded = onDisk === null ? null : upTo(onDisk, first?.loaded?.endOffset ?? onDisk.logEndOffset)
     const log = isRecreated ? emptyLog(broker) : loaded
-    const [setAside] = [...rejected, ...aside]
-      .filter(({ role, topicId }) => (role === 'current' ? topicId === null : role === 'stray' && topicId !== null))
-      .toSorted((a, b) => (b.offsets?.logEndOffset ?? 0) - (a.offsets?.logEndOffset ?? 0))
-    const source = log?.logEndOffset === 0 && !onDisk?.logEndOffset ? setAside : first
+    // If the broker would start empty, records may still be saved from a folder that Kafka ignores.
+    const source = log?.logEndOffset === 0 && !onDisk?.logEndOffset ? longestIgnoredFolder(replica) : first
     const held = source === undefined ? null : logIn(broker, source)
     const isTiered = assessment.reading.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true
     const holes = [
@@ -99,12 +101,21 @@ export function loadedLogs(assessment: Assessment, inspection: Inspection, repli
     return {
       state,
       log,
+      isFolderMissing,
       ...(held !== null && log !== null && held.logEndOffset > log.logEndOffset ? { salvageable: held } : {}),
       ...(holes.length > 0 || (source !== undefined && isUnsound(source)) ? { isDamaged: true as const } : {}),
       ...(isRecreated ? { isRecreated } : {}),
-      problems: [...current.flatMap(damageOf), ...holes, ...unloadedFolders(replica, isRecreated)],
+      problems: [...current.flatMap(damageOf), ...holes, ...ignoredFolderProblems(replica, isRecreated)],
     }
   })
+}
+
+/** Counts a current folder that only lacks its topic id, and a stray of this very topic. Others may be of a deleted topic. */
+function longestIgnoredFolder({ rejected, aside }: Replica): Folder | undefined {
+  return [
+    ...rejected.filter(({ topicId }) => topicId === null),
+    ...aside.filter(({ role, topicId }) => role === 'stray' && topicId !== null),
+  ].toSorted((a, b) => (b.offsets?.logEndOffset ?? 0) - (a.offsets?.logEndOffset ?? 0))[0]
 }
 
 function logIn(broker: number, { path, offsets }: Folder): ReplicaLog | null {
@@ -120,7 +131,7 @@ function damageOf({ damage, loaded, offsets }: Folder): string[] {
   return [`${damage.join('; ')}; ${end}`]
 }
 
-function unloadedFolders({ state, current, rejected, aside }: Replica, isRecreated: boolean): string[] {
+function ignoredFolderProblems({ state, current, rejected, aside }: Replica, isRecreated: boolean): string[] {
   const repair = `to use it, put topic id ${state.topicId} into its partition.metadata`
   const size = ({ offsets }: Folder): string => (offsets === null ? '' : ` (to offset ${count(offsets.logEndOffset)})`)
   return [
@@ -143,17 +154,18 @@ function unloadedFolders({ state, current, rejected, aside }: Replica, isRecreat
  * and created again. Kafka places new replicas on stopped brokers too, but gives them no role. Any sign that the disk
  * once had the log rules this out.
  */
-function noveltyTest({ incident }: Assessment, inspection: Inspection): (replica: Replica) => boolean {
+function newlyAssignedTest({ incident }: Assessment, inspection: Inspection): (replica: Replica) => boolean {
   const [{ broker }, directories] = [inspection, logDirsOf(inspection)]
   const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))
   const isAnyBlank = directories.some(({ logs }) => logs.length === 0)
   return ({ state, rejected, aside }) => {
+    if (!state.replicas.includes(broker) || hasRole(broker, state)) return false
     const watched = findPartition(incident.progress.partitions, state)
-    const wasSeen = watched?.logs.some(({ log }) => log.broker === broker && log.logEndOffset > 0) === true
-    const isLost = isAnyBlank || missing.has(partitionName(state)) || aside.length > 0
-    const isOfOtherTopic = rejected.length > 0 && rejected.every(({ topicId }) => topicId !== null)
-    const hasNoTrace = rejected.length === 0 ? !isLost : isOfOtherTopic
-    return state.replicas.includes(broker) && !hasRole(broker, state) && !wasSeen && hasNoTrace
+    if (watched?.logs.some(({ log }) => log.broker === broker && log.logEndOffset > 0)) return false
+    // A folder with another topic id is left from the deleted topic. One without an id may be this very log.
+    if (rejected.length > 0) return rejected.every(({ topicId }) => topicId !== null)
+    // A blank directory, a checkpoint entry or a renamed folder suggests that the log existed and was lost.
+    return !isAnyBlank && !missing.has(partitionName(state)) && aside.length === 0
   }
 }
 
@@ -162,7 +174,7 @@ function noveltyTest({ incident }: Assessment, inspection: Inspection): (replica
  * error would have its records truncated. Only the controllers know a stopped broker's directories: without them, as
  * many must be read as any broker was seen with, and the disks have to show a trace of the loss.
  */
-function absenceTest(
+function surelyAbsentTest(
   { reading, incident }: Assessment,
   inspection: Inspection,
 ): (replica: Replica, needsNoTrace?: boolean) => boolean {

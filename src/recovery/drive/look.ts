@@ -1,29 +1,19 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { Declaration } from '../../incident/detectors/declarations.js'
-import { LEAST_EPOCH } from '../../incident/detectors/led-to-read.js'
-import { disksIn } from '../../incident/disks.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
-import {
-  causesText,
-  faultText,
-  hidesLog,
-  isHarmful,
-  isRemediable,
-  type StartFault,
-} from '../../incident/start-faults.js'
+import { causesText, faultText, isHarmful, type StartFault } from '../../incident/start-faults.js'
 import { awaitsFencing } from '../../kafka/cluster/nodes.js'
-import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Disks } from '../../salvage/files/hosts.js'
-import { faultOf, isForeign } from '../../salvage/inspection/diagnose.js'
-import { type InspectedLog, logDirsOf, logsOf } from '../../salvage/inspection/inspection.js'
+import { faultOf } from '../../salvage/inspection/diagnose.js'
+import { logDirsOf } from '../../salvage/inspection/inspection.js'
 import { InUseError } from '../../salvage/log-dir/mounted-log-dir.js'
-import { doubtOfPlace } from './doubt-of-place.js'
-import { type BrokerPlace, type Examined, examine, hasRecords, placeOnHost } from './examine.js'
+import { type BrokerPlace, type Examined, examine, placeOnHost } from './examine.js'
+import { type DiskVerdict, judgeDisks } from './look-verdict.js'
 import type { StepOutcome } from './operator.js'
 import { disksOf, type LocalPerformer } from './performing.js'
 import { readLastStart } from './read-last-start.js'
@@ -102,39 +92,38 @@ export async function look(
     const found = faults.length === 0 ? 'show no fault.' : `have faults: ${causesText(faults)}`
     return { isDone: true, text: `${subject} ${found}`, notes: [], events: [looked], faults }
   }
-  const pending = disksIn(assessment.incident)(broker).pending.filter(
-    (fact) => logDir === null || fact.logDir === logDir,
-  )
-  // A directory that has failed for no reason that shows may be dying, and only the operator knows what becomes of it.
-  const isUnexplained = logDir !== null && faults.length + pending.length === 0
-  const isOpen = isUnexplained || faults.some(isForeign)
-  // "Intact" alone does not say that the data is in these directories.
-  const isPlaced = pending.some(({ disks, mounts }) => disks !== 'intact' || mounts.length > 0)
-  const doubt = isOpen || isPlaced || logDir !== null ? null : await doubtOfPlace(assessment, examined, performer)
-  const state = isOpen || doubt !== null ? null : stateOf(assessment, examined, pending)
-  const declared = state === null ? [] : [declaration(assessment, examined, logDir, state, pending)]
-  // Before its remedy, a log that Kafka would not load reads as an empty one.
-  const isRead =
-    state === 'intact' && (logDir !== null || !faults.some((fault) => isRemediable(fault) || hidesLog(fault)))
-  const { joined } = examined
-  const hasLogs = isRead && faults.length === 0 && joined.event.logs.length > 0
-  // No step is about a stray that may be of a deleted topic, or about a foreign file. Yet neither passes in silence.
-  const unusual = examined.findings.filter(({ code, reaction }) => code === 'otherStray' || reaction === 'unrecognised')
-  // Before a question no step names the remedies, which may change the answer.
-  const isAsked = state === null && pending.length === 0
-  const named = [...(isAsked ? faults : []), ...unusual]
+  const verdict = await judgeDisks(assessment, examined, logDir, faults, performer)
+  const { state, doubt, pending, areLogsUsable } = verdict
+  const declared = state === null ? [] : [declaredEvent(assessment, examined, logDir, state, pending)]
   // The program changes no directory that may be a leftover.
   const kept = doubt === null ? faults : faults.map(withoutRemedy)
-  const text = hasLogs
-    ? joined.text
-    : `${subject} ${verdictText(state, doubt, examined)}${isAsked || faults.length === 0 ? '.' : `, and have faults: ${causesText(faults)}`}`
   return {
     isDone: true,
-    text: text.trim(),
-    notes: [...(doubt === null ? [] : [placeAdvice(broker)]), ...named.map(faultText), ...(isRead ? joined.notes : [])],
-    events: [...declared, ...(isRead ? [joined.event] : []), { ...looked, faults: kept }],
+    ...describeVerdict(subject, verdict, examined, faults),
+    events: [...declared, ...(areLogsUsable ? [examined.joined.event] : []), { ...looked, faults: kept }],
     faults: kept,
   }
+}
+
+function describeVerdict(
+  subject: string,
+  { state, doubt, pending, areLogsUsable }: DiskVerdict,
+  examined: Examined & BrokerPlace,
+  faults: readonly StartFault[],
+): Pick<StepOutcome, 'text' | 'notes'> {
+  const { broker, findings, joined } = examined
+  // No step handles a stray that may be of a deleted topic, or a file that Kafka does not know, so the notes name them.
+  const unusual = findings.filter(({ code, reaction }) => code === 'otherStray' || reaction === 'unrecognised')
+  // If a question follows, no step has shown the remedies yet. The notes do, because a remedy may change the answer.
+  const isAsked = state === null && pending.length === 0
+  const notes = [
+    ...(doubt === null ? [] : [placeAdvice(broker)]),
+    ...[...(isAsked ? faults : []), ...unusual].map(faultText),
+    ...(areLogsUsable ? joined.notes : []),
+  ]
+  if (areLogsUsable && faults.length === 0 && joined.event.logs.length > 0) return { text: joined.text.trim(), notes }
+  const ending = isAsked || faults.length === 0 ? '.' : `, and have faults: ${causesText(faults)}`
+  return { text: `${subject} ${verdictText(state, doubt, examined)}${ending}`.trim(), notes }
 }
 
 function withoutRemedy({ accept: _, ...fault }: StartFault): StartFault {
@@ -153,46 +142,7 @@ function placeAdvice(broker: number): string {
   return `If the broker runs with --override log.dirs, name those directories with --host-log-dirs. If the right ones were read, declare them emptied, or intact with "--log-dir ${hostPath(broker)}".`
 }
 
-/** Whether a directory has an empty log of an offline partition, and may be a new disk on which the broker has run. */
-function mayBeReplaced({ reading }: Assessment, { inspection }: Examined): boolean {
-  const offline = new Map(
-    reading.snapshot.partitions.flatMap((state) => (state.leader === null ? [[partitionName(state), state]] : [])),
-  )
-  const isOld = ({ offsets }: InspectedLog): boolean =>
-    offsets === null ||
-    offsets.logStartOffset > 0 ||
-    (offsets.logEndOffset > 0 && (offsets.epochs[0]?.epoch ?? 0) < LEAST_EPOCH)
-  const ledLast = (log: InspectedLog): boolean => {
-    const state = offline.get(partitionName(log))
-    return state !== undefined && lastLeader(state) === inspection.broker
-  }
-  return inspection.directories.some(({ logs }) => {
-    const empty = logs.filter((log) => !hasRecords(log) && offline.has(partitionName(log)))
-    // A leader notes its epoch even in an empty log. Without it, old records that a follower can copy prove nothing.
-    const lacksEpoch = empty.some((log) => ledLast(log) && log.offsets?.latestEpoch === null)
-    return empty.length > 0 && !logs.some((log) => isOld(log) && (!lacksEpoch || ledLast(log)))
-  })
-}
-
-/**
- * Null: the operator has to say. Logs that are all empty may be of a new disk on which the broker has run once, or of
- * topics that no one wrote to. An earlier declaration stands, and the logs that are read then speak for themselves.
- */
-function stateOf(
-  assessment: Assessment,
-  examined: Examined & BrokerPlace,
-  pending: readonly Declaration[],
-): 'intact' | 'emptied' | null {
-  if (pending.length === 0 && mayBeReplaced(assessment, examined)) return null
-  const logs = logsOf(examined.inspection)
-  if (logs.some(hasRecords)) return 'intact'
-  if (examined.mounts.every((dir) => examined.lost?.includes(dir))) return 'emptied'
-  // The disk that was declared readable is not in this host.
-  if (pending.length > 0) return pending.some(({ disks }) => disks === 'readable') ? null : 'intact'
-  return logs.length === 0 && examined.isComplete ? 'emptied' : null
-}
-
-function declaration(
+function declaredEvent(
   { reading }: Assessment,
   { broker, mounts: read }: BrokerPlace,
   logDir: string | null,

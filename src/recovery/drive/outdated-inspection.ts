@@ -17,17 +17,17 @@ export function whyOutdated(
   replicas: readonly Replica[],
 ): string | null {
   const logs = replicas.filter(({ current }) => current.length > 0)
-  const byRegistration = sinceRegistration(assessment, inspection)
+  const byRegistration = ageByRegistration(assessment, inspection)
   return (
-    serving(assessment, inspection.broker, logs) ??
-    otherDirectory(assessment, inspection) ??
+    evidenceOfRunning(assessment, inspection.broker, logs) ??
+    evidenceOfOtherDirectory(assessment, inspection) ??
     (byRegistration === 'older' ? 'the controllers show that the broker has started since' : null) ??
     laterLog(assessment, inspection, logs) ??
-    (byRegistration === 'current' ? null : laterRun(assessment, inspection))
+    (byRegistration === 'current' ? null : evidenceOfLaterRun(assessment, inspection))
   )
 }
 
-function serving({ reading, incident }: Assessment, broker: number, logs: readonly Replica[]): string | null {
+function evidenceOfRunning({ reading, incident }: Assessment, broker: number, logs: readonly Replica[]): string | null {
   const state = reading.planning.brokers.get(broker)
   const hasFailedDir = incident.progress.failedDirs.some((dir) => dir.broker === broker)
   if (state === 'fenced' && !hasFailedDir) return 'the broker is running, though fenced'
@@ -39,7 +39,7 @@ function serving({ reading, incident }: Assessment, broker: number, logs: readon
   return `the cluster counts on the broker's replica of ${partitionName(served.state)}`
 }
 
-function otherDirectory({ reading }: Assessment, { broker, directories }: Inspection): string | null {
+function evidenceOfOtherDirectory({ reading }: Assessment, { broker, directories }: Inspection): string | null {
   const registered = reading.snapshot.controllers?.history?.brokers.get(broker)?.directories ?? []
   // A directory without logs is a new volume, which the broker has yet to register.
   const other = directories.find(
@@ -49,7 +49,7 @@ function otherDirectory({ reading }: Assessment, { broker, directories }: Inspec
 }
 
 /** A broker's epoch is the offset of its registration in the metadata log, which it copies before it loads any log. */
-function sinceRegistration(
+function ageByRegistration(
   { reading }: Assessment,
   { broker, directories }: Inspection,
 ): 'older' | 'current' | 'unknown' {
@@ -87,10 +87,11 @@ export function laterLog(
     // An unclean election may have truncated what was committed in an older epoch.
     const isCommittedBeyond = ({ highWatermark, epochs }: ReplicaLog): boolean =>
       isFlushed && (highWatermark ?? 0) > logEndOffset && (epochs.at(-1)?.epoch ?? -1) >= (latestEpoch ?? -1)
-    const isSeenLater = ({ log: seen, source, isDamaged }: SeenLog): boolean =>
-      source === 'disk'
-        ? isEarlier && isDamaged !== true && seen.logEndOffset !== logEndOffset
-        : isLater(seen.epochs.at(-1)?.epoch) || isCommittedBeyond(seen)
+    const isSeenLater = ({ log: seen, source, isDamaged }: SeenLog): boolean => {
+      if (source !== 'disk') return isLater(seen.epochs.at(-1)?.epoch) || isCommittedBeyond(seen)
+      // Of two inspections that disagree, the older one is outdated.
+      return isEarlier && isDamaged !== true && seen.logEndOffset !== logEndOffset
+    }
     if (watched.get(name)?.some((seen) => seen.log.broker === broker && isSeenLater(seen)) === true) {
       return `the broker was seen with a later log of ${name}`
     }
@@ -108,7 +109,10 @@ export function laterLog(
   return null
 }
 
-function laterRun({ reading, incident }: Assessment, { broker, host, inspectedAt }: Inspection): string | null {
+function evidenceOfLaterRun(
+  { reading, incident }: Assessment,
+  { broker, host, inspectedAt }: Inspection,
+): string | null {
   const made = new Date(inspectedAt)
   const registeredAt = reading.snapshot.controllers?.history?.brokers.get(broker)?.registeredAt ?? null
   const seenAt = incident.progress.ranAfter?.find((run) => run.broker === broker)?.at ?? null

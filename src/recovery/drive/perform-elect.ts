@@ -70,8 +70,12 @@ export async function elect({ assessment, action }: Job<'elect'>, performer: Per
     recoveryDurationMs: requestTimeoutMs,
     read: async () => assessment,
   }
-  const confirmed = { deliberates: false, stop, confirm: async () => 'yes' as const, progress: onEvent }
-  const { report, problems } = await runElection(performer, election, confirmed)
+  const { report, problems } = await runElection(performer, election, {
+    deliberates: false,
+    stop,
+    confirm: async () => 'yes',
+    progress: onEvent,
+  })
   const open = report.outcome.filter(
     ({ result, leader, designatedLeader }) => !isDone({ result }) || leader !== designatedLeader,
   )

@@ -135,11 +135,11 @@ async function openDisk(
   dirs: readonly MountedLogDir[],
   snapshot: ClusterSnapshot,
   states: readonly PartitionState[],
-  reading: DiskReading,
+  options: DiskReading,
 ): Promise<LostOnDisk> {
   const elected = states.map((state) => {
     const config = snapshot.topicConfigs.get(state.topic)
     return withEmptyLeader(state, { isCompacted: isCompacted(config), isTiered: config?.remoteStorage === true })
   })
-  return lostOnDisk(dirs, { clusterId: snapshot.clusterId, elected }, undefined, reading)
+  return lostOnDisk(dirs, { clusterId: snapshot.clusterId, elected }, undefined, options)
 }

@@ -45,7 +45,8 @@ export async function performStep(assessment: Assessment, step: Step, performer:
     throw error
   })
   // An interrupted salvage has not failed: the next attempt must not give up what this one had no time for.
-  const result = outcome.isDone ? 'done' : performer.stop.aborted ? 'begun' : 'failed'
+  const ifUnfinished = performer.stop.aborted ? 'begun' : 'failed'
+  const result = outcome.isDone ? 'done' : ifUnfinished
   const text = `${outcome.text}${accepted}`
   await record(performer, clusterId, ...(outcome.events ?? []), { type: 'step', step, result, text, at: clock.now() })
   return outcome

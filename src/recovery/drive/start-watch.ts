@@ -12,7 +12,7 @@ export interface StartState {
   readonly text: string
 }
 
-interface Sight {
+interface HostObservation {
   readonly isRunning: boolean
   /** A string: why it was not read. */
   readonly log: LastStart | string
@@ -22,7 +22,7 @@ const NO_LOG = 'Its log says why; name it with --server-log or --server-log-comm
 
 /** Follows a start on the broker's host. The cluster shows only its success. */
 export class StartWatch {
-  #before: Sight | null = null
+  #before: HostObservation | null = null
   #hasRun = false
   /** The node ran as a controller only, and that process has not been seen to end. */
   #isController = false
@@ -34,8 +34,8 @@ export class StartWatch {
 
   /** Notes how the host is before the start, so that the end of an earlier run does not count as its failure. */
   async begin(): Promise<void> {
-    this.#isController = (await this.disks().processOf(this.broker).catch(unreachable)) === 'controller'
-    this.#before = await this.#sight().catch(unreachable)
+    this.#isController = (await this.disks().processOf(this.broker).catch(nullIfUnreadable)) === 'controller'
+    this.#before = await this.#observe().catch(nullIfUnreadable)
   }
 
   /** Null: the host cannot be read. */
@@ -43,10 +43,10 @@ export class StartWatch {
     // Its shutdown, which is part of the start, must not count as a failure either.
     if (this.#isController) await this.begin()
     if (this.#isController) return { kind: 'waiting', text: `Node ${this.broker} still runs as a controller only.` }
-    const sight = await this.#sight().catch(unreachable)
-    if (sight === null) return null
-    const { isRunning } = sight
-    const log = typeof sight.log === 'string' ? null : sight.log
+    const observed = await this.#observe().catch(nullIfUnreadable)
+    if (observed === null) return null
+    const { isRunning } = observed
+    const log = typeof observed.log === 'string' ? null : observed.log
     if (isRunning) {
       // The process that a restart ends is not the one that it starts.
       this.#hasRun ||= this.#before?.isRunning !== true
@@ -57,11 +57,11 @@ export class StartWatch {
     if (!hasExited) {
       return { kind: 'waiting', text: `No process uses the log directories of broker ${this.broker} yet.` }
     }
-    const cause = typeof sight.log === 'string' ? sight.log : sight.log.cause
+    const cause = typeof observed.log === 'string' ? observed.log : observed.log.cause
     return { kind: 'failed', text: `Broker ${this.broker} has exited. ${cause ?? 'Its server.log has no error.'}` }
   }
 
-  async #sight(): Promise<Sight> {
+  async #observe(): Promise<HostObservation> {
     const disks = this.disks()
     const layout = await disks.layoutOf(this.broker)
     // The locks come first: the log of a process that has ended is complete.
@@ -71,7 +71,7 @@ export class StartWatch {
   }
 }
 
-function unreachable(error: unknown): null {
+function nullIfUnreadable(error: unknown): null {
   if (error instanceof InputFileError) return null
   throw error
 }

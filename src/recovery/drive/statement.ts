@@ -36,7 +36,14 @@ const HOW_TO_CHECK =
 const HOW_TO_MOUNT =
   'Keep the broker stopped, and mount or copy its disk here, read-only. Then its start truncates nothing unsaved. If you cannot, run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.'
 
-export const LOOK_INSTEAD = "With --host-prefix 'ssh {host}', the program reads the disks itself."
+const HOST_PREFIX_OFFER = "With --host-prefix 'ssh {host}', the program reads the disks itself"
+
+/** Suggests --host-prefix where it would spare the operator the question about a broker that is down. Null elsewhere. */
+export function hostPrefixHint({ action }: Step, { reading }: Assessment, length: 'short' | 'long'): string | null {
+  if (action.kind !== 'declare' || action.question !== 'down' || reading.hostsVia !== undefined) return null
+  if (length === 'short') return `${HOST_PREFIX_OFFER}.`
+  return `${HOST_PREFIX_OFFER} instead of asking you, and saves the records that a start would truncate.`
+}
 
 const ADVICE: Readonly<Record<Exclude<StateQuestion, 'down'>, string>> = {
   directory:
@@ -44,10 +51,11 @@ const ADVICE: Readonly<Record<Exclude<StateQuestion, 'down'>, string>> = {
   returned: HOW_TO_CHECK,
 }
 
-function downAdvice(broker: number, { reading, incident }: Assessment): string {
-  const { faults = [] } = lookAt(incident.progress, broker, null) ?? {}
+function downAdvice(step: Step, broker: number, assessment: Assessment): string {
+  const { faults = [] } = lookAt(assessment.incident.progress, broker, null) ?? {}
   if (faults.length > 0) return `Its disks show: ${causesText(faults)}`
-  const instead = reading.hostsVia === undefined ? ` ${LOOK_INSTEAD}` : ''
+  const hint = hostPrefixHint(step, assessment, 'short')
+  const instead = hint === null ? '' : ` ${hint}`
   return `${HOW_TO_CHECK} ${HOW_TO_MOUNT} If the host does not answer and you cannot wait, say gone.${instead}`
 }
 
@@ -77,7 +85,7 @@ export function questionOf(step: Step, assessment: Assessment): StepQuestion | n
         subject: logDir === null ? `Broker ${broker}` : `${logDir} on broker ${broker}`,
         choices: ANSWERS[question],
         paths: paths[question],
-        advice: question === 'down' ? downAdvice(broker, assessment) : ADVICE[question],
+        advice: question === 'down' ? downAdvice(step, broker, assessment) : ADVICE[question],
       }
     }
   }
@@ -89,7 +97,7 @@ export function statementOf({ action, assessment, subject }: StepQuestion, { dis
   const known = question === 'mount' ? disksIn(assessment.incident)(broker).pending.at(-1)?.disks : undefined
   const disks = given ?? known ?? 'intact'
   const takesPaths =
-    given === null || (question === 'down' ? disks !== 'gone' : question === 'directory' && disks !== 'emptied')
+    given === null || (question === 'down' && disks !== 'gone') || (question === 'directory' && disks !== 'emptied')
   if (paths.length > 0 && !takesPaths) throw new InputFileError(`${subject}: "${disks}" takes no path; leave it out`)
   const failed = logDir === null || question === 'mount' ? [] : [logDir]
   return { broker, disks, logDirs: [...failed, ...paths], isOldDiskBack: false }

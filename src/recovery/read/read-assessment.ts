@@ -39,7 +39,7 @@ import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import type { Hosts } from '../../salvage/files/hosts.js'
 import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
-import { type Facts, type LogOptions, type LogsCluster, readLogs } from './read-logs.js'
+import { brokersReturned, type Facts, type LogOptions, type LogsCluster, readLogs } from './read-logs.js'
 
 export type ClusterToRead = LogsCluster & DirectoryCluster & Pick<Cluster, 'pendingMoves'>
 
@@ -107,9 +107,7 @@ export async function readAssessment(
     configuredVoters(cluster, snapshot),
   ])
   const { alarms, unsure } = alarmsAndDoubts(examined, remembered)
-  const returned = snapshot.brokers
-    .filter(({ id, state }) => state === 'up' && first.brokers.some((was) => was.id === id && was.state === 'down'))
-    .map(({ id }) => id)
+  const returned = brokersReturned(first, snapshot, (was) => was === 'down')
   const reading: Reading = {
     snapshot,
     isLive: snapshot.problems.every(({ code }) => code !== 'noMetadata'),

@@ -20,7 +20,13 @@ import { type Cluster, type LogReadProgress, takeSnapshot } from '../../kafka/cl
 import { byPartition, findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../kafka/cluster/replica-log.js'
 import { sameState } from '../../kafka/cluster/same-reads.js'
-import { type ClusterSnapshot, isCountedOn, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import {
+  type BrokerState,
+  type ClusterSnapshot,
+  isCountedOn,
+  type PartitionState,
+  partitionName,
+} from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { eachInSlices, runInSlices, sharedSlices } from '../../lib/slices.js'
 
@@ -80,9 +86,9 @@ export async function readLogs(
       (state) => (state.leader === null || led.has(state)) && have.get(state) === undefined,
     )
     const { offlinePlacements } = snapshot
-    const reading = { durationMs, history: true, expected, offlinePlacements, ...(onProgress && { onProgress }) }
+    const logOptions = { durationMs, history: true, expected, offlinePlacements, ...(onProgress && { onProgress }) }
     const [read, leaders] = await Promise.all([
-      missing.length === 0 ? [] : cluster.readReplicaLogs(missing, reading),
+      missing.length === 0 ? [] : cluster.readReplicaLogs(missing, logOptions),
       readLedLogs(
         cluster,
         snapshot,
@@ -107,7 +113,7 @@ export async function readLogs(
       (overtaken.size > 0 || hasUnlistedLeader(snapshot) || haveBrokersChanged(snapshot, brokersUp))
     const next = again ? await takeSnapshot(cluster, snapshot.logDirs !== null, snapshot).catch(() => null) : null
     if (next !== null) {
-      const returned = brokersReturned(snapshot, next)
+      const returned = brokersReturned(snapshot, next, (was) => was !== 'up')
       known = all.filter(
         (evidence) =>
           evidence.state.leader === null && !overtaken.has(evidence) && isUnchanged(evidence, next, returned),
@@ -145,9 +151,14 @@ function haveBrokersChanged({ brokers }: ClusterSnapshot, brokersUp: ReadonlySet
   return brokers.some(({ id, state }) => (brokersUp.has(id) ? !isCountedOn(state) : state === 'up'))
 }
 
-function brokersReturned(before: ClusterSnapshot, { brokers }: ClusterSnapshot): number[] {
+/** The brokers that are up in the second snapshot, and whose state in the first one `wasUnavailable` accepts. */
+export function brokersReturned(
+  before: ClusterSnapshot,
+  { brokers }: ClusterSnapshot,
+  wasUnavailable: (state: BrokerState | undefined) => boolean,
+): number[] {
   const states = clusterContext(before).brokers
-  return brokers.flatMap(({ id, state }) => (state === 'up' && states.get(id) !== 'up' ? id : []))
+  return brokers.flatMap(({ id, state }) => (state === 'up' && wasUnavailable(states.get(id)) ? id : []))
 }
 
 /** A snapshot lists the brokers before the partitions, so an unchanged partition can still have a replica that was not asked. */

@@ -1,0 +1,92 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { Declaration } from '../../incident/detectors/declarations.js'
+import { LEAST_EPOCH } from '../../incident/detectors/led-to-read.js'
+import { disksIn } from '../../incident/disks.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
+import { hidesLog, isRemediable, type StartFault } from '../../incident/start-faults.js'
+import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isForeign } from '../../salvage/inspection/diagnose.js'
+import { type InspectedLog, logsOf } from '../../salvage/inspection/inspection.js'
+import { doubtOfPlace } from './doubt-of-place.js'
+import { type BrokerPlace, type Examined, hasRecords } from './examine.js'
+
+/** What the disks on a broker's host prove about its data. */
+export interface DiskVerdict {
+  /** Null if the disks leave it open, so that the operator has to declare it. */
+  readonly state: 'intact' | 'emptied' | null
+  /** A clause that says why the wrong directories may have been read, or null. */
+  readonly doubt: string | null
+  /** The earlier declarations about these disks that still apply to the broker's next start. */
+  readonly pending: readonly Declaration[]
+  /** Whether the logs that were read may be recorded as those that the broker will start with. */
+  readonly areLogsUsable: boolean
+}
+
+/** Decides whether the examined disks are intact or emptied. `logDir` is one failed directory, or null for all disks. */
+export async function judgeDisks(
+  assessment: Assessment,
+  examined: Examined & BrokerPlace,
+  logDir: string | null,
+  faults: readonly StartFault[],
+  stores: IncidentStores,
+): Promise<DiskVerdict> {
+  const declared = disksIn(assessment.incident)(examined.broker).pending
+  const pending = declared.filter((fact) => logDir === null || fact.logDir === logDir)
+  const undecided = { state: null, doubt: null, pending, areLogsUsable: false }
+  // A directory that has failed without a visible cause may be dying. Only the operator knows if it will be replaced.
+  if (logDir !== null && faults.length + pending.length === 0) return undecided
+  // A directory that is not proven to be this broker's, such as an unmounted volume, says nothing about its replicas.
+  if (faults.some(isForeign)) return undecided
+  // A declaration of "intact" without paths does not confirm that the data is in the directories that were read.
+  const isPlaceKnown = logDir !== null || pending.some(({ disks, mounts }) => disks !== 'intact' || mounts.length > 0)
+  const doubt = isPlaceKnown ? null : await doubtOfPlace(assessment, examined, stores)
+  if (doubt !== null) return { ...undecided, doubt }
+  const state = diskStateOf(assessment, examined, pending)
+  // Until its fault is remedied, a log that Kafka would not load reads as an empty one.
+  const mayHideLogs = logDir === null && faults.some((fault) => isRemediable(fault) || hidesLog(fault))
+  return { state, doubt, pending, areLogsUsable: state === 'intact' && !mayHideLogs }
+}
+
+function diskStateOf(
+  assessment: Assessment,
+  examined: Examined & BrokerPlace,
+  pending: readonly Declaration[],
+): DiskVerdict['state'] {
+  if (pending.length === 0 && mayBeReplaced(assessment, examined)) return null
+  const logs = logsOf(examined.inspection)
+  if (logs.some(hasRecords)) return 'intact'
+  if (examined.mounts.every((dir) => examined.lost?.includes(dir))) return 'emptied'
+  // A disk that was declared readable has records, so it is not one of these empty ones.
+  if (pending.some(({ disks }) => disks === 'readable')) return null
+  // Any other declaration stays as it is, and the empty logs are recorded as they were read.
+  if (pending.length > 0) return 'intact'
+  // Empty logs may be on a new disk on which the broker has run once, or of topics that no one has written to.
+  return logs.length === 0 && examined.isComplete ? 'emptied' : null
+}
+
+/**
+ * Whether a directory may be a new disk on which the broker has already run. Kafka creates missing logs empty, and
+ * refills only those whose partition has a leader. For example, orders-0 is offline and empty here, and orders-1 has
+ * offsets 0 to 500, all from leader epoch 4 on. That fits a replaced disk, and also a partition that was never written.
+ * A log that is unreadable, starts above offset 0 or has records of the first epochs counts as a sign of an old disk.
+ */
+function mayBeReplaced({ reading }: Assessment, { inspection }: Examined): boolean {
+  const offline = new Map(
+    reading.snapshot.partitions.flatMap((state) => (state.leader === null ? [[partitionName(state), state]] : [])),
+  )
+  const isOld = ({ offsets }: InspectedLog): boolean =>
+    offsets === null ||
+    offsets.logStartOffset > 0 ||
+    (offsets.logEndOffset > 0 && (offsets.epochs[0]?.epoch ?? 0) < LEAST_EPOCH)
+  const ledLast = (log: InspectedLog): boolean => {
+    const state = offline.get(partitionName(log))
+    return state !== undefined && lastLeader(state) === inspection.broker
+  }
+  return inspection.directories.some(({ logs }) => {
+    const empty = logs.filter((log) => !hasRecords(log) && offline.has(partitionName(log)))
+    // A leader notes its epoch even in an empty log. If that is missing, only the old logs that this broker led last
+    // count, because it can have copied the others as a follower.
+    const lacksEpoch = empty.some((log) => ledLast(log) && log.offsets?.latestEpoch === null)
+    return empty.length > 0 && !logs.some((log) => isOld(log) && (!lacksEpoch || ledLast(log)))
+  })
+}
