@@ -4,7 +4,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { declare } from './declare.js'
 import type { Operator, StepQuestion } from './operator.js'
-import { type DeclarePorts, questionOf, statementOf } from './statement.js'
+import { type DeclarePorts, questionOfStep, statementFromReply } from './statement.js'
 
 /**
  * Asks the question of `first` and the other questions among `steps` in one form, and records the replies. A reply with
@@ -18,7 +18,7 @@ export async function askQuestions(
   current: (mustReadAgain: boolean) => Promise<{ assessment: Assessment; ports: DeclarePorts }>,
 ): Promise<boolean> {
   const due = [first, ...steps.filter((step) => step !== first && belongsInForm(step, steps))]
-  let questions = due.flatMap((step) => questionOf(step, assessment) ?? [])
+  let questions = due.flatMap((step) => questionOfStep(step, assessment) ?? [])
   while (questions.length > 0) {
     const replies = await operator.ask(questions)
     if (replies === null) return false
@@ -27,7 +27,7 @@ export async function askQuestions(
       const reply = replies[index] ?? { disks: null, paths: [] }
       try {
         const latest = await current(operator.deliberates || index > 0)
-        const statement = statementOf(question, reply)
+        const statement = statementFromReply(question, reply)
         const { text } = await declare(latest.assessment, statement, latest.ports, [question.step])
         operator.progress({ type: 'result', isDone: true, text })
       } catch (error) {
@@ -35,7 +35,7 @@ export async function askQuestions(
         const isMistake = error instanceof InputFileError || error instanceof RefusedError
         if (!isMistake || !operator.deliberates) throw error
         operator.progress({ type: 'result', isDone: false, text: error.message })
-        // What the cluster contradicts may no longer be a question, and the next reading shows that.
+        // A reply that the cluster contradicts is not asked for again here, since the next reading may drop its question.
         if (error instanceof InputFileError) refused.push({ ...question, refused: { reply, problem: error.message } })
       }
     }

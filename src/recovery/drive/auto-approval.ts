@@ -4,8 +4,8 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { ForecastStep } from '../../assessment/dry-run.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
-import { phraseOfPath, previewingPath } from './ceremony.js'
-import type { HostAccess } from './host-command.js'
+import { dryRunConfirmationPhrase, previewingPath } from './ceremony.js'
+import type { HostCommandAccess } from './host-command.js'
 import type { Answer, HostCommand, Operator, Preview } from './operator.js'
 
 /** What Auto may do without asking: the dry run that the operator confirmed last, and the host commands that it showed. */
@@ -21,13 +21,13 @@ export class AutoApproval {
   async request(
     operator: Operator,
     assessment: Assessment,
-    access: HostAccess & { readonly savedAs: string | null },
+    access: HostCommandAccess & { readonly savedAs: string | null },
     maxBytesPerSecond: number | null,
     beyond: string | null,
   ): Promise<Answer> {
     const isDemo = operator.onHost !== undefined
     const path = await runInSlices(previewingPath(assessment, access, isDemo, maxBytesPerSecond), sharedSlices)
-    const phrase = phraseOfPath(path, access.savedAs)
+    const phrase = dryRunConfirmationPhrase(path, access.savedAs)
     const answer = await operator.confirm({ kind: 'dryRun', ...path, phrase, beyond })
     this.#approval = answer === 'yes' ? new Approval(path.dryRun.steps, path.ifKilled?.steps) : null
     this.#commands = [...path.onHosts.values()].filter((by) => typeof by !== 'string')

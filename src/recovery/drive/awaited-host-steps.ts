@@ -2,17 +2,17 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { record } from '../../incident/incident-stores.js'
 import { isOnHost } from './ceremony.js'
-import { awaitedCommand } from './host-command.js'
+import { commandAwaitingEffect } from './host-command.js'
 import { type Operator, type StepOutcome, untilStopped } from './operator.js'
-import { type DrivePorts, disksOf, type Local } from './performing.js'
-import { type StartState, StartWatch } from './start-watch.js'
+import { type DrivePorts, disksOf, type WithOptionalCluster } from './performing.js'
+import { type BrokerStartState, BrokerStartWatch } from './start-watch.js'
 
-type GetPorts = () => Local<DrivePorts>
+type GetPorts = () => WithOptionalCluster<DrivePorts>
 
 /** Tracks the confirmed steps on hosts whose effect the cluster does not show yet, and watches starts on their hosts. */
 export class AwaitedHostSteps {
   readonly #stepIds = new Set<string>()
-  readonly #starts = new Map<string, { readonly watch: StartWatch; lastNote: string }>()
+  readonly #starts = new Map<string, { readonly watch: BrokerStartWatch; lastNote: string }>()
 
   constructor(
     private readonly operator: Operator,
@@ -31,7 +31,7 @@ export class AwaitedHostSteps {
   stopAwaiting(step: Step, assessment: Assessment): void {
     if (!this.#stepIds.delete(step.id) || step.kind !== 'start') return
     const isDown = assessment.reading.snapshot.brokers.some(({ id, state }) => id === step.broker && state === 'down')
-    if (!isDown || awaitedCommand(step, assessment) !== null) return
+    if (!isDown || commandAwaitingEffect(step, assessment) !== null) return
     this.operator.progress({ type: 'alert', text: `The cluster has changed: do not start broker ${step.broker} yet.` })
   }
 
@@ -42,7 +42,7 @@ export class AwaitedHostSteps {
     const wasStarted = this.performed.some((done) => done.step.id !== step.id && startKey(done.step) === key)
     // A voter that this run started has exited. Its watch has to report the failure, instead of a second start.
     if (step.kind === 'restoreQuorum' && wasStarted && this.#starts.has(key)) return false
-    const ran = awaitedCommand(step, assessment)
+    const ran = commandAwaitingEffect(step, assessment)
     if (ran === null) return true
     // A script that was killed and rerun names the step again, but its first command may still be working.
     const isOverdue = Date.now() - ran.at.getTime() > timeLimitMs
@@ -74,7 +74,7 @@ export class AwaitedHostSteps {
    * Reports what the host shows of a start, or returns null if it cannot be watched. A failure is recorded as a change
    * on the host, so that the next steps read the disks again and offer a remedy.
    */
-  async checkStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<StartState['kind'] | null> {
+  async checkStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<BrokerStartState['kind'] | null> {
     const { operator } = this
     const watched = this.#watchOf(step, assessment, getPorts)
     const state = watched === null ? null : await untilStopped(watched.watch.state(), operator.stop)
@@ -103,7 +103,7 @@ export class AwaitedHostSteps {
     const isStart = kind === 'start' || kind === 'restoreQuorum'
     if (!isStart || broker === null || assessment.reading.hostsVia === undefined) return null
     const disks = () => disksOf(getPorts().hosts, assessment)
-    const watched = this.#starts.get(startKey(step)) ?? { watch: new StartWatch(broker, disks), lastNote: '' }
+    const watched = this.#starts.get(startKey(step)) ?? { watch: new BrokerStartWatch(broker, disks), lastNote: '' }
     this.#starts.set(startKey(step), watched)
     return watched
   }

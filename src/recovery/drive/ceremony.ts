@@ -7,7 +7,7 @@ import { isFetch } from '../../assessment/steps/inspect-rules.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
-import { awaitedCommand, type HostAccess, hostCommandOf } from './host-command.js'
+import { commandAwaitingEffect, type HostCommandAccess, hostCommandOf } from './host-command.js'
 import type { HostCommand, PathPreview, Preview } from './operator.js'
 import { writesToCluster } from './perform.js'
 
@@ -16,25 +16,25 @@ export function isOnHost({ action, args, kind }: Step): boolean {
   return isFetch(action) || (args === null && kind !== 'declare' && kind !== 'wait')
 }
 
-/** Whether a demo can do the step on its simulated hosts. */
+/** Whether the demo can perform the step on its simulated hosts. */
 export function isPlayable({ action }: Step): boolean {
   return (
     action.kind === 'stop' || action.kind === 'start' || (action.kind === 'restoreQuorum' && action.held === undefined)
   )
 }
 
-/** `step`: one of the assessment's. */
-export async function forecastOf(assessment: Assessment, step: Step): Promise<ForecastStep> {
+/** Forecasts what one step truncates, saves and loses, by a dry run up to it. The step must be one of the assessment's. */
+export async function forecastOfStep(assessment: Assessment, step: Step): Promise<ForecastStep> {
   const { steps } = await runInSlices(dryRunning(assessment, step), sharedSlices)
   const forecast = steps.at(-1)
   if (forecast?.step.id !== step.id) throw new TypeError(`step ${step.id} is not of this assessment`)
   return forecast
 }
 
-/** The whole path, as it would be run with this access to the hosts. Yields where a caller can pause. */
+/** Builds the dry run of all steps, and says who would perform each step on a host. Yields where the caller can pause. */
 export function* previewingPath(
   assessment: Assessment,
-  access: HostAccess,
+  access: HostCommandAccess,
   isDemo: boolean,
   maxBytesPerSecond: number | null = null,
 ): Generator<void, PathPreview> {
@@ -53,13 +53,17 @@ export function* previewingPath(
   }
 }
 
-/** What the operator types to confirm a previewed step on the cluster that is saved under this name. Null: it has no risk. */
-export function phraseOf(
+/**
+ * The phrase that the operator types to confirm a risky step, or null if the step has no risk. It names the action and its
+ * target, such as "stop broker 3", so that a habitual "yes" cannot confirm it. A host command that has already run always needs
+ * one ("start broker 3 again"), because a second start could restart a broker that is still loading its logs.
+ */
+export function stepConfirmationPhrase(
   { step, assessment, forecast, replay, command }: Preview,
   savedAs: string | null,
 ): string | null {
   const { kind, partitions, accept } = step
-  const isRepeated = command !== null && awaitedCommand(step, assessment) !== null
+  const isRepeated = command !== null && commandAwaitingEffect(step, assessment) !== null
   // Only the preview of a replay shows whether anything is left to send: producers may have sent the records again.
   if ((!isRisky(forecast) && !isRepeated) || replay?.records === 0) return null
   if (kind === 'stop' || kind === 'start')
@@ -70,8 +74,8 @@ export function phraseOf(
   return electText(partitions.length, savedAs, kind === 'produce' ? 'replay' : kind)
 }
 
-/** The same for a whole dry run. */
-export function phraseOfPath({ dryRun, ifKilled }: PathPreview, savedAs: string | null): string | null {
+/** The phrase that confirms a whole dry run, such as "recover prod". Null if none of its steps has a risk. */
+export function dryRunConfirmationPhrase({ dryRun, ifKilled }: PathPreview, savedAs: string | null): string | null {
   return [...dryRun.steps, ...(ifKilled?.steps ?? [])].some(isRisky)
     ? `recover ${typedName(savedAs) ?? 'cluster'}`
     : null

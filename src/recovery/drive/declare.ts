@@ -18,10 +18,9 @@ import { refuseWithoutExchange } from '../../salvage/copy/held-dirs.js'
 import type { DeclarePorts, Statement } from './statement.js'
 
 /**
- * Records a statement. It writes nothing to the cluster.
- * @param asked the steps that it may answer: a form asks ahead of their turn
- * @returns the declarations that were recorded, and one sentence about them
- * @throws InputFileError for an unknown broker or a wrong path; RefusedError if the cluster contradicts it
+ * Records what the operator states about a broker's disks in the incident state. It writes nothing to the cluster.
+ * @param asked the question steps that the statement may answer. A form also asks those that are not due yet.
+ * @throws InputFileError for an unknown broker or a wrong path; RefusedError if the cluster contradicts the statement
  */
 export async function declare(
   assessment: Assessment,
@@ -45,7 +44,7 @@ export async function declare(
   )
   const isAsked = (question: string): boolean =>
     questions.some(({ action }) => action.kind === 'declare' && action.question === question)
-  // The paths of an emptied broker name what is lost, unless the question is where the rest can be read.
+  // With "emptied" or "gone", the paths name lost directories, unless the question was where the remaining disks are mounted.
   const mayBeMounts = disks === 'intact' || disks === 'readable' || isAsked('mount')
   const brokerPaths = [...known.failedDirs, ...known.pending.flatMap(({ logDir }) => logDir ?? [])]
   const { mounts, named } = mayBeMounts
@@ -53,7 +52,7 @@ export async function declare(
     : { mounts: [], named: statement.logDirs.map((path) => brokerPath(path, broker, snapshot)) }
   const isUp = state === 'up'
   const open = known.failedDirs.filter((path) => !known.pending.some(({ logDir }) => logDir === path))
-  // A broker that runs, or was stopped for a repair, has no disk in question but those that failed.
+  // If the broker runs or was stopped by a step, a statement without paths is about its failed directories only.
   const isAboutFailed = (isUp || known.isAsLastRead) && known.failedDirs.length > 0 && !isAsked('returned')
   const unnamed = isAboutFailed ? failedDirsMeant(open, known, disks) : [null]
   const scopes: readonly (string | null)[] = named.length > 0 ? named : unnamed
@@ -85,7 +84,7 @@ export async function declare(
       ...(isOldDiskBack ? { isOldDiskBack } : {}),
     }
   })
-  // The place of a disk is no news about its state: what is known of the broker's logs stays.
+  // A statement that only says where a disk is mounted adds the mounts to the earlier declarations, and keeps their state.
   const isAboutPlace = isAsked('mount') || (mounts.length > 0 && named.length === 0 && open.length === 0)
   const isOnlyPlace =
     isAboutPlace &&
@@ -112,7 +111,7 @@ export async function declare(
   return { declarations: answered, text: `Recorded: ${declarationText(statement)}.` }
 }
 
-/** Those that are not answered yet; else those that were answered alike, or all. */
+/** The failed directories that a statement without paths means: the undeclared ones, else those in the same state, else all. */
 function failedDirsMeant(
   open: readonly string[],
   { failedDirs, pending }: BrokerDisks,
@@ -127,12 +126,11 @@ function withMounts(pending: readonly Declaration[], mounts: readonly string[]):
   return pending.map((fact) => ({ ...fact, mounts: [...new Set([...fact.mounts, ...mounts])] }))
 }
 
-/** "broker 3 intact", "broker 3 emptied (/data/b)". */
 function declarationText({ broker, disks, logDirs }: Statement): string {
   return `the disks of broker ${broker} are ${disks}${logDirs.length === 0 ? '' : ` (paths: ${logDirs.join(', ')})`}`
 }
 
-/** A directory as its broker spells it. @throws InputFileError if the broker cannot have it */
+/** Normalizes a log directory's path to the broker's spelling. @throws InputFileError if the broker cannot have it */
 function brokerPath(path: string, broker: number, { logDirs }: ClusterSnapshot): string {
   const spelled = posix.normalize(path).replace(/(?<=.)\/$/, '')
   const reported = (logDirs ?? [])
@@ -146,7 +144,7 @@ function brokerPath(path: string, broker: number, { logDirs }: ClusterSnapshot):
   throw new InputFileError(`--log-dir ${path}: is no log directory of broker ${broker}; ${how}`)
 }
 
-/** Separates the paths that this machine can read from those that are known as directories on the broker. */
+/** Separates the paths at which the disks can be read (`mounts`) from those that name a directory on the broker (`named`). */
 async function classifyPaths(
   { broker, disks, logDirs }: Statement,
   brokerPaths: readonly string[],
@@ -176,7 +174,7 @@ async function classifyPaths(
   return { mounts, named: logDirs.filter((path) => brokerPaths.includes(path)) }
 }
 
-/** The question about a copy, if the statement answers it. */
+/** Returns the question about the target of a log copy, if the statement answers it by declaring an offered broker intact. */
 function copyQuestionFor(
   [step]: readonly Step[],
   { broker, disks, isOldDiskBack }: Statement,
@@ -187,9 +185,8 @@ function copyQuestionFor(
 }
 
 /**
- * Records where this machine writes a surviving broker's log directories. No path declines the copy. The directories
- * say whose they are, so any broker that the question offers can be named.
- * @returns the sentence of the timeline
+ * Records the log directories of the surviving broker that receives a copy, and returns a sentence for the timeline. Each
+ * directory identifies its broker, so the operator can name any broker that was offered. Giving no path declines the copy.
  * @throws InputFileError for a wrong path; RefusedError if its file system cannot take a copy
  */
 async function nameCopyTarget(

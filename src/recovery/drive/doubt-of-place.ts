@@ -8,25 +8,27 @@ import { pathWord } from '../../salvage/files/shell.js'
 import { logDirsOf } from '../../salvage/inspection/inspection.js'
 import { metaIn } from '../../salvage/log-dir/mounted-log-dir.js'
 import { loadOrNothing } from '../read/read-directories.js'
-import type { BrokerPlace, Examined } from './examine.js'
-import { hasFolder, replicasIn } from './loaded-logs.js'
-import { laterLog } from './outdated-inspection.js'
+import type { BrokerLogDirs, DiskExamination } from './examine.js'
+import { hasAnyFolder, replicaFoldersIn } from './loaded-logs.js'
+import { evidenceOfLaterLog } from './outdated-inspection.js'
 
 /**
- * Why the directories that were read on a host may not be those that the broker starts with, as a clause. Null: nothing
- * says so. The process may override log.dirs, and a leftover at the configured path looks like a new disk or an old one.
- * A directory with logs counts until the cluster contradicts it. A blank one stands for lost logs only if the cluster
- * has reported its id or its path, or the broker has logged that it ran with this path.
+ * Returns a clause that says why the directories that were read on a host may not be the broker's real ones, or null.
+ * A broker that starts with `--override log.dirs` ignores the path in its server.properties. For example, the file names a
+ * blank /data/a while the logs are in /data/b. Trusting /data/a would declare the broker emptied, and give up its records.
+ * So a directory with logs is trusted until the cluster contradicts it. A blank one proves that logs are lost only if the
+ * cluster has reported its id or its path, or the broker has logged that it ran with this path.
  */
-export async function doubtOfPlace(
+export async function whyLogDirsMayBeWrong(
   assessment: Assessment,
-  { broker, disks, inspection }: Examined & BrokerPlace,
+  { broker, disks, inspection }: DiskExamination & BrokerLogDirs,
   stores: IncidentStores,
 ): Promise<string | null> {
   const { controllers, partitions } = assessment.reading.snapshot
   const dirs = logDirsOf(inspection)
   const registered = controllers?.history?.brokers.get(broker)?.directories ?? []
   const unread = registered.filter((id) => !dirs.some(({ directoryId }) => directoryId === id))
+  // Every directory id that the broker registered with the controllers was read, so these are the right directories.
   if (registered.length > 0 && unread.length === 0) return null
   const real = async (path: string) => (await disks.realPath(path).catch(unusable)) ?? path
   const read = await Promise.all(dirs.map(({ path }) => real(path)))
@@ -38,20 +40,20 @@ export async function doubtOfPlace(
     const meta = read.includes(own) ? null : await metaIn(disks, own).catch(unusable)
     if (meta?.broker === broker) return `the cluster has reported ${path}, which is still a directory of this broker`
   }
-  const replicas = replicasIn(inspection, partitions)
-  // While no broker answers, the record knows only some of the partitions.
+  const replicas = replicaFoldersIn(inspection, partitions)
+  // While no broker answers, the incident state knows only some partitions, so disks without any log count as lacking logs.
   const lacksLogs =
-    replicas.some((one) => one.state.replicas.includes(broker) && !hasFolder(one)) ||
+    replicas.some((one) => one.state.replicas.includes(broker) && !hasAnyFolder(one)) ||
     (!assessment.reading.isLive && dirs.every(({ logs }) => logs.length === 0))
   for (const [index, { path, directoryId, logs }] of dirs.entries()) {
     if (reported.has(read[index] ?? path) || registered.includes(directoryId ?? '')) continue
     if (logs.length === 0 && lacksLogs) return `${path} holds no log, and the cluster has not reported that directory`
     if (logs.length > 0 && directoryId !== null && unread.length > 0) return `the broker last started without ${path}`
   }
-  return laterLog(assessment, inspection, replicas)
+  return evidenceOfLaterLog(assessment, inspection, replicas)
 }
 
-/** The paths that the broker gave for its directories while it ran, as far as they were recorded. */
+/** The log directory paths that the broker reported while it ran, as far as the incident state has them. */
 async function reportedPaths({ reading, incident }: Assessment, broker: number, stores: IncidentStores) {
   const { failedDirs, partitions } = incident.progress
   const { directories } = await loadOrNothing(stores, reading.snapshot, [])
@@ -61,7 +63,7 @@ async function reportedPaths({ reading, incident }: Assessment, broker: number, 
   return new Set([...directories, ...failedDirs, ...ofLogs].flatMap((dir) => (dir.broker === broker && dir.path) || []))
 }
 
-/** The log.dirs of the last start as a broker that succeeded. Kafka logs its settings, overrides included, at each start. */
+/** The log.dirs of the node's last successful start as a broker. Kafka logs its settings, with overrides, at each start. */
 async function loggedPaths(disks: Disks, broker: number): Promise<string[]> {
   const { serverLog } = await disks.layoutOf(broker)
   if (serverLog === null) return []

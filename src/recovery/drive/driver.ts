@@ -10,41 +10,41 @@ import { counted, readOnlyText } from '../../lib/text/wording.js'
 import { askQuestions } from './ask-questions.js'
 import { AutoApproval } from './auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'
-import { forecastOf, isPlayable, phraseOf } from './ceremony.js'
-import { type HostAccess, hostCommandOf, runHostStep } from './host-command.js'
-import { type EarlyLooks, isLook, lookAhead } from './look.js'
+import { forecastOfStep, isPlayable, stepConfirmationPhrase } from './ceremony.js'
+import { type HostCommandAccess, hostCommandOf, runHostStep } from './host-command.js'
+import { isHostLookStep, type PrefetchedHostLooks, prefetchHostLooks } from './look.js'
 import type { DriveEvent, StepOutcome } from './operator.js'
 import { type HostCommand, type Operator, type Preview, untilStopped } from './operator.js'
-import { isLocal, performStep, skipStep, writesToCluster } from './perform.js'
+import { performStep, skipStep, worksWithoutBrokers, writesToCluster } from './perform.js'
 import { previewOfCopy } from './perform-copy.js'
 import { previewOfReplay } from './perform-produce.js'
 import { planRemedy } from './perform-remedy.js'
-import type { DrivePorts, Local, LocalPerformer } from './performing.js'
+import type { DrivePorts, LocalPerformer, WithOptionalCluster } from './performing.js'
 import type { DeclarePorts } from './statement.js'
 
-/** One reading of the cluster. `error`: why no broker answers, if the steps come from the record alone. */
+/** The result of reading the cluster. If no broker answers, `error` says why, and the steps come from the incident state. */
 export interface Read {
   readonly assessment: Assessment
   readonly error?: Error
 }
 
-/** A cluster that is followed through a recovery, in which any broker may stop. */
-export interface DriveSession<R extends Read> extends HostAccess {
-  /** The name that the cluster is saved under. Null: it is not saved. */
+/** The driver's access to one cluster. It lasts for a whole recovery, during which any broker may stop. */
+export interface DriveSession<R extends Read> extends HostCommandAccess {
+  /** The name of the cluster's profile, which confirmation phrases include. Null if the cluster has no profile. */
   readonly savedAs: string | null
-  /** Of a profile's command, and of a wait without a person. ms */
+  /** The time limit for a profile's command, and for a wait in an unattended run. */
   readonly timeLimitMs: number
-  /** Between two readings while waiting. ms */
+  /** The shortest pause between two readings of the cluster while the driver waits. */
   readonly pollMs: number
   read(): Promise<R>
-  /** The connection may be another one after each reading. */
-  portsAt(assessed: R): Local<DrivePorts> & DeclarePorts
+  /** Returns the ports that belong to this reading, because each reading may have opened a new connection. */
+  portsAt(assessed: R): WithOptionalCluster<DrivePorts> & DeclarePorts
 }
 
-/** Why the driver stops at a step. */
+/** Why the driver stops: the step needs the operator's decision or manual work, it has failed, or a wait has timed out. */
 export type Stop = 'decision' | 'byHand' | 'failed' | 'timedOut'
 
-/** next: read again and go on. */
+/** The result of one attempt at a step. `next` means that the driver reads the cluster again and continues. */
 export type Turn = 'next' | Stop
 
 export interface Ended<R> {
@@ -57,18 +57,18 @@ export interface Performed {
   readonly outcome: StepOutcome
 }
 
-/** A reading of thousands of logs slows the brokers that are recovering, so a wait pauses this many times as long. */
+/** Reading thousands of logs slows recovering brokers, so a wait pauses this many times as long as the last reading took. */
 const PAUSE_PER_READING = 4
 const LONGEST_PAUSE_MS = 5_000
 
-/** Drives steps for every front end: previews one, has it confirmed, reads again, performs it and updates the record. */
+/** Runs steps for every front end: previews one, has it confirmed, reads the cluster again, performs it and records it. */
 export class Driver<R extends Read> {
   readonly performed: Performed[] = []
-  /** The step that was announced last, and since when. */
+  /** The step that was last announced to the operator, and the time from which a wait for it is measured. */
   #announced: { readonly step: Step; readonly sinceMs: number } | null = null
   readonly #awaited: AwaitedHostSteps
   readonly #approval = new AutoApproval()
-  readonly #prefetchedLooks: EarlyLooks = new Map()
+  readonly #prefetchedLooks: PrefetchedHostLooks = new Map()
   #isAuto = false
   #lastReadMs = 0
 
@@ -79,17 +79,17 @@ export class Driver<R extends Read> {
     this.#awaited = new AwaitedHostSteps(operator, this.performed)
   }
 
-  /** Step by step, until none is left or one stops the recovery. `reading` is the last one. */
+  /** Performs the steps one by one, each with its own confirmation, until none is left or one stops the recovery. */
   toEnd(first: R): Promise<Ended<R>> {
     return this.#loop(first, (step, assessed) => this.take(step, assessed, false))
   }
 
   /**
-   * The same with one form and one confirmation, that of the dry run. Each step is still advised from a fresh reading,
-   * and one that exceeds the dry run brings a new one.
+   * Runs the recovery with one form for all questions, and one confirmation of the dry run. Each step still comes from a fresh
+   * reading of the cluster, and a step that exceeds the approved dry run brings a new dry run.
    */
   auto(first: R): Promise<Ended<R>> {
-    // Nothing could be approved, and single steps go on as far as they only read.
+    // A read-only session can approve nothing, so it goes step by step for as long as the steps only read.
     this.#isAuto = !this.session.readOnly
     return this.#loop(first, (step, assessed) =>
       this.#isAuto ? this.#autoTurn(step, assessed) : this.take(step, assessed, false),
@@ -111,12 +111,12 @@ export class Driver<R extends Read> {
       this.#announce(step, assessment)
       return 'byHand'
     }
-    // A danger does not wait for a form, and no forecast can be made without a quorum.
+    // An urgent step must not wait for a form or a dry run, and no dry run can be made without a quorum.
     const first = assessment.steps.find(({ kind }) => kind !== 'save')
     const cannotWait = first?.isUrgent === true || first?.kind === 'restoreQuorum'
     if (cannotWait || step.kind === 'wait' || this.#awaited.has(step)) return this.take(step, assessed, false)
     const isFirstDryRun = !this.#approval.isGiven
-    const beyond = isFirstDryRun ? null : this.#approval.exceededBy(await forecastOf(assessment, step))
+    const beyond = isFirstDryRun ? null : this.#approval.exceededBy(await forecastOfStep(assessment, step))
     if (!isFirstDryRun && beyond === null) return this.take(step, assessed, false)
     // Questions and disk readings come before a dry run, because its forecast depends on their results.
     const inquiries = openInquiries(assessment)
@@ -130,13 +130,13 @@ export class Driver<R extends Read> {
     return answer === 'no' ? 'decision' : 'next'
   }
 
-  /** One turn at a ready step. It may only wait a moment for it. `isNamed`: the operator has asked for this very step. */
+  /** Makes one attempt at a ready step, or waits briefly for its effect. `isNamed` means that the operator asked for this step. */
   async take(step: Step, assessed: R, isNamed = true): Promise<Turn> {
     const { operator, session } = this
     const { assessment } = assessed
     const { action } = step
     this.#announce(step, assessment)
-    // No one is there to answer, and the question returns if the disk turns out to be needed.
+    // An unattended run skips an early question. The question returns if the disk turns out to be needed.
     if (action.kind === 'declare' && action.isEarly && !operator.isPresent && !isNamed) return this.skip(step, assessed)
     if (action.kind === 'declare') return this.#ask(step, [], assessed)
     if (isFetch(action)) return this.#beginOnHost(step, assessed)
@@ -158,7 +158,6 @@ export class Driver<R extends Read> {
     return 'next'
   }
 
-  /** Leaves an optional step out for the rest of the incident. */
   async skip(step: Step, assessed: R): Promise<Turn> {
     await skipStep(assessed.assessment, step, this.session.portsAt(assessed))
     this.operator.progress({ type: 'result', isDone: true, text: `Skipped: ${step.title}` })
@@ -177,12 +176,20 @@ export class Driver<R extends Read> {
     const replay = await untilStopped(previewOfReplay(assessment, step, ports), operator.stop)
     const copying = await previewOfCopy(assessment, step, ports.folders.salvages, ports.hosts)
     const remedy = await untilStopped(planRemedy(assessment, step, ports), operator.stop)
-    const preview = { step, assessment, forecast: await forecastOf(assessment, step), replay, remedy, copying, command }
+    const preview = {
+      step,
+      assessment,
+      forecast: await forecastOfStep(assessment, step),
+      replay,
+      remedy,
+      copying,
+      command,
+    }
     operator.progress({ type: 'preview', ...preview })
     return preview
   }
 
-  /** The steps after a wrong leader are taken at once. Unless one of them elects the intended broker, the run has failed. */
+  /** Fails the run if an election gave a partition the wrong leader, and no later election has corrected that. */
   #closingTurn(): Turn {
     const outcomes = this.performed.flatMap(({ outcome }) => outcome.election?.report.outcome ?? [])
     const last = new Map(outcomes.map((outcome) => [partitionName(outcome), outcome]))
@@ -206,8 +213,8 @@ export class Driver<R extends Read> {
   }
 
   #announce(step: Step, assessment: Assessment): void {
-    // Any other step may change a disk, or take long.
-    if (!isLook(step)) this.#prefetchedLooks.clear()
+    // Any other step may change a disk or take long, which outdates the disk readings that were prefetched.
+    if (!isHostLookStep(step)) this.#prefetchedLooks.clear()
     const last = this.#announced?.step
     if (last?.id === step.id) return
     if (last !== undefined) this.#awaited.stopAwaiting(last, assessment)
@@ -223,7 +230,10 @@ export class Driver<R extends Read> {
     return isAnswered ? 'next' : 'decision'
   }
 
-  /** The step in a reading that is fresh after its confirmation, or the turn if it is not to be done now. */
+  /**
+   * Has a previewed step confirmed. If it changes anything or the answer took time, the cluster is then read again, and the
+   * step must still be within its preview. Returns the step to perform, or the result of the turn if it must not run.
+   */
   async #confirmAndRecheck(
     preview: Preview,
     assessed: R,
@@ -232,7 +242,7 @@ export class Driver<R extends Read> {
     const { operator, session } = this
     const { step, forecast, command } = preview
     const isApproved = this.#approval.covers(preview)
-    // An approval accepts the risks, but cannot say that the work on a host is finished.
+    // Auto's approval accepts the risks, but only the operator can confirm that manual work on a host is finished.
     const followsManualWork =
       step.kind === 'fix' || (command !== null && (step.accept.includes('supervised') || followsRepair(step)))
     const answer =
@@ -241,7 +251,7 @@ export class Driver<R extends Read> {
         : await operator.confirm({
             kind: 'step',
             step,
-            phrase: isApproved ? null : phraseOf(preview, session.savedAs),
+            phrase: isApproved ? null : stepConfirmationPhrase(preview, session.savedAs),
             changes,
           })
     if (answer !== 'yes') return answer === 'no' ? 'decision' : this.skip(step, assessed)
@@ -255,7 +265,7 @@ export class Driver<R extends Read> {
       still !== undefined &&
       // A remedy compares its own changes with those of its preview.
       (still.kind === 'remedy' ||
-        new Approval([forecast]).exceededBy(await forecastOf(fresh.assessment, still)) === null)
+        new Approval([forecast]).exceededBy(await forecastOfStep(fresh.assessment, still)) === null)
     ) {
       return { step: still, assessed: fresh }
     }
@@ -268,7 +278,7 @@ export class Driver<R extends Read> {
   async #beginOnHost(step: Step, first: R): Promise<Turn> {
     const { operator, session } = this
     const { assessment } = first
-    // A restart would begin the recovery of the logs again.
+    // A fenced broker may still be recovering its logs, and a restart would begin that recovery again.
     const isRestart = step.action.kind === 'start' && step.action.isFenced
     if (isRestart && (await this.#awaited.checkStart(step, assessment, () => session.portsAt(first))) === 'loading') {
       this.#awaited.add(step)
@@ -329,7 +339,7 @@ export class Driver<R extends Read> {
     if (typeof confirmed === 'string') return confirmed
     const { step, assessed } = confirmed
     const ports = session.portsAt(assessed)
-    if (ports.cluster === null && !isLocal(step)) {
+    if (ports.cluster === null && !worksWithoutBrokers(step)) {
       throw assessed.error ?? new RefusedError('step', 'No broker answers, and nothing was sent.')
     }
     operator.progress({ type: 'performing', step })
@@ -340,21 +350,21 @@ export class Driver<R extends Read> {
       stop: operator.stop,
       onEvent: (event) => operator.progress(event),
     }
-    const looked = isNamed ? undefined : lookAhead(this.#prefetchedLooks, assessed.assessment, step, performer)
+    const looked = isNamed ? undefined : prefetchHostLooks(this.#prefetchedLooks, assessed.assessment, step, performer)
     const outcome = await performStep(assessed.assessment, step, { ...performer, looked })
     this.performed.push({ step, outcome })
     operator.progress({ type: 'performed', outcome })
     operator.stop.throwIfAborted()
-    // The questions take over from a look that has failed.
-    if (outcome.isDone || isLook(step)) return 'next'
+    // If a host's disks could not be read, the next step asks the operator about them instead.
+    if (outcome.isDone || isHostLookStep(step)) return 'next'
     if (step.kind === 'fix' && !operator.deliberates) return 'byHand'
-    // A partition that changed meanwhile is no failure, and the next reading shows it. A second time it is one.
+    // The first failure may only mean that a partition changed meanwhile, so the driver reads again. A second one stops it.
     this.#announced = null
     return this.performed.filter((earlier) => earlier.step.id === step.id).length > 1 ? 'failed' : 'next'
   }
 }
 
-/** Between the stop and the start of a repair, someone has to work on the disk. */
+/** Whether this start follows the repair of a disk, which someone has to do by hand while the broker is stopped. */
 function followsRepair({ kind, accept }: Step): boolean {
   return kind === 'start' && accept.includes('repairDisk')
 }

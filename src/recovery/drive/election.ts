@@ -40,16 +40,16 @@ import { type Operator, untilStopped } from './operator.js'
 import type { DrivePorts } from './performing.js'
 import { recordSalvage } from './record-salvage.js'
 
-/** How often an election that Kafka answers with a retriable error is sent, unless an option says otherwise. */
+/** Default number of attempts at an election that Kafka answers with a retriable error. */
 export const ELECTION_ATTEMPTS = 3
 
-/** What decides whether any election may begin. */
-export interface ElectionGround {
+/** The facts that decide whether an election may begin at all. */
+export interface ElectionPreconditions {
   readonly plan: Plan
   readonly snapshot: ClusterSnapshot
   readonly capabilities: Pick<Capabilities, 'mode' | 'method' | 'mayElect'>
   readonly method: MethodChoice
-  /** The journals that earlier runs have left on this cluster. Absent: they are looked for. */
+  /** The unfinished journals of earlier runs on this cluster. If absent, `runElection` searches for them. */
   readonly unfinished?: readonly FoundJournal[] | undefined
   /** The broker under repair, which has to be down. */
   readonly whileDown?: number | undefined
@@ -60,38 +60,37 @@ export interface Saving {
   readonly folder: string
   /** Brokers that are read although one of their log directories has failed. */
   readonly readAnyway?: readonly number[] | undefined
-  /** ms */
   readonly timeLimitMs?: number | undefined
 }
 
-/** What saving needs. Its source may be a mounted disk. */
+/** The ports for saving records. `cluster` may also be a mounted disk that is read like a cluster. */
 export interface SavePorts extends Omit<DrivePorts, 'cluster' | 'folders' | 'clusterName' | 'readOnly'> {
   readonly cluster: ClusterToSave
 }
 
-export interface Election extends ElectionGround {
+export interface Election extends ElectionPreconditions {
   readonly context: ApplyOptions['context']
-  /** What the plan needs acknowledged, and what of it the operator has accepted already. */
+  /** The risks of the plan that must be acknowledged, and which of them the operator has already accepted. */
   readonly terms: ElectionTerms & { readonly isAccepted: IsAccepted }
-  /** Null: nothing is saved first. */
+  /** Where to save the records that the election truncates. Null if nothing is saved first. */
   readonly saving: Omit<Saving, 'timeLimitMs'> | null
   /** What earlier steps have saved, for the report. */
   readonly savedEarlier?: SalvageReport | null
   readonly attempts?: number
-  /** How long a replica's log may take. ms */
+  /** How long to wait for a replica to report its log. */
   readonly recoveryDurationMs: number
-  /** For saving and electing together. ms */
+  /** The time limit for saving and electing together. */
   readonly timeLimitMs?: number | undefined
   /** Reads the cluster again, after a question and after saving. */
   read(): Promise<Assessment>
-  /** It is no step's election, and is listed among the done steps by itself. */
+  /** True for an election that was planned by hand. It belongs to no step, so it is recorded as a finished step of its own. */
   readonly isOwnStep?: boolean
-  /** Called once nothing can refuse the election any more. */
+  /** Called after the last check, right before the plan is applied. */
   readonly beforeWrite?: (() => Promise<void>) | undefined
 }
 
 export interface Elected {
-  /** As it was applied: what was refused or not accepted is skipped in it. */
+  /** The plan as it was applied. Partitions that were refused, or whose risks were not accepted, are marked as skipped. */
   readonly plan: Plan
   readonly report: RecoveryReport
   readonly salvage: SalvageReport | null
@@ -110,9 +109,9 @@ export class DeclinedError extends RefusedError {}
 type ElectionOperator = Pick<Operator, 'deliberates' | 'stop' | 'confirm' | 'progress'>
 
 /**
- * Carries out an election for every front end: refuses, has it confirmed with its risks, saves what it truncates,
- * checks again, applies, records and keeps the report. It rejects only before the first write.
- * If `unfinished` is given, nothing is awaited before the first question, so keys that follow at once find it open.
+ * Runs an election for every front end: checks that it is allowed, has it confirmed with its risks, saves the records that it
+ * truncates, checks again, applies it, records it and keeps the report. It rejects only before the first write. If `unfinished`
+ * is given, the first question opens synchronously, so that keys which are typed at once reach it.
  */
 export async function runElection(ports: DrivePorts, election: Election, operator: ElectionOperator): Promise<Elected> {
   const { terms, saving } = election
@@ -145,7 +144,7 @@ export async function runElection(ports: DrivePorts, election: Election, operato
   return election.isOwnStep === true ? recordAsStep(ports, elected) : elected
 }
 
-/** Never rejects, since the election is done. */
+/** Adds a hand-planned election to the finished steps. It never rejects, because the election has already happened. */
 async function recordAsStep(ports: DrivePorts, elected: Elected): Promise<Elected> {
   const { plan, report, endedAt: at, problems } = elected
   const partitions = report.outcome.filter(({ result }) => result === 'elected')
@@ -171,27 +170,27 @@ async function recordAsStep(ports: DrivePorts, elected: Elected): Promise<Electe
   )
 }
 
-/** Why no election may begin, by what was read already. Null: nothing forbids it. */
-export function refusalOf(readOnly: boolean, preconditions: ElectionGround): ElectionRefusal | null {
+/** Returns what forbids the election, or null. It uses only facts that were already read, and sends no request. */
+export function refusalOf(readOnly: boolean, preconditions: ElectionPreconditions): ElectionRefusal | null {
   const { plan, snapshot, capabilities, method, unfinished = [], whileDown = null } = preconditions
-  // Also if all have a leader by now: an interrupted run may have elected them, and has assignments to restore.
+  // An empty plan is still checked if a journal is unfinished: an interrupted run may have left assignments to restore.
   if (plan.partitions.length + unfinished.length === 0) return null
   const journal = unfinished.find(isUnfinished)
   const left = journal === undefined ? null : describeUnfinished(journal)
   return electionRefusal(snapshot, capabilities, { readOnly, method, unfinished: left, whileDown })
 }
 
-function refuse({ readOnly }: Pick<DrivePorts, 'readOnly'>, preconditions: ElectionGround): void {
+function refuse({ readOnly }: Pick<DrivePorts, 'readOnly'>, preconditions: ElectionPreconditions): void {
   const refusal = refusalOf(readOnly, preconditions)
   if (refusal === null) return
   // A lost quorum is a failure of the cluster, and has another exit code than a refusal.
   throw refusal.reason === 'noQuorum' ? new Error(refusal.text) : new RefusedError('election', refusal.text)
 }
 
-/** Rejects if the cluster, this user's rights or a journal on this machine forbid every election. */
+/** Rejects if the cluster's state, the user's permissions or an unfinished journal on this machine forbid any election. */
 export async function refuseElection(
   ports: Pick<DrivePorts, 'cluster' | 'journals' | 'readOnly'>,
-  preconditions: ElectionGround,
+  preconditions: ElectionPreconditions,
 ): Promise<void> {
   refuse(ports, { ...preconditions, unfinished: [] })
   if (preconditions.plan.partitions.length > 0) await ports.cluster.refuseMixedClusters()
@@ -204,8 +203,8 @@ export async function refuseElection(
 }
 
 /**
- * One confirmation covers the election and all its risks. Only a person accepts a risk by it: options elect no more than
- * they name. After `skip`, the question is about the partitions whose risks were accepted before.
+ * Has the plan confirmed with all its risks at once. Only a person can accept new risks this way; a script elects only what its
+ * options accept. If the person answers `skip`, the question is repeated for the partitions without unaccepted risks.
  */
 async function confirmedPlan(whole: Plan, terms: Election['terms'], operator: ElectionOperator): Promise<Plan> {
   const accepted = admittedPlan(whole, terms, terms.isAccepted)
@@ -217,7 +216,7 @@ async function confirmedPlan(whole: Plan, terms: Election['terms'], operator: El
   throw new DeclinedError('election', 'it was not confirmed')
 }
 
-/** What could not be saved is known only after the confirmation, so it has a question of its own. */
+/** Asks whether to elect partitions whose records could not all be saved, which is unknown at the first confirmation. */
 async function decideAboutUnsaved(plan: Plan, isAccepted: IsAccepted, operator: ElectionOperator): Promise<Plan> {
   const terms = salvageTerms(plan)
   const [wanted] = missingAcknowledgements(terms, isAccepted)
@@ -231,15 +230,15 @@ async function decideAboutUnsaved(plan: Plan, isAccepted: IsAccepted, operator: 
 }
 
 /**
- * A question may have taken minutes, and saving hours. An alarm, a lost quorum or a journal that is new since then
- * refuses the election too. Each partition is checked again right before its write.
+ * Reads the cluster again, because a question can take minutes and saving can take hours. A new alarm, a lost quorum or a new
+ * journal then refuses the election. Each partition is also checked again right before its write.
  */
 async function recheck(
   ports: DrivePorts,
   election: Election,
   operator: ElectionOperator,
   since: string,
-): Promise<ElectionGround> {
+): Promise<ElectionPreconditions> {
   operator.progress({ type: 'reading', text: 'Reading the cluster again.' })
   const reads = Promise.all([election.read(), ports.cluster.capabilities()])
   const [{ reading }, capabilities] = await untilStopped(reads, operator.stop)
@@ -257,8 +256,8 @@ async function recheck(
 }
 
 /**
- * Saves what a plan truncates, and notes the folder in the incident state. It elects nothing. A stop ends it at once: what
- * was saved stays, and the same plan goes on in that folder.
+ * Saves the records that a plan would truncate, and notes the folder in the incident state. It elects nothing. If the operator
+ * stops it, the saved records stay, and a later call with the same plan continues in that folder.
  */
 export async function saveTruncated(
   ports: SavePorts,
@@ -288,14 +287,14 @@ export async function saveTruncated(
   }
   const report = await take(readAnyway)
   const brokers = report.failingBrokers
-  // What the failing brokers hold may have been read from others.
+  // Brokers with a failed directory need not be read if other replicas have supplied all the records.
   const isWhole = brokers.length === 0 || report.partitions.every(({ incomplete }) => incomplete === null)
   if (isWhole || operator.stop.aborted) return report
   const answer = await operator.confirm({ kind: 'failingBrokers', brokers, phrase: `read ${brokers.join(' ')}` })
   return answer === 'yes' ? take([...readAnyway, ...brokers]) : report
 }
 
-/** The one place that sends an election, and that tells the incident state about it. */
+/** Sends the election, keeps its report, and notes the disks that are still unread. No other function here sends one. */
 async function apply(
   { cluster, journals, clock, memory, folders, clusterName, readOnly, requestTimeoutMs }: DrivePorts,
   { plan, context, capabilities, attempts = ELECTION_ATTEMPTS, recoveryDurationMs, timeLimitMs }: Election,

@@ -21,41 +21,41 @@ import {
   sortOutUnusable,
   type UnusableDir,
 } from '../../salvage/log-dir/mounted-log-dir.js'
-import { diskReadOf, faultsNoted, type Joined } from './join-inspection.js'
-import { countsTo } from './meter.js'
+import { compareDiskWithLeaders, type DiskReadResult, startFaultEvents } from './join-inspection.js'
+import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'
-import { disksOf, type Job, type LocalPerformer } from './performing.js'
+import { disksOf, type LocalPerformer, type StepJob } from './performing.js'
 
 /** A broker's log directories, on this machine or on its host. */
-export interface BrokerPlace extends Pick<InspectOptions, 'unchanged'> {
+export interface BrokerLogDirs extends Pick<InspectOptions, 'unchanged'> {
   readonly broker: number
   readonly mounts: readonly string[]
   readonly disks: Disks
-  /** Those that are declared lost. */
+  /** The directories that are declared emptied or gone. */
   readonly lost?: readonly string[]
-  /** Those that its settings name, and that are left out of `mounts` since they cannot be listed. */
+  /** The configured directories that cannot be listed, and are therefore left out of `mounts`. */
   readonly unusable?: readonly UnusableDir[]
 }
 
-export interface Examined extends Pick<Diagnosis, 'writable'> {
+export interface DiskExamination extends Pick<Diagnosis, 'writable'> {
   readonly dirs: readonly MountedLogDir[]
   readonly inspection: Inspection
-  /** What its logs add to the record, which does not have it yet. */
-  readonly joined: Joined
+  /** The comparison of the logs with their leaders'. The caller still has to record it in the incident state. */
+  readonly joined: DiskReadResult
   readonly findings: readonly Finding[]
   /** Whether no directory of the broker was left out. */
   readonly isComplete: boolean
 }
 
-export type ExaminePorts = Pick<LocalPerformer, 'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'> &
+export type DiskExaminationPorts = Pick<LocalPerformer, 'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'> &
   Partial<Pick<LocalPerformer, 'onEvent'>>
 
-/** A log that cannot be read may have some. */
-export function hasRecords({ offsets }: InspectedLog): boolean {
+/** False only if the log was read and ends at offset 0. An unreadable log may have records. */
+export function mayHaveRecords({ offsets }: InspectedLog): boolean {
   return offsets?.logEndOffset !== 0
 }
 
-/** What the cluster knows of a broker, for the checks of its start. `layout` null: its host is not reached. */
+/** Collects what the cluster knows of a broker, to check whether it can start. `layout` is null without access to its host. */
 export function expectedBy({ reading, incident }: Assessment, broker: number, layout: Layout | null): Expected {
   const { snapshot, isLive } = reading
   const { partitions: watched, voters = snapshot.quorum?.voters } = incident.progress
@@ -80,16 +80,15 @@ export function expectedBy({ reading, incident }: Assessment, broker: number, la
 }
 
 /**
- * The log directories on a broker's host. One that is declared lost is left out unless it is still this broker's.
- * @param logDir one failed directory. Null: all directories.
- * @throws InputFileError
+ * Finds a broker's log directories on its host: all of them, or only the failed `logDir`. A directory that is declared lost is
+ * included only if its meta.properties still names this broker. @throws InputFileError
  */
-export async function placeOnHost(
+export async function findLogDirsOnHost(
   assessment: Assessment,
   broker: number,
   disks: Disks,
   logDir: string | null = null,
-): Promise<BrokerPlace> {
+): Promise<BrokerLogDirs> {
   const { clusterId } = assessment.reading.snapshot
   const scopes = disksIn(assessment.incident)(broker)
     .pending.filter((fact) => fact.disks === 'emptied' || fact.disks === 'gone')
@@ -112,17 +111,17 @@ export async function placeOnHost(
   return { broker, mounts, disks, lost }
 }
 
-/** Reads the logs of a broker's unavailable replicas, compares them with their leaders', and checks its start. */
+/** Reads the logs of a broker's unavailable replicas, compares them with their leaders', and finds faults that affect a start. */
 export async function examine(
   assessment: Assessment,
-  { broker, mounts, disks, lost = [], unusable = [], unchanged }: BrokerPlace,
-  ports: ExaminePorts,
-): Promise<Examined> {
+  { broker, mounts, disks, lost = [], unusable = [], unchanged }: BrokerLogDirs,
+  ports: DiskExaminationPorts,
+): Promise<DiskExamination> {
   const { reading, incident } = assessment
   const { clock, stop } = ports
   const asked = incident.progress.asked?.step
   const isOnHost = mounts.some((path) => parseHostPath(path) !== null)
-  // A broker is fenced early in its shutdown. One that no step has stopped is more likely to be starting.
+  // A broker is fenced early in its shutdown, so its lock is awaited. If no step stopped it, it is more likely starting.
   const isStarting = asked?.kind === 'start' && asked.broker === broker
   // A node that goes on as a controller only keeps the lock of its metadata directory.
   const votes = incident.progress.voters?.some(
@@ -139,15 +138,15 @@ export async function examine(
     isCompacted: (topic) => isCompacted(reading.snapshot.topicConfigs.get(topic)),
     unchanged,
     stop,
-    onCount: countsTo(ports.onEvent, 'read disk'),
+    onCount: partitionCountReporter(ports.onEvent, 'read disk'),
   })
-  const joined = await diskReadOf(assessment, inspection, mounts, ports)
+  const joined = await compareDiskWithLeaders(assessment, inspection, mounts, ports)
   const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
   const expected = expectedBy(assessment, broker, layout)
   const names = new Set(spare.map(({ state }) => partitionName(state)))
   const { findings, writable } = await diagnose(disks, inspection, { ...expected, spare: names }, unusable, stop)
-  // A lost directory that still has records may be about to go, and its faults with it.
-  const going = inspection.directories.filter(({ path, logs }) => lost.includes(path) && logs.some(hasRecords))
+  // A directory that is declared lost but still has records may be replaced soon, so its faults are not reported.
+  const going = inspection.directories.filter(({ path, logs }) => lost.includes(path) && logs.some(mayHaveRecords))
   return {
     dirs,
     inspection,
@@ -158,8 +157,11 @@ export async function examine(
   }
 }
 
-/** Performs the reading of a disk whose place is declared. */
-export async function inspect({ assessment, action }: Job<'inspect'>, performer: LocalPerformer): Promise<StepOutcome> {
+/** Performs an `inspect` step: reads a broker's disks at the paths that were declared for them. */
+export async function inspect(
+  { assessment, action }: StepJob<'inspect'>,
+  performer: LocalPerformer,
+): Promise<StepOutcome> {
   const { broker, mounts } = action
   const { clusterId } = assessment.reading.snapshot
   const place = { broker, mounts, disks: disksOf(performer.hosts, assessment) }
@@ -169,10 +171,10 @@ export async function inspect({ assessment, action }: Job<'inspect'>, performer:
     const owner = `broker ${other.broker} of cluster ${other.clusterId ?? clusterId}`
     throw new InputFileError(`${other.path}: now belongs to ${owner}; mount the disk of broker ${broker} there`)
   }
-  // A mount may be an image, whose owner and free space say nothing about the disk.
+  // A mount may be a disk image, whose owner and free space say nothing about the broker's real disk.
   const ofImage: readonly Finding['code'][] = ['denied', 'full', 'noInodes', 'readOnly']
   const faults = findings.filter((one) => isHarmful(one) && one.reaction !== 'empty' && !ofImage.includes(one.code))
   const isMounted = mounts.every((path) => parseHostPath(path) === null)
-  const noted = isMounted ? faultsNoted(assessment, broker, faults.map(faultOf), joined.event.at) : []
+  const noted = isMounted ? startFaultEvents(assessment, broker, faults.map(faultOf), joined.event.at) : []
   return { isDone: true, text: joined.text, notes: joined.notes, events: [joined.event, ...noted] }
 }

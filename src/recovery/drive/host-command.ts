@@ -19,17 +19,17 @@ import { type DrivePorts, disksOf } from './performing.js'
 import { type CommandResult, endText, type RunOptions, runCommand, succeeded } from './run-command.js'
 
 /** What the profile allows on the brokers' hosts. */
-export interface HostAccess {
-  /** Null: the profile has none. */
+export interface HostCommandAccess {
+  /** The profile's commands for the brokers' hosts, such as start and stop. Null if it has none. */
   readonly repairCommands: RepairCommands | null
   readonly readOnly: boolean
 }
 
-/** The profile's command for a step. A string: why it cannot be used. Null: there is none, or nothing may be changed. */
+/** Returns the profile's command for a step, or the reason why it cannot be used. Null if there is none, or in read-only mode. */
 export function hostCommandOf(
   { action, broker }: Step,
   { reading, incident: { progress } }: Assessment,
-  { repairCommands, readOnly }: HostAccess,
+  { repairCommands, readOnly }: HostCommandAccess,
 ): HostCommand | string | null {
   const name = commandNameOf(action)
   if (name === null || broker === null || readOnly) return null
@@ -46,7 +46,7 @@ export function hostCommandOf(
   const refusal = byHandReason(action, roles !== null)
   if (refusal !== null) return refusal
   if (stops.some(({ kind }) => kind !== 'command')) return 'The profile has no stop command that fits this step'
-  // The command is written for brokers, and on a host that has both it would start the broker.
+  // The start command is written for brokers. On a host with both a controller and a broker, it would start the broker.
   const isShared =
     start?.node.isBroker === false && reading.snapshot.brokers.some(({ host }) => host === start.node.host)
   if (isShared && repairCommands?.start?.some((word) => word.includes('{broker}')) !== true)
@@ -59,7 +59,10 @@ export function hostCommandOf(
   }
 }
 
-/** The program takes the broker role only from a node whose file it can change, and gives back only what it has taken. */
+/**
+ * How the step changes the node's roles. A combined node starts as a controller only if the program can edit its
+ * server.properties. The broker role is restored only if the timeline shows that this program removed it.
+ */
 function rolesOf(
   action: Action,
   reading: Assessment['reading'],
@@ -84,7 +87,7 @@ function commandNameOf(action: Action): HostCommand['name'] | null {
   return isFetch(action) ? 'inspect' : null
 }
 
-/** The directory that a stop or a start repairs. Null: there is none, or there are several. */
+/** The log directory that a stop or a start repairs. Null unless there is exactly one. */
 function onlyDirectoryOf(action: Action, { failedDirs }: Progress): string | null {
   const only = (paths: readonly (string | null)[]): string | null =>
     new Set(paths).size === 1 ? (paths[0] ?? null) : null
@@ -94,10 +97,10 @@ function onlyDirectoryOf(action: Action, { failedDirs }: Progress): string | nul
 }
 
 /**
- * The profile's command that was run for this stop or start, by any run, if it has not failed and the cluster has not
- * shown its effect. A second one could restart a broker that is loading its logs. Null: there is none.
+ * Finds a command that any run has begun for this stop or start, and that has neither failed nor shown its effect in the
+ * cluster. Running it again could restart a broker that is still loading its logs.
  */
-export function awaitedCommand(
+export function commandAwaitingEffect(
   { kind, broker }: Step,
   { incident }: Assessment,
 ): { readonly at: Date; readonly text: string } | null {
@@ -108,14 +111,17 @@ export function awaitedCommand(
   return { at: last.at, text: `The profile's command for this step ran at ${utcText(last.at)}.` }
 }
 
-/** A command that belongs to no step, with what its confirmation shows. */
-export interface CommandOrder extends Omit<Confirmation & { readonly kind: 'command' }, 'kind'> {
+/** A host command that runs outside the steps, with the details that its confirmation shows. */
+export interface HostCommandRequest extends Omit<Confirmation & { readonly kind: 'command' }, 'kind'> {
   /** Called after the confirmation, to check again and to record the start. If it rejects, nothing is run. */
   begin(): Promise<void>
 }
 
-/** Has a command confirmed, and runs it. Null: it was not confirmed. */
-export async function runHostCommand(operator: Operator, order: CommandOrder): Promise<CommandResult | null> {
+/** Returns null if the operator does not confirm the command. */
+export async function confirmAndRunHostCommand(
+  operator: Operator,
+  order: HostCommandRequest,
+): Promise<CommandResult | null> {
   const { begin, ...shown } = order
   if ((await operator.confirm({ kind: 'command', ...shown })) !== 'yes') return null
   operator.progress({ type: 'reading', text: 'Reading the cluster again.' })
@@ -136,20 +142,19 @@ function execute(
 
 type HostPorts = JoinPorts & Pick<DrivePorts, 'hosts'>
 
-/** A confirmed step, with the command that does it. */
+/** A confirmed step, with the profile's command that performs it. */
 interface HostJob {
   readonly step: Step
   readonly assessment: Assessment
   readonly command: HostCommand
-  /** ms */
   readonly timeLimitMs: number
   /** Called once the stop commands have run, so that the end of the old process does not count as a failed start. */
   beforeStart(): Promise<void>
 }
 
 /**
- * Runs a step's command, with its beginning and its failure in the incident record. The cluster shows the success of a
- * stop or a start. Rejects only if the record cannot be kept.
+ * Runs a step's host command, and records its beginning and any failure in the incident state. The success of a stop or a start
+ * is recorded only once the cluster shows it. Rejects only if the incident state cannot be written.
  */
 export async function runHostStep(job: HostJob, ports: HostPorts, operator: Operator): Promise<StepOutcome> {
   const { step, assessment, command, timeLimitMs } = job
@@ -182,14 +187,14 @@ export async function runHostStep(job: HostJob, ports: HostPorts, operator: Oper
   return outcome
 }
 
-/** The change of server.properties, for the preview and the timeline. */
+/** Describes the change to server.properties, for the preview and the timeline. */
 export const ROLES_TEXT = {
   controller:
     "Before the start, this program turns the broker's settings in its server.properties into comments. The step that starts the broker restores them.",
   own: "Before the start, this program restores the broker's settings in its server.properties.",
 } as const
 
-/** Waits for the stopped process to end, since a stop command need not. @returns why the node must not start. Null: it may. */
+/** Changes the node's roles once its process has exited, which a stop command need not await. Returns a problem, or null. */
 async function changeRoles({ step, assessment, command }: HostJob, ports: HostPorts): Promise<string | null> {
   const { broker } = step
   if (command.roles === undefined || broker === null) return null
@@ -210,7 +215,7 @@ async function changeRoles({ step, assessment, command }: HostJob, ports: HostPo
 
 const SOURCE = 'its output'
 
-/** Joins what the inspect command prints with the incident record. */
+/** Runs the profile's inspect command, and imports the inspection that it prints into the incident state. */
 async function fetchInspection(job: HostJob, ports: JoinPorts, operator: Operator): Promise<StepOutcome> {
   const { step, assessment, command, timeLimitMs } = job
   const chunks: Buffer[] = []

@@ -16,23 +16,21 @@ import { parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { counted } from '../../lib/text/wording.js'
 import { type Inspection, logsOf } from '../../salvage/inspection/inspection.js'
-import { kindOfStop } from './kind-of-stop.js'
-import { hasFolder, loadedLogs, replicasIn } from './loaded-logs.js'
-import { whyOutdated } from './outdated-inspection.js'
+import { kindOfBrokerStop } from './kind-of-stop.js'
+import { hasAnyFolder, logsLoadedAtStart, replicaFoldersIn } from './loaded-logs.js'
+import { whyInspectionIsOutdated } from './outdated-inspection.js'
 
-/** What joining needs. A `Performer` has it. */
 export interface JoinPorts extends IncidentStores {
   /** Null: no broker answers. */
   readonly cluster: Pick<Cluster, 'readReplicaLogs'> | null
   readonly clock: Clock
-  /** ms */
   readonly requestTimeoutMs: number
 }
 
-/** What the disks of a broker add to the record. */
-export interface Joined {
+/** The logs that were read on a broker's disks, as an event for the incident state and as text for the operator. */
+export interface DiskReadResult {
   readonly event: IncidentEvent & { readonly type: 'diskRead' }
-  /** The number of logs that were taken. */
+  /** The number of logs that were read, without those that the broker would create empty. */
   readonly logs: number
   /** One sentence for the operator and the timeline. */
   readonly text: string
@@ -41,20 +39,20 @@ export interface Joined {
 }
 
 /**
- * Records an inspection that was made elsewhere. It writes nothing to the cluster. `source`: what messages call it.
- * @throws RefusedError in one line, with nothing recorded, if it does not show the disks of this cluster's broker now
+ * Imports an inspection that was made on another machine into the incident state. Messages refer to it as `source`.
+ * @throws RefusedError, with nothing recorded, if it is of another cluster or an unknown broker, or is outdated
  */
 export async function joinInspection(
   assessment: Assessment,
   inspection: Inspection,
   ports: JoinPorts,
   source = 'the inspection',
-): Promise<Joined> {
+): Promise<DiskReadResult> {
   const { broker, inspectedAt } = inspection
   refuseForeignOrOutdated(assessment, inspection, source)
-  const joined = await diskReadOf(assessment, inspection, [], ports)
+  const joined = await compareDiskWithLeaders(assessment, inspection, [], ports)
   const { event, text } = joined
-  const faults = faultsNoted(assessment, broker, (inspection.faults ?? []).filter(isHarmful), event.at)
+  const faults = startFaultEvents(assessment, broker, (inspection.faults ?? []).filter(isHarmful), event.at)
   const id = `inspected-${broker}-${Date.parse(inspectedAt)}`
   const asked = assessment.steps.find(
     (step) => step.state === 'ready' && step.broker === broker && isFetch(step.action),
@@ -66,8 +64,8 @@ export async function joinInspection(
   return joined
 }
 
-/** The faults of disks that no host prefix has reached, for the broker's start to name. They replace earlier ones. */
-export function faultsNoted(
+/** The event that records start faults found without host access, replacing earlier ones. Empty if there is nothing to change. */
+export function startFaultEvents(
   { incident }: Assessment,
   broker: number,
   faults: readonly StartFault[],
@@ -89,8 +87,8 @@ function refuseForeignOrOutdated(assessment: Assessment, inspection: Inspection,
   const declared = (assessment.incident.remembered.declarations ?? []).map((fact) => fact.broker)
   const ids = [...new Set([...snapshot.brokers.map(({ id }) => id), ...declared])].sort((a, b) => a - b)
   if (!ids.includes(broker)) throw refusal(`is of broker ${broker}, and the cluster has brokers ${ids.join(', ')}`)
-  const found = replicasIn(inspection, snapshot.partitions).filter(hasFolder)
-  // Without a cluster id, only its logs show whose disk it is.
+  const found = replicaFoldersIn(inspection, snapshot.partitions).filter(hasAnyFolder)
+  // If the inspection has no cluster id, only its logs can show which cluster the disk belongs to.
   if (clusterId === null && found.every(({ current }) => current.length === 0))
     throw refusal('holds no log of a partition of this cluster')
   if (!assessment.reading.isLive && found.length === 0 && logsOf(inspection).length > 0) {
@@ -100,34 +98,36 @@ function refuseForeignOrOutdated(assessment: Assessment, inspection: Inspection,
   }
   const foreign = inspection.faults?.find(({ code }) => code === 'otherCluster' || code === 'otherNode')
   if (foreign !== undefined) throw refusal(`has a directory of another broker or cluster, ${foreign.directory}`)
-  const why = whyOutdated(assessment, inspection, found)
+  const why = whyInspectionIsOutdated(assessment, inspection, found)
   if (why !== null) throw refusal(`is outdated: ${why}. Run inspect again while broker ${broker} is down`)
 }
 
 /**
- * Compares the inspected logs of a broker's unavailable replicas with their leaders'. It records nothing.
- * `mounts`: where this machine reads the directories. Empty: it cannot.
+ * Compares the inspected logs of a broker's unavailable replicas with their leaders' logs. It records nothing.
+ * A follower that starts truncates whatever its leader lacks. For example, the disk has offsets 0 to 14 and the elected leader
+ * only 0 to 12, so the log `matters`: 13 and 14 must be saved first. Without a known leader's log, every log matters.
+ * @param mounts where the directories were read. Empty for an imported inspection.
  */
-export async function diskReadOf(
+export async function compareDiskWithLeaders(
   assessment: Assessment,
   inspection: Inspection,
   mounts: readonly string[],
   ports: Omit<JoinPorts, keyof IncidentStores>,
-): Promise<Joined> {
+): Promise<DiskReadResult> {
   const { broker, directories } = inspection
   const { snapshot, planning, isLive } = assessment.reading
   const isUp = planning.brokers.get(broker) === 'up'
   const states = snapshot.partitions.filter(({ offlineReplicas }) => !isUp || offlineReplicas.includes(broker))
-  const own = replicasIn(inspection, states).filter(
-    (replica) => hasFolder(replica) || replica.state.replicas.includes(broker),
+  const own = replicaFoldersIn(inspection, states).filter(
+    (replica) => hasAnyFolder(replica) || replica.state.replicas.includes(broker),
   )
-  // A look at a stopped broker's host reads all that is left of it, so the emptied disks held what it does not find.
+  // On a stopped broker's host all remaining directories are read, so a log that is not found was on an emptied disk.
   const isRestEmptied =
     !isUp &&
     mounts.some((path) => parseHostPath(path) !== null) &&
     disksIn(assessment.incident)(broker).pending.some(({ disks }) => disks === 'emptied')
-  const replicas = isRestEmptied ? own.filter(hasFolder) : own
-  const loaded = loadedLogs(assessment, inspection, replicas)
+  const replicas = isRestEmptied ? own.filter(hasAnyFolder) : own
+  const loaded = logsLoadedAtStart(assessment, inspection, replicas)
   const led = loaded
     .filter(({ log }) => log !== null)
     .map(({ state }) => state)
@@ -149,21 +149,21 @@ export async function diskReadOf(
     if (log === null) return unknown
     const leader = leaders.get(name) ?? null
     const matters = leader === null || missingFrom(leader, rangesOf(salvageable ?? log)).length > 0
-    // The unknown entry has the partition watched, so the log must not be left out beside it.
+    // The entry without offsets makes the incident state track the partition, so the log itself must be kept too.
     return [{ ...read, matters: matters || unknown.length > 0 }, ...unknown]
   })
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
   const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)
   if (absent.length > 0) notes.push(`No directory that was read holds ${partitionsText(absent)}: is one left out?`)
-  // While no broker answers, the record knows only some of the partitions.
-  const isPartial = absent.length > 0 || (!isLive && replicas.filter(hasFolder).length < logsOf(inspection).length)
+  // While no broker answers, the incident state knows only some partitions, so some logs on the disk may not be compared.
+  const isPartial = absent.length > 0 || (!isLive && replicas.filter(hasAnyFolder).length < logsOf(inspection).length)
   const brokerEpoch = snapshot.controllers?.history?.brokers.get(broker)?.epoch
   const marks = {
-    ...kindOfStop(snapshot, inspection, isPartial),
+    ...kindOfBrokerStop(snapshot, inspection, isPartial),
     ...(mounts.length === 0 ? { inspectedAt: new Date(inspection.inspectedAt) } : {}),
     ...(brokerEpoch === undefined ? {} : { brokerEpoch }),
     ...(isRestEmptied && {
-      absent: own.flatMap((replica) => (hasFolder(replica) ? [] : partitionName(replica.state))),
+      absent: own.flatMap((replica) => (hasAnyFolder(replica) ? [] : partitionName(replica.state))),
     }),
   }
   const taken = loaded.filter(({ log }) => log !== null).length - recreated.length

@@ -16,14 +16,14 @@ import { type Inspection, logDirsOf } from '../../salvage/inspection/inspection.
  *
  * @param isPartial a log directory may have been left out
  */
-export function kindOfStop(
+export function kindOfBrokerStop(
   { controllers, partitions }: ClusterSnapshot,
   inspection: Inspection,
   isPartial: boolean,
 ): Pick<HandledDisk, 'stop' | 'isFlushed'> {
   const dirs = logDirsOf(inspection)
   const unmarked = dirs.filter(({ cleanShutdown }) => cleanShutdown === null)
-  // One with nothing but the metadata log may be no log directory, which inspections of earlier releases do not note.
+  // A directory with only the metadata log may not be in log.dirs, and then gets no marker. Older inspections do not say which.
   if (unmarked.some(({ logs, metadataEndOffset: end }) => logs.length > 0 || end === null)) return { stop: 'unclean' }
   if (unmarked.length > 0 || dirs.length === 0) return {}
   const epochs = new Set(dirs.map(({ cleanShutdown }) => cleanShutdown?.brokerEpoch ?? null))
@@ -40,7 +40,7 @@ export function kindOfStop(
   const flushed = epochs.has(null) || isPartial ? {} : { isFlushed: true as const }
   const registered = controllers?.history?.brokers.get(inspection.broker)
   if (others.length > 0 || epoch < (registered?.epoch ?? 0)) return { stop: 'unclean', ...flushed }
-  // Kafka passes over a -1 that comes before the epoch in log.dirs, and not over one behind it.
+  // Kafka ignores a -1 that precedes the epoch in log.dirs, but not one that follows it. So mixed markers leave the stop open.
   const isClean = flushed.isFlushed === true && epoch === registered?.epoch
   return isClean ? { stop: 'clean', ...flushed } : flushed
 }

@@ -14,37 +14,37 @@ import {
 import { CHECK_AFTER_RENAME, foldersOf, withoutSuffix } from '../../salvage/log-dir/folder-names.js'
 import { replicaLogOn, upTo } from '../../salvage/log-dir/stored-log.js'
 
-/** An inspected folder, with its directory. */
+/** A partition's folder from an inspection, with the log directory that holds it. */
 type Folder = InspectedLog & { readonly directory: InspectedDirectory; readonly path: string }
 
-/** The folders that an inspection has under a partition's name. */
-export interface Replica {
+/** All folders that an inspection found under one partition's name, grouped by what Kafka does with them at a start. */
+export interface ReplicaFolders {
   readonly state: PartitionState
-  /** Those that Kafka loads. */
+  /** The folders that Kafka loads as the replica's log. There is normally one. */
   readonly current: readonly Folder[]
-  /** Current folders that Kafka does not load: they have another topic id, or none. */
+  /** Folders with the right name that Kafka does not load, because their topic id is different or missing. */
   readonly rejected: readonly Folder[]
-  /** Its -stray, -future and -delete folders. */
+  /** The partition's -stray, -future and -delete folders. */
   readonly aside: readonly Folder[]
 }
 
-/** What a starting broker gets from the folders of one replica. */
-export interface LoadedLog {
+/** The log that a broker will have of one replica after its next start. */
+export interface LogLoadedAtStart {
   readonly state: PartitionState
-  /** Null: unknown. */
+  /** Null if the inspection does not show what the broker would load. */
   readonly log: ReplicaLog | null
-  /** What can be saved, where that is more. */
+  /** The log that can be saved from the disk, if it is longer than the one that the broker would load. */
   readonly salvageable?: ReplicaLog
   readonly isDamaged?: true
   /** Kafka finds nothing to load, and creates an empty log. */
   readonly isRecreated?: true
   /** No directory that was read has any folder of this replica, not even one that Kafka ignores. */
   readonly isFolderMissing: boolean
-  /** One clause each. With any, the replica may have held more than `log`. */
+  /** Damage and ignored folders, one clause each. If there is any, the replica may have held more than `log`. */
   readonly problems: readonly string[]
 }
 
-export function replicasIn({ directories }: Inspection, states: readonly PartitionState[]): Replica[] {
+export function replicaFoldersIn({ directories }: Inspection, states: readonly PartitionState[]): ReplicaFolders[] {
   const all = directories.flatMap((directory) =>
     directory.logs.map((log): Folder => ({ ...log, directory, path: `${directory.path}/${log.folder}` })),
   )
@@ -52,7 +52,7 @@ export function replicasIn({ directories }: Inspection, states: readonly Partiti
   const folders = groupBy(byFolder.keys(), withoutSuffix)
   return states.map((state) => {
     const logs = foldersOf(folders, state).flatMap((folder) => byFolder.get(folder) ?? [])
-    // Brokers that note a directory id no longer give a topic id to a log without one.
+    // A Kafka version that writes directory ids no longer assigns a topic id to a log that lacks one, and does not load it.
     const lacksId = ({ topicId, directory, offsets }: Folder): boolean =>
       topicId === null && state.topicId !== null && directory.directoryId !== null && offsets !== null
     const named = logs.filter(({ role }) => role === 'current')
@@ -62,19 +62,28 @@ export function replicasIn({ directories }: Inspection, states: readonly Partiti
   })
 }
 
-export function hasFolder({ current, rejected, aside }: Replica): boolean {
+export function hasAnyFolder({ current, rejected, aside }: ReplicaFolders): boolean {
   return current.length + rejected.length + aside.length > 0
 }
 
-/** Judges the replicas of one inspection. */
-export function loadedLogs(assessment: Assessment, inspection: Inspection, replicas: readonly Replica[]): LoadedLog[] {
+/**
+ * Predicts the log that the broker will have of each replica after its start, which can be less than the disk holds.
+ * Kafka truncates a log at its first bad batch, ignores a stray or a folder with the wrong topic id, and creates an empty log
+ * where it finds nothing to load. For example, if the only folder of orders-0 is a stray with offsets 0 to 99, then `log` is
+ * empty, `isRecreated` is set, and `salvageable` has the 100 offsets.
+ */
+export function logsLoadedAtStart(
+  assessment: Assessment,
+  inspection: Inspection,
+  replicas: readonly ReplicaFolders[],
+): LogLoadedAtStart[] {
   const { broker } = inspection
   const isSurelyAbsent = surelyAbsentTest(assessment, inspection)
   const isNewlyAssigned = newlyAssignedTest(assessment, inspection)
-  return replicas.map((replica): LoadedLog => {
+  return replicas.map((replica): LogLoadedAtStart => {
     const { state, current, rejected } = replica
     const [first] = current
-    const isFolderMissing = !hasFolder(replica)
+    const isFolderMissing = !hasAnyFolder(replica)
     // A broker does not start with two folders of one name, so a rejected one needs no other directory to be read.
     const loadsNothing = (needsNoTrace: boolean): boolean =>
       first === undefined && (rejected.length > 0 || isSurelyAbsent(replica, needsNoTrace))
@@ -111,7 +120,7 @@ export function loadedLogs(assessment: Assessment, inspection: Inspection, repli
 }
 
 /** Counts a current folder that only lacks its topic id, and a stray of this very topic. Others may be of a deleted topic. */
-function longestIgnoredFolder({ rejected, aside }: Replica): Folder | undefined {
+function longestIgnoredFolder({ rejected, aside }: ReplicaFolders): Folder | undefined {
   return [
     ...rejected.filter(({ topicId }) => topicId === null),
     ...aside.filter(({ role, topicId }) => role === 'stray' && topicId !== null),
@@ -131,7 +140,7 @@ function damageOf({ damage, loaded, offsets }: Folder): string[] {
   return [`${damage.join('; ')}; ${end}`]
 }
 
-function ignoredFolderProblems({ state, current, rejected, aside }: Replica, isRecreated: boolean): string[] {
+function ignoredFolderProblems({ state, current, rejected, aside }: ReplicaFolders, isRecreated: boolean): string[] {
   const repair = `to use it, put topic id ${state.topicId} into its partition.metadata`
   const size = ({ offsets }: Folder): string => (offsets === null ? '' : ` (to offset ${count(offsets.logEndOffset)})`)
   return [
@@ -150,11 +159,11 @@ function ignoredFolderProblems({ state, current, rejected, aside }: Replica, isR
 }
 
 /**
- * Whether a replica without a current folder was assigned while its broker was down: its topic has grown, or was deleted
- * and created again. Kafka places new replicas on stopped brokers too, but gives them no role. Any sign that the disk
- * once had the log rules this out.
+ * Returns a test for whether a replica without a loadable folder was assigned while its broker was down, and so has lost
+ * nothing. Kafka places new replicas on stopped brokers too, but not in the ISR or ELR. For example, a topic grows from 3 to 6
+ * partitions, or is deleted and created again, during the outage. Any sign that the disk once had the log rules this out.
  */
-function newlyAssignedTest({ incident }: Assessment, inspection: Inspection): (replica: Replica) => boolean {
+function newlyAssignedTest({ incident }: Assessment, inspection: Inspection): (replica: ReplicaFolders) => boolean {
   const [{ broker }, directories] = [inspection, logDirsOf(inspection)]
   const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))
   const isAnyBlank = directories.some(({ logs }) => logs.length === 0)
@@ -170,14 +179,15 @@ function newlyAssignedTest({ incident }: Assessment, inspection: Inspection): (r
 }
 
 /**
- * Whether a replica without a current folder is in no directory that was left out, either. Taking it for empty in
- * error would have its records truncated. Only the controllers know a stopped broker's directories: without them, as
- * many must be read as any broker was seen with, and the disks have to show a trace of the loss.
+ * Returns a test for whether a replica without a loadable folder is really absent, and not in a directory that was left out.
+ * For example, only /data/a of two directories is read, and orders-0 is in /data/b. Taking it for empty would let its records
+ * be truncated unsaved. Only the controllers know a stopped broker's directories. Without them, as many must be read as any
+ * broker was seen with, and the disks must show a trace of the loss: a blank directory, a renamed folder or a checkpoint entry.
  */
 function surelyAbsentTest(
   { reading, incident }: Assessment,
   inspection: Inspection,
-): (replica: Replica, needsNoTrace?: boolean) => boolean {
+): (replica: ReplicaFolders, needsNoTrace?: boolean) => boolean {
   const [{ broker }, directories] = [inspection, logDirsOf(inspection)]
   const { logDirs, controllers } = reading.snapshot
   const registered = controllers?.history?.brokers.get(broker)?.directories.length ?? 0
@@ -194,7 +204,7 @@ function surelyAbsentTest(
   const counts = [...groupBy(seen, (dir) => dir.broker).values()].map(
     (dirs) => new Set(dirs.map(({ path }) => path)).size,
   )
-  // An image of a directory may be read beside the directory.
+  // A directory and an image of it have the same id, and count once.
   const read = new Set(directories.map(({ directoryId, path }) => directoryId ?? path)).size
   const isAllRead = read >= (registered > 0 ? registered : Math.max(0, ...counts))
   const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))

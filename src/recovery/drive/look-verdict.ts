@@ -7,8 +7,8 @@ import { hidesLog, isRemediable, type StartFault } from '../../incident/start-fa
 import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isForeign } from '../../salvage/inspection/diagnose.js'
 import { type InspectedLog, logsOf } from '../../salvage/inspection/inspection.js'
-import { doubtOfPlace } from './doubt-of-place.js'
-import { type BrokerPlace, type Examined, hasRecords } from './examine.js'
+import { whyLogDirsMayBeWrong } from './doubt-of-place.js'
+import { type BrokerLogDirs, type DiskExamination, mayHaveRecords } from './examine.js'
 
 /** What the disks on a broker's host prove about its data. */
 export interface DiskVerdict {
@@ -25,7 +25,7 @@ export interface DiskVerdict {
 /** Decides whether the examined disks are intact or emptied. `logDir` is one failed directory, or null for all disks. */
 export async function judgeDisks(
   assessment: Assessment,
-  examined: Examined & BrokerPlace,
+  examined: DiskExamination & BrokerLogDirs,
   logDir: string | null,
   faults: readonly StartFault[],
   stores: IncidentStores,
@@ -39,7 +39,7 @@ export async function judgeDisks(
   if (faults.some(isForeign)) return undecided
   // A declaration of "intact" without paths does not confirm that the data is in the directories that were read.
   const isPlaceKnown = logDir !== null || pending.some(({ disks, mounts }) => disks !== 'intact' || mounts.length > 0)
-  const doubt = isPlaceKnown ? null : await doubtOfPlace(assessment, examined, stores)
+  const doubt = isPlaceKnown ? null : await whyLogDirsMayBeWrong(assessment, examined, stores)
   if (doubt !== null) return { ...undecided, doubt }
   const state = diskStateOf(assessment, examined, pending)
   // Until its fault is remedied, a log that Kafka would not load reads as an empty one.
@@ -49,12 +49,12 @@ export async function judgeDisks(
 
 function diskStateOf(
   assessment: Assessment,
-  examined: Examined & BrokerPlace,
+  examined: DiskExamination & BrokerLogDirs,
   pending: readonly Declaration[],
 ): DiskVerdict['state'] {
   if (pending.length === 0 && mayBeReplaced(assessment, examined)) return null
   const logs = logsOf(examined.inspection)
-  if (logs.some(hasRecords)) return 'intact'
+  if (logs.some(mayHaveRecords)) return 'intact'
   if (examined.mounts.every((dir) => examined.lost?.includes(dir))) return 'emptied'
   // A disk that was declared readable has records, so it is not one of these empty ones.
   if (pending.some(({ disks }) => disks === 'readable')) return null
@@ -70,7 +70,7 @@ function diskStateOf(
  * offsets 0 to 500, all from leader epoch 4 on. That fits a replaced disk, and also a partition that was never written.
  * A log that is unreadable, starts above offset 0 or has records of the first epochs counts as a sign of an old disk.
  */
-function mayBeReplaced({ reading }: Assessment, { inspection }: Examined): boolean {
+function mayBeReplaced({ reading }: Assessment, { inspection }: DiskExamination): boolean {
   const offline = new Map(
     reading.snapshot.partitions.flatMap((state) => (state.leader === null ? [[partitionName(state), state]] : [])),
   )
@@ -83,7 +83,7 @@ function mayBeReplaced({ reading }: Assessment, { inspection }: Examined): boole
     return state !== undefined && lastLeader(state) === inspection.broker
   }
   return inspection.directories.some(({ logs }) => {
-    const empty = logs.filter((log) => !hasRecords(log) && offline.has(partitionName(log)))
+    const empty = logs.filter((log) => !mayHaveRecords(log) && offline.has(partitionName(log)))
     // A leader notes its epoch even in an empty log. If that is missing, only the old logs that this broker led last
     // count, because it can have copied the others as a follower.
     const lacksEpoch = empty.some((log) => ledLast(log) && log.offsets?.latestEpoch === null)

@@ -12,57 +12,64 @@ import type { Disks } from '../../salvage/files/hosts.js'
 import { faultOf } from '../../salvage/inspection/diagnose.js'
 import { logDirsOf } from '../../salvage/inspection/inspection.js'
 import { InUseError } from '../../salvage/log-dir/mounted-log-dir.js'
-import { type BrokerPlace, type Examined, examine, placeOnHost } from './examine.js'
+import { type BrokerLogDirs, type DiskExamination, examine, findLogDirsOnHost } from './examine.js'
 import { type DiskVerdict, judgeDisks } from './look-verdict.js'
 import type { StepOutcome } from './operator.js'
 import { disksOf, type LocalPerformer } from './performing.js'
 import { readLastStart } from './read-last-start.js'
 
-/** A look, with the faults that it found. */
-export interface Looked extends StepOutcome {
+/** The outcome of reading a broker's disks on its host, with the faults that would harm its start. */
+export interface HostLookOutcome extends StepOutcome {
   readonly faults: readonly StartFault[]
 }
 
-/** By the id of their step. They are recorded only in its turn. */
-export type EarlyLooks = Map<string, NonNullable<LocalPerformer['looked']>>
+/** Disk readings that began before their step was due, by step id. Each is recorded only when its step is performed. */
+export type PrefetchedHostLooks = Map<string, NonNullable<LocalPerformer['looked']>>
 
-/** Each look holds the ends of many logs in memory. */
+/** Maximum hosts that are read at once. Each reading holds the ends of many logs in memory. */
 const HOSTS_AT_ONCE = 8
 
-export function isLook({ action }: Step): boolean {
+export function isHostLookStep({ action }: Step): boolean {
   return action.kind === 'inspect' && action.look !== undefined
 }
 
-/** Begins the looks at the other stopped brokers that are as due as this one. @returns its own, if that has begun */
-export function lookAhead(early: EarlyLooks, assessment: Assessment, step: Step, performer: LocalPerformer) {
+/** Starts reading the hosts of the other stopped brokers in the background. Returns this step's prefetched result, if any. */
+export function prefetchHostLooks(
+  early: PrefetchedHostLooks,
+  assessment: Assessment,
+  step: Step,
+  performer: LocalPerformer,
+) {
   const own = early.get(step.id)
   early.delete(step.id)
-  for (const { id, state, action } of isLook(step) ? assessment.steps : []) {
+  for (const { id, state, action } of isHostLookStep(step) ? assessment.steps : []) {
     if (id === step.id || state !== step.state || early.has(id) || early.size + 1 >= HOSTS_AT_ONCE) continue
     if (action.kind !== 'inspect' || action.look?.logDir !== null) continue
-    // The meter shows the step whose turn it is.
-    const begun = look(assessment, action.broker, null, { ...performer, onEvent: () => {} }).catch(() => null)
+    // The progress meter shows only the current step, so a background reading reports nothing.
+    const begun = lookAtHostDisks(assessment, action.broker, null, { ...performer, onEvent: () => {} }).catch(
+      () => null,
+    )
     early.set(id, begun)
   }
   return own
 }
 
 /**
- * Reads a broker's disks on its host, and answers the question about them where they leave no doubt. Where the host
- * cannot be read, the question is asked.
- * @param logDir one failed directory of a broker that runs. Null: all directories of a stopped one.
- * @param held the place as a remedy that holds it sees it
+ * Performs a "look": reads a broker's disks on its host, and declares them intact or emptied if they leave no doubt. If they
+ * do, or the host cannot be read, a later step asks the operator instead.
+ * @param logDir one failed directory of a running broker, or null for all directories of a stopped one
+ * @param held the directories to read while a remedy holds the broker down
  */
-export async function look(
+export async function lookAtHostDisks(
   assessment: Assessment,
   broker: number,
   logDir: string | null,
   performer: LocalPerformer,
-  held?: BrokerPlace,
-): Promise<Looked> {
+  held?: BrokerLogDirs,
+): Promise<HostLookOutcome> {
   const disks = disksOf(performer.hosts, assessment)
-  const read = async (): Promise<(Examined & BrokerPlace) | null> => {
-    const place = held ?? (await placeOnHost(assessment, broker, disks, logDir))
+  const read = async (): Promise<(DiskExamination & BrokerLogDirs) | null> => {
+    const place = held ?? (await findLogDirsOnHost(assessment, broker, disks, logDir))
     return place.mounts.length === 0 ? null : { ...place, ...(await examine(assessment, place, performer)) }
   }
   const examined = await untilStopped(read(), performer.stop).catch((error: unknown) => {
@@ -71,7 +78,8 @@ export async function look(
   })
   const faults = examined === null || examined instanceof Error ? [] : examined.findings.filter(isHarmful).map(faultOf)
   const via = performer.hosts?.key ?? null
-  // Whose logs count is known only once the brokers are fenced, and a supervisor may start this one until then.
+  // Until the controller has fenced the stopped brokers, their roles can change and a supervisor may restart this one. So only
+  // the faults are recorded for now.
   const isProvisional = awaitsFencing(assessment.reading.snapshot.nodes)
   const at = performer.clock.now()
   const looked = { type: 'hostRead', broker, logDir, faults, via, at, ...(isProvisional && { isProvisional }) } as const
@@ -95,7 +103,7 @@ export async function look(
   const verdict = await judgeDisks(assessment, examined, logDir, faults, performer)
   const { state, doubt, pending, areLogsUsable } = verdict
   const declared = state === null ? [] : [declaredEvent(assessment, examined, logDir, state, pending)]
-  // The program changes no directory that may be a leftover.
+  // Directories that may not be the broker's real ones get no remedy, so that the program never changes them.
   const kept = doubt === null ? faults : faults.map(withoutRemedy)
   return {
     isDone: true,
@@ -108,7 +116,7 @@ export async function look(
 function describeVerdict(
   subject: string,
   { state, doubt, pending, areLogsUsable }: DiskVerdict,
-  examined: Examined & BrokerPlace,
+  examined: DiskExamination & BrokerLogDirs,
   faults: readonly StartFault[],
 ): Pick<StepOutcome, 'text' | 'notes'> {
   const { broker, findings, joined } = examined
@@ -130,7 +138,11 @@ function withoutRemedy({ accept: _, ...fault }: StartFault): StartFault {
   return { ...fault, isAutomatic: false }
 }
 
-function verdictText(state: 'intact' | 'emptied' | null, doubt: string | null, { inspection }: Examined): string {
+function verdictText(
+  state: 'intact' | 'emptied' | null,
+  doubt: string | null,
+  { inspection }: DiskExamination,
+): string {
   const dirs = logDirsOf(inspection).map(({ path }) => parseHostPath(path)?.path ?? path)
   if (state === 'intact') return 'hold its data'
   if (state === 'emptied') return `are emptied: no record is left in ${dirs.join(', ')}`
@@ -144,7 +156,7 @@ function placeAdvice(broker: number): string {
 
 function declaredEvent(
   { reading }: Assessment,
-  { broker, mounts: read }: BrokerPlace,
+  { broker, mounts: read }: BrokerLogDirs,
   logDir: string | null,
   disks: 'intact' | 'emptied',
   pending: readonly Declaration[],

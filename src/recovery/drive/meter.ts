@@ -5,11 +5,11 @@ import { count, counted, durationText } from '../../lib/text/wording.js'
 import { amountSaved, NO_SALVAGE, remainingSalvageMs, salvageAfter, shareSaved } from '../../salvage/progress.js'
 import type { DriveEvent } from './operator.js'
 
-/** How far the work of a step is. */
-export interface Measured {
-  /** 0 to 1. Null: the total is unknown. */
+/** The progress of the work of one step. */
+export interface StepProgress {
+  /** The finished share, from 0 to 1. Null if the total is unknown. */
   readonly share: number | null
-  /** "176 MiB of about 293 MiB, 31 MiB/s". */
+  /** The finished amount and the rate, such as "176 MiB of about 293 MiB, 31 MiB/s". */
   readonly amount: string
   /** Null: it is too early to say, or the total is unknown. */
   readonly remainingMs: number | null
@@ -17,30 +17,30 @@ export interface Measured {
 
 type Count = DriveEvent & { readonly type: 'count' }
 
-/** Reports the partitions that a phase has done. */
-export function countsTo(
+/** Returns a callback that reports how many partitions a phase of a step has processed. */
+export function partitionCountReporter(
   onEvent: ((event: DriveEvent) => void) | undefined,
   phase: NonNullable<Count['phase']>,
 ): OnCount {
   return (done, total) => onEvent?.({ type: 'count', phase, done, total, unit: 'partition' })
 }
 
-/** A rate from less time than this says little. ms */
+/** A rate is shown only after this much time, because an earlier one would be unreliable. */
 const SETTLED_MS = 1_000
 
-/** Makes a share, a rate and the time left of the events of one step. */
+/** Computes the finished share, the rate and the remaining time from the events of one step. */
 export class Meter {
   #salvage = NO_SALVAGE
   #election = NOT_STARTED
   #elected = 0
   #toElect = 0
   #phase: Count['phase']
-  /** When the present phase was first and last heard of. ms since the work began */
+  /** When the current phase began, and when the last event arrived. Both count from the beginning of the step's work. */
   #sinceMs = 0
   #heardMs = 0
 
-  /** `workedMs`: since the work began. Null: the event says nothing about progress. */
-  after(event: DriveEvent, workedMs: number): Measured | null {
+  /** Returns the progress after an event, or null if the event has none. `workedMs` is the time since the work began. */
+  after(event: DriveEvent, workedMs: number): StepProgress | null {
     const phase = event.type === 'count' ? event.phase : undefined
     // The main work may take long to report its first part, but it begins as soon as the phase before it has ended.
     if (phase !== this.#phase) this.#sinceMs = phase === undefined ? this.#heardMs : workedMs
@@ -73,7 +73,7 @@ export class Meter {
   }
 }
 
-export function measuredCount({ done, total, unit }: Omit<Count, 'type'>, elapsedMs: number): Measured {
+export function measuredCount({ done, total, unit }: Omit<Count, 'type'>, elapsedMs: number): StepProgress {
   const share = total === 0 ? 1 : Math.min(1, done / total)
   const isSettled = elapsedMs >= SETTLED_MS && done > 0
   const text = unit === 'byte' ? bytesText : count
@@ -85,7 +85,7 @@ export function measuredCount({ done, total, unit }: Omit<Count, 'type'>, elapse
   }
 }
 
-/** "176 MiB of about 293 MiB, 31 MiB/s, 4 s left". */
-export function measuredText({ amount, remainingMs: left }: Omit<Measured, 'share'>): string {
+/** Formats progress, such as "176 MiB of about 293 MiB, 31 MiB/s, 4 s left". */
+export function measuredText({ amount, remainingMs: left }: Omit<StepProgress, 'share'>): string {
   return left === null ? amount : `${amount}, ${durationText(Math.max(1_000, left))} left`
 }

@@ -23,15 +23,15 @@ export interface Operator {
   readonly deliberates: boolean
   /** Aborted when the operator stops the work. Reading ends at once, and a write ends cleanly. */
   readonly stop: AbortSignal
-  /** One form, with a reply for each question. Null: there is none, and the recovery stops here. */
+  /** Asks all questions in one form. Resolves to a reply for each, or to null, which stops the recovery. */
   ask(questions: readonly StepQuestion[]): Promise<readonly Reply[] | null>
   confirm(request: Confirmation): Promise<Answer>
   progress(event: DriveEvent): void
-  /** Stops or starts a simulated node at once. Absent: a person or a profile's command does it. */
+  /** Stops or starts a simulated node at once. Only the demo has it; elsewhere a person or a profile's command does that. */
   readonly onHost?: (step: Step) => Promise<void>
 }
 
-/** skip: go on without this step, without these partitions, or without the dry run's approval, step by step. */
+/** `skip` continues without what was asked about: the step, the risky partitions, or the dry run (then step by step). */
 export type Answer = 'yes' | 'skip' | 'no'
 
 /** What a `declare` step needs to know: the state of a disk, paths, or both. */
@@ -39,11 +39,11 @@ export interface StepQuestion {
   readonly step: Step
   readonly action: Action & { readonly kind: 'declare' }
   readonly assessment: Assessment
-  /** "Broker 1", "/data/b on broker 3". */
+  /** What the question is about, such as "Broker 1" or "/data/b on broker 3". */
   readonly subject: string
   /** The possible states with their meanings. Empty: only paths are asked for. */
   readonly choices: Readonly<Partial<Record<DiskState, string>>>
-  /** What the paths are. Null: there are none to give. */
+  /** Explains which paths the operator can give. Null if the question takes none. */
   readonly paths: string | null
   /** How to find the answer. */
   readonly advice: string
@@ -52,18 +52,18 @@ export interface StepQuestion {
 }
 
 export interface Reply {
-  /** Null: the question has no choices. */
+  /** The chosen state of the disks. Null if the question asks only for paths. */
   readonly disks: DiskState | null
   readonly paths: readonly string[]
 }
 
 /** What a remedy would change, as the disks are now. */
 export interface RemedyPlan {
-  /** The directories that are held meanwhile, each with its path without links. */
+  /** The log directories that are held so that the broker cannot start, each mapped to its path with symbolic links resolved. */
   readonly dirs: ReadonlyMap<string, string>
   readonly findings: readonly Finding[]
   readonly changes: readonly Change[]
-  /** The folders on the host that take what is moved out. */
+  /** The folders on the host that receive the files which the remedy moves out of the log directories. */
   readonly asides: readonly string[]
 }
 
@@ -71,9 +71,9 @@ export interface RemedyPlan {
 export interface HostCommand {
   readonly name: RepairCommandName
   readonly argv: readonly [string, ...string[]]
-  /** The stop commands that run before it. Absent: none. */
+  /** The stop commands that run before this command, if any. */
   readonly stops?: readonly HostCommand['argv'][]
-  /** The roles that the program gives the node in its server.properties, between those and this one. */
+  /** The roles that the program writes to the node's server.properties first: controller only, or its original ones. */
   readonly roles?: 'controller' | 'own'
 }
 
@@ -82,13 +82,13 @@ export function argvsOf({ stops = [], argv }: HostCommand): readonly HostCommand
   return [...stops, argv]
 }
 
-/** `phrase` is what a person types to say yes. */
+/** Something that the operator is asked to confirm. `phrase` is the text that a person must type to agree. */
 export type Confirmation =
-  /** The previewed step, with its codes. `phrase` null: it has no risk. `changes`: it writes, or runs a command. */
+  /** One previewed step. `phrase` is null if it has no risk. `changes` is true if it writes or runs a command. */
   | { readonly kind: 'step'; readonly step: Step; readonly phrase: string | null; readonly changes: boolean }
-  /** The whole path. `phrase` null: no step has a risk. `beyond`: why the last approval does not reach. */
+  /** The dry run of all steps. `phrase` is null if none has a risk. `beyond` says why the last approval no longer suffices. */
   | (PathPreview & { readonly kind: 'dryRun'; readonly phrase: string | null; readonly beyond: string | null })
-  /** A command that belongs to no step. */
+  /** A host command that runs outside the steps. */
   | {
       readonly kind: 'command'
       readonly command: HostCommand
@@ -96,9 +96,9 @@ export type Confirmation =
       readonly notes: readonly string[]
       readonly timeLimitMs: number
     }
-  /** A risk that shows only after saving. `others`: the number of partitions that are elected if these are skipped. */
+  /** A risk that is known only after saving. `others` counts the partitions that are still elected if these are skipped. */
   | { readonly kind: 'risk'; readonly wanted: WantedAcknowledgement; readonly others: number; readonly phrase: string }
-  /** A plan with all its risks. skip: ask again without the partitions of those that are not accepted. */
+  /** An election plan with all its risks. After `skip` it is asked again, without the partitions that have unaccepted risks. */
   | { readonly kind: 'election'; readonly plan: Plan }
   /** Saving from brokers with a failed log directory, which can take their other directories offline. */
   | { readonly kind: 'failingBrokers'; readonly brokers: readonly number[]; readonly phrase: string }
@@ -108,7 +108,7 @@ export interface Preview {
   readonly step: Step
   readonly assessment: Assessment
   readonly forecast: ForecastStep
-  /** What a `produce` step would send. */
+  /** The records that a replay step would send. */
   readonly replay: ProducePlan | undefined
   readonly remedy: RemedyPlan | undefined
   /** What a copy needs and leaves out, one sentence each. */
@@ -119,11 +119,11 @@ export interface Preview {
 /** A dry run, and how its steps on hosts would be done. */
 export interface PathPreview {
   readonly dryRun: DryRun
-  /** The path if brokers were killed, where nothing shows how they stopped and that changes it. */
+  /** A second dry run that assumes the brokers were killed. Null unless their kind of stop is unknown and changes the steps. */
   readonly ifKilled: DryRun | null
-  /** Null: the path brings no partition online. */
+  /** An estimate of how long partitions stay offline. Null if the steps bring no partition online. */
   readonly offline: OfflineTime | null
-  /** By the id of each step on a host: the profile's command, or who does it. */
+  /** Maps the id of each step on a host to what performs it: a profile's command, the operator by hand, or the demo. */
   readonly onHosts: ReadonlyMap<string, HostCommand | 'hand' | 'demo'>
 }
 
@@ -133,9 +133,9 @@ export interface StepOutcome {
   readonly text: string
   /** One line each: what failed, or what the operator has to know. */
   readonly notes: readonly string[]
-  /** The command that reverses it. */
+  /** The command line that undoes the step. */
   readonly undo?: readonly string[]
-  /** What the incident record has to learn. */
+  /** The events to add to the incident state. */
   readonly events?: readonly IncidentEvent[]
   readonly election?: { readonly plan: Plan; readonly report: RecoveryReport }
   readonly produced?: { readonly plan: ProducePlan; readonly findings: ReturnType<typeof findingsIn> }
@@ -144,9 +144,9 @@ export interface StepOutcome {
 /** What the driver reports. Front ends only render it. */
 export type DriveEvent =
   | { readonly type: 'step'; readonly step: Step; readonly assessment: Assessment }
-  /** note: about the present step. alert: about the recovery. warning: something could not be recorded. */
+  /** A note is about the current step, and an alert about the whole recovery. A warning says that something was not recorded. */
   | { readonly type: 'note' | 'alert' | 'warning'; readonly text: string }
-  /** Work begins that may take a while and sends no write. */
+  /** The driver begins to read something, which may take a while. */
   | { readonly type: 'reading'; readonly text: string }
   | ({ readonly type: 'preview' } & Preview)
   | { readonly type: 'performing'; readonly step: Step }
@@ -154,9 +154,9 @@ export type DriveEvent =
   /** One line that the running command has printed, not escaped. */
   | { readonly type: 'output'; readonly line: string }
   | { readonly type: 'performed'; readonly outcome: StepOutcome }
-  /** The end of a turn that performed nothing on the cluster itself: an answer, a skip, a command, a changed cluster. */
+  /** A turn ended without a write by this program: after an answer, a skip, a host command, or a change in the cluster. */
   | { readonly type: 'result'; readonly isDone: boolean; readonly text: string }
-  /** A step on a host is done once the cluster shows it. `by`: who carries it out. */
+  /** The driver now waits until the cluster shows the effect of a step on a host. `by` says who performs the step. */
   | {
       readonly type: 'awaiting'
       readonly step: Step
@@ -170,7 +170,7 @@ export type DriveEvent =
   | { readonly type: 'election'; readonly event: RecoveryEvent }
   | {
       readonly type: 'count'
-      /** A part of the step with a total and a speed of its own. Absent: the step's main work. */
+      /** A preparatory phase with its own total and rate. Absent for the step's main work. */
       readonly phase?: 'read disk' | 'compare'
       readonly done: number
       readonly total: number

@@ -4,17 +4,19 @@ import { type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js
 import { isCountedOn, lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { utcText } from '../../lib/text/wording.js'
 import type { Inspection } from '../../salvage/inspection/inspection.js'
-import { kindOfStop } from './kind-of-stop.js'
-import type { Replica } from './loaded-logs.js'
+import { kindOfBrokerStop } from './kind-of-stop.js'
+import type { ReplicaFolders } from './loaded-logs.js'
 
 /**
- * Why an inspection no longer shows the broker's disks, as a clause. Null: nothing says so. Offsets and epochs decide
- * where they can. The clocks of two hosts are compared only where they cannot, and can then only refuse.
+ * Returns a clause that says why an inspection no longer shows the broker's disks, or null if nothing shows that.
+ * A broker that has run since may have appended or truncated records. For example, the file shows orders-0 ending in leader
+ * epoch 4, but the broker was seen with epoch 5: an election based on the file could truncate the newer records. Offsets and
+ * epochs decide where they can. The clocks of two hosts may differ, so they are compared last, and can only refuse a file.
  */
-export function whyOutdated(
+export function whyInspectionIsOutdated(
   assessment: Assessment,
   inspection: Inspection,
-  replicas: readonly Replica[],
+  replicas: readonly ReplicaFolders[],
 ): string | null {
   const logs = replicas.filter(({ current }) => current.length > 0)
   const byRegistration = ageByRegistration(assessment, inspection)
@@ -22,12 +24,16 @@ export function whyOutdated(
     evidenceOfRunning(assessment, inspection.broker, logs) ??
     evidenceOfOtherDirectory(assessment, inspection) ??
     (byRegistration === 'older' ? 'the controllers show that the broker has started since' : null) ??
-    laterLog(assessment, inspection, logs) ??
+    evidenceOfLaterLog(assessment, inspection, logs) ??
     (byRegistration === 'current' ? null : evidenceOfLaterRun(assessment, inspection))
   )
 }
 
-function evidenceOfRunning({ reading, incident }: Assessment, broker: number, logs: readonly Replica[]): string | null {
+function evidenceOfRunning(
+  { reading, incident }: Assessment,
+  broker: number,
+  logs: readonly ReplicaFolders[],
+): string | null {
   const state = reading.planning.brokers.get(broker)
   const hasFailedDir = incident.progress.failedDirs.some((dir) => dir.broker === broker)
   if (state === 'fenced' && !hasFailedDir) return 'the broker is running, though fenced'
@@ -48,7 +54,11 @@ function evidenceOfOtherDirectory({ reading }: Assessment, { broker, directories
   return other === undefined || registered.length === 0 ? null : `the broker last started without ${other.path}`
 }
 
-/** A broker's epoch is the offset of its registration in the metadata log, which it copies before it loads any log. */
+/**
+ * Dates an inspection without a clock. A broker's epoch is the offset of its registration in the metadata log, which it copies
+ * before it loads any log. So if the broker last registered at offset 900 and the disk's copy ends at 750, it has started
+ * since.
+ */
 function ageByRegistration(
   { reading }: Assessment,
   { broker, directories }: Inspection,
@@ -64,17 +74,17 @@ function ageByRegistration(
   return Math.max(...marks) < epoch ? 'older' : 'current'
 }
 
-/** What shows that the broker has had a later log than one of these. A damaged log proves nothing: it may lack anything. */
-export function laterLog(
+/** Returns a clause if the broker has had a later log than an inspected one. Damaged logs are ignored: they may lack anything. */
+export function evidenceOfLaterLog(
   { reading, incident }: Assessment,
   inspection: Inspection,
-  replicas: readonly Replica[],
+  replicas: readonly ReplicaFolders[],
 ): string | null {
   const { broker } = inspection
   const { partitions, disks } = incident.progress
   const watched = new Map(partitions.map((partition) => [partitionName(partition), partition.logs]))
   // A crash can lose records that were not flushed. It cannot lose a leader epoch, which is flushed at once.
-  const isFlushed = kindOfStop(reading.snapshot, inspection, false).isFlushed === true
+  const isFlushed = kindOfBrokerStop(reading.snapshot, inspection, false).isFlushed === true
   const imported = disks.find((disk) => disk.broker === broker)?.inspectedAt
   const isEarlier = imported !== undefined && new Date(inspection.inspectedAt) < imported
   for (const { state, current } of replicas) {
@@ -97,7 +107,7 @@ export function laterLog(
     }
     if (state.leader !== null) continue
     const others = (reading.logs.get(name)?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
-    // The epoch alone proves nothing: a broker can be elected after it has died. Records of that epoch do.
+    // Being the last leader proves nothing, since Kafka can elect a broker that has just died. Records of that epoch prove it.
     const ledEpoch = state.leaderEpoch - 1
     const hasLed = lastLeader(state) === broker && others.some(({ epochs }) => epochs.at(-1)?.epoch === ledEpoch)
     if (hasLed && isLater(ledEpoch)) return `the broker has led ${name} since, in leader epoch ${ledEpoch}`

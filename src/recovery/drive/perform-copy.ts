@@ -15,19 +15,22 @@ import { undoCopy } from '../../salvage/copy/undo-copy.js'
 import type { Disks, Hosts } from '../../salvage/files/hosts.js'
 import { inspect } from './examine.js'
 import type { StepOutcome } from './operator.js'
-import { newFolder } from './perform-save.js'
-import { commandFor, disksOf, type Job, type LocalPerformer } from './performing.js'
+import { timestampedFolderPath } from './perform-save.js'
+import { disksOf, type LocalPerformer, type StepJob, suggestedCommandLine } from './performing.js'
 
-/** What the estimate of a preview assumes: a hard disk, or a network of 1 Gbit/s. */
+/** The speed that a preview's time estimate assumes: that of a hard disk, or of a 1 Gbit/s network. */
 const BYTES_PER_SECOND = 100 * 1024 * 1024
-/** For the small files, syncs and round trips of one log. ms */
+/** The estimated overhead for each log: its small files, syncs and round trips. */
 const [LOCAL_LOG_MS, HOST_LOG_MS] = [100, 1_000]
 
 /**
- * Replaces logs of a stopped broker with those of a readable disk, and reads them back. A partition that is refused is
- * left to the later steps, which save its records and produce them again.
+ * Replaces logs of a stopped broker with those of a readable disk, and reads them back. If a partition's copy is refused, later
+ * steps save and replay its records instead.
  */
-export async function copy({ assessment, step, action }: Job<'copy'>, performer: LocalPerformer): Promise<StepOutcome> {
+export async function copy(
+  { assessment, step, action }: StepJob<'copy'>,
+  performer: LocalPerformer,
+): Promise<StepOutcome> {
   const { clock, stop, onEvent } = performer
   const { broker, dirs, logs } = action
   const request = requestOf(assessment, action, performer.folders.salvages, clock.now(), performer.hosts)
@@ -46,16 +49,15 @@ export async function copy({ assessment, step, action }: Job<'copy'>, performer:
   return {
     isDone,
     text: `Copied ${shareText(copied, logs.length, 'log')} to broker ${broker}.${kept}${undoable}`,
-    ...(copied > 0 && { undo: commandFor(isOnHost ? performer : {}, 'undo-copy', folder) }),
+    ...(copied > 0 && { undo: suggestedCommandLine(isOnHost ? performer : {}, 'undo-copy', folder) }),
     notes: [...problemsOf(result), ...readBack.notes],
     events: [...(readBack.events ?? []), ...tried],
   }
 }
 
 /**
- * What the copy of a `copy` step, or the one that a stop is for, needs and would leave out: one sentence each. It only
- * reads. Empty for any other step.
- * @throws RefusedError if no log can be copied, so that no broker is stopped in vain
+ * Describes the space and time that a copy needs, and what it would leave out. It only reads. Empty unless the step is part of
+ * a copy. @throws RefusedError if no log can be copied, so that no broker is stopped in vain
  */
 export async function previewOfCopy(
   assessment: Assessment,
@@ -87,7 +89,7 @@ export async function previewOfCopy(
 
 function requestOf(
   assessment: Assessment,
-  action: Job<'copy'>['action'],
+  action: StepJob<'copy'>['action'],
   salvages: string,
   at: Date,
   hosts: Hosts | undefined,
@@ -103,7 +105,7 @@ function requestOf(
       target: displaced,
       isCompacted: isCompacted(topicConfigs.get(log.topic)),
     })),
-    folder: folder ?? newFolder(salvages, 'copy', at),
+    folder: folder ?? timestampedFolderPath(salvages, 'copy', at),
     disks: disksOf(hosts, assessment),
   }
 }
@@ -114,7 +116,7 @@ function orSkip<T>(step: Step, work: Promise<T>): Promise<T> {
   )
 }
 
-/** A refused copy must not look like the end of the recovery. */
+/** Adds to a refusal how to continue without the copy, so that it does not look like the end of the recovery. */
 function refusalOf({ id }: Step, why: string): RefusedError {
   return new RefusedError(
     'step',
@@ -122,14 +124,14 @@ function refusalOf({ id }: Step, why: string): RefusedError {
   )
 }
 
-/** One line for each partition that a copy or an undo has not dealt with. */
+/** One line for each partition that a copy or its undo could not process, with the reason. */
 export function problemsOf({ partitions }: CopyResult<string>): string[] {
   return partitions.flatMap((result) => ('reason' in result ? [`${partitionName(result)}: ${result.reason}`] : []))
 }
 
 /**
- * Undoes the previewed part of a copy. The record first forgets these logs, so that no step counts on the copied ones,
- * and offers no second copy of them.
+ * Undoes the previewed part of a copy. The incident state forgets these logs first, so that no step relies on the copied logs
+ * or offers to copy them again.
  */
 export async function undoRecorded(
   stores: IncidentStores,

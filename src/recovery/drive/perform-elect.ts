@@ -21,12 +21,12 @@ import { readManifest } from '../../salvage/manifest-file.js'
 import { NO_RECORDS, sumOf } from '../../salvage/take/counted-batches.js'
 import { type Election, runElection } from './election.js'
 import type { StepOutcome } from './operator.js'
-import type { Job, Performer } from './performing.js'
+import type { Performer, StepJob } from './performing.js'
 
-/** The plan of an election step, from the logs that the step was advised from. Pure but for its id. */
+/** Builds the election plan of a step from the logs that the step was based on. It is pure, except for the random plan id. */
 export function planOfStep(
   { snapshot, logs, planning }: Reading,
-  { leaders, choices = [] }: Job<'elect'>['action'],
+  { leaders, choices = [] }: StepJob<'elect'>['action'],
 ): Plan {
   const context = stepPlanning(planning)
   const byHand = new Set(choices.filter(({ change }) => change === null).map(partitionName))
@@ -51,8 +51,8 @@ export function planOfStep(
   })
 }
 
-/** The step's codes and phrase have confirmed this election, and `assessment` was read after them. */
-export async function elect({ assessment, action }: Job<'elect'>, performer: Performer): Promise<StepOutcome> {
+/** Performs an election step. The driver has already had it confirmed and read the cluster again, so it asks nothing. */
+export async function elect({ assessment, action }: StepJob<'elect'>, performer: Performer): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, stop, onEvent } = performer
   const { reading } = assessment
   const plan = planOfStep(reading, action)
@@ -61,7 +61,7 @@ export async function elect({ assessment, action }: Job<'elect'>, performer: Per
     context: stepPlanning(reading.planning),
     snapshot: reading.snapshot,
     capabilities: reading.capabilities ?? (await cluster.capabilities()),
-    // An unfinished journal comes first among the steps, and refuses a new journal.
+    // No search is needed: an unfinished journal would be the first step, and would also prevent a new journal.
     unfinished: [],
     method: 'auto',
     terms: { refused: [], wanted: [], isAccepted: () => false },
@@ -98,7 +98,7 @@ export async function elect({ assessment, action }: Job<'elect'>, performer: Per
   }
 }
 
-export async function restoreAssignments(assessment: Assessment, performer: Performer): Promise<StepOutcome> {
+export async function performRestoreAssignments(assessment: Assessment, performer: Performer): Promise<StepOutcome> {
   const { cluster, journals, clock, readOnly, requestTimeoutMs } = performer
   const { clusterId, topicConfigs } = assessment.reading.snapshot
   const found = unfinishedOn(await findRestorable(journals.storage, journals.processes), clusterId)

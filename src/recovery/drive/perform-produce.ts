@@ -12,11 +12,11 @@ import { leftWrong } from '../../salvage/produce/findings.js'
 import { rememberedSalvages, rememberSalvage } from '../../salvage/produce/history-folders.js'
 import { findingsIn, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
-import { countsTo } from './meter.js'
+import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'
-import type { Job, LocalPerformer, Performer } from './performing.js'
+import type { LocalPerformer, Performer, StepJob } from './performing.js'
 
-/** The steps as they would be if producing had never been skipped: the operator may change their mind. */
+/** Assesses again as if no replay had been skipped, so that the operator can still choose to replay. */
 export async function withReplayOffered(assessment: Assessment): Promise<Assessment> {
   const { remembered, progress } = assessment.incident
   const timeline = progress.timeline.filter(({ step }) => step?.kind !== 'produce' || step.result !== 'skipped')
@@ -28,7 +28,7 @@ export async function withReplayOffered(assessment: Assessment): Promise<Assessm
 
 type ComparePorts = Pick<Performer, 'clock' | 'folders'> & Partial<Pick<Performer, 'stop' | 'onEvent'>>
 
-/** What a replay would send. Undefined: the step is of another kind, or no broker answers. */
+/** Returns what a replay step would send. Undefined if the step is of another kind, or no broker answers. */
 export async function previewOfReplay(
   assessment: Assessment,
   step: Step,
@@ -41,7 +41,7 @@ export async function previewOfReplay(
 
 /** Compares the step's salvages with the leaders' logs. Sends nothing that writes. */
 function replayPlanOf(
-  { assessment, step, action }: Job<'produce'>,
+  { assessment, step, action }: StepJob<'produce'>,
   { cluster, clock, folders, stop, onEvent }: Pick<Performer, 'cluster'> & ComparePorts,
 ): Promise<ProducePlan> {
   const choice = {
@@ -53,10 +53,11 @@ function replayPlanOf(
   }
   const knownSalvages = (clusterId: string): ReturnType<typeof rememberedSalvages> =>
     rememberedSalvages(folders.salvageIndex, clusterId)
-  const ports = { clock, knownSalvages, onCount: countsTo(onEvent, 'compare'), ...(stop && { stop }) }
+  const ports = { clock, knownSalvages, onCount: partitionCountReporter(onEvent, 'compare'), ...(stop && { stop }) }
   return planProduce(cluster, assessment.reading.snapshot.clusterId, action.folders, choice, ports)
 }
 
+/** Limits each partition to the number of records that the operator saw in the preview. */
 function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
   const shown = new Map(previewed.routes.map(({ to, records }) => [partitionName(to), records]))
   return {
@@ -65,7 +66,7 @@ function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
   }
 }
 
-export async function produce(job: Job<'produce'>, performer: Performer): Promise<StepOutcome> {
+export async function produce(job: StepJob<'produce'>, performer: Performer): Promise<StepOutcome> {
   const { cluster, clock, journals, requestTimeoutMs, stop, folders, previewed } = performer
   const { reading, incident } = job.assessment
   const plan = await unlessStopped(replayPlanOf(job, performer), stop)

@@ -21,18 +21,21 @@ import type { PartitionLoss } from '../../salvage/take/partition-salvage.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'
 import { withEmptyLeader } from '../../salvage/whole-disks/whole-logs.js'
-import { countsTo } from './meter.js'
+import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'
-import { disksOf, type Job, type LocalPerformer } from './performing.js'
-import { rangesByPartition, savedEvent } from './record-salvage.js'
+import { disksOf, type LocalPerformer, type StepJob } from './performing.js'
+import { rangesByPartition, salvageSavedEvent } from './record-salvage.js'
 
-/** Saves the step's records into a new folder. What it could not read stays wanted, unless that was accepted. */
-export async function save({ assessment, step, action }: Job<'save'>, performer: LocalPerformer): Promise<StepOutcome> {
+/** Saves the step's records into a new folder. Unreadable records stay to be saved, unless the operator accepted their loss. */
+export async function performSave(
+  { assessment, step, action }: StepJob<'save'>,
+  performer: LocalPerformer,
+): Promise<StepOutcome> {
   const { folders, clock, journals, stop, requestTimeoutMs } = performer
   const { snapshot } = assessment.reading
   const { clusterId } = snapshot
   const source = await unlessStopped(sourceOf({ assessment, action }, performer), stop)
-  // A rejection would count as a failed save, after which the next one may give these records up.
+  // Throwing here would record a failed save, after which the next save may give these records up.
   if (source === null) return { isDone: false, text: 'Stopped before anything was saved.', notes: [] }
   const wanted = new Map(action.records.map((records) => [partitionName(records), records]))
   const partitions = source.partitions.flatMap((partition) => {
@@ -40,7 +43,7 @@ export async function save({ assessment, step, action }: Job<'save'>, performer:
     return records === undefined ? [] : [{ ...partition, loss: lossOfWanted(records) }]
   })
   makeFolder(folders.salvages)
-  const folder = newFolder(folders.salvages, 'salvage', clock.now())
+  const folder = timestampedFolderPath(folders.salvages, 'salvage', clock.now())
   const options = {
     maxBytesPerSecond: action.disk === null ? performer.maxBytesPerSecond : null,
     requestTimeoutMs,
@@ -60,13 +63,13 @@ export async function save({ assessment, step, action }: Job<'save'>, performer:
   const manifest = await readManifest(folder)
   await rememberSalvage(folders.salvageIndex, clusterId, folder)
   const held = new Map(rangesByPartition(manifest.files).map((saved) => [partitionName(saved), saved.ranges]))
-  const lacking = wantedRanges(action)
+  const lacking = offsetRangesToSave(action)
     .map((records) => ({ ...records, ranges: withoutRanges(records.ranges, held.get(partitionName(records)) ?? []) }))
     .filter(({ ranges }) => ranges.length > 0)
   const isGivenUp = lacking.length > 0 && step.accept.includes('salvageIncomplete') && !stop.aborted
   const at = clock.now()
   const events: IncidentEvent[] = [
-    savedEvent(folder, manifest, at),
+    salvageSavedEvent(folder, manifest, at),
     ...(isGivenUp ? [{ type: 'recordsGivenUp' as const, partitions: lacking, at }] : []),
   ]
   const records = report.partitions.reduce((sum, partition) => sum + partition.records, 0)
@@ -83,13 +86,13 @@ export async function save({ assessment, step, action }: Job<'save'>, performer:
   }
 }
 
-/** A free path below `parent`: `salvage-20260101T030000Z`. */
-export function newFolder(parent: string, kind: string, at: Date): string {
+/** Returns an unused path below `parent`, such as `salvage-20260101T030000Z`. */
+export function timestampedFolderPath(parent: string, kind: string, at: Date): string {
   return freeName(join(parent, `${kind}-${at.toISOString().replace(/[-:]|\.\d+/g, '')}`))
 }
 
-/** The offsets that a save is for, over all replicas of each partition. */
-export function wantedRanges({ records }: Job<'save'>['action']): PartitionRanges[] {
+/** The offset ranges that a save step should save, merged over all replicas of each partition. */
+export function offsetRangesToSave({ records }: StepJob<'save'>['action']): PartitionRanges[] {
   return rangesByPartition(records.flatMap((wanted) => wanted.replicas.map(({ ranges }) => ({ ...wanted, ranges }))))
 }
 
@@ -105,7 +108,7 @@ interface Source {
 }
 
 async function sourceOf(
-  { assessment, action }: Omit<Job<'save'>, 'step'>,
+  { assessment, action }: Omit<StepJob<'save'>, 'step'>,
   { cluster, hosts, stop, onEvent }: LocalPerformer,
 ): Promise<Source> {
   const { snapshot, logs } = assessment.reading
@@ -118,7 +121,7 @@ async function sourceOf(
     const { disk, plan } = await openDisk(dirs, snapshot, states, {
       depth: 'tail',
       stop,
-      onCount: countsTo(onEvent, 'read disk'),
+      onCount: partitionCountReporter(onEvent, 'read disk'),
     })
     return { cluster: disk, partitions: plan.partitions }
   }
@@ -130,7 +133,7 @@ async function sourceOf(
   return { cluster, partitions }
 }
 
-/** Opens the logs of these partitions on mounted directories. They are compared with an empty log, so none is left out. */
+/** Opens these partitions' logs on a disk. Each is compared with an empty leader, so that all its records can be saved. */
 async function openDisk(
   dirs: readonly MountedLogDir[],
   snapshot: ClusterSnapshot,

@@ -12,14 +12,14 @@ import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
 import { inspect } from './examine.js'
-import { look } from './look.js'
+import { lookAtHostDisks } from './look.js'
 import type { StepOutcome } from './operator.js'
 import { copy } from './perform-copy.js'
-import { elect, restoreAssignments } from './perform-elect.js'
+import { elect, performRestoreAssignments } from './perform-elect.js'
 import { produce } from './perform-produce.js'
-import { checkFix, remedy } from './perform-remedy.js'
-import { save, wantedRanges } from './perform-save.js'
-import type { Job, LocalPerformer, Performer } from './performing.js'
+import { remedy, verifyManualFix } from './perform-remedy.js'
+import { offsetRangesToSave, performSave } from './perform-save.js'
+import type { LocalPerformer, Performer, StepJob } from './performing.js'
 
 /** Whether the step changes the cluster, by a request or on a broker's disk. */
 export function writesToCluster({ kind }: Step): boolean {
@@ -27,8 +27,8 @@ export function writesToCluster({ kind }: Step): boolean {
 }
 
 /**
- * Does a step that has `args`, and notes its beginning and its result in the incident record.
- * `assessment`: read after the step was confirmed. Rejects, with nothing sent, if the step is refused or cannot be journalled.
+ * Performs a step that this program can do itself, and records it in the incident state. `assessment` must be read after the
+ * step was confirmed. Rejects, with nothing sent, if the step is refused or its beginning cannot be recorded.
  */
 export async function performStep(assessment: Assessment, step: Step, performer: LocalPerformer): Promise<StepOutcome> {
   const { clusterId } = assessment.reading.snapshot
@@ -44,7 +44,7 @@ export async function performStep(assessment: Assessment, step: Step, performer:
     await record(performer, clusterId, { type: 'step', step, result: 'failed', text, at: clock.now() }).catch(() => {})
     throw error
   })
-  // An interrupted salvage has not failed: the next attempt must not give up what this one had no time for.
+  // An interrupted save is not recorded as failed, or the next attempt could give up records that this one had no time for.
   const ifUnfinished = performer.stop.aborted ? 'begun' : 'failed'
   const result = outcome.isDone ? 'done' : ifUnfinished
   const text = `${outcome.text}${accepted}`
@@ -60,16 +60,16 @@ export async function skipStep({ reading }: Assessment, step: Step, stores: Inci
   const { clusterId } = reading.snapshot
   const skipped = { type: 'step', step, result: 'skipped', text: `Skipped: ${step.title}`, at: new Date() } as const
   const givenUp: IncidentEvent[] =
-    action.kind === 'save' ? [{ type: 'recordsGivenUp', partitions: wantedRanges(action), at: skipped.at }] : []
+    action.kind === 'save' ? [{ type: 'recordsGivenUp', partitions: offsetRangesToSave(action), at: skipped.at }] : []
   await record(stores, clusterId, ...givenUp, skipped)
 }
 
-/** A save is not called optional, since scripts may skip all that is. Yet an operator may give its records up. */
+/** A save is not marked optional, because scripts may skip every optional step. An operator can still skip it explicitly. */
 export function canSkip({ isOptional, kind }: Step): boolean {
   return isOptional || kind === 'save'
 }
 
-/** What skipping an optional step costs beyond the step itself, one sentence. Null: nothing. */
+/** One sentence that warns of the consequence of skipping this step. Null if there is none to warn of. */
 export function skipCost({ kind, action }: Step): string | null {
   if (isPartOfCopy(action)) return 'Without the copy, the records that only the disk holds come back at new offsets.'
   if (action.kind === 'fix' && action.faults.some(isDestructive))
@@ -81,8 +81,8 @@ export function skipCost({ kind, action }: Step): string | null {
   return kind === 'produce' ? 'Consumers miss these records until they are replayed.' : null
 }
 
-/** Whether the step works on disks and on the record alone, and so can be done while no broker answers. */
-export function isLocal({ action }: Step): boolean {
+/** Whether the step needs only disks and the incident state, so that it can be performed while no broker answers. */
+export function worksWithoutBrokers({ action }: Step): boolean {
   const { kind } = action
   return TRAITS[kind].needs === 'disks' || (kind === 'save' && action.disk !== null)
 }
@@ -92,12 +92,12 @@ async function run(assessment: Assessment, step: Step, local: LocalPerformer): P
   const job = { assessment, step }
   if (action.kind === 'giveUp') return giveUp(action.broker, local.clock.now())
   if (action.kind === 'inspect' && action.look !== undefined)
-    return (await local.looked) ?? look(assessment, action.broker, action.look.logDir, local)
+    return (await local.looked) ?? lookAtHostDisks(assessment, action.broker, action.look.logDir, local)
   if (action.kind === 'remedy') return remedy({ ...job, action }, local)
-  if (action.kind === 'fix') return checkFix({ ...job, action }, local)
+  if (action.kind === 'fix') return verifyManualFix({ ...job, action }, local)
   if (action.kind === 'inspect') return inspect({ ...job, action }, local)
   if (action.kind === 'copy') return copy({ ...job, action }, local)
-  if (action.kind === 'save') return save({ ...job, action }, local)
+  if (action.kind === 'save') return performSave({ ...job, action }, local)
   const { cluster } = local
   if (cluster === null || !assessment.reading.isLive) throw new TypeError(`step ${step.id} needs a broker`)
   const performer = { ...local, cluster }
@@ -107,7 +107,7 @@ async function run(assessment: Assessment, step: Step, local: LocalPerformer): P
     case 'produce':
       return produce({ ...job, action }, performer)
     case 'restoreAssignments':
-      return restoreAssignments(assessment, performer)
+      return performRestoreAssignments(assessment, performer)
     case 'disableUnclean':
       return disableUnclean({ ...job, action }, performer)
     case 'restoreUnclean':
@@ -130,7 +130,7 @@ function giveUp(broker: number, at: Date): StepOutcome {
 }
 
 async function disableUnclean(
-  { assessment, action }: Job<'disableUnclean'>,
+  { assessment, action }: StepJob<'disableUnclean'>,
   performer: Performer,
 ): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, clock } = performer
@@ -145,7 +145,7 @@ async function disableUnclean(
   return settingOutcome(results, 'Switched unclean leader election off for')
 }
 
-async function restoreUnclean({ action }: Job<'restoreUnclean'>, performer: Performer): Promise<StepOutcome> {
+async function restoreUnclean({ action }: StepJob<'restoreUnclean'>, performer: Performer): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, clock } = performer
   const values = new Map(action.settings.map(({ topic, before }) => [topic, before]))
   const results = await setUncleanOverrides(cluster, values, requestTimeoutMs)
@@ -165,7 +165,10 @@ function settingOutcome(results: Awaited<ReturnType<typeof setUncleanOverrides>>
   }
 }
 
-async function move({ assessment, action }: Job<'recreate' | 'reassign'>, performer: Performer): Promise<StepOutcome> {
+async function move(
+  { assessment, action }: StepJob<'recreate' | 'reassign'>,
+  performer: Performer,
+): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs: timeoutMs, stop } = performer
   const total = action.moves.length
   const onProgress = (done: number): void => performer.onEvent({ type: 'count', done, total, unit: 'partition' })

@@ -11,60 +11,61 @@ import type { ClusterToProduce } from '../../salvage/produce/target.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
 import type { DriveEvent, RemedyPlan, StepOutcome } from './operator.js'
 
-/** The cluster and this machine, as steps and elections use them. */
+/** Everything outside this program that steps and elections use: the cluster, the hosts, local files and the clock. */
 export interface DrivePorts extends IncidentStores {
   readonly cluster: Cluster & ClusterToSave & ClusterToProduce
   readonly journals: Omit<JournalPlace, 'now'>
   readonly clock: Clock
-  /** Absent: no host is reached. */
+  /** Shell access to the brokers' hosts. Absent if none is configured. */
   readonly hosts?: Hosts
-  /** `salvages`: each salvage is a new folder below it. */
+  /** Where files are kept on this machine. Each salvage gets a new folder below `salvages`. */
   readonly folders: { readonly salvages: string; readonly salvageIndex: string; readonly reports: string }
-  /** This program's command line for the same cluster and hosts. Absent: it has no connection options. */
+  /** Builds a command line of this program with the current connection options. Absent if there are no such options. */
   readonly commandOf?: (...words: readonly string[]) => readonly string[]
-  /** What reports call the cluster. */
+  /** The cluster's name in reports. */
   readonly clusterName: string | null
   readonly readOnly: boolean
-  /** ms */
   readonly requestTimeoutMs: number
-  /** For each broker; null: no limit. */
+  /** Limits how fast records are read from each broker. Null means no limit. */
   readonly maxBytesPerSecond: number | null
 }
 
-/** A command of this program for the same cluster and hosts. */
-export function commandFor(
+/** A command line to show to the operator, with the options that reach the same cluster and hosts. */
+export function suggestedCommandLine(
   { commandOf }: Pick<DrivePorts, 'commandOf'>,
   ...words: readonly string[]
 ): readonly string[] {
   return commandOf?.(...words) ?? ['kafka-recovery', ...words]
 }
 
-/** The disks for one step, on hosts as the cluster or the record names them. */
+/** Gives access to the brokers' disks: on their last known hosts if hosts can be reached, and otherwise on this machine only. */
 export function disksOf(hosts: Hosts | undefined, { reading, incident }: Assessment): Disks {
   return (
     hosts?.disks((broker) => lastHostOf(broker, reading, incident.progress), reading.snapshot.clusterId) ?? localDisks
   )
 }
 
-/** For the steps that work on disks and on the record. `cluster` null: no broker answers. */
-export type Local<Ports extends DrivePorts> = Omit<Ports, 'cluster'> & { readonly cluster: Ports['cluster'] | null }
+/** The same ports, with `cluster` null while no broker answers. Steps that only work on disks accept these. */
+export type WithOptionalCluster<Ports extends DrivePorts> = Omit<Ports, 'cluster'> & {
+  readonly cluster: Ports['cluster'] | null
+}
 
 /** What performing a confirmed step needs. */
 export interface Performer extends DrivePorts {
-  /** What the operator was shown of a replay: no partition gets more records. Absent: nothing was shown. */
+  /** The replay that the operator saw in the preview. No partition is sent more records than it shows. */
   readonly previewed?: ProducePlan | undefined
-  /** What the operator was shown of a remedy: nothing else is changed. */
+  /** The remedy that the operator saw in the preview. Nothing else is changed. */
   readonly remedy?: RemedyPlan | undefined
-  /** The result of a look that has begun before its turn. Null: it has to be repeated. */
+  /** The prefetched reading of this step's host. It resolves to null if it failed and has to be repeated. */
   readonly looked?: Promise<StepOutcome | null> | undefined
   readonly stop: AbortSignal
   readonly onEvent: (event: DriveEvent) => void
 }
 
-export type LocalPerformer = Local<Performer>
+export type LocalPerformer = WithOptionalCluster<Performer>
 
-/** A step of one kind, with the reading that it was advised from. */
-export interface Job<Kind extends Action['kind']> {
+/** A step whose action has a known kind, with the assessment that it came from. */
+export interface StepJob<Kind extends Action['kind']> {
   readonly assessment: Assessment
   readonly step: Step
   readonly action: Action & { readonly kind: Kind }

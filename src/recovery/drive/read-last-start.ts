@@ -3,14 +3,14 @@ import type { Layout } from '../../salvage/files/layout.js'
 import { type LastStart, lastStartIn, quotable } from '../../salvage/inspection/server-log.js'
 import { endText, runCommand, succeeded } from './run-command.js'
 
-/** Some 5,000 lines. Bytes. */
+/** How much of the end of a server log is read: about 5,000 lines. */
 const END_BYTES = 1024 * 1024
-/** ms */
 const COMMAND_MS = 20_000
 
 /**
- * Reads a broker's log from its command, or else from its file. A string: why it cannot be read. Null: none is named.
- * @param after the `end` of an earlier reading, up to which nothing counts
+ * Reads what a broker's server log says about its last start, from the log command or else from the file. Returns a string that
+ * says why the log cannot be read, or null if neither source is configured.
+ * @param after the `end` of an earlier result. Entries up to there are ignored.
  */
 export async function readLastStart(
   files: Files,
@@ -36,7 +36,7 @@ async function outputOf(argv: readonly [string, ...string[]]): Promise<Buffer | 
     onStdout: (chunk) => (stdout = Buffer.concat([stdout, chunk]).subarray(-END_BYTES)),
     onStderr: (chunk) => (stderr = Buffer.concat([stderr, chunk]).subarray(-END_BYTES)),
   })
-  // The order between two pipes is lost. A fixed one lets a later reading find the end of this one.
+  // The true order of stdout and stderr is lost. Joining them in a fixed order lets a later call find where this one ended.
   if (succeeded(result)) return Buffer.concat([stderr, stdout])
   const said = quotable(String(stderr).trim().split('\n').at(-1) ?? '')
   return `The log command failed (${endText(result)})${said ? `: "${said}"` : ''}.`

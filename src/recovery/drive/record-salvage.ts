@@ -18,13 +18,13 @@ export function rangesByPartition(
   })
 }
 
-/** Only what the manifest lists counts as saved. */
-export function savedEvent(folder: string, { files }: SalvageManifest, at: Date): IncidentEvent {
+/** The event that records a salvage. Only the offsets that its manifest lists count as saved. */
+export function salvageSavedEvent(folder: string, { files }: SalvageManifest, at: Date): IncidentEvent {
   return { type: 'saved', folder: resolve(folder), partitions: rangesByPartition(files), at }
 }
 
-/** Notes a salvage that was taken outside the steps, so that it is neither taken again nor left unproduced. */
+/** Records a salvage that was taken outside the steps, so that the steps replay it and do not save its records again. */
 export async function recordSalvage(stores: IncidentStores, folder: string): Promise<void> {
   const manifest = await readManifest(folder)
-  await record(stores, manifest.clusterId, savedEvent(folder, manifest, new Date()))
+  await record(stores, manifest.clusterId, salvageSavedEvent(folder, manifest, new Date()))
 }

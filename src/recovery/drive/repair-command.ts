@@ -9,19 +9,18 @@ import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { capitalized } from '../../lib/text/wording.js'
 import { declare } from './declare.js'
-import { runHostCommand } from './host-command.js'
+import { confirmAndRunHostCommand } from './host-command.js'
 import type { HostCommand, Operator } from './operator.js'
 import type { CommandExit, CommandResult } from './run-command.js'
 
 export interface RepairOrder extends RunAsked {
   readonly command: HostCommand
-  /** ms */
   readonly timeLimitMs: number
-  /** Shown with the confirmation. */
+  /** Extra lines that the confirmation shows. */
   readonly notes?: readonly string[]
-  /** The repair by a reading that begins now. */
+  /** Reads the cluster again, and returns the current state of the repair. */
   readAgain(): Promise<Repair>
-  /** The demo's work on the disk, once the command may run. */
+  /** Called right before the command runs. The demo uses it to repair its simulated disk. */
   prepare?(): Promise<void>
 }
 
@@ -32,8 +31,8 @@ export function refuseCommand(repair: Repair, order: RepairOrder): void {
 }
 
 /**
- * Has a profile's command confirmed, checks it again and runs it, with its start and its end in the record.
- * Null: it was not confirmed. @throws RefusedError
+ * Has a profile's repair command confirmed, checks again that it is safe, runs it, and records its start and its end. Returns
+ * null if it is not confirmed. @throws RefusedError if the command must not run
  */
 export async function driveRepairCommand(
   operator: Operator,
@@ -49,11 +48,11 @@ export async function driveRepairCommand(
   let startedAt = new Date()
   const failures: unknown[] = []
   const failed = (error: unknown): void => void failures.push(error)
-  // A restart is how the start step is done where the directory is kept.
+  // A repair that keeps the directory performs its start step with the restart command.
   const run = { broker, path, step: name === 'restart' ? 'start' : name, argv }
   const recordRun = async ({ end, durationMs }: CommandExit): Promise<void> =>
     stores.runs?.add(shown.assessment.reading.snapshot.clusterId, { ...run, startedAt, end, durationMs })
-  const result = await runHostCommand(operator, {
+  const result = await confirmAndRunHostCommand(operator, {
     command,
     timeLimitMs,
     phrase: runConfirmation(name, broker, shown.method),
@@ -64,13 +63,13 @@ export async function driveRepairCommand(
       if (repair.method !== shown.method) {
         throw new RefusedError('step', 'the method has changed: read the steps again; nothing was run')
       }
-      // Only a start is confirmed with its disk. For other commands a method counts once it was chosen.
+      // Confirming a start also confirms the repair method. For other commands, only a method that was chosen is declared.
       const starts = name === 'start' || name === 'restart'
       await declareMethod(repair, starts ? order.method : repair.choices.method, stores).catch(failed)
       if (name !== 'checkDisk') await expectChange(repair, name === 'start' ? 'start' : 'stop', stores).catch(failed)
       await order.prepare?.()
       startedAt = new Date()
-      // The command goes on if this program is killed.
+      // The command keeps running if this program is killed, so the run is recorded before it begins.
       await recordRun({ end: { kind: 'notSeen' }, durationMs: null }).catch(() => {})
     },
   })
@@ -83,7 +82,7 @@ export async function driveRepairCommand(
   return result
 }
 
-/** Declares what a stated method says about the directory, unless the record knows better. Rejects with one line. */
+/** Declares the directory intact or emptied, as the repair method implies, unless the incident state already knows better. */
 export async function declareMethod(
   { assessment, broker, path, phase, seenEmptiedAt, gate }: RepairFacts,
   method: RepairMethod | null,
@@ -97,9 +96,9 @@ export async function declareMethod(
   // An old disk that was declared readable stays so when it is replaced.
   if (before === disks || (before === 'readable' && disks === 'emptied')) return
   if (disks === 'intact' && before === undefined && !failedDirs.includes(path)) return
-  // "Emptied" would give up an only copy, which takes a write-off by name.
+  // Declaring "emptied" would give up the only copy of a partition, which the operator must write off by name.
   if (disks === 'emptied' && gate.blockers.some(({ code }) => code === 'onlyCopy')) return
-  // The path is the broker's own: whatever this machine has there is not its disk.
+  // The path is one on the broker's host. A directory with the same path on this machine must not be taken for its disk.
   const identify = (): Promise<never> => Promise.reject(new Error(`${path}: was not seen to fail`))
   await declare(assessment, { broker, disks, logDirs: [path], isOldDiskBack: false }, { ...stores, identify })
 }

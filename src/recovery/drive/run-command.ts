@@ -6,51 +6,50 @@ import { secondsText } from '../../lib/text/wording.js'
 export interface CommandResult {
   readonly argv: readonly string[]
   readonly startedAt: Date
-  /** ms */
   readonly durationMs: number
-  /** exited: with this code. signal: something else ended it. timedOut, stopped: we did. notStarted: it could not be run. */
+  /** `signal` means that another process killed it. After `timedOut` and `stopped`, this program did. */
   readonly end:
     | { readonly kind: 'exited'; readonly code: number }
     | { readonly kind: 'signal'; readonly signal: string }
     | { readonly kind: 'timedOut' }
     | { readonly kind: 'stopped' }
     | { readonly kind: 'notStarted'; readonly reason: string }
-  /** The last lines of both streams, as far as they are kept. */
+  /** The last lines of stdout and stderr, at most OUTPUT_LINES_KEPT. */
   readonly output: readonly string[]
-  /** Bytes that it printed beyond what is kept or shown. */
+  /** Bytes of output that were not shown, because they came after MAX_SHOWN_OUTPUT_BYTES. */
   readonly droppedBytes: number
 }
 
 export interface RunOptions {
-  /** ms */
   readonly timeLimitMs: number
-  /** Stops it: SIGTERM, and SIGKILL after a grace. */
+  /** Aborting this signal stops the command with SIGTERM, and with SIGKILL after `graceMs`. */
   readonly signal: AbortSignal
-  /** Between SIGTERM and SIGKILL. Default 5 s. ms */
+  /** The time between SIGTERM and SIGKILL. The default is 5 s. */
   readonly graceMs?: number
-  /** Each line as it comes, not escaped; at most SHOWN_BYTES in all. */
+  /** Receives each line of output as it arrives, unescaped, up to MAX_SHOWN_OUTPUT_BYTES in total. */
   readonly onLine: (line: string) => void
-  /** Takes stdout as data. The lines are then those of stderr alone. */
+  /** Receives stdout as raw bytes. `onLine` then gets only the lines of stderr. */
   readonly onStdout?: (chunk: Buffer) => void
   readonly onStderr?: (chunk: Buffer) => void
 }
 
-/** Shown as it comes; what comes after it is counted. bytes */
+/** Maximum output of one command that is shown. Further output is only counted. */
 export const SHOWN_BYTES = 256 * 1024
-/** Lines kept for the record, and how long each may be. */
+/** How many of the last lines of output the result keeps. */
 export const LINES_KEPT = 20
 const LINE_LENGTH = 500
-/** Follows the output of a command that failed. A prompt would compete with the console for the terminal. */
+/** Shown after the output of a failed command. Commands get no terminal, since a prompt would compete with the console. */
 export const NO_PROMPTS = '(it had no terminal: ssh and sudo must work without a prompt)'
 const GRACE_MS = 5_000
-/** For the last lines of a program that has ended, where something else still holds its output. */
+/** How long to wait for the last output of a program that has exited while a child process still holds its pipes. */
 const DRAIN_MS = 1_000
 
 /**
- * Runs a program with its arguments, without a shell, with nothing on its stdin. Its output is streamed, and bounded: a program that prints
- * megabytes is neither kept in memory nor held up. It gets a process group of its own, so that what it started ends with it, and so that
- * ctrl-c on the terminal reaches us alone. It has ended when the program itself has: a server that it started and that holds its output (a broker,
- * started without nohup) is neither waited for nor ended at the time limit; what that prints is read and dropped. Never rejects: how it ended is in the result.
+ * Runs a program without a shell and with no stdin. It never rejects: the result says how the program ended.
+ * Output is streamed and bounded, so a program that prints megabytes neither fills memory nor blocks. The program gets its own
+ * process group, so that stopping it also stops its children, and Ctrl-C on the terminal reaches only this process.
+ * The command is finished when the program itself exits. A server that it leaves running, such as a broker started without
+ * nohup, is neither awaited nor killed at the time limit, and its output is discarded.
  */
 export async function runCommand(argv: readonly [string, ...string[]], options: RunOptions): Promise<CommandResult> {
   const startedAt = new Date()
@@ -66,7 +65,7 @@ export async function runCommand(argv: readonly [string, ...string[]], options: 
     reject: false,
     detached: true,
   })
-  // Read to the end whatever happens: a full pipe would hold the program up.
+  // Both pipes are always read to the end, because a full pipe would block the program.
   let over = false
   const streams = [running.stdout, running.stderr]
   const ends = streams.map((stream) => {
@@ -85,7 +84,7 @@ export async function runCommand(argv: readonly [string, ...string[]], options: 
     try {
       process.kill(-running.pid, signal)
     } catch {
-      // All of it has ended already.
+      // The whole process group has already exited.
     }
   }
   const stop = (why: 'timedOut' | 'stopped') => {
@@ -108,13 +107,13 @@ export async function runCommand(argv: readonly [string, ...string[]], options: 
     running.once('exit', (code, signal) => {
       if (ended !== null) return
       const leave = () => {
-        // Meanwhile it may be ended with all that it started.
+        // The command was stopped during the wait, and that path now ends its whole process group.
         if (ended !== null) return
-        // What holds its output must not hold this process.
+        // A child that still holds the pipes must not keep this process from exiting.
         for (const stream of streams) if (stream instanceof Socket) stream.unref()
         resolve({ exitCode: code ?? undefined, signal: signal ?? undefined })
       }
-      // After the next reads: on a busy machine the time may be over before anything was read in it.
+      // setImmediate lets pending reads run first. On a busy machine the timer can fire before any output was read.
       later(DRAIN_MS, () => setImmediate(leave))
     })
   })
@@ -155,7 +154,7 @@ const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'it may not be run',
 }
 
-/** Lines of two streams, shown up to a bound, the last ones kept. */
+/** Splits stdout and stderr into lines, shows them up to a size limit, and keeps the last ones. */
 class BoundedLines {
   readonly kept: string[] = []
   dropped = 0
@@ -207,14 +206,14 @@ class BoundedLines {
   }
 }
 
-/** How a command ended, as far as it is known. notSeen: this program was killed meanwhile, or it still runs. */
+/** How a command ended, as far as it is known. `notSeen` means that it still runs, or that this program was killed meanwhile. */
 export interface CommandExit {
   readonly end: CommandResult['end'] | { readonly kind: 'notSeen' }
-  /** ms; null: its end was not seen */
+  /** Null if the end of the command was not seen. */
   readonly durationMs: number | null
 }
 
-/** `exit 0 after 3.2 s`. */
+/** Describes how a command ended, such as "exit 0 after 3.2 s". */
 export function endText({ end, durationMs }: CommandExit): string {
   const seconds = durationMs === null ? 'an unknown time' : secondsText(durationMs)
   switch (end.kind) {

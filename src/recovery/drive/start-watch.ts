@@ -5,23 +5,22 @@ import { isInUse } from '../../salvage/log-dir/broker-lock.js'
 import { readLastStart } from './read-last-start.js'
 
 /** What a starting broker's host shows. */
-export interface StartState {
-  /** loading: it recovers its logs. waiting: nothing shows yet how the start ends. */
+export interface BrokerStartState {
+  /** `loading` means that the broker is recovering its logs, and `waiting` that nothing shows yet how the start will end. */
   readonly kind: 'failed' | 'loading' | 'waiting'
-  /** Sentences. */
   readonly text: string
 }
 
 interface HostObservation {
   readonly isRunning: boolean
-  /** A string: why it was not read. */
+  /** What the server log says about the last start, or a string that says why it could not be read. */
   readonly log: LastStart | string
 }
 
 const NO_LOG = 'Its log says why; name it with --server-log or --server-log-command.'
 
-/** Follows a start on the broker's host. The cluster shows only its success. */
-export class StartWatch {
+/** Watches a broker's start on its host, because the cluster shows only a successful start and never a failed one. */
+export class BrokerStartWatch {
   #before: HostObservation | null = null
   #hasRun = false
   /** The node ran as a controller only, and that process has not been seen to end. */
@@ -38,9 +37,9 @@ export class StartWatch {
     this.#before = await this.#observe().catch(nullIfUnreadable)
   }
 
-  /** Null: the host cannot be read. */
-  async state(): Promise<StartState | null> {
-    // Its shutdown, which is part of the start, must not count as a failure either.
+  /** Returns the current state of the start, or null if the host cannot be read. */
+  async state(): Promise<BrokerStartState | null> {
+    // A controller-only node shuts down before it starts as a broker. That exit must not count as a failed start.
     if (this.#isController) await this.begin()
     if (this.#isController) return { kind: 'waiting', text: `Node ${this.broker} still runs as a controller only.` }
     const observed = await this.#observe().catch(nullIfUnreadable)
@@ -48,7 +47,7 @@ export class StartWatch {
     const { isRunning } = observed
     const log = typeof observed.log === 'string' ? null : observed.log
     if (isRunning) {
-      // The process that a restart ends is not the one that it starts.
+      // In a restart, the process that is seen running may still be the old one, whose exit is no failure.
       this.#hasRun ||= this.#before?.isRunning !== true
       if (log?.recovery != null) return { kind: 'loading', text: `Broker ${this.broker} runs. ${log.recovery}` }
       return { kind: 'waiting', text: `Broker ${this.broker} runs, and is not yet unfenced.` }
@@ -64,7 +63,7 @@ export class StartWatch {
   async #observe(): Promise<HostObservation> {
     const disks = this.disks()
     const layout = await disks.layoutOf(this.broker)
-    // The locks come first: the log of a process that has ended is complete.
+    // The locks are checked before the server log is read, so that the log of a process that has exited is complete.
     const isRunning = (await Promise.all(layout.logDirs.map((dir) => isInUse(disks, dir)))).includes(true)
     const after = typeof this.#before?.log === 'object' ? this.#before.log.end : ''
     return { isRunning, log: (await readLastStart(disks, layout, after)) ?? NO_LOG }

@@ -9,7 +9,7 @@ import { causesText } from '../../incident/start-faults.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Reply, StepQuestion } from './operator.js'
 
-/** What the operator says about a broker. */
+/** What the operator states about a broker's disks. */
 export interface Statement {
   readonly broker: number
   readonly disks: DiskState
@@ -21,8 +21,8 @@ export interface Statement {
 
 export interface DeclarePorts extends IncidentStores {
   /**
-   * The broker and cluster that a directory belongs to. Rejects with one line if it is no log directory,
-   * or if its broker runs and must not.
+   * Returns the broker and the cluster that a directory belongs to. Rejects if it is not a log directory, or if its broker is
+   * running and `mayRun` is false.
    */
   identify(
     path: string,
@@ -59,8 +59,8 @@ function downAdvice(step: Step, broker: number, assessment: Assessment): string 
   return `${HOW_TO_CHECK} ${HOW_TO_MOUNT} If the host does not answer and you cannot wait, say gone.${instead}`
 }
 
-/** Null: the step is no question. */
-export function questionOf(step: Step, assessment: Assessment): StepQuestion | null {
+/** Builds the question that a `declare` step asks. Null for any other kind of step. */
+export function questionOfStep(step: Step, assessment: Assessment): StepQuestion | null {
   const { action } = step
   if (action.kind !== 'declare') return null
   const { broker, question, logDir } = action
@@ -74,7 +74,8 @@ export function questionOf(step: Step, assessment: Assessment): StepQuestion | n
     case 'mount':
       return { ...asked, subject: `Disk of broker ${broker}`, choices: {}, paths: here, advice: HOW_TO_MOUNT }
     default: {
-      // A broker that starts truncates before its log can be read, so an intact disk is worth reading too.
+      // A starting broker truncates its logs before they can be read over the network, so even an intact disk is worth
+      // mounting.
       const paths = {
         down: `${here}; after emptied, name the emptied directories unless all are`,
         directory: here,
@@ -91,8 +92,11 @@ export function questionOf(step: Step, assessment: Assessment): StepQuestion | n
   }
 }
 
-/** @throws InputFileError if the reply has paths that its state has no use for */
-export function statementOf({ action, assessment, subject }: StepQuestion, { disks: given, paths }: Reply): Statement {
+/** Turns a reply into a statement. @throws InputFileError if the reply has paths although its disk state takes none */
+export function statementFromReply(
+  { action, assessment, subject }: StepQuestion,
+  { disks: given, paths }: Reply,
+): Statement {
   const { broker, question, logDir } = action
   const known = question === 'mount' ? disksIn(assessment.incident)(broker).pending.at(-1)?.disks : undefined
   const disks = given ?? known ?? 'intact'
@@ -103,14 +107,14 @@ export function statementOf({ action, assessment, subject }: StepQuestion, { dis
   return { broker, disks, logDirs: [...failed, ...paths], isOldDiskBack: false }
 }
 
-/** A typed state and typed paths as a reply. Null: the state is none of the choices. */
+/** Parses the disk state and the comma-separated paths that the operator typed. Null if the state is not one of the choices. */
 export function typedReply({ choices }: StepQuestion, state: string, paths: string): Reply | null {
   const disks = DISK_STATES.find((known) => known === state && Object.hasOwn(choices, known)) ?? null
   if (disks === null && Object.keys(choices).length > 0) return null
   return { disks, paths: paths.split(',').flatMap((path) => path.trim() || []) }
 }
 
-/** What the copy needs, and where the broker keeps its logs. */
+/** Advice for the question about a copy's target: which directories to name, and where that broker keeps its logs. */
 export function copyAdvice({ action }: Step, { reading: { snapshot }, incident }: Assessment): string {
   const [first, ...others] = action.kind === 'declare' ? (action.copy?.targets ?? []) : []
   if (first === undefined) return ''

@@ -27,9 +27,9 @@ export interface WatchSources extends ScheduleSources {
   readonly watcher: Watcher
   readonly ports: RecordPorts
   readonly method: MethodChoice
-  /** How long the logs may take that an assessment reads itself. ms */
+  /** The time limit for the logs that an assessment reads itself. */
   readonly requestTimeoutMs: number
-  /** Whether this program is changing the cluster or the record. No steps are given from a state in between. */
+  /** Whether this program is changing the cluster or the incident state. The steps are not renewed meanwhile. */
   isBusy(): boolean
 }
 
@@ -91,11 +91,11 @@ export class Watch {
   #wasBusy = false
   #isStopped = false
 
-  /** Changes of the tracker run one after the other, and so do assessments. */
+  /** Updates of the tracker run one at a time, and so do assessments. */
   readonly #updates = new SerialQueue()
   readonly #assessments = new SerialQueue()
   #isUpdateQueued = false
-  /** An update came while an assessment ran, and could not start the next. */
+  /** An update arrived during an assessment and could not start the next one, so it is repeated afterwards. */
   #isUpdateOwed = false
   #lastNotified: Watched | null = null
 
@@ -120,7 +120,7 @@ export class Watch {
     return () => this.#listeners.delete(listener)
   }
 
-  /** Looks whether another program has changed the record. Call it regularly: nothing announces that. */
+  /** Checks whether another process has changed the incident state. Call it regularly, since nothing announces such a change. */
   look(): void {
     this.#isRecordDue = true
     this.#wake()
@@ -150,7 +150,7 @@ export class Watch {
     this.#wake()
   }
 
-  /** This program elects leaders for these: they raise no alarm, and do not come back by themselves. @returns ends that */
+  /** Marks partitions that this program is electing, so that their changes raise no alarm. Call the result to end that. */
   electing(partitions: readonly TopicPartition[]): () => void {
     const names = partitions.map(partitionName)
     for (const name of names) this.#electing.add(name)
@@ -186,7 +186,7 @@ export class Watch {
     })
   }
 
-  /** Resolves when it writes to the record no more. A reading in progress is not waited for. */
+  /** Stops watching. Resolves once no write to the incident state can follow, without waiting for a reading in progress. */
   stop(): Promise<void> {
     this.#isStopped = true
     this.#unsubscribe()
@@ -227,7 +227,7 @@ export class Watch {
     this.#seen = { snapshot, fullReadAt, failure }
     if (fullReadAt !== before.fullReadAt && before.fullReadAt !== null) {
       this.#logSchedule.everythingRead()
-      // These rest on the logs of partitions with a leader, which only an assessment reads.
+      // Alarms, doubts and emptied logs depend on partitions with a leader, whose logs only an assessment reads.
       const { alarms = [], doubts = [] } = this.#live?.reading ?? {}
       const seenEmpty = this.#live?.incident.remembered.seenEmpty ?? []
       if (alarms.length + doubts.length + seenEmpty.length > 0) this.#timing.request({ isUrgent: false })
@@ -343,11 +343,11 @@ export class Watch {
     const { cluster, requestTimeoutMs: durationMs } = this.sources
     const ports = { ...this.sources.ports, ...stores, choices: async () => this.#choices }
     const previous = this.#live === null ? {} : { previous: this.#live }
-    // A repair stays as it was while a step runs, like the steps.
+    // While a step runs, the followed directories are not read again, just as the steps are not renewed.
     const followed = this.#directories === null || stores !== this.#record ? {} : { directories: this.#directories }
     try {
       const assessment = await readAssessment(cluster, ports, { durationMs, ...known, ...previous, ...followed })
-      // The record must not be shown an older state after a newer one: it would find the same wipe again.
+      // The incident state must not see an older snapshot after a newer one, or it would detect the same wipe again.
       this.#isSnapshotOld ||= assessment.reading.snapshot.readAt !== known.snapshot?.readAt
       return assessment
     } catch (error) {
@@ -421,7 +421,7 @@ function hasSameFields<T extends object>(a: T, b: T): boolean {
   return (Object.keys(a) as (keyof T)[]).every((key) => a[key] === b[key])
 }
 
-/** What of a snapshot, beside brokers and partitions, can change the next step. */
+/** The parts of a snapshot, other than brokers and partitions, that can change the next step. */
 function surroundingsOf({ topicConfigs, internalTopics, logDirs, problems, refused }: ClusterSnapshot): unknown {
   const failed = logDirs?.filter(({ state }) => state === 'offline').map(({ broker, path }) => [broker, path])
   return [topicConfigs, internalTopics, failed, problems.some(({ code }) => code === 'noQuorum'), refused]
