@@ -6,10 +6,7 @@ import { declare } from './declare.js'
 import type { Operator, StepQuestion } from './operator.js'
 import { type DeclarePorts, questionOfStep, statementFromReply } from './statement.js'
 
-/**
- * Asks the question of `first` and the other questions among `steps` in one form, and records the replies. A reply with
- * a wrong path is asked for again. Returns false if the operator gives no replies.
- */
+/** Asks the questions of `first` and `steps` in one form, and records the replies. Returns false if the operator gives none. */
 export async function askQuestions(
   operator: Operator,
   first: Step,

@@ -55,7 +55,7 @@ export function* previewingPath(
 
 /**
  * The phrase that the operator types to confirm a risky step, or null if the step has no risk. It names the action and its
- * target, such as "stop broker 3", so that a habitual "yes" cannot confirm it. A host command that has already run always needs
+ * target, such as "stop broker 3", so that a habitual "yes" cannot confirm it. A host command that has already run also needs
  * one ("start broker 3 again"), because a second start could restart a broker that is still loading its logs.
  */
 export function stepConfirmationPhrase(

@@ -176,15 +176,8 @@ export class Driver<R extends Read> {
     const replay = await untilStopped(previewOfReplay(assessment, step, ports), operator.stop)
     const copying = await previewOfCopy(assessment, step, ports.folders.salvages, ports.hosts)
     const remedy = await untilStopped(planRemedy(assessment, step, ports), operator.stop)
-    const preview = {
-      step,
-      assessment,
-      forecast: await forecastOfStep(assessment, step),
-      replay,
-      remedy,
-      copying,
-      command,
-    }
+    const forecast = await forecastOfStep(assessment, step)
+    const preview = { step, assessment, forecast, replay, remedy, copying, command }
     operator.progress({ type: 'preview', ...preview })
     return preview
   }
@@ -257,13 +250,14 @@ export class Driver<R extends Read> {
     if (answer !== 'yes') return answer === 'no' ? 'decision' : this.skip(step, assessed)
     if (!changes && !operator.deliberates) return { step, assessed }
     const fresh = await this.#read()
-    // Reading a stopped broker's disk, or remedying it, affects no other step, and need not wait for its turn.
+    // The step must still be ready. Reading or remedying a stopped broker's disk affects no other step, so it may run out of
+    // turn.
     const still = fresh.assessment.steps.find(
       ({ id, state, kind }) => id === step.id && (state === 'ready' || kind === 'inspect' || kind === 'remedy'),
     )
     if (
       still !== undefined &&
-      // A remedy compares its own changes with those of its preview.
+      // A remedy is exempt here, because it compares its changes with its preview while it holds the broker down.
       (still.kind === 'remedy' ||
         new Approval([forecast]).exceededBy(await forecastOfStep(fresh.assessment, still)) === null)
     ) {
@@ -312,7 +306,7 @@ export class Driver<R extends Read> {
       if (step.kind === 'start') this.#awaited.forgetControllerStart(step)
       operator.progress(isFetch(step.action) ? { type: 'performed', outcome } : { type: 'result', ...outcome })
       operator.stop.throwIfAborted()
-      // An inspection has no effect to wait for, and the recovery goes on whether or not it arrives.
+      // An inspect command changes nothing that could be awaited, and the recovery continues even if it has failed.
       if (isFetch(step.action)) return 'next'
       if (!outcome.isDone) return 'failed'
     }

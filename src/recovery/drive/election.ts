@@ -51,14 +51,14 @@ export interface ElectionPreconditions {
   readonly method: MethodChoice
   /** The unfinished journals of earlier runs on this cluster. If absent, `runElection` searches for them. */
   readonly unfinished?: readonly FoundJournal[] | undefined
-  /** The broker under repair, which has to be down. */
+  /** Set during a repair: the election is refused unless this broker is down. */
   readonly whileDown?: number | undefined
 }
 
 /** Where and how the records that an election truncates are saved. */
 export interface Saving {
   readonly folder: string
-  /** Brokers that are read although one of their log directories has failed. */
+  /** Brokers with a failed log directory from which the operator has agreed to save records anyway. */
   readonly readAnyway?: readonly number[] | undefined
   readonly timeLimitMs?: number | undefined
 }
@@ -99,11 +99,11 @@ export interface Elected {
   readonly saved: SavedReport | null
   /** Disks to save before their brokers start. */
   readonly unreadDisks: readonly UnreadDisk[]
-  /** What could not be recorded, one line each. */
+  /** Problems with keeping the report or updating the incident state, one line each. */
   readonly problems: readonly string[]
 }
 
-/** The operator has answered no. */
+/** Thrown when the operator declines the election. */
 export class DeclinedError extends RefusedError {}
 
 type ElectionOperator = Pick<Operator, 'deliberates' | 'stop' | 'confirm' | 'progress'>
@@ -129,7 +129,7 @@ export async function runElection(ports: DrivePorts, election: Election, operato
   }
 
   let salvage = election.savedEarlier ?? null
-  // A partition that has a leader by now is not elected, and its replicas follow that leader already.
+  // A partition that got a leader meanwhile is not saved: it will not be elected, and its replicas already follow that leader.
   const partitions = plan.partitions.filter((planned) => !hasLeader(planned, snapshot))
   if (saving !== null && partitions.length > 0) {
     salvage = await saveTruncated(ports, { ...plan, partitions }, { ...saving, timeLimitMs }, operator)
@@ -255,10 +255,7 @@ async function recheck(
   return preconditions
 }
 
-/**
- * Saves the records that a plan would truncate, and notes the folder in the incident state. It elects nothing. If the operator
- * stops it, the saved records stay, and a later call with the same plan continues in that folder.
- */
+/** Saves the records that a plan would truncate, without electing. After an interruption, it continues in the same folder. */
 export async function saveTruncated(
   ports: SavePorts,
   plan: PlanToSave,

@@ -123,7 +123,7 @@ export async function examine(
   const isOnHost = mounts.some((path) => parseHostPath(path) !== null)
   // A broker is fenced early in its shutdown, so its lock is awaited. If no step stopped it, it is more likely starting.
   const isStarting = asked?.kind === 'start' && asked.broker === broker
-  // A node that goes on as a controller only keeps the lock of its metadata directory.
+  // A node that keeps running as a controller never releases the lock of its metadata directory, so that is not awaited.
   const votes = incident.progress.voters?.some(
     ({ id, isAsked, aloneSince }) => id === broker && (isAsked ?? aloneSince),
   )

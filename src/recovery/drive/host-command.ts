@@ -164,7 +164,7 @@ export async function runHostStep(job: HostJob, ports: HostPorts, operator: Oper
   await note('begun', `Running the profile's ${command.name} command for broker ${step.broker}.${roles}`)
   if (command.name === 'inspect') {
     const outcome = await fetchInspection(job, ports, operator)
-    // The recovery goes on without a failed inspection. An interrupted one is offered again.
+    // A failed inspection is recorded, so that the recovery continues without it. An interrupted one is offered again.
     if (!outcome.isDone && !operator.stop.aborted) await note('failed', outcome.text)
     return outcome
   }

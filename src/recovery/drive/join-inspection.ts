@@ -21,7 +21,7 @@ import { hasAnyFolder, logsLoadedAtStart, replicaFoldersIn } from './loaded-logs
 import { whyInspectionIsOutdated } from './outdated-inspection.js'
 
 export interface JoinPorts extends IncidentStores {
-  /** Null: no broker answers. */
+  /** Null while no broker answers. */
   readonly cluster: Pick<Cluster, 'readReplicaLogs'> | null
   readonly clock: Clock
   readonly requestTimeoutMs: number
@@ -34,7 +34,7 @@ export interface DiskReadResult {
   readonly logs: number
   /** One sentence for the operator and the timeline. */
   readonly text: string
-  /** One line each: damage, and logs that were left out or not found. */
+  /** Warnings about damage, and about logs that were left out or not found, one line each. */
   readonly notes: readonly string[]
 }
 
@@ -83,7 +83,7 @@ function refuseForeignOrOutdated(assessment: Assessment, inspection: Inspection,
   if (clusterId !== null && clusterId !== snapshot.clusterId) {
     throw refusal(`is of cluster ${clusterId}, not of ${snapshot.clusterId}`, 'otherCluster')
   }
-  // A dead broker leaves the metadata with its last replica, and its disk may still hold records.
+  // A dead broker disappears from the metadata once it has no replica left, but its disk may still hold records.
   const declared = (assessment.incident.remembered.declarations ?? []).map((fact) => fact.broker)
   const ids = [...new Set([...snapshot.brokers.map(({ id }) => id), ...declared])].sort((a, b) => a - b)
   if (!ids.includes(broker)) throw refusal(`is of broker ${broker}, and the cluster has brokers ${ids.join(', ')}`)

@@ -23,7 +23,8 @@ export function kindOfBrokerStop(
 ): Pick<HandledDisk, 'stop' | 'isFlushed'> {
   const dirs = logDirsOf(inspection)
   const unmarked = dirs.filter(({ cleanShutdown }) => cleanShutdown === null)
-  // A directory with only the metadata log may not be in log.dirs, and then gets no marker. Older inspections do not say which.
+  // A log directory without a marker proves an unclean stop. One with only the metadata log may not be in log.dirs, and
+  // then never gets a marker, so it leaves the question open.
   if (unmarked.some(({ logs, metadataEndOffset: end }) => logs.length > 0 || end === null)) return { stop: 'unclean' }
   if (unmarked.length > 0 || dirs.length === 0) return {}
   const epochs = new Set(dirs.map(({ cleanShutdown }) => cleanShutdown?.brokerEpoch ?? null))
@@ -39,6 +40,7 @@ export function kindOfBrokerStop(
   }
   const flushed = epochs.has(null) || isPartial ? {} : { isFlushed: true as const }
   const registered = controllers?.history?.brokers.get(inspection.broker)
+  // Markers that disagree, or that are older than the last registration, make the controller treat the stop as unclean.
   if (others.length > 0 || epoch < (registered?.epoch ?? 0)) return { stop: 'unclean', ...flushed }
   // Kafka ignores a -1 that precedes the epoch in log.dirs, but not one that follows it. So mixed markers leave the stop open.
   const isClean = flushed.isFlushed === true && epoch === registered?.epoch

@@ -84,7 +84,8 @@ export function logsLoadedAtStart(
     const { state, current, rejected } = replica
     const [first] = current
     const isFolderMissing = !hasAnyFolder(replica)
-    // A broker does not start with two folders of one name, so a rejected one needs no other directory to be read.
+    // A broker does not start with two folders of one name, so a rejected folder rules out a loadable one in an unread
+    // directory.
     const loadsNothing = (needsNoTrace: boolean): boolean =>
       first === undefined && (rejected.length > 0 || isSurelyAbsent(replica, needsNoTrace))
     if (loadsNothing(state.leader !== null) && isNewlyAssigned(replica))
@@ -210,7 +211,7 @@ function surelyAbsentTest(
   const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))
   const isAnyBlank = directories.some(({ logs }) => logs.length === 0)
   return ({ state, aside }, needsNoTrace = false) => {
-    // Kafka may promote a future log whose current one is gone.
+    // If the current log is gone, Kafka may promote a -future folder in its place, so the replica may not start empty.
     if (!isAllRead || aside.some(({ role }) => role === 'future')) return false
     return needsNoTrace || registered > 0 || isAnyBlank || aside.length > 0 || missing.has(partitionName(state))
   }

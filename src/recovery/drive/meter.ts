@@ -11,7 +11,7 @@ export interface StepProgress {
   readonly share: number | null
   /** The finished amount and the rate, such as "176 MiB of about 293 MiB, 31 MiB/s". */
   readonly amount: string
-  /** Null: it is too early to say, or the total is unknown. */
+  /** The estimated time left. Null if it is too early to estimate, or the total is unknown. */
   readonly remainingMs: number | null
 }
 
@@ -42,7 +42,7 @@ export class Meter {
   /** Returns the progress after an event, or null if the event has none. `workedMs` is the time since the work began. */
   after(event: DriveEvent, workedMs: number): StepProgress | null {
     const phase = event.type === 'count' ? event.phase : undefined
-    // The main work may take long to report its first part, but it begins as soon as the phase before it has ended.
+    // The main work is timed from the last event of the phase before it, because its own first event may come late.
     if (phase !== this.#phase) this.#sinceMs = phase === undefined ? this.#heardMs : workedMs
     this.#phase = phase
     this.#heardMs = workedMs

@@ -15,7 +15,7 @@ import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { Change } from '../../salvage/remedy/changes.js'
 import type { PlanToSave } from '../../salvage/take/take.js'
 
-/** Decides and watches a recovery: a person at a terminal or in the console, the options of a script, or the demo. */
+/** The party that answers the driver and sees its progress: a person at a terminal or the console, a script's options, or the demo. */
 export interface Operator {
   /** Whether someone is there who can do a step on a broker's host, and wait as long as it takes. */
   readonly isPresent: boolean
@@ -41,13 +41,13 @@ export interface StepQuestion {
   readonly assessment: Assessment
   /** What the question is about, such as "Broker 1" or "/data/b on broker 3". */
   readonly subject: string
-  /** The possible states with their meanings. Empty: only paths are asked for. */
+  /** The disk states that the operator can choose, each with its meaning. Empty if the question asks only for paths. */
   readonly choices: Readonly<Partial<Record<DiskState, string>>>
   /** Explains which paths the operator can give. Null if the question takes none. */
   readonly paths: string | null
-  /** How to find the answer. */
+  /** Advice to the operator on how to find the answer. */
   readonly advice: string
-  /** The last reply, and why it could not be recorded. Null: there was none. */
+  /** The previous reply and why it was refused, if the question is being repeated. */
   readonly refused: { readonly reply: Reply; readonly problem: string } | null
 }
 
@@ -100,10 +100,10 @@ export type Confirmation =
   | { readonly kind: 'risk'; readonly wanted: WantedAcknowledgement; readonly others: number; readonly phrase: string }
   /** An election plan with all its risks. After `skip` it is asked again, without the partitions that have unaccepted risks. */
   | { readonly kind: 'election'; readonly plan: Plan }
-  /** Saving from brokers with a failed log directory, which can take their other directories offline. */
+  /** Permission to save from brokers with a failed log directory. A read error can take another of their directories offline. */
   | { readonly kind: 'failingBrokers'; readonly brokers: readonly number[]; readonly phrase: string }
 
-/** What a step would change, beyond what the step itself says. */
+/** The details that are shown before a step is confirmed: its forecast, and what it would send, copy, change or run. */
 export interface Preview {
   readonly step: Step
   readonly assessment: Assessment
@@ -111,7 +111,7 @@ export interface Preview {
   /** The records that a replay step would send. */
   readonly replay: ProducePlan | undefined
   readonly remedy: RemedyPlan | undefined
-  /** What a copy needs and leaves out, one sentence each. */
+  /** For a step of a log copy: the space and time that it needs, and what it leaves out, one sentence each. */
   readonly copying: readonly string[]
   readonly command: HostCommand | null
 }

@@ -70,7 +70,7 @@ function ageByRegistration(
     ),
   )
   if (epoch === undefined || marks.length === 0) return 'unknown'
-  // A start that fails early leaves the old shutdown file, so the latest mark counts.
+  // A start that fails early leaves the old clean shutdown marker in place, so the highest value counts.
   return Math.max(...marks) < epoch ? 'older' : 'current'
 }
 
@@ -94,7 +94,8 @@ export function evidenceOfLaterLog(
     const { logEndOffset, latestEpoch } = log.offsets
     const name = partitionName(state)
     const isLater = (epoch: number | undefined): boolean => epoch !== undefined && epoch > (latestEpoch ?? -1)
-    // An unclean election may have truncated what was committed in an older epoch.
+    // A high watermark beyond the inspected end counts only if its epoch is not older: an unclean election may have truncated
+    // it.
     const isCommittedBeyond = ({ highWatermark, epochs }: ReplicaLog): boolean =>
       isFlushed && (highWatermark ?? 0) > logEndOffset && (epochs.at(-1)?.epoch ?? -1) >= (latestEpoch ?? -1)
     const isSeenLater = ({ log: seen, source, isDamaged }: SeenLog): boolean => {

@@ -23,10 +23,7 @@ const BYTES_PER_SECOND = 100 * 1024 * 1024
 /** The estimated overhead for each log: its small files, syncs and round trips. */
 const [LOCAL_LOG_MS, HOST_LOG_MS] = [100, 1_000]
 
-/**
- * Replaces logs of a stopped broker with those of a readable disk, and reads them back. If a partition's copy is refused, later
- * steps save and replay its records instead.
- */
+/** Replaces logs of a stopped broker with those of a readable disk. Later steps save and replay what cannot be copied. */
 export async function copy(
   { assessment, step, action }: StepJob<'copy'>,
   performer: LocalPerformer,
@@ -129,10 +126,7 @@ export function problemsOf({ partitions }: CopyResult<string>): string[] {
   return partitions.flatMap((result) => ('reason' in result ? [`${partitionName(result)}: ${result.reason}`] : []))
 }
 
-/**
- * Undoes the previewed part of a copy. The incident state forgets these logs first, so that no step relies on the copied logs
- * or offers to copy them again.
- */
+/** Undoes the previewed part of a copy. The incident state forgets these logs first, so that no step relies on or copies them. */
 export async function undoRecorded(
   stores: IncidentStores,
   folder: string,

@@ -117,7 +117,7 @@ export async function performRestoreAssignments(assessment: Assessment, performe
   }
 }
 
-/** What earlier steps have saved of a plan's partitions, for the election's report. Null: no readable folder holds any. */
+/** Sums up what earlier steps saved of the plan's partitions, for the election's report. Null if no such salvage can be read. */
 async function savedForElection(plan: Plan, progress: Progress): Promise<SalvageReport | null> {
   const names = new Set(plan.partitions.map(partitionName))
   const saved = progress.partitions.filter((watched) => names.has(partitionName(watched))).flatMap((one) => one.saved)

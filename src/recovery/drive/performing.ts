@@ -50,7 +50,7 @@ export type WithOptionalCluster<Ports extends DrivePorts> = Omit<Ports, 'cluster
   readonly cluster: Ports['cluster'] | null
 }
 
-/** What performing a confirmed step needs. */
+/** The ports for performing one confirmed step, with what its preview showed. */
 export interface Performer extends DrivePorts {
   /** The replay that the operator saw in the preview. No partition is sent more records than it shows. */
   readonly previewed?: ProducePlan | undefined

@@ -24,16 +24,12 @@ export interface RepairOrder extends RunAsked {
   prepare?(): Promise<void>
 }
 
-/** @throws RefusedError if the command must not run for this repair */
 export function refuseCommand(repair: Repair, order: RepairOrder): void {
   const why = runRefusal(order.command.name, repair, order)
   if (why !== null) throw new RefusedError('step', `${why}; nothing was run`)
 }
 
-/**
- * Has a profile's repair command confirmed, checks again that it is safe, runs it, and records its start and its end. Returns
- * null if it is not confirmed. @throws RefusedError if the command must not run
- */
+/** Confirms, checks again, runs and records a repair command. Null if it is declined. @throws RefusedError if it must not run */
 export async function driveRepairCommand(
   operator: Operator,
   stores: IncidentStores,
@@ -93,7 +89,7 @@ export async function declareMethod(
   const { failedDirs, pending } = disksIn(assessment.incident)(broker)
   const disks = method === 'keep' ? 'intact' : 'emptied'
   const before = pending.find(({ logDir }) => logDir === path)?.disks
-  // An old disk that was declared readable stays so when it is replaced.
+  // An old disk that was declared readable keeps that state after it is replaced, because records can still be saved from it.
   if (before === disks || (before === 'readable' && disks === 'emptied')) return
   if (disks === 'intact' && before === undefined && !failedDirs.includes(path)) return
   // Declaring "emptied" would give up the only copy of a partition, which the operator must write off by name.
@@ -103,7 +99,7 @@ export async function declareMethod(
   await declare(assessment, { broker, disks, logDirs: [path], isOldDiskBack: false }, { ...stores, identify })
 }
 
-/** Notes that the broker is about to stop or start for this repair, so that no one is asked what became of it. */
+/** Records that the broker is about to stop or start for this repair, so that the steps do not ask why its state changed. */
 async function expectChange(
   { assessment, broker, path }: RepairFacts,
   kind: 'stop' | 'start',

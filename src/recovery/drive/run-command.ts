@@ -2,7 +2,6 @@ import { Socket } from 'node:net'
 import { execa } from 'execa'
 import { secondsText } from '../../lib/text/wording.js'
 
-/** How a command ended. */
 export interface CommandResult {
   readonly argv: readonly string[]
   readonly startedAt: Date
@@ -93,7 +92,7 @@ export async function runCommand(argv: readonly [string, ...string[]], options: 
     signalGroup('SIGTERM')
     later(options.graceMs ?? GRACE_MS, () => {
       signalGroup('SIGKILL')
-      // Something that left the group may hold the pipes open for ever.
+      // A child that has left the process group could otherwise keep the pipes open forever.
       for (const stream of streams) stream.destroy()
     })
   }
@@ -171,7 +170,7 @@ class BoundedLines {
       const parts = rest.split(/\r\n|\n|\r/)
       rest = parts.pop() ?? ''
       for (const line of parts) this.#line(line)
-      // A line without an end must not grow for ever.
+      // Output without line breaks is split, so that the buffer cannot grow without limit.
       if (rest.length > LINE_LENGTH) {
         this.#line(rest)
         rest = ''

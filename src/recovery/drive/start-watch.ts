@@ -4,7 +4,6 @@ import type { LastStart } from '../../salvage/inspection/server-log.js'
 import { isInUse } from '../../salvage/log-dir/broker-lock.js'
 import { readLastStart } from './read-last-start.js'
 
-/** What a starting broker's host shows. */
 export interface BrokerStartState {
   /** `loading` means that the broker is recovering its logs, and `waiting` that nothing shows yet how the start will end. */
   readonly kind: 'failed' | 'loading' | 'waiting'
@@ -31,7 +30,7 @@ export class BrokerStartWatch {
     private readonly disks: () => Disks,
   ) {}
 
-  /** Notes how the host is before the start, so that the end of an earlier run does not count as its failure. */
+  /** Notes the host's state before the start, so that the exit of an earlier process does not count as this start's failure. */
   async begin(): Promise<void> {
     this.#isController = (await this.disks().processOf(this.broker).catch(nullIfUnreadable)) === 'controller'
     this.#before = await this.#observe().catch(nullIfUnreadable)

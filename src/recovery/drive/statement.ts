@@ -20,10 +20,7 @@ export interface Statement {
 }
 
 export interface DeclarePorts extends IncidentStores {
-  /**
-   * Returns the broker and the cluster that a directory belongs to. Rejects if it is not a log directory, or if its broker is
-   * running and `mayRun` is false.
-   */
+  /** Returns a directory's broker and cluster. Rejects if it is no log directory, or its broker runs and `mayRun` is false. */
   identify(
     path: string,
     options: { readonly assessment: Assessment; readonly mayRun: boolean },
