@@ -1,14 +1,14 @@
 import type { Plan } from '../src/assessment/plan/plan.js'
 import type { Selection } from '../src/assessment/plan/select-partitions.js'
 import { statusOf } from '../src/assessment/status.js'
-import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../src/incident/detectors/remembered.js'
+import { NOTHING_REMEMBERED, type RememberedFactsStore } from '../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../src/incident/record.js'
 import { type ClusterToRead, type RecordPorts, readAssessment } from '../src/recovery/read/read-assessment.js'
 import { type PlanningOptions, readPlan, readSavedPlan } from '../src/recovery/read/read-plan.js'
 import { memoryStore } from './memory-store.js'
 
 /** An incident record that lasts as long as these ports. */
-export function portsInMemory(memory: SeenEmptyStorage = memoryStore(NOTHING_REMEMBERED)): RecordPorts {
+export function portsInMemory(memory: RememberedFactsStore = memoryStore(NOTHING_REMEMBERED)): RecordPorts {
   return {
     memory,
     progress: memoryStore(NO_PROGRESS),
@@ -19,7 +19,7 @@ export function portsInMemory(memory: SeenEmptyStorage = memoryStore(NOTHING_REM
 }
 
 /** What `status` reads. */
-export async function readStatus(cluster: ClusterToRead, durationMs: number, memory?: SeenEmptyStorage) {
+export async function readStatus(cluster: ClusterToRead, durationMs: number, memory?: RememberedFactsStore) {
   const assessment = await readAssessment(cluster, portsInMemory(memory), { durationMs })
   return { ...statusOf(assessment.reading), steps: assessment.steps, assessment }
 }
@@ -28,7 +28,7 @@ export async function readStatus(cluster: ClusterToRead, durationMs: number, mem
 export function planRecovery(
   cluster: ClusterToRead,
   selection: Selection,
-  options: PlanningOptions & { memory?: SeenEmptyStorage },
+  options: PlanningOptions & { memory?: RememberedFactsStore },
 ) {
   return readPlan(cluster, portsInMemory(options.memory), selection, options)
 }

@@ -6,12 +6,12 @@ import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../kaf
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { NONE } from '../lib/shared-lists.js'
 import { type Assessment, assessing } from './assessment.js'
-import { committedRanges, isEligible } from './steps/cost.js'
-import { lostByFollowing } from './steps/findings.js'
-import { after } from './steps/forecast.js'
-import { type Partition, type Replica, replicaOn, seemsUnwritten } from './steps/partition.js'
+import { committedRanges, isInIsrOrElr } from './steps/cost.js'
+import { rangesLostByFollowing } from './steps/findings.js'
+import { worldAfter } from './steps/forecast.js'
+import { type Partition, type Replica, replicaOnBroker, seemsUnwritten } from './steps/partition.js'
 import { STEP_CODES, type Step, type StepCode } from './steps/step.js'
-import { describing, lazyWorldOf, type World } from './steps/world.js'
+import { buildWorldInSlices, lazyWorldOf, type World } from './steps/world.js'
 
 /** Offsets that leave the log. Unread replicas may add to each. */
 interface Amounts {
@@ -87,9 +87,9 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
   const { reading, incident, choices } = assessment
   const ledgers = new Ledgers(assessment)
   const steps: ForecastStep[] = []
-  let world = yield* describing(lazyWorldOf(reading, incident, choices))
+  let world = yield* buildWorldInSlices(lazyWorldOf(reading, incident, choices))
   for (const step of assessment.steps) {
-    const next = after(world, step)
+    const next = worldAfter(world, step)
     const effects = changesOf(step, world, next).flatMap((change) => {
       const effect = effectOf(step, change, ledgers.of(change.before.state))
       // A follower that loses only what an earlier step has counted must not read as losing nothing.
@@ -174,12 +174,12 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
     switch (action.kind) {
       case 'elect':
         if (index === undefined || typeof leader !== 'number') return null
-        return takeover(before, replicaOn(before.replicas, action.leaders[index]?.leader ?? null))
+        return takeover(before, replicaOnBroker(before.replicas, action.leaders[index]?.leader ?? null))
       case 'start': {
-        const started = replicaOn(before.replicas, action.broker)
+        const started = replicaOnBroker(before.replicas, action.broker)
         if (started?.access !== 'away' || typeof leader !== 'number') return null
-        if (before.state.leader === null) return takeover(before, replicaOn(before.replicas, leader))
-        const truncated = lostByFollowing(before, started)
+        if (before.state.leader === null) return takeover(before, replicaOnBroker(before.replicas, leader))
+        const truncated = rangesLostByFollowing(before, started)
         const unknownOn = started.isOwed ? [started.broker] : NONE
         return truncated.length + unknownOn.length === 0 ? null : { ...kept, truncated, unknownOn }
       }
@@ -220,7 +220,7 @@ function takeover(before: Partition, leader: Replica | null): Change {
   const last = lastLeader(state)
   // A broker that was killed may have lost records that it had not flushed, whatever its role.
   const isFlushed = leader?.access === 'live' || leader?.isFlushed === true
-  const hasCommitted = leader !== null && isEligible(leader.broker, state) && isFlushed && !leader.isSuspect
+  const hasCommitted = leader !== null && isInIsrOrElr(leader.broker, state) && isFlushed && !leader.isSuspect
   // A leader with all committed records can lack only what the last leader took without acknowledging it.
   const isRival = ({ broker }: Replica): boolean =>
     !hasCommitted || (last === null ? hasRole(broker, state) : broker === last)
@@ -273,7 +273,7 @@ function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
     savedBySteps: open - lost,
     lost,
     unknownOn,
-    lostOn: unknownOn.filter((broker) => isEmptied(replicaOn(replicas, broker))),
+    lostOn: unknownOn.filter((broker) => isEmptied(replicaOnBroker(replicas, broker))),
     isLostEntirely: change.beginsAgain && (all === 0 || lost > 0),
   }
 }

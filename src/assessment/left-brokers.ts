@@ -1,5 +1,5 @@
-import { declaredBrokers } from '../incident/detectors/declarations.js'
-import { disksIn } from '../incident/disks.js'
+import { groupBrokersByDeclaration } from '../incident/detectors/declarations.js'
+import { brokerDisksLookup } from '../incident/disks.js'
 import { brokerList, capitalized } from '../lib/text/wording.js'
 import type { Assessment } from './assessment.js'
 
@@ -7,7 +7,7 @@ import type { Assessment } from './assessment.js'
 export function idleBrokers({ reading, incident, steps }: Assessment): number[] {
   const { brokers, partitions, problems } = reading.snapshot
   if (!reading.isLive || problems.some(({ code }) => code === 'hiddenTopics')) return []
-  const { withoutRecords } = declaredBrokers(incident.remembered.declarations)
+  const { withoutRecords } = groupBrokersByDeclaration(incident.remembered.declarations)
   return brokers
     .filter(
       ({ id, state }) => state === 'down' && !withoutRecords.has(id) && steps.every(({ broker }) => broker !== id),
@@ -19,7 +19,7 @@ export function idleBrokers({ reading, incident, steps }: Assessment): number[] 
 /** What to do about the brokers that are still down after the last step. Null: nothing is known to do. */
 export function leftBrokersText(assessment: Assessment): string | null {
   const { brokers, partitions } = assessment.reading.snapshot
-  const disks = disksIn(assessment.incident)
+  const disks = brokerDisksLookup(assessment.incident)
   const idle = idleBrokers(assessment)
   const gone = brokers
     .filter(({ id, state }) => state === 'down' && !disks(id).returns)

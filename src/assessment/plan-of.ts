@@ -1,5 +1,5 @@
-import { alarmedBrokers } from '../incident/detectors/alarm.js'
-import { seenEmptyAway } from '../incident/detectors/seen-empty.js'
+import { brokersToStopForAlarms } from '../incident/detectors/alarm.js'
+import { emptiedBrokersUnsafeToStart } from '../incident/detectors/seen-empty.js'
 import type { Capabilities } from '../kafka/cluster/cluster.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { AcceptableCode, PlanningContext, Strategy } from '../kafka/replication/planning-context.js'
@@ -77,7 +77,7 @@ function draftedLeaders({ choices, verdicts }: Assessment): [string, LeaderChoic
 
 /** The logs that hold no more than the others, whatever their role: seen empty, or `repaired` with an empty disk. */
 export function lostLogsOf({ reading, incident }: Assessment, repaired?: LostLogs): LostLogs {
-  return lostLogs(seenEmptyAway(incident.remembered.seenEmpty, reading.snapshot), repaired)
+  return lostLogs(emptiedBrokersUnsafeToStart(incident.remembered.seenEmpty, reading.snapshot), repaired)
 }
 
 /** The plan with the assessment's warnings and verdicts. */
@@ -95,7 +95,7 @@ export function wordedPlan(plan: Plan, assessment: Assessment): Plan {
  * now, its followers can copy the best log while that broker is still up.
  */
 export function wordedBy(assessment: Assessment): (planned: PlannedPartition) => PlannedPartition {
-  const alarmed = alarmedBrokers(assessment.reading.alarms)
+  const alarmed = brokersToStopForAlarms(assessment.reading.alarms)
   const seenEmpty = lostLogsOf(assessment)
   const hasDeclarations = (assessment.incident.remembered.declarations ?? []).length > 0
   const missingWarnings = (planned: PlannedPartition, warning: Warning): Warning[] => {

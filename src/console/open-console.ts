@@ -2,7 +2,7 @@ import { monotonicTimers } from '../lib/clock.js'
 import { Watch } from '../recovery/watch/watch.js'
 import './app/react-mode.js'
 import type { MethodChoice } from '../assessment/plan/election-method.js'
-import type { SeenEmptyStorage } from '../incident/detectors/remembered.js'
+import type { RememberedFactsStore } from '../incident/detectors/remembered.js'
 import { watchCluster } from '../kafka/cluster/watcher.js'
 import { errorText } from '../lib/text/error-text.js'
 import { nodeDraftStorage } from '../recovery/draft-store.js'
@@ -35,7 +35,7 @@ export interface OpenOptions {
   /** Folder of what is saved before elections. */
   readonly salvagesFolder: string
   /** Which brokers were seen with empty logs, from run to run, as the command line keeps it. */
-  readonly memory: SeenEmptyStorage
+  readonly memory: RememberedFactsStore
   readonly recordPorts: ConsoleServices['recordPorts']
   readonly stepTools: ConsoleServices['stepTools']
   readonly method: MethodChoice

@@ -1,7 +1,7 @@
 import type { Plan, PlannedPartition } from '../assessment/plan/plan.js'
-import type { SeenEmptyStorage } from '../incident/detectors/remembered.js'
-import { replicasWithNothing } from '../incident/detectors/seen-empty.js'
-import { disksLeftUnread, type UnreadDisk, withoutPartitions } from '../incident/detectors/unread-disks.js'
+import type { RememberedFactsStore } from '../incident/detectors/remembered.js'
+import { rememberedEmptyReplicaLookup } from '../incident/detectors/seen-empty.js'
+import { disksLeftUnread, type UnreadDisk, withoutUnreadLogsWhere } from '../incident/detectors/unread-disks.js'
 import { keepFacts } from '../incident/incident-stores.js'
 import { isAway } from '../kafka/cluster/replica-log.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
@@ -18,7 +18,7 @@ export interface KeptDisks {
  * `apply` rejects only where nothing was sent. If the disks cannot be noted, `keepUnreadDisks` says so.
  */
 export async function applyNotingDisks(
-  memory: SeenEmptyStorage,
+  memory: RememberedFactsStore,
   { clusterId, partitions: planned }: Plan,
   apply: () => Promise<RecoveryReport>,
 ): Promise<RecoveryReport> {
@@ -36,7 +36,7 @@ export async function applyNotingDisks(
  * @returns the disks that have to be saved before their broker starts
  */
 export async function keepUnreadDisks(
-  memory: SeenEmptyStorage,
+  memory: RememberedFactsStore,
   { clusterId, partitions: planned }: Plan,
   report: RecoveryReport,
   path: string | null,
@@ -50,7 +50,7 @@ export async function keepUnreadDisks(
   )
   const event = { type: 'electionEnded', planned, elected, emptied, report: path } as const
   const { seenEmpty, trouble = null } = await keepFacts(memory, clusterId, event)
-  const disks = disksLeftUnread(elected, path, replicasWithNothing(seenEmpty))
+  const disks = disksLeftUnread(elected, path, rememberedEmptyReplicaLookup(seenEmpty))
   return { disks: awayAmong(disks, planned), problem: trouble }
 }
 
@@ -77,7 +77,7 @@ export function electedOf(
  */
 export function awayAmong(disks: readonly UnreadDisk[], partitions: readonly PlannedPartition[]): UnreadDisk[] {
   const evidences = new Map(partitions.map(({ evidence }) => [partitionName(evidence.state), evidence]))
-  return withoutPartitions(disks, (broker, one) => {
+  return withoutUnreadLogsWhere(disks, (broker, one) => {
     const evidence = evidences.get(partitionName(one))
     const replica = evidence?.replicas.find((other) => other.broker === broker)
     const isOffline = evidence?.state.offlineReplicas.includes(broker) === true

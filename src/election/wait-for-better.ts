@@ -3,7 +3,7 @@ import type { Plan, PlannedPartition, SkippedPartition } from '../assessment/pla
 import type { Planned } from '../assessment/plan-of.js'
 import { lostLogsOf } from '../assessment/plan-of.js'
 import type { Alarm } from '../incident/detectors/alarm.js'
-import { anyStartHarms } from '../incident/detectors/alarm.js'
+import { anyStartMayLoseRecords } from '../incident/detectors/alarm.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { distinctOffsets, lossOf } from '../kafka/replication/loss.js'
 import type { Clock } from '../lib/clock.js'
@@ -34,7 +34,7 @@ export function holdForBetter(
 
 /** A broker that returns, or Kafka by itself, would make a replica leader that lacks records. */
 export function isDangerousToWait(alarms: readonly Alarm[]): boolean {
-  return anyStartHarms(alarms)
+  return anyStartMayLoseRecords(alarms)
 }
 
 export const DANGEROUS_TO_WAIT = 'waiting is dangerous while an ALARM is active: follow the recovery steps first'

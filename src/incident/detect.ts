@@ -2,21 +2,21 @@ import { byPartition } from '../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, sameTopic } from '../kafka/cluster/snapshot.js'
 import { clusterContext } from '../kafka/replication/planning-context.js'
-import { alarmsAndDoubts, type Examined } from './detectors/alarms.js'
-import { allEmptyBrokers } from './detectors/all-empty.js'
-import { type TouchFinding, touchFinding } from './detectors/broker-alarms.js'
+import { alarmsAndDoubts, type ExaminedReading } from './detectors/alarms.js'
+import { brokersWithOnlyEmptyLogs } from './detectors/all-empty.js'
+import { type PredictedElection, predictElection } from './detectors/broker-alarms.js'
 import type { LogsOfReading } from './detectors/held-logs.js'
-import type { LedReading } from './detectors/led-by-emptied.js'
+import type { LeaderLogsReading } from './detectors/led-by-emptied.js'
 import {
-  isNothing,
+  hasNothingToRemember,
   NOTHING_REMEMBERED,
-  type Remembered,
-  sameRemembered,
+  type RememberedFacts,
+  sameRememberedFacts,
   withReplacedDisks,
 } from './detectors/remembered.js'
-import { seenEmptyNow } from './detectors/seen-empty-now.js'
+import { updateSeenEmptyLogs } from './detectors/seen-empty-now.js'
 import type { WipedPartition } from './detectors/seen-partition.js'
-import { stillUnread } from './detectors/unread-disks.js'
+import { disksStillUnread } from './detectors/unread-disks.js'
 import type { Sighted } from './event.js'
 
 /** Offline partitions between two points at which the caller may pause. */
@@ -28,25 +28,31 @@ const MOST_ROUNDS = 4
 export function* examining(
   snapshot: ClusterSnapshot,
   offline: readonly PartitionEvidence[],
-  led: LedReading,
-): Generator<void, Examined> {
+  led: LeaderLogsReading,
+): Generator<void, ExaminedReading> {
   const context = clusterContext(snapshot)
   const read = byPartition(offline)
-  const touches: TouchFinding[] = []
+  const touches: PredictedElection[] = []
   let done = 0
   for (const state of snapshot.partitions) {
     const evidence = state.leader === null ? read.get(state) : undefined
     if (evidence === undefined) continue
-    const touch = touchFinding(evidence, context)
+    const touch = predictElection(evidence, context)
     if (touch !== null) touches.push(touch)
     done += 1
     if (done % STRIDE === 0) yield
   }
-  return { snapshot, offline, led, touches, allEmpty: allEmptyBrokers(offline, snapshot.partitions, context.brokers) }
+  return {
+    snapshot,
+    offline,
+    led,
+    touches,
+    allEmpty: brokersWithOnlyEmptyLogs(offline, snapshot.partitions, context.brokers),
+  }
 }
 
 /** Repeats the detectors until nothing is added: an emptied log can show that others in its directory were emptied, too. */
-export function detected(before: Remembered, examined: Examined): Remembered {
+export function detected(before: RememberedFacts, examined: ExaminedReading): RememberedFacts {
   const { snapshot } = examined
   const logs = logsOf(examined.offline, examined.led.suspects)
   let remembered = withReplacedDisks(before, snapshot)
@@ -55,7 +61,7 @@ export function detected(before: Remembered, examined: Examined): Remembered {
     const { alarms, unsure } = alarmsAndDoubts(examined, last)
     const doubtful = unsure.flatMap(({ why, partitions }) => (why === 'unread' ? [] : partitions))
     remembered = sighted(last, { shown: { alarms, doubtful }, snapshot, logs })
-    if (sameRemembered(last, remembered)) break
+    if (sameRememberedFacts(last, remembered)) break
   }
   return remembered
 }
@@ -70,11 +76,11 @@ export function logsOf(offline: readonly PartitionEvidence[], led: readonly Part
 }
 
 /** Adds the emptied logs and wipes that these logs show, and forgets what is settled. */
-export function sighted(before: Remembered, { shown, snapshot, logs }: Sighted): Remembered {
-  const { seenEmpty, wiped: fresh } = seenEmptyNow(before.seenEmpty, shown, snapshot, logs, snapshot.readAt)
+export function sighted(before: RememberedFacts, { shown, snapshot, logs }: Sighted): RememberedFacts {
+  const { seenEmpty, wiped: fresh } = updateSeenEmptyLogs(before.seenEmpty, shown, snapshot, logs, snapshot.readAt)
   const wiped = stillThere([...before.wiped, ...fresh], snapshot)
-  const now = { ...before, seenEmpty, wiped, unreadDisks: stillUnread(before.unreadDisks, snapshot) }
-  if (isNothing(now)) return NOTHING_REMEMBERED
+  const now = { ...before, seenEmpty, wiped, unreadDisks: disksStillUnread(before.unreadDisks, snapshot) }
+  if (hasNothingToRemember(now)) return NOTHING_REMEMBERED
   const addresses = snapshot.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
   return { ...now, servers: [...new Set([...before.servers, ...addresses])].sort() }
 }

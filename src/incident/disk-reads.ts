@@ -3,12 +3,12 @@ import { lastLeader, partitionName, type TopicPartition } from '../kafka/cluster
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import { changed } from './change-watched.js'
 import { dirsOfTarget } from './copies.js'
-import { hasOlderThan } from './detectors/held-logs.js'
-import { isSurelyEmpty, type SeenEmpty, seenEmptyIndex } from './detectors/seen-empty.js'
-import { type SeenEmptyPartition, seenPartition } from './detectors/seen-partition.js'
-import { withoutPartitions } from './detectors/unread-disks.js'
-import { furthestHeld } from './detectors/wiped-partition.js'
-import { disksIn } from './disks.js'
+import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
+import { type BrokerSeenEmpty, isSurelyEmptied, seenEmptyLogLookup } from './detectors/seen-empty.js'
+import { partitionAtEpoch, type SeenEmptyPartition } from './detectors/seen-partition.js'
+import { withoutUnreadLogsWhere } from './detectors/unread-disks.js'
+import { highestEndOfOtherReplicas } from './detectors/wiped-partition.js'
+import { brokerDisksLookup } from './disks.js'
 import type { IncidentEvent } from './event.js'
 import { rangesOf } from './observe-partitions.js'
 import { type HandledDisk, type Incident, isUntruncated, type Progress, type WatchedPartition } from './record.js'
@@ -19,7 +19,7 @@ export function hasInspection({ disks }: Progress, broker: number): boolean {
 }
 
 /** Adds the logs that were read on a broker's disks to the incident state. */
-export function diskRead(incident: Incident, event: IncidentEvent & { readonly type: 'diskRead' }): Incident {
+export function applyDiskRead(incident: Incident, event: IncidentEvent & { readonly type: 'diskRead' }): Incident {
   const { broker, mounts, logs, isPartial = false, marks = {} } = event
   const { progress } = incident
   const names = new Set(progress.partitions.map(partitionName))
@@ -28,10 +28,10 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
     .map((read) => ({ ...read, topic: read.state.topic, partition: read.state.partition }))
 
   // A log that was emptied, or that a copy may have replaced, does not show what its broker held as leader.
-  const seenEmpty = seenEmptyIndex(incident.remembered.seenEmpty)
+  const seenEmpty = seenEmptyLogLookup(incident.remembered.seenEmpty)
   const isOriginal = (partition: TopicPartition, log: ReplicaLog): boolean => {
     const seen = seenEmpty(broker, partition)
-    const isRefilled = seen !== undefined && isSurelyEmpty(seen) && !hasOlderThan(seen.leaderEpoch, log)
+    const isRefilled = seen !== undefined && isSurelyEmptied(seen) && !hasRecordsBeforeEpoch(seen.leaderEpoch, log)
     return !isRefilled && dirsOfTarget(progress, broker) === null
   }
   const partitions = changed(progress, kept, (watched, { state, log, isDamaged, salvageable, isRecreated }) => {
@@ -42,14 +42,14 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
     const others = watched.logs.filter((seen) => seen.log.broker !== broker)
     const flags = { ...(isDamaged ? { isDamaged } : {}), ...(salvageable ? { salvageable } : {}) }
     return {
-      ...(isOriginal(state, log) ? withoutUnknown(watched, broker, progress) : watched),
+      ...(isOriginal(state, log) ? withoutUnknownLossOnBroker(watched, broker, progress) : watched),
       state: watched.state ?? state,
       logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk', ...flags }],
       held: mergeRanges([...watched.held, ...rangesOf(salvageable ?? log)]),
     }
   })
   const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
-  const remembered = { ...withoutUnread(incident, broker, whole), seenEmpty: seenEmptyAfter(incident, event) }
+  const remembered = { ...withLogsMarkedRead(incident, broker, whole), seenEmpty: seenEmptyAfter(incident, event) }
   const found = new Set(whole.map(partitionName))
   const hasLostData = (incident.remembered.declarations ?? []).some(
     (fact) => fact.broker === broker && (fact.disks === 'emptied' || (fact.disks === 'gone' && fact.logDir !== null)),
@@ -68,7 +68,7 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
     progress: {
       ...progress,
       partitions,
-      disks: withDisk(progress, broker, ({ stop: _, isFlushed: __, absent: ___, ...disk }) => ({
+      disks: withDiskUpdated(progress, broker, ({ stop: _, isFlushed: __, absent: ___, ...disk }) => ({
         ...disk,
         ...marks,
         readAt: event.at,
@@ -86,10 +86,10 @@ export function diskRead(incident: Incident, event: IncidentEvent & { readonly t
 function seenEmptyAfter(
   incident: Incident,
   { broker, logs, at }: IncidentEvent & { readonly type: 'diskRead' },
-): SeenEmpty[] {
+): BrokerSeenEmpty[] {
   const { remembered, progress } = incident
   const before = new Map(progress.partitions.map((watched) => [partitionName(watched), watched.logs]))
-  const earlier = seenEmptyIndex(remembered.seenEmpty)
+  const earlier = seenEmptyLogLookup(remembered.seenEmpty)
   const refilled = new Set<string>()
   const added: SeenEmptyPartition[] = []
   for (const { state, log, isRecreated } of logs) {
@@ -97,21 +97,25 @@ function seenEmptyAfter(
     const known = before.get(partitionName(state)) ?? []
     const own = known.find((seen) => seen.log.broker === broker)
     if (log.logEndOffset > 0) {
-      const isBack = own?.source === 'disk' && own.log.logEndOffset === 0 && hasOlderThan(state.leaderEpoch, log)
+      const isBack =
+        own?.source === 'disk' && own.log.logEndOffset === 0 && hasRecordsBeforeEpoch(state.leaderEpoch, log)
       if (isBack) refilled.add(partitionName(state))
       continue
     }
     const held = known.flatMap((seen) =>
       seen === own ? [] : { broker: seen.log.broker, logEndOffset: seen.log.logEndOffset },
     )
-    if ((isRecreated === true || furthestHeld({ held }) > 0) && earlier(broker, state) === undefined) {
-      added.push({ ...seenPartition(state), replicas: state.replicas, logDir: null, held })
+    if ((isRecreated === true || highestEndOfOtherReplicas({ held }) > 0) && earlier(broker, state) === undefined) {
+      added.push({ ...partitionAtEpoch(state), replicas: state.replicas, logDir: null, held })
     }
   }
   const isEmpty = (partition: TopicPartition): boolean => !refilled.has(partitionName(partition))
   const entry = remembered.seenEmpty.find((seen) => seen.broker === broker)
   // All new entries count as dangerous. The next reading moves those that the broker cannot lead to `elected`.
-  const partitions = [...(entry?.partitions.filter(isEmpty) ?? []), ...(disksIn(incident)(broker).returns ? added : [])]
+  const partitions = [
+    ...(entry?.partitions.filter(isEmpty) ?? []),
+    ...(brokerDisksLookup(incident)(broker).returns ? added : []),
+  ]
   const elected = entry?.elected.filter(isEmpty) ?? []
   const own =
     partitions.length + elected.length === 0 ? [] : [{ broker, seenAt: entry?.seenAt ?? at, partitions, elected }]
@@ -127,25 +131,29 @@ function withMountUnasked(remembered: Incident['remembered'], broker: number): I
   return declarations === undefined ? remembered : { ...remembered, declarations }
 }
 
-export function withoutUnknown(watched: WatchedPartition, broker: number, progress: Progress): WatchedPartition {
+export function withoutUnknownLossOnBroker(
+  watched: WatchedPartition,
+  broker: number,
+  progress: Progress,
+): WatchedPartition {
   if (!isUntruncated(progress, broker)) return watched
   return { ...watched, unknownOn: watched.unknownOn.filter((id) => id !== broker) }
 }
 
-export function withoutUnread(
+export function withLogsMarkedRead(
   { remembered }: Incident,
   broker: number,
   partitions: readonly TopicPartition[],
 ): Incident['remembered'] {
   const names = new Set(partitions.map(partitionName))
-  const unreadDisks = withoutPartitions(
+  const unreadDisks = withoutUnreadLogsWhere(
     remembered.unreadDisks,
     (id, log) => id === broker && names.has(partitionName(log)),
   )
   return { ...remembered, unreadDisks }
 }
 
-export function withDisk(
+export function withDiskUpdated(
   { disks }: Progress,
   broker: number,
   change: (disk: HandledDisk) => HandledDisk,

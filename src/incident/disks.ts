@@ -3,8 +3,8 @@ import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js
 import type { StopKind } from '../kafka/replication/return-effect.js'
 import { hostPath, parseHostPath } from '../lib/files/host-path.js'
 import { dirsOfTarget } from './copies.js'
-import { type Declaration, type DiskState, isPending } from './detectors/declarations.js'
-import { isSurelyEmpty, seenEmptyIndex } from './detectors/seen-empty.js'
+import { type Declaration, type DiskState, describesNextStart } from './detectors/declarations.js'
+import { isSurelyEmptied, seenEmptyLogLookup } from './detectors/seen-empty.js'
 import type { Incident, SeenLog } from './record.js'
 
 /**
@@ -14,9 +14,14 @@ import type { Incident, SeenLog } from './record.js'
  * - readable: they can be read only from the mounted disk.
  * - unsure: the replica returns either intact or empty.
  */
-export type Fate = 'kept' | 'lost' | 'readable' | 'unsure'
+export type ReplicaDataFate = 'kept' | 'lost' | 'readable' | 'unsure'
 
-const FATES: Readonly<Record<DiskState, Fate>> = { intact: 'kept', emptied: 'lost', gone: 'lost', readable: 'readable' }
+const FATES: Readonly<Record<DiskState, ReplicaDataFate>> = {
+  intact: 'kept',
+  emptied: 'lost',
+  gone: 'lost',
+  readable: 'readable',
+}
 
 /** What the incident state knows about one broker's disks. Without a declaration, they are assumed to be intact. */
 export interface BrokerDisks {
@@ -38,16 +43,16 @@ export interface BrokerDisks {
   /** Whether the replica was online until a step stopped the broker, and so had followed its leader. */
   wasOnline(partition: TopicPartition): boolean
   /** What becomes of a replica's records. `seen` is its log as last read, which shows its directory. */
-  fateOf(partition: TopicPartition, seen: SeenLog | undefined): Fate
+  fateOf(partition: TopicPartition, seen: SeenLog | undefined): ReplicaDataFate
 }
 
 /** Builds a cached lookup of what the incident state knows about each broker's disks. */
-export function disksIn(incident: Incident): (broker: number) => BrokerDisks {
+export function brokerDisksLookup(incident: Incident): (broker: number) => BrokerDisks {
   const found = new Map<number, BrokerDisks>()
-  const seenEmpty = seenEmptyIndex(incident.remembered.seenEmpty)
+  const seenEmpty = seenEmptyLogLookup(incident.remembered.seenEmpty)
   return (broker) => {
     const disks =
-      found.get(broker) ?? disksOf(incident, broker, (partition) => isSurelyEmpty(seenEmpty(broker, partition)))
+      found.get(broker) ?? disksOf(incident, broker, (partition) => isSurelyEmptied(seenEmpty(broker, partition)))
     found.set(broker, disks)
     return disks
   }
@@ -58,7 +63,7 @@ function disksOf(
   broker: number,
   wasSeenEmpty: (partition: TopicPartition) => boolean,
 ): BrokerDisks {
-  const pending = (remembered.declarations ?? []).filter((fact) => fact.broker === broker && isPending(fact))
+  const pending = (remembered.declarations ?? []).filter((fact) => fact.broker === broker && describesNextStart(fact))
   const whole = pending.find(({ logDir }) => logDir === null)
   const changed = new Map(
     pending.flatMap(({ logDir, disks }) => (logDir === null || disks === 'intact' ? [] : [[logDir, FATES[disks]]])),
@@ -79,7 +84,7 @@ function disksOf(
       failed.has(path) ||
       progress.partitions.some(({ logs }) => logs.some(({ log }) => log.broker === broker && log.logDir === path)),
   )
-  const fateInDirectory = (partition: TopicPartition, seen: SeenLog | undefined): Fate => {
+  const fateInDirectory = (partition: TopicPartition, seen: SeenLog | undefined): ReplicaDataFate => {
     if (changed.size === 0) return 'kept'
     if (absent.has(partitionName(partition)) && [...changed.values()].every((fate) => fate === 'lost')) return 'lost'
     const onHost = hostDirOf(seen)
@@ -92,7 +97,7 @@ function disksOf(
     const paths = seenIn !== null ? [seenIn] : [...failed].flatMap(([path, held]) => (held.has(name) ? [path] : []))
     // The replica's directory is unknown. It is unaffected only if we know what each declared directory held.
     if (paths.length === 0) return [...changed.keys()].every((path) => failed.has(path)) ? 'kept' : 'unsure'
-    const [fate = 'kept', ...others] = new Set(paths.map((path): Fate => changed.get(path) ?? 'kept'))
+    const [fate = 'kept', ...others] = new Set(paths.map((path): ReplicaDataFate => changed.get(path) ?? 'kept'))
     return others.length === 0 ? fate : 'unsure'
   }
   const isWhollyChanged = whole !== undefined && whole.disks !== 'intact'

@@ -1,11 +1,11 @@
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import type { ClusterSnapshot, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
-import type { Examined } from './detectors/alarms.js'
+import type { ExaminedReading } from './detectors/alarms.js'
 import type { Declaration } from './detectors/declarations.js'
 import type { LogsOfReading } from './detectors/held-logs.js'
-import type { ShownEmpty } from './detectors/seen-empty-now.js'
-import type { Election, SavedLog } from './detectors/unread-disks.js'
+import type { EmptyLogFindings } from './detectors/seen-empty-now.js'
+import type { ElectionWithEvidence, SavedLog } from './detectors/unread-disks.js'
 import type { DirectoriesRead } from './observe-directories.js'
 import type { Reading } from './reading.js'
 import type {
@@ -46,25 +46,29 @@ export interface AdvisedNodes {
 
 /** Emptied logs as one look shows them. */
 export interface Sighted {
-  readonly shown: ShownEmpty
+  readonly shown: EmptyLogFindings
   readonly snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs' | 'readAt' | 'brokers' | 'controllers'>
   readonly logs: LogsOfReading
 }
 
 /** The events that change the safety facts alone. They are stored even if the rest of the record is damaged. */
 export type FactEvent =
-  | { readonly type: 'detected'; readonly examined: Examined }
+  | { readonly type: 'detected'; readonly examined: ExaminedReading }
   | ({ readonly type: 'sighted' } & Sighted)
   | { readonly type: 'wipesAcknowledged' }
   /** `report`: the plan's file, where it is handed to Kafka's own tools. Null: this program is about to elect. */
-  | { readonly type: 'electionPlanned'; readonly planned: readonly Election[]; readonly report: string | null }
+  | {
+      readonly type: 'electionPlanned'
+      readonly planned: readonly ElectionWithEvidence[]
+      readonly report: string | null
+    }
   | {
       readonly type: 'electionEnded'
-      readonly planned: readonly Election[]
+      readonly planned: readonly ElectionWithEvidence[]
       /** Those that got a leader, or may have. */
-      readonly elected: readonly Election[]
+      readonly elected: readonly ElectionWithEvidence[]
       /** Those whose empty log was elected as planned: the operator has accepted that the others truncate to it. */
-      readonly emptied: readonly Election[]
+      readonly emptied: readonly ElectionWithEvidence[]
       readonly report: string | null
     }
   /** `path`: of the report that the mounted disk was compared with. */

@@ -2,9 +2,14 @@ import { isDeepStrictEqual } from 'node:util'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import type { ClusterStore } from '../lib/files/cluster-store.js'
 import { errorText } from '../lib/text/error-text.js'
-import { isNothing, NOTHING_REMEMBERED, type Remembered, sameRemembered } from './detectors/remembered.js'
+import {
+  hasNothingToRemember,
+  NOTHING_REMEMBERED,
+  type RememberedFacts,
+  sameRememberedFacts,
+} from './detectors/remembered.js'
 import type { WipedPartition } from './detectors/seen-partition.js'
-import { withNewer } from './detectors/unread-disks.js'
+import { withNewerUnreadDisks } from './detectors/unread-disks.js'
 import type { FactEvent, IncidentEvent } from './event.js'
 import type { Incident, Progress } from './record.js'
 import type { RunRecords } from './repair-runs.js'
@@ -13,7 +18,7 @@ import { update, updateFacts } from './update.js'
 
 /** Where the parts of the incident record are kept. */
 export interface IncidentStores {
-  readonly memory: ClusterStore<Remembered>
+  readonly memory: ClusterStore<RememberedFacts>
   readonly progress: ClusterStore<Progress>
   /** Absent: log directories are not recorded. */
   readonly directories?: ClusterStore<SeenCluster>
@@ -92,7 +97,7 @@ async function writeFacts(
 }
 
 /** The safety facts. Never rejects: a file that cannot be read is `trouble`, as it may name a broker with emptied disks. */
-export function loadFacts(memory: IncidentStores['memory'], clusterId: string): Promise<Remembered> {
+export function loadFacts(memory: IncidentStores['memory'], clusterId: string): Promise<RememberedFacts> {
   return memory.load(clusterId).catch((error: unknown) => ({ ...NOTHING_REMEMBERED, trouble: unreadable(error) }))
 }
 
@@ -104,14 +109,15 @@ export async function keepFacts(
   memory: IncidentStores['memory'],
   clusterId: string,
   event: FactEvent,
-  last: Remembered = NOTHING_REMEMBERED,
-): Promise<Remembered> {
-  const apply = (kept: Remembered): Remembered => updateFacts(withUnsaved(kept, last), event)
-  let now = null as Remembered | null
+  last: RememberedFacts = NOTHING_REMEMBERED,
+): Promise<RememberedFacts> {
+  const apply = (kept: RememberedFacts): RememberedFacts => updateFacts(withUnsaved(kept, last), event)
+  let now = null as RememberedFacts | null
   try {
     await memory.update(clusterId, (kept) => {
       now = apply(kept)
-      const isSame = sameRemembered(kept, now) && (isNothing(now) || kept.servers.join() === now.servers.join())
+      const isSame =
+        sameRememberedFacts(kept, now) && (hasNothingToRemember(now) || kept.servers.join() === now.servers.join())
       return isSame ? kept : now
     })
     return now ?? NOTHING_REMEMBERED
@@ -123,13 +129,13 @@ export async function keepFacts(
 }
 
 /** Stored facts that the file now lacks were acknowledged by another run, so only unsaved ones are carried over. */
-function withUnsaved(kept: Remembered, last: Remembered): Remembered {
+function withUnsaved(kept: RememberedFacts, last: RememberedFacts): RememberedFacts {
   if (last.trouble === undefined) return kept
   return {
     ...kept,
     seenEmpty: [...last.seenEmpty, ...kept.seenEmpty],
     wiped: [...last.wiped, ...kept.wiped],
-    unreadDisks: withNewer(last.unreadDisks, kept.unreadDisks),
+    unreadDisks: withNewerUnreadDisks(last.unreadDisks, kept.unreadDisks),
   }
 }
 

@@ -3,11 +3,11 @@ import { mergeRanges } from '../kafka/replication/ranges.js'
 import { unionBy } from '../lib/groups.js'
 import { utcText } from '../lib/text/wording.js'
 import { DECLARATION_PHASES, type Declaration } from './detectors/declarations.js'
-import type { Remembered } from './detectors/remembered.js'
-import type { SeenEmpty } from './detectors/seen-empty.js'
+import type { RememberedFacts } from './detectors/remembered.js'
+import type { BrokerSeenEmpty } from './detectors/seen-empty.js'
 import type { SeenEmptyPartition } from './detectors/seen-partition.js'
-import { inOrder, type UnreadDisk } from './detectors/unread-disks.js'
-import { latestRuns } from './outdated-reads.js'
+import { mergeUnreadDisks, type UnreadDisk } from './detectors/unread-disks.js'
+import { latestRunOfEachBroker } from './outdated-reads.js'
 import {
   type HandledDisk,
   type Progress,
@@ -36,7 +36,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
   // An earlier copy of the local record still lists the settings that were restored since.
   const isEarlierCopy = timeline.length === local.timeline.length && timeline.length > imported.timeline.length
   const truncatedBrokers = unite(local.truncatedBrokers ?? [], imported.truncatedBrokers ?? []).sort((a, b) => a - b)
-  const ranAfter = latestRuns([...(local.ranAfter ?? []), ...(imported.ranAfter ?? [])])
+  const ranAfter = latestRunOfEachBroker([...(local.ranAfter ?? []), ...(imported.ranAfter ?? [])])
   const isReadBy = (reader: Progress, broker: number): boolean =>
     hasReadDisk(reader, broker) && !truncatedBrokers.includes(broker)
   const stillUnread = (ours: readonly number[], theirs: readonly number[]): number[] =>
@@ -162,7 +162,7 @@ function laterLog(later: SeenLog, { held }: WatchedPartition, earlier: SeenLog):
  * The local safety facts with those of a colleague added. No local fact is dropped: the next reading of the cluster
  * removes what no longer holds.
  */
-export function mergeRemembered(local: Remembered, imported: Remembered): Remembered {
+export function mergeRemembered(local: RememberedFacts, imported: RememberedFacts): RememberedFacts {
   const declarations = (imported.declarations ?? []).reduce(withDeclaration, local.declarations ?? [])
   return {
     ...local,
@@ -181,8 +181,8 @@ function logName(log: Pick<SeenEmptyPartition, 'topic' | 'partition' | 'topicId'
   return `${partitionName(log)} ${log.topicId}`
 }
 
-function mergeSeenEmpty(local: SeenEmpty, imported: SeenEmpty): SeenEmpty {
-  const logsOf = ({ partitions, elected }: SeenEmpty): SeenEmptyPartition[] => [...partitions, ...elected]
+function mergeSeenEmpty(local: BrokerSeenEmpty, imported: BrokerSeenEmpty): BrokerSeenEmpty {
+  const logsOf = ({ partitions, elected }: BrokerSeenEmpty): SeenEmptyPartition[] => [...partitions, ...elected]
   const logs = unionBy(logsOf(local), logsOf(imported), logName, mergeEmptyLog)
   const dangerous = new Set([...local.partitions, ...imported.partitions].map(logName))
   return {
@@ -218,7 +218,7 @@ function mergeUnread(local: readonly UnreadDisk[], imported: readonly UnreadDisk
     disks.flatMap((disk) => disk.partitions.map((log) => ({ ...disk, partitions: [log] })))
   const keyOf = ({ broker, partitions }: UnreadDisk): string =>
     `${broker} ${partitions.map((log) => `${logName(log)} ${log.leaderEpoch} ${log.electedLeader}`)}`
-  return inOrder(
+  return mergeUnreadDisks(
     unionBy(logsOf(local), logsOf(imported), keyOf, (ours, theirs) => ({
       ...ours,
       report: ours.report ?? theirs.report,

@@ -11,7 +11,7 @@ import {
 import { afterTargetsStarted } from './copies.js'
 import type { AlarmCode } from './detectors/alarm.js'
 import type { Declaration } from './detectors/declarations.js'
-import { declaredBrokers } from './detectors/declarations.js'
+import { groupBrokersByDeclaration } from './detectors/declarations.js'
 import { hasNoQuorum, observeNodes, startedVoters } from './observe-nodes.js'
 import type { Reading } from './reading.js'
 import { type FailedDir, type Incident, isSameDir, isUntruncated, type Progress, type TimelineEntry } from './record.js'
@@ -259,7 +259,7 @@ function unreadBrokersOf(
     .filter(({ id, state }) => state === 'up' && progress.unreadBrokers.includes(id))
     .map(({ id }) => id)
     .filter((id) => wasDown(id) || repaired.includes(id))
-  const { emptied } = declaredBrokers(declarations)
+  const { emptied } = groupBrokersByDeclaration(declarations)
   const mayRestart = [
     ...(progress.restartingBrokers ?? []),
     ...left.filter((id) => !progress.unreadBrokers.includes(id)),

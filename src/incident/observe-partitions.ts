@@ -15,9 +15,9 @@ import { byEpoch } from '../kafka/replication/loss.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
-import { withWipes } from './detectors/remembered.js'
-import { seenPartition, type WipedPartition } from './detectors/seen-partition.js'
-import { type UnreadDisk, withNewer, withoutPartitions } from './detectors/unread-disks.js'
+import { withWipedPartitions } from './detectors/remembered.js'
+import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
+import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
 import type { Reading } from './reading.js'
 import type { Incident, SeenLog, WatchedPartition } from './record.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
@@ -85,7 +85,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
       ),
     ].filter(() => !(unwritten && kept.isUnwritten))
     for (const { broker, leaderEpoch } of elections) {
-      owed.push({ broker, report: null, partitions: [seenPartition({ ...state, leaderEpoch })] })
+      owed.push({ broker, report: null, partitions: [partitionAtEpoch({ ...state, leaderEpoch })] })
     }
     const passed = elections.map(({ broker }) => broker)
     const emptiedOnes = unwritten ? [] : emptiedLeaders(kept, state, evidence, knowledge)
@@ -115,8 +115,8 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
       partitions.map((log) => `${broker} ${partitionName(log)}`),
     ),
   )
-  const fresh = withoutPartitions(owed, (broker, log) => isNoted.has(`${broker} ${partitionName(log)}`))
-  const unreadDisks = withoutPartitions(withNewer(remembered.unreadDisks, fresh), (broker, log) => {
+  const fresh = withoutUnreadLogsWhere(owed, (broker, log) => isNoted.has(`${broker} ${partitionName(log)}`))
+  const unreadDisks = withoutUnreadLogsWhere(withNewerUnreadDisks(remembered.unreadDisks, fresh), (broker, log) => {
     const disks = knowledge.disks(broker)
     const seen = watched.get(partitionName(log))?.logs.find((known) => known.log.broker === broker)
     const fate = disks.fateOf(log, seen)
@@ -124,7 +124,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     return disks.isGivenUp || (fate !== 'unsure' && isExact(seen, log.leaderEpoch))
   })
   return {
-    remembered: withWipes({ ...remembered, unreadDisks }, wiped, unused),
+    remembered: withWipedPartitions({ ...remembered, unreadDisks }, wiped, unused),
     progress: { ...progress, partitions: [...watched.values()].sort(byTopicPartition) },
   }
 }

@@ -23,7 +23,7 @@ import {
  * logs, so they no longer count as exact, and its disks count as unread again.
  * @param after the incident state with the broker states of this reading already applied
  */
-export function withoutOutdatedReads(before: Incident, after: Incident, reading: Reading, at: Date): Incident {
+export function withoutOutdatedDiskReads(before: Incident, after: Incident, reading: Reading, at: Date): Incident {
   const { progress } = after
   const { snapshot, planning } = reading
   const read = before.progress.disks.filter(wasRead)
@@ -71,12 +71,12 @@ export function withoutOutdatedReads(before: Incident, after: Incident, reading:
       unreadBrokers: [...new Set([...progress.unreadBrokers, ...unseen.map(({ broker }) => broker)])].sort(
         (a, b) => a - b,
       ),
-      ...(runs.length === 0 ? {} : { ranAfter: latestRuns([...(progress.ranAfter ?? []), ...runs]) }),
+      ...(runs.length === 0 ? {} : { ranAfter: latestRunOfEachBroker([...(progress.ranAfter ?? []), ...runs]) }),
     },
   }
 }
 
-export function latestRuns(runs: NonNullable<Progress['ranAfter']>): NonNullable<Progress['ranAfter']> {
+export function latestRunOfEachBroker(runs: NonNullable<Progress['ranAfter']>): NonNullable<Progress['ranAfter']> {
   const ordered = [...runs].sort((a, b) => a.broker - b.broker || a.at.getTime() - b.at.getTime())
   return [...new Map(ordered.map((run) => [run.broker, run])).values()]
 }
@@ -136,7 +136,7 @@ function downgradeDiskLogs(watched: WatchedPartition, hasRun: (broker: number) =
  * Whether the broker has not run since its disk was read, and no later declaration describes another disk. This is
  * stricter than `withoutOutdatedDiskReads`, which keeps the read of a starting broker and can be undone by an import.
  */
-export function isAsRead(
+export function isDiskUnchangedSinceRead(
   { broker, readAt, inspectedAt, brokerEpoch }: HandledDisk,
   { pending, unreadMounts }: BrokerDisks,
   { ranAfter = [] }: Progress,
@@ -158,6 +158,6 @@ export function isAsRead(
  * Example: the log was read in epoch 7. Epoch 8 is expected if this broker led, because its stop raises the epoch once.
  * Epoch 9 leaves room for a run.
  */
-export function mayHaveRun({ log: { broker }, leaderEpoch }: SeenLog, state: PartitionState): boolean {
+export function mayHaveRunSinceRead({ log: { broker }, leaderEpoch }: SeenLog, state: PartitionState): boolean {
   return hasRole(broker, state) && state.leaderEpoch > leaderEpoch + (lastLeader(state) === broker ? 1 : 0)
 }

@@ -3,7 +3,7 @@ import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import type { ClusterSnapshot, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../kafka/replication/planning-context.js'
 import type { Alarm } from './detectors/alarm.js'
-import type { UnsureLeaders } from './detectors/led-by-emptied.js'
+import type { PossiblyEmptiedLeaders } from './detectors/led-by-emptied.js'
 import type { DirectoryReading } from './directories.js'
 
 /** What is known of a cluster at one moment. The steps follow from this and the incident record alone. */
@@ -15,7 +15,7 @@ export interface Reading {
   readonly logs: ReadonlyMap<string, PartitionEvidence>
   readonly alarms: readonly Alarm[]
   /** Leaders of which it is unknown whether their logs were emptied. */
-  readonly doubts: readonly UnsureLeaders[]
+  readonly doubts: readonly PossiblyEmptiedLeaders[]
   readonly planning: PlanningContext
   /** Brokers that were down when this reading began, and are up. Absent: none. */
   readonly returned?: readonly number[]

@@ -2,7 +2,7 @@ import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import type { Broker, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import type { StopKind } from '../kafka/replication/return-effect.js'
-import type { Remembered } from './detectors/remembered.js'
+import type { RememberedFacts } from './detectors/remembered.js'
 import type { SeenCluster } from './seen-placements.js'
 import type { StartFault } from './start-faults.js'
 
@@ -12,7 +12,7 @@ import type { StartFault } from './start-faults.js'
  */
 export interface Incident {
   /** Emptied logs, unsaved disks and declarations: the facts that decide alarms. */
-  readonly remembered: Remembered
+  readonly remembered: RememberedFacts
   readonly progress: Progress
   /** The replicas that each log directory held. Absent: this part, which is the largest, was not loaded. */
   readonly directories?: SeenCluster

@@ -11,19 +11,19 @@ import { counted } from '../lib/text/wording.js'
  * - unrecognised: something is unusual, such as a foreign file. The outcome is unknown, but no record is at stake.
  * - starts: the broker starts, and nothing is at stake.
  */
-export const REACTIONS = ['destroys', 'exits', 'offline', 'empty', 'unknown', 'unrecognised', 'starts'] as const
-export type Reaction = (typeof REACTIONS)[number]
+export const KAFKA_REACTIONS = ['destroys', 'exits', 'offline', 'empty', 'unknown', 'unrecognised', 'starts'] as const
+export type KafkaReaction = (typeof KAFKA_REACTIONS)[number]
 
 /** The risks that the operator must accept before the program applies a remedy that is not automatic. */
-export const REMEDY_CODES = ['unprovenRemedy', 'deletedRecords'] as const
-export type RemedyCode = (typeof REMEDY_CODES)[number]
+export const REMEDY_RISK_CODES = ['unprovenRemedy', 'deletedRecords'] as const
+export type RemedyRiskCode = (typeof REMEDY_RISK_CODES)[number]
 
 const sentence = z.string().max(20_000)
 
 export const startFaultSchema = z.object({
   /** The key of the check in `START_CHECKS` that found the fault. */
   code: z.string().max(100),
-  reaction: z.enum(REACTIONS),
+  reaction: z.enum(KAFKA_REACTIONS),
   directory: z.string().max(4200),
   /** What is wrong, and what Kafka does. */
   cause: sentence,
@@ -34,7 +34,7 @@ export const startFaultSchema = z.object({
   /** Whether the program applies the remedy without asking the operator to accept a risk. */
   isAutomatic: z.boolean(),
   /** The risk to accept before the program applies the remedy. Absent if the remedy is automatic or manual. */
-  accept: z.enum(REMEDY_CODES).exactOptional(),
+  accept: z.enum(REMEDY_RISK_CODES).exactOptional(),
 })
 
 /** One kind of fault in one log directory of a stopped broker. */
@@ -45,38 +45,38 @@ export function isRemediable({ isAutomatic, accept }: StartFault): boolean {
   return isAutomatic || accept !== undefined
 }
 
-export function isHarmful(fault: StartFault): boolean {
+export function needsRemedyBeforeStart(fault: StartFault): boolean {
   return isRemediable(fault) || (fault.reaction !== 'starts' && fault.reaction !== 'unrecognised')
 }
 
-export function isDestructive({ reaction }: StartFault): boolean {
+export function canDestroyRecords({ reaction }: StartFault): boolean {
   return reaction === 'destroys'
 }
 
 const HIDING_CODES = ['twin', 'damagedTopicId', 'noTopicId', 'otherTopicId', 'onlyCopy', 'renamedSegment'] as const
 
 /** `START_CHECKS` must have each of these codes, so renaming a check cannot silently break `faultHidesRecords`. */
-export type HidingCode = (typeof HIDING_CODES)[number]
+export type RecordHidingFaultCode = (typeof HIDING_CODES)[number]
 
 /** Whether the fault makes a log look shorter than it is, so that no leader may be chosen by comparing that log. */
-export function hidesLog({ reaction, code }: StartFault): boolean {
+export function faultHidesRecords({ reaction, code }: StartFault): boolean {
   return reaction === 'empty' || HIDING_CODES.some((hiding) => hiding === code)
 }
 
 /** Maximum causes shown with a step, so that they fit on the screen. */
-export const MOST_CAUSES = 3
+export const MAX_CAUSES_SHOWN = 3
 
 /** Lists the causes. Faults that destroy or hide records come first, because Kafka reports no error for them. */
-export function causesOf(faults: readonly StartFault[]): string[] {
-  const isSilent = (fault: StartFault): number => Number(hidesLog(fault) || isDestructive(fault))
+export function faultCausesByUrgency(faults: readonly StartFault[]): string[] {
+  const isSilent = (fault: StartFault): number => Number(faultHidesRecords(fault) || canDestroyRecords(fault))
   return faults.toSorted((a, b) => isSilent(b) - isSilent(a)).map(({ cause }) => cause)
 }
 
 /** Joins the most urgent causes into one text, and says how many more there are. */
-export function causesText(faults: readonly StartFault[]): string {
-  const more = faults.length - MOST_CAUSES
+export function faultCausesText(faults: readonly StartFault[]): string {
+  const more = faults.length - MAX_CAUSES_SHOWN
   const rest = more <= 0 ? [] : [`There ${more === 1 ? 'is' : 'are'} ${counted(more, 'more fault')}.`]
-  return [...causesOf(faults).slice(0, MOST_CAUSES), ...rest].join(' ')
+  return [...faultCausesByUrgency(faults).slice(0, MAX_CAUSES_SHOWN), ...rest].join(' ')
 }
 
 export function faultText({ cause, remedy, cost }: StartFault): string {

@@ -2,8 +2,8 @@ import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../kafka/c
 import { hasRole, knownLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { withoutRanges } from '../kafka/replication/ranges.js'
-import { hasOlderThan } from './detectors/held-logs.js'
-import { seenPartition, type WipedPartition } from './detectors/seen-partition.js'
+import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
+import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import type { WatchedPartition } from './record.js'
 import type { Knowledge } from './unknown-losses.js'
 
@@ -25,7 +25,7 @@ export function totalLossOf(
   const read = (evidence?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
   // Until some replica leads, another declaration can take the loss back.
   if (lost !== undefined && (state.leader !== null || state.leaderEpoch > lost.leaderEpoch)) {
-    return read.some((log) => hasOlderThan(lost.leaderEpoch, log)) ? undefined : lost
+    return read.some((log) => hasRecordsBeforeEpoch(lost.leaderEpoch, log)) ? undefined : lost
   }
   const outage = state.leader === null || before === null ? state : before
   const leaderEpoch = Math.min(
@@ -104,7 +104,7 @@ export function unseenWipe(
   const unsaved = withoutRanges(olderThan(lost.leaderEpoch, after.cut), secured)
   if (unsaved.length === 0 || victims.every((id) => disks(id).isGivenUp)) return null
   const held = before.logs
-    .filter(({ log }) => hasOlderThan(lost.leaderEpoch, log))
+    .filter(({ log }) => hasRecordsBeforeEpoch(lost.leaderEpoch, log))
     .map(({ log: { broker, logEndOffset } }) => ({ broker, logEndOffset }))
-  return { ...seenPartition(state), broker: leader, held, seenAt: lost.at, noticedAt: lost.at }
+  return { ...partitionAtEpoch(state), broker: leader, held, seenAt: lost.at, noticedAt: lost.at }
 }

@@ -9,12 +9,12 @@ import {
 } from '../kafka/cluster/snapshot.js'
 import { lossOf } from '../kafka/replication/loss.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
-import { hasRecords } from './detectors/all-empty.js'
-import { declaredBrokers } from './detectors/declarations.js'
-import { hasOlderThan, readLog } from './detectors/held-logs.js'
-import { LEAST_EPOCH } from './detectors/led-to-read.js'
-import { isSurelyEmpty, seenEmptyIndex } from './detectors/seen-empty.js'
-import { type BrokerDisks, disksIn } from './disks.js'
+import { anyLogHasRecords } from './detectors/all-empty.js'
+import { groupBrokersByDeclaration } from './detectors/declarations.js'
+import { hasRecordsBeforeEpoch, logReadFromBroker } from './detectors/held-logs.js'
+import { MIN_EPOCH_OF_EMPTIED_LEADER } from './detectors/led-to-read.js'
+import { isSurelyEmptied, seenEmptyLogLookup } from './detectors/seen-empty.js'
+import { type BrokerDisks, brokerDisksLookup } from './disks.js'
 import type { Reading } from './reading.js'
 import { type Incident, isUntruncated, type SeenLog, type WatchedPartition } from './record.js'
 
@@ -41,8 +41,8 @@ export interface Knowledge {
 
 export function knowledgeOf(incident: Incident, reading: Reading): Knowledge {
   const { seenEmpty, wiped, declarations = [] } = incident.remembered
-  const emptyLog = seenEmptyIndex(seenEmpty)
-  const { emptied } = declaredBrokers(declarations)
+  const emptyLog = seenEmptyLogLookup(seenEmpty)
+  const { emptied } = groupBrokersByDeclaration(declarations)
   const intact = new Set(
     declarations.filter(({ disks, phase }) => disks === 'intact' && phase !== 'past').map(({ broker }) => broker),
   )
@@ -53,9 +53,9 @@ export function knowledgeOf(incident: Incident, reading: Reading): Knowledge {
   }
   const wipedNames = new Set(wiped.map(partitionName))
   return {
-    disks: disksIn(incident),
+    disks: brokerDisksLookup(incident),
     wasEmptied: (broker, partition, log) =>
-      isSurelyEmpty(emptyLog(broker, partition)) || (emptied.has(broker) && (log === null || mayHaveBegunAgain(log))),
+      isSurelyEmptied(emptyLog(broker, partition)) || (emptied.has(broker) && (log === null || mayHaveBegunAgain(log))),
     isOriginal: (log, partition) => (intact.has(log.broker) && !emptied.has(log.broker)) || hasHistory(log, partition),
     hasHistory,
     isInLostDir: (log) =>
@@ -71,7 +71,7 @@ export function knowledgeOf(incident: Incident, reading: Reading): Knowledge {
     hasTruncated: (broker) => !isUntruncated(incident.progress, broker),
     seenEmptyIn(broker, partition) {
       const seen = emptyLog(broker, partition)
-      return isSurelyEmpty(seen) ? seen?.leaderEpoch : undefined
+      return isSurelyEmptied(seen) ? seen?.leaderEpoch : undefined
     },
     lossKnownIn: (state) =>
       wipedNames.has(partitionName(state)) ||
@@ -87,14 +87,14 @@ function directoryOf({ broker, logDir }: ReplicaLog, partition: TopicPartition):
 
 /** Whether the log may be that of a new disk, which led from offset 0 after an earlier outage. */
 function mayHaveBegunAgain(log: ReplicaLog): boolean {
-  return log.logStartOffset === 0 && !hasOlderThan(LEAST_EPOCH, log)
+  return log.logStartOffset === 0 && !hasRecordsBeforeEpoch(MIN_EPOCH_OF_EMPTIED_LEADER, log)
 }
 
 /** A follower's records prove nothing: a new disk copies them from the leader. */
 function directoriesWithHistory({ progress }: Incident, { logs }: Reading): ReadonlySet<string> {
   const found = new Set<string>()
   const note = (state: PartitionState, log: ReplicaLog | null): void => {
-    const isOld = log !== null && hasOlderThan(state.leaderEpoch, log) && !mayHaveBegunAgain(log)
+    const isOld = log !== null && hasRecordsBeforeEpoch(state.leaderEpoch, log) && !mayHaveBegunAgain(log)
     if (isOld) found.add(directoryOf(log, state))
   }
   for (const evidence of logs.values()) note(evidence.state, leadingLog(evidence.state, evidence, []))
@@ -113,7 +113,7 @@ function leadingLog(
   if (broker === null) return null
   const onDisk =
     state.leader === null ? seen.find(({ log, source }) => log.broker === broker && source === 'disk') : undefined
-  return readLog(broker, evidence) ?? onDisk?.log ?? null
+  return logReadFromBroker(broker, evidence) ?? onDisk?.log ?? null
 }
 
 /**
@@ -127,14 +127,14 @@ export function isUnwritten(
   evidence: PartitionEvidence | undefined,
   { disks, wasEmptied, isOriginal, hasHistory, isInLostDir, hasTruncated }: Knowledge,
 ): boolean {
-  if (held.length > 0 || hasRecords(evidence === undefined ? [] : [evidence])) return false
+  if (held.length > 0 || anyLogHasRecords(evidence === undefined ? [] : [evidence])) return false
   const onDiskOf = (id: number): ReplicaLog | undefined =>
     logs.find(({ log, source }) => log.broker === id && source === 'disk')?.log
   // After a blackout no last leader is known yet, and any replica in sync has all that was committed.
   const inSync = state.leader === null && state.isr.length > 1 ? state.isr.flatMap((id) => onDiskOf(id) ?? []) : []
   const log = leadingLog(state, evidence, logs) ?? inSync.find((one) => isOriginal(one, state)) ?? null
   if (log === null || log.logEndOffset > 0) return false
-  const isOnDisk = readLog(log.broker, evidence) === null
+  const isOnDisk = logReadFromBroker(log.broker, evidence) === null
   // An inspection comes before the declaration that vouches for its disk, and is in doubt until then.
   if (unknownOn.some((id) => id !== log.broker || !isOnDisk || hasTruncated(id))) return false
   const changes = was === true && before !== null ? state.leaderEpoch - before.leaderEpoch : null
@@ -149,14 +149,16 @@ export function isUnwritten(
   }
   // A running broker may have refilled its directory, so a replica that is away and may hold records keeps the doubt.
   const isSettled = (id: number): boolean =>
-    readLog(id, evidence) !== null || onDiskOf(id) !== undefined || disks(id).fateOf(state, undefined) === 'lost'
+    logReadFromBroker(id, evidence) !== null ||
+    onDiskOf(id) !== undefined ||
+    disks(id).fateOf(state, undefined) === 'lost'
   return state.replicas.every(isSettled) && !isPassed(log, state, evidence) && hasHistory(log, state)
 }
 
 /** With its original disk, a last leader that is up would have been elected at once. */
 function isPassed({ broker }: ReplicaLog, state: PartitionState, evidence: PartitionEvidence | undefined): boolean {
   const isAlone = (state.elr ?? []).every((id) => id === broker)
-  return state.leader === null && readLog(broker, evidence)?.logEndOffset === 0 && isAlone
+  return state.leader === null && logReadFromBroker(broker, evidence)?.logEndOffset === 0 && isAlone
 }
 
 /**
@@ -174,7 +176,7 @@ export function passedOver(
   const last = lastLeader(before)
   const hasBeenLed = now.leader !== null || leader !== last || now.leaderEpoch >= before.leaderEpoch + 2
   if (!hasBeenLed) return []
-  const leaderLog = readLog(leader, evidence)
+  const leaderLog = logReadFromBroker(leader, evidence)
   const isTrusted = (id: number, log: ReplicaLog | null): boolean => hasRole(id, before) && !wasEmptied(id, before, log)
   const hasCommitted =
     isTrusted(leader, leaderLog) ||

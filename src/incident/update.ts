@@ -5,12 +5,18 @@ import { runAtOnce } from '../lib/slices.js'
 import { changed } from './change-watched.js'
 import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } from './copies.js'
 import { detected, sighted } from './detect.js'
-import { type Declaration, isPending } from './detectors/declarations.js'
-import type { Remembered } from './detectors/remembered.js'
-import { isNothing } from './detectors/remembered.js'
-import { replicasWithNothing, withLossKnown } from './detectors/seen-empty.js'
-import { disksLeftUnread, type Election, withNewer, withoutElections, withoutSaved } from './detectors/unread-disks.js'
-import { diskRead, withDisk, withoutUnknown, withoutUnread } from './disk-reads.js'
+import { type Declaration, describesNextStart } from './detectors/declarations.js'
+import type { RememberedFacts } from './detectors/remembered.js'
+import { hasNothingToRemember } from './detectors/remembered.js'
+import { rememberedEmptyReplicaLookup, withLossesMarkedReported } from './detectors/seen-empty.js'
+import {
+  disksLeftUnread,
+  type ElectionWithEvidence,
+  withNewerUnreadDisks,
+  withoutSavedLogs,
+  withoutUnreadLogsOfElections,
+} from './detectors/unread-disks.js'
+import { applyDiskRead, withDiskUpdated, withLogsMarkedRead, withoutUnknownLossOnBroker } from './disk-reads.js'
 import type { FactEvent, IncidentEvent } from './event.js'
 import { withHostRead } from './host-reads.js'
 import { mergeProgress, mergeRemembered } from './merge.js'
@@ -18,7 +24,7 @@ import { isUneventful, observeBrokers } from './observe-brokers.js'
 import { observeDirectories } from './observe-directories.js'
 import { advisedNodes } from './observe-nodes.js'
 import { observingPartitions } from './observe-partitions.js'
-import { withoutOutdatedReads } from './outdated-reads.js'
+import { withoutOutdatedDiskReads } from './outdated-reads.js'
 import type { Reading } from './reading.js'
 import { type Incident, NO_PROGRESS, type Progress, type StepSummary } from './record.js'
 import { mergePlacements } from './seen-placements.js'
@@ -90,17 +96,17 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
         ),
       })
     case 'diskRead':
-      return diskRead(incident, event)
+      return applyDiskRead(incident, event)
     case 'hostRead':
       return { remembered, progress: withHostRead(progress, event) }
     case 'hostChanged':
       return withProgress({ looks: (progress.looks ?? []).filter(({ broker }) => broker !== event.broker) })
     case 'diskSaved': {
       const partitions = changed(progress, event.partitions, (watched) =>
-        withoutUnknown(watched, event.broker, progress),
+        withoutUnknownLossOnBroker(watched, event.broker, progress),
       )
       return {
-        remembered: withoutUnread(incident, event.broker, event.partitions),
+        remembered: withLogsMarkedRead(incident, event.broker, event.partitions),
         progress: { ...progress, partitions },
       }
     }
@@ -110,7 +116,10 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
           ...remembered,
           unreadDisks: remembered.unreadDisks.filter(({ broker }) => broker !== event.broker),
         },
-        progress: { ...progress, disks: withDisk(progress, event.broker, (disk) => ({ ...disk, isGivenUp: true })) },
+        progress: {
+          ...progress,
+          disks: withDiskUpdated(progress, event.broker, (disk) => ({ ...disk, isGivenUp: true })),
+        },
       }
     case 'copyNamed':
       return { remembered, progress: withCopyNamed(progress, event.target) }
@@ -129,10 +138,10 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
 }
 
 /** `update` for the events that change the safety facts alone. Pure. */
-export function updateFacts(remembered: Remembered, event: FactEvent): Remembered {
+export function updateFacts(remembered: RememberedFacts, event: FactEvent): RememberedFacts {
   const { seenEmpty, unreadDisks } = remembered
-  const leftUnread = (elections: readonly Election[], report: string | null) =>
-    disksLeftUnread(elections, report, replicasWithNothing(seenEmpty))
+  const leftUnread = (elections: readonly ElectionWithEvidence[], report: string | null) =>
+    disksLeftUnread(elections, report, rememberedEmptyReplicaLookup(seenEmpty))
   switch (event.type) {
     case 'detected':
       return detected(remembered, event.examined)
@@ -143,22 +152,22 @@ export function updateFacts(remembered: Remembered, event: FactEvent): Remembere
     case 'electionPlanned': {
       const { planned, report } = event
       // A runbook replaces every earlier plan from the same leader epochs, and a run only those of killed runs.
-      const others = withoutElections(unreadDisks, planned, (noted) => report !== null || noted === null)
+      const others = withoutUnreadLogsOfElections(unreadDisks, planned, (noted) => report !== null || noted === null)
       return { ...remembered, unreadDisks: [...others, ...leftUnread(planned, report)] }
     }
     case 'electionEnded': {
-      const others = withoutElections(unreadDisks, event.planned, (noted) => noted === null)
+      const others = withoutUnreadLogsOfElections(unreadDisks, event.planned, (noted) => noted === null)
       const epochs = new Map(
         event.emptied.map(({ evidence: { state } }) => [partitionName(state), state.leaderEpoch + 1]),
       )
       return {
         ...remembered,
-        seenEmpty: withLossKnown(seenEmpty, epochs),
-        unreadDisks: withNewer(others, leftUnread(event.elected, event.report)),
+        seenEmpty: withLossesMarkedReported(seenEmpty, epochs),
+        unreadDisks: withNewerUnreadDisks(others, leftUnread(event.elected, event.report)),
       }
     }
     case 'logsSaved':
-      return { ...remembered, unreadDisks: withoutSaved(unreadDisks, event) }
+      return { ...remembered, unreadDisks: withoutSavedLogs(unreadDisks, event) }
   }
 }
 
@@ -180,7 +189,7 @@ export function* observing(
   { reading, servers, at }: EventOf<'observed'>,
 ): Generator<void, Incident> {
   const before = begun(incident, at)
-  const withBrokers = withoutOutdatedReads(before, observeBrokers(before, reading, at), reading, at)
+  const withBrokers = withoutOutdatedDiskReads(before, observeBrokers(before, reading, at), reading, at)
   if (!reading.isLive && reading.snapshot.nodes === undefined) return withBrokers
   const { remembered, progress } = reading.isLive ? yield* observingPartitions(withBrokers, reading) : withBrokers
   const { isBlackout: _, isRoutine = progress.servers.length === 0, ...known } = progress
@@ -214,7 +223,7 @@ function showsUncleanOff({ snapshot, planning }: Reading): boolean {
 
 function imported({ remembered, progress, directories }: Incident, other: Required<Incident>): Incident {
   return {
-    remembered: isNothing(other.remembered) ? remembered : mergeRemembered(remembered, other.remembered),
+    remembered: hasNothingToRemember(other.remembered) ? remembered : mergeRemembered(remembered, other.remembered),
     progress: mergeProgress(progress, other.progress),
     ...(directories && { directories: mergePlacements(directories, other.directories) }),
   }
@@ -226,7 +235,7 @@ function advised({ remembered, progress }: Incident, { next, nodes, at }: EventO
     if (progress.isRoutine) return { remembered, progress: NO_PROGRESS }
     const { declarations = [], ...rest } = remembered
     // Only a broker that will not return outlasts the incident.
-    const lasting = declarations.filter(isPending)
+    const lasting = declarations.filter(describesNextStart)
     const timeline = [...progress.timeline, { at, text: 'No step is left.', step: null }]
     return {
       remembered: lasting.length === 0 ? rest : { ...rest, declarations: lasting },

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import type { Draft, DraftEntry, DraftStorage, LoadedDraft } from '../assessment/plan/draft.js'
 import type { Plan, PlannedPartition } from '../assessment/plan/plan.js'
-import { type Choices, NO_CHOICES } from '../assessment/steps/choices.js'
+import { NO_CHOICES, type OperatorChoices } from '../assessment/steps/choices.js'
 import { planFromDocument } from '../election/files/plan-file.js'
 import { planToJson } from '../election/files/plan-json.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
@@ -46,7 +46,7 @@ export function nodeDraftStorage(folder: string): DraftStorage {
 }
 
 /** The saved draft, for the steps. A damaged file stays where it is, so that the console still reports it. */
-export async function savedChoices(folder: string, clusterId: string): Promise<Choices> {
+export async function savedChoices(folder: string, clusterId: string): Promise<OperatorChoices> {
   const path = pathOf(folder, clusterId)
   try {
     const bytes = await readIfThere(path)

@@ -2,14 +2,14 @@ import { access } from 'node:fs/promises'
 import { join } from 'node:path'
 import { findRestorable, isUnfinished, unfinishedOn } from '../election/journal/found.js'
 import type { JournalPlace } from '../election/journal/journal.js'
-import type { SeenEmptyStorage } from '../incident/detectors/remembered.js'
+import type { RememberedFactsStore } from '../incident/detectors/remembered.js'
 import { nodeRunRecords } from '../incident/repair-runs.js'
 import { nodeDirectoriesStore } from '../incident/seen-placements-file.js'
 import { nodeProgressStore } from '../incident/store.js'
 import type { Hosts } from '../salvage/files/hosts.js'
 import { identityOf, openLogDirs, pathsOf } from '../salvage/log-dir/mounted-log-dir.js'
 import { MANIFEST_NAME } from '../salvage/manifest-file.js'
-import { disksOf } from './drive/performing.js'
+import { brokerDiskAccess } from './drive/performing.js'
 import type { DeclarePorts } from './drive/statement.js'
 import type { RecordPorts } from './read/read-assessment.js'
 
@@ -17,7 +17,7 @@ import type { RecordPorts } from './read/read-assessment.js'
 export interface LocalState {
   /** The folder of the incident record. */
   readonly folder: string
-  readonly memory: SeenEmptyStorage
+  readonly memory: RememberedFactsStore
   readonly journals: Omit<JournalPlace, 'now'>
   readonly servers: readonly string[]
   /** Absent: no host is reached. */
@@ -47,7 +47,7 @@ export function localPorts({ folder, memory, journals, servers, hosts }: LocalSt
         () => false,
       ),
     async identify(path, { assessment, mayRun }) {
-      const disks = disksOf(hosts, assessment)
+      const disks = brokerDiskAccess(hosts, assessment)
       const [first = path] = await pathsOf(disks, [path])
       if (mayRun) return identityOf(disks, first)
       const [dir] = await openLogDirs([path], { disks })

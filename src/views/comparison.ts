@@ -3,7 +3,7 @@ import type { Candidate, ComparedReplica, Comparison } from '../assessment/compa
 import { replacedDiskText } from '../assessment/comparison/replica-history.js'
 import type { StartCheck } from '../assessment/comparison/starts.js'
 import { isPlanned } from '../assessment/plan/plan.js'
-import { seenEmptyAway } from '../incident/detectors/seen-empty.js'
+import { emptiedBrokersUnsafeToStart } from '../incident/detectors/seen-empty.js'
 import { byTopicPartition, leaderText, partitionName } from '../kafka/cluster/snapshot.js'
 import { distinctOffsets, holderText, NOT_WHOLE, unknownLossText } from '../kafka/replication/loss.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
@@ -98,7 +98,7 @@ export function comparisonNotes(
 }
 
 function seenEmptyTexts({ state }: Comparison, { incident, reading }: Assessment): string[] {
-  return seenEmptyAway(incident.remembered.seenEmpty, reading.snapshot)
+  return emptiedBrokersUnsafeToStart(incident.remembered.seenEmpty, reading.snapshot)
     .filter(({ partitions }) => partitions.some((one) => byTopicPartition(one, state) === 0))
     .map(({ broker, seenAt }) => `Broker ${broker} was up with an EMPTY log of this partition at ${utcText(seenAt)}.`)
 }

@@ -2,12 +2,12 @@ import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, wors
 import { offlineTimeText } from '../assessment/offline-time.js'
 import { type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
 import { STEP_CODES, type Step } from '../assessment/steps/step.js'
-import { ANSWERS, partitionsText } from '../assessment/steps/text.js'
-import type { Phase } from '../assessment/steps/traits.js'
+import { DISK_STATE_ANSWERS, partitionsText } from '../assessment/steps/text.js'
+import type { StepPhase } from '../assessment/steps/traits.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
-import { argvsOf, type PathPreview } from '../recovery/drive/operator.js'
+import { commandLinesOf, type DryRunPreview } from '../recovery/drive/operator.js'
 import { type Document, type ExplainedTable, facts, section, sentences, table, tableOf } from './document.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
@@ -38,7 +38,7 @@ interface Row {
 }
 
 /** The whole path as one table, with the reason of each step and the leader of each partition. */
-export function dryRunView(path: PathPreview, kept: KeptNumbers | null = null): DryRunView {
+export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null): DryRunView {
   const { dryRun, onHosts } = path
   const { steps, totals, assessment } = dryRun
   const numberOf = stepNumbers(assessment, kept)
@@ -65,7 +65,7 @@ export function dryRunView(path: PathPreview, kept: KeptNumbers | null = null): 
     if (typeof by === 'string') return []
     return [
       { sentence: `For step ${numberOf(step)}, your profile runs:` },
-      ...argvsOf(by).map((command) => ({ command })),
+      ...commandLinesOf(by).map((command) => ({ command })),
     ]
   }
   const reasonOf = ({ step }: ForecastStep): Document => {
@@ -125,7 +125,7 @@ export function dryRunView(path: PathPreview, kept: KeptNumbers | null = null): 
 
 /** What else the approval covers: the steps if brokers were killed, with the risks and commands that only they have. */
 function otherOutcome(
-  { dryRun, ifKilled, onHosts }: PathPreview,
+  { dryRun, ifKilled, onHosts }: DryRunPreview,
   risksOf: (steps: readonly ForecastStep[]) => Document,
 ): Document {
   if (ifKilled === null) return []
@@ -136,7 +136,7 @@ function otherOutcome(
   const commands = ifKilled.steps.flatMap(({ step }) => {
     const by = onHosts.get(step.id) ?? 'demo'
     const isShown = dryRun.steps.some((one) => one.step.kind === step.kind && one.step.broker === step.broker)
-    return typeof by === 'string' || isShown ? [] : argvsOf(by).map((command) => ({ command }))
+    return typeof by === 'string' || isShown ? [] : commandLinesOf(by).map((command) => ({ command }))
   })
   const titles = ifKilled.steps.map(({ step }) => step.title).join(' ')
   const who = `${brokerList(brokers.toSorted((a, b) => a - b))} stopped`
@@ -236,7 +236,7 @@ function undecidedText({ steps, totals }: DryRun): string | null {
   const actions = steps.map(({ step }) => step.action)
   const differing = actions.reduce((sum, action) => sum + (action.kind === 'save' ? action.offsets : 0), 0)
   const difference = differing === 0 ? '' : `; the logs that were read differ by ${offsetsText(differing)}`
-  if (actions.some((action) => action.kind === 'declare' && action.question in ANSWERS))
+  if (actions.some((action) => action.kind === 'declare' && action.question in DISK_STATE_ANSWERS))
     return `not known until the disks are declared${difference}`
   if (actions.some(isLook)) return `not known until the disks are read${difference}`
   const hasUnreadLeader = ({ recovers, leader, unknownOn }: PartitionEffect): boolean =>
@@ -324,7 +324,7 @@ function part(offsets: number, { truncated }: PartitionEffect): string {
   return truncated === 0 ? '-' : offsets === truncated ? 'all' : count(offsets)
 }
 
-export function phaseName(phase: Phase): string {
+export function phaseName(phase: StepPhase): string {
   return capitalized(phase)
 }
 

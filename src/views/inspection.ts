@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path'
-import { isDestructive, isHarmful, isRemediable, type StartFault } from '../incident/start-faults.js'
+import { canDestroyRecords, isRemediable, needsRemedyBeforeStart, type StartFault } from '../incident/start-faults.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { parseHostPath, pathOnHost } from '../lib/files/host-path.js'
 import { bytesText } from '../lib/text/bytes.js'
@@ -10,7 +10,7 @@ import {
   type InspectedDirectory,
   type InspectedLog,
   type Inspection,
-  logsOf,
+  inspectedLogsOf,
 } from '../salvage/inspection/inspection.js'
 import { type Change, changeWords } from '../salvage/remedy/changes.js'
 import type { ConnectionOptions } from './command-line.js'
@@ -56,19 +56,19 @@ function epochsText({ epochs }: Offsets): string {
 }
 
 export function inspectionHeadline(inspection: Inspection): string {
-  const logs = logsOf(inspection)
+  const logs = inspectedLogsOf(inspection)
   const damaged = logs.filter(({ damage }) => damage.length > 0).length
-  const isFaultless = !inspection.faults?.some(isHarmful) && inspection.start !== 'unknown'
+  const isFaultless = !inspection.faults?.some(needsRemedyBeforeStart) && inspection.start !== 'unknown'
   const found = damaged > 0 ? `, ${count(damaged)} damaged` : isFaultless ? ', no damage found' : ''
   return `Broker ${inspection.broker} has ${counted(logs.length, 'log')}${found}. ${startText(inspection, isFaultless)}`
 }
 
 function startText(inspection: Inspection, isFaultless: boolean): string {
   const { start, faults = [], lastStart } = inspection
-  if (faults.some(isDestructive)) return 'Do NOT start it: a start can DESTROY RECORDS.'
+  if (faults.some(canDestroyRecords)) return 'Do NOT start it: a start can DESTROY RECORDS.'
   if (start === 'exits') return 'Kafka will NOT START on these directories.'
   if (start === 'unknown') return 'It is NOT KNOWN whether Kafka will start and serve them.'
-  const logs = logsOf(inspection)
+  const logs = inspectedLogsOf(inspection)
   const served = logs.filter((log) => log.served).length
   const share = served === logs.length ? 'all' : served === 0 ? 'NONE' : `${isFaultless ? '' : 'ONLY '}${count(served)}`
   // The cause of a failed start may lie outside the disks, as with controllers of another cluster.
@@ -79,7 +79,8 @@ function startText(inspection: Inspection, isFaultless: boolean): string {
 
 function faultFacts(fault: StartFault): Document {
   const { cause, remedy, cost, accept } = fault
-  if (remedy === null && !isHarmful(fault)) return sentences([cause], fault.reaction === 'starts' ? 'muted' : 'warning')
+  if (remedy === null && !needsRemedyBeforeStart(fault))
+    return sentences([cause], fault.reaction === 'starts' ? 'muted' : 'warning')
   const rows = facts(
     ['Cause', cause, 'danger'],
     remedy === null ? null : ['Remedy', remedy],
@@ -90,7 +91,7 @@ function faultFacts(fault: StartFault): Document {
 
 /** Null: every segment was read whole. */
 function unreadText(inspection: Inspection): string | null {
-  const bytes = logsOf(inspection).reduce((sum, { unreadBytes = 0 }) => sum + unreadBytes, 0)
+  const bytes = inspectedLogsOf(inspection).reduce((sum, { unreadBytes = 0 }) => sum + unreadBytes, 0)
   return bytes === 0
     ? null
     : `Only the end of each log was read. The other ${bytesText(bytes)} were not checked for damage.`

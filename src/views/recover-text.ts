@@ -4,8 +4,8 @@ import type { Action, Step } from '../assessment/steps/step.js'
 import { partitionsText } from '../assessment/steps/text.js'
 import { reachabilityOf, unservedText } from '../kafka/replication/reachability.js'
 import { count, counted } from '../lib/text/wording.js'
-import type { Stop } from '../recovery/drive/driver.js'
-import { copyAdvice, hostPrefixHint } from '../recovery/drive/statement.js'
+import type { DriverStopReason } from '../recovery/drive/driver.js'
+import { copyTargetAdvice, hostPrefixHint } from '../recovery/drive/statement.js'
 import type { ConnectionOptions } from './command-line.js'
 import { runLines } from './command-line.js'
 import type { IncidentSummary } from './incident-summary.js'
@@ -59,7 +59,7 @@ export interface Rerun {
 }
 
 /** Why the driver has stopped at a step, and the commands that go on from there. */
-export function stoppedLines(step: Step, stop: Stop, assessment: Assessment, rerun: Rerun): string[] {
+export function stoppedLines(step: Step, stop: DriverStopReason, assessment: Assessment, rerun: Rerun): string[] {
   const { connection, width, kept } = rerun
   const say = (text: string): string[] => labelled('', text, 0, width)
   const run = (...words: readonly string[]): string[] => runLines(connection, words, width)
@@ -112,7 +112,7 @@ function declareLines(
   const say = (text: string): string[] => labelled('', text, 0, width)
   if (question === 'copy') {
     return [
-      ...say(`Stopped: this step needs your answer. ${copyAdvice(step, assessment)} Give --log-dir for each:`),
+      ...say(`Stopped: this step needs your answer. ${copyTargetAdvice(step, assessment)} Give --log-dir for each:`),
       ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'intact', '--log-dir', 'PATH'], width),
       ...say('Or make no copy, and have the records replayed:'),
       ...runLines(connection, ['recover', '--step', step.id, '--skip'], width),

@@ -8,10 +8,10 @@ import type { RepairMethod } from '../assessment/repair/method.js'
 import { type Repair, stepsUpTo } from '../assessment/repair/repair.js'
 import { gateFor, nothingText } from '../assessment/repair/run-refusal.js'
 import { partitionsText } from '../assessment/steps/text.js'
-import { CUT_SEGMENTS_ADVICE } from '../incident/detectors/alarm-lines.js'
+import { TRUNCATED_SEGMENTS_ADVICE } from '../incident/detectors/alarm-lines.js'
 import { partitionName, someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { brokerList, capitalized, count, counted, offsetsText, utcText } from '../lib/text/wording.js'
-import { endText } from '../recovery/drive/run-command.js'
+import { commandExitText } from '../recovery/drive/run-command.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
 import { namesText } from './grouping.js'
 import type { Column } from './layout/columns.js'
@@ -113,7 +113,7 @@ function keepTexts(repair: RepairFacts): (string | null)[] {
 /** All about one directory: its state, the cost of a restart, the work on the host, and the broker's steps. */
 export function repairReport(repair: Repair, program: Program, all: boolean): Document {
   const { assessment, broker, runs } = repair
-  const ran = runs.map((run): Fact => [utcText(run.startedAt), `${run.step}: ${endText(run)}`])
+  const ran = runs.map((run): Fact => [utcText(run.startedAt), `${run.step}: ${commandExitText(run)}`])
   const restart = [
     ...section(`What a restart of broker ${broker} costs`, restartCost(repair.impact, all)),
     ...section('Find the cause', hostWork(causeWork(repair), program)),
@@ -273,7 +273,7 @@ export function hostAction(action: HostAction, program: Program): Document[numbe
 
 /** Measured on 4.4.0 (test/kafka/log-dirs-wiped.test.ts): renamed while all replicas are down, they are read again. */
 const DELETED_SEGMENTS = [
-  `AT ONCE: ${CUT_SEGMENTS_ADVICE}`,
+  `AT ONCE: ${TRUNCATED_SEGMENTS_ADVICE}`,
   'Only if you kept such files: stop all replicas, rename the files in one folder back (to end in .log; copy the folder first), start that broker ALONE, elect it by name (kafka-recovery elect --leader TOPIC-PARTITION=BROKER), consume and check, then start the others: they copy from it',
 ] as const
 

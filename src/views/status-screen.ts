@@ -3,8 +3,8 @@ import { leftBrokersText } from '../assessment/left-brokers.js'
 import type { ClusterStatus } from '../assessment/status.js'
 import { partitionsText } from '../assessment/steps/text.js'
 import { alarmSubject } from '../incident/detectors/alarm.js'
-import { declaredBrokers } from '../incident/detectors/declarations.js'
-import { replacedDisks, replacedWhen } from '../incident/detectors/replaced-disks.js'
+import { groupBrokersByDeclaration } from '../incident/detectors/declarations.js'
+import { diskReplacementTimeText, replacedDisks } from '../incident/detectors/replaced-disks.js'
 import {
   type ClusterSnapshot,
   fromControllersText,
@@ -129,7 +129,7 @@ export function factLines(status: ClusterStatus, { incident, steps }: Assessment
     ...incident.progress.failedDirs.filter((dir) => !failedLogDirs.some(({ broker }) => broker === dir.broker)),
   ]
   const [first] = failed
-  const { withoutRecords } = declaredBrokers(incident.remembered.declarations)
+  const { withoutRecords } = groupBrokersByDeclaration(incident.remembered.declarations)
   const disks = [
     ...(first === undefined
       ? []
@@ -192,7 +192,7 @@ function replacedText(snapshot: ClusterSnapshot): string[] {
   const brokers = someBrokers([...new Set(disks.map(({ broker }) => broker))].sort((a, b) => a - b))
   const isOneStart = disks.every(({ at }) => at?.getTime() === newest.at?.getTime())
   return [
-    `${counted(disks.length, 'disk')} replaced on ${brokers}${isOneStart ? '' : ', the last'} ${replacedWhen(newest)}`,
+    `${counted(disks.length, 'disk')} replaced on ${brokers}${isOneStart ? '' : ', the last'} ${diskReplacementTimeText(newest)}`,
   ]
 }
 

@@ -1,17 +1,17 @@
 import { basename } from 'node:path'
 import type { Assessment } from '../assessment/assessment.js'
-import type { CopiedLog, Move, Step } from '../assessment/steps/step.js'
-import { alternativeText } from '../assessment/steps/text.js'
+import type { AssignmentChange, CopiedLog, Step } from '../assessment/steps/step.js'
+import { electionAlternativeText } from '../assessment/steps/text.js'
 import { costOfStopping } from '../incident/detectors/stopping-cost.js'
-import { disksIn } from '../incident/disks.js'
-import { causesOf, MOST_CAUSES } from '../incident/start-faults.js'
+import { brokerDisksLookup } from '../incident/disks.js'
+import { faultCausesByUrgency, MAX_CAUSES_SHOWN } from '../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count, counted } from '../lib/text/wording.js'
-import { ROLES_TEXT } from '../recovery/drive/host-command.js'
-import type { Preview, RemedyPlan } from '../recovery/drive/operator.js'
-import { skipCost } from '../recovery/drive/perform.js'
+import { ROLE_CHANGE_TEXT } from '../recovery/drive/host-command.js'
+import type { RemedyPlan, StepPreview } from '../recovery/drive/operator.js'
+import { skipWarningText } from '../recovery/drive/perform.js'
 import { type Document, section, sentences, table } from './document.js'
 import { type Confirmable, EFFECT_COLUMNS, totalSentences } from './dry-run.js'
 import { changesTable } from './inspection.js'
@@ -23,7 +23,7 @@ import { nodeAdvice } from './steps-text.js'
 import { votersTable } from './voters.js'
 
 /** What a step changes, and each of its risks. `all`: lists of names are whole. */
-export function stepView(preview: Preview, all: boolean, kept: KeptNumbers | null): Confirmable {
+export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers | null): Confirmable {
   const { step, assessment, forecast, replay, remedy, copying, command } = preview
   const { totals, effects } = forecast
   const hasTotals = step.kind === 'elect' || totals.truncated + totals.lostEntirely.length > 0
@@ -35,10 +35,10 @@ export function stepView(preview: Preview, all: boolean, kept: KeptNumbers | nul
       ...(replay === undefined ? [] : replayPreview(replay, all)),
       ...sentences([
         ...changeTexts(step, assessment),
-        command?.roles === undefined ? null : ROLES_TEXT[command.roles],
+        command?.roles === undefined ? null : ROLE_CHANGE_TEXT[command.roles],
         ...copying,
         keepingText(step, assessment),
-        step.kind === 'save' && step.isOptional ? skipCost(step) : null,
+        step.kind === 'save' && step.isOptional ? skipWarningText(step) : null,
       ]),
     ],
     details: [
@@ -65,7 +65,7 @@ function remedySummary({ findings, changes, asides }: RemedyPlan): Document {
 
 /** The step's reason has the first causes. */
 function remedyDetails({ findings, changes }: RemedyPlan): Document {
-  return [...sentences(causesOf(findings).slice(MOST_CAUSES)), ...changesTable(changes)]
+  return [...sentences(faultCausesByUrgency(findings).slice(MAX_CAUSES_SHOWN)), ...changesTable(changes)]
 }
 
 /** A write that truncates records reads as their loss, unless the steps that save them are named. */
@@ -89,7 +89,7 @@ function keepingText(step: Step, { steps, incident }: Assessment): string | null
     other.kind === 'giveUp' && (other.id === step.id || (step.kind === 'elect' && overlap(step, other.partitions)))
   const broker = steps.find(isMeant)?.broker ?? null
   if (broker === null) return null
-  const state = disksIn(incident)(broker).pending.at(-1)?.disks ?? 'intact'
+  const state = brokerDisksLookup(incident)(broker).pending.at(-1)?.disks ?? 'intact'
   if (state !== 'readable' && state !== 'intact') return null
   const later = step.kind === 'elect' ? `A later step gives up what only the disk of broker ${broker} holds. ` : ''
   return `${later}To keep that instead, stop here, mount the disk, and run declare --broker ${broker} --disks ${state} --log-dir PATH.`
@@ -99,7 +99,7 @@ function changeTexts({ action }: Step, assessment: Assessment): (string | null)[
   const { reading } = assessment
   switch (action.kind) {
     case 'elect':
-      return [alternativeText(action)]
+      return [electionAlternativeText(action)]
     case 'recreate':
     case 'reassign':
       return action.moves.some((move) => reading.moveTargets.has(partitionName(move)))
@@ -120,7 +120,7 @@ function changeTexts({ action }: Step, assessment: Assessment): (string | null)[
 
 const PARTITION: Column<TopicPartition> = { title: 'PARTITION', cut: 'middle', cell: partitionName }
 
-const MOVE_COLUMNS: readonly Column<Move>[] = [
+const MOVE_COLUMNS: readonly Column<AssignmentChange>[] = [
   PARTITION,
   { title: 'REPLICAS NOW', cell: ({ from }) => from.join() },
   { title: 'NEW REPLICAS', cell: ({ to }) => to.join() },

@@ -1,7 +1,7 @@
 import type { Assessment } from '../assessment/assessment.js'
-import { lastHostOf } from '../assessment/steps/inspect-rules.js'
+import { lastKnownHostname } from '../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../assessment/steps/step.js'
-import { ANSWERS, CONTROLLER_ONLY } from '../assessment/steps/text.js'
+import { CONTROLLER_ONLY_INSTRUCTIONS, DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
 import { pathOnHost } from '../lib/files/host-path.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, counted } from '../lib/text/wording.js'
@@ -107,17 +107,17 @@ export function hostAdvice(
     const { start, held, controllerOnly, others } = action
     if (held !== undefined) return ''
     if (start === undefined)
-      return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY}`
+      return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY_INSTRUCTIONS}`
     const { host, rolesFile } = start.node
     const where = `Its host is ${host}${rolesFile === null ? '' : `, and its settings are in ${pathOnHost(rolesFile)}`}.`
     const unseen =
       rolesFile === null && others.length > 0
         ? ` If the host prefix cannot see its process, start node ${others.join(' and node ')} in the same way, and go on with --bootstrap-controller.`
         : ''
-    return `${where}${controllerOnly.length === 0 ? '' : ` ${CONTROLLER_ONLY}`}${unseen}`
+    return `${where}${controllerOnly.length === 0 ? '' : ` ${CONTROLLER_ONLY_INSTRUCTIONS}`}${unseen}`
   }
   if (action.kind !== 'stop' && action.kind !== 'start') return ''
-  const host = lastHostOf(action.broker, reading, incident.progress)
+  const host = lastKnownHostname(action.broker, reading, incident.progress)
   const where = [...(host ? [`Its host is ${host}.`] : []), ...nodeAdvice(action, reading)].join(' ')
   if (action.kind === 'start') {
     const isKept = action.changed.every(({ disks }) => disks === 'intact')
@@ -149,7 +149,7 @@ export function nodeAdvice(
   action: Action & { readonly kind: 'stop' | 'start' },
   { snapshot, isLive }: Assessment['reading'],
 ): string[] {
-  const roles = action.controllerOnly === undefined ? [] : [CONTROLLER_ONLY]
+  const roles = action.controllerOnly === undefined ? [] : [CONTROLLER_ONLY_INSTRUCTIONS]
   if (action.kind === 'start') {
     const restore =
       'Restore its original process.roles, listeners and log.dirs, unless it is already starting with them.'
@@ -192,5 +192,7 @@ export function nextStepLines(
 /** The possible answers to a `declare` step, one line each. */
 export function answerLines({ action }: Step): string[] {
   if (action.kind !== 'declare' || action.question === 'mount' || action.question === 'copy') return []
-  return Object.entries(ANSWERS[action.question]).map(([state, meaning]) => `  ${state.padEnd(10)}${meaning}`)
+  return Object.entries(DISK_STATE_ANSWERS[action.question]).map(
+    ([state, meaning]) => `  ${state.padEnd(10)}${meaning}`,
+  )
 }

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { describe, expect, test } from 'vitest'
 import type { StepJson } from '../../src/cli/json/steps-json.js'
-import { nodeSeenEmptyStorage } from '../../src/incident/detectors/seen-empty-file.js'
+import { rememberedFactsFileStore } from '../../src/incident/detectors/seen-empty-file.js'
 import { emptiedNight } from './emptied-night.js'
 import { caseFile, contentsOf, documentOf, ownFolder, recovery, simulators, unclean, WRITES } from './harness.js'
 import { played } from './played.js'
@@ -96,7 +96,7 @@ test('started in spite of the alarm, the others are cut: reported with what they
   await simulator.apply({ brokerUp: { broker: 2, kill: true } })
   await simulator.apply({ brokerUp: 1 })
   await simulator.apply({ brokerUp: { broker: 3, kill: true } })
-  const memory = nodeSeenEmptyStorage(folder.path('home/seen'))
+  const memory = rememberedFactsFileStore(folder.path('home/seen'))
   const empty = (topic: string, partition: number) => ({
     topic,
     topicId: null,

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { reasonWithNextStep } from '../../src/assessment/plan/plan.js'
 import { statusToJson } from '../../src/cli/json/status-json.js'
-import { NOTHING_REMEMBERED, type Remembered } from '../../src/incident/detectors/remembered.js'
+import { NOTHING_REMEMBERED, type RememberedFacts } from '../../src/incident/detectors/remembered.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
@@ -69,7 +69,7 @@ test('no command advises the start of a broker that was seen empty, until that i
 })
 
 test('no screen advises the start of a broker that was seen empty', async () => {
-  const memory = memoryStore<Remembered>(NOTHING_REMEMBERED)
+  const memory = memoryStore<RememberedFacts>(NOTHING_REMEMBERED)
   await dataOf(night, [], memory)
   const data = await dataOf(night, [{ brokerDown: 6 }], memory)
   const drawn = new DrawnConsole(data, { columns: 200, rows: 60 })
@@ -96,7 +96,7 @@ test('status --json says to save an unread disk before its broker starts, and a 
   const partitions = snapshot.partitions
     .filter(({ leader, replicas }) => leader !== null && replicas.includes(2))
     .map((state) => ({ ...state, leaderEpoch: state.leaderEpoch - 1 }))
-  const memory = memoryStore<Remembered>({
+  const memory = memoryStore<RememberedFacts>({
     ...NOTHING_REMEMBERED,
     unreadDisks: [{ broker: 2, report: null, partitions }],
   })

@@ -7,7 +7,7 @@ import { demoHosts, demoOperator } from '../../src/cli/tasks/demo-operator.js'
 import { driveSession } from '../../src/cli/tasks/driving.js'
 import { withOperator } from '../../src/cli/tasks/operator.js'
 import { type Session, type SessionRead, withSession } from '../../src/cli/tasks/session.js'
-import { Driver, type Turn } from '../../src/recovery/drive/driver.js'
+import { Driver, type StepTurnResult } from '../../src/recovery/drive/driver.js'
 import type { Operator } from '../../src/recovery/drive/operator.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
@@ -31,7 +31,10 @@ export interface Played {
   /** Does the steps as the demo's operator, and returns what the walk said. `before` may end it by returning false. */
   walk(before?: (step: Step) => Promise<boolean>, operator?: Partial<Operator>): Promise<string>
   /** The same by Auto. `profile`: connects by this saved profile. */
-  auto(operator?: Partial<Operator>, profile?: string): Promise<{ readonly turn: Turn; readonly said: string }>
+  auto(
+    operator?: Partial<Operator>,
+    profile?: string,
+  ): Promise<{ readonly turn: StepTurnResult; readonly said: string }>
 }
 
 export async function played(given: object, ...connection: readonly string[]): Promise<Played> {
@@ -98,7 +101,7 @@ export async function played(given: object, ...connection: readonly string[]): P
         for (;;) {
           const reading = await session.read()
           const [step] = reading.assessment.steps
-          const goesOn = step !== undefined && (await before(step)) && (await driver.take(step, reading)) === 'next'
+          const goesOn = step !== undefined && (await before(step)) && (await driver.takeStep(step, reading)) === 'next'
           if (!goesOn) return said.join('\n')
         }
       }),
@@ -106,7 +109,7 @@ export async function played(given: object, ...connection: readonly string[]): P
       driving(
         operator,
         async (driver, session, said) => ({
-          turn: (await driver.auto(await session.read())).turn,
+          turn: (await driver.runAuto(await session.read())).turn,
           said: said.join('\n'),
         }),
         profile,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { StepJson } from '../../src/cli/json/steps-json.js'
 import { seenFolder } from '../../src/cli/tasks/journals.js'
-import { nodeSeenEmptyStorage } from '../../src/incident/detectors/seen-empty-file.js'
+import { rememberedFactsFileStore } from '../../src/incident/detectors/seen-empty-file.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { DrawnConsole, dataOf } from '../console/screens/shown-scenario.js'
 import { contentsOf } from './harness.js'
@@ -120,7 +120,7 @@ describe('a total loss', () => {
   test('stands first in the console', async () => {
     const scenario = clusterOf({ scratch: offline({ 1: 60 }) }, DOWN)
     await (await played(scenario)).run('declare', '--broker', '1', '--disks', 'gone')
-    const data = await dataOf(checkScenario(scenario, 'test'), [], nodeSeenEmptyStorage(seenFolder()))
+    const data = await dataOf(checkScenario(scenario, 'test'), [], rememberedFactsFileStore(seenFolder()))
     const drawn = new DrawnConsole(data, { columns: 120, rows: 40 })
     const [, belowTitle] = drawn.frame().body
     expect(belowTitle).toContain('LOST ENTIRELY: scratch-0')

@@ -3,11 +3,11 @@ import { asRead, firstData } from '../../src/console/data-as-read.js'
 import type { ConsoleData, Place } from '../../src/console/model/console-data.js'
 import { comparedPartition } from '../../src/console/screens/compare/compared.js'
 import { awaitedBy } from '../../src/console/screens/plan/draft/ask-whether-gone.js'
-import { disksIn } from '../../src/incident/disks.js'
+import { brokerDisksLookup } from '../../src/incident/disks.js'
 import { findPartition } from '../../src/kafka/cluster/partition-map.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { watchCluster } from '../../src/kafka/cluster/watcher.js'
-import { declare } from '../../src/recovery/drive/declare.js'
+import { recordDiskDeclaration } from '../../src/recovery/drive/declare.js'
 import { incidentOf, PLAIN_OPERATOR } from '../guide/incident.js'
 import { modelCluster } from '../guide/model-cluster.js'
 import { modelProgram } from '../guide/model-program.js'
@@ -28,7 +28,7 @@ function contradictions(data: ConsoleData): string[] {
   const plan = planOfAll(outage)
   const starts = steps.filter(({ kind }) => kind === 'start')
   const elections = steps.flatMap(({ action }) => (action.kind === 'elect' ? action.leaders : []))
-  const isGone = (broker: number) => !disksIn(incident)(broker).returns
+  const isGone = (broker: number) => !brokerDisksLookup(incident)(broker).returns
   return outage.partitions.flatMap((partition) => {
     const name = partitionName(partition)
     const election = elections.find((one) => partitionName(one) === name)
@@ -100,7 +100,7 @@ test('no view contradicts a step', { timeout: 90_000 + 3_000 * SEEDS.length }, a
           const { assessment } = live.current().steps
           const statement = { broker, disks, logDirs: logDir === null ? [] : [logDir], isOldDiskBack: false }
           // The console has its own record, from which some of the robot's answers do not follow.
-          if (assessment !== null) await declare(assessment, statement, ports).catch(() => {})
+          if (assessment !== null) await recordDiskDeclaration(assessment, statement, ports).catch(() => {})
           return program.declare(answer)
         },
         async close() {

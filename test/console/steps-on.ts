@@ -1,4 +1,4 @@
-import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../../src/incident/detectors/remembered.js'
+import { NOTHING_REMEMBERED, type RememberedFactsStore } from '../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'
 import type { TopicConfig } from '../../src/kafka/cluster/snapshot.js'
 import type { DeclarePorts } from '../../src/recovery/drive/statement.js'
@@ -14,7 +14,9 @@ export const UNCLEAN_OFF: TopicConfig = {
 }
 
 /** An incident record in memory, on a machine without journals or mounted disks. */
-export function memoryPorts(memory: SeenEmptyStorage = memoryStore(NOTHING_REMEMBERED)): RecordPorts & DeclarePorts {
+export function memoryPorts(
+  memory: RememberedFactsStore = memoryStore(NOTHING_REMEMBERED),
+): RecordPorts & DeclarePorts {
   return {
     memory,
     progress: memoryStore(NO_PROGRESS),

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { rememberedOf, rememberedText } from '../../src/incident/detectors/seen-empty-file.js'
+import { parseRememberedFacts, serializeRememberedFacts } from '../../src/incident/detectors/seen-empty-file.js'
 import { parseExport } from '../../src/incident/export-file.js'
 import { progressOf, progressText } from '../../src/incident/record-file.js'
 import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
@@ -18,8 +18,8 @@ function progress(bytes: Buffer): object {
 }
 
 function remembered(bytes: Buffer): object {
-  const stored = rememberedOf(bytes, 'released')!
-  return JSON.parse(rememberedText(stored.clusterId, stored.remembered))
+  const stored = parseRememberedFacts(bytes, 'released')!
+  return JSON.parse(serializeRememberedFacts(stored.clusterId, stored.remembered))
 }
 
 function placements(bytes: Buffer): object {

@@ -5,8 +5,8 @@ import { mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, inject, onTestFinished, test } from 'vitest'
-import type { Remembered } from '../../src/incident/detectors/remembered.js'
-import { nodeSeenEmptyStorage } from '../../src/incident/detectors/seen-empty-file.js'
+import type { RememberedFacts } from '../../src/incident/detectors/remembered.js'
+import { rememberedFactsFileStore } from '../../src/incident/detectors/seen-empty-file.js'
 import { systemProcesses } from '../../src/lib/files/process-table.js'
 
 let folder = ''
@@ -15,7 +15,7 @@ beforeEach(async () => {
 })
 afterEach(() => rm(folder, { recursive: true, force: true }))
 
-const addDisk = (kept: Remembered): Remembered => ({
+const addDisk = (kept: RememberedFacts): RememberedFacts => ({
   ...kept,
   unreadDisks: [...kept.unreadDisks, { broker: 9, report: null, partitions: [] }],
 })
@@ -34,18 +34,18 @@ test('three processes that write at once lose no update', async () => {
   const exits = writers.map((child) => once(child, 'exit'))
   for (const child of writers) child.stdin?.write('go\n')
   expect((await Promise.all(exits)).map(([code]) => code)).toEqual([0, 0, 0])
-  expect((await nodeSeenEmptyStorage(folder).load('c')).unreadDisks).toHaveLength(120)
+  expect((await rememberedFactsFileStore(folder).load('c')).unreadDisks).toHaveLength(120)
   expect(await readdir(folder)).toEqual(['seen-empty-c.json'])
 })
 
 test('updates that overlap in one process lose nothing either', async () => {
-  const store = nodeSeenEmptyStorage(folder)
+  const store = rememberedFactsFileStore(folder)
   await Promise.all(Array.from({ length: 10 }, () => store.update('c', addDisk)))
-  expect((await nodeSeenEmptyStorage(folder).load('c')).unreadDisks).toHaveLength(10)
+  expect((await rememberedFactsFileStore(folder).load('c')).unreadDisks).toHaveLength(10)
 })
 
 test('a holder that hangs is named and stops no reader; once killed, it stops no writer', async () => {
-  const store = nodeSeenEmptyStorage(folder)
+  const store = rememberedFactsFileStore(folder)
   await store.update('c', addDisk)
   const holder = await writer(1, 'hang')
   await expect(store.update('c', addDisk)).rejects.toThrow(`(process ${holder.pid}) is using it`)
@@ -66,7 +66,7 @@ test.runIf(process.platform === 'linux')(
     await once(parent.stdout, 'data')
     const [lock = ''] = await readdir(folder)
     process.kill(JSON.parse(await readFile(join(folder, lock), 'utf8')).pid, 'SIGKILL')
-    expect((await nodeSeenEmptyStorage(folder).update('c', addDisk)).unreadDisks).toHaveLength(1)
+    expect((await rememberedFactsFileStore(folder).update('c', addDisk)).unreadDisks).toHaveLength(1)
   },
 )
 
@@ -74,18 +74,20 @@ test('an old lock of a process on another host is removed', async () => {
   const lock = join(folder, '.seen-empty-c.json.lock-0')
   await writeFile(lock, JSON.stringify({ ...systemProcesses.self(), host: 'another-host' }))
   await utimes(lock, new Date(0), new Date(0))
-  await nodeSeenEmptyStorage(folder).update('c', addDisk)
+  await rememberedFactsFileStore(folder).update('c', addDisk)
   expect(await readdir(folder)).toEqual(['seen-empty-c.json'])
 })
 
 test('an update that changes nothing creates nothing', async () => {
-  await nodeSeenEmptyStorage(join(folder, 'seen'), ['b:1']).update('c', (kept) => kept)
+  await rememberedFactsFileStore(join(folder, 'seen'), ['b:1']).update('c', (kept) => kept)
   expect(existsSync(join(folder, 'seen'))).toBe(false)
 })
 
 test('a file of a newer format is reported and kept', async () => {
   const path = join(folder, 'seen-empty-c.json')
   await writeFile(path, '{"format":2,"clusterId":"c"}')
-  await expect(nodeSeenEmptyStorage(folder).update('c', addDisk)).rejects.toThrow('has format 2, which needs a newer')
+  await expect(rememberedFactsFileStore(folder).update('c', addDisk)).rejects.toThrow(
+    'has format 2, which needs a newer',
+  )
   expect(await readFile(path, 'utf8')).toBe('{"format":2,"clusterId":"c"}')
 })

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { alternativeText } from '../../src/assessment/steps/text.js'
+import { electionAlternativeText } from '../../src/assessment/steps/text.js'
 import { scenarioOf } from '../simulator/client.js'
 import { modelProgram } from './model-program.js'
 import type { Program, RobotStep } from './program.js'
@@ -240,7 +240,7 @@ test('a start names the offsets that it costs, and an election its best alternat
   const story = world.story.join('\n')
   const [, alternative] = /alternative:\{brokers:\[1\],extra:\[(.*?)\]/.exec(story) ?? []
   expect(
-    alternativeText({
+    electionAlternativeText({
       kind: 'elect',
       leaders: [],
       alternative: { brokers: [1], extra: JSON.parse(`[${alternative}]`) },

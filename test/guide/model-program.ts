@@ -15,11 +15,11 @@ import { NoBrokerReachableError } from '../../src/kafka/cluster/connections.js'
 import type { Clock } from '../../src/lib/clock.js'
 import { parseHostPath } from '../../src/lib/files/host-path.js'
 import { RefusedError } from '../../src/lib/refused.js'
-import { declare } from '../../src/recovery/drive/declare.js'
-import { joinInspection } from '../../src/recovery/drive/join-inspection.js'
+import { recordDiskDeclaration } from '../../src/recovery/drive/declare.js'
+import { importInspectionIntoIncident } from '../../src/recovery/drive/join-inspection.js'
 import { performStep } from '../../src/recovery/drive/perform.js'
-import { planRemedy, remedy } from '../../src/recovery/drive/perform-remedy.js'
-import type { Performer } from '../../src/recovery/drive/performing.js'
+import { performRemedy, planRemedy } from '../../src/recovery/drive/perform-remedy.js'
+import type { PerformerPorts } from '../../src/recovery/drive/performing.js'
 import { assessFromRecord } from '../../src/recovery/read/from-record.js'
 import { type RecordPorts, readAssessment } from '../../src/recovery/read/read-assessment.js'
 import { FakeProcesses, MemoryStorage } from '../election/journal/memory-storage.js'
@@ -87,10 +87,10 @@ export async function modelProgram(
     const killed = new Promise<null>((resolve) => {
       onKill = () => resolve(null)
     })
-    const performer: Performer = {
+    const performer: PerformerPorts = {
       ...ports,
       // Only the steps that move records use the record requests, which the model lacks.
-      cluster: (isKilled ? dyingAfterWrite(world, cluster, onKill) : cluster) as Performer['cluster'],
+      cluster: (isKilled ? dyingAfterWrite(world, cluster, onKill) : cluster) as PerformerPorts['cluster'],
       clock,
       folders: { reports, salvages: reports, salvageIndex: reports },
       clusterName: null,
@@ -104,7 +104,7 @@ export async function modelProgram(
     const previewed = { ...performer, remedy: await planRemedy(assessment, step, performer) }
     const outcome =
       isKilled && action.kind === 'remedy'
-        ? await remedy({ assessment, step, action }, previewed).then(() => null)
+        ? await performRemedy({ assessment, step, action }, previewed).then(() => null)
         : await Promise.race([performStep(assessment, step, previewed), killed])
     world.story.push(`  ${outcome === null ? 'killed after its write' : [outcome.text, ...outcome.notes].join(' | ')}`)
   }
@@ -123,16 +123,22 @@ export async function modelProgram(
         if (disk === undefined) throw new Error(`${path}: no such directory`)
         return { broker: disk.broker, clusterId }
       }
-      await declare(await read(), { broker, disks, logDirs, isOldDiskBack: false }, { ...ports, identify })
+      await recordDiskDeclaration(
+        await read(),
+        { broker, disks, logDirs, isOldDiskBack: false },
+        { ...ports, identify },
+      )
     },
     async inspect(broker, disks) {
       const assessment = await read()
       world.clock.advance(1_000)
       const joining = { ...ports, cluster, clock, requestTimeoutMs: TIMEOUT_MS }
       // Without a broker or a controller, a disk that holds no partition of the record is refused.
-      await joinInspection(assessment, inspectionOf(world, broker, disks), joining).catch((error: unknown) => {
-        if (assessment.reading.isLive || !(error instanceof RefusedError)) throw error
-      })
+      await importInspectionIntoIncident(assessment, inspectionOf(world, broker, disks), joining).catch(
+        (error: unknown) => {
+          if (assessment.reading.isLive || !(error instanceof RefusedError)) throw error
+        },
+      )
       world.story.push(`  inspected [${disks.map(({ path }) => path)}]`)
     },
     async run({ id }, isKilled) {

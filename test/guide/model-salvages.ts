@@ -8,7 +8,7 @@ import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
 import { batchesIn } from '../../src/kafka/records/read-batches.js'
 import { commonRanges, offsetsIn, withoutRanges } from '../../src/kafka/replication/ranges.js'
 import { hostPath } from '../../src/lib/files/host-path.js'
-import { rangesByPartition } from '../../src/recovery/drive/record-salvage.js'
+import { mergeRangesByPartition } from '../../src/recovery/drive/record-salvage.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { epochSpans, withAppended } from '../../src/simulator/model/replica-log.js'
 import { logOf } from './model-cluster.js'
@@ -117,8 +117,8 @@ export class ModelSalvages {
         return { ...place, wanted: ranges, ranges: found }
       }),
     )
-    const saved = rangesByPartition(parts.filter(({ ranges }) => ranges.length > 0))
-    const lacking = rangesByPartition(parts.map((part) => ({ ...part, ranges: part.wanted })))
+    const saved = mergeRangesByPartition(parts.filter(({ ranges }) => ranges.length > 0))
+    const lacking = mergeRangesByPartition(parts.map((part) => ({ ...part, ranges: part.wanted })))
       .map((wanted) => {
         const held = saved.find((one) => partitionName(one) === partitionName(wanted))?.ranges ?? []
         return { ...wanted, ranges: withoutRanges(wanted.ranges, held) }

@@ -4,9 +4,9 @@ import {
   DECLARATION_PHASES,
   type Declaration,
   DISK_STATES,
-  isPending,
+  describesNextStart,
 } from '../../src/incident/detectors/declarations.js'
-import { NOTHING_REMEMBERED, type Remembered } from '../../src/incident/detectors/remembered.js'
+import { NOTHING_REMEMBERED, type RememberedFacts } from '../../src/incident/detectors/remembered.js'
 import { mergeProgress, mergeRemembered } from '../../src/incident/merge.js'
 import { NO_PROGRESS, type Progress, type SeenLog } from '../../src/incident/record.js'
 import type { SeenCluster } from '../../src/incident/seen-placements.js'
@@ -40,7 +40,7 @@ const declared = (
   lastLed: [],
 })
 
-const remembered: fc.Arbitrary<Remembered> = record({
+const remembered: fc.Arbitrary<RememberedFacts> = record({
   servers: fc.subarray(['a:1', 'b:1']),
   seenEmpty: byBroker(
     fc.tuple(small, at, logs, small, fc.boolean()).map(([broker, seenAt, seen, end, unsure]) => {
@@ -61,7 +61,7 @@ const remembered: fc.Arbitrary<Remembered> = record({
 })
 
 /** Every safety fact as a line. A weaker fact gives fewer lines. */
-function facts({ seenEmpty, wiped, unreadDisks, declarations = [] }: Remembered): string[] {
+function facts({ seenEmpty, wiped, unreadDisks, declarations = [] }: RememberedFacts): string[] {
   return [
     ...seenEmpty.flatMap(({ broker, partitions, elected }) => [
       ...partitions.map(({ partition }) => `dangerous ${broker} ${partition}`),
@@ -96,9 +96,9 @@ describe('safety facts', () => {
     [declared('intact', 2), declared('emptied', 1)],
     [declared('intact', 1), declared('gone', 2)],
   ])('declarations that disagree are both set aside: $disks', (ours, theirs) => {
-    const only = (declaration: Declaration): Remembered => ({ ...NOTHING_REMEMBERED, declarations: [declaration] })
+    const only = (declaration: Declaration): RememberedFacts => ({ ...NOTHING_REMEMBERED, declarations: [declaration] })
     const { declarations = [] } = mergeRemembered(only(ours), only(theirs))
-    expect(declarations.filter(isPending)).toEqual([])
+    expect(declarations.filter(describesNextStart)).toEqual([])
     expect(declarations[0]).toEqual({ ...ours, contradiction: expect.stringContaining(`says ${theirs.disks}`) })
   })
 })

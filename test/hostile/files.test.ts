@@ -5,7 +5,7 @@ import { parsePartitionFile } from '../../src/election/files/partition-file.js'
 import { planFileText } from '../../src/election/files/plan-json.js'
 import { readContents } from '../../src/election/journal/contents.js'
 import { encodeLine } from '../../src/election/journal/line.js'
-import { rememberedOf } from '../../src/incident/detectors/seen-empty-file.js'
+import { parseRememberedFacts } from '../../src/incident/detectors/seen-empty-file.js'
 import { seenPlacementsOf } from '../../src/incident/seen-placements-file.js'
 import { ConfigError } from '../../src/kafka/config/config-error.js'
 import { parseJaasConfig } from '../../src/kafka/config/jaas.js'
@@ -208,7 +208,7 @@ const FILES: readonly {
   {
     name: 'what was seen empty',
     good: Buffer.from('{"clusterId":"c","seen":[]}'),
-    read: (bytes) => rememberedOf(bytes, 'seen.json'),
+    read: (bytes) => parseRememberedFacts(bytes, 'seen.json'),
     refusals: [InputFileError, Error],
   },
   {

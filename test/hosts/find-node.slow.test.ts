@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import type { HostSettings } from '../../src/kafka/config/host-settings.js'
 import { pathOnHost } from '../../src/lib/files/host-path.js'
 import { Hosts, UNNAMED_NODE } from '../../src/salvage/files/hosts.js'
-import { userOf } from '../../src/salvage/inspection/node.js'
+import { detectBrokerOsUser } from '../../src/salvage/inspection/node.js'
 import { PREFIXES } from '../salvage/files/prefixes.js'
 import { fakeHost } from './fake-nodes.js'
 
@@ -111,7 +111,7 @@ describe.each(PREFIXES)('with %s', (_, prefix) => {
       overridden: ['process.roles'],
       found: { source: 'service', unit: 'kafka.service', log: `broker-${id}:${log}` },
     })
-    expect(await userOf(found, [], await found.layoutOf(id))).toMatchObject({ uid: 65534, isCertain: true })
+    expect(await detectBrokerOsUser(found, [], await found.layoutOf(id))).toMatchObject({ uid: 65534, isCertain: true })
   })
 
   it('reads an instance of a template that starts a shell, and puts its overrides above the remembered ones', async () => {

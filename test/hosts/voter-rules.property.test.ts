@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { quorumSteps } from '../../src/assessment/steps/voter-rules.js'
+import { quorumRecoverySteps } from '../../src/assessment/steps/voter-rules.js'
 import { worldOf } from '../../src/assessment/steps/world.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'
@@ -53,7 +53,7 @@ function follow(drawn: readonly Drawn[]) {
       remembered: NOTHING_REMEMBERED,
       progress: NO_PROGRESS,
     })
-    const [step] = quorumSteps(world, nodes)
+    const [step] = quorumRecoverySteps(world, nodes)
     const end = { all, needed, best, wholeAtFirst, accepted }
     if (step === undefined) return { ...end, obstacle: null }
     const running = all.filter(({ runs }) => runs)

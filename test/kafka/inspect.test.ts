@@ -6,7 +6,7 @@ import { Produce } from '../../src/kafka/protocol/rpc/produce.js'
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
 import { AT, COMPRESSIONS } from '../../src/kafka/records/layout.js'
 import { batchesIn } from '../../src/kafka/records/read-batches.js'
-import { type Inspection, logsOf } from '../../src/salvage/inspection/inspection.js'
+import { type Inspection, inspectedLogsOf } from '../../src/salvage/inspection/inspection.js'
 import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import { record } from '../salvage/made-salvage.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
@@ -102,7 +102,7 @@ async function compareAfterRestart(inspection: Inspection): Promise<string[]> {
   const ran = await recovery('replicas', ...TOPICS, '--json', '--bootstrap-server', kafka.bootstrapServers)
   const reported: EvidenceJson[] = documentOf(ran).partitions
   expect(reported).toHaveLength(TOPICS.length)
-  const logs = logsOf(inspection)
+  const logs = inspectedLogsOf(inspection)
   for (const { topic, topicId, replicas } of reported) {
     const { offsets, loaded, ...found } = logs.find((log) => log.topic === topic)!
     expect(found, topic).toMatchObject({ topicId, role: 'current' })
@@ -138,8 +138,8 @@ it('after a kill, reports the logs that the broker recovers, also the damaged on
   expect(killed).toMatchObject({ clusterId: kafka.clusterId, broker: 1 })
   const directory = { cleanShutdown: null, directoryId: expect.stringMatching(/^[\w-]{22}$/) }
   expect(killed.directories).toMatchObject([directory, directory])
-  expect(logsOf(killed).map(({ topic }) => topic)).not.toContain('__cluster_metadata')
-  expect(logsOf(killed).find(({ topic }) => topic === 'spoilt')?.offsets?.logEndOffset).toBe(PER_ROUND + 1)
+  expect(inspectedLogsOf(killed).map(({ topic }) => topic)).not.toContain('__cluster_metadata')
+  expect(inspectedLogsOf(killed).find(({ topic }) => topic === 'spoilt')?.offsets?.logEndOffset).toBe(PER_ROUND + 1)
   expect((await compareAfterRestart(killed)).sort()).toEqual(['cut', 'spoilt'])
 })
 
@@ -147,7 +147,7 @@ it('after a clean stop, reports the logs that the broker loads, and the epoch in
   await write(1)
   await kafka.broker(1).stop()
   const stopped = await inspected()
-  expect(logsOf(stopped).find(({ topic }) => topic === 'indexed')?.offsets).toMatchObject({
+  expect(inspectedLogsOf(stopped).find(({ topic }) => topic === 'indexed')?.offsets).toMatchObject({
     epochs: [{ startOffset: 0 }, { startOffset: PER_ROUND }],
     highWatermark: 2 * PER_ROUND,
   })

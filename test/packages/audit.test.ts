@@ -23,7 +23,7 @@ const KNOWN = { minimist: advisory(1, '<0.2.1') }
 async function audit(advisories: object | null) {
   let asked: unknown
   const registry = createServer(async (request, response) => {
-    if (!request.url?.endsWith('/advisories/bulk')) return response.writeHead(404).end('{}')
+    if (!request.url?.endsWith('/advisories/bulk')) return void response.writeHead(404).end()
     asked = JSON.parse(gunzipSync(await buffer(request)).toString())
     response.writeHead(advisories === null ? 405 : 200).end(JSON.stringify(advisories ?? {}))
   })

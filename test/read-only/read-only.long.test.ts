@@ -143,7 +143,7 @@ describe('use cases that were told nothing of it', () => {
     }
     const stop = new AbortController().signal
     const { report } = await runElection(ports, election, {
-      deliberates: true,
+      takesTimeToAnswer: true,
       stop,
       confirm: async () => 'yes',
       progress() {},

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Confirmation } from '../../src/recovery/drive/operator.js'
+import type { ConfirmationRequest } from '../../src/recovery/drive/operator.js'
 import { listNamedScenarios, loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { type Played, played } from '../cli/played.js'
 
@@ -23,9 +23,9 @@ test.each(NAMES)('%s costs the same by Auto as by single steps, and its dry run 
   const expected = await totalsOf(single)
 
   const night = await started(name)
-  const asked: Confirmation[] = []
-  const confirm = async (request: Confirmation) => (asked.push(request) ? 'yes' : 'no')
-  expect((await night.auto({ deliberates: true, confirm })).turn).toBe('next')
+  const asked: ConfirmationRequest[] = []
+  const confirm = async (request: ConfirmationRequest) => (asked.push(request) ? 'yes' : 'no')
+  expect((await night.auto({ takesTimeToAnswer: true, confirm })).turn).toBe('next')
   expect(await totalsOf(night)).toEqual(expected)
   // The answer about a copy is given after an election, and brings steps that no dry run could show.
   const again = name === 'keep-offsets' ? [expect.stringMatching(/^Stop broker 1 for the copy/)] : []

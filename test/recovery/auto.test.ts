@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import type { Confirmation, Operator } from '../../src/recovery/drive/operator.js'
+import type { ConfirmationRequest, Operator } from '../../src/recovery/drive/operator.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { dryRunView } from '../../src/views/dry-run.js'
 import { RISK_WORDS } from '../../src/views/risks.js'
@@ -38,10 +38,10 @@ const INTACT = {
 }
 
 /** A person who confirms everything, after `meanwhile` has happened. */
-function person(meanwhile: (request: Confirmation) => Promise<'yes' | 'no' | 'skip'> = async () => 'yes') {
-  const asked: Confirmation[] = []
+function person(meanwhile: (request: ConfirmationRequest) => Promise<'yes' | 'no' | 'skip'> = async () => 'yes') {
+  const asked: ConfirmationRequest[] = []
   const operator: Partial<Operator> = {
-    deliberates: true,
+    takesTimeToAnswer: true,
     confirm: (request) => {
       asked.push(request)
       return meanwhile(request)

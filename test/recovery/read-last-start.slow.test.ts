@@ -1,10 +1,10 @@
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { readLastStart } from '../../src/recovery/drive/read-last-start.js'
+import { readLastStartFromServerLog } from '../../src/recovery/drive/read-last-start.js'
 import { localFiles } from '../../src/salvage/files/local-files.js'
 
 const PORT = fileURLToPath(new URL('../salvage/inspection/logs/4.4.0/port.txt', import.meta.url))
-const read = (...logCommand: string[]) => readLastStart(localFiles, { serverLog: null, logCommand })
+const read = (...logCommand: string[]) => readLastStartFromServerLog(localFiles, { serverLog: null, logCommand })
 
 test.each([
   ['stdout', 'echo A banner >&2; cat "$0"'],

@@ -9,7 +9,7 @@ import { fillCommand } from '../../src/assessment/repair/repair-commands.js'
 import { nothingText, returnedText, runRefusal } from '../../src/assessment/repair/run-refusal.js'
 import { costText, repairChecklist, type StepsInput } from '../../src/cli/json/repair-checklist.js'
 import { progressToJson } from '../../src/cli/json/repair-json.js'
-import type { Remembered } from '../../src/incident/detectors/remembered.js'
+import type { RememberedFacts } from '../../src/incident/detectors/remembered.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
 import { type DirectoryReading, describeDirectories } from '../../src/incident/directories.js'
 import { observeDirectories } from '../../src/incident/observe-directories.js'
@@ -425,7 +425,7 @@ describe('the way back', () => {
 
 describe('another replica that is down', () => {
   const state = partition({ offlineReplicas: [1, 2] })
-  const repairWith = (remembered: Remembered) => {
+  const repairWith = (remembered: RememberedFacts) => {
     const snapshot = snapshotOf({
       partitions: [state],
       logDirs: [failed()],

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
-  LINES_KEPT,
-  NO_PROMPTS,
-  type RunOptions,
+  commandSucceeded,
+  MAX_SHOWN_OUTPUT_BYTES,
+  NO_TERMINAL_HINT,
+  OUTPUT_LINES_KEPT,
+  type RunCommandOptions,
   runCommand,
-  SHOWN_BYTES,
-  succeeded,
 } from '../../src/recovery/drive/run-command.js'
 
 let folder = ''
@@ -20,7 +20,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }))
 
 const node = (script: string): [string, ...string[]] => [process.execPath, '-e', script]
 
-function watched(options: Partial<RunOptions> = {}) {
+function watched(options: Partial<RunCommandOptions> = {}) {
   const lines: string[] = []
   const abort = new AbortController()
   return {
@@ -54,8 +54,8 @@ describe('a command of a repair', () => {
     const { lines, options } = watched()
     const result = await runCommand(node('console.log("one"); console.error("two"); process.exit(3)'), options)
     expect(result.end).toEqual({ kind: 'exited', code: 3 })
-    expect(succeeded(result)).toBe(false)
-    expect(lines.sort()).toEqual([NO_PROMPTS, 'one', 'two'])
+    expect(commandSucceeded(result)).toBe(false)
+    expect(lines.sort()).toEqual([NO_TERMINAL_HINT, 'one', 'two'])
     expect(result.durationMs).toBeGreaterThan(0)
   })
 
@@ -65,7 +65,7 @@ describe('a command of a repair', () => {
       [process.execPath, '-p', 'process.argv[1]', '$(touch /tmp/x); `id` && true'],
       options,
     )
-    expect(succeeded(result)).toBe(true)
+    expect(commandSucceeded(result)).toBe(true)
     expect(lines).toEqual(['$(touch /tmp/x); `id` && true'])
   })
 
@@ -85,8 +85,8 @@ describe('a command of a repair', () => {
         options,
       )
       expect(result.end).toEqual({ kind: 'exited', code: 0 })
-      expect(lines.join('\n').length).toBeLessThan(SHOWN_BYTES + 1000)
-      expect(result.output.length).toBeLessThanOrEqual(LINES_KEPT)
+      expect(lines.join('\n').length).toBeLessThan(MAX_SHOWN_OUTPUT_BYTES + 1000)
+      expect(result.output.length).toBeLessThanOrEqual(OUTPUT_LINES_KEPT)
       expect(result.droppedBytes).toBeGreaterThan(19_000_000)
     }
   })

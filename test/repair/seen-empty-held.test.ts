@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { contentsOf } from '../../src/assessment/repair/contents.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
-import type { SeenEmpty } from '../../src/incident/detectors/seen-empty.js'
+import type { BrokerSeenEmpty } from '../../src/incident/detectors/seen-empty.js'
 import { observeDirectories } from '../../src/incident/observe-directories.js'
 import { NOTHING_SEEN, type SeenCluster } from '../../src/incident/seen-placements.js'
 import { logDir, partition, snapshotOf } from './night.js'
@@ -19,7 +19,7 @@ const away = snapshotOf({
     [2, 'up'],
   ],
 })
-const seenEmpty = (index: number, as: 'partitions' | 'elected', unsure: { unsure?: true } = {}): SeenEmpty[] => {
+const seenEmpty = (index: number, as: 'partitions' | 'elected', unsure: { unsure?: true } = {}): BrokerSeenEmpty[] => {
   const seen = { topic: 'orders', topicId: 'id', partition: index, leaderEpoch: 5 }
   const one = { ...seen, logDir: null, replicas: [], held: [], ...unsure }
   return [{ broker: 1, seenAt: new Date(5), partitions: [], elected: [], [as]: [one] }]
@@ -38,7 +38,7 @@ const halfNoted: SeenCluster = {
   directories: noted.directories.map((dir) => (dir.path === '/data/b' ? { ...dir, replicas: null } : dir)),
 }
 
-function emptied(seen: SeenEmpty[], placements: SeenCluster, broker = 1): string[] {
+function emptied(seen: BrokerSeenEmpty[], placements: SeenCluster, broker = 1): string[] {
   const assessment = observedNight(away, [], { ...NOTHING_REMEMBERED, seenEmpty: seen }, { seen: placements })
   const { partitions: empty = [], elected = [] } = seen[0] ?? {}
   return PATHS.filter((path) => {

@@ -20,7 +20,7 @@ import { missingWithMore } from '../plan/better-missing.js'
 import type { DecidedPartition } from '../plan/plan.js'
 import { planPartition } from '../plan/plan-partition.js'
 import { rankReason } from '../plan/rank-reason.js'
-import { mayHold } from '../steps/partition.js'
+import { mayReturnWithRecords } from '../steps/partition.js'
 import { historyOf, historyOn } from './replica-history.js'
 import { type Parting, partingOf } from './ruler.js'
 
@@ -103,7 +103,7 @@ export function comparisonIn(
   return comparePartition(evidence, context, {
     brokers: snapshot.brokers,
     history: historyOf(snapshot, evidence.state),
-    lost: (verdict?.replicas ?? []).filter((replica) => !mayHold(replica)).map(({ broker }) => broker),
+    lost: (verdict?.replicas ?? []).filter((replica) => !mayReturnWithRecords(replica)).map(({ broker }) => broker),
     choice: byHand ?? verdict?.leader ?? undefined,
     isByHand: byHand !== undefined,
     ...options,

@@ -1,5 +1,5 @@
-import { disksIn } from '../../incident/disks.js'
-import { isAsRead, mayHaveRun } from '../../incident/outdated-reads.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
+import { isDiskUnchangedSinceRead, mayHaveRunSinceRead } from '../../incident/outdated-reads.js'
 import type { Incident, WatchedPartition } from '../../incident/record.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { LogOnDisk, PartitionEvidence, ReplicaNotRead, ReplicaRead } from '../../kafka/cluster/replica-log.js'
@@ -14,9 +14,11 @@ export const NO_DISK_LOGS: DiskLogs = (evidence) => evidence
 export function diskLogsIn(incident: Incident, snapshot: Pick<ClusterSnapshot, 'controllers'>): DiskLogs {
   const { progress } = incident
   if (progress.disks.length === 0) return NO_DISK_LOGS
-  const disks = disksIn(incident)
+  const disks = brokerDisksLookup(incident)
   const brokers = new Set(
-    progress.disks.filter((disk) => isAsRead(disk, disks(disk.broker), progress, snapshot)).map(({ broker }) => broker),
+    progress.disks
+      .filter((disk) => isDiskUnchangedSinceRead(disk, disks(disk.broker), progress, snapshot))
+      .map(({ broker }) => broker),
   )
   const watched = new PartitionMap<WatchedPartition>()
   const withRecords = new Set<number>()
@@ -29,7 +31,7 @@ export function diskLogsIn(incident: Incident, snapshot: Pick<ClusterSnapshot, '
   }
   const logOf = (broker: number, state: PartitionState, known: WatchedPartition): LogOnDisk | undefined => {
     const seen = known.logs.find(({ log, source }) => log.broker === broker && source === 'disk')
-    if (seen === undefined || !brokers.has(broker) || mayHaveRun(seen, state)) return undefined
+    if (seen === undefined || !brokers.has(broker) || mayHaveRunSinceRead(seen, state)) return undefined
     const fate = disks(broker).fateOf(state, seen)
     if (fate === 'lost') return undefined
     // A disk without any record may be the replacement of the one that earned the role.

@@ -1,5 +1,5 @@
-import { type Alarm, alarmedBrokers } from '../../incident/detectors/alarm.js'
-import type { SeenEmpty } from '../../incident/detectors/seen-empty.js'
+import { type Alarm, brokersToStopForAlarms } from '../../incident/detectors/alarm.js'
+import type { BrokerSeenEmpty } from '../../incident/detectors/seen-empty.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { brokerList } from '../../lib/text/wording.js'
@@ -124,7 +124,11 @@ export function alarmRefusals(
   // What is empty everywhere wants `empty` accepted: where nothing was ever written that has to be possible.
   const about = alarms
     .filter(({ code }) => code !== 'allLogsEmpty')
-    .map((alarm) => ({ alarm, brokers: alarmedBrokers([alarm]), names: new Set(alarm.partitions.map(partitionName)) }))
+    .map((alarm) => ({
+      alarm,
+      brokers: brokersToStopForAlarms([alarm]),
+      names: new Set(alarm.partitions.map(partitionName)),
+    }))
     .filter(({ brokers }) => brokers.size > 0)
   if (about.length === 0) return () => null
   return (planned) => {
@@ -253,7 +257,7 @@ export function refusedText(refused: readonly RefusedPartition[]): string | null
 export type LostLogs = ReadonlyMap<number, ReadonlySet<string>>
 
 /** A log that was seen empty is lost as one is that a repair takes away: nothing waits for it. */
-export function lostLogs(seenEmpty: readonly SeenEmpty[], repaired: LostLogs = new Map()): LostLogs {
+export function lostLogs(seenEmpty: readonly BrokerSeenEmpty[], repaired: LostLogs = new Map()): LostLogs {
   if (seenEmpty.length === 0) return repaired
   const all = new Map(repaired)
   for (const { broker, partitions } of seenEmpty) {

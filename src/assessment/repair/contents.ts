@@ -1,4 +1,4 @@
-import { surelyEmptyOn } from '../../incident/detectors/seen-empty.js'
+import { surelyEmptiedLogsOfBroker } from '../../incident/detectors/seen-empty.js'
 import type { Directory, HeldPartitions } from '../../incident/directories.js'
 import { hasRole, partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Assessment } from '../assessment.js'
@@ -28,7 +28,7 @@ export function contentsOf({ reading, incident }: Assessment, broker: number, na
     return dir.broker === broker && path !== null ? { ...dir, path } : []
   })
   const { seenEmpty } = incident.remembered
-  const empty = surelyEmptyOn(broker, seenEmpty).map(partitionName)
+  const empty = surelyEmptiedLogsOfBroker(broker, seenEmpty).map(partitionName)
   // An empty log that was recorded in no directory may be in any. Leaving it out would let it lead.
   const unplaced = new Set(empty.filter((name) => dirs.every(({ held }) => !held.before.has(name))))
   const dangers = new Set(seenEmpty.flatMap((one) => (one.broker === broker ? one.partitions.map(partitionName) : [])))

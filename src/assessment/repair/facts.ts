@@ -1,10 +1,10 @@
-import { type UnreadDisk, withoutPartitions } from '../../incident/detectors/unread-disks.js'
+import { type UnreadDisk, withoutUnreadLogsWhere } from '../../incident/detectors/unread-disks.js'
 import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
 import type { Directory, HeldPartitions } from '../../incident/directories.js'
 import type { RunRecord } from '../../incident/repair-runs.js'
 import { type BrokerState, partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Assessment } from '../assessment.js'
-import { lastHostOf } from '../steps/inspect-rules.js'
+import { lastKnownHostname } from '../steps/inspect-rules.js'
 import { type AffectedPartition, affectedPartitions, type MaybeWiped, maybeWiped } from './affected-partitions.js'
 import type { Contents } from './contents.js'
 import { type Gates, gatesOf } from './gate.js'
@@ -66,7 +66,7 @@ export function factsOf(
     broker,
     path,
     brokerState: progress.broker,
-    host: lastHostOf(broker, reading, incident.progress),
+    host: lastKnownHostname(broker, reading, incident.progress),
     directory,
     directories: all.map((one) => one.directory),
     phase: phaseOf(own, progress, wiped),
@@ -78,7 +78,7 @@ export function factsOf(
     progress,
     seenEmptiedAt: own.isEmptied ? seenAt : null,
     unreadDisks,
-    unreadOnDisk: withoutPartitions(
+    unreadOnDisk: withoutUnreadLogsWhere(
       unreadDisks,
       (_, one) => held.source !== 'unknown' && !names.has(partitionName(one)),
     ),

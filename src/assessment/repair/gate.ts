@@ -1,4 +1,4 @@
-import { disksIn } from '../../incident/disks.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
 import type { Incident } from '../../incident/record.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Assessment } from '../assessment.js'
@@ -56,7 +56,7 @@ export function gatesOf(
   const incident = withContents(assessment.incident, input.broker, [own, ...others])
   const gateOf = (dirs: readonly GateDirectory[], more: readonly string[] = []): Gate =>
     checkGate({ ...assessment, incident }, { ...input, writtenOff: new Set([...input.writtenOff, ...more]) }, dirs)
-  const { pending } = disksIn(incident)(input.broker)
+  const { pending } = brokerDisksLookup(incident)(input.broker)
   const othersAs = (disks: 'intact' | 'emptied'): GateDirectory[] =>
     others.map((dir) => {
       const declared = pending.find(({ logDir }) => logDir === dir.path)?.disks ?? disks
@@ -115,7 +115,7 @@ function checkGate(assessment: Assessment, input: GateInput, dirs: readonly Gate
 
 /** A statement about one directory must not replace such a declaration: the other disks would count as intact. */
 export function hasLostAllDisks(incident: Incident, broker: number): boolean {
-  return disksIn(incident)(broker).pending.some(({ logDir, disks }) => logDir === null && disks !== 'intact')
+  return brokerDisksLookup(incident)(broker).pending.some(({ logDir, disks }) => logDir === null && disks !== 'intact')
 }
 
 /** The record with what was noted of the directories' contents, which tells several failed ones apart. */

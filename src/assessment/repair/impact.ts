@@ -1,4 +1,8 @@
-import { maybeElectedUncleanly, topicsOf, uncleanTopicsLines } from '../../incident/detectors/unclean-elections.js'
+import {
+  distinctTopicNames,
+  partitionsOpenToUncleanElection,
+  uncleanElectionWarningLines,
+} from '../../incident/detectors/unclean-elections.js'
 import { hasNoQuorum } from '../../incident/observe-nodes.js'
 import type { SeenBroker } from '../../incident/seen-placements.js'
 import {
@@ -15,8 +19,8 @@ import { effectOfReturn, emptyLog, isHarmful } from '../../kafka/replication/ret
 import { addTo } from '../../lib/groups.js'
 import { count, counted } from '../../lib/text/wording.js'
 import type { Assessment } from '../assessment.js'
-import { countVoters, endsQuorum, votersOf } from '../steps/quorum-rules.js'
-import { CONTROLLER_ONLY } from '../steps/text.js'
+import { countVoters, stopEndsQuorum, voterStatesOf } from '../steps/quorum-rules.js'
+import { CONTROLLER_ONLY_INSTRUCTIONS } from '../steps/text.js'
 import { type AffectedPartition, logOn } from './affected-partitions.js'
 import type { Contents } from './contents.js'
 
@@ -89,7 +93,7 @@ export function restartImpact(
     if (away || offline.has(state)) continue
     for (const effect of withoutBroker(broker, state, brokers, topicConfigs)) addTo(effects, effect, place)
   }
-  const uncleanly = maybeElectedUncleanly(new Set([broker]), snapshot.partitions, { brokers, topicConfigs })
+  const uncleanly = partitionsOpenToUncleanElection(new Set([broker]), snapshot.partitions, { brokers, topicConfigs })
   const quorum = quorumImpact(assessment, broker, config)
   const metadataLog = config === null ? null : config.metadataLogDir === path
   const stopped = { brokers: new Map([...brokers, [broker, 'down' as const]]), topicConfigs }
@@ -102,7 +106,7 @@ export function restartImpact(
     changesLeader: effects.get('changesLeader') ?? [],
     underMinIsr: effects.get('underMinIsr') ?? [],
     minIsrUnknown: effects.get('minIsrUnknown') ?? [],
-    uncleanFirst: uncleanTopicsLines(topicsOf(uncleanly), snapshot.brokers),
+    uncleanFirst: uncleanElectionWarningLines(distinctTopicNames(uncleanly), snapshot.brokers),
     quorum,
     metadataLog,
     emptiedLeads: affected.flatMap((one) => emptiedLead(broker, one, stopped) ?? []),
@@ -180,9 +184,15 @@ function quorumImpact(
   if (quorum.voters.some(({ caughtUp }) => caughtUp === undefined)) {
     return { kind: 'unknown', reason: 'which controllers are alive was not reported' }
   }
-  const voters = votersOf(snapshot, incident.progress.voters)
+  const voters = voterStatesOf(snapshot, incident.progress.voters)
   const { running, needed } = countVoters(voters)
-  return { kind: 'member', voters: voters.size, caughtUp: running.length, needed, falls: endsQuorum(voters, broker) }
+  return {
+    kind: 'member',
+    voters: voters.size,
+    caughtUp: running.length,
+    needed,
+    falls: stopEndsQuorum(voters, broker),
+  }
 }
 
 function whyNoGoAhead(
@@ -199,7 +209,7 @@ function whyNoGoAhead(
   if (quorum === 'lost')
     return `No go-ahead: the controllers have no quorum, and broker ${broker} would not start again. Bring the quorum back first`
   if (quorum.kind === 'member' && quorum.falls) {
-    return `No go-ahead: broker ${broker} is one of ${counted(quorum.voters, 'controller')}, ${quorum.caughtUp} of them alive, and ${quorum.needed} are needed: without it nothing can be elected. Bring back another controller first, or let recover restart this one as a controller only. ${CONTROLLER_ONLY.replace(/\.$/, '')}`
+    return `No go-ahead: broker ${broker} is one of ${counted(quorum.voters, 'controller')}, ${quorum.caughtUp} of them alive, and ${quorum.needed} are needed: without it nothing can be elected. Bring back another controller first, or let recover restart this one as a controller only. ${CONTROLLER_ONLY_INSTRUCTIONS.replace(/\.$/, '')}`
   }
   return null
 }

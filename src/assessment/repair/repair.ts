@@ -1,5 +1,5 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
-import { disksIn } from '../../incident/disks.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
 import type { Assessment } from '../assessment.js'
 import type { Step } from '../steps/step.js'
 import { type Contents, contentsOf, hasFailed } from './contents.js'
@@ -63,7 +63,7 @@ export function stepsUpTo({ steps }: Pick<Assessment, 'steps'>, broker: number):
 
 /** A statement that all of a broker's disks are lost outweighs one about this directory. */
 function declaredState({ assessment, broker, path }: RepairFacts): DiskState | null {
-  const stated = disksIn(assessment.incident)(broker).pending.filter(({ by }) => by === 'operator')
+  const stated = brokerDisksLookup(assessment.incident)(broker).pending.filter(({ by }) => by === 'operator')
   const whole = stated.find(({ logDir }) => logDir === null)?.disks ?? null
   return whole !== null && whole !== 'intact' ? whole : (stated.find(({ logDir }) => logDir === path)?.disks ?? whole)
 }

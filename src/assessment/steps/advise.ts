@@ -3,46 +3,53 @@ import type { Reading } from '../../incident/reading.js'
 import type { Incident, StepSummary } from '../../incident/record.js'
 import { update } from '../../incident/update.js'
 import { type Blocker, blockersOf } from './check-start.js'
-import { indexing } from './findings.js'
-import { after, afterStop } from './forecast.js'
-import { isFetch } from './inspect-rules.js'
-import { mayHold, type Partition } from './partition.js'
+import { computeFindingsInSlices } from './findings.js'
+import { worldAfter, worldAfterStop } from './forecast.js'
+import { runsInspectCommand } from './inspect-rules.js'
+import { mayReturnWithRecords, type Partition } from './partition.js'
 import { phaseOf } from './phases.js'
-import { endsForecast, nodesAfter, nodesOf, safeProposals, unheldFor, unheldIn } from './safeguards.js'
+import {
+  endsForecast,
+  nodeStatesAfter,
+  nodeStatesOf,
+  safeguardedProposals,
+  unconfirmedStopBlocking,
+  unconfirmedStopsIn,
+} from './safeguards.js'
 import {
   type Action,
-  type Advice,
-  brokerOf,
+  brokerOfAction,
   type ChangedDisk,
-  isPartOfCopy,
+  isPartOfLogCopy,
   isPrecaution,
-  mustHold,
+  isProtectiveStop,
   type ProposedStep,
+  type RecoveryAdvice,
   type Step,
   stepKey,
 } from './step.js'
 import { stepWords } from './text.js'
-import { TRAITS } from './traits.js'
-import { describing, type LazyWorld, worldOf } from './world.js'
+import { STEP_TRAITS } from './traits.js'
+import { buildWorldInSlices, type LazyWorld, worldOf } from './world.js'
 
 /** A forecast may have this many steps per broker, plus `OTHER_STEPS`. A longer one is looping, and is stopped there. */
 const STEPS_PER_BROKER = 10
 const OTHER_STEPS = 30
 
 /** The steps from the present state to a healthy cluster. Yields where a caller can pause. */
-export function* stepsFrom(lazyWorld: LazyWorld): Generator<void, Advice> {
+export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvice> {
   const { incident } = lazyWorld.world
   const results = incident.progress.timeline.flatMap(({ step }) => step ?? [])
   const done: StepSummary[] = results.filter(({ result }) => result === 'done')
   const usedIds = new Set(done.map(({ id }) => id))
   const failed = new Set(results.filter(({ result }) => result === 'failed').map(({ id }) => id))
   const steps: Step[] = []
-  let world = yield* describing(lazyWorld)
-  let nodes = nodesOf(world)
+  let world = yield* buildWorldInSlices(lazyWorld)
+  let nodes = nodeStatesOf(world)
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
   while (steps.length < most) {
-    yield* indexing(world)
-    const proposals = safeProposals(world, nodes)
+    yield* computeFindingsInSlices(world)
+    const proposals = safeguardedProposals(world, nodes)
     if (proposals.length === 0) break
 
     const state = steps.length === 0 ? 'ready' : 'blocked'
@@ -51,8 +58,8 @@ export function* stepsFrom(lazyWorld: LazyWorld): Generator<void, Advice> {
       usedIds.add(id)
       steps.push(stepOf(proposed, id, state, failed.has(id)))
       yield
-      nodes = nodesAfter(world, nodes, proposed)
-      world = after(world, proposed)
+      nodes = nodeStatesAfter(world, nodes, proposed)
+      world = worldAfter(world, proposed)
     }
     if (proposals.some(({ action }) => endsForecast(world, action))) break
   }
@@ -107,15 +114,15 @@ export function checkStart(
   const assumed = update(incident, { type: 'declared', declarations, isOldDiskBack: false, at })
   const world = worldOf(reading, assumed)
   const isRunning = world.hosts.get(broker)?.state === 'up'
-  const unheld = unheldFor(world, unheldIn(world), broker)
+  const unheld = unconfirmedStopBlocking(world, unconfirmedStopsIn(world), broker)
   const blockers: readonly Blocker[] = [
-    ...blockersOf(isRunning ? afterStop(world, broker) : world, broker),
+    ...blockersOf(isRunning ? worldAfterStop(world, broker) : world, broker),
     ...(unheld === null ? [] : [{ code: 'unheld', holder: unheld, partition: null } as const]),
   ]
   if (changed.every(({ disks }) => disks === 'intact')) return blockers
   // A declaration reports a loss that has already happened. These changes are only proposed, so it is still possible to
   // refuse one that would destroy the last copy of a partition.
-  const hasCopy = ({ replicas }: Partition): boolean => replicas.some(mayHold)
+  const hasCopy = ({ replicas }: Partition): boolean => replicas.some(mayReturnWithRecords)
   const before = new Set(
     worldOf(reading, incident)
       .partitions.filter(hasCopy)
@@ -124,7 +131,7 @@ export function checkStart(
   const onlyCopies = world.partitions.filter((partition) => {
     const { state, replicas } = partition
     const others = replicas.filter((replica) => replica.broker !== broker || replica.fate === 'kept')
-    return state.leader === null && before.has(state) && !others.some(mayHold)
+    return state.leader === null && before.has(state) && !others.some(mayReturnWithRecords)
   })
   return [
     ...blockers,
@@ -141,9 +148,9 @@ function freeId(action: Action, used: ReadonlySet<string>): string {
 }
 
 function idWithoutNumber(action: Action): string {
-  if (['wait', 'remedy', 'fix'].includes(action.kind) || isPartOfCopy(action) || isPrecaution(action))
+  if (['wait', 'remedy', 'fix'].includes(action.kind) || isPartOfLogCopy(action) || isPrecaution(action))
     return stepKey(action)
-  const broker = brokerOf(action)
+  const broker = brokerOfAction(action)
   return broker === null ? action.kind : `${action.kind}-${broker}`
 }
 
@@ -156,21 +163,21 @@ function stepOf(proposed: ProposedStep, id: string, state: Step['state'], hasFai
     kind,
     state,
     ...stepWords(proposed, state),
-    broker: brokerOf(action) ?? (kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : null),
+    broker: brokerOfAction(action) ?? (kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : null),
     partitions: proposed.partitions,
     action,
     // A second attempt gives up what still cannot be read. Otherwise one bad segment would block the recovery for good.
     accept: kind === 'save' && hasFailed ? [...accept, 'salvageIncomplete'] : accept,
-    args: TRAITS[kind].needs === 'operator' ? null : ['recover', '--step', id],
+    args: STEP_TRAITS[kind].needs === 'operator' ? null : ['recover', '--step', id],
     isOptional:
-      (TRAITS[kind].isOptional && stepKey(action) !== 'wait-fenced') ||
+      (STEP_TRAITS[kind].isOptional && stepKey(action) !== 'wait-fenced') ||
       isRepair ||
-      isFetch(action) ||
-      isPartOfCopy(action) ||
+      runsInspectCommand(action) ||
+      isPartOfLogCopy(action) ||
       isPrecaution(action) ||
       accept.includes('readFailingBroker'),
     isUrgent:
-      (mustHold(action) && !isPartOfCopy(action)) ||
+      (isProtectiveStop(action) && !isPartOfLogCopy(action)) ||
       (kind === 'disableUnclean' && action.isKnownOn) ||
       kind === 'acknowledgeWiped',
   }

@@ -1,6 +1,6 @@
 import { costOfStopping } from '../../incident/detectors/stopping-cost.js'
 import { hasInspection } from '../../incident/disk-reads.js'
-import { isDestructive } from '../../incident/start-faults.js'
+import { canDestroyRecords } from '../../incident/start-faults.js'
 import { lastLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
@@ -9,20 +9,20 @@ import {
   type Blocker,
   blockersOf,
   brokersToStop,
-  isReadableUnread,
-  lastResortRanges,
-  onlyOnDisk,
+  needsDiskRead,
+  partitionsWithRecordsOnlyOnDisk,
+  unsavedRangesOnBroker,
 } from './check-start.js'
-import { FREE, isCheaper, movedIn } from './cost.js'
-import { findingsOf, leaderAfterStart, truncatedUnder } from './findings.js'
-import { after, afterStop } from './forecast.js'
-import { fixFirst, isRemedied, knownFaults } from './host-rules.js'
-import { mayStopAgain } from './outlook.js'
-import { mayHold, type Partition, type Replica, replicaOn } from './partition.js'
-import { pathOf } from './path.js'
-import { saveBefore, saveBeforeUnread, saveFromBrokers, saveFromMounts } from './save-rules.js'
+import { isCheaper, truncatedOffsetsIn, ZERO_COST } from './cost.js'
+import { leaderAfterStart, partitionFindingsOf, unsavedTruncatedByLeaders } from './findings.js'
+import { worldAfter, worldAfterStop } from './forecast.js'
+import { isFailedDirRemedied, knownStartFaults, manualFixBeforeStart } from './host-rules.js'
+import { mayStopLastLeaderAgain } from './outlook.js'
+import { mayReturnWithRecords, type Partition, type Replica, replicaOnBroker } from './partition.js'
+import { cheapestRecoveryOf } from './path.js'
+import { saveBeforeTruncation, saveBeforeUnreadLeader, saveFromBrokers, saveRangesFromDisk } from './save-rules.js'
 import type { ChangedDisk, ProposedStep, StepCode, StopCause } from './step.js'
-import type { Host, World } from './world.js'
+import type { BrokerHost, World } from './world.js'
 
 /** Stops a broker that leads, or may be elected, with an emptied or shorter log. Its own records are saved first. */
 export function stopDangerous(world: World): ProposedStep | null {
@@ -56,7 +56,7 @@ function stopStep(world: World, broker: number, cause: StopCause, affected: read
     ),
   }
   const offline = ({ partitions: all }: World): number => all.filter(({ state }) => state.leader === null).length
-  const goOffline = offline(afterStop(world, broker)) - offline(world)
+  const goOffline = offline(worldAfterStop(world, broker)) - offline(world)
   return {
     action: { kind: 'stop', broker, cause, endangered, goOffline },
     partitions: affected.map(({ state }) => state),
@@ -74,23 +74,23 @@ function codesOfStop(cause: StopCause): StepCode[] {
  * needs a save, a disk or a fix by hand, the result is that step for the first of them.
  */
 export function startBroker(world: World): ProposedStep | readonly ProposedStep[] | null {
-  const path = pathOf(world)
+  const path = cheapestRecoveryOf(world)
   const preparations: (() => ProposedStep | null)[] = []
   for (const [place, id] of path.best.brokers.entries()) {
     const host = world.hosts.get(id)
     if (host === undefined || path.awaitCopy.has(id)) continue
-    if (place > 0 && isCheaper(path.best.cost, path.starting(id).cost, 'remote')) continue
+    if (place > 0 && isCheaper(path.best.cost, path.orderStartingWith(id).cost, 'remote')) continue
     if (place > 0 && path.truncatingFirst.has(id) && !path.truncatingFirst.has(path.best.brokers[0] ?? id)) continue
-    const blockers = blockersOf(host.state === 'up' ? afterStop(world, id) : world, id)
+    const blockers = blockersOf(host.state === 'up' ? worldAfterStop(world, id) : world, id)
     if (blockers.length > 0) {
       if (blockers.every(({ code }) => SOLVED_BY_SAVING.has(code)))
         preparations.push(() => prepareStart(world, id, blockers))
       continue
     }
-    const fix = fixFirst(world, host)
+    const fix = manualFixBeforeStart(world, host)
     if (fix === null) {
       const proposed =
-        (mayLeadUnread(world, id) ? saveBeforeUnread(world) : null) ??
+        (mayLeadUnread(world, id) ? saveBeforeUnreadLeader(world) : null) ??
         stopAgain(world, id) ??
         startOrRepairStep(world, host)
       return proposed.action.kind === 'start'
@@ -109,18 +109,18 @@ function stopAgain(world: World, starting: number): ProposedStep | null {
     reading.planning.brokers.get(broker) !== 'up' ||
     incident.progress.timeline.some(({ step }) => step?.kind === 'start' && step.broker === broker)
   const exposed = new Map<number, Partition[]>()
-  for (const partition of pathOf(world).partitions) {
+  for (const partition of cheapestRecoveryOf(world).partitions) {
     const { state, replicas } = partition
-    const last = replicaOn(replicas, lastLeader(state))
-    const isUnread = state.elr?.includes(starting) === true && replicaOn(replicas, starting)?.log === null
+    const last = replicaOnBroker(replicas, lastLeader(state))
+    const isUnread = state.elr?.includes(starting) === true && replicaOnBroker(replicas, starting)?.log === null
     if (isUnread && last?.access === 'live' && leadersAfter(partition, starting).includes(last.broker))
       addTo(exposed, last.broker, partition)
   }
   for (const [broker, affected] of exposed) {
-    if (!wasStarted(broker) || !mayStopAgain(world, broker)) continue
-    const { cost } = pathOf(after(world, stopStep(world, broker, 'unflushed', affected))).best
-    if (isCheaper(cost, pathOf(world).best.cost, 'unflushed'))
-      return saveBeforeUnread(world) ?? stopWhenReady(world, broker, 'unflushed', affected)
+    if (!wasStarted(broker) || !mayStopLastLeaderAgain(world, broker)) continue
+    const { cost } = cheapestRecoveryOf(worldAfter(world, stopStep(world, broker, 'unflushed', affected))).best
+    if (isCheaper(cost, cheapestRecoveryOf(world).best.cost, 'unflushed'))
+      return saveBeforeUnreadLeader(world) ?? nextStepTowardsStop(world, broker, 'unflushed', affected)
   }
   return null
 }
@@ -135,12 +135,14 @@ function withBegunStartFirst({ incident }: World, starts: readonly ProposedStep[
 
 /** The other starts that can be done in any order. Once every partition has a leader, brokers return only as followers. */
 function independentStarts(world: World, first: number): ProposedStep[] {
-  const path = pathOf(world)
+  const path = cheapestRecoveryOf(world)
   if (!world.reading.isLive || world.partitions.some(({ state }) => state.leader === null)) return []
   return path.best.brokers.flatMap((id) => {
     const host = world.hosts.get(id)
     if (host === undefined || host.state === 'up' || id === first || path.awaitCopy.has(id)) return []
-    return fixFirst(world, host) === null && blockersOf(world, id).length === 0 ? startOrRepairStep(world, host) : []
+    return manualFixBeforeStart(world, host) === null && blockersOf(world, id).length === 0
+      ? startOrRepairStep(world, host)
+      : []
   })
 }
 
@@ -148,7 +150,9 @@ const SOLVED_BY_SAVING: ReadonlySet<Blocker['code']> = new Set(['unsaved', 'unre
 
 /** Saves the readable records that a start would truncate. After that, it asks for the disk that holds the rest. */
 function prepareStart(world: World, broker: number, blockers: readonly Blocker[]): ProposedStep | null {
-  const unsaved = saveBefore(world, (partition) => truncatedUnder(partition, leadersAfter(partition, broker), broker))
+  const unsaved = saveBeforeTruncation(world, (partition) =>
+    unsavedTruncatedByLeaders(partition, leadersAfter(partition, broker), broker),
+  )
   const holder = blockers[0]?.holder ?? null
   if (unsaved !== null || holder === null) return unsaved
   const held = new Set(blockers.flatMap((blocker) => (blocker.holder === holder ? (blocker.partition ?? []) : [])))
@@ -157,27 +161,27 @@ function prepareStart(world: World, broker: number, blockers: readonly Blocker[]
       ({ state, replicas }) =>
         held.has(state) && replicas.some((one) => one.broker === holder && one.source === 'disk'),
     )
-    .map((partition) => ({ partition, ranges: lastResortRanges(partition, holder) }))
-  return whole.length > 0 ? saveFromMounts(world, holder, whole) : askForDiskOrGiveUp(world, holder, [...held])
+    .map((partition) => ({ partition, ranges: unsavedRangesOnBroker(partition, holder) }))
+  return whole.length > 0 ? saveRangesFromDisk(world, holder, whole) : askForDiskOrGiveUp(world, holder, [...held])
 }
 
 /** Whether the broker may lead with a log that was not read, and may have lost its unflushed tail. */
 function mayLeadUnread(world: World, broker: number): boolean {
   const isUnread = (replica: Replica): boolean =>
     replica.broker === broker && replica.log === null && !replica.isFlushed
-  return pathOf(world).partitions.some(
+  return cheapestRecoveryOf(world).partitions.some(
     (partition) => partition.replicas.some(isUnread) && leadersAfter(partition, broker).includes(broker),
   )
 }
 
 function leadersAfter(partition: Partition, broker: number): readonly number[] {
-  return findingsOf(partition).starts.find((start) => start.broker === broker)?.leaders ?? []
+  return partitionFindingsOf(partition).starts.find((start) => start.broker === broker)?.leaders ?? []
 }
 
 /** The step that starts a broker, with what that start brings back and truncates. A running broker is stopped first. */
-function startOrRepairStep(world: World, host: Host): ProposedStep {
+function startOrRepairStep(world: World, host: BrokerHost): ProposedStep {
   const { id: broker, state, failedDirs, disks } = host
-  if (state === 'up') return stopWhenReady(world, broker, 'repair', [])
+  if (state === 'up') return nextStepTowardsStop(world, broker, 'repair', [])
 
   const declared = disks.pending.filter((fact) => fact.logDir !== null || fact.disks !== 'intact')
   const changed: ChangedDisk[] = [
@@ -186,7 +190,7 @@ function startOrRepairStep(world: World, host: Host): ProposedStep {
       .filter((path) => !declared.some(({ logDir }) => logDir === null || logDir === path))
       .map((path): ChangedDisk => ({ path, disks: 'intact' })),
   ]
-  const path = pathOf(world)
+  const path = cheapestRecoveryOf(world)
   const own = path.partitions.filter(({ replicas }) =>
     replicas.some((replica) => replica.broker === broker && replica.access === 'away'),
   )
@@ -196,12 +200,12 @@ function startOrRepairStep(world: World, host: Host): ProposedStep {
   const electable = kept.filter((partition) => leadersAfter(partition, broker).length === 0)
   const emptied = own.filter(isEmptied)
   const leaderIf = (stop: StopKind, { state: roles, replicas }: Partition): Replica | null => {
-    const [started, alive] = [replicaOn(replicas, broker), replicas.filter(({ access }) => access !== 'away')]
+    const [started, alive] = [replicaOnBroker(replicas, broker), replicas.filter(({ access }) => access !== 'away')]
     return started && leaderAfterStart(roles, alive, started, started.stop ?? stop)
   }
   const dependsOnStop = led.some((one) => leaderIf('clean', one) !== leaderIf('unclean', one))
   // If the hosts can be reached, earlier steps of the forecast have already remedied the faults.
-  const faults = world.isForecast && world.reading.hostsVia !== undefined ? [] : knownFaults(world, host)
+  const faults = world.isForecast && world.reading.hostsVia !== undefined ? [] : knownStartFaults(world, host)
   const isWiped = disks.pending.some((fact) => fact.logDir === null && fact.disks !== 'intact')
   return {
     action: {
@@ -220,7 +224,7 @@ function startOrRepairStep(world: World, host: Host): ProposedStep {
         !disks.isGivenUp &&
         disks.mounts.length === 0 &&
         world.incident.progress.unreadBrokers.includes(broker),
-      truncates: led.reduce((sum, partition) => sum + movedIn(path.costOf(partition)), 0),
+      truncates: led.reduce((sum, partition) => sum + truncatedOffsetsIn(path.costOf(partition)), 0),
       mayCutSaved: led.some((partition) => {
         const leaders = leadersAfter(partition, broker)
         return (
@@ -231,15 +235,15 @@ function startOrRepairStep(world: World, host: Host): ProposedStep {
     },
     partitions: [...led, ...electable, ...emptied].map((partition) => partition.state),
     accept: [
-      ...(failedDirs.some((dir) => !isRemedied(world, host, dir)) ? (['repairDisk'] as const) : []),
+      ...(failedDirs.some((dir) => !isFailedDirRemedied(world, host, dir)) ? (['repairDisk'] as const) : []),
       // If the host cannot be inspected again, no step can verify a fix, so the start itself needs an acknowledgement.
-      ...(faults.some(isDestructive) ? (['destructiveStart'] as const) : []),
+      ...(faults.some(canDestroyRecords) ? (['destructiveStart'] as const) : []),
     ],
   }
 }
 
 /** The next step towards a stop that is not urgent: wait for followers, then save the broker's records, then stop it. */
-export function stopWhenReady(
+export function nextStepTowardsStop(
   world: World,
   broker: number,
   cause: StopCause,
@@ -282,13 +286,16 @@ export function askForMounts(world: World): ProposedStep[] {
   const { hosts, incident } = world
   const unsure = new Map<number, TopicPartition[]>()
   for (const host of hosts.values()) {
-    if (!isReadableUnread(world, host)) continue
-    unsure.set(host.id, hasInspection(incident.progress, host.id) ? onlyOnDisk(world, host.id) : [])
+    if (!needsDiskRead(world, host)) continue
+    unsure.set(
+      host.id,
+      hasInspection(incident.progress, host.id) ? partitionsWithRecordsOnlyOnDisk(world, host.id) : [],
+    )
   }
-  const path = pathOf(world)
-  for (const partition of isCheaper(FREE, path.best.cost, 'passedOver') ? path.partitions : []) {
-    if (!isCheaper(FREE, path.costOf(partition), 'passedOver')) continue
-    const unread = partition.replicas.filter((replica) => replica.access === 'away' && mayHold(replica))
+  const path = cheapestRecoveryOf(world)
+  for (const partition of isCheaper(ZERO_COST, path.best.cost, 'passedOver') ? path.partitions : []) {
+    if (!isCheaper(ZERO_COST, path.costOf(partition), 'passedOver')) continue
+    const unread = partition.replicas.filter((replica) => replica.access === 'away' && mayReturnWithRecords(replica))
     for (const { broker } of unread) addTo(unsure, broker, partition.state)
   }
   return [...unsure].flatMap(([broker, partitions]) => {
@@ -306,8 +313,8 @@ export function findReadableDisk(world: World): ProposedStep | null {
     const owed = world.partitions.filter(({ replicas }) =>
       replicas.some(({ broker, isOwed }) => broker === id && isOwed),
     )
-    if (disks.mounts.length === 0 && isReadableUnread(world, host))
-      return askForDiskOrGiveUp(world, id, onlyOnDisk(world, id))
+    if (disks.mounts.length === 0 && needsDiskRead(world, host))
+      return askForDiskOrGiveUp(world, id, partitionsWithRecordsOnlyOnDisk(world, id))
     if (owed.length > 0)
       return askForDiskOrGiveUp(
         world,

@@ -5,12 +5,20 @@ import { hasRole, type PartitionState, type TopicPartition } from '../../kafka/c
 import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { addTo } from '../../lib/groups.js'
 import { isCheaper } from './cost.js'
-import { findingsOf, indexOf, truncatedUnder } from './findings.js'
-import { afterStop } from './forecast.js'
-import { candidateOf } from './outlook.js'
-import { lacks, mayHold, type Partition, type Replica, type Risk, type StartEffect, type Unsaved } from './partition.js'
-import { pathOf } from './path.js'
-import type { Host, World } from './world.js'
+import { partitionFindingsOf, partitionsByFinding, unsavedTruncatedByLeaders } from './findings.js'
+import { worldAfterStop } from './forecast.js'
+import { electionCandidateOf } from './outlook.js'
+import {
+  lacksRecordsOf,
+  mayReturnWithRecords,
+  type Partition,
+  type Replica,
+  type StartEffect,
+  type StartRisk,
+  type UnsavedOffsets,
+} from './partition.js'
+import { cheapestRecoveryOf } from './path.js'
+import type { BrokerHost, World } from './world.js'
 
 /** Why a broker must not start yet. */
 export interface Blocker {
@@ -26,7 +34,7 @@ export interface Blocker {
    * - unheld: `holder` was stopped so recently that a supervisor may still be restarting it.
    */
   readonly code:
-    | Risk['code']
+    | StartRisk['code']
     | 'wipes'
     | 'waitsFor'
     | 'noQuorum'
@@ -45,11 +53,11 @@ export interface Blocker {
 function isSavedOrGivenUp({ hosts }: World, partition: Partition, broker: number): boolean {
   if (hosts.get(broker)?.disks.isGivenUp === true) return true
   const replica = partition.replicas.find((candidate) => candidate.broker === broker)
-  return replica?.source === 'disk' && lastResortRanges(partition, broker).length === 0
+  return replica?.source === 'disk' && unsavedRangesOnBroker(partition, broker).length === 0
 }
 
 /** All offsets of a broker's replica that are not saved yet. They are saved if no order of steps lets that replica lead. */
-export function lastResortRanges({ replicas, secured }: Partition, broker: number): readonly LostRange[] {
+export function unsavedRangesOnBroker({ replicas, secured }: Partition, broker: number): readonly LostRange[] {
   const held = replicas.find((replica) => replica.broker === broker)?.held
   return held == null ? [] : withoutRanges(rangesOf(held), secured)
 }
@@ -61,8 +69,8 @@ export function brokersToStop(world: World): ReadonlyMap<number, readonly Partit
   const known = stopsCache.get(world)
   if (known !== undefined) return known
   const found = new Map<number, Partition[]>()
-  for (const partition of indexOf(world).endangered) {
-    for (const { broker, holders } of findingsOf(partition).dangers) {
+  for (const partition of partitionsByFinding(world).endangered) {
+    for (const { broker, holders } of partitionFindingsOf(partition).dangers) {
       const isOpen = holders.some(
         (replica) => replica.access !== 'away' || !isSavedOrGivenUp(world, partition, replica.broker),
       )
@@ -84,51 +92,53 @@ function isWorthStopping(world: World, broker: number, partitions: readonly Part
   const isEmptied = partitions.some(({ replicas }) =>
     replicas.some((replica) => replica.broker === broker && (replica.isSuspect || replica.log?.logEndOffset === 0)),
   )
-  const { cost } = pathOf(afterStop(world, broker)).best
-  return isCheaper(cost, pathOf(world).best.cost, isEmptied ? 'tailMoved' : 'mayMove')
+  const { cost } = cheapestRecoveryOf(worldAfterStop(world, broker)).best
+  return isCheaper(cost, cheapestRecoveryOf(world).best.cost, isEmptied ? 'tailMoved' : 'mayMove')
 }
 
 function isUnreadHolder(replica: Replica): boolean {
-  return replica.access === 'away' && replica.log === null && !replica.hasFollowed && mayHold(replica)
+  return replica.access === 'away' && replica.log === null && !replica.hasFollowed && mayReturnWithRecords(replica)
 }
 
 /** The running brokers that may have returned with an emptied log, so that the operator has to be asked about their disks. */
-export function doubtedBrokers({ declared }: World, { state, replicas, isDoubtful }: Partition): number[] {
+export function possiblyEmptiedBrokers({ declared }: World, { state, replicas, isDoubtful }: Partition): number[] {
   if (!isDoubtful) return []
   const suspects = replicas.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
   // The question also matters if a stopped broker's disk was read, and has records that one of these brokers lacks.
   const holdsMore = (holder: Replica): boolean =>
-    holder.source === 'disk' && mayHold(holder) && suspects.some(({ log }) => log !== null && lacks(log, holder))
+    holder.source === 'disk' &&
+    mayReturnWithRecords(holder) &&
+    suspects.some(({ log }) => log !== null && lacksRecordsOf(log, holder))
   if (!replicas.some((replica) => isUnreadHolder(replica) || holdsMore(replica))) return []
   return suspects.map(({ broker }) => broker).filter((broker) => !declared.explained.has(broker))
 }
 
 /** Whether a disk that was declared readable still has to be read here, because it may hold the only copy of records. */
-export function isReadableUnread(world: World, { id, disks }: Host): boolean {
+export function needsDiskRead(world: World, { id, disks }: BrokerHost): boolean {
   const { pending, mounts, unreadMounts, isGivenUp } = disks
   if (isGivenUp || !pending.some((fact) => fact.disks === 'readable')) return false
   if (mounts.length > 0) return unreadMounts.length > 0
-  return !hasInspection(world.incident.progress, id) || onlyOnDisk(world, id).length > 0
+  return !hasInspection(world.incident.progress, id) || partitionsWithRecordsOnlyOnDisk(world, id).length > 0
 }
 
 /** The partitions for which a broker's unmounted disk holds, or may hold, unsaved records that the other replicas lack. */
-export function onlyOnDisk(world: World, broker: number): TopicPartition[] {
+export function partitionsWithRecordsOnlyOnDisk(world: World, broker: number): TopicPartition[] {
   const holdsMore = (partition: Partition): boolean => {
     const { state, replicas, secured } = partition
     const replica = replicas.find((candidate) => candidate.broker === broker)
     if (replica === undefined || replica.access !== 'away' || replica.fate === 'lost' || replica.source !== null)
       return false
     if (state.leader !== null)
-      return replica.isOwed || findingsOf(partition).unsaved.some((entry) => entry.replica === replica)
+      return replica.isOwed || partitionFindingsOf(partition).unsaved.some((entry) => entry.replica === replica)
     if (replica.held === null || !replica.isExact) return true
     const own = withoutRanges(rangesOf(replica.held), secured)
-    const log = candidateOf(world, partition)?.log
+    const log = electionCandidateOf(world, partition)?.log
     return (log == null ? own : missingFrom(log, own)).length > 0
   }
   return world.partitions.filter(holdsMore).map(({ state }) => state)
 }
 
-export function alarmOf({ reading }: World, code: Alarm['code']): Alarm | undefined {
+export function findActiveAlarm({ reading }: World, code: Alarm['code']): Alarm | undefined {
   return reading.alarms.find((alarm) => alarm.code === code)
 }
 
@@ -146,12 +156,14 @@ export function alarmOf({ reading }: World, code: Alarm['code']): Alarm | undefi
 export function blockersOf(world: World, broker: number): Blocker[] {
   const general = (code: Blocker['code']): Blocker => ({ code, holder: null, partition: null })
   const blockers = [
-    ...(alarmOf(world, 'noQuorum') === undefined ? [] : [general('noQuorum')]),
-    ...(alarmOf(world, 'memoryFails') === undefined ? [] : [general('record')]),
-    ...(uncleanTopics(world).on.length === 0 || world.settled.has('disableUnclean') ? [] : [general('unclean')]),
+    ...(findActiveAlarm(world, 'noQuorum') === undefined ? [] : [general('noQuorum')]),
+    ...(findActiveAlarm(world, 'memoryFails') === undefined ? [] : [general('record')]),
+    ...(uncleanElectionTopics(world).on.length === 0 || world.settled.has('disableUnclean')
+      ? []
+      : [general('unclean')]),
   ]
   const host = world.hosts.get(broker)
-  if (host !== undefined && isReadableUnread(world, host))
+  if (host !== undefined && needsDiskRead(world, host))
     blockers.push({ code: 'unreadDisk', holder: broker, partition: null })
   // Any start can trigger the election of a dangerous replica, whichever broker it is on.
   for (const [holder, partitions] of brokersToStop(world)) {
@@ -162,11 +174,12 @@ export function blockersOf(world: World, broker: number): Blocker[] {
   for (const blocker of costlier.values()) blockers.push(blocker)
   for (const partition of world.partitions) {
     const { state } = partition
-    const { starts, touched } = findingsOf(partition)
+    const { starts, touched } = partitionFindingsOf(partition)
     if (touched?.access === 'silent') blockers.push({ code: 'silent', holder: touched.broker, partition: state })
     const effect = starts.find((start) => start.broker === broker)
     if (effect === undefined) continue
-    for (const holder of doubtedBrokers(world, partition)) blockers.push({ code: 'doubt', holder, partition: state })
+    for (const holder of possiblyEmptiedBrokers(world, partition))
+      blockers.push({ code: 'doubt', holder, partition: state })
     // If another order is cheaper for this partition, that already blocks the start, and the records that the other
     // order keeps in the log need not be saved.
     const isCheapestOrder = !costlier.has(state)
@@ -191,12 +204,12 @@ export function blockersOf(world: World, broker: number): Blocker[] {
  * one then truncate at once. If `countsAnyLeader` is false, only the records that the findings already list as unsaved
  * count, and not those that just the leaders of this particular start lack.
  */
-function unsavedRisks(partition: Partition, { broker, leaders }: StartEffect, countsAnyLeader: boolean): Risk[] {
+function unsavedRisks(partition: Partition, { broker, leaders }: StartEffect, countsAnyLeader: boolean): StartRisk[] {
   if (leaders.length === 0) return []
-  const follows = ({ replica }: Unsaved): boolean =>
+  const follows = ({ replica }: UnsavedOffsets): boolean =>
     replica.broker === broker ? leaders.some((id) => id !== broker) : replica.access !== 'away'
-  const truncated = countsAnyLeader ? truncatedUnder(partition, leaders, broker) : []
-  const unsaved = findingsOf(partition).unsaved.filter(follows).concat(truncated)
+  const truncated = countsAnyLeader ? unsavedTruncatedByLeaders(partition, leaders, broker) : []
+  const unsaved = partitionFindingsOf(partition).unsaved.filter(follows).concat(truncated)
   return [...new Set(unsaved.map(({ replica }) => replica))].map(({ source, broker: holder }) => ({
     code: source === null ? 'unreadDisk' : 'unsaved',
     holder,
@@ -208,18 +221,18 @@ function unsavedRisks(partition: Partition, { broker, leaders }: StartEffect, co
  * are none if starting it now loses no more over all partitions together.
  */
 function costlierOrderBlockers(world: World, broker: number): Blocker[] {
-  const path = pathOf(world)
-  if (!isCheaper(path.best.cost, path.starting(broker).cost, 'tailMoved')) return []
+  const path = cheapestRecoveryOf(world)
+  if (!isCheaper(path.best.cost, path.orderStartingWith(broker).cost, 'tailMoved')) return []
   return path.partitions
-    .filter((partition) => isCheaper(path.costOf(partition), path.costStarting(broker, partition), 'tailMoved'))
+    .filter((partition) => isCheaper(path.costOf(partition), path.costIfStartedFirst(broker, partition), 'tailMoved'))
     .map((partition): Blocker => {
       const { state, replicas } = partition
       const isAwaited = (id: number): boolean =>
         id !== broker &&
-        replicas.some((replica) => replica.broker === id && replica.access === 'away' && mayHold(replica))
+        replicas.some((replica) => replica.broker === id && replica.access === 'away' && mayReturnWithRecords(replica))
       const awaited = path.electsNow(partition) ? undefined : path.best.brokers.find(isAwaited)
       return awaited === undefined
-        ? { code: 'wipes', holder: candidateOf(world, partition)?.broker ?? null, partition: state }
+        ? { code: 'wipes', holder: electionCandidateOf(world, partition)?.broker ?? null, partition: state }
         : { code: 'waitsFor', holder: awaited, partition: state }
     })
 }
@@ -229,7 +242,11 @@ function costlierOrderBlockers(world: World, broker: number): Blocker[] {
  * nothing was written earlier, or an empty log has been elected. That is too little evidence to stop the leader, but
  * the unread disk may be the last copy, so it has to be read before its broker starts.
  */
-function possibleWipeRisks({ declared }: World, { state, replicas, isDoubtful }: Partition, broker: number): Risk[] {
+function possibleWipeRisks(
+  { declared }: World,
+  { state, replicas, isDoubtful }: Partition,
+  broker: number,
+): StartRisk[] {
   const hasLostDisk = (id: number): boolean => declared.emptied.has(id) || declared.withoutRecords.has(id)
   if (!isDoubtful || state.leader === null || !state.replicas.some(hasLostDisk)) return []
   const isUnread = replicas.some((replica) => replica.broker === broker && isUnreadHolder(replica))
@@ -248,14 +265,14 @@ interface UncleanTopics {
  * `stopped` groups of brokers is down. With the setting on, any start or Kafka's own timer elects the first live
  * replica. Example: broker 2 is elected with offsets 0-12, and broker 1, which is down with 0-14, loses 13-14.
  */
-export function uncleanTopics(world: World, stopped: readonly (readonly number[])[] = []): UncleanTopics {
+export function uncleanElectionTopics(world: World, stopped: readonly (readonly number[])[] = []): UncleanTopics {
   const { snapshot, isLive } = world.reading
   const atRisk = new Map<string, boolean>()
   const note = ({ topic, replicas }: PartitionState, mayStart: boolean): void => {
     if (replicas.length > 1) atRisk.set(topic, mayStart || atRisk.get(topic) === true)
   }
-  for (const partition of isLive ? indexOf(world).offline : []) {
-    note(partition.state, findingsOf(partition).starts.length > 0)
+  for (const partition of isLive ? partitionsByFinding(world).offline : []) {
+    note(partition.state, partitionFindingsOf(partition).starts.length > 0)
   }
   for (const state of stopped.flat().length === 0 ? [] : snapshot.partitions) {
     if (state.leader !== null && stopped.some((group) => state.isr.every((id) => group.includes(id)))) note(state, true)

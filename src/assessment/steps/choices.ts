@@ -5,7 +5,7 @@ import type { Draft, DraftChoice } from '../plan/draft.js'
 import { changedSince } from '../plan/stale.js'
 
 /** The decisions that the operator has made by hand for single partitions. The console's `Draft` satisfies this type. */
-export interface Choices extends Pick<Draft, 'entries'> {
+export interface OperatorChoices extends Pick<Draft, 'entries'> {
   /** Why the saved choices could not be read. */
   readonly problem?: string
   /** When the choices were saved. Absent if the operator is making them in this session. */
@@ -14,10 +14,10 @@ export interface Choices extends Pick<Draft, 'entries'> {
   readonly assumesKills?: true
 }
 
-export const NO_CHOICES: Choices = { entries: new Map() }
+export const NO_CHOICES: OperatorChoices = { entries: new Map() }
 
 /** Whether the choices were saved before this incident began. A partition that was excluded then must not stay offline now. */
-export function isOfEarlierIncident({ savedAt }: Pick<Choices, 'savedAt'>, { id }: Progress): boolean {
+export function isOfEarlierIncident({ savedAt }: Pick<OperatorChoices, 'savedAt'>, { id }: Progress): boolean {
   return savedAt !== undefined && id !== null && savedAt < new Date(id)
 }
 
@@ -25,7 +25,7 @@ export function isOfEarlierIncident({ savedAt }: Pick<Choices, 'savedAt'>, { id 
  * The operator's choice for one partition. leader: elect this broker. takenOut: do not elect the partition. outdated:
  * the partition has changed since the broker was chosen, so the rules choose instead, and the step says so.
  */
-export type Choice =
+export type PartitionChoice =
   | { readonly kind: 'leader'; readonly broker: number }
   | { readonly kind: 'outdated'; readonly broker: number; readonly change: string }
   | { readonly kind: 'takenOut' }
@@ -34,11 +34,11 @@ export type Choice =
  * Checks a choice against the current logs of an offline partition. A risk that was only accepted in the console's
  * draft does not count as a choice, because each step asks for its own acknowledgements.
  */
-export function checkedChoice(
+export function revalidatedChoice(
   made: DraftChoice | undefined,
   evidence: PartitionEvidence | null,
   planning: PlanningContext,
-): Choice | null {
+): PartitionChoice | null {
   if (made === undefined || made.kind === 'accepted') return null
   if (made.kind === 'takenOut') return made
   const broker = made.planned.designatedLeader

@@ -1,28 +1,37 @@
 import type { CopyTarget } from '../../incident/record.js'
 import { hasRole, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
-import { lacks, mayHold, type Partition, type Replica, rankedWithDisks, replicaOn } from './partition.js'
-import { COPY_KEYS } from './step.js'
+import {
+  lacksRecordsOf,
+  mayReturnWithRecords,
+  type Partition,
+  type Replica,
+  replicaOnBroker,
+  replicasAndDisksBestFirst,
+} from './partition.js'
+import { LOG_COPY_STEP_KEYS } from './step.js'
 import type { World } from './world.js'
 
 /** A possible log copy: an offline partition's best log is on a readable disk (`source`), and could replace one of `targets`. */
-export interface CopyOffer {
+export interface LogCopyOffer {
   readonly partition: Partition
   readonly source: Replica
   readonly targets: readonly Replica[]
 }
 
 function isDeclined({ settled }: World): boolean {
-  return COPY_KEYS.some((key) => settled.has(key))
+  return LOG_COPY_STEP_KEYS.some((key) => settled.has(key))
 }
 
-const cache = new WeakMap<World, readonly CopyOffer[]>()
+const cache = new WeakMap<World, readonly LogCopyOffer[]>()
 
 /** The log copy for which the operator has named a target, with the logs that are still to be copied. Null if there is none. */
-export function openCopy(world: World): { readonly target: CopyTarget; readonly offers: readonly CopyOffer[] } | null {
+export function pendingLogCopy(
+  world: World,
+): { readonly target: CopyTarget; readonly offers: readonly LogCopyOffer[] } | null {
   const target = world.copies.find(({ phase }) => phase === 'named')
   if (target === undefined) return null
   const names = new Set(target.partitions)
-  const offers = copyOffers(world).filter(({ partition }) => names.has(partitionName(partition.state)))
+  const offers = logCopyOffers(world).filter(({ partition }) => names.has(partitionName(partition.state)))
   return offers.length === 0 ? null : { target, offers }
 }
 
@@ -31,7 +40,7 @@ export function openCopy(world: World): { readonly target: CopyTarget; readonly 
  * are not elected, and their brokers are not started, until the copy is made or declined. Example: broker 1 is dead,
  * but its disk has offsets 0-14, and broker 2 has 0-9. After an election, 10-14 could only be replayed.
  */
-export function copyOffers(world: World): readonly CopyOffer[] {
+export function logCopyOffers(world: World): readonly LogCopyOffer[] {
   const known = cache.get(world)
   if (known !== undefined) return known
   const hasSource = [...world.hosts.values()].some(({ disks }) => disks.mounts.length > 0)
@@ -40,7 +49,7 @@ export function copyOffers(world: World): readonly CopyOffer[] {
   return offers
 }
 
-function offersIn(world: World): CopyOffer[] {
+function offersIn(world: World): LogCopyOffer[] {
   const { partitions, copies, reading } = world
   const named = new Map(copies.flatMap((copy) => copy.partitions.map((name) => [name, copy])))
   return partitions.flatMap((partition) => {
@@ -58,7 +67,10 @@ function offersIn(world: World): CopyOffer[] {
     // Wait for an unread replica that will return, since it may make the copy needless, unless it could lead while
     // empty.
     const isAwaited = (replica: Replica): boolean => !replica.isSuspect || !hasRole(replica.broker, state)
-    if (partition.replicas.some((replica) => replica.log === null && mayHold(replica) && isAwaited(replica))) return []
+    if (
+      partition.replicas.some((replica) => replica.log === null && mayReturnWithRecords(replica) && isAwaited(replica))
+    )
+      return []
     // An interrupted copy may have left the whole log on the target without its checkpoints, so ignore the target's
     // log.
     const rivals = partition.replicas.filter(({ broker }) => earlier?.folder === undefined || broker !== earlier.broker)
@@ -72,10 +84,10 @@ function offersIn(world: World): CopyOffer[] {
 
 /** The replica on a mounted old disk, if it has the best log and every known log that will return lacks some of it. */
 function bestOnReadableDisk(state: PartitionState, replicas: readonly Replica[]): Replica | null {
-  const [best] = rankedWithDisks({ state, replicas }, ({ source }) => source === 'disk')
+  const [best] = replicasAndDisksBestFirst({ state, replicas }, ({ source }) => source === 'disk')
   if (best?.fate !== 'readable' || !best.isExact) return null
-  const isNeeded = replicas.every(({ log, returns }) => log === null || !returns || lacks(log, best))
-  return isNeeded ? replicaOn(replicas, best.broker) : null
+  const isNeeded = replicas.every(({ log, returns }) => log === null || !returns || lacksRecordsOf(log, best))
+  return isNeeded ? replicaOnBroker(replicas, best.broker) : null
 }
 
 /** Whether a replica can be the target of a copy: its broker must be able to start with all its directories intact. */

@@ -4,24 +4,25 @@ import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { withoutRanges } from '../../kafka/replication/ranges.js'
 import { addTo } from '../../lib/groups.js'
-import { stopWhenReady } from './broker-rules.js'
-import { type CopyOffer, copyOffers, openCopy } from './copy-offers.js'
-import { saveFromMounts } from './save-rules.js'
+import { nextStepTowardsStop } from './broker-rules.js'
+import { type LogCopyOffer, logCopyOffers, pendingLogCopy } from './copy-offers.js'
+import { saveRangesFromDisk } from './save-rules.js'
 import type { CopiedLog, ProposedStep } from './step.js'
 import type { World } from './world.js'
 
 /** The next step of a log copy: ask for a surviving replica's directories, stop its broker, and copy the best logs there. */
 export function copyLogs(world: World): ProposedStep | null {
-  const open = openCopy(world)
-  if (open === null) return askForTarget(world, copyOffers(world))
+  const open = pendingLogCopy(world)
+  if (open === null) return askForTarget(world, logCopyOffers(world))
   const { target, offers } = open
   const partitions = offers.map(({ partition }) => partition)
-  if (world.hosts.get(target.broker)?.state === 'up') return stopWhenReady(world, target.broker, 'copy', partitions)
+  if (world.hosts.get(target.broker)?.state === 'up')
+    return nextStepTowardsStop(world, target.broker, 'copy', partitions)
   return saveDisplaced(world, target.broker, offers) ?? copyStep(world, target, offers)
 }
 
 /** Asks which broker receives the logs. It suggests the one that can take the most, and in a tie one that is already stopped. */
-function askForTarget({ hosts }: World, offers: readonly CopyOffer[]): ProposedStep | null {
+function askForTarget({ hosts }: World, offers: readonly LogCopyOffer[]): ProposedStep | null {
   const byBroker = new Map<number, TopicPartition[]>()
   for (const { partition, targets } of offers)
     for (const { broker } of targets) addTo(byBroker, broker, partition.state)
@@ -39,16 +40,20 @@ function askForTarget({ hosts }: World, offers: readonly CopyOffer[]): ProposedS
 }
 
 /** Saves the target's records that the copied log lacks. The copy keeps the old log too, but only a save can be replayed. */
-function saveDisplaced(world: World, broker: number, offers: readonly CopyOffer[]): ProposedStep | null {
+function saveDisplaced(world: World, broker: number, offers: readonly LogCopyOffer[]): ProposedStep | null {
   const wanted = offers.flatMap(({ partition, source: { held }, targets: [target] }) => {
     if (held === null || target?.held == null || (target.source !== 'disk' && !world.isForecast)) return []
     const ranges = withoutRanges(missingFrom(held, rangesOf(target.held)), partition.secured)
     return ranges.length === 0 ? [] : [{ partition, ranges }]
   })
-  return wanted.length === 0 ? null : saveFromMounts(world, broker, wanted)
+  return wanted.length === 0 ? null : saveRangesFromDisk(world, broker, wanted)
 }
 
-function copyStep({ hosts }: World, { broker, dirs, folder }: CopyTarget, offers: readonly CopyOffer[]): ProposedStep {
+function copyStep(
+  { hosts }: World,
+  { broker, dirs, folder }: CopyTarget,
+  offers: readonly LogCopyOffer[],
+): ProposedStep {
   const from = Math.min(...new Set(offers.map(({ source }) => source.broker)))
   const logs = offers.flatMap(({ partition: { state }, source, targets: [target] }): CopiedLog[] => {
     const { topic, topicId, partition } = state

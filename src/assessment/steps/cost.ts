@@ -4,7 +4,15 @@ import { hasRole, lastLeader, type PartitionState } from '../../kafka/cluster/sn
 import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import { lackedBy, lacks, mayHold, type Partition, type Replica, ranked, rankedWithDisks } from './partition.js'
+import {
+  lacksRecordsOf,
+  mayReturnWithRecords,
+  type Partition,
+  type Replica,
+  rangesLackedBy,
+  replicasAndDisksBestFirst,
+  replicasBestFirst,
+} from './partition.js'
 
 /**
  * The kinds of harm that a recovery can do, the worst first. Costs are compared in this order, and a later harm only
@@ -47,19 +55,19 @@ const HARMS = [
   'elections',
 ] as const
 
-export type Harm = (typeof HARMS)[number]
+export type HarmKind = (typeof HARMS)[number]
 
 /** What a recovery costs: one amount for each entry of `HARMS`, in the same order. */
-export type Cost = readonly number[]
+export type RecoveryCost = readonly number[]
 
-export const FREE: Cost = HARMS.map(() => 0)
+export const ZERO_COST: RecoveryCost = HARMS.map(() => 0)
 
-export function costOf(amounts: Partial<Record<Harm, number>>): Cost {
+export function costFromHarms(amounts: Partial<Record<HarmKind, number>>): RecoveryCost {
   return HARMS.map((harm) => amounts[harm] ?? 0)
 }
 
 /** The worst harm that a cost contains, with its amount. Null if the cost is zero. */
-export function worstOf(cost: Cost): { readonly harm: Harm; readonly amount: number } | null {
+export function worstHarmOf(cost: RecoveryCost): { readonly harm: HarmKind; readonly amount: number } | null {
   const index = cost.findIndex((amount) => amount !== 0)
   const [harm, amount] = [HARMS[index], cost[index]]
   return harm === undefined || amount === undefined ? null : { harm, amount }
@@ -68,16 +76,16 @@ export function worstOf(cost: Cost): { readonly harm: Harm; readonly amount: num
 const MOVED = (['internalMoved', 'moved', 'tailMoved'] as const).map((harm) => HARMS.indexOf(harm))
 
 /** The number of offsets, committed or not, that are known to be truncated from the best logs at this cost. */
-export function movedIn(cost: Cost): number {
+export function truncatedOffsetsIn(cost: RecoveryCost): number {
   return Math.ceil(MOVED.reduce((sum, index) => sum + (cost[index] ?? 0), 0))
 }
 
-export function plus(cost: Cost, other: Cost, times = 1): Cost {
+export function addCosts(cost: RecoveryCost, other: RecoveryCost, times = 1): RecoveryCost {
   return cost.map((amount, index) => amount + times * (other[index] ?? 0))
 }
 
 /** Whether `cost` is less than `other`. The worst harm in which they differ decides. Harms after `lightest` are ignored. */
-export function isCheaper(cost: Cost, other: Cost, lightest: Harm = 'elections'): boolean {
+export function isCheaper(cost: RecoveryCost, other: RecoveryCost, lightest: HarmKind = 'elections'): boolean {
   const first = cost.findIndex((amount, index) => amount !== other[index])
   return first >= 0 && first <= HARMS.indexOf(lightest) && (cost[first] ?? 0) < (other[first] ?? 0)
 }
@@ -96,19 +104,20 @@ interface Takeover {
 }
 
 /** What it costs if `takeover.leader` is elected, assuming that every record that can be read is saved first. */
-export function leaderCost(partition: Partition, takeover: Takeover): Cost {
+export function costOfElecting(partition: Partition, takeover: Takeover): RecoveryCost {
   const { leader, running } = takeover
   const canBeSaved = (replica: Replica): boolean => replica.source === 'disk' || running.includes(replica)
   const amounts = leader.log === null ? {} : comparedHarms(partition, leader.log, canBeSaved)
   for (const other of partition.replicas) {
     const isCompared = leader.log !== null && other.log !== null && !other.mayHaveGrown
-    if (other === leader || isCompared || !mayHold(other) || (other.isSuspect && other.fate !== 'unsure')) continue
+    if (other === leader || isCompared || !mayReturnWithRecords(other) || (other.isSuspect && other.fate !== 'unsure'))
+      continue
     const [harm, amount] = presumedHarm(partition, takeover, other, canBeSaved(other))
     amounts[harm] = (amounts[harm] ?? 0) + amount
     const isTailUnread = other.broker === lastLeader(takeover.state) && other.held === null && !canBeSaved(other)
     if (isTailUnread) amounts.tailUnread = 1
   }
-  return costOf(amounts)
+  return costFromHarms(amounts)
 }
 
 /**
@@ -120,18 +129,18 @@ function comparedHarms(
   { state, replicas, secured, isInternal }: Partition,
   leader: ReplicaLog,
   canBeSaved: (replica: Replica) => boolean,
-): Partial<Record<Harm, number>> {
-  const lackedOf = ({ held }: Replica): readonly LostRange[] => (held === null ? [] : lackedBy(leader, held))
+): Partial<Record<HarmKind, number>> {
+  const lackedOf = ({ held }: Replica): readonly LostRange[] => (held === null ? [] : rangesLackedBy(leader, held))
   if (replicas.every((replica) => lackedOf(replica).length === 0)) return {}
   // Only the best log counts for moved offsets. Records that it lacks were superseded by an earlier election.
-  const [best] = rankedWithDisks({ state, replicas }, () => true)
+  const [best] = replicasAndDisksBestFirst({ state, replicas }, () => true)
   // Unsaved writes to an emptied leader do not count as lost, or they could justify wiping the original log.
   const isReplaced = ({ fate, isRefilled }: Replica): boolean =>
     fate === 'kept' && isRefilled && best?.isRefilled === false
   const saved = secured.concat(...replicas.filter(canBeSaved).map(lackedOf))
   const lost = withoutRanges(replicas.filter((replica) => !isReplaced(replica)).flatMap(lackedOf), saved)
   const moved = best === undefined ? [] : lackedOf(best)
-  const [bestLeft] = ranked(state, replicas)
+  const [bestLeft] = replicasBestFirst(state, replicas)
   const committed = committedRanges(state, replicas)
   const [lostCommitted, movedCommitted] = [commonRanges(lost, committed), commonRanges(moved, committed)]
   return {
@@ -139,7 +148,7 @@ function comparedHarms(
     [isInternal ? 'internalMoved' : 'moved']: distinctOffsets(movedCommitted),
     tailLost: distinctOffsets(withoutRanges(lost, committed)),
     tailMoved: distinctOffsets(withoutRanges(moved, committed)),
-    remote: bestLeft !== undefined && lacks(leader, bestLeft) ? 1 : 0,
+    remote: bestLeft !== undefined && lacksRecordsOf(leader, bestLeft) ? 1 : 0,
   }
 }
 
@@ -168,7 +177,7 @@ function presumedHarm(
   { state, leader, isClean, isChosen, running }: Takeover,
   other: Replica,
   canBeSaved: boolean,
-): readonly [Harm, number] {
+): readonly [HarmKind, number] {
   const isTrusted = (replica: Replica): boolean => hasRole(replica.broker, state) && !replica.isSuspect
   const { log } = leader
   // The trusted replicas whose records the leader is known to hold. If there is one, the leader has what was committed.
@@ -196,16 +205,16 @@ function presumedHarm(
   if (canBeSaved) return ['remote', weight / 2]
   // The leader should have all committed records, unless a kill lost some that were not flushed yet.
   const isFlushed = covered.some(
-    (replica) => isEligible(replica.broker, state) && (replica.isFlushed || (replica === leader && isClean)),
+    (replica) => isInIsrOrElr(replica.broker, state) && (replica.isFlushed || (replica === leader && isClean)),
   )
   return isFlushed ? ['remote', 1] : ['unflushed', weight]
 }
 
 /** Whether the broker is in the ISR or ELR. A broker that left the ELR after a kill stays out, even after a later clean stop. */
-export function isEligible(broker: number, { isr, elr }: PartitionState): boolean {
+export function isInIsrOrElr(broker: number, { isr, elr }: PartitionState): boolean {
   return isr.includes(broker) || elr?.includes(broker) === true
 }
 
 function holdsAllOf(log: ReplicaLog, replica: Replica): boolean {
-  return replica.log !== null && !replica.mayHaveGrown && !lacks(log, replica)
+  return replica.log !== null && !replica.mayHaveGrown && !lacksRecordsOf(log, replica)
 }

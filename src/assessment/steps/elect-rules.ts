@@ -8,18 +8,18 @@ import { NONE, orNone } from '../../lib/shared-lists.js'
 import { acknowledgementsOf } from '../plan/election-policy.js'
 import { type DecidedPartition, isPlanned } from '../plan/plan.js'
 import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
-import { indexOf, truncatedUnder } from './findings.js'
-import { candidateOf } from './outlook.js'
-import { lacks, mayHold, type Partition, type Replica, seemsUnwritten } from './partition.js'
-import { pathOf } from './path.js'
-import { saveBefore } from './save-rules.js'
-import { type Move, type ProposedStep, STEP_CODES, type StepCode } from './step.js'
+import { partitionsByFinding, unsavedTruncatedByLeaders } from './findings.js'
+import { electionCandidateOf } from './outlook.js'
+import { lacksRecordsOf, mayReturnWithRecords, type Partition, type Replica, seemsUnwritten } from './partition.js'
+import { cheapestRecoveryOf } from './path.js'
+import { saveBeforeTruncation } from './save-rules.js'
+import { type AssignmentChange, type ProposedStep, STEP_CODES, type StepCode } from './step.js'
 import type { World } from './world.js'
 
 const ALL_ACCEPTED = new Set(ACCEPTABLE_CODES)
 
 /** A planning context that accepts every risk. The step lists the risks instead, and the operator acknowledges them there. */
-export function stepPlanning(planning: PlanningContext): PlanningContext {
+export function withAllRisksAccepted(planning: PlanningContext): PlanningContext {
   return { ...planning, accepted: ALL_ACCEPTED }
 }
 
@@ -37,17 +37,17 @@ export function plannedElection(
   leader: number | null,
 ): DecidedPartition | null {
   if (evidence === null) return null
-  const planning = stepPlanning(reading.planning)
+  const planning = withAllRisksAccepted(reading.planning)
   const isChosen = choice?.kind === 'leader'
   return planPartition(
     evidence,
     planning,
-    leader === null ? undefined : overruling(evidence, planning, leader, isChosen),
+    leader === null ? undefined : leaderOverrideFor(evidence, planning, leader, isChosen),
   )
 }
 
 /** Marks `leader` as chosen by hand if the operator named it or the planner ranks another replica first. Else undefined. */
-export function overruling(
+export function leaderOverrideFor(
   evidence: PartitionEvidence,
   planning: PlanningContext,
   leader: number,
@@ -63,13 +63,20 @@ const candidateCodes = new WeakMap<Partition['replicas'], readonly StepCode[] | 
 function codesOfCandidate(world: World, partition: Partition): readonly StepCode[] | null {
   const known = candidateCodes.get(partition.replicas)
   if (known !== undefined) return known
-  const codes = partition.choice?.kind === 'takenOut' ? null : codesOf(world, partition, candidateOf(world, partition))
+  const codes =
+    partition.choice?.kind === 'takenOut'
+      ? null
+      : electionCodesToAccept(world, partition, electionCandidateOf(world, partition))
   candidateCodes.set(partition.replicas, codes)
   return codes
 }
 
 /** The risks that the operator must acknowledge to elect `leader`. Null if that replica cannot be elected. */
-export function codesOf(world: World, partition: Partition, leader: Replica | null): readonly StepCode[] | null {
+export function electionCodesToAccept(
+  world: World,
+  partition: Partition,
+  leader: Replica | null,
+): readonly StepCode[] | null {
   if (leader === null) return null
   const { state, replicas } = partition
   const plan = plannedElection(world, partition, leader.broker)
@@ -78,7 +85,7 @@ export function codesOf(world: World, partition: Partition, leader: Replica | nu
   if (plan === null ? leader.log?.logEndOffset === 0 : plan.loss.all === true) codes.add('empty')
   // An empty leader is no special risk if the partition seems unwritten and no other replica may hold records. That
   // does not hold during a reassignment, where a new replica is empty although the partition may have records.
-  const isHarmless = !replicas.some((one) => mayHold(one) || isUnreadDisk(one))
+  const isHarmless = !replicas.some((one) => mayReturnWithRecords(one) || isUnreadDisk(one))
   if (isHarmless && seemsUnwritten(partition) && !world.reading.moveTargets.has(partitionName(state)))
     codes.delete('empty')
   if (plan === null && partition.isInternal) codes.add('internalTopic')
@@ -95,8 +102,8 @@ export function codesOf(world: World, partition: Partition, leader: Replica | nu
 function mayHoldMoreThan({ log }: Replica, replica: Replica): boolean {
   if (log === null) return true
   // The broker will not use a readable old disk again, so the records on that disk are in `held`, not in `log`.
-  if (replica.fate === 'readable') return !replica.isExact || lacks(log, { ...replica, log: replica.held })
-  return replica.log === null || replica.mayHaveGrown || lacks(log, replica)
+  if (replica.fate === 'readable') return !replica.isExact || lacksRecordsOf(log, { ...replica, log: replica.held })
+  return replica.log === null || replica.mayHaveGrown || lacksRecordsOf(log, replica)
 }
 
 function isUnreadDisk({ fate, isExact }: Replica): boolean {
@@ -109,7 +116,7 @@ function electStep(world: World, decided: readonly Partition[]): ProposedStep {
   const plain = all.filter(({ codes }) => codes.length === 0)
   const chosen = plain.length > 0 ? plain : all
   const leaders = chosen.map(({ partition }) => {
-    const candidate = candidateOf(world, partition)
+    const candidate = electionCandidateOf(world, partition)
     const isKnown = partition.replicas.every(({ access, log }) => access !== 'live' || log !== null)
     const { topic, partition: index } = partition.state
     return {
@@ -134,7 +141,7 @@ function electStep(world: World, decided: readonly Partition[]): ProposedStep {
       missing: missingBrokersByFate(partitions),
       ...(choices.length === 0 ? {} : { choices }),
       ...(world.choicesProblem === null ? {} : { choicesProblem: world.choicesProblem }),
-      ...(world.isForecast ? {} : { alternative: pathOf(world).waiting(partitions) }),
+      ...(world.isForecast ? {} : { alternative: cheapestRecoveryOf(world).orderIfWaiting(partitions) }),
     },
     partitions: leaders,
     accept: STEP_CODES.filter((code) => wanted.has(code)),
@@ -147,7 +154,7 @@ function missingBrokersByFate(partitions: readonly Partition[]): Record<'gone' |
     for (const replica of replicas) {
       if (replica.access !== 'away') continue
       if (!replica.returns) missing.gone.add(replica.broker)
-      else if (!mayHold(replica) && replica.isRefilled) missing.emptied.add(replica.broker)
+      else if (!mayReturnWithRecords(replica) && replica.isRefilled) missing.emptied.add(replica.broker)
       else missing.returning.add(replica.broker)
     }
   }
@@ -167,7 +174,7 @@ function isAbandoned({ reading }: World, { state, replicas }: Partition): boolea
 
 /** Elects the partitions that gain nothing by waiting for a broker. It first saves what those elections truncate. */
 export function electDecided(world: World): ProposedStep | null {
-  const path = pathOf(world)
+  const path = cheapestRecoveryOf(world)
   const decided = new Set(
     path.partitions.filter(
       (partition) =>
@@ -175,16 +182,16 @@ export function electDecided(world: World): ProposedStep | null {
     ),
   )
   if (decided.size === 0) return null
-  const unsaved = saveBefore(world, (partition) => {
-    const leader = decided.has(partition) ? candidateOf(world, partition) : null
-    return leader === null ? [] : truncatedUnder(partition, [leader.broker], null)
+  const unsaved = saveBeforeTruncation(world, (partition) => {
+    const leader = decided.has(partition) ? electionCandidateOf(world, partition) : null
+    return leader === null ? [] : unsavedTruncatedByLeaders(partition, [leader.broker], null)
   })
   return unsaved ?? electStep(world, [...decided])
 }
 
 /** Reports the partitions that no other rule can bring online, with the reason why the first one cannot be elected. */
 export function chooseLeader(world: World): ProposedStep | null {
-  const left = indexOf(world).offline
+  const left = partitionsByFinding(world).offline
   const [first] = left
   if (first === undefined) return null
   const problem = whyStillOffline(world, first)
@@ -196,13 +203,13 @@ function whyStillOffline(world: World, partition: Partition): string {
     return `you took ${partitionName(partition.state)} out of the election: press = on it in the console, or use elect`
   const isAnyLeft = [...world.hosts.values()].some(({ state, disks }) => state !== 'down' || disks.returns)
   if (!isAnyLeft) return 'no broker will return, so start a new one, with a new id and empty disks'
-  const plan = plannedElection(world, partition, candidateOf(world, partition)?.broker ?? null)
+  const plan = plannedElection(world, partition, electionCandidateOf(world, partition)?.broker ?? null)
   return plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
 }
 
 /** Recreates partitions empty on running brokers, if all their replicas are on brokers that will not return. */
 export function recreate(world: World): ProposedStep | null {
-  const states = indexOf(world)
+  const states = partitionsByFinding(world)
     .offline.filter((partition) => isAbandoned(world, partition) && partition.choice?.kind !== 'takenOut')
     .map(({ state }) => state)
   const moves = movesOf(world, states)
@@ -215,7 +222,7 @@ export function recreate(world: World): ProposedStep | null {
 export function reassign(world: World): ProposedStep | null {
   const { snapshot, moveTargets } = world.reading
   if ([...world.hosts.values()].every(({ disks }) => disks.returns)) return null
-  const offline = new Set(indexOf(world).offline.map(({ state }) => partitionName(state)))
+  const offline = new Set(partitionsByFinding(world).offline.map(({ state }) => partitionName(state)))
   const isStuck = (state: PartitionState): boolean => {
     if (state.replicas.every((id) => returns(world, id)) || offline.has(partitionName(state))) return false
     const target = moveTargets.get(partitionName(state)) ?? state.replicas
@@ -236,14 +243,14 @@ function returns({ hosts }: World, broker: number): boolean {
 }
 
 /** Picks the new replicas. It prefers a rack that the partition does not use yet, then the broker with the fewest replicas. */
-function movesOf(world: World, states: readonly PartitionState[]): Move[] {
+function movesOf(world: World, states: readonly PartitionState[]): AssignmentChange[] {
   if (states.length === 0) return []
   const { snapshot, moveTargets } = world.reading
   const racks = new Map(snapshot.brokers.map(({ id, rack }) => [id, rack]))
   const running = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
   const load = new Map<number, number>()
   for (const { replicas } of snapshot.partitions) for (const id of replicas) countUp(load, id)
-  return states.flatMap((state): Move[] => {
+  return states.flatMap((state): AssignmentChange[] => {
     const { topic, topicId, partition, replicas: from, leader } = state
     const target = moveTargets.get(partitionName(state)) ?? from
     // Keep the leader even if a pending reassignment would remove it, because it may hold the only copy.

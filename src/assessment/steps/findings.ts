@@ -10,25 +10,25 @@ import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import {
   type ClassFindings,
-  changed,
-  type Exposure,
-  type Findings,
-  lacks,
-  mayHold,
+  lacksRecordsOf,
+  mayReturnWithRecords,
   type Partition,
+  type PartitionFindings,
+  partitionWith,
   type Replica,
-  type Risk,
-  ranked,
-  replicaOn,
+  replicaOnBroker,
+  replicasBestFirst,
   type StartEffect,
-  type Unsaved,
+  type StartRisk,
+  type TruncationExposure,
+  type UnsavedOffsets,
 } from './partition.js'
-import { STRIDE, type World } from './world.js'
+import { PARTITIONS_PER_SLICE, type World } from './world.js'
 
 /** The findings of a partition. They are computed once for its class, and only the unsaved offsets for each partition. */
-export function findingsOf(partition: Partition): Findings {
+export function partitionFindingsOf(partition: Partition): PartitionFindings {
   if (partition.findings !== null) return partition.findings
-  partition.peers.findings ??= classFindings(changed(partition, { secured: NONE, saves: 0 }))
+  partition.peers.findings ??= classFindings(partitionWith(partition, { secured: NONE, saves: 0 }))
   const { common, exposures } = partition.peers.findings
   if (common === null) {
     partition.findings = findingsWithLeader(partition)
@@ -40,7 +40,10 @@ export function findingsOf(partition: Partition): Findings {
   return partition.findings
 }
 
-function withUnsaved({ live, touched, dangers, exposed, starts }: Findings, unsaved: readonly Unsaved[]): Findings {
+function withUnsaved(
+  { live, touched, dangers, exposed, starts }: PartitionFindings,
+  unsaved: readonly UnsavedOffsets[],
+): PartitionFindings {
   return { live, touched, dangers, unsaved, exposed, starts }
 }
 
@@ -55,24 +58,24 @@ interface PartitionsByFinding {
 
 const indexes = new WeakMap<World['partitions'], PartitionsByFinding>()
 
-export function indexOf(world: World): PartitionsByFinding {
-  return indexes.get(world.partitions) ?? runAtOnce(indexing(world))
+export function partitionsByFinding(world: World): PartitionsByFinding {
+  return indexes.get(world.partitions) ?? runAtOnce(computeFindingsInSlices(world))
 }
 
 /** Computes `partitionsByFinding`, and yields where the caller can pause. This is most of the work of an assessment. */
-export function* indexing({ partitions }: World): Generator<void, PartitionsByFinding> {
+export function* computeFindingsInSlices({ partitions }: World): Generator<void, PartitionsByFinding> {
   const known = indexes.get(partitions)
   if (known !== undefined) return known
   const index: PartitionsByFinding = { offline: [], toSave: [], endangered: [], doubtful: [] }
   const add = (partition: Partition): void => {
-    const { unsaved, exposed, dangers } = findingsOf(partition)
+    const { unsaved, exposed, dangers } = partitionFindingsOf(partition)
     if (partition.state.leader === null) index.offline.push(partition)
     if (unsaved.length + exposed.length > 0) index.toSave.push(partition)
     if (dangers.length > 0) index.endangered.push(partition)
     if (partition.isDoubtful) index.doubtful.push(partition)
   }
-  for (let from = 0; from < partitions.length; from += STRIDE) {
-    partitions.slice(from, from + STRIDE).forEach(add)
+  for (let from = 0; from < partitions.length; from += PARTITIONS_PER_SLICE) {
+    partitions.slice(from, from + PARTITIONS_PER_SLICE).forEach(add)
     yield
   }
   indexes.set(partitions, index)
@@ -124,31 +127,33 @@ function offlineFindings(partition: Partition): ClassFindings {
 }
 
 function contestOf({ state, replicas }: Partition): Contest {
-  const order = ranked(state, replicas)
+  const order = replicasBestFirst(state, replicas)
   const live = [...order, ...replicas].find(({ access }) => access === 'live') ?? null
   const [first = null] = order
   const away = replicas.filter(({ access, returns }) => access === 'away' && returns)
   const alive = replicas.filter(({ access }) => access !== 'away')
-  const winner = winnerOrNull(predictedWinner(state, state.replicas, (id) => replicaOn(alive, id) !== null, 'touch'))
-  const touched = replicaOn(replicas, winner)
+  const winner = winnerOrNull(
+    predictedWinner(state, state.replicas, (id) => replicaOnBroker(alive, id) !== null, 'touch'),
+  )
+  const touched = replicaOnBroker(replicas, winner)
   const returning = new Map(
     away.map((replica) => [
       replica,
-      distinct(stopsOf(replica).map((stop) => leaderAfterStart(state, alive, replica, stop))),
+      distinct(possibleStopKinds(replica).map((stop) => leaderAfterStart(state, alive, replica, stop))),
     ]),
   )
   return {
     live,
-    best: first !== null && live?.log != null && !lacks(live.log, first) ? live : first,
+    best: first !== null && live?.log != null && !lacksRecordsOf(live.log, first) ? live : first,
     returning,
-    unread: away.filter((replica) => replica.log === null && mayHold(replica)),
+    unread: away.filter((replica) => replica.log === null && mayReturnWithRecords(replica)),
     touched,
     mayLead: distinct([touched].concat(...returning.values())),
   }
 }
 
 /** The kinds of stop to consider for the replica's broker: the known one, or else both. */
-export function stopsOf({ stop }: Replica): readonly StopKind[] {
+export function possibleStopKinds({ stop }: Replica): readonly StopKind[] {
   return stop === null ? ['clean', 'unclean'] : [stop]
 }
 
@@ -163,8 +168,13 @@ export function leaderAfterStart(
   started: Replica,
   stop: StopKind,
 ): Replica | null {
-  const winner = winnerOfReturn(state, { broker: started.broker, stop }, (id) => replicaOn(alive, id) !== null, 'touch')
-  return winner.kind === 'none' ? null : (replicaOn(alive, winnerOrNull(winner)) ?? started)
+  const winner = winnerOfReturn(
+    state,
+    { broker: started.broker, stop },
+    (id) => replicaOnBroker(alive, id) !== null,
+    'touch',
+  )
+  return winner.kind === 'none' ? null : (replicaOnBroker(alive, winnerOrNull(winner)) ?? started)
 }
 
 /** Removes nulls and duplicates, and keeps the order. For lists this short it is several times faster than a Set. */
@@ -175,7 +185,7 @@ function distinct(replicas: readonly (Replica | null)[]): Replica[] {
 }
 
 function isLiveEqual({ access, log }: Replica, best: Replica): boolean {
-  return access === 'live' && log !== null && !lacks(log, best)
+  return access === 'live' && log !== null && !lacksRecordsOf(log, best)
 }
 
 /** The unread replicas that may still hold the partition's original records. */
@@ -193,8 +203,8 @@ function victimsOf(leader: Replica, contest: Contest): Replica[] {
   const isBeaten =
     best !== null &&
     best !== leader &&
-    mayHold(best) &&
-    (leader.log === null ? leader.isSuspect : lacks(leader.log, best))
+    mayReturnWithRecords(best) &&
+    (leader.log === null ? leader.isSuspect : lacksRecordsOf(leader.log, best))
   return [
     ...(isBeaten ? [best] : []),
     ...(leader.isSuspect ? unreadHoldersOf(contest).filter((replica) => replica !== leader) : []),
@@ -206,8 +216,11 @@ function mayLeadUnread(state: PartitionState, { mayLead, unread }: Contest): boo
 }
 
 /** Turns an exposure into the offsets of this partition that are not saved yet. Returns null if there are none. */
-function unsavedOf({ replicas, secured }: Partition, { broker, leaders, tail }: Exposure): Unsaved | null {
-  const replica = replicaOn(replicas, broker)
+function unsavedOf(
+  { replicas, secured }: Partition,
+  { broker, leaders, tail }: TruncationExposure,
+): UnsavedOffsets | null {
+  const replica = replicaOnBroker(replicas, broker)
   const held = replica?.held
   if (replica === null || held == null) return null
   let lost = leaders === 'all' ? lossOf(emptyLog(broker), held).ranges : NONE
@@ -225,7 +238,7 @@ function unsavedOf({ replicas, secured }: Partition, { broker, leaders, tail }: 
 }
 
 /** The first offset of the tail that has to be saved. Null if there is no tail, or the high watermark is unknown. */
-function tailStart(tail: Exposure['tail'], { highWatermark }: ReplicaLog): number | null {
+function tailStart(tail: TruncationExposure['tail'], { highWatermark }: ReplicaLog): number | null {
   if (tail === 'none') return null
   return tail === 'all' ? 0 : highWatermark
 }
@@ -234,11 +247,11 @@ function tailStart(tail: Exposure['tail'], { highWatermark }: ReplicaLog): numbe
  * The unsaved offsets that are truncated at once if one of `leaders` is elected. Only running replicas truncate at
  * once, and so does the broker `started`, if it is a start that causes the election.
  */
-export function truncatedUnder(
+export function unsavedTruncatedByLeaders(
   partition: Partition,
   leaders: readonly number[],
   started: number | null,
-): readonly Unsaved[] {
+): readonly UnsavedOffsets[] {
   const { replicas } = partition
   if (!replicas.some(({ broker, log, isSuspect }) => (log !== null || isSuspect) && leaders.includes(broker)))
     return NONE
@@ -255,7 +268,7 @@ export function truncatedUnder(
  * Example: broker 2 holds offsets 0-12 with high watermark 10, and the unread broker 1 is in the ELR. Kafka may elect
  * broker 1, whose role promises only the committed records, so offsets 10-12 are saved from broker 2.
  */
-function exposureOf(replica: Replica, { state, replicas }: Partition, contest: Contest): Exposure | null {
+function exposureOf(replica: Replica, { state, replicas }: Partition, contest: Contest): TruncationExposure | null {
   const { broker, held, returns, fate, source, access } = replica
   if (held === null) return null
   const { best, live, mayLead } = contest
@@ -269,8 +282,8 @@ function exposureOf(replica: Replica, { state, replicas }: Partition, contest: C
     if (source !== 'disk') return null
     // The disk of a broker that stays down can be saved once the leader is known. A disk that is replaced so that its
     // broker can restart has to be saved now.
-    if (!returns && replicas.some(mayHold)) return null
-    const isOnlyCopy = leaders.length === 0 || !replicas.some(mayHold)
+    if (!returns && replicas.some(mayReturnWithRecords)) return null
+    const isOnlyCopy = leaders.length === 0 || !replicas.some(mayReturnWithRecords)
     return { broker, leaders: isOnlyCopy ? 'all' : leaders, tail: 'none' }
   }
   // A precaution is only possible for records that can be read now.
@@ -292,7 +305,7 @@ function startEffect(replica: Replica, partition: Partition, contest: Contest): 
   if (silent.length + suspects.length === 0) return { broker: replica.broker, risks: NONE, leaders: brokers }
   const victims = distinct(suspects.flatMap((leader) => victimsOf(leader, contest)))
   const replaced = victims.filter((other) => other.access === 'away' && other !== replica)
-  const risk = (code: Risk['code'], { broker }: Replica): Risk => ({ code, holder: broker })
+  const risk = (code: StartRisk['code'], { broker }: Replica): StartRisk => ({ code, holder: broker })
   return {
     broker: replica.broker,
     risks: [...silent.map((other) => risk('silent', other)), ...replaced.map((other) => risk('replaces', other))],
@@ -301,10 +314,10 @@ function startEffect(replica: Replica, partition: Partition, contest: Contest): 
 }
 
 /** Maximum saves of an emptied leader before it is stopped anyway. Without a limit, producers could delay the stop forever. */
-export const MOST_SAVES = 3
+export const MAX_SAVES_PER_LEADER = 3
 
 /** The offsets that an unavailable replica is known to truncate when it returns and follows the current leader. */
-export function lostByFollowing(
+export function rangesLostByFollowing(
   { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
   { held }: Replica,
 ): readonly LostRange[] {
@@ -320,28 +333,29 @@ export function lostByFollowing(
  * must be saved before broker 2 starts. If the log of broker 1 is suspect and ranks lower, broker 1 has to be stopped,
  * so that broker 2 can lead instead.
  */
-function findingsWithLeader({ state, replicas, secured, saves }: Partition): Findings {
+function findingsWithLeader({ state, replicas, secured, saves }: Partition): PartitionFindings {
   const leader = replicas.find(({ broker }) => broker === state.leader)
   const away = replicas.filter(({ access }) => access === 'away')
   const leaderLog = leader?.log ?? null
   const lostBy = (replica: Replica): readonly LostRange[] =>
-    withoutRanges(lostByFollowing({ state, replicas }, replica), secured)
+    withoutRanges(rangesLostByFollowing({ state, replicas }, replica), secured)
   // Stopping the leader gains nothing if its log would be elected again.
   const wouldReplaceLeader = (replica: Replica): boolean =>
-    leader === undefined || ranked(state, [leader, replica])[0] === replica
+    leader === undefined || replicasBestFirst(state, [leader, replica])[0] === replica
   const isHolder = (replica: Replica): boolean =>
-    mayHold(replica) &&
+    mayReturnWithRecords(replica) &&
     !replica.hasFollowed &&
     (!replica.isSuspect || replica.fate === 'unsure') &&
     (replica.log === null || (lostBy(replica).length > 0 && wouldReplaceLeader(replica)))
   const holders = leader?.isSuspect === true ? away.filter(isHolder) : []
   // What producers have written to an emptied leader is truncated once the original log leads again.
-  const savesLeader = holders.length > 0 && leaderLog !== null && leader?.isRefilled === true && saves < MOST_SAVES
-  const unsaved: Unsaved[] = [
+  const savesLeader =
+    holders.length > 0 && leaderLog !== null && leader?.isRefilled === true && saves < MAX_SAVES_PER_LEADER
+  const unsaved: UnsavedOffsets[] = [
     ...away.map((replica) => ({ replica, diverged: lostBy(replica), doubtful: [] })),
     ...(savesLeader ? [{ replica: leader, diverged: withoutRanges(rangesOf(leaderLog), secured), doubtful: [] }] : []),
   ].filter(({ diverged }) => diverged.length > 0)
-  const risksOf = (replica: Replica): Risk[] => {
+  const risksOf = (replica: Replica): StartRisk[] => {
     if (leader !== undefined && holders.includes(replica)) return [{ code: 'emptiedLeader', holder: leader.broker }]
     const hasUnsaved = unsaved.some((entry) => entry.replica === replica)
     if (hasUnsaved && replica.source !== null) return [{ code: 'unsaved', holder: replica.broker }]

@@ -11,31 +11,38 @@ import { isInternal } from '../../kafka/cluster/system-topics.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { stateAfterReturn, winnerOfReturn } from '../../kafka/replication/return-effect.js'
 import { brokerLists, NONE } from '../../lib/shared-lists.js'
-import { changed, lacks, type Partition, type PartitionClass, type Replica, replicaOn } from './partition.js'
-import { type ProposedStep, stepKey, type WantedRecords } from './step.js'
-import { classOf, type Host, type World } from './world.js'
+import {
+  lacksRecordsOf,
+  type Partition,
+  type PartitionClass,
+  partitionWith,
+  type Replica,
+  replicaOnBroker,
+} from './partition.js'
+import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
+import { type BrokerHost, partitionClassOf, type World } from './world.js'
 
 /**
  * The world that is expected after a step. The forecast assumes the best: undeclared disks are intact, and unread logs
  * hold what their roles promise. That is safe because it only lists the later steps. Before a step is performed, it is
  * decided again from a fresh reading.
  */
-export function after(before: World, { action, partitions: ofStep }: ProposedStep): World {
+export function worldAfter(before: World, { action, partitions: ofStep }: ProposedStep): World {
   const world: World = { ...before, isForecast: true }
   const settled = (): World => ({ ...world, settled: new Set([...world.settled, stepKey(action)]) })
   switch (action.kind) {
     case 'stop':
-      return afterStop(action.cause === 'unflushed' ? settled() : world, action.broker)
+      return worldAfterStop(action.cause === 'unflushed' ? settled() : world, action.broker)
     case 'start':
       return afterStart(world, action.broker)
     case 'save': {
-      const wanted = new PartitionMap<WantedRecords>()
+      const wanted = new PartitionMap<RecordsToSave>()
       for (const records of action.records) wanted.set(records, records)
       const partitions = world.partitions.map((partition) => {
         const saved = wanted.get(partition.state)?.replicas
         return saved === undefined
           ? partition
-          : changed(partition, { secured: partition.secured.concat(...saved.map(({ ranges }) => ranges)) })
+          : partitionWith(partition, { secured: partition.secured.concat(...saved.map(({ ranges }) => ranges)) })
       })
       return { ...world, partitions, expectedTruncation: world.expectedTruncation + action.offsets }
     }
@@ -71,7 +78,7 @@ export function after(before: World, { action, partitions: ofStep }: ProposedSte
         })
         if (log === undefined) return partition
         const replicas = withReplica(partition, action.broker, replaced)
-        return changed(partition, { replicas, peers: classOf(world, { ...partition, replicas }) })
+        return partitionWith(partition, { replicas, peers: partitionClassOf(world, { ...partition, replicas }) })
       })
       return { ...world, partitions, copies: copiesAfterTry(world.copies, action.broker, action.logs) }
     }
@@ -116,7 +123,7 @@ function withDiskHandled(world: World, broker: number): World {
   return withHost(world, broker, (host) => ({ ...host, disks: { ...host.disks, unreadMounts: [], isGivenUp: true } }))
 }
 
-function withHost(world: World, broker: number, change: (host: Host) => Host): World {
+function withHost(world: World, broker: number, change: (host: BrokerHost) => BrokerHost): World {
   const host = world.hosts.get(broker)
   return host === undefined ? world : { ...world, hosts: new Map([...world.hosts, [broker, change(host)]]) }
 }
@@ -133,7 +140,7 @@ function classPreservingUpdater(): (partition: Partition, change: Change, leader
     const place = leader === undefined ? 0 : state.replicas.indexOf(leader)
     const peers = byLeader[place] ?? { findings: null }
     byLeader[place] = peers
-    return changed(partition, { state, replicas, isDoubtful, peers })
+    return partitionWith(partition, { state, replicas, isDoubtful, peers })
   }
 }
 
@@ -148,10 +155,10 @@ function withReplica({ replicas }: Partition, broker: number, change: (replica: 
  */
 function withPassedOverMarked({ hosts }: World, { state, replicas, isDoubtful }: Change, leader: number): Change {
   const isTrusted = (replica: Replica): boolean => hasRole(replica.broker, state) && !replica.isSuspect
-  const own = replicaOn(replicas, leader)
+  const own = replicaOnBroker(replicas, leader)
   const log = own?.log ?? null
   const hasCommitted = replicas.some(
-    (one) => isTrusted(one) && (one === own || (log !== null && one.log !== null && !lacks(log, one))),
+    (one) => isTrusted(one) && (one === own || (log !== null && one.log !== null && !lacksRecordsOf(log, one))),
   )
   const last = lastLeader(state)
   const isOwed = ({ broker, access, fate, source, held, mayHaveGrown }: Replica): boolean =>
@@ -192,7 +199,7 @@ function stateAfterStop(state: PartitionState, broker: number): PartitionState {
 }
 
 /** The world that is expected after a controlled shutdown of the broker, including the partitions that go offline. */
-export function afterStop(world: World, broker: number): World {
+export function worldAfterStop(world: World, broker: number): World {
   const partitions = [...world.partitions, ...partitionsGoingOffline(world, broker)].sort((a, b) =>
     byTopicPartition(a.state, b.state),
   )
@@ -267,7 +274,7 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
         saves: 0,
         evidence: null,
         choice: null,
-        peers: classOf(world, { state: alone, replicas, isWatched: false }),
+        peers: partitionClassOf(world, { state: alone, replicas, isWatched: false }),
         findings: null,
         isWatched: false,
         isInternal: isInternal(state.topic, reading.planning.internalTopics),

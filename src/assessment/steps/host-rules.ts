@@ -2,13 +2,13 @@ import { dirsOfTarget } from '../../incident/copies.js'
 import { hasInspection } from '../../incident/disk-reads.js'
 import { lookAt } from '../../incident/host-reads.js'
 import type { HostRead } from '../../incident/record.js'
-import { hidesLog, isDestructive, isRemediable, type StartFault } from '../../incident/start-faults.js'
+import { canDestroyRecords, faultHidesRecords, isRemediable, type StartFault } from '../../incident/start-faults.js'
 import { awaitsFencing } from '../../kafka/cluster/nodes.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
-import { missingHosts } from './path.js'
+import { missingBrokerHosts } from './path.js'
 import { type ProposedStep, stepKey } from './step.js'
-import { type Host, skippedKeys, type World } from './world.js'
+import { type BrokerHost, skippedStepKeys, type World } from './world.js'
 
 /** Inspects stopped brokers and failed directories on their hosts, if those can be reached, before the operator is asked. */
 export function lookAtHosts(world: World): ProposedStep[] {
@@ -17,7 +17,7 @@ export function lookAtHosts(world: World): ProposedStep[] {
     action: { kind: 'inspect', broker, mounts: [hostPath(broker, logDir ?? '')], look: { logDir } },
     partitions: [],
   })
-  const stopped = missingHosts(world).filter((host) => host.state === 'down' && isToLookAt(world, host))
+  const stopped = missingBrokerHosts(world).filter((host) => host.state === 'down' && isToLookAt(world, host))
   const failed = [...world.hosts.values()]
     .filter(({ state }) => state === 'up')
     .flatMap(({ id, failedDirs, disks }) =>
@@ -40,7 +40,7 @@ function lastLook({ incident, reading }: World, broker: number, logDir: string |
 }
 
 /** Whether to inspect a stopped broker's host. Each new declaration repeats that, since the operator may have repaired it. */
-function isToLookAt(world: World, { id, disks }: Host): boolean {
+function isToLookAt(world: World, { id, disks }: BrokerHost): boolean {
   const { progress } = world.incident
   const { pending, mounts, isGivenUp } = disks
   const isGone = pending.some((fact) => fact.logDir === null && fact.disks === 'gone')
@@ -56,19 +56,19 @@ function isToLookAt(world: World, { id, disks }: Host): boolean {
 }
 
 /** The faults that the last inspection found on a stopped broker that will start again. A later declaration voids them. */
-export function knownFaults({ incident }: World, { id, state, disks }: Host): readonly StartFault[] {
+export function knownStartFaults({ incident }: World, { id, state, disks }: BrokerHost): readonly StartFault[] {
   const last = lookAt(incident.progress, id, null)
   const isCurrent = last !== undefined && !disks.pending.some(({ at }) => at > last.at)
   return state === 'down' && disks.returns && isCurrent ? last.faults : []
 }
 
 /** The known faults, but only if the current host settings found them, so that a step can remedy or recheck them. */
-function faultsOf(world: World, host: Host): readonly StartFault[] {
-  return lastLook(world, host.id, null) === undefined ? [] : knownFaults(world, host)
+function faultsOf(world: World, host: BrokerHost): readonly StartFault[] {
+  return lastLook(world, host.id, null) === undefined ? [] : knownStartFaults(world, host)
 }
 
 /** Whether one inspection found why the directory had failed, and a later one found no fault on the stopped broker. */
-export function isRemedied(world: World, host: Host, logDir: string): boolean {
+export function isFailedDirRemedied(world: World, host: BrokerHost, logDir: string): boolean {
   const isIntact = host.disks.pending.every(({ disks }) => disks === 'intact')
   const [before, after] = [lastLook(world, host.id, logDir), lastLook(world, host.id, null)]
   return isIntact && host.disks.mounts.length > 0 && (before?.faults.length ?? 0) > 0 && after?.faults.length === 0
@@ -96,7 +96,7 @@ export function remedyFaults(world: World): ProposedStep[] {
     const next = remedies.find(({ action }) => !world.settled.has(stepKey(action)))
     // The question about the disks comes before a fix by hand, because its answer may let a step do that work.
     const isAnswered = host.disks.pending.length > 0
-    return next ?? (isAnswered && faults.some(hidesLog) ? fixFirst(world, host) : null) ?? []
+    return next ?? (isAnswered && faults.some(faultHidesRecords) ? manualFixBeforeStart(world, host) : null) ?? []
   })
 }
 
@@ -104,12 +104,12 @@ export function remedyFaults(world: World): ProposedStep[] {
  * The step that asks for a fix by hand before the broker starts, or null if none is needed. A failed start can cost the
  * broker its place in the ELR. A fault that would destroy or hide records needs a fix even if its remedy was declined.
  */
-export function fixFirst(world: World, host: Host): ProposedStep | null {
-  const skipped = skippedKeys(world.incident)
+export function manualFixBeforeStart(world: World, host: BrokerHost): ProposedStep | null {
+  const skipped = skippedStepKeys(world.incident)
   const isDeclined = (fault: StartFault): boolean =>
     skipped.has(stepKey({ kind: 'remedy', broker: host.id, faults: [fault] }))
   const faults = faultsOf(world, host).filter(
-    (fault) => !isRemediable(fault) || (isDeclined(fault) && (isDestructive(fault) || hidesLog(fault))),
+    (fault) => !isRemediable(fault) || (isDeclined(fault) && (canDestroyRecords(fault) || faultHidesRecords(fault))),
   )
   const action = { kind: 'fix', broker: host.id, faults } as const
   return faults.length === 0 || world.settled.has(stepKey(action)) ? null : { action, partitions: [] }

@@ -4,7 +4,7 @@ import type { Reading } from '../../incident/reading.js'
 import type { Progress } from '../../incident/record.js'
 import type { Broker } from '../../kafka/cluster/snapshot.js'
 import type { Action, ProposedStep } from './step.js'
-import type { Host, World } from './world.js'
+import type { BrokerHost, World } from './world.js'
 
 /** Reads a disk that is mounted here, or runs the profile's inspect command. Known logs spare later steps from guessing. */
 export function inspect(world: World): ProposedStep | null {
@@ -20,12 +20,12 @@ export function inspect(world: World): ProposedStep | null {
 }
 
 /** Whether a step runs the profile's inspect command, instead of reading a mounted disk. */
-export function isFetch(action: Action): boolean {
+export function runsInspectCommand(action: Action): boolean {
   return action.kind === 'inspect' && action.mounts.length === 0
 }
 
 /** Whether to offer the profile's inspect command. After a failure, it is offered again only after a new declaration. */
-function isToFetch({ reading, incident, settled }: World, { id, state, disks }: Host): boolean {
+function isToFetch({ reading, incident, settled }: World, { id, state, disks }: BrokerHost): boolean {
   if (reading.inspectable?.has(id) !== true || state !== 'down' || settled.has(`inspect-${id}`)) return false
   if (disks.isGivenUp || disks.mounts.length > 0 || hasInspection(incident.progress, id)) return false
   const declared = disks.pending.findLast(
@@ -38,19 +38,19 @@ function isToFetch({ reading, incident, settled }: World, { id, state, disks }: 
 }
 
 /** Adds to a reading the ids of the brokers that the profile's inspect command can reach. */
-export function withInspectable(
+export function withInspectableBrokers(
   reading: Reading,
   progress: Progress,
   canInspect: ((broker: Broker) => boolean) | undefined,
 ): Reading {
   const brokers = reading.snapshot.brokers.filter(
-    (broker) => canInspect?.({ ...broker, host: lastHostOf(broker.id, reading, progress) }) === true,
+    (broker) => canInspect?.({ ...broker, host: lastKnownHostname(broker.id, reading, progress) }) === true,
   )
   return brokers.length === 0 ? reading : { ...reading, inspectable: new Set(brokers.map(({ id }) => id)) }
 }
 
 /** A broker's host name, or null. Older clusters report none while it is down, so the incident state is searched too. */
-export function lastHostOf(broker: number, { snapshot }: Reading, progress: Progress): string | null {
+export function lastKnownHostname(broker: number, { snapshot }: Reading, progress: Progress): string | null {
   return (
     [...snapshot.brokers, ...progress.brokers, ...(snapshot.nodes ?? [])].find(
       ({ id, host }) => id === broker && host !== null,
@@ -59,6 +59,6 @@ export function lastHostOf(broker: number, { snapshot }: Reading, progress: Prog
 }
 
 /** Whether the broker still has all its disks in use. A fenced broker runs, and locks every directory that has not failed. */
-function usesItsDisks({ state, failedDirs }: Host): boolean {
+function usesItsDisks({ state, failedDirs }: BrokerHost): boolean {
   return state === 'fenced' && failedDirs.length === 0
 }

@@ -1,27 +1,35 @@
 import { hasRole, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { stateAfterReturn } from '../../kafka/replication/return-effect.js'
-import { type Cost, costOf, FREE, isCheaper, leaderCost, plus } from './cost.js'
-import { findingsOf, leaderAfterStart, stopsOf } from './findings.js'
-import { lacks, type Partition, type PartitionClass, type Replica, ranked, replicaOn, rolesOf } from './partition.js'
+import { addCosts, costFromHarms, costOfElecting, isCheaper, type RecoveryCost, ZERO_COST } from './cost.js'
+import { leaderAfterStart, partitionFindingsOf, possibleStopKinds } from './findings.js'
+import {
+  lacksRecordsOf,
+  type Partition,
+  type PartitionClass,
+  type Replica,
+  replicaOnBroker,
+  replicaStateKey,
+  replicasBestFirst,
+} from './partition.js'
 import type { World } from './world.js'
 
 /** The election of a running replica, with what it costs. */
 interface PricedElection {
   readonly broker: number
-  readonly cost: Cost
+  readonly cost: RecoveryCost
 }
 
-const ONE_ELECTION = costOf({ elections: 1 })
-const ONE_RESTART = costOf({ restarts: 1 })
-const ONE_REMOTE_RISK = costOf({ remote: 1 })
+const ONE_ELECTION = costFromHarms({ elections: 1 })
+const ONE_RESTART = costFromHarms({ restarts: 1 })
+const ONE_REMOTE_RISK = costFromHarms({ remote: 1 })
 
 /**
  * Prices one offline partition under any order in which its brokers may start, and compares electing now with waiting.
  * Partitions with equal costs share one instance. Example: broker 2 runs with offsets 0-9, and broker 1 is in the ELR,
  * down, with 0-14. Electing broker 2 truncates five offsets, while starting broker 1 loses nothing, so it waits.
  */
-export class Outlook {
+export class CostOutlook {
   /** The ids of the brokers whose start brings back a replica of this partition, in ascending order. */
   readonly brokers: readonly number[]
   /** The cheapest election that is possible before any start. Null if no replica is live. */
@@ -29,27 +37,27 @@ export class Outlook {
   /** Whether the leader is already settled: the operator chose it, or Kafka elects it whichever replica is requested. */
   readonly #isForced: boolean
   readonly #running: readonly Replica[]
-  readonly #waiting = new Map<string, Cost | null>()
+  readonly #waiting = new Map<string, RecoveryCost | null>()
 
   constructor(
     private readonly partition: Partition,
     { reading }: Pick<World, 'reading'>,
-    private readonly mayStopAgain: boolean,
+    private readonly mayStopLastLeaderAgain: boolean,
   ) {
     const obeysDesignation = reading.planning.elections === 'designated'
     const { state, replicas, choice } = partition
-    const { starts, touched } = findingsOf(partition)
+    const { starts, touched } = partitionFindingsOf(partition)
     this.brokers = starts.map(({ broker }) => broker).sort((a, b) => a - b)
     this.#running = replicas.filter(({ access }) => access === 'live')
     const chosen = this.#running.find(({ broker }) => choice?.kind === 'leader' && choice.broker === broker)
-    const byKafka = obeysDesignation ? null : replicaOn(this.#running, touched?.broker ?? null)
+    const byKafka = obeysDesignation ? null : replicaOnBroker(this.#running, touched?.broker ?? null)
     const forced = byKafka ?? chosen ?? null
     this.#isForced = forced !== null
     this.election = this.#elect(state, this.#running, forced)
   }
 
   /** The cost if no leader is elected before the first broker of `order` starts. Null if that broker has no replica here. */
-  waiting(order: readonly number[]): Cost | null {
+  costOfWaiting(order: readonly number[]): RecoveryCost | null {
     const key = order.join()
     if (!this.#waiting.has(key)) this.#waiting.set(key, this.#start(this.partition.state, this.#running, order))
     return this.#waiting.get(key) ?? null
@@ -57,21 +65,21 @@ export class Outlook {
 
   /** Whether to elect a leader now, because waiting for the starts in `order` would cost no less. */
   electsNow(order: readonly number[]): boolean {
-    const waiting = this.#isForced ? null : this.waiting(order)
+    const waiting = this.#isForced ? null : this.costOfWaiting(order)
     return this.election !== null && (waiting === null || !isCheaper(waiting, this.election.cost))
   }
 
   /** The cost of the cheaper option under this order of starts: electing now, or waiting. */
-  least(order: readonly number[]): Cost {
-    return (this.electsNow(order) ? this.election?.cost : this.waiting(order)) ?? FREE
+  leastCost(order: readonly number[]): RecoveryCost {
+    return (this.electsNow(order) ? this.election?.cost : this.costOfWaiting(order)) ?? ZERO_COST
   }
 
   /** The cheapest election among the running replicas, or the election of `only`. The ranking breaks a tie. */
   #elect(state: PartitionState, running: readonly Replica[], only: Replica | null = null): PricedElection | null {
     let best: PricedElection | null = null
-    for (const leader of only === null ? new Set([...ranked(state, running), ...running]) : [only]) {
+    for (const leader of only === null ? new Set([...replicasBestFirst(state, running), ...running]) : [only]) {
       const takeover = { state, leader, running, isClean: leader.stop === 'clean', isChosen: only === null }
-      const cost = plus(leaderCost(this.partition, takeover), ONE_ELECTION)
+      const cost = addCosts(costOfElecting(this.partition, takeover), ONE_ELECTION)
       if (best === null || isCheaper(cost, best.cost, 'tailMoved')) best = { broker: leader.broker, cost }
     }
     return best
@@ -87,46 +95,56 @@ export class Outlook {
     running: readonly Replica[],
     [broker, ...later]: readonly number[],
     saved: readonly Replica[] = [],
-  ): Cost | null {
+  ): RecoveryCost | null {
     const { replicas } = this.partition
     const started = replicas.find((replica) => replica.broker === broker)
     if (started === undefined) return null
     const alive = replicas.filter((replica) => replica.access === 'silent' || running.includes(replica))
-    const costs = stopsOf(started).map((stop): Cost => {
+    const costs = possibleStopKinds(started).map((stop): RecoveryCost => {
       const leader = leaderAfterStart(state, alive, started, stop)
       if (leader !== null) {
         const isClean = (leader === started ? stop : leader.stop) === 'clean'
-        return leaderCost(this.partition, { state, leader, running: [...running, ...saved], isClean, isChosen: false })
+        return costOfElecting(this.partition, {
+          state,
+          leader,
+          running: [...running, ...saved],
+          isClean,
+          isChosen: false,
+        })
       }
       const [next, all] = [stateAfterReturn(state, { broker: started.broker, stop }), [...running, started]]
       const isUnread = started.log === null && !started.isSuspect
-      const stopsAgain = this.mayStopAgain && isUnread && started.broker === lastLeader(state) && later.length > 0
+      const stopsAgain =
+        this.mayStopLastLeaderAgain && isUnread && started.broker === lastLeader(state) && later.length > 0
       const restarted = stopsAgain ? this.#start(next, running, [...later, started.broker], [started]) : null
-      const cost = [this.#start(next, all, later, saved), restarted && plus(restarted, ONE_RESTART)].reduce<Cost>(
+      const cost = [
+        this.#start(next, all, later, saved),
+        restarted && addCosts(restarted, ONE_RESTART),
+      ].reduce<RecoveryCost>(
         (least, other) => (other !== null && isCheaper(other, least) ? other : least),
-        this.#elect(next, all)?.cost ?? FREE,
+        this.#elect(next, all)?.cost ?? ZERO_COST,
       )
       // Kafka elects this suspect last leader as soon as the ELR is empty, which an unplanned restart can bring about.
-      return started.isSuspect && started.broker === lastLeader(state) ? plus(cost, ONE_REMOTE_RISK) : cost
+      return started.isSuspect && started.broker === lastLeader(state) ? addCosts(cost, ONE_REMOTE_RISK) : cost
     })
-    return costs.reduce((mean, cost) => plus(mean, cost, 1 / costs.length), FREE)
+    return costs.reduce((mean, cost) => addCosts(mean, cost, 1 / costs.length), ZERO_COST)
   }
 }
 
 /** Caches the outlook of each class. Null marks a class whose costs depend on offsets, so each partition has its own. */
-const outlooksByClass = new WeakMap<PartitionClass, Outlook | null>()
+const outlooksByClass = new WeakMap<PartitionClass, CostOutlook | null>()
 /** Caches those outlooks by the array of replicas. A forecast save keeps that array, and does not change the costs. */
-const outlooksByReplicas = new WeakMap<Partition['replicas'], Outlook>()
+const outlooksByReplicas = new WeakMap<Partition['replicas'], CostOutlook>()
 /** Caches outlooks by `replicaStateKey`, so that classes which differ only in the order of their offsets share one. */
-const outlooksByRoles = new WeakMap<World['classes'], Map<string, Outlook>>()
+const outlooksByRoles = new WeakMap<World['classes'], Map<string, CostOutlook>>()
 
 /** The cached outlook of a partition, which must be offline. */
-export function outlookOf(world: World, partition: Partition): Outlook {
+export function costOutlookOf(world: World, partition: Partition): CostOutlook {
   const { peers, replicas, choice } = partition
   const shared = choice?.kind === 'leader' ? null : outlooksByClass.get(peers)
   if (shared === undefined) {
     outlooksByClass.set(peers, costsOffsets(partition) ? null : sharedOutlook(world, partition))
-    return outlookOf(world, partition)
+    return costOutlookOf(world, partition)
   }
   if (shared !== null) return shared
   const own = outlooksByReplicas.get(replicas) ?? newOutlook(world, partition)
@@ -134,8 +152,8 @@ export function outlookOf(world: World, partition: Partition): Outlook {
   return own
 }
 
-function newOutlook(world: World, partition: Partition): Outlook {
-  return new Outlook(partition, world, mayStopAgain(world, lastLeader(partition.state)))
+function newOutlook(world: World, partition: Partition): CostOutlook {
+  return new CostOutlook(partition, world, mayStopLastLeaderAgain(world, lastLeader(partition.state)))
 }
 
 /**
@@ -147,34 +165,34 @@ function newOutlook(world: World, partition: Partition): Outlook {
  * then return from a kill too, the ELR is empty, Kafka elects 2, and 1 truncates whatever 2 had not flushed. With 2
  * stopped again, 1 either leads or is read first.
  */
-export function mayStopAgain({ reading, incident, settled }: World, broker: number | null): boolean {
+export function mayStopLastLeaderAgain({ reading, incident, settled }: World, broker: number | null): boolean {
   const { voters = reading.snapshot.quorum?.voters ?? [], timeline } = incident.progress
   const key = `stopAgain-${broker}`
   return !voters.some(({ id }) => id === broker) && !settled.has(key) && !timeline.some(({ step }) => step?.id === key)
 }
 
-function sharedOutlook(world: World, partition: Partition): Outlook {
+function sharedOutlook(world: World, partition: Partition): CostOutlook {
   const { classes } = world
-  const known = outlooksByRoles.get(classes) ?? new Map<string, Outlook>()
+  const known = outlooksByRoles.get(classes) ?? new Map<string, CostOutlook>()
   const empty = partition.replicas.map(({ log }) => log !== null && isEmptyLog(log))
-  const key = `${rolesOf(partition)} ${findingsOf(partition).live} ${empty} ${mayStopAgain(world, lastLeader(partition.state))}`
+  const key = `${replicaStateKey(partition)} ${partitionFindingsOf(partition).live} ${empty} ${mayStopLastLeaderAgain(world, lastLeader(partition.state))}`
   const outlook = known.get(key) ?? newOutlook(world, partition)
   outlooksByRoles.set(classes, known.set(key, outlook))
   return outlook
 }
 
 /** The running replica that is cheapest to elect now. Null if no replica is live, or the partition has a leader. */
-export function candidateOf(world: World, partition: Partition): Replica | null {
-  const broker = partition.state.leader === null ? outlookOf(world, partition).election?.broker : undefined
-  return replicaOn(partition.replicas, broker ?? null)
+export function electionCandidateOf(world: World, partition: Partition): Replica | null {
+  const broker = partition.state.leader === null ? costOutlookOf(world, partition).election?.broker : undefined
+  return replicaOnBroker(partition.replicas, broker ?? null)
 }
 
 /** Whether some likely leader may truncate known offsets. If none does, the costs depend on the roles alone. */
 function costsOffsets(partition: Partition): boolean {
   const { state, replicas } = partition
-  const { live } = findingsOf(partition)
+  const { live } = partitionFindingsOf(partition)
   // A suspect log can cost more than a shorter one, so any running replica may then be elected in its place.
-  const isContested = replicaOn(replicas, live)?.isSuspect === true
+  const isContested = replicaOnBroker(replicas, live)?.isSuspect === true
   const isRival = ({ broker, access }: Replica): boolean => isContested || access === 'away' || hasRole(broker, state)
   return replicas.some((replica) => {
     const { broker, log, held, returns } = replica
@@ -182,6 +200,6 @@ function costsOffsets(partition: Partition): boolean {
     if (log === null || !returns || (broker !== live && !isRival(replica))) return false
     // What the best live replica lacks of the other running ones costs nothing: those records are superseded, and
     // saved.
-    return replicas.some((other) => (broker !== live || isRival(other)) && lacks(log, other))
+    return replicas.some((other) => (broker !== live || isRival(other)) && lacksRecordsOf(log, other))
   })
 }

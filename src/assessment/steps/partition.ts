@@ -1,4 +1,4 @@
-import type { Fate } from '../../incident/disks.js'
+import type { ReplicaDataFate } from '../../incident/disks.js'
 import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { sameEpochs } from '../../kafka/cluster/same-reads.js'
@@ -8,7 +8,7 @@ import type { LostRange } from '../../kafka/replication/ranges.js'
 import { isEmptyLog, rankOrder } from '../../kafka/replication/rank.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
-import type { Choice } from './choices.js'
+import type { PartitionChoice } from './choices.js'
 
 /** One replica of a partition, with everything that the reading and the incident state show about it. */
 export interface Replica {
@@ -20,7 +20,7 @@ export interface Replica {
   readonly access: 'live' | 'silent' | 'away'
   /** Whether the replica is available now, or its broker is able to start again. */
   readonly returns: boolean
-  readonly fate: Fate
+  readonly fate: ReplicaDataFate
   /** The log that this replica would serve if it became leader. Null if that is unknown. */
   readonly log: ReplicaLog | null
   /** The log that the replica was last seen with. Null if it was never read, or those records are lost. */
@@ -77,10 +77,10 @@ export interface Partition {
   /** Whether the log of its leader, or of the replica that would lead, may have been emptied. */
   readonly isDoubtful: boolean
   readonly isInternal: boolean
-  readonly choice: Choice | null
+  readonly choice: PartitionChoice | null
   readonly peers: PartitionClass
   /** Caches the result of `partitionFindingsOf` for this partition. Null until the first call. */
-  findings: Findings | null
+  findings: PartitionFindings | null
 }
 
 /**
@@ -96,7 +96,7 @@ export interface PartitionClass {
  * Copies a partition with some fields changed, and drops its cached findings. The fields are listed one by one because
  * a spread would give each generation of the forecast its own hidden class in V8, which is slow.
  */
-export function changed(before: Partition, change: Partial<Partition>): Partition {
+export function partitionWith(before: Partition, change: Partial<Partition>): Partition {
   const { state = before.state, replicas = before.replicas } = change
   return {
     state,
@@ -127,7 +127,7 @@ function codeOf(value: unknown): number {
 }
 
 /** Encodes the leader, ISR, ELR and all fields of the replicas as numbers. A log is encoded only as known or unknown. */
-export function rolesOf({ state, replicas }: Pick<Partition, 'state' | 'replicas'>): number[] {
+export function replicaStateKey({ state, replicas }: Pick<Partition, 'state' | 'replicas'>): number[] {
   const key = [codeOf(state.leader), codeOf(state.elr === null), codeOf(state.lastKnownElr === null), replicas.length]
   for (const brokers of [state.replicas, state.isr, state.elr ?? NONE, state.lastKnownElr ?? NONE]) {
     key.push(brokers.length)
@@ -148,8 +148,8 @@ const MAX_KEY_OFFSETS = 100
  * their order instead of their values: logs that end at 15, 13 and 10 can share a key with logs that end at 900, 40 and
  * 7. Returns null if the epoch histories are too long for a key to pay off.
  */
-export function classKey(partition: Pick<Partition, 'state' | 'replicas' | 'isWatched'>): string | null {
-  const key = rolesOf(partition)
+export function partitionClassKey(partition: Pick<Partition, 'state' | 'replicas' | 'isWatched'>): string | null {
+  const key = replicaStateKey(partition)
   const offsets = [0]
   const epochs = [partition.state.leaderEpoch]
   const add = (log: ReplicaLog): void => {
@@ -184,7 +184,7 @@ function countBelow(values: readonly number[], limit: number): number {
  * - unreadDisk: records on `holder` may be truncated, and its disk cannot be read from here.
  * - replaces: an emptied log would lead, and would have to be stopped again while `holder` is unavailable.
  */
-export interface Risk {
+export interface StartRisk {
   readonly code: 'emptiedLeader' | 'silent' | 'unsaved' | 'unreadDisk' | 'replaces'
   readonly holder: number
 }
@@ -192,13 +192,13 @@ export interface Risk {
 /** What the start of one broker does to one partition. */
 export interface StartEffect {
   readonly broker: number
-  readonly risks: readonly Risk[]
+  readonly risks: readonly StartRisk[]
   /** The brokers that Kafka may elect at this start. There can be two if the kind of the last stop is unknown. */
   readonly leaders: readonly number[]
 }
 
 /** The offsets of one replica that may be truncated and are not saved yet. */
-export interface Unsaved {
+export interface UnsavedOffsets {
   readonly replica: Replica
   /** The offsets that a possible leader is known to lack. */
   readonly diverged: readonly LostRange[]
@@ -216,20 +216,20 @@ interface Danger {
 }
 
 /** What the rules can conclude from one partition, without looking at any other. */
-export interface Findings {
+export interface PartitionFindings {
   /** The broker of the best live replica. Null if no replica is live, or the partition has a leader. */
   readonly live: number | null
   /** The running replica that Kafka elects by itself as soon as anything triggers an election. Null if there is none. */
   readonly touched: ReplicaWithoutLogs | null
   readonly dangers: readonly Danger[]
-  readonly unsaved: readonly Unsaved[]
+  readonly unsaved: readonly UnsavedOffsets[]
   /** The brokers with the best live log, if an unread replica may lead instead. One of them gives its newest records. */
   readonly exposed: readonly number[]
   readonly starts: readonly StartEffect[]
 }
 
 /** Describes which offsets of one broker's replica have to be saved, in a form that fits every partition of a class. */
-export interface Exposure {
+export interface TruncationExposure {
   readonly broker: number
   /** Save the offsets that any of these possible leaders lacks. 'all' saves the whole log, since it is the only copy. */
   readonly leaders: readonly number[] | 'all'
@@ -240,13 +240,13 @@ export interface Exposure {
 /** The findings that all partitions of a class share. They are computed as if no record had been saved. */
 export interface ClassFindings {
   /** Null if the findings depend on what is saved, in which case each partition computes its own. */
-  readonly common: Findings | null
+  readonly common: PartitionFindings | null
   /** `common` lists no unsaved offsets. Each partition computes its own from these descriptions. */
-  readonly exposures: readonly Exposure[]
+  readonly exposures: readonly TruncationExposure[]
 }
 
 /** Whether the replica may have records once its broker runs: its disk is not lost, and its log is not known to be empty. */
-export function mayHold({ returns, fate, log }: Replica): boolean {
+export function mayReturnWithRecords({ returns, fate, log }: Replica): boolean {
   return returns && (fate === 'kept' || fate === 'unsure') && (log === null || !isEmptyLog(log))
 }
 
@@ -268,17 +268,19 @@ function isComparable(log: ReplicaLog, other: ReplicaLog): boolean {
 }
 
 /** The offsets of `other` that `leader` lacks, and that `other` would therefore truncate as its follower. */
-export function lackedBy(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {
+export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {
   return isComparable(leader, other)
     ? missingFrom(leader, rangesOf(other))
     : byEpoch(other, leader.logEndOffset, other.logEndOffset)
 }
 
 /** Whether the log of `other` has records that `log` lacks. False if the log of `other` is unknown. */
-export function lacks(log: ReplicaLog, other: Replica): boolean {
+export function lacksRecordsOf(log: ReplicaLog, other: Replica): boolean {
   if (other.log === null) return false
   if (other.log.logEndOffset <= log.logEndOffset && sameEpochs(log.epochs, other.log.epochs)) return false
-  return isComparable(log, other.log) ? lackedBy(log, other.log).length > 0 : other.log.logEndOffset > log.logEndOffset
+  return isComparable(log, other.log)
+    ? rangesLackedBy(log, other.log).length > 0
+    : other.log.logEndOffset > log.logEndOffset
 }
 
 type ReplicaWithLog = Replica & { readonly log: ReplicaLog }
@@ -290,7 +292,7 @@ type ReplicaWithLog = Replica & { readonly log: ReplicaLog }
  * refilled logs come after all original ones, and empty logs come last. Example: broker 2 with offsets 0-12 from epoch
  * 0 ranks above the emptied broker 1 with offsets 0-3 from epoch 5.
  */
-export function ranked(state: PartitionState, replicas: readonly Replica[]): Replica[] {
+export function replicasBestFirst(state: PartitionState, replicas: readonly Replica[]): Replica[] {
   const known = replicas.filter((replica): replica is ReplicaWithLog => replica.log !== null && replica.returns)
   // Two logs that share no epoch are the result of a wipe. The later log is demoted like a refilled one, unless it has
   // at least as many committed records as the older log has records.
@@ -310,17 +312,17 @@ export function ranked(state: PartitionState, replicas: readonly Replica[]): Rep
 }
 
 /** Like `replicasBestFirst`, but each readable old disk that `counts` accepts competes as if its broker could use it. */
-export function rankedWithDisks(
+export function replicasAndDisksBestFirst(
   { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
   counts: (disk: Replica) => boolean,
 ): Replica[] {
   const returned = (disk: Replica): Replica => ({ ...disk, log: disk.held, returns: true, isRefilled: false })
-  return ranked(
+  return replicasBestFirst(
     state,
     replicas.map((replica) => (replica.fate === 'readable' && counts(replica) ? returned(replica) : replica)),
   )
 }
 
-export function replicaOn(replicas: readonly Replica[], broker: number | null): Replica | null {
+export function replicaOnBroker(replicas: readonly Replica[], broker: number | null): Replica | null {
   return replicas.find((replica) => replica.broker === broker) ?? null
 }

@@ -1,14 +1,14 @@
 import { brokersToFence } from '../../kafka/cluster/nodes.js'
 import { addTo, countUp } from '../../lib/groups.js'
-import { copyOffers } from './copy-offers.js'
-import { type Cost, FREE, isCheaper, plus } from './cost.js'
-import { findingsOf, indexOf } from './findings.js'
-import { type Outlook, outlookOf } from './outlook.js'
-import { lacks, type Partition, replicaOn } from './partition.js'
-import type { Host, World } from './world.js'
+import { logCopyOffers } from './copy-offers.js'
+import { addCosts, isCheaper, type RecoveryCost, ZERO_COST } from './cost.js'
+import { partitionFindingsOf, partitionsByFinding } from './findings.js'
+import { type CostOutlook, costOutlookOf } from './outlook.js'
+import { lacksRecordsOf, type Partition, replicaOnBroker } from './partition.js'
+import type { BrokerHost, World } from './world.js'
 
 /** The running brokers that have a failed log directory, unless the operator has skipped the stop for their repair. */
-export function brokersToRepair({ hosts, settled }: World): Host[] {
+export function brokersToRepair({ hosts, settled }: World): BrokerHost[] {
   return [...hosts.values()].filter(
     ({ id, state, failedDirs }) => state === 'up' && failedDirs.length > 0 && !settled.has(`stop-${id}`),
   )
@@ -19,7 +19,7 @@ export function brokersToRepair({ hosts, settled }: World): Host[] {
  * if it may have to take the replicas of a broker that will not return, or if a step has started its node as a
  * controller only, since a later step has to restore its roles.
  */
-export function missingHosts({ hosts, reading, incident }: World): Host[] {
+export function missingBrokerHosts({ hosts, reading, incident }: World): BrokerHost[] {
   const missing = [...hosts.values()].filter(({ state }) => state === 'down' || state === 'fenced')
   if (!reading.isLive || reading.snapshot.nodes !== undefined || missing.some(({ disks }) => !disks.returns))
     return missing
@@ -38,7 +38,7 @@ export function missingHosts({ hosts, reading, incident }: World): Host[] {
  * brokers 1 (offsets 0-14) and 2 (0-12) stopped cleanly and are in the ELR. If 2 starts first, it leads, and 1 later
  * truncates 13-14. If 1 starts first, nothing is lost. Other partitions may prefer 2, so their costs are added up.
  */
-export class Path {
+export class CheapestRecovery {
   readonly partitions: readonly Partition[]
   /** The brokers that must not start until a log copy is made or declined, because a new leader would rule the copy out. */
   readonly awaitCopy: ReadonlySet<number>
@@ -48,36 +48,36 @@ export class Path {
    * starts first, the controllers fence them, and those leaders can still be chosen. The costs do not reflect this.
    */
   readonly truncatingFirst = new Set<number>()
-  readonly #outlooks = new Map<Outlook, number>()
-  readonly #orders = new Map<Outlook, readonly number[]>()
+  readonly #outlooks = new Map<CostOutlook, number>()
+  readonly #orders = new Map<CostOutlook, readonly number[]>()
   readonly #starting = new Map<number, StartOrder>()
 
   constructor(private readonly world: World) {
-    const offered = new Set(copyOffers(world).map(({ partition }) => partition))
+    const offered = new Set(logCopyOffers(world).map(({ partition }) => partition))
     this.awaitCopy = new Set([...offered].flatMap(({ state }) => state.replicas))
-    this.partitions = indexOf(world).offline.filter((partition) => !offered.has(partition))
+    this.partitions = partitionsByFinding(world).offline.filter((partition) => !offered.has(partition))
     const leads = new Map<number, number>()
     const isFirstStart =
       brokersToFence(world.reading.snapshot.nodes).length > 0 &&
       [...world.hosts.values()].every(({ state }) => state !== 'up')
     const truncating = this.truncatingFirst
     for (const partition of this.partitions) {
-      countUp(this.#outlooks, outlookOf(world, partition))
-      for (const { broker, leaders } of findingsOf(partition).starts) {
+      countUp(this.#outlooks, costOutlookOf(world, partition))
+      for (const { broker, leaders } of partitionFindingsOf(partition).starts) {
         if (leaders.length === 0) continue
         countUp(leads, broker)
-        const log = isFirstStart ? replicaOn(partition.replicas, broker)?.log : null
-        if (log != null && partition.replicas.some((other) => lacks(log, other))) truncating.add(broker)
+        const log = isFirstStart ? replicaOnBroker(partition.replicas, broker)?.log : null
+        if (log != null && partition.replicas.some((other) => lacksRecordsOf(log, other))) truncating.add(broker)
       }
     }
     // This order breaks ties between equal costs: brokers with intact disks, brokers with changed disks, repairs of
     // running brokers, and brokers that wait for a copy. Within each group, those that bring more leaders come first.
-    const lateness = ({ id, state, disks }: Host): number => {
+    const lateness = ({ id, state, disks }: BrokerHost): number => {
       if (this.awaitCopy.has(id)) return 3
       if (state === 'up') return 2
       return Number(disks.pending.some((fact) => fact.disks !== 'intact'))
     }
-    const brokers = [...missingHosts(world).filter(({ disks }) => disks.returns), ...brokersToRepair(world)]
+    const brokers = [...missingBrokerHosts(world).filter(({ disks }) => disks.returns), ...brokersToRepair(world)]
       .sort(
         (a, b) =>
           lateness(a) - lateness(b) ||
@@ -86,67 +86,69 @@ export class Path {
           a.id - b.id,
       )
       .map(({ id }) => id)
-    this.best = cheapestOrder(this.#outlooks, brokers, (outlook, order) => outlook.least(order))
+    this.best = cheapestStartOrder(this.#outlooks, brokers, (outlook, order) => outlook.leastCost(order))
   }
 
   /** Whether the cheapest plan elects a leader for this partition before the next start. */
   electsNow(partition: Partition): boolean {
-    const outlook = outlookOf(this.world, partition)
+    const outlook = costOutlookOf(this.world, partition)
     return outlook.electsNow(this.#bestOrderOf(outlook))
   }
 
-  costOf(partition: Partition): Cost {
-    const outlook = outlookOf(this.world, partition)
-    return outlook.least(this.#bestOrderOf(outlook))
+  costOf(partition: Partition): RecoveryCost {
+    const outlook = costOutlookOf(this.world, partition)
+    return outlook.leastCost(this.#bestOrderOf(outlook))
   }
 
   /** The cheapest order if this broker starts now, before any election. */
-  starting(broker: number): StartOrder {
+  orderStartingWith(broker: number): StartOrder {
     const known = this.#starting.get(broker)
     if (known !== undefined) return known
     const { brokers } = this.best
-    const waits = (outlook: Outlook): boolean => !outlook.electsNow(this.#bestOrderOf(outlook))
+    const waits = (outlook: CostOutlook): boolean => !outlook.electsNow(this.#bestOrderOf(outlook))
     const isBest = brokers[0] === broker && [...this.#outlooks.keys()].every(waits)
     const all = brokers.includes(broker) ? brokers : [broker, ...brokers]
-    const order = isBest ? this.best : cheapestOrder(this.#outlooks, all, priceStarting(broker), broker)
+    const order = isBest ? this.best : cheapestStartOrder(this.#outlooks, all, priceStarting(broker), broker)
     this.#starting.set(broker, order)
     return order
   }
 
-  costStarting(broker: number, partition: Partition): Cost {
-    const outlook = outlookOf(this.world, partition)
-    return priceStarting(broker)(outlook, within(this.starting(broker).brokers, outlook.brokers))
+  costIfStartedFirst(broker: number, partition: Partition): RecoveryCost {
+    const outlook = costOutlookOf(this.world, partition)
+    return priceStarting(broker)(outlook, orderRestrictedTo(this.orderStartingWith(broker).brokers, outlook.brokers))
   }
 
   /**
    * The alternative to electing these partitions now: the cheapest order in which to start their brokers first, and how
    * much more that costs. Null if none of their brokers will return.
    */
-  waiting(partitions: readonly Partition[]): { readonly brokers: readonly number[]; readonly extra: Cost } | null {
-    const held = new Set(partitions.map((partition) => outlookOf(this.world, partition)))
+  orderIfWaiting(
+    partitions: readonly Partition[],
+  ): { readonly brokers: readonly number[]; readonly extra: RecoveryCost } | null {
+    const held = new Set(partitions.map((partition) => costOutlookOf(this.world, partition)))
     const awaited = [...new Set([...held].flatMap((outlook) => this.#bestOrderOf(outlook)))]
     if (awaited.length === 0) return null
-    const price = (outlook: Outlook, order: readonly number[]): Cost =>
-      (held.has(outlook) ? outlook.waiting(order) : null) ?? outlook.least(order)
-    const { brokers, cost } = cheapestOrder(this.#outlooks, this.best.brokers, price)
-    return { brokers: within(brokers, awaited), extra: plus(cost, this.best.cost, -1) }
+    const price = (outlook: CostOutlook, order: readonly number[]): RecoveryCost =>
+      (held.has(outlook) ? outlook.costOfWaiting(order) : null) ?? outlook.leastCost(order)
+    const { brokers, cost } = cheapestStartOrder(this.#outlooks, this.best.brokers, price)
+    return { brokers: orderRestrictedTo(brokers, awaited), extra: addCosts(cost, this.best.cost, -1) }
   }
 
-  #bestOrderOf(outlook: Outlook): readonly number[] {
-    const order = this.#orders.get(outlook) ?? within(this.best.brokers, outlook.brokers)
+  #bestOrderOf(outlook: CostOutlook): readonly number[] {
+    const order = this.#orders.get(outlook) ?? orderRestrictedTo(this.best.brokers, outlook.brokers)
     this.#orders.set(outlook, order)
     return order
   }
 }
 
-function priceStarting(broker: number): (outlook: Outlook, order: readonly number[]) => Cost {
-  return (outlook, order) => (order[0] === broker ? outlook.waiting(order) : null) ?? outlook.least(order)
+function priceStarting(broker: number): (outlook: CostOutlook, order: readonly number[]) => RecoveryCost {
+  return (outlook, order) => (order[0] === broker ? outlook.costOfWaiting(order) : null) ?? outlook.leastCost(order)
 }
 
-const paths = new WeakMap<World, Path>()
+const paths = new WeakMap<World, CheapestRecovery>()
 
-export function pathOf(world: World): Path {
-  const path = paths.get(world) ?? new Path(world)
+export function cheapestRecoveryOf(world: World): CheapestRecovery {
+  const path = paths.get(world) ?? new CheapestRecovery(world)
   paths.set(world, path)
   return path
 }
@@ -159,18 +161,18 @@ const MAX_PASSES = 4
 /** An order in which to start brokers, with the total cost of all offline partitions under that order. */
 interface StartOrder {
   readonly brokers: readonly number[]
-  readonly cost: Cost
+  readonly cost: RecoveryCost
 }
 
 /** The partitions that wait for the same brokers. Their cost depends only on the order among those brokers. */
 interface Group {
   readonly brokers: readonly number[]
-  readonly partitions: Map<Outlook, number>
-  readonly costs: Map<string, Cost>
+  readonly partitions: Map<CostOutlook, number>
+  readonly costs: Map<string, RecoveryCost>
 }
 
 /** What a partition costs if its brokers start in this order. */
-type Price = (outlook: Outlook, order: readonly number[]) => Cost
+type Price = (outlook: CostOutlook, order: readonly number[]) => RecoveryCost
 
 /**
  * Searches for the cheapest order in which to start `brokers`. Their given order is always a candidate, and wins a tie.
@@ -179,8 +181,8 @@ type Price = (outlook: Outlook, order: readonly number[]) => Cost
  * @param outlooks each distinct outlook, with the number of partitions that share it
  * @param first a broker that has to start first, whatever that costs
  */
-export function cheapestOrder(
-  outlooks: ReadonlyMap<Outlook, number>,
+export function cheapestStartOrder(
+  outlooks: ReadonlyMap<CostOutlook, number>,
   brokers: readonly number[],
   price: Price,
   first: number | null = null,
@@ -192,15 +194,16 @@ export function cheapestOrder(
     groups.set(awaited.join(), group)
     countUp(group.partitions, outlook, partitions)
   }
-  const costIn = ({ partitions, costs }: Group, order: readonly number[]): Cost => {
+  const costIn = ({ partitions, costs }: Group, order: readonly number[]): RecoveryCost => {
     const key = order.join()
-    const cost = costs.get(key) ?? [...partitions].reduce((sum, [one, n]) => plus(sum, price(one, order), n), FREE)
+    const cost =
+      costs.get(key) ?? [...partitions].reduce((sum, [one, n]) => addCosts(sum, price(one, order), n), ZERO_COST)
     costs.set(key, cost)
     return cost
   }
   const priced = (order: readonly number[]): StartOrder => {
-    let cost = FREE
-    for (const group of groups.values()) cost = plus(cost, costIn(group, within(order, group.brokers)))
+    let cost = ZERO_COST
+    for (const group of groups.values()) cost = addCosts(cost, costIn(group, orderRestrictedTo(order, group.brokers)))
     return { brokers: order, cost }
   }
   const shared = new Map<number, Group[]>()
@@ -225,7 +228,7 @@ export function cheapestOrder(
 }
 
 /** Restricts `order` to the members of `brokers`: [3, 1, 2] among [2, 3] is [3, 2]. */
-export function within(order: readonly number[], brokers: readonly number[]): number[] {
+export function orderRestrictedTo(order: readonly number[], brokers: readonly number[]): number[] {
   return order.filter((id) => brokers.includes(id))
 }
 
@@ -242,24 +245,24 @@ function withBestPlace(
   order: readonly number[],
   broker: number,
   groups: readonly Group[],
-  costIn: (group: Group, order: readonly number[]) => Cost,
+  costIn: (group: Group, order: readonly number[]) => RecoveryCost,
   earliest: number,
 ): readonly number[] {
   const present = order.indexOf(broker)
   const others = order.toSpliced(present, 1)
-  const passing = new Map<number, Cost>()
+  const passing = new Map<number, RecoveryCost>()
   for (const group of groups) {
-    const rest = within(others, group.brokers)
-    const at = (place: number): Cost => costIn(group, rest.toSpliced(place, 0, broker))
+    const rest = orderRestrictedTo(others, group.brokers)
+    const at = (place: number): RecoveryCost => costIn(group, rest.toSpliced(place, 0, broker))
     for (const [place, id] of rest.entries()) {
-      passing.set(id, plus(plus(passing.get(id) ?? FREE, at(place + 1)), at(place), -1))
+      passing.set(id, addCosts(addCosts(passing.get(id) ?? ZERO_COST, at(place + 1)), at(place), -1))
     }
   }
-  const costs = [FREE]
-  for (const id of others) costs.push(plus(costs.at(-1) ?? FREE, passing.get(id) ?? FREE))
+  const costs = [ZERO_COST]
+  for (const id of others) costs.push(addCosts(costs.at(-1) ?? ZERO_COST, passing.get(id) ?? ZERO_COST))
   let best = present
   for (const [place, cost] of costs.entries()) {
-    if (place >= earliest && isCheaper(cost, costs[best] ?? FREE)) best = place
+    if (place >= earliest && isCheaper(cost, costs[best] ?? ZERO_COST)) best = place
   }
   return best === present ? order : others.toSpliced(best, 0, broker)
 }

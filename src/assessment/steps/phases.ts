@@ -1,21 +1,21 @@
 import type { StepSummary } from '../../incident/record.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { type Advice, isPartOfCopy, type Step } from './step.js'
-import { PHASES, type Phase, TRAITS } from './traits.js'
+import { isPartOfLogCopy, type RecoveryAdvice, type Step } from './step.js'
+import { STEP_PHASES, STEP_TRAITS, type StepPhase } from './traits.js'
 
 /** The phase of a step. It uses only the fields that the incident state stores, so a finished step keeps its phase. */
-export function phaseOf({ kind, id, broker, partitions }: StepSummary): Phase {
+export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhase {
   // Only protective stops are containment. A stop for a repair names no partition, and the other stops have other ids.
   if (kind === 'stop' && (partitions.length === 0 || !id.startsWith('stop-'))) return 'restore'
   if (kind === 'wait' && id.startsWith(`wait-${broker}`)) return 'ask'
   if (id.startsWith('wait-fenced')) return 'contain'
   // The incident state may have been written by a later release, with kinds that this one does not know.
-  const traits: Readonly<Record<string, { readonly phase: Phase }>> = TRAITS
+  const traits: Readonly<Record<string, { readonly phase: StepPhase }>> = STEP_TRAITS
   return traits[kind]?.phase ?? 'restore'
 }
 
 export interface PhaseSteps {
-  readonly phase: Phase
+  readonly phase: StepPhase
   /** A phase is 'current' if it contains the next step, and 'none' if this recovery has no step in it. */
   readonly state: 'done' | 'current' | 'later' | 'none'
   readonly done: readonly StepSummary[]
@@ -23,8 +23,8 @@ export interface PhaseSteps {
 }
 
 /** Groups the finished and the remaining steps into all five phases, in order. */
-export function phasesOf({ done, steps }: Advice): PhaseSteps[] {
-  return PHASES.map((phase) => {
+export function phasesOf({ done, steps }: RecoveryAdvice): PhaseSteps[] {
+  return STEP_PHASES.map((phase) => {
     const own = <One extends StepSummary>(all: readonly One[]): One[] => all.filter((step) => phaseOf(step) === phase)
     const [finished, left] = [own(done), own(steps)]
     if (left.length === 0) return { phase, state: finished.length > 0 ? 'done' : 'none', done: finished, left }
@@ -39,10 +39,10 @@ const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
  * or replay phase. Later ones rest on a forecast. The question about a log copy is included too, unless a start has to
  * reveal those logs first, because answering it now puts the copy into the first dry run.
  */
-export function openInquiries({ steps }: Advice): Step[] {
+export function openDiskInquiries({ steps }: RecoveryAdvice): Step[] {
   const end = steps.findIndex((step) => phaseOf(step) === 'restore' || phaseOf(step) === 'replay')
   const first = steps.slice(0, end < 0 ? undefined : end).filter(({ kind }) => INQUIRIES.includes(kind))
-  const copy = steps.find(({ action }) => isPartOfCopy(action))
+  const copy = steps.find(({ action }) => isPartOfLogCopy(action))
   if (copy?.kind !== 'declare' || first.includes(copy)) return first
   const names = new Set(copy.partitions.map(partitionName))
   const awaitsStart = steps

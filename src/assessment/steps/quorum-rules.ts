@@ -1,16 +1,16 @@
 import type { Voter } from '../../incident/record.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import { type Action, brokerOf, type ProposedStep, stepKey } from './step.js'
+import { type Action, brokerOfAction, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** How each voter of the controller quorum runs: 'combined' with its broker, 'alone' as a controller only, or not at all. */
-export type Voters = ReadonlyMap<number, 'combined' | 'alone' | 'stopped'>
+export type VoterStates = ReadonlyMap<number, 'combined' | 'alone' | 'stopped'>
 
 /** How long the quorum may still report a voter as caught up after it has stopped. */
 const LAST_VOTE_MS = 10_000
 
 /** Determines how each voter runs, using `known` from the incident state too. A voter counts as running only on evidence. */
-export function votersOf({ brokers, quorum, readAt }: ClusterSnapshot, known: readonly Voter[] = []): Voters {
+export function voterStatesOf({ brokers, quorum, readAt }: ClusterSnapshot, known: readonly Voter[] = []): VoterStates {
   return new Map(
     (quorum?.voters ?? known).map(({ id }) => {
       const state = brokers.find((broker) => broker.id === id)?.state
@@ -25,18 +25,18 @@ export function votersOf({ brokers, quorum, readAt }: ClusterSnapshot, known: re
 }
 
 /** The ids of the running voters, and how many voters are needed for a majority. */
-export function countVoters(voters: Voters): { readonly running: readonly number[]; readonly needed: number } {
+export function countVoters(voters: VoterStates): { readonly running: readonly number[]; readonly needed: number } {
   const running = [...voters].filter(([, runs]) => runs !== 'stopped').map(([id]) => id)
   return { running, needed: Math.floor(voters.size / 2) + 1 }
 }
 
 /** Whether stopping this node leaves fewer than a majority of the voters running. */
-export function endsQuorum(voters: Voters, node: number): boolean {
+export function stopEndsQuorum(voters: VoterStates, node: number): boolean {
   const { running, needed } = countVoters(voters)
   return running.includes(node) && running.length - 1 < needed
 }
 
-export function votersAfter(voters: Voters, action: Action): Voters {
+export function voterStatesAfter(voters: VoterStates, action: Action): VoterStates {
   if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return voters
   const next = new Map(voters)
   if (voters.has(action.broker)) next.set(action.broker, action.kind === 'start' ? 'combined' : 'stopped')
@@ -45,7 +45,7 @@ export function votersAfter(voters: Voters, action: Action): Voters {
 }
 
 /** The stopped combined nodes that can vote again. Those that a step has named come first, and those with a lost disk last. */
-function startable({ hosts, incident }: World, voters: Voters): number[] {
+function startable({ hosts, incident }: World, voters: VoterStates): number[] {
   const rank = (id: number): number => {
     const disks = hosts.get(id)?.disks
     if (disks?.pending.some((fact) => fact.disks !== 'intact') === true) return 3
@@ -59,7 +59,7 @@ function startable({ hosts, incident }: World, voters: Voters): number[] {
 }
 
 /** Asks to start enough nodes as controllers only. That is always safe for the logs: no broker registers, so none can lead. */
-export function restoreQuorum(world: World, voters: Voters, problem: string): ProposedStep {
+export function restoreQuorumStep(world: World, voters: VoterStates, problem: string): ProposedStep {
   const { running, needed } = countVoters(voters)
   const lacking = Math.max(0, needed - running.filter((id) => voters.get(id) === 'combined').length)
   const nodes = startable(world, voters)
@@ -81,7 +81,10 @@ export function restoreQuorum(world: World, voters: Voters, problem: string): Pr
  * The voter that a step has stopped for a copy or a restart, if the quorum returns with it, and otherwise null. Every
  * other listed broker answers, so the metadata has missed no stop, and the work on this node can continue.
  */
-export function nodeAtWork({ reading, incident }: Pick<World, 'reading' | 'incident'>, voters: Voters): number | null {
+export function voterUnderMaintenance(
+  { reading, incident }: Pick<World, 'reading' | 'incident'>,
+  voters: VoterStates,
+): number | null {
   if (reading.snapshot.brokers.some(({ state }) => state === 'unreachable')) return null
   const { asked, copies = [] } = incident.progress
   const combined = [...voters.values()].filter((runs) => runs === 'combined').length
@@ -94,15 +97,15 @@ export function nodeAtWork({ reading, incident }: Pick<World, 'reading' | 'incid
 }
 
 /** Whether the step works on `node`, and can be done without a controller. */
-export function isWorkOn(node: number | null, action: Action): boolean {
-  return ['save', 'inspect', 'remedy', 'fix', 'copy', 'start'].includes(action.kind) && brokerOf(action) === node
+export function isMaintenanceOfNode(node: number | null, action: Action): boolean {
+  return ['save', 'inspect', 'remedy', 'fix', 'copy', 'start'].includes(action.kind) && brokerOfAction(action) === node
 }
 
 /**
  * Adapts a stop or a start so that a majority of the voters keeps running. Example: nodes 1, 2 and 3 are voters, and 3
  * is down. Stopping broker 1 would end the quorum, so the step also starts node 1 again as a controller only.
  */
-export function keepingQuorum(world: World, voters: Voters, proposed: ProposedStep): ProposedStep {
+export function adaptedToKeepQuorum(world: World, voters: VoterStates, proposed: ProposedStep): ProposedStep {
   const { action, accept = [] } = proposed
   if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return proposed
   const { broker } = action
@@ -110,7 +113,9 @@ export function keepingQuorum(world: World, voters: Voters, proposed: ProposedSt
   if (action.kind === 'stop' && voters.size === 1 && world.hosts.size === 1) return proposed
   const acknowledged: ProposedStep = { ...proposed, accept: [...accept, 'endQuorum'] }
   if (action.kind === 'stop')
-    return endsQuorum(voters, broker) ? { ...acknowledged, action: { ...action, controllerOnly: [broker] } } : proposed
+    return stopEndsQuorum(voters, broker)
+      ? { ...acknowledged, action: { ...action, controllerOnly: [broker] } }
+      : proposed
 
   const { isLive } = world.reading
   const { aloneSince, isAsked } = world.incident.progress.voters?.find(({ id }) => id === broker) ?? {}
@@ -120,11 +125,11 @@ export function keepingQuorum(world: World, voters: Voters, proposed: ProposedSt
 
   // While no broker answers, a node that was asked to run as a controller only cannot be seen, so assume that it does.
   const isAlone = isUnsure || voters.get(broker) === 'alone'
-  const { running, needed } = countVoters(votersAfter(voters, action))
+  const { running, needed } = countVoters(voterStatesAfter(voters, action))
   const others = startable(world, voters).filter((id) => id !== broker)
   const first = isLive ? [] : others.slice(0, Math.max(0, needed - running.length))
   return {
-    ...(endsQuorum(isAlone ? new Map([...voters, [broker, 'alone']]) : voters, broker) ? acknowledged : proposed),
+    ...(stopEndsQuorum(isAlone ? new Map([...voters, [broker, 'alone']]) : voters, broker) ? acknowledged : proposed),
     action: {
       ...action,
       ...(first.length === 0 ? {} : { controllerOnly: first }),

@@ -8,11 +8,11 @@ type Words = Pick<Step, 'title' | 'reason'>
 type Restore = Action & { readonly kind: 'restoreQuorum' }
 
 /** Returns "node 1 as a controller only" or "nodes 1, 2 as controllers only". */
-export function controllersText(ids: readonly number[]): string {
+export function asControllersOnlyText(ids: readonly number[]): string {
   return ids.length === 1 ? `node ${ids.join()} as a controller only` : `nodes ${ids.join(', ')} as controllers only`
 }
 
-export function quorumWords({ problem, controllerOnly, others, survivors, start, held }: Restore): Words {
+export function quorumStepWords({ problem, controllerOnly, others, survivors, start, held }: Restore): Words {
   const keep =
     survivors.length === 0 ? '' : ` Do not restart ${brokerList(survivors)}: no broker starts without a quorum.`
   if (start !== undefined) return startWords(start)
@@ -24,14 +24,14 @@ export function quorumWords({ problem, controllerOnly, others, survivors, start,
     return { title: 'Bring the controller quorum back.', reason: `${capitalized(problem).replace(/\.$/, '')}.${keep}` }
   const instead = others.length === 0 ? '' : ` Node ${others.join(' or ')} would do as well.`
   return {
-    title: `Start ${controllersText(controllerOnly)}, to bring the quorum back.`,
+    title: `Start ${asControllersOnlyText(controllerOnly)}, to bring the quorum back.`,
     reason: `Without a quorum the metadata is stale, and a start with the broker role could wipe records.${instead}${keep}`,
   }
 }
 
 function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
   const { id, isBroker, isCurrent, log } = node
-  const what = isBroker ? controllersText([id]) : `controller ${id}`
+  const what = isBroker ? asControllersOnlyText([id]) : `controller ${id}`
   const reasons = [
     isCurrent
       ? 'No other voter has newer metadata than this node.'

@@ -8,15 +8,15 @@ import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../../ka
 import { rankOrder } from '../../kafka/replication/rank.js'
 import { addTo } from '../../lib/groups.js'
 import { askForMounts, findReadableDisk, startBroker, stopDangerous } from './broker-rules.js'
-import { alarmOf, brokersToStop, doubtedBrokers, uncleanTopics } from './check-start.js'
-import { openCopy } from './copy-offers.js'
+import { brokersToStop, findActiveAlarm, possiblyEmptiedBrokers, uncleanElectionTopics } from './check-start.js'
+import { pendingLogCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
 import { chooseLeader, electDecided, reassign, recreate } from './elect-rules.js'
-import { indexOf } from './findings.js'
+import { partitionsByFinding } from './findings.js'
 import { lookAtHosts, remedyFaults } from './host-rules.js'
 import { inspect } from './inspect-rules.js'
-import { replicaOn } from './partition.js'
-import { brokersToRepair, missingHosts } from './path.js'
+import { replicaOnBroker } from './partition.js'
+import { brokersToRepair, missingBrokerHosts } from './path.js'
 import { saveAhead, saveFromDisk } from './save-rules.js'
 import { type DiskQuestion, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
@@ -66,15 +66,18 @@ export function nextProposals(world: World): readonly ProposedStep[] {
 }
 
 function fixRecord(world: World): ProposedStep | null {
-  const alarm = alarmOf(world, 'memoryFails')
+  const alarm = findActiveAlarm(world, 'memoryFails')
   return alarm === undefined ? null : { action: { kind: 'fixRecord', problem: alarm.text }, partitions: [] }
 }
 
 function disableUnclean(world: World): ProposedStep | null {
   const repaired = brokersToRepair(world).filter(({ disks }) => disks.pending.length > 0)
-  const copy = openCopy(world)
+  const copy = pendingLogCopy(world)
   const restarted = [...repaired.map(({ id }) => id), ...(copy === null ? [] : [copy.target.broker])]
-  const { on, unknown } = uncleanTopics(world, [[...brokersToStop(world).keys()], ...restarted.map((id) => [id])])
+  const { on, unknown } = uncleanElectionTopics(world, [
+    [...brokersToStop(world).keys()],
+    ...restarted.map((id) => [id]),
+  ])
   const topics = [...on, ...unknown].sort()
   return topics.length === 0
     ? null
@@ -136,8 +139,8 @@ function declare(world: World): ProposedStep[] {
     partitions,
   })
   const doubted = new Map<number, ProposedStep['partitions'][number][]>()
-  for (const partition of indexOf(world).doubtful)
-    for (const broker of doubtedBrokers(world, partition)) addTo(doubted, broker, partition.state)
+  for (const partition of partitionsByFinding(world).doubtful)
+    for (const broker of possiblyEmptiedBrokers(world, partition)) addTo(doubted, broker, partition.state)
   for (const { code, broker, partitions } of reading.alarms) {
     if (code === 'allLogsEmpty' && broker !== null && !declared.explained.has(broker))
       doubted.set(broker, [...partitions])
@@ -146,10 +149,10 @@ function declare(world: World): ProposedStep[] {
     if (contradiction !== undefined && phase === 'returned' && !doubted.has(broker)) doubted.set(broker, [])
   }
   const offlineOn = (broker: number): ProposedStep['partitions'] =>
-    indexOf(world)
+    partitionsByFinding(world)
       .offline.filter(({ state }) => state.offlineReplicas.includes(broker))
       .map(({ state }) => state)
-  const down = missingHosts(world).filter(
+  const down = missingBrokerHosts(world).filter(
     ({ id, state, disks }) => state === 'down' && disks.pending.length === 0 && !settled.has(`declare-${id}-down`),
   )
   const directories = [...hosts.values()]
@@ -218,7 +221,7 @@ function produce({ incident, reading, partitions, expectedTruncation, isForecast
     .filter(({ ranges }) => ranges.length > 0)
   const leaders = new Map<string, ReplicaLog>()
   for (const { state, replicas } of isForecast ? partitions : []) {
-    const log = replicaOn(replicas, knownLeader(state.leader))?.log
+    const log = replicaOnBroker(replicas, knownLeader(state.leader))?.log
     if (log != null) leaders.set(partitionName(state), log)
   }
   const isExpected =

@@ -1,60 +1,63 @@
 import type { AdvisedNodes } from '../../incident/event.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Hold } from '../../incident/record.js'
-import { alarmOf, blockersOf } from './check-start.js'
+import { blockersOf, findActiveAlarm } from './check-start.js'
 import {
-  isWorkOn,
-  keepingQuorum,
-  nodeAtWork,
-  restoreQuorum,
-  type Voters,
-  votersAfter,
-  votersOf,
+  adaptedToKeepQuorum,
+  isMaintenanceOfNode,
+  restoreQuorumStep,
+  type VoterStates,
+  voterStatesAfter,
+  voterStatesOf,
+  voterUnderMaintenance,
 } from './quorum-rules.js'
 import { nextProposals } from './rules.js'
-import { type Action, mustHold, type ProposedStep, type Step } from './step.js'
-import { quorumSteps } from './voter-rules.js'
+import { type Action, isProtectiveStop, type ProposedStep, type Step } from './step.js'
+import { quorumRecoverySteps } from './voter-rules.js'
 import type { World } from './world.js'
 
 /**
  * Which voters run, and which stopped brokers may still come back by themselves. The rules choose stops and starts by
  * the logs alone. The safeguards then use this state to adapt those steps.
  */
-export interface Nodes {
-  readonly voters: Voters
+export interface NodeStates {
+  readonly voters: VoterStates
   readonly unheld: UnconfirmedStops
 }
 
-export function nodesOf(world: World): Nodes {
-  return { voters: votersOf(world.reading.snapshot, world.incident.progress.voters), unheld: unheldIn(world) }
+export function nodeStatesOf(world: World): NodeStates {
+  return {
+    voters: voterStatesOf(world.reading.snapshot, world.incident.progress.voters),
+    unheld: unconfirmedStopsIn(world),
+  }
 }
 
-export function nodesAfter(world: World, { voters, unheld }: Nodes, { action }: ProposedStep): Nodes {
-  return { voters: votersAfter(voters, action), unheld: unheldAfter(world, unheld, action) }
+export function nodeStatesAfter(world: World, { voters, unheld }: NodeStates, { action }: ProposedStep): NodeStates {
+  return { voters: voterStatesAfter(voters, action), unheld: unheldAfter(world, unheld, action) }
 }
 
 /** The next steps of the rules, adapted so that the quorum survives and stopped brokers stay down. Empty if none is left. */
-export function safeProposals(world: World, { voters, unheld }: Nodes): readonly ProposedStep[] {
+export function safeguardedProposals(world: World, { voters, unheld }: NodeStates): readonly ProposedStep[] {
   const guarded = (of: World): ProposedStep[] => {
     const proposals = nextProposals(of)
-    const safe = proposals.map((proposed) => keepingQuorum(of, voters, keepingHolds(of, unheld, proposed)))
+    const safe = proposals.map((proposed) => adaptedToKeepQuorum(of, voters, keepingHolds(of, unheld, proposed)))
     // Several starts are offered together only if none of them waits for a stop or changes a voter's roles.
     return proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
   }
   const { nodes, brokers } = world.reading.snapshot
-  const lost = alarmOf(world, 'noQuorum')
+  const lost = findActiveAlarm(world, 'noQuorum')
   const alarms = world.reading.alarms.filter((alarm) => alarm !== lost)
   const asIfRestored = lost === undefined ? world : { ...world, reading: { ...world.reading, alarms } }
   if (nodes !== undefined && brokers.every(({ state }) => state !== 'up')) {
-    const first = quorumSteps(world, nodes)
+    const first = quorumRecoverySteps(world, nodes)
     return first.length > 0 ? first : guarded(asIfRestored)
   }
   if (lost === undefined) return guarded(world)
-  const node = nodeAtWork(world, voters)
+  const node = voterUnderMaintenance(world, voters)
   const work = node === null ? [] : guarded(asIfRestored)
-  if (work.length > 0 && work.every(({ action }) => isWorkOn(node, action))) return work
-  const onHosts = nodes === undefined ? [] : quorumSteps(world, nodes)
-  return onHosts.length > 0 ? onHosts : [restoreQuorum(world, voters, lost.text)]
+  if (work.length > 0 && work.every(({ action }) => isMaintenanceOfNode(node, action))) return work
+  const onHosts = nodes === undefined ? [] : quorumRecoverySteps(world, nodes)
+  return onHosts.length > 0 ? onHosts : [restoreQuorumStep(world, voters, lost.text)]
 }
 
 /** Whether the forecast ends after this step. Without a quorum the metadata may be stale, so later steps cannot be known. */
@@ -62,7 +65,7 @@ export function endsForecast(world: World, action: Action): boolean {
   if (action.kind === 'wait' && (action.until === 'fenced' || action.until === 'started')) return true
   if (action.kind === 'restoreQuorum') return action.start === undefined
   const isPreparing = world.reading.snapshot.nodes !== undefined && ['inspect', 'remedy'].includes(action.kind)
-  return alarmOf(world, 'noQuorum') !== undefined && !isPreparing
+  return findActiveAlarm(world, 'noQuorum') !== undefined && !isPreparing
 }
 
 function isPlainStart({ action }: ProposedStep): boolean {
@@ -71,11 +74,11 @@ function isPlainStart({ action }: ProposedStep): boolean {
 
 /** Whether the stopped broker must stay down. If the hosts can be reached, every stop must, since work on the disks follows. */
 function isToHold(action: Action, reading: Reading): action is Action & { readonly kind: 'stop' } {
-  return mustHold(action) || (action.kind === 'stop' && reading.hostsVia !== undefined)
+  return isProtectiveStop(action) || (action.kind === 'stop' && reading.hostsVia !== undefined)
 }
 
 /** What the incident state must track for these steps: brokers that must stay down, and nodes to run as controllers only. */
-export function nodesAskedBy(steps: readonly Step[], reading: Reading): AdvisedNodes {
+export function nodeChangesAdvisedBy(steps: readonly Step[], reading: Reading): AdvisedNodes {
   const next = steps[0]?.action
   return {
     toHold: steps.flatMap(({ action }) => (isToHold(action, reading) ? [action.broker] : [])),
@@ -95,7 +98,7 @@ function holdMsOf({ reading }: World): number {
   return reading.holdMs ?? (reading.snapshot.simulated ? SIMULATED_HOLD_MS : HOLD_MS)
 }
 
-export function unheldIn(world: World): UnconfirmedStops {
+export function unconfirmedStopsIn(world: World): UnconfirmedStops {
   const { holds = [], timeline } = world.incident.progress
   const now = world.reading.snapshot.readAt.getTime()
   const isSkipped = ({ broker }: Hold): boolean => {
@@ -115,7 +118,7 @@ function unheldAfter(world: World, unheld: UnconfirmedStops, action: Action): Un
 }
 
 /** A stopped broker that may be booting unseen and whose return would be unsafe, so that `starting` has to wait. Or null. */
-export function unheldFor(world: World, unheld: UnconfirmedStops, starting: number): number | null {
+export function unconfirmedStopBlocking(world: World, unheld: UnconfirmedStops, starting: number): number | null {
   return [...unheld].find((id) => id !== starting && blockersOf(world, id).length > 0) ?? null
 }
 
@@ -126,7 +129,7 @@ export function unheldFor(world: World, unheld: UnconfirmedStops, starting: numb
 function keepingHolds(world: World, unheld: UnconfirmedStops, proposed: ProposedStep): ProposedStep {
   const { action, accept = [] } = proposed
   if (action.kind === 'start') {
-    const broker = unheldFor(world, unheld, action.broker)
+    const broker = unconfirmedStopBlocking(world, unheld, action.broker)
     const seconds = Math.ceil(holdMsOf(world) / 1_000)
     return broker === null ? proposed : { action: { kind: 'wait', until: 'held', broker, seconds }, partitions: [] }
   }

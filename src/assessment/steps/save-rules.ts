@@ -3,11 +3,17 @@ import { lastLeader } from '../../kafka/cluster/snapshot.js'
 import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
-import { copyOffers } from './copy-offers.js'
-import { findingsOf, indexOf, MOST_SAVES } from './findings.js'
+import { logCopyOffers } from './copy-offers.js'
+import { MAX_SAVES_PER_LEADER, partitionFindingsOf, partitionsByFinding } from './findings.js'
 import { lookAtHosts } from './host-rules.js'
-import { mayHold, type Partition, type Replica, replicaOn, type Unsaved } from './partition.js'
-import { type ProposedStep, stepKey, type WantedRecords } from './step.js'
+import {
+  mayReturnWithRecords,
+  type Partition,
+  type Replica,
+  replicaOnBroker,
+  type UnsavedOffsets,
+} from './partition.js'
+import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import { leadsAloneWithoutHistory, type World } from './world.js'
 
 /**
@@ -25,7 +31,7 @@ const ASSUMED_RECORD_BYTES = 10_000
 
 interface Wanted {
   readonly partition: Partition
-  readonly replicas: WantedRecords['replicas']
+  readonly replicas: RecordsToSave['replicas']
   readonly diverged: readonly LostRange[]
 }
 
@@ -39,9 +45,9 @@ interface Wanted {
 type SaveExtent = 'urgent' | 'doubtful' | 'newest' | 'deep'
 
 /** Returns the records of a partition that a step needs saved. All but `UNSAVED_FINDINGS` see only offline partitions. */
-type DueRecords = (partition: Partition) => readonly Unsaved[]
+type DueRecords = (partition: Partition) => readonly UnsavedOffsets[]
 
-const UNSAVED_FINDINGS: DueRecords = (partition) => findingsOf(partition).unsaved
+const UNSAVED_FINDINGS: DueRecords = (partition) => partitionFindingsOf(partition).unsaved
 
 /**
  * Saves at-risk records from running brokers before any decision. While a host is still to be inspected, it saves only
@@ -53,12 +59,12 @@ export function saveAhead(world: World): ProposedStep | null {
 }
 
 /** Saves the records that a start or an election would truncate. Returns null once all that can be read are saved. */
-export function saveBefore(world: World, due: DueRecords): ProposedStep | null {
+export function saveBeforeTruncation(world: World, due: DueRecords): ProposedStep | null {
   return saveFromBrokers(world, null, due) ?? saveFromDisk(world, due)
 }
 
 /** The full precautionary save, which is due before a start that may make an unread replica the leader. */
-export function saveBeforeUnread(world: World): ProposedStep | null {
+export function saveBeforeUnreadLeader(world: World): ProposedStep | null {
   return saveFromBrokers(world, null, () => NONE, 'deep')
 }
 
@@ -105,8 +111,10 @@ function unreachableAfterStop(
     const { state, replicas, saves } = partition
     const own = replicas.find(isSource)
     const isAlone = state.leader === null || (state.leader === own?.broker && state.isr.length === 1)
-    const hasRival = replicas.some((replica) => replica.access === 'away' && !replica.hasFollowed && mayHold(replica))
-    const isDue = own !== undefined && isAlone && hasRival && saves < MOST_SAVES && !covered.has(partition)
+    const hasRival = replicas.some(
+      (replica) => replica.access === 'away' && !replica.hasFollowed && mayReturnWithRecords(replica),
+    )
+    const isDue = own !== undefined && isAlone && hasRival && saves < MAX_SAVES_PER_LEADER && !covered.has(partition)
     return isDue ? [{ partition, own }] : []
   })
   return contested.flatMap(({ partition, own }) => {
@@ -123,7 +131,7 @@ function unreachableAfterStop(
 export function saveFromDisk(world: World, due = UNSAVED_FINDINGS): ProposedStep | null {
   for (const { id, disks } of world.hosts.values()) {
     if (disks.mounts.length === 0) continue
-    const toCopy = new Set(copyOffers(world).map(({ source }) => source))
+    const toCopy = new Set(logCopyOffers(world).map(({ source }) => source))
     const wanted = wantedFrom(
       world,
       (replica) => replica.broker === id && replica.source === 'disk' && !toCopy.has(replica),
@@ -136,7 +144,7 @@ export function saveFromDisk(world: World, due = UNSAVED_FINDINGS): ProposedStep
 }
 
 /** The step that saves exactly the given offsets from a broker's mounted disk. */
-export function saveFromMounts(
+export function saveRangesFromDisk(
   { hosts }: World,
   broker: number,
   parts: readonly { readonly partition: Partition; readonly ranges: readonly LostRange[] }[],
@@ -154,18 +162,18 @@ function wantedFrom(
   due: DueRecords,
 ): Wanted[] {
   const hasPrecaution = extent === 'newest' || extent === 'deep'
-  const { toSave, offline } = indexOf(world)
-  const exposedCount = hasPrecaution ? toSave.filter((one) => findingsOf(one).exposed.length > 0).length : 0
+  const { toSave, offline } = partitionsByFinding(world)
+  const exposedCount = hasPrecaution ? toSave.filter((one) => partitionFindingsOf(one).exposed.length > 0).length : 0
   const wanted: Wanted[] = []
   for (const partition of due === UNSAVED_FINDINGS ? toSave : offline) {
     const unsaved = due(partition)
-    const exposed = hasPrecaution ? firstSource(partition, findingsOf(partition).exposed, isSource) : undefined
+    const exposed = hasPrecaution ? firstSource(partition, partitionFindingsOf(partition).exposed, isSource) : undefined
     if (unsaved.length === 0 && exposed === undefined) continue
     const newest =
       exposed === undefined ? [] : newestRecords(partition, exposed, PRECAUTION_BYTES / exposedCount, extent)
     const entries = unsaved.filter(({ replica }) => isSource(replica))
     if (entries.length + newest.length === 0) continue
-    const replicas: WantedRecords['replicas'][number][] = []
+    const replicas: RecordsToSave['replicas'][number][] = []
     let diverged: readonly LostRange[] = NONE
     for (const replica of partition.replicas) {
       const entry = entries.find((candidate) => candidate.replica === replica)
@@ -187,7 +195,7 @@ function firstSource(
   isSource: (replica: Replica) => boolean,
 ): Replica | undefined {
   for (const broker of brokers) {
-    const replica = replicaOn(replicas, broker)
+    const replica = replicaOnBroker(replicas, broker)
     if (replica !== null && isSource(replica)) return replica
   }
   return undefined

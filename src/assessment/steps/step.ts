@@ -1,12 +1,12 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { Progress, StepSummary } from '../../incident/record.js'
-import { isDestructive, REMEDY_CODES, type StartFault } from '../../incident/start-faults.js'
+import { canDestroyRecords, REMEDY_RISK_CODES, type StartFault } from '../../incident/start-faults.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { ACKNOWLEDGED_CODES } from '../plan/plan.js'
-import type { Cost } from './cost.js'
+import type { RecoveryCost } from './cost.js'
 
 /** The codes of all risks that a step can ask the operator to acknowledge: those of elections, then those of other steps. */
 export const STEP_CODES = [
@@ -20,19 +20,19 @@ export const STEP_CODES = [
   'endQuorum',
   'supervised',
   'wiped',
-  ...REMEDY_CODES,
+  ...REMEDY_RISK_CODES,
   'destructiveStart',
   'staleMetadata',
 ] as const
 export type StepCode = (typeof STEP_CODES)[number]
 
 /** The offsets to save of one partition, by the replica that holds them. */
-export interface WantedRecords extends TopicPartition {
+export interface RecordsToSave extends TopicPartition {
   readonly replicas: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
 }
 
 /** The reassignment of one partition from its current replicas to new ones. */
-export interface Move extends TopicPartition {
+export interface AssignmentChange extends TopicPartition {
   readonly topicId: string | null
   readonly from: readonly number[]
   readonly to: readonly number[]
@@ -48,13 +48,13 @@ export interface ChangedDisk {
  * A question about the state of a broker's disks. down: what happened to those of a broker that is down. directory:
  * what happened to a failed log directory. returned: whether a running broker came back with its original data.
  */
-export type StateQuestion = 'down' | 'directory' | 'returned'
+export type DiskStateQuestion = 'down' | 'directory' | 'returned'
 
 /** Any question about disks. mount asks where this machine can read a disk, and copy where it can write a copied log. */
-export type DiskQuestion = StateQuestion | 'mount' | 'copy'
+export type DiskQuestion = DiskStateQuestion | 'mount' | 'copy'
 
 /** The brokers with readable disks, and those that could take their logs, the most useful one first. */
-export interface CopyChoice {
+export interface LogCopyCandidates {
   readonly sources: readonly number[]
   readonly targets: readonly { readonly broker: number; readonly partitions: readonly TopicPartition[] }[]
 }
@@ -113,7 +113,7 @@ export type Action =
       readonly question: DiskQuestion
       readonly logDir: string | null
       /** The possible sources and targets. Present only if `question` is 'copy'. */
-      readonly copy?: CopyChoice
+      readonly copy?: LogCopyCandidates
       /** Set if 'mount' is asked before an election can pass this disk over. If skipped, it returns when it is needed. */
       readonly isEarly?: true
     }
@@ -174,7 +174,7 @@ export type Action =
       readonly kind: 'save'
       /** The broker whose mounted directories are read. Null if the records are fetched from running brokers. */
       readonly disk: { readonly broker: number; readonly mounts: readonly string[] } | null
-      readonly records: readonly WantedRecords[]
+      readonly records: readonly RecordsToSave[]
       /** How many offsets are known to be truncated. The rest of `records` is saved as a precaution. */
       readonly offsets: number
       /** Brokers that are read although one of their directories has failed. */
@@ -207,9 +207,9 @@ export type Action =
        * The best alternative to this election: start `brokers` first, which costs `extra` more. Null if no broker with
        * a replica of these partitions will return. Absent if the step is only a forecast.
        */
-      readonly alternative?: { readonly brokers: readonly number[]; readonly extra: Cost } | null
+      readonly alternative?: { readonly brokers: readonly number[]; readonly extra: RecoveryCost } | null
     }
-  | { readonly kind: 'recreate' | 'reassign'; readonly moves: readonly Move[] }
+  | { readonly kind: 'recreate' | 'reassign'; readonly moves: readonly AssignmentChange[] }
   | {
       readonly kind: 'wait'
       readonly until: 'answers' | 'caughtUp' | 'minIsr' | 'freshView' | 'vote' | 'started' | 'fenced'
@@ -239,7 +239,7 @@ export interface Step extends StepSummary {
   readonly isUrgent: boolean
 }
 
-export interface Advice {
+export interface RecoveryAdvice {
   readonly done: readonly StepSummary[]
   /** The remaining steps, in order. Empty if nothing is left to do. */
   readonly steps: readonly Step[]
@@ -257,7 +257,7 @@ export function stepKey(action: Action): string {
     return `remedy-${action.broker}${first?.accept === undefined ? '' : `-${first.code}`}`
   }
   // A fix that was skipped for a lesser fault must not let a later start destroy records.
-  if (action.kind === 'fix') return `fix-${action.broker}${action.faults.some(isDestructive) ? '-records' : ''}`
+  if (action.kind === 'fix') return `fix-${action.broker}${action.faults.some(canDestroyRecords) ? '-records' : ''}`
   if (action.kind === 'inspect' && action.look !== undefined) return `look-${action.broker}-${action.look.logDir}`
   if (action.kind === 'restoreQuorum' && action.start !== undefined) return `restoreQuorum-${action.start.node.id}`
   if (action.kind === 'wait') return `${action.until === 'held' ? 'hold' : 'wait'}-${action.broker ?? action.until}`
@@ -265,14 +265,14 @@ export function stepKey(action: Action): string {
 }
 
 /** The broker whose process or disk the step is about. */
-export function brokerOf(action: Action): number | null {
+export function brokerOfAction(action: Action): number | null {
   if (action.kind === 'save') return action.disk?.broker ?? null
   if (action.kind === 'restoreQuorum') return action.start?.node.id ?? null
   return 'broker' in action ? action.broker : null
 }
 
 /** Whether the step stops a broker that must stay down, because it could lead with a short log or disrupt a log copy. */
-export function mustHold(
+export function isProtectiveStop(
   action: Action,
 ): action is Action & { readonly kind: 'stop'; readonly cause: Exclude<StopCause, 'repair' | 'unflushed'> } {
   return action.kind === 'stop' && action.cause !== 'repair' && action.cause !== 'unflushed'
@@ -284,13 +284,13 @@ export function isPrecaution(action: Action): boolean {
 }
 
 /** Whether the step stops a broker or controller process at a cost that the operator has to acknowledge first. */
-export function takesDown({ kind, accept }: Step): boolean {
+export function isDisruptiveShutdown({ kind, accept }: Step): boolean {
   return (kind === 'stop' && accept.length > 0) || accept.includes('endQuorum')
 }
 
 /** Whether the step belongs to a copy. All of these are optional, and skipping one declines the copy. */
-export function isPartOfCopy(action: Action): boolean {
-  return COPY_KEYS.includes(stepKey(action))
+export function isPartOfLogCopy(action: Action): boolean {
+  return LOG_COPY_STEP_KEYS.includes(stepKey(action))
 }
 
-export const COPY_KEYS: readonly string[] = ['copyTarget', 'stopForCopy', 'copy']
+export const LOG_COPY_STEP_KEYS: readonly string[] = ['copyTarget', 'stopForCopy', 'copy']

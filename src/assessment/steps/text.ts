@@ -1,12 +1,12 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
-import { causesText, faultText, isDestructive } from '../../incident/start-faults.js'
+import { canDestroyRecords, faultCausesText, faultText } from '../../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/text/wording.js'
 import type { Blocker } from './check-start.js'
-import { FREE, type Harm, isCheaper, worstOf } from './cost.js'
-import { controllersText, quorumWords } from './quorum-text.js'
-import type { Action, ChangedDisk, ProposedStep, StateQuestion, Step } from './step.js'
+import { type HarmKind, isCheaper, worstHarmOf, ZERO_COST } from './cost.js'
+import { asControllersOnlyText, quorumStepWords } from './quorum-text.js'
+import type { Action, ChangedDisk, DiskStateQuestion, ProposedStep, Step } from './step.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
 type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }
@@ -28,7 +28,7 @@ export function stepWords({ action, partitions }: ProposedStep, state: Step['sta
   const names = partitionsText(partitions)
   switch (action.kind) {
     case 'restoreQuorum':
-      return quorumWords(action)
+      return quorumStepWords(action)
     case 'fixRecord':
       return { title: 'Fix the incident state.', reason: sentence(action.problem) }
     case 'chooseLeader':
@@ -65,7 +65,7 @@ export function stepWords({ action, partitions }: ProposedStep, state: Step['sta
       return remedyWords(action)
     case 'fix':
       return {
-        title: action.faults.some(isDestructive)
+        title: action.faults.some(canDestroyRecords)
           ? `Keep the records that a start of broker ${action.broker} can destroy.`
           : `Fix by hand what may keep broker ${action.broker} from serving its logs.`,
         reason: action.faults.map(faultText).join(' '),
@@ -156,20 +156,20 @@ function electReason({ alternative, missing }: ActionOf<'elect'>): string {
       : `${cause}, so waiting will not help.`
   }
   const waiting =
-    alternative != null && isCheaper(FREE, alternative.extra, 'tailMoved')
+    alternative != null && isCheaper(ZERO_COST, alternative.extra, 'tailMoved')
       ? `More records would be truncated if ${brokerList(alternative.brokers.toSorted((a, b) => a - b))} started first.`
       : `Waiting for ${brokerList(returning)} would not preserve any more records.`
   return cause === '' ? waiting : `${cause}. ${waiting}`
 }
 
 /** A sentence on what the best alternative to an election would cost. Null if there is no alternative. */
-export function alternativeText({ alternative }: ActionOf<'elect'>): string | null {
+export function electionAlternativeText({ alternative }: ActionOf<'elect'>): string | null {
   if (alternative == null) return null
   const { brokers, extra } = alternative
-  const { harm = 'elections', amount = 0 } = worstOf(extra) ?? {}
+  const { harm = 'elections', amount = 0 } = worstHarmOf(extra) ?? {}
   const [offsets, partitions] = [count(Math.ceil(amount)), counted(Math.ceil(amount), 'more partition')]
   const same = 'preserves no additional records, and the partitions stay offline until then'
-  const costs: Readonly<Record<Harm, string>> = {
+  const costs: Readonly<Record<HarmKind, string>> = {
     wiped: `can wipe unsaved logs of ${partitions}`,
     lost: `loses ${offsets} more committed offsets for good`,
     replaced: `can make an emptied log the leader of ${partitions}`,
@@ -201,23 +201,23 @@ function withNodeWords(action: ActionOf<'stop' | 'start'>, { title, reason }: Wo
       action.returns === undefined ? '' : ' The broker came back after its last stop, so a supervisor is restarting it.'
     if (controllerOnly === undefined) return { title, reason: reason + again }
     return {
-      title: `${plain}, and start ${controllersText(controllerOnly)}.`,
+      title: `${plain}, and start ${asControllersOnlyText(controllerOnly)}.`,
       reason: `${reason}${again} The controller quorum needs this vote.`,
     }
   }
   const own = action.restoreRoles ? `${plain}, by restarting node ${broker} with both roles.` : title
   if (controllerOnly === undefined) return { title: own, reason }
   return {
-    title: `Start ${controllersText(controllerOnly)}. Then ${own.replace(/^\w/, (first) => first.toLowerCase())}`,
+    title: `Start ${asControllersOnlyText(controllerOnly)}. Then ${own.replace(/^\w/, (first) => first.toLowerCase())}`,
     reason: `${reason} The broker cannot start until a majority of the voters runs.`,
   }
 }
 
-export const CONTROLLER_ONLY =
+export const CONTROLLER_ONLY_INSTRUCTIONS =
   'To run a node as a controller only, back up its settings, set process.roles=controller and keep only the controller listener in listeners and advertised.listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
 
 /** Why the profile's commands cannot do this step, or null if they can. `setsRoles`: this program can change the roles. */
-export function byHandReason(action: Action, setsRoles: boolean): string | null {
+export function manualStepReason(action: Action, setsRoles: boolean): string | null {
   if (action.kind === 'stop' && (action.returns ?? 0) > 1)
     return "The profile's stop command has not kept the broker down"
   const isOwn =
@@ -233,12 +233,12 @@ function remedyWords({ broker, faults }: Action & { readonly kind: 'remedy' }): 
   if (first?.accept === undefined) {
     return {
       title: `Remedy ${counted(faults.length, 'fault')} on the disks of broker ${broker}.`,
-      reason: causesText(faults),
+      reason: faultCausesText(faults),
     }
   }
   return {
     title: `Decide on a remedy with a risk for broker ${broker}.`,
-    reason: `${causesText(faults)} The remedy: ${first.remedy}`,
+    reason: `${faultCausesText(faults)} The remedy: ${first.remedy}`,
   }
 }
 
@@ -429,7 +429,7 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
 }
 
 /** The possible answers to each question about the state of disks, each with the explanation that the operator sees. */
-export const ANSWERS: Readonly<Record<StateQuestion, Partial<Record<DiskState, string>>>> = {
+export const DISK_STATE_ANSWERS: Readonly<Record<DiskStateQuestion, Partial<Record<DiskState, string>>>> = {
   down: {
     intact: 'it can start with its original data',
     emptied: 'its disk was replaced or wiped, and it starts empty',

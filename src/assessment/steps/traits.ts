@@ -1,12 +1,12 @@
 import type { Action } from './step.js'
 
 /** The phases of every recovery, in order. The steps change as answers arrive, but the phases stay the same. */
-export const PHASES = ['contain', 'ask', 'save', 'restore', 'replay'] as const
-export type Phase = (typeof PHASES)[number]
+export const STEP_PHASES = ['contain', 'ask', 'save', 'restore', 'replay'] as const
+export type StepPhase = (typeof STEP_PHASES)[number]
 
 /** What holds for every step of one kind. No trait has a default, so a new kind does not compile until each is decided. */
 interface Traits {
-  readonly phase: Phase
+  readonly phase: StepPhase
   /**
    * What the step needs. operator: a person or a command of the profile does it, or it is a wait. cluster: the program
    * does it through a running broker. disks: the program needs only disks and the incident state.
@@ -20,7 +20,7 @@ interface Traits {
   readonly isOptional: boolean
 }
 
-export const TRAITS: Readonly<Record<Action['kind'], Traits>> = {
+export const STEP_TRAITS: Readonly<Record<Action['kind'], Traits>> = {
   fixRecord: { phase: 'contain', needs: 'operator', writes: false, isRisky: false, isOptional: false },
   restoreQuorum: { phase: 'contain', needs: 'operator', writes: false, isRisky: false, isOptional: false },
   disableUnclean: { phase: 'contain', needs: 'cluster', writes: true, isRisky: false, isOptional: true },

@@ -4,10 +4,10 @@ import type { Loss } from '../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { type DecidedPartition, isPlanned, type VerdictKind } from '../plan/plan.js'
-import type { Choice } from './choices.js'
-import { codesOf, plannedElection } from './elect-rules.js'
-import { candidateOf } from './outlook.js'
-import { type Partition, type Replica, replicaOn } from './partition.js'
+import type { PartitionChoice } from './choices.js'
+import { electionCodesToAccept, plannedElection } from './elect-rules.js'
+import { electionCandidateOf } from './outlook.js'
+import { type Partition, type Replica, replicaOnBroker } from './partition.js'
 import type { Step, StepCode } from './step.js'
 import type { LazyWorld } from './world.js'
 
@@ -46,7 +46,7 @@ export class Verdict {
     return this.#partition.replicas
   }
 
-  get choice(): Choice | null {
+  get choice(): PartitionChoice | null {
     return this.#lazyWorld.choices.entries.size === 0 ? null : this.#partition.choice
   }
 
@@ -60,7 +60,11 @@ export class Verdict {
     const { accept = NONE, kind } = this.step ?? {}
     if (kind !== 'elect' || accept.length === 0) return accept
     const [{ world }, partition] = [this.#lazyWorld, this.#partition]
-    const own = codesOf(world, partition, replicaOn(partition.replicas, this.leader) ?? candidateOf(world, partition))
+    const own = electionCodesToAccept(
+      world,
+      partition,
+      replicaOnBroker(partition.replicas, this.leader) ?? electionCandidateOf(world, partition),
+    )
     return own?.filter((code) => accept.includes(code)) ?? accept
   }
 
@@ -70,7 +74,7 @@ export class Verdict {
    */
   get plan(): DecidedPartition | null {
     const [{ world }, partition] = [this.#lazyWorld, this.#partition]
-    return plannedElection(world, partition, this.leader ?? candidateOf(world, partition)?.broker ?? null)
+    return plannedElection(world, partition, this.leader ?? electionCandidateOf(world, partition)?.broker ?? null)
   }
 
   /** The records that the election of `leader` truncates. Null if there is no `leader`. */

@@ -1,4 +1,4 @@
-import { declaredBrokers } from '../../incident/detectors/declarations.js'
+import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import type { StepResult } from '../../incident/record.js'
 import { isRemediable, type StartFault } from '../../incident/start-faults.js'
 import {
@@ -10,8 +10,8 @@ import {
   majorityOf,
   type NodeOnHost,
 } from '../../kafka/cluster/nodes.js'
-import { fixFirst, knownFaults, lookAtHosts, remedyFaults } from './host-rules.js'
-import { brokerOf, type ProposedStep, type QuorumObstacle, stepKey } from './step.js'
+import { knownStartFaults, lookAtHosts, manualFixBeforeStart, remedyFaults } from './host-rules.js'
+import { brokerOfAction, type ProposedStep, type QuorumObstacle, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** The faults of a metadata directory that also keep a controller from starting. Faults of partition logs do not. */
@@ -31,7 +31,7 @@ const CONTROLLER_FAULTS: readonly string[] = [
  *
  * Partition logs are remedied only afterwards, since a supervisor would start a remedied node with both roles.
  */
-export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
+export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
   const nodes = found.map((node) => (world.settled.has(`restoreQuorum-${node.id}`) ? asStarted(node) : node))
   const asked = world.incident.progress.asked?.step
   // Restarting a node as a broker interrupts its vote for a moment, so no other step deals with that node meanwhile.
@@ -54,7 +54,7 @@ export function quorumSteps(world: World, found: readonly NodeOnHost[]): readonl
   const stopped = voters
     .filter((node) => node.process === 'stopped' && node !== atWork && lastStartOf(world, node) !== 'begun')
     .map(({ id }) => id)
-  const isAboutStopped = ({ action }: ProposedStep): boolean => stopped.includes(brokerOf(action) ?? -1)
+  const isAboutStopped = ({ action }: ProposedStep): boolean => stopped.includes(brokerOfAction(action) ?? -1)
   const looks = lookAtHosts(world).filter(
     (proposed) => isAboutStopped(proposed) && !world.settled.has(stepKey(proposed.action)),
   )
@@ -92,13 +92,13 @@ function lastStartOf({ incident }: World, { id }: NodeOnHost): StepResult | unde
 /** Holds back a voter whose logs are newer than the best metadata, because Kafka would set them aside or delete them. */
 function holdForMetadata(world: World, id: number): ProposedStep | null {
   const host = world.hosts.get(id)
-  if (host === undefined || !knownFaults(world, host).some(({ code }) => code === 'metadataLost')) return null
-  return fixFirst(world, host)
+  if (host === undefined || !knownStartFaults(world, host).some(({ code }) => code === 'metadataLost')) return null
+  return manualFixBeforeStart(world, host)
 }
 
 function obstaclesOf(world: World, { id, metadataDir }: NodeOnHost): readonly StartFault[] {
   const host = world.hosts.get(id)
-  const faults = host === undefined ? [] : knownFaults(world, host)
+  const faults = host === undefined ? [] : knownStartFaults(world, host)
   return faults.filter(({ code, directory }) => directory === metadataDir && CONTROLLER_FAULTS.includes(code))
 }
 
@@ -121,7 +121,7 @@ function nextVoter(
   const behind = counted.filter(({ isCurrent }) => !isCurrent).length
   const isBestCounted = counted.some(({ isCurrent }) => isCurrent)
   if (behind >= needed && !isBestCounted) return 'staleMajority'
-  const { withoutRecords, emptied } = declaredBrokers(world.incident.remembered.declarations)
+  const { withoutRecords, emptied } = groupBrokersByDeclaration(world.incident.remembered.declarations)
   const isUnread = ({ id, process }: NodeOnHost): boolean =>
     process === null && !withoutRecords.has(id) && !emptied.has(id)
   const isProven = voters.filter(hasWholeLog).length >= needed

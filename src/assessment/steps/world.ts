@@ -1,9 +1,9 @@
-import { type Declared, declaredBrokers } from '../../incident/detectors/declarations.js'
-import { hasOlderThan } from '../../incident/detectors/held-logs.js'
-import { beginning, LEAST_EPOCH } from '../../incident/detectors/led-to-read.js'
-import { isSurelyEmpty, seenEmptyIndex } from '../../incident/detectors/seen-empty.js'
-import { truncatedByStart } from '../../incident/detectors/unread-disks.js'
-import { type BrokerDisks, disksIn } from '../../incident/disks.js'
+import { type BrokersByDeclaration, groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
+import { hasRecordsBeforeEpoch } from '../../incident/detectors/held-logs.js'
+import { logAgeByFirstEpoch, MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
+import { isSurelyEmptied, seenEmptyLogLookup } from '../../incident/detectors/seen-empty.js'
+import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
+import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
 import type { Reading } from '../../incident/reading.js'
 import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
@@ -20,11 +20,11 @@ import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
-import { type Choices, checkedChoice, NO_CHOICES } from './choices.js'
-import { classKey, type Partition, type PartitionClass, type Replica } from './partition.js'
+import { NO_CHOICES, type OperatorChoices, revalidatedChoice } from './choices.js'
+import { type Partition, type PartitionClass, partitionClassKey, type Replica } from './partition.js'
 
 /** A broker, with what the incident state knows about its disks. */
-export interface Host {
+export interface BrokerHost {
   readonly id: number
   readonly state: BrokerState
   readonly disks: BrokerDisks
@@ -35,9 +35,9 @@ export interface Host {
 export interface World {
   readonly reading: Reading
   readonly incident: Incident
-  readonly declared: Declared
+  readonly declared: BrokersByDeclaration
   /** Every broker that the metadata lists or a declaration names, by its id. */
-  readonly hosts: ReadonlyMap<number, Host>
+  readonly hosts: ReadonlyMap<number, BrokerHost>
   /** Only the partitions that may need a step (see `LazyWorld.isAtRisk`), not all of the cluster. */
   readonly partitions: readonly Partition[]
   /** The `stepKey` of each step that is not proposed again, because the forecast has applied it or the operator skipped it. */
@@ -56,36 +56,36 @@ export interface World {
 }
 
 /** Long loops yield after this many partitions, so that the caller can pause and keep the console responsive. */
-export const STRIDE = 128
+export const PARTITIONS_PER_SLICE = 128
 
 /** A world whose list of partitions is still empty, with the functions that build each partition on demand. */
 export interface LazyWorld {
   readonly world: World
-  readonly choices: Choices
+  readonly choices: OperatorChoices
   /** Whether the partition may need a step: it is offline, watched, in doubt, or has a replica on an unread disk. */
   isAtRisk(state: PartitionState): boolean
   describe(state: PartitionState): Partition
 }
 
 /** Completes a lazy world by building every partition that is at risk. It yields where the caller can pause. */
-export function* describing({ world, isAtRisk, describe }: LazyWorld): Generator<void, World> {
+export function* buildWorldInSlices({ world, isAtRisk, describe }: LazyWorld): Generator<void, World> {
   const partitions: Partition[] = []
   for (const state of world.reading.snapshot.partitions) {
-    if (isAtRisk(state) && partitions.push(describe(state)) % STRIDE === 0) yield
+    if (isAtRisk(state) && partitions.push(describe(state)) % PARTITIONS_PER_SLICE === 0) yield
   }
   return { ...world, partitions }
 }
 
 export function worldOf(reading: Reading, incident: Incident): World {
-  return runAtOnce(describing(lazyWorldOf(reading, incident, NO_CHOICES)))
+  return runAtOnce(buildWorldInSlices(lazyWorldOf(reading, incident, NO_CHOICES)))
 }
 
 /** Finds or creates the class of a partition. A partition without a class key gets a class of its own. */
-export function classOf(
+export function partitionClassOf(
   { classes }: Pick<World, 'classes'>,
-  partition: Parameters<typeof classKey>[0],
+  partition: Parameters<typeof partitionClassKey>[0],
 ): PartitionClass {
-  const key = classKey(partition)
+  const key = partitionClassKey(partition)
   if (key === null) return { findings: null }
   const known = classes.get(key)
   if (known !== undefined) return known
@@ -95,28 +95,31 @@ export function classOf(
 }
 
 /** Prepares the world of a reading without building its partitions, which takes long on a large cluster. */
-export function lazyWorldOf(reading: Reading, incident: Incident, choices: Choices): LazyWorld {
+export function lazyWorldOf(reading: Reading, incident: Incident, choices: OperatorChoices): LazyWorld {
   const { snapshot, alarms, doubts } = reading
   const { remembered, progress } = incident
-  const disks = disksIn(incident)
+  const disks = brokerDisksLookup(incident)
   // A dead broker disappears from the metadata once it has no replica left, but its disk may still have to be saved.
   const unlisted = (remembered.declarations ?? []).map(({ broker }) => ({ id: broker, state: 'down' as const }))
   const hosts = new Map(
     [...unlisted, ...snapshot.brokers]
       .sort((a, b) => a.id - b.id)
-      .map(({ id, state }): [number, Host] => [id, { id, state, disks: disks(id), failedDirs: disks(id).failedDirs }]),
+      .map(({ id, state }): [number, BrokerHost] => [
+        id,
+        { id, state, disks: disks(id), failedDirs: disks(id).failedDirs },
+      ]),
   )
   const namesOf = (lists: readonly { readonly partitions: readonly { topic: string; partition: number }[] }[]) =>
     new Set(lists.flatMap(({ partitions }) => partitions.map(partitionName)))
-  const unread = truncatedByStart(remembered.unreadDisks, snapshot)
+  const unread = unreadLogsTruncatedByStart(remembered.unreadDisks, snapshot)
   const facts: Facts = {
     choices,
     classes: new Map(),
     reading,
     hosts,
     disks,
-    declared: declaredBrokers(remembered.declarations),
-    seenEmpty: seenEmptyIndex(remembered.seenEmpty),
+    declared: groupBrokersByDeclaration(remembered.declarations),
+    seenEmpty: seenEmptyLogLookup(remembered.seenEmpty),
     owed: new Set(
       unread.flatMap(({ broker, partitions }) => partitions.map((log) => `${broker} ${partitionName(log)}`)),
     ),
@@ -135,7 +138,7 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Choic
     hosts,
     partitions: NONE,
     classes,
-    settled: skippedKeys(incident),
+    settled: skippedStepKeys(incident),
     choicesProblem: choices.problem ?? null,
     settings: progress.settings,
     copies: progress.copies ?? NONE,
@@ -156,7 +159,7 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Choic
  * The `stepKey` of each step that the operator has skipped. A step's id is its key plus a suffix such as ".2" for a
  * repetition. Saves are left out: skipping one gives up only its own records, and later saves are still needed.
  */
-export function skippedKeys({ progress }: Incident): ReadonlySet<string> {
+export function skippedStepKeys({ progress }: Incident): ReadonlySet<string> {
   return new Set(
     progress.timeline.flatMap(({ step }) =>
       step?.result === 'skipped' && step.kind !== 'save' ? [step.id.split('.')[0] ?? ''] : [],
@@ -165,12 +168,12 @@ export function skippedKeys({ progress }: Incident): ReadonlySet<string> {
 }
 
 interface Facts extends Pick<World, 'classes'> {
-  readonly choices: Choices
+  readonly choices: OperatorChoices
   readonly reading: Reading
-  readonly hosts: ReadonlyMap<number, Host>
+  readonly hosts: ReadonlyMap<number, BrokerHost>
   readonly disks: (broker: number) => BrokerDisks
-  readonly declared: Declared
-  readonly seenEmpty: ReturnType<typeof seenEmptyIndex>
+  readonly declared: BrokersByDeclaration
+  readonly seenEmpty: ReturnType<typeof seenEmptyLogLookup>
   /** The logs that an election passed over before anyone had read them, each as "<broker> <partitionName>". */
   readonly owed: ReadonlySet<string>
   readonly leadsEmpty: ReadonlySet<string>
@@ -192,9 +195,9 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
     evidence,
     choice:
       state.leader === null
-        ? checkedChoice(facts.choices.entries.get(name)?.choice, evidence, facts.reading.planning)
+        ? revalidatedChoice(facts.choices.entries.get(name)?.choice, evidence, facts.reading.planning)
         : null,
-    peers: classOf(facts, { state, replicas, isWatched }),
+    peers: partitionClassOf(facts, { state, replicas, isWatched }),
     findings: null,
     isWatched,
     isInternal: isInternal(state.topic, facts.reading.planning.internalTopics),
@@ -291,7 +294,7 @@ function accessOf(isAway: boolean, hasNotAnswered: boolean): Replica['access'] {
  */
 export function leadsAloneWithoutHistory(broker: number, state: PartitionState, log: ReplicaLog | null): boolean {
   if (state.leader !== broker || state.isr.length > 1 || state.replicas.length === 1) return false
-  return log?.logStartOffset === 0 && (log.epochs[0]?.epoch ?? 0) >= LEAST_EPOCH
+  return log?.logStartOffset === 0 && (log.epochs[0]?.epoch ?? 0) >= MIN_EPOCH_OF_EMPTIED_LEADER
 }
 
 /**
@@ -314,7 +317,7 @@ function showsRefill(
   if (facts.leadsEmpty.has(name) && state.isr.includes(broker)) return true
   const seen = facts.seenEmpty(broker, state)
   // A log that was once seen empty counts as refilled until it shows records from before that time.
-  if (seen !== undefined && isSurelyEmpty(seen)) return log === null || !hasOlderThan(seen.leaderEpoch, log)
+  if (seen !== undefined && isSurelyEmptied(seen)) return log === null || !hasRecordsBeforeEpoch(seen.leaderEpoch, log)
   const { emptied } = facts.declared
   // The remaining signs all need a log that begins at offset 0, and a broker that is declared to have lost a disk.
   if (log === null || log.logStartOffset > 0) return false
@@ -334,6 +337,7 @@ function showsRefill(
     emptied.has(other.broker) && other.epochs[0]?.epoch === first.epoch
   if (lacksHistory && watched.logs.some(isOfEmptied)) return true
   // Otherwise the log is refilled if it begins in one of the last epochs, which an emptied leader may have written.
-  const beginsLate = first.epoch >= LEAST_EPOCH && beginning(first.epoch, state.leaderEpoch - 1) !== 'older'
+  const beginsLate =
+    first.epoch >= MIN_EPOCH_OF_EMPTIED_LEADER && logAgeByFirstEpoch(first.epoch, state.leaderEpoch - 1) !== 'older'
   return beginsLate && state.replicas.some((id) => emptied.has(id))
 }

@@ -1,5 +1,5 @@
-import { lastHostOf } from '../../assessment/steps/inspect-rules.js'
-import { disksOf } from '../../recovery/drive/performing.js'
+import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
+import { brokerDiskAccess } from '../../recovery/drive/performing.js'
 import { checkCluster } from '../../recovery/read/check-cluster.js'
 import { checkHost } from '../../recovery/read/check-hosts.js'
 import { readAssessment } from '../../recovery/read/read-assessment.js'
@@ -25,9 +25,9 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, o
       readAssessment(cluster, recordPortsOf(connected), { durationMs: requestTimeoutMs, snapshot: checked.snapshot }),
     )
     const { snapshot } = checked
-    const disks = disksOf(connected.hosts, assessment)
+    const disks = brokerDiskAccess(connected.hosts, assessment)
     const onHosts = (connected.hosts.settings === null ? [] : snapshot.brokers).map((broker) => {
-      const host = lastHostOf(broker.id, assessment.reading, assessment.incident.progress)
+      const host = lastKnownHostname(broker.id, assessment.reading, assessment.incident.progress)
       return checkHost(disks, snapshot, { ...broker, host }, connected.repairCommands)
     })
     const hosts = (await context.interruption.whileReading(Promise.all(onHosts))).flat()

@@ -1,9 +1,9 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import type { DiskState } from '../../incident/detectors/declarations.js'
-import { surelyEmptyOn } from '../../incident/detectors/seen-empty.js'
-import { declare } from '../../recovery/drive/declare.js'
-import type { Statement } from '../../recovery/drive/statement.js'
+import { surelyEmptiedLogsOfBroker } from '../../incident/detectors/seen-empty.js'
+import { recordDiskDeclaration } from '../../recovery/drive/declare.js'
+import type { DiskStatement } from '../../recovery/drive/statement.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { nextStepLines } from '../../views/steps-text.js'
 import { stepsToJson } from '../json/steps-json.js'
@@ -25,7 +25,11 @@ export const declareCommand: CommandHandler<DeclareOptions> = (context, options)
   const statement = { broker, disks, logDirs, isOldDiskBack }
   return withSession(context, options, async (session) => {
     const { output } = context
-    const { declarations: declared, text } = await declare((await session.read()).assessment, statement, session.ports)
+    const { declarations: declared, text } = await recordDiskDeclaration(
+      (await session.read()).assessment,
+      statement,
+      session.ports,
+    )
     const { assessment, connection } = await session.read()
     // An answer that only says where the disk can be read makes no claim about the broker's logs.
     const dispute =
@@ -51,8 +55,8 @@ export const declareCommand: CommandHandler<DeclareOptions> = (context, options)
 }
 
 /** Null: nothing that was seen speaks against the statement. */
-function disputeText({ broker, disks }: Statement, { incident }: Assessment): string | null {
-  const empty = disks === 'intact' ? surelyEmptyOn(broker, incident.remembered.seenEmpty) : []
+function disputeText({ broker, disks }: DiskStatement, { incident }: Assessment): string | null {
+  const empty = disks === 'intact' ? surelyEmptiedLogsOfBroker(broker, incident.remembered.seenEmpty) : []
   if (empty.length === 0) return null
   return `broker ${broker} was seen with an empty log of ${partitionsText(empty)}, and the steps still allow for that. If you have put its original disks in place since, add --old-disk-back`
 }

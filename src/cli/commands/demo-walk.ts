@@ -5,9 +5,9 @@ import { reportOf } from '../../election/apply/report.js'
 import { planToJson } from '../../election/files/plan-json.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { totalsOf } from '../../incident/totals.js'
-import { Driver, type Performed } from '../../recovery/drive/driver.js'
+import { Driver, type PerformedStep } from '../../recovery/drive/driver.js'
 import type { Operator } from '../../recovery/drive/operator.js'
-import { planOfStep } from '../../recovery/drive/perform-elect.js'
+import { electionPlanOfStep } from '../../recovery/drive/perform-elect.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { incidentSummaryOf } from '../../views/incident-summary.js'
 import { endLines, offlineIn } from '../../views/recover-text.js'
@@ -53,8 +53,8 @@ async function play({ output }: CommandContext, session: Session, stage: Stage, 
   const before = liveAssessmentOf(first)
   say(output, ...factLines(statusOf(before.reading), before, width), '')
 
-  const { reading, turn } = await driver.auto(first)
-  const after = liveAssessmentOf(reading)
+  const { lastAssessed, turn } = await driver.runAuto(first)
+  const after = liveAssessmentOf(lastAssessed)
   // The salvages are removed with the demo's folder.
   const summary = { ...incidentSummaryOf(after.incident.progress, { reports: [], repairs: [] }), folders: [] }
   say(output, '')
@@ -66,10 +66,10 @@ async function play({ output }: CommandContext, session: Session, stage: Stage, 
 }
 
 /** The plan and the report are those of all elections together. */
-function demoToJson(before: Assessment, after: Assessment, performed: readonly Performed[]): object {
+function demoToJson(before: Assessment, after: Assessment, performed: readonly PerformedStep[]): object {
   const elections = performed.flatMap(({ outcome }) => outcome.election ?? [])
   const plan = {
-    ...(elections[0]?.plan ?? planOfStep(before.reading, { kind: 'elect', leaders: [] })),
+    ...(elections[0]?.plan ?? electionPlanOfStep(before.reading, { kind: 'elect', leaders: [] })),
     partitions: elections.flatMap((election) => election.plan.partitions),
   }
   const reports = elections.map(({ report }) => report)

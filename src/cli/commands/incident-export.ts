@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
-import { isNothing } from '../../incident/detectors/remembered.js'
-import { rememberedText } from '../../incident/detectors/seen-empty-file.js'
+import { hasNothingToRemember } from '../../incident/detectors/remembered.js'
+import { serializeRememberedFacts } from '../../incident/detectors/seen-empty-file.js'
 import { exportText, type IncidentExport } from '../../incident/export-file.js'
 import { progressText } from '../../incident/record-file.js'
 import { repairRunsOf } from '../../incident/repair-runs.js'
@@ -26,7 +26,7 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
   const progress = await localStores().progress.load(clusterId)
   const placements = await localStores().directories.load(clusterId)
   const runs = await repairRunsOf(seenFolder(), clusterId)
-  if (isNothing(remembered) && progress.id === null && placements.directories.length + runs.length === 0) {
+  if (hasNothingToRemember(remembered) && progress.id === null && placements.directories.length + runs.length === 0) {
     throw new CliError(EXIT.failed, `nothing is recorded of cluster ${clusterId} in ${seenFolder()}`)
   }
   const kept = await reportsOf(stateFolders().reports, clusterId, (at) => isDuring(progress, at))
@@ -39,7 +39,7 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
     clusterId,
     exportedAt: new Date().toISOString(),
     by: runByThisUser(),
-    seenEmpty: JSON.parse(rememberedText(clusterId, remembered)),
+    seenEmpty: JSON.parse(serializeRememberedFacts(clusterId, remembered)),
     placements: JSON.parse(seenPlacementsText(clusterId, placements)),
     incident: JSON.parse(progressText(clusterId, progress)),
     // The arguments of a repair command may hold a secret.

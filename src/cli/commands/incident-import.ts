@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { isDeepStrictEqual } from 'node:util'
-import { contradictionAlarms } from '../../incident/detectors/declarations.js'
-import type { Remembered } from '../../incident/detectors/remembered.js'
-import { rememberedOf } from '../../incident/detectors/seen-empty-file.js'
+import { contradictedDeclarationAlarms } from '../../incident/detectors/declarations.js'
+import type { RememberedFacts } from '../../incident/detectors/remembered.js'
+import { parseRememberedFacts } from '../../incident/detectors/seen-empty-file.js'
 import { type IncidentExport, parseExport } from '../../incident/export-file.js'
 import { loadIncident, record } from '../../incident/incident-stores.js'
 import { isEarlier } from '../../incident/merge.js'
@@ -28,7 +28,7 @@ import { localStores, seenFolder } from '../tasks/journals.js'
 import { readSummary } from '../tasks/read-summary.js'
 
 interface Parts {
-  readonly remembered: Remembered
+  readonly remembered: RememberedFacts
   readonly progress: Progress
   readonly placements: SeenCluster
   readonly runs: readonly RunRecord[]
@@ -56,7 +56,7 @@ export const incidentImport: CommandHandler<IncidentOptions> = async (context, o
   const { folders } = await readSummary(output, clusterId, progress)
   const missingFolders = folders.filter((folder) => !existsSync(folder))
   const warnings = [
-    ...contradictionAlarms(remembered.declarations).map(({ text }) => text),
+    ...contradictedDeclarationAlarms(remembered.declarations).map(({ text }) => text),
     ...(isEarlier(parts.progress, progress) ? ['The file is of an earlier incident; its timeline was left out.'] : []),
     ...missingFolders.map((folder) => `The salvage ${folder} is not on this machine. Copy it to the same path.`),
   ]
@@ -78,7 +78,7 @@ export const incidentImport: CommandHandler<IncidentOptions> = async (context, o
 /** The checksum has matched, so a part that does not fit was written by a newer version. */
 function partsOf({ clusterId, seenEmpty, incident, placements, repairRuns }: IncidentExport, file: string): Parts {
   const bytesOf = (part: unknown): Uint8Array => Buffer.from(JSON.stringify(part))
-  const facts = rememberedOf(bytesOf(seenEmpty), file)
+  const facts = parseRememberedFacts(bytesOf(seenEmpty), file)
   const record = progressOf(bytesOf(incident))
   const seen = seenPlacementsOf(bytesOf(placements), clusterId)
   const runs = repairRuns.flatMap((run) => runRecordOf(run) ?? [])
@@ -120,7 +120,7 @@ async function merge(
     changed ||= isNew
   }
   const facts = onThisMachine(parts.remembered, paths, by.host === hostname())
-  const withServers = <T extends Remembered | Progress>(part: T): T => ({
+  const withServers = <T extends RememberedFacts | Progress>(part: T): T => ({
     ...part,
     servers: [...new Set([...part.servers, ...servers])].sort(),
   })
@@ -135,7 +135,11 @@ async function merge(
 }
 
 /** Reports are named by their local copies. Mounts of another host are dropped, so that they are asked for again. */
-function onThisMachine(remembered: Remembered, reports: ReadonlyMap<string, string>, isSameHost: boolean): Remembered {
+function onThisMachine(
+  remembered: RememberedFacts,
+  reports: ReadonlyMap<string, string>,
+  isSameHost: boolean,
+): RememberedFacts {
   const { unreadDisks, declarations = [] } = remembered
   return {
     ...remembered,

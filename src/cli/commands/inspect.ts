@@ -4,11 +4,16 @@ import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
-import { expectedBy } from '../../recovery/drive/examine.js'
-import { readLastStart } from '../../recovery/drive/read-last-start.js'
+import { clusterFactsForStartChecks } from '../../recovery/drive/examine.js'
+import { readLastStartFromServerLog } from '../../recovery/drive/read-last-start.js'
 import { nodeIdIn } from '../../salvage/files/find-node.js'
 import { type Disks, UNNAMED_NODE } from '../../salvage/files/hosts.js'
-import { changesOf, diagnose, expectedOf, withDiagnosis } from '../../salvage/inspection/diagnose.js'
+import {
+  diagnoseStart,
+  expectationsWithoutCluster,
+  orderedRemedyChanges,
+  withDiagnosis,
+} from '../../salvage/inspection/diagnose.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import { type Inspection, inspectionDocument } from '../../salvage/inspection/inspection.js'
 import { InUseError, openLogDirs, pathsOf, sortOutUnusable } from '../../salvage/log-dir/mounted-log-dir.js'
@@ -67,7 +72,7 @@ async function onlyNodeOn(disks: Disks): Promise<number> {
   )
 }
 
-function localLog({ serverLog, serverLogCommand }: InspectOptions): Parameters<typeof readLastStart>[1] {
+function localLog({ serverLog, serverLogCommand }: InspectOptions): Parameters<typeof readLastStartFromServerLog>[1] {
   const logCommand =
     serverLogCommand === undefined ? null : parseRepairCommand(serverLogCommand, '--server-log-command')
   return { serverLog: serverLog ?? null, logCommand }
@@ -84,7 +89,7 @@ async function inspected(
   const remote = parseHostPath(paths[0] ?? '')
   const broker = options.broker ?? remote?.broker
   const layout = remote === null ? null : await disks.layoutOf(remote.broker)
-  const last = await readLastStart(disks, layout ?? localLog(options))
+  const last = await readLastStartFromServerLog(disks, layout ?? localLog(options))
   const owner = broker === undefined ? {} : { broker }
   const ifRunning = 'stop the broker first, or read it over the network with replicas'
   const named = await pathsOf(disks, paths)
@@ -96,12 +101,15 @@ async function inspected(
     throw new InputFileError(`${error.fact}. ${last.recovery}`)
   })
   const found = await inspectDirs(dirs, { now: new Date(), stop, ...owner })
-  const expected = assessment === null ? expectedOf(found.broker, layout) : expectedBy(assessment, found.broker, layout)
+  const expected =
+    assessment === null
+      ? expectationsWithoutCluster(found.broker, layout)
+      : clusterFactsForStartChecks(assessment, found.broker, layout)
   const lastStart = typeof last === 'string' ? last : last?.cause
-  const diagnosis = await diagnose(disks, found, expected, unusable, stop)
+  const diagnosis = await diagnoseStart(disks, found, expected, unusable, stop)
   return {
     inspection: { ...withDiagnosis(found, diagnosis), ...(lastStart != null && { lastStart }) },
     isCompared: diagnosis.isCompared,
-    changes: changesOf(diagnosis.findings.filter(({ isAutomatic }) => isAutomatic)),
+    changes: orderedRemedyChanges(diagnosis.findings.filter(({ isAutomatic }) => isAutomatic)),
   }
 }

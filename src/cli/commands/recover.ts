@@ -2,9 +2,9 @@ import { STEP_CODES, type Step, type StepCode } from '../../assessment/steps/ste
 import { type IncidentTotals, totalsOf } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../lib/slices.js'
-import { previewingPath } from '../../recovery/drive/ceremony.js'
-import { Driver, type Ended as DriverEnded, type Stop } from '../../recovery/drive/driver.js'
-import type { Operator, PathPreview } from '../../recovery/drive/operator.js'
+import { previewingDryRun } from '../../recovery/drive/ceremony.js'
+import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
+import type { DryRunPreview, Operator } from '../../recovery/drive/operator.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { dryRunView } from '../../views/dry-run.js'
 import type { TextLine } from '../../views/lines.js'
@@ -66,12 +66,12 @@ async function drive(
   const source = fromControllersText(first.assessment.reading.snapshot)
   if (source !== null) say(output, ...labelled('', source, 0, width))
   say(output, ...voterLines(first.assessment.reading.snapshot, width))
-  const previewing = () => previewingPath(first.assessment, driven, false, driven.portsAt(first).maxBytesPerSecond)
+  const previewing = () => previewingDryRun(first.assessment, driven, false, driven.portsAt(first).maxBytesPerSecond)
   const path = options.dryRun === true ? runAtOnce(previewing()) : null
   const driving = async (): Promise<Ended> => {
     if (path !== null) return dryRun(context, path, first, options.all === true)
     if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options)
-    return operator.deliberates ? driver.auto(first) : driver.toEnd(first)
+    return operator.takesTimeToAnswer ? driver.runAuto(first) : driver.runStepByStep(first)
   }
   const ended = await driving().catch((error: unknown) => Promise.reject(midway(context, driver, error)))
   const closing = await closingLines(context, ended, options)
@@ -94,7 +94,7 @@ function midway({ interruption }: CommandContext, { performed }: Driver<SessionR
 
 async function closingLines(
   { output }: CommandContext,
-  { reading: { assessment, connection }, turn }: Ended,
+  { lastAssessed: { assessment, connection }, turn }: Ended,
   { yes, salvage, accept = [], dryRun: isDry, step: id }: RecoverOptions,
 ): Promise<TextLine[]> {
   const width = screenWidth(output.columns)
@@ -120,12 +120,12 @@ interface RecoverJson {
     notes: readonly string[]
     undo?: readonly string[]
   }[]
-  readonly stopped: Stop | null
+  readonly stopped: DriverStopReason | null
   readonly steps: readonly StepJson[]
   readonly totals: IncidentTotals
 }
 
-function recoverToJson({ performed }: Driver<SessionRead>, { reading: { assessment }, turn }: Ended): RecoverJson {
+function recoverToJson({ performed }: Driver<SessionRead>, { lastAssessed: { assessment }, turn }: Ended): RecoverJson {
   return {
     performed: performed.map(({ step: { id }, outcome: { isDone, text, notes, undo } }) => ({
       id,
@@ -140,10 +140,10 @@ function recoverToJson({ performed }: Driver<SessionRead>, { reading: { assessme
   }
 }
 
-function exitOf({ reading, turn }: Ended, options: RecoverOptions): number {
-  const { assessment } = reading
+function exitOf({ lastAssessed, turn }: Ended, options: RecoverOptions): number {
+  const { assessment } = lastAssessed
   if (turn === 'next' && options.step !== undefined) return EXIT.done
-  if (!hasBroker(reading)) return EXIT.unreachable
+  if (!hasBroker(lastAssessed)) return EXIT.unreachable
   if (turn === 'decision' && options.yes !== true && assessment.steps[0]?.kind !== 'declare') return EXIT.refused
   const isOverwritten = assessment.incident.progress.partitions.some(({ leftWrong }) => leftWrong?.overwritten)
   return turn === 'next' && (options.dryRun === true || (isServed(assessment) && !isOverwritten))
@@ -151,9 +151,9 @@ function exitOf({ reading, turn }: Ended, options: RecoverOptions): number {
     : EXIT.failed
 }
 
-type Ended = DriverEnded<SessionRead>
+type Ended = DriverResult<SessionRead>
 
-function dryRun({ output }: CommandContext, path: PathPreview, reading: SessionRead, all: boolean): Ended {
+function dryRun({ output }: CommandContext, path: DryRunPreview, reading: SessionRead, all: boolean): Ended {
   const { steps } = path.dryRun
   const codes = STEP_CODES.filter((code) =>
     [...steps, ...(path.ifKilled?.steps ?? [])].some(({ step }) => step.accept.includes(code)),
@@ -161,7 +161,7 @@ function dryRun({ output }: CommandContext, path: PathPreview, reading: SessionR
   const unattended = codes.length === 0 ? '' : ` With --yes, these risks need --accept ${codes.join()}.`
   const closing = labelled('', `Dry run: nothing was sent.${unattended}`, 0, screenWidth(output.columns))
   if (steps.length > 0) say(output, '', ...dryRunLines(dryRunView(path), output, all, 'last'), '', ...closing)
-  return { reading, turn: 'next' }
+  return { lastAssessed: reading, turn: 'next' }
 }
 
 async function oneStep(
@@ -175,7 +175,7 @@ async function oneStep(
   const { steps, done } = first.assessment
   if (done.some((step) => step.id === id)) {
     say(output, `Step ${id} is done already.`)
-    return { reading: first, turn: 'next' }
+    return { lastAssessed: first, turn: 'next' }
   }
   const readyIn = ({ assessment }: SessionRead): Step | undefined =>
     assessment.steps.find((step) => step.id === id && step.state === 'ready')
@@ -193,11 +193,11 @@ async function oneStep(
   }
   let reading = first
   for (let step = readyIn(reading); step !== undefined; step = readyIn(reading)) {
-    const turn = skip ? await driver.skip(step, reading) : await driver.take(step, reading)
-    if (turn !== 'next') return { reading, turn: hasFailed(driver) ? 'failed' : turn }
+    const turn = skip ? await driver.skip(step, reading) : await driver.takeStep(step, reading)
+    if (turn !== 'next') return { lastAssessed: reading, turn: hasFailed(driver) ? 'failed' : turn }
     reading = await session.read()
   }
-  return { reading, turn: 'next' }
+  return { lastAssessed: reading, turn: 'next' }
 }
 
 function hasFailed({ performed }: Driver<SessionRead>): boolean {

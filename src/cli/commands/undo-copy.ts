@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { RefusedError } from '../../lib/refused.js'
 import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
-import { problemsOf, undoRecorded } from '../../recovery/drive/perform-copy.js'
+import { copyProblemLines, undoCopyAndRecord } from '../../recovery/drive/perform-copy.js'
 import { readHeader } from '../../salvage/copy/journal.js'
 import { checkUndo } from '../../salvage/copy/undo-copy.js'
 import type { Disks } from '../../salvage/files/hosts.js'
@@ -50,7 +50,7 @@ async function undo(context: CommandContext, options: UndoCopyOptions, folder: s
   const progress = startProgress(output)
   interruption.deferTo(() => progress.note('Stopping cleanly, please wait.'))
   const stores = localStores()
-  const result = await undoRecorded(
+  const result = await undoCopyAndRecord(
     stores,
     folder,
     { ...check, partitions: possible },
@@ -62,7 +62,7 @@ async function undo(context: CommandContext, options: UndoCopyOptions, folder: s
   ).finally(() => progress.stop())
 
   const restored = result.partitions.filter(({ outcome }) => outcome === 'restored').length
-  for (const line of problemsOf(result)) output.note(line)
+  for (const line of copyProblemLines(result)) output.note(line)
   if (output.json) output.document({ clusterId, broker: target.broker, partitions: result.partitions })
   else {
     output.text([

@@ -1,7 +1,7 @@
 import type { DryRun, Totals } from '../../assessment/dry-run.js'
 import type { OfflineTime } from '../../assessment/offline-time.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { PathPreview } from '../../recovery/drive/operator.js'
+import type { DryRunPreview } from '../../recovery/drive/operator.js'
 
 /** Offsets, apart from the lists. Each is a lower bound where `unknown` or `lostEntirely` has a partition. */
 interface ForecastTotalsJson {
@@ -28,7 +28,7 @@ export interface PathJson extends DryRunJson {
   readonly offline?: OfflineTime
 }
 
-export function pathToJson({ dryRun, ifKilled, offline }: PathPreview): PathJson {
+export function pathToJson({ dryRun, ifKilled, offline }: DryRunPreview): PathJson {
   return { ...dryRunToJson(dryRun), ...(offline && { offline }), ...(ifKilled && { ifKilled: dryRunToJson(ifKilled) }) }
 }
 

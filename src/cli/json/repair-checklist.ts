@@ -17,7 +17,7 @@ import { repairWords } from '../../assessment/repair/repair.js'
 import type { RepairCommandName } from '../../assessment/repair/repair-commands.js'
 import { gateFor } from '../../assessment/repair/run-refusal.js'
 import { blockersText } from '../../assessment/steps/text.js'
-import { withoutPartitions } from '../../incident/detectors/unread-disks.js'
+import { withoutUnreadLogsWhere } from '../../incident/detectors/unread-disks.js'
 import { saveDisksSteps } from '../../incident/detectors/unread-disks-advice.js'
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { freeName } from '../../lib/files/free-name.js'
@@ -240,7 +240,7 @@ function saveSteps(input: StepsInput): PartialChecklistStep[] {
   const blockers = gateFor(input, method).blockers.filter(({ code }) => code === 'unsaved' || code === 'unreadDisk')
   if (blockers.length === 0 || isBack(input) || isRegistering(input)) return []
   const names = new Set(blockers.flatMap(({ partition }) => (partition === null ? [] : partitionName(partition))))
-  const disks = withoutPartitions(unreadDisks, (_, one) => !names.has(partitionName(one)))
+  const disks = withoutUnreadLogsWhere(unreadDisks, (_, one) => !names.has(partitionName(one)))
   return [
     {
       id: 'save',

@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
-import { forbidsStarts } from '../../incident/detectors/alarm.js'
-import { replicasWithNothing, seenEmptyAway } from '../../incident/detectors/seen-empty.js'
+import { alarmsForbidStarts } from '../../incident/detectors/alarm.js'
+import { emptiedBrokersUnsafeToStart, rememberedEmptyReplicaLookup } from '../../incident/detectors/seen-empty.js'
 import type { SeenEmptyPartition } from '../../incident/detectors/seen-partition.js'
 import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
 import type { Reading } from '../../incident/reading.js'
@@ -13,9 +13,9 @@ import { startAdvice } from './start-advice.js'
 
 /** The released key `start`: the brokers that the steps start, in their order. None while a start may do harm. */
 export function startsToJson({ reading, incident: { remembered }, steps }: Assessment) {
-  if (forbidsStarts(reading.alarms) || steps.some((step) => step.state === 'ready' && isDanger(step))) return []
+  if (alarmsForbidStarts(reading.alarms) || steps.some((step) => step.state === 'ready' && isDanger(step))) return []
   const { snapshot, logs, planning } = reading
-  const emptied = new Set(seenEmptyAway(remembered.seenEmpty, snapshot).map(({ broker }) => broker))
+  const emptied = new Set(emptiedBrokersUnsafeToStart(remembered.seenEmpty, snapshot).map(({ broker }) => broker))
   const advice = startAdvice(logs.values(), planning, emptied)
   const unread = disksToSave(remembered, snapshot)
   const brokers = new Set(steps.filter(({ kind }) => kind === 'start').map(({ broker }) => broker))
@@ -44,9 +44,9 @@ export function electableBeforeStarts({
   reading,
   incident: { remembered },
 }: Pick<Assessment, 'reading' | 'incident'>): TopicPartition[] {
-  const away = seenEmptyAway(remembered.seenEmpty, reading.snapshot)
+  const away = emptiedBrokersUnsafeToStart(remembered.seenEmpty, reading.snapshot)
   const endangered = new Map(away.flatMap(({ partitions }) => partitions.map((at) => [partitionName(at), at])))
-  const hasNothing = replicasWithNothing(remembered.seenEmpty)
+  const hasNothing = rememberedEmptyReplicaLookup(remembered.seenEmpty)
   const forbidden = new Set(away.map(({ broker }) => broker))
   // Its election would lose what a broker holds that must not be started before another partition is elected.
   const waitsForForbidden = ({ replicas, ...at }: SeenEmptyPartition): boolean =>

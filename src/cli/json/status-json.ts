@@ -2,8 +2,11 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { statusOf } from '../../assessment/status.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { replacedDisks } from '../../incident/detectors/replaced-disks.js'
-import { refillsOnStart, seenEmptyAway } from '../../incident/detectors/seen-empty.js'
-import { uncleanByController, uncleanTopics } from '../../incident/detectors/unclean-elections.js'
+import { emptiedBrokersSafeToStart, emptiedBrokersUnsafeToStart } from '../../incident/detectors/seen-empty.js'
+import {
+  isControllerUncleanSettingUnknown,
+  topicsOpenToUncleanElection,
+} from '../../incident/detectors/unclean-elections.js'
 import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
 import type { SeenFailure } from '../../incident/directories.js'
 import {
@@ -22,7 +25,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
   const { remembered } = incident
   const status = statusOf(reading)
   const context = clusterContext(snapshot)
-  const byController = status.offline.filter((state) => uncleanByController(state, context, snapshot))
+  const byController = status.offline.filter((state) => isControllerUncleanSettingUnknown(state, context, snapshot))
   return {
     cluster: clusterToJson(snapshot, name),
     offlinePartitions: status.offline.map((state) => ({
@@ -51,19 +54,19 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
     })),
     alarms: status.alarms.flatMap(alarmToJson),
     start: startsToJson(assessment),
-    seenEmpty: seenEmptyAway(remembered.seenEmpty, snapshot).map(({ broker, seenAt, partitions }) => ({
+    seenEmpty: emptiedBrokersUnsafeToStart(remembered.seenEmpty, snapshot).map(({ broker, seenAt, partitions }) => ({
       broker,
       seenAt,
       partitions,
     })),
-    refills: refillsOnStart(remembered.seenEmpty, snapshot).map(({ broker, seenAt, elected }) => ({
+    refills: emptiedBrokersSafeToStart(remembered.seenEmpty, snapshot).map(({ broker, seenAt, elected }) => ({
       broker,
       seenAt,
       partitions: elected,
     })),
     unreadDisks: disksToSave(remembered, snapshot),
     electBeforeStart: electableBeforeStarts(assessment),
-    uncleanElections: uncleanTopics(reading.doubts, snapshot, context),
+    uncleanElections: topicsOpenToUncleanElection(reading.doubts, snapshot, context),
     uncleanElectionsByController: [...new Set(byController.map(({ topic }) => topic))].sort(),
     unsureLeaders: reading.doubts,
     wiped: remembered.wiped,

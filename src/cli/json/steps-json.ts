@@ -1,4 +1,4 @@
-import type { Advice, Step, StepCode } from '../../assessment/steps/step.js'
+import type { RecoveryAdvice, Step, StepCode } from '../../assessment/steps/step.js'
 import type { StepSummary } from '../../incident/record.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 
@@ -21,7 +21,7 @@ export interface StepJson {
   readonly restoreRoles?: true
 }
 
-export function stepsToJson({ done, steps }: Advice): StepJson[] {
+export function stepsToJson({ done, steps }: RecoveryAdvice): StepJson[] {
   return [
     ...done.map((step): StepJson => ({ ...common(step), state: 'done', args: null, accept: [], optional: false })),
     ...steps.map(

@@ -14,7 +14,7 @@ import { lostLogsOf } from '../../assessment/plan-of.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 import { counted, isTyped } from '../../lib/text/wording.js'
-import type { Election } from '../../recovery/drive/election.js'
+import type { ElectionJob } from '../../recovery/drive/election.js'
 import type { Operator } from '../../recovery/drive/operator.js'
 import { cutBrokers, expectedSalvage } from '../../salvage/take/expected-salvage.js'
 import { beforeElectionLines } from '../../views/advice-text.js'
@@ -71,7 +71,7 @@ interface DialogOptions {
 export function electionDialog(
   context: CommandContext,
   connected: Connected,
-  { plan: whole, snapshot, terms, saving }: Election,
+  { plan: whole, snapshot, terms, saving }: ElectionJob,
   { yes = false, all = false, opening, assessment }: DialogOptions,
 ): Operator['confirm'] {
   const { output } = context
@@ -132,7 +132,7 @@ async function savingOf(
   { interruption }: CommandContext,
   { cluster }: Connected,
   { partitions }: Plan,
-  saving: Election['saving'],
+  saving: ElectionJob['saving'],
 ): Promise<ShownSaving> {
   const asked = saving === null ? [] : cutBrokers(partitions).filter((broker) => !saving.readAnyway?.includes(broker))
   const answers = await interruption.whileReading(

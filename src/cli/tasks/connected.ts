@@ -1,4 +1,4 @@
-import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
 import { progressAt } from '../../incident/store.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { type ConnectedCluster, connectCluster } from '../../kafka/cluster/connect.js'
@@ -39,7 +39,7 @@ export interface Connected {
   readonly requestTimeoutMs: number
   readonly journals: Journals
   /** Brokers that were seen with empty logs, from run to run. */
-  readonly memory: SeenEmptyStorage
+  readonly memory: RememberedFactsStore
   /** The folder of the incident record. */
   readonly recordFolder: string
   /** `host:port` of the bootstrap servers and controllers: the record is found by them while nothing answers. */

@@ -10,7 +10,7 @@ import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { HostOptions } from '../../kafka/config/host-settings.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import type { Operator, Reply, StepQuestion } from '../../recovery/drive/operator.js'
+import type { Operator, QuestionReply, StepQuestion } from '../../recovery/drive/operator.js'
 import { startFaultsIn } from '../../simulator/model/start-faults.js'
 import type { ScenarioBroker } from '../../simulator/scenario/scenario-schema.js'
 import type { Scenario } from '../../simulator/scenario.js'
@@ -26,13 +26,13 @@ export interface Stage {
 /** Plays the operator of a scenario: answers as its `disks` say, confirms everything, and works on the simulated hosts. */
 export function demoOperator(stage: Stage, { stop, progress, confirm: print }: Operator): Operator {
   const { stateOf, pathsOf, onHost } = demoHands(stage)
-  const reply = async (question: StepQuestion): Promise<Reply> => {
+  const reply = async (question: StepQuestion): Promise<QuestionReply> => {
     const disks = stateOf(question)
     return { disks, paths: await pathsOf(question, disks) }
   }
   const confirm: Operator['confirm'] = async (request) => (request.kind === 'dryRun' ? print(request) : 'yes')
   const ask: Operator['ask'] = (questions) => Promise.all(questions.map(reply))
-  return { isPresent: true, deliberates: false, stop, ask, confirm, progress, onHost }
+  return { isPresent: true, takesTimeToAnswer: false, stop, ask, confirm, progress, onHost }
 }
 
 /** What only a person at the brokers' hosts could know and do, done on the simulated ones. */

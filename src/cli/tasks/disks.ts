@@ -2,7 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { onlyIfAllDown } from '../../kafka/cluster/connections.js'
 import { resolveHosts } from '../../kafka/config/host-settings.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
-import { disksOf } from '../../recovery/drive/performing.js'
+import { brokerDiskAccess } from '../../recovery/drive/performing.js'
 import { type Disks, Hosts } from '../../salvage/files/hosts.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { namesCluster } from '../options/connection.js'
@@ -23,7 +23,7 @@ export async function withDisks<T>(
     return withSession(context, options, async ({ read, target: { hosts } }) => {
       const reading = await read().catch(onlyIfAllDown)
       if (reading instanceof Error) return use(hosts.disks(), null)
-      return use(disksOf(hosts, reading.assessment), reading.assessment)
+      return use(brokerDiskAccess(hosts, reading.assessment), reading.assessment)
     })
   }
   const settings = resolveHosts(options)

@@ -1,7 +1,7 @@
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { systemClock } from '../../lib/clock.js'
 import type { DriveSession } from '../../recovery/drive/driver.js'
-import { type SavePorts, saveTruncated } from '../../recovery/drive/election.js'
+import { type SavePorts, saveRecordsToBeTruncated } from '../../recovery/drive/election.js'
 import type { DrivePorts } from '../../recovery/drive/performing.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import type { PlanToSave } from '../../salvage/take/take.js'
@@ -76,7 +76,7 @@ export async function saveWithProgress(
   limits: Omit<SalvageLimits, 'maxBytesPerSecond'>,
 ): Promise<SalvageReport> {
   const saving = { folder, readAnyway: limits.readFailingBroker, timeLimitMs: limits.timeLimitMs }
-  const report = await withOperator(context, {}, (operator) => saveTruncated(ports, plan, saving, operator))
+  const report = await withOperator(context, {}, (operator) => saveRecordsToBeTruncated(ports, plan, saving, operator))
   context.interruption.signal.throwIfAborted()
   return report
 }

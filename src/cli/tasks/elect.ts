@@ -4,7 +4,7 @@ import type { RecoveryReport } from '../../election/apply/outcome.js'
 import { exitCodeOf } from '../../election/apply/report.js'
 import { reportToJson } from '../../election/files/report-json.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import { type Election, refuseElection as refuseOnGround, runElection } from '../../recovery/drive/election.js'
+import { assertElectionAllowed, type ElectionJob, runElection } from '../../recovery/drive/election.js'
 import { type ConsumersRead, impactAfterElection } from '../../recovery/read/read-consumer-impact.js'
 import { salvageToJson } from '../../salvage/report.js'
 import { documentText } from '../../views/render.js'
@@ -25,7 +25,7 @@ import { assessmentFor } from './session.js'
 export type ElectionOptions = RecoveryOptions & SalvageBeforeOption & Pick<OperatorOptions, 'yes' | 'all'>
 
 /** What a command adds to the election of its plan. */
-export interface ElectionExtras extends Pick<Election, 'terms' | 'whileDown' | 'beforeWrite'> {
+export interface ElectionExtras extends Pick<ElectionJob, 'terms' | 'whileDown' | 'beforeWrite'> {
   /** Lines for above the questions. */
   readonly opening?: readonly string[]
   /** Lines for below the report. */
@@ -42,7 +42,7 @@ export function refuseElection(
   connected: Connected,
   { electionMethod: method }: Pick<RecoveryOptions, 'electionMethod'>,
 ): Promise<void> {
-  return refuseOnGround(connected, { ...planned, method })
+  return assertElectionAllowed(connected, { ...planned, method })
 }
 
 /** Elects a plan as the options say, and prints the result: failures on stderr, the report on stdout. */
@@ -55,7 +55,7 @@ export async function electPlan(
 ): Promise<{ readonly exit: number; readonly report: RecoveryReport }> {
   const { output } = context
   const { salvage: folder, recoveryDurationMs, all = false } = options
-  const election: Election = {
+  const election: ElectionJob = {
     ...planned,
     ...given,
     method: options.electionMethod,

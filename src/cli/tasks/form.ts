@@ -1,6 +1,6 @@
 import { capitalized } from '../../lib/text/wording.js'
-import type { Reply, StepQuestion } from '../../recovery/drive/operator.js'
-import { typedReply } from '../../recovery/drive/statement.js'
+import type { QuestionReply, StepQuestion } from '../../recovery/drive/operator.js'
+import { parseTypedReply } from '../../recovery/drive/statement.js'
 import { type Document, facts, sentences } from '../../views/document.js'
 import { documentText } from '../../views/render.js'
 import { screenWidth } from '../../views/steps-text.js'
@@ -8,21 +8,25 @@ import { ask } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 
 /** Lists the questions once, and takes a line for each. "all intact" answers the rest too. Null: an empty state. */
-export async function askForm(context: CommandContext, questions: readonly StepQuestion[]): Promise<Reply[] | null> {
+export async function askForm(
+  context: CommandContext,
+  questions: readonly StepQuestion[],
+): Promise<QuestionReply[] | null> {
   const { output } = context
   const page = { width: screenWidth(output.stderrColumns), all: true }
   const show = (document: Document): void => documentText(document, page).forEach(output.note)
   show(formView(questions))
-  const replies: Reply[] = []
+  const replies: QuestionReply[] = []
   let forAll: string | null = null
   for (const question of questions) {
     const hasStates = Object.keys(question.choices).length > 0
-    let reply: Reply | null = forAll === null || !hasStates ? null : typedReply(question, forAll, '')
+    let reply: QuestionReply | null = forAll === null || !hasStates ? null : parseTypedReply(question, forAll, '')
     while (reply === null) {
       const line: string = (await ask(context, `${question.subject}: `)).trim()
       if (line === '' && hasStates) return null
       const [, all, state = '', paths = ''] = /^(all +)?(\S*)(.*)$/.exec(line) ?? []
-      reply = line === '?' ? null : hasStates ? typedReply(question, state, paths) : typedReply(question, '', line)
+      reply =
+        line === '?' ? null : hasStates ? parseTypedReply(question, state, paths) : parseTypedReply(question, '', line)
       if (reply !== null && hasStates && all !== undefined) forAll = state
       const states = `Answer ${Object.keys(question.choices).join(', ')} or ?.`
       if (reply === null) show(sentences([line === '?' ? question.advice : states]))

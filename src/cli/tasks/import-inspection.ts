@@ -1,6 +1,6 @@
 import { systemClock } from '../../lib/clock.js'
 import { counted } from '../../lib/text/wording.js'
-import { type JoinPorts, joinInspection } from '../../recovery/drive/join-inspection.js'
+import { type InspectionImportPorts, importInspectionIntoIncident } from '../../recovery/drive/join-inspection.js'
 import type { Inspection } from '../../salvage/inspection/inspection.js'
 import { EXAMPLES, listsEach } from '../../views/grouping.js'
 import { nextStepLines } from '../../views/steps-text.js'
@@ -11,7 +11,7 @@ import type { IncidentOptions } from './incident-cluster.js'
 import { type Session, type SessionRead, withSession } from './session.js'
 
 /** What an inspection is joined with: this reading's cluster, if a broker answers. */
-export function joinPortsOf({ ports }: Session, { connected }: SessionRead): JoinPorts {
+export function joinPortsOf({ ports }: Session, { connected }: SessionRead): InspectionImportPorts {
   const { memory, progress } = ports
   const requestTimeoutMs = connected?.requestTimeoutMs ?? 0
   return { memory, progress, cluster: connected?.cluster ?? null, clock: systemClock, requestTimeoutMs }
@@ -32,7 +32,7 @@ export function importInspection(
     if (options.cluster !== undefined && options.cluster !== clusterId) {
       throw new CliError(EXIT.refused, `--cluster is ${options.cluster}, but these servers are of cluster ${clusterId}`)
     }
-    const { logs, text, notes } = await joinInspection(
+    const { logs, text, notes } = await importInspectionIntoIncident(
       reading.assessment,
       inspection,
       joinPortsOf(session, reading),

@@ -1,4 +1,4 @@
-import { rememberedAt } from '../../incident/detectors/seen-empty-file.js'
+import { loadRememberedFactsByServers } from '../../incident/detectors/seen-empty-file.js'
 import { progressAt } from '../../incident/store.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
 import { storedClusterIds } from '../../lib/files/node-cluster-store.js'
@@ -40,7 +40,10 @@ export async function candidateClusters(context: CommandContext, options: Incide
   }
   const known = answering ?? named
   if (known !== undefined) return { clusterIds: [known], servers }
-  const recorded = [...(await progressAt(seenFolder(), servers)), ...(await rememberedAt(seenFolder(), servers))]
+  const recorded = [
+    ...(await progressAt(seenFolder(), servers)),
+    ...(await loadRememberedFactsByServers(seenFolder(), servers)),
+  ]
   return { clusterIds: [...new Set(recorded.map(({ clusterId }) => clusterId))], servers }
 }
 

@@ -1,9 +1,9 @@
 import { describeUnfinished, type FoundJournal, findRestorable, unfinishedOn } from '../../election/journal/found.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
 import { nodeJournalStorage } from '../../election/journal/node-storage.js'
-import { rememberedLines } from '../../incident/detectors/alarm-lines.js'
-import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
-import { nodeSeenEmptyStorage, rememberedAt } from '../../incident/detectors/seen-empty-file.js'
+import { rememberedWarningLines } from '../../incident/detectors/alarm-lines.js'
+import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
+import { loadRememberedFactsByServers, rememberedFactsFileStore } from '../../incident/detectors/seen-empty-file.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import { nodeDirectoriesStore } from '../../incident/seen-placements-file.js'
 import { nodeProgressStore } from '../../incident/store.js'
@@ -23,8 +23,8 @@ export function journalsIn(folder: string = stateFolders().journal): Journals {
 }
 
 /** What is remembered of clusters from run to run lies beside the journals, or in the folder given for them. */
-export function seenEmptyIn(servers: readonly string[], journals?: string): SeenEmptyStorage {
-  return nodeSeenEmptyStorage(journals ?? seenFolder(), servers)
+export function seenEmptyIn(servers: readonly string[], journals?: string): RememberedFactsStore {
+  return rememberedFactsFileStore(journals ?? seenFolder(), servers)
 }
 
 /** This user's incident records, for commands that ask no cluster. */
@@ -39,8 +39,8 @@ export async function noteRemembered(
   servers: readonly string[],
   journals?: string,
 ): Promise<void> {
-  for (const { clusterId, remembered } of await rememberedAt(journals ?? seenFolder(), servers)) {
-    const lines = rememberedLines(remembered)
+  for (const { clusterId, remembered } of await loadRememberedFactsByServers(journals ?? seenFolder(), servers)) {
+    const lines = rememberedWarningLines(remembered)
     if (lines.length === 0) continue
     output.note(
       `remembered about cluster ${clusterId}, which answered at these servers before (whether they are still its own is unknown):`,

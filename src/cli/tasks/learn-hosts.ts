@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { groupBy } from '../../lib/groups.js'
-import { disksOf } from '../../recovery/drive/performing.js'
+import { brokerDiskAccess } from '../../recovery/drive/performing.js'
 import type { Hosts } from '../../salvage/files/hosts.js'
 import { assumedText } from '../../salvage/files/layout.js'
 import type { CommandContext } from '../process/context.js'
@@ -13,7 +13,7 @@ const PATIENCE_MS = 2_000
 export async function learnHosts({ output, interruption }: CommandContext, hosts: Hosts, assessment: Assessment) {
   // With --host-log-dirs the prefix often leads to a helper that exists only beside a stopped broker.
   if (hosts.settings === null || hosts.settings.hostLogDirs !== undefined) return
-  const [disks, note] = [disksOf(hosts, assessment), hosts.note]
+  const [disks, note] = [brokerDiskAccess(hosts, assessment), hosts.note]
   const ids = assessment.reading.snapshot.brokers.flatMap(({ id, state }) => (state === 'up' ? id : []))
   hosts.note = () => {}
   const asked = ids.map((id) => answeredWithin(PATIENCE_MS, disks.settingsOf(id).then(assumedText)))

@@ -3,11 +3,11 @@ import type { Step } from '../../assessment/steps/step.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 import { counted, isTyped } from '../../lib/text/wording.js'
-import { isOnHost } from '../../recovery/drive/ceremony.js'
+import { isStepOnHost } from '../../recovery/drive/ceremony.js'
 import {
-  type Answer,
-  argvsOf,
-  type Confirmation,
+  type ConfirmationAnswer,
+  type ConfirmationRequest,
+  commandLinesOf,
   type DriveEvent,
   type Operator,
   type StepOutcome,
@@ -53,7 +53,7 @@ export async function withOperator<T>(
   try {
     return await work({
       isPresent: isAsked,
-      deliberates: isAsked,
+      takesTimeToAnswer: isAsked,
       stop: context.interruption.signal,
       ask: async (questions) => (isAsked ? askForm(context, questions) : null),
       async confirm(request) {
@@ -96,11 +96,11 @@ export function dryRunLines(view: DryRunView, output: Output, all: boolean, deta
 /** The questions of an election are answered by `electionDialog`, which has the plan's text. */
 async function decide(
   context: CommandContext,
-  request: Confirmation,
+  request: ConfirmationRequest,
   { yes = false, accept = [], all = false, isCompact = false }: OperatorOptions,
   isAsked: boolean,
   numbers: KeptNumbers | null,
-): Promise<Answer> {
+): Promise<ConfirmationAnswer> {
   const { output } = context
   if (request.kind === 'command') {
     const { command, timeLimitMs, notes, phrase } = request
@@ -137,7 +137,7 @@ async function typed(
   phrase: string | null,
   purpose: string,
   other: keyof typeof OTHER_ANSWERS | null,
-): Promise<Answer> {
+): Promise<ConfirmationAnswer> {
   const prompt = `Type "${terminalText(phrase ?? 'y')}" to ${purpose}${other === null ? '' : OTHER_ANSWERS[other]}: `
   for (;;) {
     const line = (await ask(context, prompt)).trim()
@@ -193,7 +193,7 @@ class Printer {
         say(
           output,
           '  Your profile runs, on this machine:',
-          ...argvsOf(event.command).flatMap((argv) => commandLines(argv, this.#width)),
+          ...commandLinesOf(event.command).flatMap((argv) => commandLines(argv, this.#width)),
         )
         return
       case 'performing':
@@ -288,7 +288,7 @@ class Printer {
     say(output, ...(step.isUrgent ? this.#alarmed(title) : labelled('', title, 0, this.#width)))
     this.#tell(step.reason)
     // No question offers to skip a step that is only waited for.
-    const isAwaited = step.kind === 'wait' || (step.args === null && step.kind !== 'stop' && isOnHost(step))
+    const isAwaited = step.kind === 'wait' || (step.args === null && step.kind !== 'stop' && isStepOnHost(step))
     if (this.isAsked && step.isOptional && isAwaited) {
       this.#tell(`To go on without it, press Ctrl-C and run recover --step ${step.id} --skip.`)
     }

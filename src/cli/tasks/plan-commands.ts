@@ -1,6 +1,6 @@
 import { NO_PLACEMENT } from '../../assessment/plan/equal-logs.js'
 import type { Plan, PlannedPartition } from '../../assessment/plan/plan.js'
-import type { Advice, Step } from '../../assessment/steps/step.js'
+import type { RecoveryAdvice, Step } from '../../assessment/steps/step.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { freeName } from '../../lib/files/free-name.js'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../salvage/default-limits.js'
@@ -12,7 +12,7 @@ import type { SalvageBeforeOption } from '../options/salvage.js'
 
 /** The commands that go on with a plan, with the options that it was made with. */
 
-type Steps = Pick<Advice, 'steps'>
+type Steps = Pick<RecoveryAdvice, 'steps'>
 
 /** What `plan --output` takes here: it never overwrites. */
 function newPlanFile(): string {

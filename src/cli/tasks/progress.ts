@@ -5,7 +5,7 @@ import { NOT_STARTED, progressAfter, remainingMs, shareDone } from '../../electi
 import { isDone } from '../../election/apply/report.js'
 import type { LogReadProgress } from '../../kafka/cluster/cluster.js'
 import { count, counted } from '../../lib/text/wording.js'
-import { measuredCount, measuredText } from '../../recovery/drive/meter.js'
+import { progressOfCount, stepProgressText } from '../../recovery/drive/meter.js'
 import type { SalvageEvent } from '../../salvage/events.js'
 import {
   amountSaved,
@@ -114,7 +114,7 @@ function bar(output: Output, width: number): Progress {
     note: say,
     count(name, done, all, unit = 'record') {
       if (shown.phase !== name) begun = performance.now()
-      const measured = measuredCount({ done, total: all, unit }, performance.now() - begun)
+      const measured = progressOfCount({ done, total: all, unit }, performance.now() - begun)
       show({ ...measured, phase: name, share: measured.share ?? 0 })
     },
     readingLogs({ answered, failed, asked }) {
@@ -194,7 +194,7 @@ function lines(output: Output): Progress {
       phase = name
       if (now - noted < LINE_EVERY_MS) return
       noted = now
-      output.note(`${name}: ${measuredText(measuredCount({ done, total, unit }, now - begun))}`)
+      output.note(`${name}: ${stepProgressText(progressOfCount({ done, total, unit }, now - begun))}`)
     },
     salvage(event) {
       const now = performance.now()
@@ -207,7 +207,7 @@ function lines(output: Output): Progress {
       else if (event.type === 'progress' && now - noted >= LINE_EVERY_MS) {
         noted = now
         const [amount, remainingMs] = [amountSaved(saved, now - begun), remainingSalvageMs(saved, now - begun)]
-        output.note(`saved ${measuredText({ amount, remainingMs })}`)
+        output.note(`saved ${stepProgressText({ amount, remainingMs })}`)
       }
     },
     event(event) {

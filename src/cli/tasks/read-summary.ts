@@ -1,7 +1,7 @@
 import type { Progress } from '../../incident/record.js'
 import { repairRunsOf } from '../../incident/repair-runs.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
-import { endText } from '../../recovery/drive/run-command.js'
+import { commandExitText } from '../../recovery/drive/run-command.js'
 import { reportsOf } from '../../recovery/history/list-runs.js'
 import { type IncidentSummary, incidentSummaryOf, isDuring } from '../../views/incident-summary.js'
 import type { Output } from '../process/output.js'
@@ -24,7 +24,7 @@ export async function summaryIn(
   const { reports, problems } = await reportsOf(folders.reports, clusterId, (at) => isDuring(progress, at))
   const repairs = (await repairRunsOf(folders.seen, clusterId)).map((run) => ({
     at: run.startedAt,
-    text: `Repair of ${run.path} on broker ${run.broker}, command ${run.step}: ${endText(run)}.`,
+    text: `Repair of ${run.path} on broker ${run.broker}, command ${run.step}: ${commandExitText(run)}.`,
   }))
   return { summary: incidentSummaryOf(progress, { reports, repairs }), problems }
 }

@@ -9,12 +9,12 @@ import { bytesText } from '../../lib/text/bytes.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { errorText } from '../../lib/text/error-text.js'
 import {
-  declareMethod,
+  assertRepairCommandAllowed,
+  declareDisksFromRepairMethod,
   driveRepairCommand,
-  type RepairOrder,
-  refuseCommand,
+  type RepairCommandRequest,
 } from '../../recovery/drive/repair-command.js'
-import { endText, succeeded } from '../../recovery/drive/run-command.js'
+import { commandExitText, commandSucceeded } from '../../recovery/drive/run-command.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import { nextLines } from '../../views/command-line.js'
 import { leftOf, skipRemark } from '../../views/plan.js'
@@ -75,7 +75,7 @@ export async function electForRepair(
     return exitOfPlan(plan)
   }
   const beforeWrite = (): Promise<void> =>
-    declareMethod(repair, options.method ?? null, recordPortsOf(connected)).catch((error: unknown) =>
+    declareDisksFromRepairMethod(repair, options.method ?? null, recordPortsOf(connected)).catch((error: unknown) =>
       output.note(`warning: the incident state was not updated: ${errorText(error)}`),
     )
   const extras = { terms, whileDown: repair.broker, beforeWrite, closing: lookAgain(repair, options, output.columns) }
@@ -108,7 +108,7 @@ export async function runForRepair(
   }
   if (filled.kind === 'impossible') throw new CliError(EXIT.failed, `${filled.reason}; nothing was run`)
   const { argv } = filled
-  const order: RepairOrder = {
+  const order: RepairCommandRequest = {
     command: { name, argv },
     timeLimitMs: options.timeLimitMs,
     method: repair.choices.method,
@@ -117,7 +117,7 @@ export async function runForRepair(
     readAgain,
   }
   if (options.dryRun === true) {
-    refuseCommand(repair, order)
+    assertRepairCommandAllowed(repair, order)
     for (const line of commandLines(argv, output.stderrColumns)) output.note(line)
     if (output.json) output.document({ run: { step: name, argv, dryRun: true } })
     else output.text(['Not run: this is a dry run.'])
@@ -131,9 +131,10 @@ export async function runForRepair(
     output.note(`${bytesText(result.droppedBytes)} were not shown; its last lines:`)
     for (const line of result.output) output.note(`  | ${line}`)
   }
-  const ok = succeeded(result)
+  const ok = commandSucceeded(result)
   if (output.json) output.document({ run: { step: name, ...resultToJson(result) } })
-  else output.text([`${name}: ${endText(result)}`, ...lookAgain(repair, options, output.columns)])
-  if (!ok) output.note(`${name} did not succeed: ${endText(result)}; the cluster shows whether it had an effect`)
+  else output.text([`${name}: ${commandExitText(result)}`, ...lookAgain(repair, options, output.columns)])
+  if (!ok)
+    output.note(`${name} did not succeed: ${commandExitText(result)}; the cluster shows whether it had an effect`)
   return ok ? EXIT.done : EXIT.failed
 }

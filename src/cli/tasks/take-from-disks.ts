@@ -11,7 +11,12 @@ import { brokerList, count, counted } from '../../lib/text/wording.js'
 import type { SalvageReport } from '../../salvage/events.js'
 import type { Disks } from '../../salvage/files/hosts.js'
 import { foldersOf } from '../../salvage/log-dir/folder-names.js'
-import { AlreadySaved, intactFiles, type LostOnDisk, lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
+import {
+  AlreadySavedOffsets,
+  findRecordsOnlyOnDisk,
+  intactSalvageFiles,
+  type RecordsOnlyOnDisk,
+} from '../../salvage/log-dir/lost-on-disk.js'
 import { type MountedLogDir, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { type CheckedReplica, checkReplicas } from '../../salvage/log-dir/saved-replicas.js'
 import type { MissingRecords } from '../../salvage/manifest.js'
@@ -64,7 +69,7 @@ export async function takeFromDisks(
   const saved = checked.filter(({ isSaved }) => isSaved)
   const empty = lost.replicas.filter(({ isEmpty }) => isEmpty)
   for (const broker of new Set(dirs.map((dir) => dir.broker))) {
-    const own = (replicas: LostOnDisk['replicas']) =>
+    const own = (replicas: RecordsOnlyOnDisk['replicas']) =>
       replicas.filter((replica) => replica.broker === broker).map(({ elected }) => elected)
     const disk = { clusterId: report.clusterId, broker, path: resolve(reportPath) }
     for (const remark of await noteSaved(context, stores, disk, own(saved), own(empty))) problems.push(remark)
@@ -88,11 +93,11 @@ async function compareDisks(
   context: CommandContext,
   dirs: readonly MountedLogDir[],
   report: ElectionReport,
-  before: AlreadySaved,
+  before: AlreadySavedOffsets,
   all: boolean,
-): Promise<LostOnDisk> {
+): Promise<RecordsOnlyOnDisk> {
   const { output } = context
-  const lost = await lostOnDisk(dirs, report, before)
+  const lost = await findRecordsOnlyOnDisk(dirs, report, before)
   const { replicas, warnings } = lost
   const paths = dirs.map(({ path }) => path).join(',')
   // A script starts the broker after a success: another disk may hold what was to be saved.
@@ -121,10 +126,10 @@ async function alreadySaved(
   { output }: CommandContext,
   dirs: readonly MountedLogDir[],
   { salvageFolder, clusterId, elected }: ElectionReport,
-): Promise<{ readonly saved: AlreadySaved; readonly folders: readonly string[] }> {
-  if (salvageFolder === null) return { saved: new AlreadySaved([]), folders: [] }
+): Promise<{ readonly saved: AlreadySavedOffsets; readonly folders: readonly string[] }> {
+  if (salvageFolder === null) return { saved: new AlreadySavedOffsets([]), folders: [] }
   const onDisk = elected.filter((partition) => dirs.some(({ folders }) => foldersOf(folders, partition).length > 0))
-  const { files, problems } = await intactFiles(salvageFolder, clusterId, onDisk)
+  const { files, problems } = await intactSalvageFiles(salvageFolder, clusterId, onDisk)
   const [first, ...others] = problems
   if (first !== undefined) {
     const more = others.length === 0 ? '' : ` (and ${others.length} more)`
@@ -134,10 +139,13 @@ async function alreadySaved(
     await noteSalvage(output, clusterId, salvageFolder)
     output.note(`keep ${salvageFolder} and produce it too: it holds what the election saved`)
   }
-  return { saved: new AlreadySaved(files), folders: files.length > 0 && problems.length === 0 ? [salvageFolder] : [] }
+  return {
+    saved: new AlreadySavedOffsets(files),
+    folders: files.length > 0 && problems.length === 0 ? [salvageFolder] : [],
+  }
 }
 
-export function notCompared({ replicas }: LostOnDisk): Remark[] {
+export function notCompared({ replicas }: RecordsOnlyOnDisk): Remark[] {
   return [
     ...replicas.flatMap(({ elected: { topic, partition }, unreadable }) =>
       unreadable.map((text) => ({ topic, partition, code: 'unreadable', text })),
@@ -227,7 +235,7 @@ async function noteSaved(
 
 /** How to go on with each broker that is not wholly saved, by this take or an earlier one into the same folder. */
 function unsavedAdvice(
-  { replicas }: LostOnDisk,
+  { replicas }: RecordsOnlyOnDisk,
   { folder }: SalvageReport,
   missing: readonly MissingRecords[],
   connection: ConnectionOptions,

@@ -1,5 +1,5 @@
-import type { Reply, StepQuestion } from '../../recovery/drive/operator.js'
-import { typedReply } from '../../recovery/drive/statement.js'
+import type { QuestionReply, StepQuestion } from '../../recovery/drive/operator.js'
+import { parseTypedReply } from '../../recovery/drive/statement.js'
 import { sentences } from '../../views/document.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from '../model/console-data.js'
@@ -13,7 +13,7 @@ export async function askForm(
   control: ConsoleControl<ConsoleData>,
   questions: readonly StepQuestion[],
   demo: DemoHands | null,
-): Promise<Reply[] | null> {
+): Promise<QuestionReply[] | null> {
   const fields = questions.flatMap((question, index) => fieldsOf(question, index, demo))
   const problems = questions.map(({ refused }) => refused?.problem ?? null)
   const intro = demo === null ? 'The answers decide the steps. They change nothing in the cluster.' : IN_DEMO
@@ -21,7 +21,8 @@ export async function askForm(
   const answers = fields.length === 0 ? {} : await control.form({ title: 'What became of the disks?', body, fields })
   if (answers === null) return null
   return questions.flatMap(
-    (question, index) => typedReply(question, answers[`state ${index}`] ?? '', answers[`paths ${index}`] ?? '') ?? [],
+    (question, index) =>
+      parseTypedReply(question, answers[`state ${index}`] ?? '', answers[`paths ${index}`] ?? '') ?? [],
   )
 }
 

@@ -2,17 +2,17 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { commandText } from '../../lib/text/command-text.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { isPlayable } from '../../recovery/drive/ceremony.js'
-import { Meter, measuredText } from '../../recovery/drive/meter.js'
+import { canDemoPerform } from '../../recovery/drive/ceremony.js'
+import { StepProgressMeter, stepProgressText } from '../../recovery/drive/meter.js'
 import {
-  type Answer,
-  argvsOf,
-  type Confirmation,
+  type ConfirmationAnswer,
+  type ConfirmationRequest,
+  commandLinesOf,
   type DriveEvent,
   type HostCommand,
   type Operator,
-  type Preview,
-  type Reply,
+  type QuestionReply,
+  type StepPreview,
   type StepQuestion,
   untilStopped,
 } from '../../recovery/drive/operator.js'
@@ -68,7 +68,7 @@ export function drive(
     // A plain object, so that another operator can be made of it by replacing a member.
     const operator: Operator = {
       isPresent: true,
-      deliberates: true,
+      takesTimeToAnswer: true,
       stop: shift.stop,
       ask: (questions) => dialogs.ask(questions),
       confirm: (request) => dialogs.confirm(request),
@@ -98,9 +98,9 @@ class Dialogs {
   readonly #before: StepRun | null
   /** Sentences about the step, for the next question or notice. */
   #notes: string[] = []
-  #preview: Preview | null = null
+  #preview: StepPreview | null = null
   #result: DriveResult | null = null
-  #meter = new Meter()
+  #meter = new StepProgressMeter()
   /** The step that the driver announced last. */
   #step: Step | null = null
   /** What a step on a host waits for. It stays on screen while the cluster is read again and again. */
@@ -118,7 +118,7 @@ class Dialogs {
     this.#before = control.data.stepRun
   }
 
-  async ask(questions: readonly StepQuestion[]): Promise<readonly Reply[] | null> {
+  async ask(questions: readonly StepQuestion[]): Promise<readonly QuestionReply[] | null> {
     const { demo } = this.services.stepTools
     this.#pause()
     const replies = await askForm(this.control, questions, demo)
@@ -131,7 +131,7 @@ class Dialogs {
     return untilStopped(Promise.all(mounted), this.shift.stop)
   }
 
-  async confirm(request: Confirmation): Promise<Answer> {
+  async confirm(request: ConfirmationRequest): Promise<ConfirmationAnswer> {
     if (request.kind === 'step' && request.phrase === null && !request.changes) return 'yes'
     this.#pause()
     if (request.kind === 'command') {
@@ -152,7 +152,7 @@ class Dialogs {
     const preview = this.#preview
     if (request.kind !== 'step' || preview === null) return 'no'
     const { step, phrase } = request
-    const isPlayed = this.services.stepTools.demo !== null && isPlayable(step)
+    const isPlayed = this.services.stepTools.demo !== null && canDemoPerform(step)
     const { summary, details } = stepView(preview, false, this.control.data.numbers)
     const body = [
       ...headingOf(step),
@@ -218,7 +218,7 @@ class Dialogs {
         return
       default: {
         const measured = this.#meter.after(event, performance.now() - (this.#beganMs ?? 0))
-        if (measured !== null) this.#show(() => ({ text: `${measuredText(measured)}.`, share: measured.share }))
+        if (measured !== null) this.#show(() => ({ text: `${stepProgressText(measured)}.`, share: measured.share }))
       }
     }
   }
@@ -300,10 +300,14 @@ class Dialogs {
     command: HostCommand | null,
     shown: { readonly step?: Step; readonly body: Document },
     limit = '',
-  ): Promise<Answer> {
+  ): Promise<ConfirmationAnswer> {
     const body = [...shown.body]
     if (command !== null) {
-      const line = { sentence: argvsOf(command).map(commandText).join(' && '), token: 'input', hanging: '  ' } as const
+      const line = {
+        sentence: commandLinesOf(command).map(commandText).join(' && '),
+        token: 'input',
+        hanging: '  ',
+      } as const
       if (wrapSentence(line.sentence, NARROWEST, line.hanging).length > QUESTION_SHOWS) {
         const why = `repair.commands.${command.name} is too long to be shown whole before it is confirmed`
         this.control.notice(`${why}: run it by hand; nothing was run`, 'danger')
@@ -314,7 +318,7 @@ class Dialogs {
     return this.#asked({ ...shown, title: 'Confirm', body }, phrase)
   }
 
-  async #asked(shown: Partial<Asked>, phrase: string | null): Promise<Answer> {
+  async #asked(shown: Partial<Asked>, phrase: string | null): Promise<ConfirmationAnswer> {
     const { stop } = this.shift
     const question = { ...shown, label: phrase === null ? 'Go on?' : `Type: ${phrase}`, expected: phrase ?? 'y' }
     const answer = stop.aborted ? null : await untilStopped(this.control.ask(question), stop).catch(() => null)
@@ -333,7 +337,7 @@ class Dialogs {
 
   #work(text = ''): void {
     this.#beganMs = performance.now()
-    this.#meter = new Meter()
+    this.#meter = new StepProgressMeter()
     this.#begin(text)
   }
 

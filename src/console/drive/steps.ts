@@ -1,11 +1,11 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { COMMAND_TIME_LIMIT_MS } from '../../assessment/repair/repair-commands.js'
 import type { Step } from '../../assessment/steps/step.js'
-import { isOnHost, isPlayable } from '../../recovery/drive/ceremony.js'
-import { Driver, type DriveSession, type Read, type Turn } from '../../recovery/drive/driver.js'
+import { canDemoPerform, isStepOnHost } from '../../recovery/drive/ceremony.js'
+import { type AssessedCluster, Driver, type DriveSession, type StepTurnResult } from '../../recovery/drive/driver.js'
 import { hostCommandOf } from '../../recovery/drive/host-command.js'
 import { untilStopped } from '../../recovery/drive/operator.js'
-import { skipCost, writesToCluster } from '../../recovery/drive/perform.js'
+import { skipWarningText, writesToCluster } from '../../recovery/drive/perform.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
@@ -25,7 +25,11 @@ export interface Advised {
 /** Between two readings while the driver waits for a step's effect. ms */
 const POLL_MS = 1_000
 
-function sessionOf(data: ConsoleData, services: ConsoleServices, { readvise }: Partial<Advised>): DriveSession<Read> {
+function sessionOf(
+  data: ConsoleData,
+  services: ConsoleServices,
+  { readvise }: Partial<Advised>,
+): DriveSession<AssessedCluster> {
   const { savedAs, readOnly, repairCommands } = data.place
   const ports = { ...services.recordPorts, ...drivePortsIn(data, services) }
   return {
@@ -52,13 +56,13 @@ export async function doStep(
   const { step } = shown
   if (step.kind === 'wait') return control.notice(`No key is needed: this step ends by itself. ${step.title}`, 'muted')
   await drive(control, services, { title: step.title, ...(onOutput && { onOutput }) }, async (operator) => {
-    await new Driver(sessionOf(control.data, services, shown), operator).take(step, shown)
+    await new Driver(sessionOf(control.data, services, shown), operator).takeStep(step, shown)
     return null
   })
 }
 
 /** Why Auto has ended, by the driver's last turn. */
-const AUTO_ENDS: Readonly<Record<Turn, string>> = {
+const AUTO_ENDS: Readonly<Record<StepTurnResult, string>> = {
   next: 'No step is left.',
   decision: 'You have not confirmed, so Auto has stopped. Press u to go on, or Enter for a single step.',
   byHand: 'You have to do the next step by hand. Then press u to go on.',
@@ -72,7 +76,7 @@ export function startAuto(control: Control, services: ConsoleServices): Promise<
     const session = sessionOf(control.data, services, {})
     const driver = new Driver(session, operator)
     operator.progress({ type: 'reading', text: 'The program is reading the cluster.' })
-    const { turn } = await driver.auto(await untilStopped(session.read(), operator.stop))
+    const { turn } = await driver.runAuto(await untilStopped(session.read(), operator.stop))
     const failure = turn === 'failed' ? driver.performed.at(-1)?.outcome : undefined
     const notes = failure === undefined || failure.isDone ? [] : [failure.text, ...failure.notes]
     if (turn === 'decision') control.notice(AUTO_ENDS.decision, 'muted')
@@ -89,18 +93,18 @@ export function stepHint(
   { step, assessment }: Advised,
 ): string {
   if (step.kind === 'wait') return ''
-  if (isOnHost(step) && !(stepTools.demo !== null && isPlayable(step))) {
+  if (isStepOnHost(step) && !(stepTools.demo !== null && canDemoPerform(step))) {
     const command = hostCommandOf(step, assessment, place)
     if (command === null || typeof command === 'string') return 'how to do this step'
   }
-  const asks = isOnHost(step) || step.kind === 'declare' || step.accept.length > 0 || writesToCluster(step)
+  const asks = isStepOnHost(step) || step.kind === 'declare' || step.accept.length > 0 || writesToCluster(step)
   return asks ? 'do this step, asks first' : 'do this step at once'
 }
 
 /** Leaves an optional step out for the rest of the incident. */
 export function askToSkip(control: Control, services: ConsoleServices, shown: Advised): Promise<void> {
   const { step } = shown
-  const cost = skipCost(step)
+  const cost = skipWarningText(step)
   const later =
     step.kind === 'produce'
       ? 'You can still replay them from the Saved tab.'

@@ -5,11 +5,11 @@ import type { RepairTarget } from '../../assessment/repair/repair.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
 import type { DiskState } from '../../incident/detectors/declarations.js'
-import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
 import type { Progress } from '../../incident/record.js'
 import type { Watcher } from '../../kafka/cluster/watcher.js'
 import type { StepQuestion } from '../../recovery/drive/operator.js'
-import type { Performer } from '../../recovery/drive/performing.js'
+import type { PerformerPorts } from '../../recovery/drive/performing.js'
 import type { DeclarePorts } from '../../recovery/drive/statement.js'
 import type { RecordPorts } from '../../recovery/read/read-assessment.js'
 import type { Watch } from '../../recovery/watch/watch.js'
@@ -19,7 +19,7 @@ import type { LoadedSummary } from './saved-state.js'
 
 /** What the screens' actions work with: the use cases, and the ports that they are handed. */
 export interface ConsoleServices {
-  readonly cluster: Performer['cluster']
+  readonly cluster: PerformerPorts['cluster']
   readonly watcher: Watcher
   readonly live: Watch
   /** The incident record, and what else the steps need of this machine. */
@@ -27,7 +27,7 @@ export interface ConsoleServices {
   readonly stepTools: StepTools
   readonly drafts: DraftStorage
   /** Emptied logs and unread disks, from run to run. */
-  readonly memory: SeenEmptyStorage
+  readonly memory: RememberedFactsStore
   readonly journals: Omit<JournalPlace, 'now'>
   readonly readOnly: boolean
   /** How elections are made; `auto` writes nothing where the brokers are unknown. */
@@ -47,7 +47,7 @@ export interface ConsoleServices {
 
 /** This machine's folders, and the demo's hosts. */
 export interface StepTools {
-  readonly folders: Performer['folders']
+  readonly folders: PerformerPorts['folders']
   /** Null: the cluster is not a demo's. */
   readonly demo: DemoHands | null
   /** The summary of an incident, with this machine's reports. */

@@ -1,6 +1,6 @@
 import { idleBrokers } from '../../assessment/left-brokers.js'
 import type { Step } from '../../assessment/steps/step.js'
-import { disksIn } from '../../incident/disks.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
 import type { StepSummary } from '../../incident/record.js'
 import { brokerList } from '../../lib/text/wording.js'
 import type { AdvisedSteps } from '../../recovery/watch/watch.js'
@@ -39,7 +39,7 @@ export function nextStepView({ steps: advised, watched }: ConsoleData): Document
 export function keptStopped({ assessment }: AdvisedSteps): number[] {
   if (assessment === null) return []
   const started = assessment.steps.filter(({ kind, state }) => kind === 'start' && state === 'ready')
-  const disks = disksIn(assessment.incident)
+  const disks = brokerDisksLookup(assessment.incident)
   const down = assessment.reading.snapshot.brokers.filter(({ id, state }) => state === 'down' && disks(id).returns)
   const idle = idleBrokers(assessment)
   return down.map(({ id }) => id).filter((id) => !idle.includes(id) && !started.some(({ broker }) => broker === id))

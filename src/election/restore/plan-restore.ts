@@ -24,7 +24,7 @@ export interface RestorePreview {
   readonly notes: readonly string[]
 }
 
-/** What `restoreOrders` would do, by what the cluster shows now. Writes nothing. Throws ClusterLostError. */
+/** What `restoreReplicaOrder` would do, by what the cluster shows now. Writes nothing. Throws ClusterLostError. */
 export async function planRestore(
   cluster: OrdersOfCluster,
   journals: readonly FoundJournal[],

@@ -1,7 +1,7 @@
 import { type Plan, type PlannedPartition, reasonWithNextStep } from '../../assessment/plan/plan.js'
 import { choiceReason } from '../../assessment/plan/rank-reason.js'
 import type { Step } from '../../assessment/steps/step.js'
-import { replicasWithNothing, type SeenEmpty } from '../../incident/detectors/seen-empty.js'
+import { type BrokerSeenEmpty, rememberedEmptyReplicaLookup } from '../../incident/detectors/seen-empty.js'
 import { disksLeftUnread } from '../../incident/detectors/unread-disks.js'
 import { type SaveDisksStep, saveDisksSteps } from '../../incident/detectors/unread-disks-advice.js'
 import { type ClusterSnapshot, isCountedOn, partitionName } from '../../kafka/cluster/snapshot.js'
@@ -21,7 +21,7 @@ export interface RunbookOptions {
   readonly connection: ToolConnection
   readonly brokers: ClusterSnapshot['brokers']
   /** What is remembered of emptied logs: there is nothing to save from their disks. */
-  readonly seenEmpty: readonly SeenEmpty[]
+  readonly seenEmpty: readonly BrokerSeenEmpty[]
   /** The recovery steps at the time of writing. Absent: none. */
   readonly steps?: readonly Step[]
   readonly recovery: RecoveryCommand
@@ -50,7 +50,7 @@ export function runbookFiles(
   const files = new Map<string, string>()
   const batches = [...chunks(plan.partitions, batchSize)]
   const disks = saveDisksSteps(
-    awayAmong(disksLeftUnread(plan.partitions, PLAN_FILE, replicasWithNothing(seenEmpty)), plan.partitions),
+    awayAmong(disksLeftUnread(plan.partitions, PLAN_FILE, rememberedEmptyReplicaLookup(seenEmpty)), plan.partitions),
   )
   const lines = headLines(plan, recovery, steps, disks.length > 0)
   for (const [index, batch] of batches.entries()) {

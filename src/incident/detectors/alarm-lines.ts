@@ -8,13 +8,13 @@ import {
   offsetsText,
   utcText,
 } from '../../lib/text/wording.js'
-import { costText } from './broker-alarms.js'
-import type { EmptyLeader } from './led-by-emptied.js'
-import type { Remembered } from './remembered.js'
-import type { SeenEmpty } from './seen-empty.js'
+import { stoppingCostText } from './broker-alarms.js'
+import type { EmptiedLeader } from './led-by-emptied.js'
+import type { RememberedFacts } from './remembered.js'
+import type { BrokerSeenEmpty } from './seen-empty.js'
 import type { WipedPartition } from './seen-partition.js'
 import type { StoppingCost } from './stopping-cost.js'
-import { furthestHeld } from './wiped-partition.js'
+import { highestEndOfOtherReplicas } from './wiped-partition.js'
 
 /** Formats log directories as " (directory /d1)". Returns an empty string if none is known. */
 function directoriesText(directories: readonly string[]): string {
@@ -23,8 +23,8 @@ function directoriesText(directories: readonly string[]): string {
 }
 
 /** The alarm text for a broker that leads with an emptied log: what would be lost, and what a stop costs. */
-export function emptyLeaderLine(
-  { broker, partitions, directories, whole, cut, writtenSince }: EmptyLeader,
+export function emptiedLeaderAlarmText(
+  { broker, partitions, directories, whole, cut, writtenSince }: EmptiedLeader,
   { host, cost }: { readonly host: string | null; readonly cost: StoppingCost | null },
 ): string {
   const name = brokerWithHost(broker, host)
@@ -41,18 +41,18 @@ export function emptyLeaderLine(
       ? ''
       : ` ${capitalized(offsetsText(writtenSince))} ${writtenSince === 1 ? 'was' : 'were'} written to it since: the recovery steps save ${writtenSince === 1 ? 'it' : 'them'} before the stop.`
   const stop = brokerList([broker, ...cut].sort((a, b) => a - b))
-  const price = cost === null ? '' : ` ${costText(cost, [broker, ...cut])}`
+  const price = cost === null ? '' : ` ${stoppingCostText(cost, [broker, ...cut])}`
   return `${name} leads ${many} ${empty}${directoriesText(directories)}: ${someNames(partitions)}. The replicas on ${others} are unavailable and may still hold the records: started now, ${cuts} to match.${gone}${since} NOW stop ${stop} and whatever restarts ${cut.length === 0 ? 'it' : 'them'} (systemd, Kubernetes). Start no broker before that.${price}`
 }
 
-export function allEmptyLine(broker: number, host: string | null, partitions: number): string {
+export function allLogsEmptyAlarmText(broker: number, host: string | null, partitions: number): string {
   const name = brokerWithHost(broker, host)
   return `${name} is up and every one of the ${count(partitions)} logs that were read of it is EMPTY, though their partitions were led before: are its disks mounted? NOW stop it, mount its original disks, and start it again. Until then, elect no leader for these partitions.`
 }
 
 /** The alarm text for wiped partitions: what the followers held, and how to rescue what is left on their disks. */
-export function wipedLine(wiped: readonly WipedPartition[]): string {
-  const known = wiped.filter((one) => furthestHeld(one) > 0)
+export function wipedAlarmText(wiped: readonly WipedPartition[]): string {
+  const known = wiped.filter((one) => highestEndOfOtherReplicas(one) > 0)
   const unknown = wiped.length - known.length
   const held = known.slice(0, NAMES).map((one) => `${partitionName(one)}: ${heldText(one)}`)
   const more = known.length - held.length
@@ -62,7 +62,7 @@ export function wipedLine(wiped: readonly WipedPartition[]): string {
   ]
   const brokers = [...new Set(wiped.map(({ broker }) => broker))].sort((a, b) => a - b)
   const names = known.length === wiped.length && more === 0 ? '' : ` (${someNames(wiped)})`
-  return `WIPED: ${counted(wiped.length, 'partition')}${names}. The empty log of ${brokerList(brokers)} became leader, and the others were truncated to it. Before that: ${parts.join('; ')}. NOW save what may be left. ${CUT_SEGMENTS_ADVICE} THEN acknowledge it: status --acknowledge-wiped, or press a in the console's alarm.`
+  return `WIPED: ${counted(wiped.length, 'partition')}${names}. The empty log of ${brokerList(brokers)} became leader, and the others were truncated to it. Before that: ${parts.join('; ')}. NOW save what may be left. ${TRUNCATED_SEGMENTS_ADVICE} THEN acknowledge it: status --acknowledge-wiped, or press a in the console's alarm.`
 }
 
 function heldText({ held, seenAt }: WipedPartition): string {
@@ -76,24 +76,25 @@ function heldText({ held, seenAt }: WipedPartition): string {
  * whether any are left. A hard link outlives both Kafka's delayed deletion and a restart, so no broker has to stop
  * (measured on 4.4.0 by test/kafka/log-dirs-wiped.test.ts).
  */
-export const CUT_SEGMENTS_ADVICE: string = [
+export const TRUNCATED_SEGMENTS_ADVICE: string = [
   'Look for *.log.deleted files in the partition folders on every follower, and hard-link each (ln FILE FILE.keep).',
   'No broker needs to stop. Whether any exist is unknown: a log with one segment from offset 0 leaves none.',
   'Kafka deletes them file.delete.delay.ms after the truncation (60 s by default), or when a stopped broker starts.',
 ].join(' ')
 
 /** A version of `TRUNCATED_SEGMENTS_ADVICE` that fits into a header line. */
-export const CUT_SEGMENTS_SHORT: string = 'Hard-link their *.log.deleted files now, if any exist (ln FILE FILE.keep)'
+export const TRUNCATED_SEGMENTS_SHORT_ADVICE: string =
+  'Hard-link their *.log.deleted files now, if any exist (ln FILE FILE.keep)'
 
 /** Warnings about emptied brokers and wiped partitions, which commands without steps print if no broker answers. */
-export function rememberedLines({ seenEmpty, wiped }: Remembered): string[] {
+export function rememberedWarningLines({ seenEmpty, wiped }: RememberedFacts): string[] {
   return [
     ...seenEmpty.filter(({ partitions }) => partitions.length > 0).map(seenEmptyText),
-    ...(wiped.length === 0 ? [] : [wipedLine(wiped)]),
+    ...(wiped.length === 0 ? [] : [wipedAlarmText(wiped)]),
   ]
 }
 
-function seenEmptyText({ broker, seenAt, partitions }: SeenEmpty): string {
+function seenEmptyText({ broker, seenAt, partitions }: BrokerSeenEmpty): string {
   const where = directoriesText([...new Set(partitions.flatMap(({ logDir }) => logDir ?? []))].sort())
   return `Do NOT start broker ${broker}: at ${utcText(seenAt)} it was up with an EMPTY log of ${counted(partitions.length, 'partition')} that no other broker leads now${where}: ${someNames(partitions)}. Other replicas have to lead first. Run the status command for the order of the starts.`
 }

@@ -58,7 +58,7 @@ export function alarmSubject({ code, broker }: Pick<Alarm, 'code' | 'broker'>): 
   }
 }
 
-export function alarmedBrokers(alarms: readonly Alarm[]): ReadonlySet<number> {
+export function brokersToStopForAlarms(alarms: readonly Alarm[]): ReadonlySet<number> {
   return new Set(
     alarms.flatMap(({ broker, partitions, alsoStop = [] }) =>
       broker !== null && partitions.length > 0 ? [broker, ...alsoStop] : [],
@@ -67,11 +67,11 @@ export function alarmedBrokers(alarms: readonly Alarm[]): ReadonlySet<number> {
 }
 
 /** Whether starting any broker may trigger an election that one of these alarms warns about. */
-export function anyStartHarms(alarms: readonly Alarm[]): boolean {
+export function anyStartMayLoseRecords(alarms: readonly Alarm[]): boolean {
   return alarms.some(({ code, partitions }) => code !== 'wiped' && partitions.length > 0)
 }
 
 /** Whether no broker should start: it may lose records, there is no quorum, or the incident state is unusable. */
-export function forbidsStarts(alarms: readonly Alarm[]): boolean {
-  return anyStartHarms(alarms) || alarms.some(({ code }) => code === 'noQuorum' || code === 'memoryFails')
+export function alarmsForbidStarts(alarms: readonly Alarm[]): boolean {
+  return anyStartMayLoseRecords(alarms) || alarms.some(({ code }) => code === 'noQuorum' || code === 'memoryFails')
 }

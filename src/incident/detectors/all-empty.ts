@@ -16,7 +16,7 @@ interface LogsOfBroker {
  * it is left out.
  * @param partitions all partitions of the cluster
  */
-export function allEmptyBrokers(
+export function brokersWithOnlyEmptyLogs(
   offline: readonly PartitionEvidence[],
   partitions: readonly PartitionState[],
   brokers: ReadonlyMap<number, BrokerState>,
@@ -44,14 +44,14 @@ export function allEmptyBrokers(
  * Whether the cluster is probably new: no log of an offline partition has a record, and no internal topic exists. An
  * alarm would ask to stop all brokers of such a cluster, so none is raised. Its partitions still need a decision.
  */
-export function looksNew(
+export function looksLikeNewCluster(
   snapshot: Pick<ClusterSnapshot, 'partitions' | 'internalTopics'>,
   offline: Iterable<PartitionEvidence>,
 ): boolean {
-  return !hasRecords(offline) && !hasInternalTopic(snapshot)
+  return !anyLogHasRecords(offline) && !hasInternalTopic(snapshot)
 }
 
-export function hasRecords(evidences: Iterable<PartitionEvidence>): boolean {
+export function anyLogHasRecords(evidences: Iterable<PartitionEvidence>): boolean {
   for (const { replicas } of evidences) {
     if (replicas.some((log) => log.kind === 'read' && log.logEndOffset > 0)) return true
   }

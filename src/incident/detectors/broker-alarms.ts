@@ -18,12 +18,12 @@ import {
 import { addTo } from '../../lib/groups.js'
 import { brokerList, brokerWithHost, count, counted } from '../../lib/text/wording.js'
 import type { StoppingCost } from './stopping-cost.js'
-import { uncleanRisk } from './unclean-elections.js'
+import { replicasAtRiskOfUncleanElection } from './unclean-elections.js'
 
 type AlarmContext = Pick<PlanningContext, 'brokers' | 'topicConfigs'>
 
 /** A running broker that the next election would make leader, although other replicas hold records that it lacks. */
-export interface BrokerAlarm {
+export interface HarmfulLeaderAlarm {
   readonly broker: number
   readonly partitions: readonly TopicPartition[]
   /** Whether the broker's log is empty for every one of these partitions. */
@@ -37,7 +37,7 @@ export interface BrokerAlarm {
 }
 
 /** What Kafka's next election would do to an offline partition in which a running broker may become leader. */
-export interface TouchFinding extends TopicPartition {
+export interface PredictedElection extends TopicPartition {
   readonly effect: Extract<LeaderEffect, { kind: 'leads' | 'unknown' }>
   /** Whether the new leader would lack records that other replicas hold. */
   readonly harmful: boolean
@@ -54,7 +54,7 @@ export interface TouchFinding extends TopicPartition {
 }
 
 /** Returns null if the partition has a leader, or if no running replica would become its leader. */
-export function touchFinding(evidence: PartitionEvidence, context: AlarmContext): TouchFinding | null {
+export function predictElection(evidence: PartitionEvidence, context: AlarmContext): PredictedElection | null {
   const now = effectOfTouch(evidence, context)
   if (now.kind === 'leads' || now.kind === 'unknown') return predictionOf(now, [], evidence, context)
   if (now.kind !== 'staysOffline') return null
@@ -89,13 +89,13 @@ function leaderAfterKilledBrokerStarts(
 }
 
 function predictionOf(
-  effect: TouchFinding['effect'],
+  effect: PredictedElection['effect'],
   wokenBy: readonly number[],
   evidence: PartitionEvidence,
   context: AlarmContext,
-): TouchFinding {
+): PredictedElection {
   const { state } = evidence
-  const unclean = uncleanRisk(effect, evidence, context)
+  const unclean = replicasAtRiskOfUncleanElection(effect, evidence, context)
   const leaders = effect.kind === 'leads' ? [effect.broker] : []
   return {
     topic: state.topic,
@@ -113,7 +113,7 @@ function predictionOf(
 }
 
 /** Groups the harmful elections into one alarm for each new leader. The one with the most partitions is first. */
-export function brokerAlarmsAmong(elections: readonly TouchFinding[]): BrokerAlarm[] {
+export function harmfulLeaderAlarms(elections: readonly PredictedElection[]): HarmfulLeaderAlarm[] {
   const found = new Map<number, AlarmParts>()
   for (const { topic, partition, effect, harmful, ledLast, wokenBy, mayHold } of elections) {
     if (effect.kind !== 'leads' || !harmful) continue
@@ -154,13 +154,13 @@ function newAlarmParts(): AlarmParts {
 }
 
 /** Details that the alarm text includes if they are known. */
-export interface BrokerAlarmDetails {
+export interface HarmfulLeaderAlarmDetails {
   readonly host: string | null
   readonly cost: StoppingCost | null
 }
 
 /** Describes the danger and the cost of a stop. It gives no instruction, since the steps decide about stops. */
-export function brokerAlarmLine(alarm: BrokerAlarm, { host, cost }: BrokerAlarmDetails): string {
+export function harmfulLeaderAlarmText(alarm: HarmfulLeaderAlarm, { host, cost }: HarmfulLeaderAlarmDetails): string {
   const { broker, partitions, empty, ledLast, wipes, wokenBy } = alarm
   const log = empty ? 'an EMPTY log' : 'a SHORTER log'
   const names = partitions.length === 1 ? partitions.map(partitionName).join() : counted(partitions.length, 'partition')
@@ -172,12 +172,12 @@ export function brokerAlarmLine(alarm: BrokerAlarm, { host, cost }: BrokerAlarmD
   const losers = wipes.length === 0 ? 'the unread replicas' : brokerList(wipes)
   const [deletes, copies] = wipes.length === 1 ? ['deletes', 'its records'] : ['delete', 'their records']
   const loss = `${losers} ${deletes} ${empty ? copies : 'what that log lacks'}`
-  const price = cost === null ? '' : ` ${costText(cost)}`
+  const price = cost === null ? '' : ` ${stoppingCostText(cost)}`
   return `${brokerWithHost(broker, host)} is up with ${log} of ${names}${role}. ${when}, and then ${loss}.${price}`
 }
 
 /** The closing sentences of an alarm, which say what stopping these brokers costs. */
-export function costText(
+export function stoppingCostText(
   { offline, underMinIsr, minIsrUnknown }: StoppingCost,
   brokers: readonly number[] = [],
 ): string {
@@ -194,7 +194,9 @@ export function costText(
 }
 
 /** Finds the running brokers that Kafka may elect although their logs were not read, so the harm is unknown. */
-export function unreadLeadersAmong(elections: readonly TouchFinding[]): ReadonlyMap<number, readonly TopicPartition[]> {
+export function possibleLeadersWithUnreadLogs(
+  elections: readonly PredictedElection[],
+): ReadonlyMap<number, readonly TopicPartition[]> {
   const found = new Map<number, TopicPartition[]>()
   for (const { topic, partition, effect, unclean } of elections) {
     if (unclean !== null) continue

@@ -47,17 +47,17 @@ export interface Declaration {
 }
 
 /** Whether the declaration is uncontradicted, and describes the disks that the broker will next start with. */
-export function isPending({ phase, contradiction }: Declaration): boolean {
+export function describesNextStart({ phase, contradiction }: Declaration): boolean {
   return (phase === 'down' || phase === 'failed') && contradiction === undefined
 }
 
 /** Whether the declaration says that no disk of the broker has a record left to save. */
-export function isWhollyLost(fact: Declaration): boolean {
-  return isPending(fact) && fact.logDir === null && (fact.disks === 'gone' || fact.disks === 'emptied')
+export function declaresAllDisksLost(fact: Declaration): boolean {
+  return describesNextStart(fact) && fact.logDir === null && (fact.disks === 'gone' || fact.disks === 'emptied')
 }
 
 /** The brokers grouped by what was declared about their disks, as the detectors of emptied logs need them. */
-export interface Declared {
+export interface BrokersByDeclaration {
   /** Brokers that are down and will not return with any record, so no leader can truncate anything on them. */
   readonly withoutRecords: ReadonlySet<number>
   /** Brokers that have lost a disk in this incident. */
@@ -66,18 +66,18 @@ export interface Declared {
   readonly explained: ReadonlySet<number>
 }
 
-export function declaredBrokers(declarations: readonly Declaration[] = []): Declared {
+export function groupBrokersByDeclaration(declarations: readonly Declaration[] = []): BrokersByDeclaration {
   const brokersOf = (matches: (declaration: Declaration) => boolean): Set<number> =>
     new Set(declarations.filter(matches).map(({ broker }) => broker))
   return {
-    withoutRecords: brokersOf((fact) => isPending(fact) && fact.logDir === null && fact.disks !== 'intact'),
+    withoutRecords: brokersOf((fact) => describesNextStart(fact) && fact.logDir === null && fact.disks !== 'intact'),
     emptied: brokersOf(({ disks, logDir }) => disks === 'emptied' || (disks !== 'intact' && logDir !== null)),
     explained: brokersOf(({ phase, contradiction }) => phase === 'returned' && contradiction === undefined),
   }
 }
 
 /** One alarm for each declaration that the cluster contradicts. */
-export function contradictionAlarms(declarations: readonly Declaration[] = []): Alarm[] {
+export function contradictedDeclarationAlarms(declarations: readonly Declaration[] = []): Alarm[] {
   return declarations.flatMap(({ broker, disks, logDir, contradiction }): Alarm[] => {
     if (contradiction === undefined) return []
     const subject = logDir === null ? `Broker ${broker}` : `Directory ${logDir} of broker ${broker}`

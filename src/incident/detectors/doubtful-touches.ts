@@ -1,44 +1,44 @@
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { byTopicPartition, type ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
-import { looksNew } from './all-empty.js'
-import type { TouchFinding } from './broker-alarms.js'
-import { emptiedLogs } from './emptied-or-unwritten.js'
-import type { UnsureLeaders } from './led-by-emptied.js'
-import { inSyncElsewhere } from './led-to-read.js'
-import { isSurelyEmpty, type SeenEmpty, seenEmptyIndex } from './seen-empty.js'
+import { looksLikeNewCluster } from './all-empty.js'
+import type { PredictedElection } from './broker-alarms.js'
+import { buildEmptiedLogTest } from './emptied-or-unwritten.js'
+import type { PossiblyEmptiedLeaders } from './led-by-emptied.js'
+import { isInSyncForOtherPartition } from './led-to-read.js'
+import { type BrokerSeenEmpty, isSurelyEmptied, seenEmptyLogLookup } from './seen-empty.js'
 
 /**
  * Selects the harmful elections that may be harmless after all: the start of a missing broker would elect an empty log,
  * but the partition may never have had a record. An empty log that can be elected at any moment is not among them,
  * because with its original disk that broker would have been elected as soon as it was up.
  */
-export function doubtfulTouches(
-  elections: readonly TouchFinding[],
+export function electionsOfMaybeUnwrittenLogs(
+  elections: readonly PredictedElection[],
   offline: readonly PartitionEvidence[],
   snapshot: Pick<ClusterSnapshot, 'partitions' | 'internalTopics'>,
-  seen: readonly SeenEmpty[],
-): TouchFinding[] {
+  seen: readonly BrokerSeenEmpty[],
+): PredictedElection[] {
   const empty = elections.filter(
     ({ harmful, unwritten, wokenBy }) => harmful && unwritten !== null && wokenBy.length > 0,
   )
   if (empty.length === 0) return []
   const brokers = new Set(empty.flatMap(({ unwritten }) => unwritten?.broker ?? []))
   const records = [...brokers]
-    .filter((broker) => inSyncElsewhere(broker, snapshot, new Map()))
+    .filter((broker) => isInSyncForOtherPartition(broker, snapshot, new Map()))
     .map((broker) => ({ broker, logDir: null }))
-  const looksEmptied = emptiedLogs(records, offline, seen, looksNew(snapshot, offline))
-  const logSeen = seenEmptyIndex(seen)
+  const looksEmptied = buildEmptiedLogTest(records, offline, seen, looksLikeNewCluster(snapshot, offline))
+  const logSeen = seenEmptyLogLookup(seen)
   return empty.filter(
     (election) =>
       election.unwritten !== null &&
-      !isSurelyEmpty(logSeen(election.unwritten.broker, election)) &&
+      !isSurelyEmptied(logSeen(election.unwritten.broker, election)) &&
       !looksEmptied(election.unwritten),
   )
 }
 
 /** Groups the elections of `electionsOfMaybeUnwrittenLogs` by the broker that would become leader. */
-export function unsureOnStart(elections: readonly TouchFinding[]): UnsureLeaders[] {
+export function possiblyEmptiedLeadersAfterStart(elections: readonly PredictedElection[]): PossiblyEmptiedLeaders[] {
   return [...groupBy(elections, ({ unwritten }) => unwritten?.broker)].flatMap(([broker, found]) =>
     broker === undefined
       ? []

@@ -1,9 +1,9 @@
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { hasOlderThan } from './held-logs.js'
-import { isSurelyEmpty, type SeenEmpty } from './seen-empty.js'
+import { hasRecordsBeforeEpoch } from './held-logs.js'
+import { type BrokerSeenEmpty, isSurelyEmptied } from './seen-empty.js'
 
 /** A log directory that holds records of partitions which are not suspected of having been emptied. */
-export interface RecordsOnDisk {
+export interface DirectoryWithRecords {
   readonly broker: number
   /** Null if the broker has records, but their directory is unknown. */
   readonly logDir: string | null
@@ -13,7 +13,7 @@ export interface RecordsOnDisk {
  * Tests whether a log without records has lost them. Normally only records in the log's own directory count as evidence
  * against that. With `anywhere`, records in any directory of its broker do.
  */
-export type LooksEmptied = (log: ReplicaLog, anywhere?: boolean) => boolean
+export type EmptiedLogTest = (log: ReplicaLog, anywhere?: boolean) => boolean
 
 /**
  * Builds the test that distinguishes an emptied log from one that was never written to. The two look the same, even by
@@ -25,22 +25,22 @@ export type LooksEmptied = (log: ReplicaLog, anywhere?: boolean) => boolean
  * Kafka may recreate a lost replica in a healthy directory. The test then fails, because a wrong alarm would stop a
  * healthy broker. It also fails in a cluster that looks new (`nothingWritten`).
  */
-export function emptiedLogs(
-  records: readonly RecordsOnDisk[],
+export function buildEmptiedLogTest(
+  records: readonly DirectoryWithRecords[],
   offline: Iterable<PartitionEvidence>,
-  seen: readonly SeenEmpty[],
+  seen: readonly BrokerSeenEmpty[],
   nothingWritten: boolean,
-): LooksEmptied {
+): EmptiedLogTest {
   const emptied = new Set(
     seen.flatMap(({ broker, partitions, elected }) =>
-      [...partitions, ...elected].filter(isSurelyEmpty).map(({ logDir }) => `${broker} ${logDir}`),
+      [...partitions, ...elected].filter(isSurelyEmptied).map(({ logDir }) => `${broker} ${logDir}`),
     ),
   )
   const brokers = new Set(records.map(({ broker }) => broker))
   const directories = new Set(records.map(({ broker, logDir }) => `${broker} ${logDir}`))
   for (const { state, replicas } of offline) {
     for (const log of replicas) {
-      if (log.kind !== 'read' || !hasOlderThan(state.leaderEpoch, log)) continue
+      if (log.kind !== 'read' || !hasRecordsBeforeEpoch(state.leaderEpoch, log)) continue
       brokers.add(log.broker)
       directories.add(`${log.broker} ${log.logDir}`)
     }

@@ -1,7 +1,7 @@
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { lastLeader, type PartitionState, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import type { HeldLog, SeenPartition } from './seen-partition.js'
+import type { PartitionAtEpoch, ReplicaLogEnd } from './seen-partition.js'
 
 /** Access to the replica logs that one reading of the cluster has fetched. */
 export interface LogsOfReading {
@@ -11,13 +11,13 @@ export interface LogsOfReading {
   readonly offline: () => Iterable<PartitionEvidence>
 }
 
-export function readLog(broker: number, evidence: PartitionEvidence | undefined): ReplicaLog | null {
+export function logReadFromBroker(broker: number, evidence: PartitionEvidence | undefined): ReplicaLog | null {
   const replica = evidence?.replicas.find((one) => one.broker === broker)
   return replica?.kind === 'read' ? replica : null
 }
 
-export function leaderLog({ leader }: PartitionState, evidence: PartitionEvidence | undefined): ReplicaLog | null {
-  return typeof leader === 'number' ? readLog(leader, evidence) : null
+export function logOfLeader({ leader }: PartitionState, evidence: PartitionEvidence | undefined): ReplicaLog | null {
+  return typeof leader === 'number' ? logReadFromBroker(leader, evidence) : null
 }
 
 /**
@@ -25,22 +25,26 @@ export function leaderLog({ leader }: PartitionState, evidence: PartitionEvidenc
  * replicas of an online partition, which have the leader's log. It also skips logs that only have records of `epoch` or
  * later, since those may be copies of what was written after the log was emptied.
  */
-export function heldByOthers(broker: number, evidence: PartitionEvidence | undefined, epoch: number | null): HeldLog[] {
+export function logEndsOfOtherReplicas(
+  broker: number,
+  evidence: PartitionEvidence | undefined,
+  epoch: number | null,
+): ReplicaLogEnd[] {
   if (evidence === undefined) return []
   const { leader, isr } = evidence.state
   const follows = (id: number) => leader !== null && isr.includes(id)
   return evidence.replicas.flatMap((log) => {
     if (log.kind !== 'read' || log.broker === broker || follows(log.broker)) return []
-    const newer = epoch !== null && !isEmptyLog(log) && log.epochs.length > 0 && !hasOlderThan(epoch, log)
+    const newer = epoch !== null && !isEmptyLog(log) && log.epochs.length > 0 && !hasRecordsBeforeEpoch(epoch, log)
     return newer ? [] : [{ broker: log.broker, logEndOffset: log.logEndOffset }]
   })
 }
 
-export function firstEpoch(log: ReplicaLog | null): number | null {
+export function firstEpochOfLog(log: ReplicaLog | null): number | null {
   return log === null || isEmptyLog(log) ? null : (log.epochs[0]?.epoch ?? null)
 }
 
-export function hasOlderThan(epoch: number, log: ReplicaLog): boolean {
+export function hasRecordsBeforeEpoch(epoch: number, log: ReplicaLog): boolean {
   const { epochs, lastWrittenEpoch } = log
   const oldest = epochs[0]?.epoch ?? (lastWrittenEpoch.kind === 'epoch' ? lastWrittenEpoch.epoch : null)
   return !isEmptyLog(log) && oldest !== null && oldest < epoch
@@ -50,16 +54,16 @@ export function hasOlderThan(epoch: number, log: ReplicaLog): boolean {
  * Whether a log that was seen empty has its old records again. Example: broker 1 was seen empty in epoch 7. Records of
  * epoch 5 can only come from its original disk, while records of epoch 7 or later were written since.
  */
-export function oldDiskIsBack(
+export function isOriginalDiskBack(
   broker: number,
-  seen: SeenPartition,
+  seen: PartitionAtEpoch,
   { leader }: Pick<PartitionState, 'leader'>,
   evidence: PartitionEvidence | undefined,
 ): boolean {
   // A follower may have copied its old records from the leader, so they do not show which disk it has.
   if (leader !== null && leader !== broker) return false
-  const log = readLog(broker, evidence)
-  return log !== null && hasOlderThan(seen.leaderEpoch, log)
+  const log = logReadFromBroker(broker, evidence)
+  return log !== null && hasRecordsBeforeEpoch(seen.leaderEpoch, log)
 }
 
 /**
@@ -67,9 +71,9 @@ export function oldDiskIsBack(
  * follower keeps only what its leader has. Example: broker 1 was seen empty in epoch 7, and led last in epoch 9. If
  * broker 2 has records of epochs 5 and 9, then broker 1 had epoch 5 when it led.
  */
-export function hadRecordsBack(
+export function hasLedWithOriginalRecords(
   broker: number,
-  seen: SeenPartition,
+  seen: PartitionAtEpoch,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
 ): boolean {
@@ -79,6 +83,6 @@ export function hadRecordsBack(
   return evidence.replicas.some((replica) => {
     const log = reportedLog(replica)
     if (log === undefined || log.broker === broker || ledLast < seen.leaderEpoch) return false
-    return log.epochs.some(({ epoch }) => epoch === ledLast) && hasOlderThan(seen.leaderEpoch, log)
+    return log.epochs.some(({ epoch }) => epoch === ledLast) && hasRecordsBeforeEpoch(seen.leaderEpoch, log)
   })
 }

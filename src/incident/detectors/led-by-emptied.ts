@@ -6,33 +6,45 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import { hasRecords } from './all-empty.js'
-import { type Declaration, type Declared, declaredBrokers } from './declarations.js'
-import { emptiedLogs, type LooksEmptied, type RecordsOnDisk } from './emptied-or-unwritten.js'
-import { hasOlderThan, leaderLog, readLog } from './held-logs.js'
-import { type BrokerStates, beginning, hasUnbrokenLead, mayBeLedByEmptied, unavailable } from './led-to-read.js'
-import { haveKeptDisks } from './replaced-disks.js'
-import { isSurelyEmpty, replicasWithNothing, type SeenEmpty, seenEmptyIndex, surelyEmptyOn } from './seen-empty.js'
-import { hasCaughtUp } from './wiped-partition.js'
+import { anyLogHasRecords } from './all-empty.js'
+import { type BrokersByDeclaration, type Declaration, groupBrokersByDeclaration } from './declarations.js'
+import { buildEmptiedLogTest, type DirectoryWithRecords, type EmptiedLogTest } from './emptied-or-unwritten.js'
+import { hasRecordsBeforeEpoch, logOfLeader, logReadFromBroker } from './held-logs.js'
+import {
+  type BrokerStates,
+  hasLeadershipStayedInIsr,
+  logAgeByFirstEpoch,
+  mayHaveEmptiedLeader,
+  unavailableReplicasOf,
+} from './led-to-read.js'
+import { haveReplicasKeptDisks } from './replaced-disks.js'
+import {
+  type BrokerSeenEmpty,
+  isSurelyEmptied,
+  rememberedEmptyReplicaLookup,
+  seenEmptyLogLookup,
+  surelyEmptiedLogsOfBroker,
+} from './seen-empty.js'
+import { hasCaughtUpAsFollower } from './wiped-partition.js'
 
 /** The logs that were read of online partitions in order to detect emptied leaders. */
-export interface LedReading {
+export interface LeaderLogsReading {
   /** All logs of the partitions whose leader may have been emptied, or that were seen with an empty log before. */
   readonly suspects: readonly PartitionEvidence[]
   /** The directories in which the leaders of those partitions hold other records. */
-  readonly records: readonly RecordsOnDisk[]
+  readonly records: readonly DirectoryWithRecords[]
   /** Whether the cluster looks new: those leaders have no records on any disk, and no internal topic exists. */
   readonly nothingWritten: boolean
 }
 
-export const NO_LED: LedReading = { suspects: [], records: [], nothingWritten: false }
+export const NO_LEADER_LOGS: LeaderLogsReading = { suspects: [], records: [], nothingWritten: false }
 
 /**
  * A broker that leads partitions with an emptied log while other replicas are unavailable. Example: broker 1 returns
  * with a new disk and leads at offset 0, while broker 2 is down with 13 records. If broker 2 starts now, it truncates
  * all 13 (measured on 4.4.0: test/kafka/emptied-leader.test.ts).
  */
-export interface EmptyLeader {
+export interface EmptiedLeader {
   readonly broker: number
   readonly partitions: readonly TopicPartition[]
   /** The directories of the emptied logs, as far as they are known. */
@@ -46,7 +58,7 @@ export interface EmptyLeader {
 }
 
 /** Leaders that may or may not have been emptied, grouped by the reason for the doubt. */
-export interface UnsureLeaders {
+export interface PossiblyEmptiedLeaders {
   /**
    * - maybeEmptied: the leader's log begins in a recent epoch, and it is unknown whether older records existed.
    * - unread: the leader's log could not be read.
@@ -60,64 +72,66 @@ export interface UnsureLeaders {
   readonly away: readonly number[]
 }
 
-export interface LedFindings {
+export interface EmptiedLeaderFindings {
   /** The leader with the most partitions comes first. */
-  readonly emptied: readonly EmptyLeader[]
-  readonly unsure: readonly UnsureLeaders[]
+  readonly emptied: readonly EmptiedLeader[]
+  readonly unsure: readonly PossiblyEmptiedLeaders[]
 }
 
-export const NOTHING_LED: LedFindings = { emptied: [], unsure: [] }
+export const NO_EMPTIED_LEADERS: EmptiedLeaderFindings = { emptied: [], unsure: [] }
 
 /**
  * Finds the leaders whose logs were emptied, or may have been, from their logs, the incident state and the operator's
  * declarations. Only partitions with an unavailable replica that may still hold the records count. It is pure.
  */
-export function ledFindings(
-  { suspects, records, nothingWritten }: LedReading,
+export function findEmptiedLeaders(
+  { suspects, records, nothingWritten }: LeaderLogsReading,
   offline: Iterable<PartitionEvidence>,
   brokers: BrokerStates,
-  seen: readonly SeenEmpty[],
+  seen: readonly BrokerSeenEmpty[],
   declarations: readonly Declaration[] = [],
   controllers?: ClusterSnapshot['controllers'],
-): LedFindings {
-  if (suspects.length === 0) return NOTHING_LED
-  const declared = declaredBrokers(declarations)
+): EmptiedLeaderFindings {
+  if (suspects.length === 0) return NO_EMPTIED_LEADERS
+  const declared = groupBrokersByDeclaration(declarations)
   // A broker that was seen emptied is stopped at once without a declaration, so it counts as declared emptied.
-  const seenEmptied = seen.filter(({ broker }) => surelyEmptyOn(broker, seen).length > 0).map(({ broker }) => broker)
+  const seenEmptied = seen
+    .filter(({ broker }) => surelyEmptiedLogsOfBroker(broker, seen).length > 0)
+    .map(({ broker }) => broker)
   const emptiedBrokers = new Set([...declared.emptied, ...seenEmptied])
-  const logOf = seenEmptyIndex(seen)
+  const logOf = seenEmptyLogLookup(seen)
   // Some partitions were read only because a follower was emptied. If their leader has old records, that is evidence
   // that the leader's directory was not replaced.
   const leaderLogsWithOldRecords = suspects.flatMap((evidence) => {
-    const log = leaderLog(evidence.state, evidence)
+    const log = logOfLeader(evidence.state, evidence)
     const isOld = log !== null && logAgeOf(log, evidence.state) === 'older'
     return isOld && logOf(log.broker, evidence.state) === undefined ? log : []
   })
   const known: LeaderEvidence = {
     logOf,
-    hasNothing: replicasWithNothing(seen),
-    looksEmptied: emptiedLogs(
+    hasNothing: rememberedEmptyReplicaLookup(seen),
+    looksEmptied: buildEmptiedLogTest(
       [...records, ...leaderLogsWithOldRecords],
       offline,
       seen,
-      nothingWritten && !hasRecords(offline),
+      nothingWritten && !anyLogHasRecords(offline),
     ),
     controllers,
   }
   const emptied = new Map<number, EmptiedLeaderParts>()
-  const unsure = new Map<UnsureLeaders['why'], UnsureLeaderParts>()
+  const unsure = new Map<PossiblyEmptiedLeaders['why'], UnsureLeaderParts>()
   for (const evidence of suspects) {
     const { state } = evidence
     const { topic, partition } = state
     const leader = leaderOf(state)
-    const away = leader === null ? [] : unavailable(state, brokers)
+    const away = leader === null ? [] : unavailableReplicasOf(state, brokers)
     const maybeWhole = away.filter((id) => !known.hasNothing(id, state) && !declared.withoutRecords.has(id))
     // The alarm names the replicas to start first. One that may itself be emptied is named only as a last resort,
     // because it could become leader and truncate the others.
     const undoubted = maybeWhole.filter((id) => known.logOf(id, state) === undefined)
     const whole = undoubted.length > 0 ? undoubted : maybeWhole
     if (leader === null || whole.length === 0) continue
-    const log = readLog(leader, evidence)
+    const log = logReadFromBroker(leader, evidence)
     const found = judgeLeader(evidence, leader, log, known, brokers)
     const kind =
       found === 'maybeEmptied' ? judgeByDeclarations(state, leader, log, declared, emptiedBrokers, controllers) : found
@@ -155,7 +169,7 @@ export function ledFindings(
 function logAgeOf(log: ReplicaLog, { leaderEpoch }: PartitionState): 'older' | 'begins' | 'late' {
   if (isEmptyLog(log)) return log.logEndOffset === 0 ? 'begins' : 'older'
   const [first] = log.epochs
-  return log.logStartOffset > 0 || first === undefined ? 'older' : beginning(first.epoch, leaderEpoch)
+  return log.logStartOffset > 0 || first === undefined ? 'older' : logAgeByFirstEpoch(first.epoch, leaderEpoch)
 }
 
 /** Returns the leader's id. A leader without an address on this listener is known only if it is alone in the ISR. */
@@ -166,9 +180,9 @@ function leaderOf({ leader, isr }: PartitionState): number | null {
 }
 
 interface LeaderEvidence {
-  readonly logOf: ReturnType<typeof seenEmptyIndex>
-  readonly hasNothing: ReturnType<typeof replicasWithNothing>
-  readonly looksEmptied: LooksEmptied
+  readonly logOf: ReturnType<typeof seenEmptyLogLookup>
+  readonly hasNothing: ReturnType<typeof rememberedEmptyReplicaLookup>
+  readonly looksEmptied: EmptiedLogTest
   readonly controllers: ClusterSnapshot['controllers']
 }
 
@@ -179,32 +193,33 @@ function judgeLeader(
   log: ReplicaLog | null,
   known: LeaderEvidence,
   brokers: BrokerStates,
-): 'emptied' | 'well' | UnsureLeaders['why'] {
+): 'emptied' | 'well' | PossiblyEmptiedLeaders['why'] {
   const { state } = evidence
   const alone = state.isr.length === 1
   // In-sync followers have the leader's log, so what is remembered about them is evidence about the leader too.
   const entries = [leader, ...state.isr].flatMap((id) => {
     const seen = known.logOf(id, state)
-    return seen === undefined || hasCaughtUp(id, seen, state) ? [] : seen
+    return seen === undefined || hasCaughtUpAsFollower(id, seen, state) ? [] : seen
   })
-  const remembered = entries.filter(isSurelyEmpty)
+  const remembered = entries.filter(isSurelyEmptied)
   if (remembered.length > 0) {
-    if (log === null) return isSurelyEmpty(known.logOf(leader, state)) ? 'emptied' : 'unread'
+    if (log === null) return isSurelyEmptied(known.logOf(leader, state)) ? 'emptied' : 'unread'
     // The leader has records from before the log was seen empty, so the old records have survived.
-    if (remembered.some((one) => hasOlderThan(one.leaderEpoch, log))) return 'well'
+    if (remembered.some((one) => hasRecordsBeforeEpoch(one.leaderEpoch, log))) return 'well'
     // If the leader was already empty before it led, its log does not show that a wipe has truncated it.
     const hadNothing = remembered.every(({ held }) =>
       held.some((one) => one.broker === leader && one.logEndOffset === 0),
     )
     return hadNothing ? 'maybeEmptied' : 'emptied'
   }
-  if (!mayBeLedByEmptied(state, brokers) || hasUnbrokenLead(state, brokers, known.controllers)) return 'well'
+  if (!mayHaveEmptiedLeader(state, brokers) || hasLeadershipStayedInIsr(state, brokers, known.controllers))
+    return 'well'
   // An unread leader is reported only if it is alone in the ISR. Otherwise a later reading tries again.
   if (log === null) return alone ? 'unread' : 'well'
   const begins = logAgeOf(log, state)
   if (begins === 'older') {
     // An earlier doubt remains, however many epochs ago it arose, until the leader has records from before it.
-    return entries.every((one) => hasOlderThan(one.leaderEpoch, log)) ? 'well' : 'maybeEmptied'
+    return entries.every((one) => hasRecordsBeforeEpoch(one.leaderEpoch, log)) ? 'well' : 'maybeEmptied'
   }
   // The log has recent records, which the rescue would truncate. A guess is not enough to raise that alarm.
   if (begins === 'late' || !isEmptyLog(log)) return 'maybeEmptied'
@@ -218,14 +233,14 @@ function judgeByDeclarations(
   state: PartitionState,
   leader: number,
   log: ReplicaLog | null,
-  { emptied, explained }: Declared,
+  { emptied, explained }: BrokersByDeclaration,
   emptiedBrokers: ReadonlySet<number>,
   controllers: LeaderEvidence['controllers'],
 ): 'emptied' | 'well' | 'maybeEmptied' {
   const { isr, replicas } = state
   if (!replicas.some((id) => emptiedBrokers.has(id))) {
     // No replica is known to have lost a disk. The controllers' history or the operator can clear the leader.
-    const isUnused = log?.logEndOffset === 0 && haveKeptDisks(state, controllers)
+    const isUnused = log?.logEndOffset === 0 && haveReplicasKeptDisks(state, controllers)
     return isUnused || isr.every((id) => explained.has(id)) ? 'well' : 'maybeEmptied'
   }
   // The rescue stops every in-sync replica, so it takes two of three signs: the leader is declared emptied, it is alone
@@ -259,7 +274,7 @@ function sortedIds(ids: ReadonlySet<number>): number[] {
 function emptyLeader(
   broker: number,
   { partitions, directories, whole, cut, writtenSince }: EmptiedLeaderParts,
-): EmptyLeader {
+): EmptiedLeader {
   return {
     broker,
     partitions: partitions.sort(byTopicPartition),

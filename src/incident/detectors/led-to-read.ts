@@ -8,19 +8,19 @@ import {
   type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
-import type { RecordsOnDisk } from './emptied-or-unwritten.js'
-import { type SeenEmpty, seenEmptyNames } from './seen-empty.js'
+import type { DirectoryWithRecords } from './emptied-or-unwritten.js'
+import { type BrokerSeenEmpty, seenEmptyPartitionNames } from './seen-empty.js'
 
 /**
  * The lowest leader epoch in which an emptied log can lead. The partition must lose its first leader and get one again,
  * and each change raises the epoch. In epochs 0 and 1, an empty log has simply never been written to.
  */
-export const LEAST_EPOCH = 2
+export const MIN_EPOCH_OF_EMPTIED_LEADER = 2
 
 export type BrokerStates = ReadonlyMap<number, BrokerState>
 
 /** The replicas outside the ISR that cannot follow now, because they are down, fenced or in a failed directory. */
-export function unavailable(state: PartitionState, brokers: BrokerStates): number[] {
+export function unavailableReplicasOf(state: PartitionState, brokers: BrokerStates): number[] {
   return state.replicas.filter((id) => isUnavailable(id, state, brokers))
 }
 
@@ -32,18 +32,22 @@ function isUnavailable(id: number, { isr, offlineReplicas }: PartitionState, bro
  * Whether the partition could have an emptied leader, and has an unavailable replica that would then hold the only
  * records. This test must stay cheap, because every reading runs it on all partitions.
  */
-export function mayBeLedByEmptied(state: PartitionState, brokers: BrokerStates): boolean {
+export function mayHaveEmptiedLeader(state: PartitionState, brokers: BrokerStates): boolean {
   const { leader, leaderEpoch, replicas } = state
-  return leader !== null && leaderEpoch >= LEAST_EPOCH && replicas.some((id) => isUnavailable(id, state, brokers))
+  return (
+    leader !== null &&
+    leaderEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER &&
+    replicas.some((id) => isUnavailable(id, state, brokers))
+  )
 }
 
 /** Selects the partitions whose leaders are asked for their log start, which shows whether to read all logs. */
-export function leadersToAsk(
+export function partitionsToCheckForEmptiedLeader(
   { partitions, controllers }: Pick<ClusterSnapshot, 'partitions' | 'controllers'>,
   brokers: BrokerStates,
 ): PartitionState[] {
   return partitions.filter(
-    (state) => mayBeLedByEmptied(state, brokers) && !hasUnbrokenLead(state, brokers, controllers),
+    (state) => mayHaveEmptiedLeader(state, brokers) && !hasLeadershipStayedInIsr(state, brokers, controllers),
   )
 }
 
@@ -51,7 +55,7 @@ export function leadersToAsk(
  * Whether the controllers show that every leader came from the ISR since each unavailable replica left it. No emptied
  * log can have led in that time, so an empty log has never been written to.
  */
-export function hasUnbrokenLead(
+export function hasLeadershipStayedInIsr(
   state: PartitionState,
   brokers: BrokerStates,
   controllers: ClusterSnapshot['controllers'],
@@ -59,15 +63,15 @@ export function hasUnbrokenLead(
   const history = controllers?.history?.partitions.get(partitionName(state))
   if (history?.lastLeader?.leaderEpoch !== state.leaderEpoch) return false
   const succeeded = history.replicas.flatMap(({ broker, isSucceeded }) => (isSucceeded ? broker : []))
-  return unavailable(state, brokers).every((broker) => succeeded.includes(broker))
+  return unavailableReplicasOf(state, brokers).every((broker) => succeeded.includes(broker))
 }
 
 /** The online partitions of which any replica is remembered with an empty log. */
-export function rememberedAndLed(
+export function seenEmptyPartitionsWithLeader(
   { partitions }: Pick<ClusterSnapshot, 'partitions'>,
-  seen: readonly SeenEmpty[],
+  seen: readonly BrokerSeenEmpty[],
 ): PartitionState[] {
-  const remembered = seenEmptyNames(seen)
+  const remembered = seenEmptyPartitionNames(seen)
   if (remembered.size === 0) return []
   return partitions.filter((state) => state.leader !== null && remembered.has(partitionName(state)))
 }
@@ -79,50 +83,50 @@ export function rememberedAndLed(
  * - begins: the first record is of epoch 9, or the log has no record.
  * - unread: the leader did not report its log start.
  */
-export type LeaderStart = 'older' | 'begins' | 'late' | 'unread'
+export type LeaderLogAge = 'older' | 'begins' | 'late' | 'unread'
 
 /** How many epochs before the current one are assumed to belong to the same outage. */
 const LATE_EPOCHS = 2
 
-export function leaderStart({ leaderEpoch }: PartitionState, start: LogStart | undefined): LeaderStart {
+export function leaderLogAge({ leaderEpoch }: PartitionState, start: LogStart | undefined): LeaderLogAge {
   if (start === undefined) return 'unread'
   if (start.offset > 0) return 'older'
-  return start.epoch === null ? 'begins' : beginning(start.epoch, leaderEpoch)
+  return start.epoch === null ? 'begins' : logAgeByFirstEpoch(start.epoch, leaderEpoch)
 }
 
 /** Classifies a log that starts at offset 0 by the epoch of its first record. See `LeaderLogAge`. */
-export function beginning(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
+export function logAgeByFirstEpoch(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
   if (firstEpoch >= leaderEpoch) return 'begins'
-  return firstEpoch >= LEAST_EPOCH && firstEpoch >= leaderEpoch - LATE_EPOCHS ? 'late' : 'older'
+  return firstEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstEpoch >= leaderEpoch - LATE_EPOCHS ? 'late' : 'older'
 }
 
 /**
  * Whether all replica logs of the partition must be read, because its leader may have been emptied. If the leader's log
  * start is unknown and it has in-sync followers, a later reading asks for the log start again instead.
  */
-export function isSuspect(state: PartitionState, start: LeaderStart): boolean {
+export function needsAllLogsRead(state: PartitionState, start: LeaderLogAge): boolean {
   return start === 'begins' || start === 'late' || (start === 'unread' && state.isr.length === 1)
 }
 
-export interface Placed {
+export interface ReplicaLocation {
   readonly logDir: string
   readonly sizeBytes: number
 }
 
-export interface Disks {
+export interface LogDirsOfBroker {
   readonly broker: number
   /** Null if the broker did not report its directories. */
   readonly logDirs: readonly Pick<LogDir, 'path' | 'replicas'>[] | null
 }
 
 /** Finds the directories with records, ignoring the suspect partitions that `inDoubt` lists by name. */
-export function recordsOnDisks(
-  disks: readonly Disks[],
+export function directoriesWithRecords(
+  disks: readonly LogDirsOfBroker[],
   snapshot: Pick<ClusterSnapshot, 'partitions'>,
   inDoubt: ReadonlyMap<string, unknown>,
-): RecordsOnDisk[] {
-  return disks.flatMap(({ broker, logDirs }): RecordsOnDisk[] => {
-    if (logDirs === null) return inSyncElsewhere(broker, snapshot, inDoubt) ? [{ broker, logDir: null }] : []
+): DirectoryWithRecords[] {
+  return disks.flatMap(({ broker, logDirs }): DirectoryWithRecords[] => {
+    if (logDirs === null) return isInSyncForOtherPartition(broker, snapshot, inDoubt) ? [{ broker, logDir: null }] : []
     const withRecords = logDirs.filter(({ replicas }) =>
       replicas?.some((one) => one.sizeBytes > 0 && !one.isFuture && !inDoubt.has(partitionName(one))),
     )
@@ -131,7 +135,7 @@ export function recordsOnDisks(
 }
 
 /** Whether the broker is in the ISR of an online partition outside `except`, and so has that partition's records. */
-export function inSyncElsewhere(
+export function isInSyncForOtherPartition(
   broker: number,
   { partitions }: Pick<ClusterSnapshot, 'partitions'>,
   except: ReadonlyMap<string, unknown>,
@@ -142,8 +146,10 @@ export function inSyncElsewhere(
 }
 
 /** Maps each replica that a broker has reported to its log directory and size. Future replicas are skipped. */
-export function placementIndex(logDirs: readonly Pick<LogDir, 'path' | 'replicas'>[]): PartitionMap<Placed> {
-  const index = new PartitionMap<Placed>()
+export function replicaLocationsByPartition(
+  logDirs: readonly Pick<LogDir, 'path' | 'replicas'>[],
+): PartitionMap<ReplicaLocation> {
+  const index = new PartitionMap<ReplicaLocation>()
   for (const { path, replicas } of logDirs) {
     for (const replica of replicas ?? []) {
       if (!replica.isFuture) index.set(replica, { logDir: path, sizeBytes: replica.sizeBytes })

@@ -7,8 +7,8 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { utcText } from '../../lib/text/wording.js'
 import type { Declaration } from './declarations.js'
-import { type SeenEmpty, seenEmptyIndex } from './seen-empty.js'
-import { type SeenEmptyPartition, seenPartition } from './seen-partition.js'
+import { type BrokerSeenEmpty, seenEmptyLogLookup } from './seen-empty.js'
+import { partitionAtEpoch, type SeenEmptyPartition } from './seen-partition.js'
 
 /** A log directory that its broker registered earlier, and then started without. */
 export interface ReplacedDisk {
@@ -32,7 +32,7 @@ export function replacedDisks({ controllers }: Pick<ClusterSnapshot, 'controller
  * Whether the metadata log goes back to when the partition's replicas left the ISR, and shows that none of their
  * brokers has lost a directory. If so, the operator need not be asked about their disks.
  */
-export function haveKeptDisks(state: PartitionState, controllers: ClusterSnapshot['controllers']): boolean {
+export function haveReplicasKeptDisks(state: PartitionState, controllers: ClusterSnapshot['controllers']): boolean {
   const history = controllers?.history
   const replicas = history?.partitions.get(partitionName(state))?.replicas
   return (
@@ -44,12 +44,12 @@ export function haveKeptDisks(state: PartitionState, controllers: ClusterSnapsho
 }
 
 /** Formats the time of a disk replacement, such as "at 2026-01-31 02:15:00 UTC". */
-export function replacedWhen({ at }: ReplacedDisk): string {
+export function diskReplacementTimeText({ at }: ReplacedDisk): string {
   return at === null ? 'at an unknown time' : `at ${utcText(at)}`
 }
 
 export function replacedDiskText(disk: ReplacedDisk): string {
-  return `Broker ${disk.broker} started without its disk ${disk.directory} ${replacedWhen(disk)}.`
+  return `Broker ${disk.broker} started without its disk ${disk.directory} ${diskReplacementTimeText(disk)}.`
 }
 
 /**
@@ -57,24 +57,24 @@ export function replacedDiskText(disk: ReplacedDisk): string {
  * count as seen empty from then on, so the usual rules raise and clear their alarms. For example, the alarm clears if
  * the log turns out to have old records, because its files were copied to the new disk.
  */
-export function emptiedByReplacement(
+export function replicasEmptiedByDiskReplacement(
   {
     controllers,
     partitions,
     brokers,
     readAt,
   }: Pick<ClusterSnapshot, 'controllers' | 'partitions' | 'brokers' | 'readAt'>,
-  known: readonly SeenEmpty[],
+  known: readonly BrokerSeenEmpty[],
   declarations: readonly Declaration[] = [],
-): SeenEmpty[] {
+): BrokerSeenEmpty[] {
   const history = controllers?.history
   if (history == null || ![...history.brokers.values()].some(({ replaced }) => replaced.length > 0)) return []
-  const isKnown = seenEmptyIndex(known)
+  const isKnown = seenEmptyLogLookup(known)
   const up = new Set(brokers.filter(({ state }) => state === 'up').map(({ id }) => id))
   const restored = new Set(
     declarations.filter(({ isOldDiskBack, phase }) => isOldDiskBack && phase !== 'past').map(({ broker }) => broker),
   )
-  const found = new Map<number, SeenEmpty & { readonly elected: SeenEmptyPartition[] }>()
+  const found = new Map<number, BrokerSeenEmpty & { readonly elected: SeenEmptyPartition[] }>()
   for (const state of partitions) {
     if (state.isr.length === state.replicas.length && state.leader !== null) continue
     for (const { broker, emptied } of history.partitions.get(partitionName(state))?.replicas ?? []) {
@@ -86,7 +86,7 @@ export function emptiedByReplacement(
       const entry = found.get(broker) ?? { broker, seenAt: emptied.at ?? readAt, partitions: [], elected: [] }
       found.set(broker, entry)
       const { leaderEpoch } = emptied
-      entry.elected.push({ ...seenPartition(state), leaderEpoch, replicas: state.replicas, logDir: null, held: [] })
+      entry.elected.push({ ...partitionAtEpoch(state), leaderEpoch, replicas: state.replicas, logDir: null, held: [] })
     }
   }
   return [...found.values()]
@@ -96,7 +96,7 @@ export function emptiedByReplacement(
  * Whether an emptied replica has stayed out of the ISR since it was emptied, and Kafka cannot elect it before it has
  * caught up. Returns null if the controllers do not show it as emptied, which they stop doing once it has caught up.
  */
-export function followsFirst(
+export function mustFollowBeforeLeading(
   broker: number,
   state: PartitionState,
   { controllers, topicConfigs }: Pick<ClusterSnapshot, 'controllers' | 'topicConfigs'>,

@@ -3,8 +3,8 @@ import { nodeClusterStore, type StoredFormat, storedAt } from '../../lib/files/n
 import { InputFileError } from '../../lib/input-file-error.js'
 import { readStrictJson } from '../../lib/strict-json.js'
 import { DECLARATION_PHASES, type Declaration, DISK_STATES } from './declarations.js'
-import type { Remembered } from './remembered.js'
-import { isNothing, NOTHING_REMEMBERED, type SeenEmptyStorage } from './remembered.js'
+import type { RememberedFacts } from './remembered.js'
+import { hasNothingToRemember, NOTHING_REMEMBERED, type RememberedFactsStore } from './remembered.js'
 
 /** Files of the first releases have no format number and count as format 1. */
 const SEEN_EMPTY_FORMAT = 1
@@ -62,16 +62,16 @@ const contents = z.object({
   declarations: z.array(declaration).exactOptional(),
 })
 
-export function rememberedText(clusterId: string, remembered: Remembered): string {
+export function serializeRememberedFacts(clusterId: string, remembered: RememberedFacts): string {
   const { servers, seenEmpty, wiped, unreadDisks, declarations } = remembered
   return `${JSON.stringify({ format: SEEN_EMPTY_FORMAT, clusterId, servers, seenEmpty, wiped, unreadDisks, declarations })}\n`
 }
 
 /** Returns null if any entry cannot be parsed, because a partial result would be mistaken for all the facts. */
-export function rememberedOf(
+export function parseRememberedFacts(
   bytes: Uint8Array,
   path: string,
-): { readonly clusterId: string; readonly remembered: Remembered } | null {
+): { readonly clusterId: string; readonly remembered: RememberedFacts } | null {
   try {
     const parsed = contents.safeParse(readStrictJson(bytes, path).value)
     if (!parsed.success) return null
@@ -83,22 +83,23 @@ export function rememberedOf(
   }
 }
 
-const FORMAT: StoredFormat<Remembered> = {
+const FORMAT: StoredFormat<RememberedFacts> = {
   prefix: 'seen-empty-',
   version: { key: 'format', newest: SEEN_EMPTY_FORMAT },
   nothing: NOTHING_REMEMBERED,
   parse(bytes, path) {
-    const read = rememberedOf(bytes, path)
+    const read = parseRememberedFacts(bytes, path)
     return read === null ? null : { clusterId: read.clusterId, value: read.remembered }
   },
-  text: (clusterId, remembered) => (isNothing(remembered) ? null : rememberedText(clusterId, remembered)),
+  text: (clusterId, remembered) =>
+    hasNothingToRemember(remembered) ? null : serializeRememberedFacts(clusterId, remembered),
 }
 
 /**
  * Stores the safety facts in a local folder, with one file for each cluster that only its owner can read. `servers` are
  * the cluster's addresses, which are saved with the facts.
  */
-export function nodeSeenEmptyStorage(folder: string, servers: readonly string[] = []): SeenEmptyStorage {
+export function rememberedFactsFileStore(folder: string, servers: readonly string[] = []): RememberedFactsStore {
   const store = nodeClusterStore(folder, FORMAT)
   return {
     load: store.load,
@@ -111,9 +112,9 @@ export function nodeSeenEmptyStorage(folder: string, servers: readonly string[] 
 }
 
 /** Loads the facts of the clusters that were reached at any of these addresses. Unreadable files are skipped. */
-export async function rememberedAt(
+export async function loadRememberedFactsByServers(
   folder: string,
   servers: readonly string[],
-): Promise<{ readonly clusterId: string; readonly remembered: Remembered }[]> {
+): Promise<{ readonly clusterId: string; readonly remembered: RememberedFacts }[]> {
   return (await storedAt(folder, FORMAT, servers)).map(({ clusterId, value }) => ({ clusterId, remembered: value }))
 }

@@ -12,35 +12,35 @@ import {
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { Alarm } from './alarm.js'
 import {
-  firstEpoch,
-  hadRecordsBack,
-  hasOlderThan,
-  heldByOthers,
+  firstEpochOfLog,
+  hasLedWithOriginalRecords,
+  hasRecordsBeforeEpoch,
+  isOriginalDiskBack,
   type LogsOfReading,
-  leaderLog,
-  oldDiskIsBack,
-  readLog,
+  logEndsOfOtherReplicas,
+  logOfLeader,
+  logReadFromBroker,
 } from './held-logs.js'
-import { followsFirst } from './replaced-disks.js'
-import { emptyReplicaLookup, replicasWithNothing, type SeenEmpty } from './seen-empty.js'
+import { mustFollowBeforeLeading } from './replaced-disks.js'
+import { type BrokerSeenEmpty, emptyReplicaLookup, rememberedEmptyReplicaLookup } from './seen-empty.js'
 import {
-  type HeldLog,
+  partitionAtEpoch,
+  partitionStatesOfTopics,
+  type ReplicaLogEnd,
   type SeenEmptyPartition,
-  seenPartition,
-  statesOfTopics,
   type WipedPartition,
 } from './seen-partition.js'
 import {
-  areHoldersTruncated,
-  furthestHeld,
-  hasCaughtUp,
-  isLossKnown,
+  areAllCopiesTruncated,
+  hasCaughtUpAsFollower,
+  highestEndOfOtherReplicas,
+  isLossAlreadyReported,
   wipedPartition,
-  wipedSince,
+  wipedSinceSeenEmpty,
 } from './wiped-partition.js'
 
-export interface SeenEmptyNow {
-  readonly seenEmpty: readonly SeenEmpty[]
+export interface SeenEmptyLogsUpdate {
+  readonly seenEmpty: readonly BrokerSeenEmpty[]
   /** The partitions that this reading shows to be wiped. */
   readonly wiped: readonly WipedPartition[]
 }
@@ -55,13 +55,13 @@ export interface SeenEmptyNow {
  * A place in the ISR, ELR or last known ELR of an offline partition proves nothing, because an empty log that led for a
  * moment is listed there too (test/kafka/emptied-leader.test.ts). Records written since prove nothing either.
  */
-export function seenEmptyNow(
-  before: readonly SeenEmpty[],
-  { alarms, doubtful }: ShownEmpty,
+export function updateSeenEmptyLogs(
+  before: readonly BrokerSeenEmpty[],
+  { alarms, doubtful }: EmptyLogFindings,
   snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs' | 'controllers'>,
   logs: LogsOfReading,
   now: Date,
-): SeenEmptyNow {
+): SeenEmptyLogsUpdate {
   const fresh = sightings(alarms, doubtful, logs)
   if (before.length === 0 && fresh.length === 0) return { seenEmpty: [], wiped: [] }
   const states = statesOf(snapshot, before, fresh)
@@ -75,7 +75,7 @@ export function seenEmptyNow(
     const earlier = entry.partitions.get(name)
     entry.partitions.set(name, earlier === undefined ? seen : mergeSightings(earlier, seen))
   }
-  const hadNothing = replicasWithNothing(before)
+  const hadNothing = rememberedEmptyReplicaLookup(before)
   const knownLosses = knownLossEpochs(before, logs)
   for (const { broker, seenAt, partitions, elected } of before) {
     for (const one of [...partitions, ...elected]) {
@@ -90,27 +90,30 @@ export function seenEmptyNow(
         replicas: state.replicas,
         held,
         // Once another replica is seen with records, the log was certainly emptied and not just never written to.
-        ...(unsure === true && furthestHeld({ held }) === 0 ? { unsure } : {}),
-        ...((followsFirst(broker, state, snapshot) ?? followed) && { followsFirst: true }),
+        ...(unsure === true && highestEndOfOtherReplicas({ held }) === 0 ? { unsure } : {}),
+        ...((mustFollowBeforeLeading(broker, state, snapshot) ?? followed) && { followsFirst: true }),
       }
-      if (hasCaughtUp(broker, seen, state)) continue
-      if (oldDiskIsBack(broker, seen, state, evidence) || hadRecordsBack(broker, seen, state, evidence)) continue
-      const log = leaderLog(state, evidence)
+      if (hasCaughtUpAsFollower(broker, seen, state)) continue
+      if (isOriginalDiskBack(broker, seen, state, evidence) || hasLedWithOriginalRecords(broker, seen, state, evidence))
+        continue
+      const log = logOfLeader(state, evidence)
       const lossKnownEpoch = knownLosses.get(partitionName(one))
       const settled = log !== null && isSettled(broker, seen, state, log)
       // Another replica may have been truncated to offset 0 since. `held` keeps its earlier end, so it needs an entry
       // of its own to be remembered as empty.
       const leadsEmpty = !settled && log?.logEndOffset === 0 && log.broker !== broker && lossKnownEpoch === undefined
       for (const { broker: cut, logDir } of state.leader === null || leadsEmpty ? emptiedSince(held, evidence) : []) {
-        note(cut, now, { ...seenPartition(state), replicas: state.replicas, logDir, held: [] })
+        note(cut, now, { ...partitionAtEpoch(state), replicas: state.replicas, logDir, held: [] })
       }
       // The outcomes, in order: the loss is already reported; the partition is settled, with or without a wipe; it is
       // not settled but every copy is truncated, which is a wipe; or the danger remains and the entry is kept.
       if (lossKnownEpoch !== undefined) {
         if (!settled) note(broker, seenAt, { ...seen, lossKnownEpoch })
       } else if (settled) {
-        wiped.push(...wipedSince({ broker, seenAt, seen, state, log, hadNothing: (id) => hadNothing(id, one), now }))
-      } else if (areHoldersTruncated(seen, evidence, (id) => hadNothing(id, one))) {
+        wiped.push(
+          ...wipedSinceSeenEmpty({ broker, seenAt, seen, state, log, hadNothing: (id) => hadNothing(id, one), now }),
+        )
+      } else if (areAllCopiesTruncated(seen, evidence, (id) => hadNothing(id, one))) {
         wiped.push(wipedPartition(broker, seen, seenAt, now))
         note(broker, seenAt, { ...seen, lossKnownEpoch: state.leaderEpoch })
       } else note(broker, seenAt, seen)
@@ -120,7 +123,7 @@ export function seenEmptyNow(
     const state = states.get(partitionName(partition))
     if (state === undefined) continue
     const seen = {
-      ...seenPartition(state),
+      ...partitionAtEpoch(state),
       leaderEpoch: leaderEpoch ?? state.leaderEpoch,
       replicas: state.replicas,
       logDir,
@@ -140,7 +143,7 @@ export function seenEmptyNow(
   }
   return {
     // Only the last entry of each partition is stored, so the one with the highest known log end goes last.
-    wiped: wiped.sort((a, b) => furthestHeld(a) - furthestHeld(b)),
+    wiped: wiped.sort((a, b) => highestEndOfOtherReplicas(a) - highestEndOfOtherReplicas(b)),
     seenEmpty: [...found]
       .sort(([a], [b]) => a - b)
       .map(([broker, { seenAt, partitions }]) => {
@@ -156,10 +159,10 @@ export function seenEmptyNow(
 }
 
 /** Maps partition names to the epoch of their reported loss, so that several empty replicas report it only once. */
-function knownLossEpochs(before: readonly SeenEmpty[], logs: LogsOfReading): Map<string, number | undefined> {
+function knownLossEpochs(before: readonly BrokerSeenEmpty[], logs: LogsOfReading): Map<string, number | undefined> {
   const known = before
     .flatMap(({ partitions, elected }) => [...partitions, ...elected])
-    .filter((seen) => isLossKnown(seen, logs.evidenceOf(seen)))
+    .filter((seen) => isLossAlreadyReported(seen, logs.evidenceOf(seen)))
   return new Map(known.map((seen) => [partitionName(seen), seen.lossKnownEpoch]))
 }
 
@@ -177,19 +180,19 @@ function updatedLogEnds(
   { held, leaderEpoch }: SeenEmptyPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-): readonly HeldLog[] {
+): readonly ReplicaLogEnd[] {
   if (state.leader === null) {
-    const fresh = heldByOthers(broker, evidence, leaderEpoch)
+    const fresh = logEndsOfOtherReplicas(broker, evidence, leaderEpoch)
     const read = new Set(fresh.map((one) => one.broker))
     return fresh.length === 0 ? held : withHighestEnds(held, [...fresh, ...held.filter((one) => !read.has(one.broker))])
   }
-  const log = leaderLog(state, evidence)
+  const log = logOfLeader(state, evidence)
   if (log === null || isEmptyLog(log)) return held
   return held.filter((one) => one.logEndOffset > 0 || !state.isr.includes(one.broker))
 }
 
 /** Keeps each broker's highest log end, because after a truncation it is the only evidence of the lost records. */
-function withHighestEnds(earlier: readonly HeldLog[], later: readonly HeldLog[]): HeldLog[] {
+function withHighestEnds(earlier: readonly ReplicaLogEnd[], later: readonly ReplicaLogEnd[]): ReplicaLogEnd[] {
   const highest = new Map(later.map((log) => [log.broker, log]))
   for (const log of earlier) {
     if (log.logEndOffset > (highest.get(log.broker)?.logEndOffset ?? 0)) highest.set(log.broker, log)
@@ -198,9 +201,9 @@ function withHighestEnds(earlier: readonly HeldLog[], later: readonly HeldLog[])
 }
 
 /** Finds the logs that had records in an earlier reading, and now end at offset 0. */
-function emptiedSince(held: readonly HeldLog[], evidence: PartitionEvidence | undefined): ReplicaLog[] {
+function emptiedSince(held: readonly ReplicaLogEnd[], evidence: PartitionEvidence | undefined): ReplicaLog[] {
   return held.flatMap(({ broker, logEndOffset }) => {
-    const log = readLog(broker, evidence)
+    const log = logReadFromBroker(broker, evidence)
     return logEndOffset > 0 && log?.logEndOffset === 0 ? [log] : []
   })
 }
@@ -222,14 +225,14 @@ function mergeSightings(earlier: SeenEmptyPartition, later: SeenEmptyPartition):
 
 function statesOf(
   snapshot: Pick<ClusterSnapshot, 'partitions'>,
-  before: readonly SeenEmpty[],
+  before: readonly BrokerSeenEmpty[],
   fresh: readonly Sighting[],
 ): ReadonlyMap<string, PartitionState> {
   const topics = new Set([
     ...before.flatMap((one) => [...one.partitions, ...one.elected].map(({ topic }) => topic)),
     ...fresh.map(({ partition }) => partition.topic),
   ])
-  return statesOfTopics(snapshot, topics)
+  return partitionStatesOfTopics(snapshot, topics)
 }
 
 /**
@@ -241,9 +244,9 @@ function statesOf(
 function isSettled(broker: number, seen: SeenEmptyPartition, state: PartitionState, log: ReplicaLog): boolean {
   if (allInSync(state)) return true
   if (!isInSyncFollower(broker, state)) return false
-  const held = furthestHeld(seen)
+  const held = highestEndOfOtherReplicas(seen)
   // A leader whose log starts beyond all that the others held has deleted those records by retention.
-  return hasOlderThan(seen.leaderEpoch, log) || (held > 0 && log.logStartOffset >= held)
+  return hasRecordsBeforeEpoch(seen.leaderEpoch, log) || (held > 0 && log.logStartOffset >= held)
 }
 
 function allInSync({ replicas, isr }: PartitionState): boolean {
@@ -261,7 +264,7 @@ function mayLeadOnStart(broker: number, state: PartitionState, unclean: boolean)
 }
 
 /** The emptied logs, certain or suspected, that one reading shows. */
-export interface ShownEmpty {
+export interface EmptyLogFindings {
   readonly alarms: readonly Alarm[]
   /** Partitions whose leader may have been emptied. For an offline partition, this means its last leader. */
   readonly doubtful: readonly TopicPartition[]
@@ -273,7 +276,7 @@ interface Sighting {
   /** The epoch of the first record written since the log was emptied, or null if it is still empty. */
   readonly leaderEpoch: number | null
   readonly logDir: string | null
-  readonly held: readonly HeldLog[]
+  readonly held: readonly ReplicaLogEnd[]
   readonly unsure?: true
 }
 
@@ -298,7 +301,7 @@ function sightings(
     if (broker === null || !EMPTY_LOG_ALARMS.has(code)) continue
     for (const partition of partitions) {
       const evidence = evidenceOf(partition)
-      const log = readLog(broker, evidence)
+      const log = logReadFromBroker(broker, evidence)
       // For a broker that does not lead yet, the log must be empty. If it was not read, the alarm's code decides.
       const isEmpty = log === null ? code !== 'shorterLogMayLead' : isEmptyLog(log)
       if (code !== 'emptyLogLeads' && !isEmpty) continue
@@ -311,8 +314,8 @@ function sightings(
     if (evidence === undefined) continue
     const log =
       evidence.state.leader === null
-        ? readLog(lastLeader(evidence.state) ?? -1, evidence)
-        : leaderLog(evidence.state, evidence)
+        ? logReadFromBroker(lastLeader(evidence.state) ?? -1, evidence)
+        : logOfLeader(evidence.state, evidence)
     if (log === null) continue
     add({ ...sightingOf(log.broker, partition, log, evidence), unsure: true })
     for (const one of followersOf(log.broker, partition, evidence)) add({ ...one, unsure: true })
@@ -322,7 +325,7 @@ function sightings(
     for (const log of evidence.replicas) {
       if (log.kind !== 'read' || log.logEndOffset > 0) continue
       const sighting = sightingOf(log.broker, { topic, partition }, log, evidence)
-      if (furthestHeld(sighting) > 0) add(sighting)
+      if (highestEndOfOtherReplicas(sighting) > 0) add(sighting)
     }
   }
   return found
@@ -334,13 +337,13 @@ function sightingOf(
   log: ReplicaLog | null,
   evidence: PartitionEvidence | undefined,
 ): Sighting {
-  const leaderEpoch = firstEpoch(log)
+  const leaderEpoch = firstEpochOfLog(log)
   return {
     broker,
     partition,
     leaderEpoch,
     logDir: log?.logDir ?? null,
-    held: heldByOthers(broker, evidence, leaderEpoch),
+    held: logEndsOfOtherReplicas(broker, evidence, leaderEpoch),
   }
 }
 
@@ -349,7 +352,7 @@ function followersOf(leader: number, partition: TopicPartition, evidence: Partit
   if (evidence === undefined) return []
   return evidence.replicas.flatMap((log) => {
     if (log.kind !== 'read' || log.broker === leader || !evidence.state.isr.includes(log.broker)) return []
-    return [{ broker: log.broker, partition, leaderEpoch: firstEpoch(log), logDir: log.logDir, held: [] }]
+    return [{ broker: log.broker, partition, leaderEpoch: firstEpochOfLog(log), logDir: log.logDir, held: [] }]
   })
 }
 

@@ -6,7 +6,7 @@ import type { SeenEmptyPartition } from './seen-partition.js'
  * in the cluster shows that its disk is not the original one. It is therefore remembered until it is in sync under
  * another leader, or its log has the old records again.
  */
-export interface SeenEmpty {
+export interface BrokerSeenEmpty {
   readonly broker: number
   /** When the broker was last seen with an empty log. */
   readonly seenAt: Date
@@ -17,8 +17,8 @@ export interface SeenEmpty {
 }
 
 /** Compares two lists but ignores times and exact log ends, which would cause a file write after every reading. */
-export function sameSeen(a: readonly SeenEmpty[], b: readonly SeenEmpty[]): boolean {
-  const plain = (seen: readonly SeenEmpty[]) =>
+export function sameSeenEmptyLogs(a: readonly BrokerSeenEmpty[], b: readonly BrokerSeenEmpty[]): boolean {
+  const plain = (seen: readonly BrokerSeenEmpty[]) =>
     JSON.stringify(
       seen.map(({ broker, partitions, elected }) => [
         broker,
@@ -34,22 +34,25 @@ function comparablePartition({ held, lossKnownEpoch, ...rest }: SeenEmptyPartiti
 }
 
 /** Lists all partitions that were seen empty on the broker, whether or not they are in danger now. */
-function seenEmptyOn(broker: number, seen: readonly SeenEmpty[]): readonly SeenEmptyPartition[] {
+function seenEmptyOn(broker: number, seen: readonly BrokerSeenEmpty[]): readonly SeenEmptyPartition[] {
   return seen.filter((one) => one.broker === broker).flatMap((one) => [...one.partitions, ...one.elected])
 }
 
 /** Lists the broker's emptied logs. Those that may never have had a record say nothing about its disks. */
-export function surelyEmptyOn(broker: number, seen: readonly SeenEmpty[]): readonly SeenEmptyPartition[] {
-  return seenEmptyOn(broker, seen).filter(isSurelyEmpty)
+export function surelyEmptiedLogsOfBroker(
+  broker: number,
+  seen: readonly BrokerSeenEmpty[],
+): readonly SeenEmptyPartition[] {
+  return seenEmptyOn(broker, seen).filter(isSurelyEmptied)
 }
 
-export function isSurelyEmpty(seen: Pick<SeenEmptyPartition, 'unsure'> | undefined): boolean {
+export function isSurelyEmptied(seen: Pick<SeenEmptyPartition, 'unsure'> | undefined): boolean {
   return seen !== undefined && seen.unsure !== true
 }
 
 /** Builds an index of the remembered empty logs by broker and partition, since callers look up 100,000 or more. */
-export function seenEmptyIndex(
-  seen: readonly SeenEmpty[],
+export function seenEmptyLogLookup(
+  seen: readonly BrokerSeenEmpty[],
 ): (broker: number, partition: TopicPartition) => SeenEmptyPartition | undefined {
   const byBroker = new Map<number, Map<string, SeenEmptyPartition>>()
   for (const { broker, partitions, elected } of seen) {
@@ -64,7 +67,10 @@ export function seenEmptyIndex(
 }
 
 /** Marks the loss of each partition in `epochs` as reported in that epoch, so that it raises no second alarm. */
-export function withLossKnown(seen: readonly SeenEmpty[], epochs: ReadonlyMap<string, number>): SeenEmpty[] {
+export function withLossesMarkedReported(
+  seen: readonly BrokerSeenEmpty[],
+  epochs: ReadonlyMap<string, number>,
+): BrokerSeenEmpty[] {
   const mark = (log: SeenEmptyPartition): SeenEmptyPartition => {
     const lossKnownEpoch = epochs.get(partitionName(log))
     return lossKnownEpoch === undefined ? log : { ...log, lossKnownEpoch }
@@ -78,7 +84,7 @@ type EmptyReplicaTest = (broker: number, partition: TopicPartition) => boolean
  * Builds a test of whether a replica was seen without records, either as an emptied log or as another replica of its
  * partition. If that holds for all replicas, there is nothing to save: the partition was never used, or all is lost.
  */
-export function replicasWithNothing(seen: readonly SeenEmpty[]): EmptyReplicaTest {
+export function rememberedEmptyReplicaLookup(seen: readonly BrokerSeenEmpty[]): EmptyReplicaTest {
   return emptyReplicaLookup(seen.map(({ broker, partitions, elected }) => [broker, [...partitions, ...elected]]))
 }
 
@@ -91,7 +97,7 @@ export function emptyReplicaLookup(
       const name = partitionName(one)
       const brokers = byName.get(name) ?? new Set<number>()
       byName.set(name, brokers)
-      if (isSurelyEmpty(one)) brokers.add(broker)
+      if (isSurelyEmptied(one)) brokers.add(broker)
       for (const held of one.held) if (held.logEndOffset === 0) brokers.add(held.broker)
     }
   }
@@ -99,15 +105,15 @@ export function emptyReplicaLookup(
 }
 
 /** The names of the partitions that were seen empty on any broker. */
-export function seenEmptyNames(seen: readonly SeenEmpty[]): ReadonlySet<string> {
+export function seenEmptyPartitionNames(seen: readonly BrokerSeenEmpty[]): ReadonlySet<string> {
   return new Set(seen.flatMap(({ partitions, elected }) => [...partitions, ...elected].map(partitionName)))
 }
 
 /** The down or fenced brokers that may lead with an empty log if they start. Running ones have an alarm instead. */
-export function seenEmptyAway(
-  seen: readonly SeenEmpty[],
+export function emptiedBrokersUnsafeToStart(
+  seen: readonly BrokerSeenEmpty[],
   { brokers }: Pick<ClusterSnapshot, 'brokers'>,
-): readonly SeenEmpty[] {
+): readonly BrokerSeenEmpty[] {
   const up = new Set(brokers.flatMap(({ id, state }) => (state === 'up' ? [id] : [])))
   return seen.filter(({ broker, partitions }) => !up.has(broker) && partitions.length > 0)
 }
@@ -116,14 +122,14 @@ export function seenEmptyAway(
  * The down or fenced brokers whose emptied logs are no longer a danger, because they refill from the leaders after a
  * start. Logs with nothing to refill are left out: their partition was never written to, or its records are lost.
  */
-export function refillsOnStart(
-  seen: readonly SeenEmpty[],
+export function emptiedBrokersSafeToStart(
+  seen: readonly BrokerSeenEmpty[],
   { brokers }: Pick<ClusterSnapshot, 'brokers'>,
-): readonly SeenEmpty[] {
+): readonly BrokerSeenEmpty[] {
   const up = new Set(brokers.flatMap(({ id, state }) => (state === 'up' ? [id] : [])))
-  const hasNothing = replicasWithNothing(seen)
+  const hasNothing = rememberedEmptyReplicaLookup(seen)
   const refills = (one: SeenEmptyPartition) =>
-    isSurelyEmpty(one) &&
+    isSurelyEmptied(one) &&
     one.lossKnownEpoch === undefined &&
     (one.replicas.length === 0 || !one.replicas.every((id) => hasNothing(id, one)))
   return seen

@@ -14,7 +14,7 @@ import { type LeaderEffect, passedOver } from '../../kafka/replication/return-ef
 import { commandText } from '../../lib/text/command-text.js'
 import { anyBroker, brokerList, count, counted } from '../../lib/text/wording.js'
 import type { Alarm } from './alarm.js'
-import type { UnsureLeaders } from './led-by-emptied.js'
+import type { PossiblyEmptiedLeaders } from './led-by-emptied.js'
 
 /**
  * With this setting, the controller elects any live replica of an offline partition whenever a broker starts, and on a
@@ -29,7 +29,7 @@ type UncleanContext = Pick<PlanningContext, 'brokers' | 'topicConfigs'>
  * is down with 15 records, and broker 2 is up with 13. Kafka elects broker 2, so the result is [1]. Returns null if the
  * topic forbids unclean elections, the winner comes from the ISR or ELR, or nothing can be lost.
  */
-export function uncleanRisk(
+export function replicasAtRiskOfUncleanElection(
   effect: LeaderEffect,
   evidence: PartitionEvidence,
   { topicConfigs }: UncleanContext,
@@ -51,7 +51,7 @@ export function uncleanRisk(
  * Whether Kafka may elect this partition uncleanly for all we know: the topic's setting is unknown, the partition is
  * offline, and no running replica can be elected cleanly.
  */
-export function uncleanUnknown(state: PartitionState, context: UncleanContext): boolean {
+export function isUncleanSettingUnknown(state: PartitionState, context: UncleanContext): boolean {
   return (
     (context.topicConfigs.get(state.topic)?.uncleanLeaderElection ?? null) === null &&
     hasNoCleanCandidate(state, context)
@@ -68,7 +68,7 @@ function hasNoCleanCandidate(state: PartitionState, { brokers }: Pick<UncleanCon
  * allows it, and they are either offline without a clean candidate or have only stopped brokers in the ISR. The
  * controller then elects any replica that is up, however short its log, or else the first one that starts.
  */
-export function maybeElectedUncleanly(
+export function partitionsOpenToUncleanElection(
   stopped: ReadonlySet<number>,
   partitions: readonly PartitionState[],
   context: UncleanContext,
@@ -82,8 +82,8 @@ export function maybeElectedUncleanly(
 }
 
 /** The topics in which an advised start, or the stop of a doubtful leader, may cause an unclean election. */
-export function uncleanTopics(
-  unsure: readonly UnsureLeaders[],
+export function topicsOpenToUncleanElection(
+  unsure: readonly PossiblyEmptiedLeaders[],
   { partitions }: Pick<ClusterSnapshot, 'partitions'>,
   context: UncleanContext,
 ): string[] {
@@ -91,14 +91,14 @@ export function uncleanTopics(
   const names = new Set(doubtful.flatMap((one) => one.partitions.map(partitionName)))
   const inSync = names.size === 0 ? [] : partitions.filter((state) => names.has(partitionName(state)))
   const stopped = new Set([...doubtful.flatMap(({ brokers }) => brokers), ...inSync.flatMap(({ isr }) => isr)])
-  return topicsOf(maybeElectedUncleanly(stopped, partitions, context))
+  return distinctTopicNames(partitionsOpenToUncleanElection(stopped, partitions, context))
 }
 
 /**
  * Whether a dedicated controller may allow unclean elections although the brokers report them as off. Unless the topic
  * or the cluster has a dynamic value, the controller uses its own server.properties, which no broker reports.
  */
-export function uncleanByController(
+export function isControllerUncleanSettingUnknown(
   state: PartitionState,
   context: UncleanContext,
   { quorum, brokers }: Pick<ClusterSnapshot, 'quorum' | 'brokers'>,
@@ -107,11 +107,11 @@ export function uncleanByController(
   const config = context.topicConfigs.get(state.topic)
   if (!separate || config?.uncleanLeaderElection !== false || config.uncleanLeaderElectionOfBroker !== true)
     return false
-  return uncleanUnknown(state, { ...context, topicConfigs: new Map() })
+  return isUncleanSettingUnknown(state, { ...context, topicConfigs: new Map() })
 }
 
 /** A partition that an unclean election may harm. */
-export interface UncleanFinding extends TopicPartition {
+export interface UncleanElectionRisk extends TopicPartition {
   /** The replica that would be elected, or all candidates if the winner is unknown. */
   readonly leaders: readonly number[]
   /** The replicas whose records may be lost. */
@@ -119,15 +119,15 @@ export interface UncleanFinding extends TopicPartition {
 }
 
 /** The brokers that other alarms ask to stop, and the partitions that Kafka may then elect uncleanly. */
-export interface UncleanOnStop {
+export interface UncleanElectionsAfterStop {
   readonly stopped: ReadonlySet<number>
   readonly partitions: readonly TopicPartition[]
 }
 
 /** Combines all risks of unclean elections into one alarm, if any. `brokers` supplies an address for its commands. */
-export function uncleanAlarm(
-  findings: readonly UncleanFinding[],
-  atStop: UncleanOnStop,
+export function uncleanElectionAlarm(
+  findings: readonly UncleanElectionRisk[],
+  atStop: UncleanElectionsAfterStop,
   brokers: readonly Broker[],
 ): Alarm | null {
   const partitions = new Map(
@@ -137,9 +137,9 @@ export function uncleanAlarm(
     ]),
   )
   if (partitions.size === 0) return null
-  const topics = topicsOf([...partitions.values()])
+  const topics = distinctTopicNames([...partitions.values()])
   const where = (of: readonly TopicPartition[]) =>
-    `${counted(topicsOf(of).length, 'topic')} with ${counted(of.length, 'partition')}`
+    `${counted(distinctTopicNames(of).length, 'topic')} with ${counted(of.length, 'partition')}`
   const leaders = distinct(findings.flatMap((one) => one.leaders))
   const risk = distinct(findings.flatMap((one) => one.risk))
   const now =
@@ -166,12 +166,12 @@ export function uncleanAlarm(
   }
 }
 
-export function topicsOf(partitions: readonly TopicPartition[]): string[] {
+export function distinctTopicNames(partitions: readonly TopicPartition[]): string[] {
   return [...new Set(partitions.map(({ topic }) => topic))].sort()
 }
 
 /** Advises switching unclean election off before any start, for the cases in which no alarm says so. */
-export function uncleanTopicsLines(topics: readonly string[], brokers: readonly Broker[]): string[] {
+export function uncleanElectionWarningLines(topics: readonly string[], brokers: readonly Broker[]): string[] {
   if (topics.length === 0) return []
   return [
     `${SETTING} is on for ${topicList(topics)}: Kafka elects whichever replica is up first there, and the others lose what it lacks. Switch it off before you start or stop any broker:`,

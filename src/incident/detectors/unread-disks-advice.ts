@@ -1,14 +1,17 @@
 import { byTopicPartition, type ClusterSnapshot, someNames } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { brokerList, capitalized, counted } from '../../lib/text/wording.js'
-import { isWhollyLost } from './declarations.js'
-import type { Remembered } from './remembered.js'
-import { truncatedByStart, type UnreadDisk } from './unread-disks.js'
+import { declaresAllDisksLost } from './declarations.js'
+import type { RememberedFacts } from './remembered.js'
+import { type UnreadDisk, unreadLogsTruncatedByStart } from './unread-disks.js'
 
 /** Lists, for each broker, the logs that elections left unread and that its next start would truncate. */
-export function disksToSave({ unreadDisks, declarations = [] }: Remembered, snapshot: ClusterSnapshot): UnreadDisk[] {
-  const lost = new Set(declarations.filter(isWhollyLost).map(({ broker }) => broker))
-  return truncatedByStart(unreadDisks, snapshot).filter(({ broker }) => !lost.has(broker))
+export function disksToSave(
+  { unreadDisks, declarations = [] }: RememberedFacts,
+  snapshot: ClusterSnapshot,
+): UnreadDisk[] {
+  const lost = new Set(declarations.filter(declaresAllDisksLost).map(({ broker }) => broker))
+  return unreadLogsTruncatedByStart(unreadDisks, snapshot).filter(({ broker }) => !lost.has(broker))
 }
 
 /** Advice to save the disks that an election left unread, before their brokers start. */

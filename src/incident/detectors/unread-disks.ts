@@ -13,10 +13,10 @@ import {
 import { lossOf, lossOnDisk } from '../../kafka/replication/loss.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { addTo, groupBy } from '../../lib/groups.js'
-import { type SeenPartition, seenPartition } from './seen-partition.js'
+import { type PartitionAtEpoch, partitionAtEpoch } from './seen-partition.js'
 
 /** A partition with a log that an election left unread. `leaderEpoch` is the epoch just before the election. */
-export interface UnreadPartition extends SeenPartition {
+export interface PartitionWithUnreadLog extends PartitionAtEpoch {
   /** The replica that was elected, or is about to be. Older releases did not store it. */
   readonly electedLeader?: number
   /** Every log that was read was empty, so the partition may never have been written to. */
@@ -32,11 +32,11 @@ export interface UnreadDisk {
   readonly broker: number
   /** The path of the election's report, for comparing the disk. Null if the run is unfinished or was killed. */
   readonly report: string | null
-  readonly partitions: readonly UnreadPartition[]
+  readonly partitions: readonly PartitionWithUnreadLog[]
 }
 
 /** A partition's logs, and the replica that is elected from them. */
-export interface Election {
+export interface ElectionWithEvidence {
   readonly evidence: PartitionEvidence
   readonly designatedLeader: number
 }
@@ -47,22 +47,22 @@ export interface Election {
  * truncate two of them when it starts. Replicas that were seen empty (`hasNothing`) are left out.
  */
 export function disksLeftUnread(
-  partitions: readonly Election[],
+  partitions: readonly ElectionWithEvidence[],
   report: string | null,
   hasNothing: (broker: number, partition: TopicPartition) => boolean,
 ): UnreadDisk[] {
-  const byBroker = new Map<number, UnreadPartition[]>()
+  const byBroker = new Map<number, PartitionWithUnreadLog[]>()
   for (const { evidence, designatedLeader } of partitions) {
     const { state, replicas } = evidence
     const logs = replicas.flatMap((replica) => (replica.kind === 'read' ? replica : (replica.onDisk?.log ?? [])))
     const unsure = logs.every(isEmptyLog)
-    const unread = { ...seenPartition(state), electedLeader: designatedLeader }
+    const unread = { ...partitionAtEpoch(state), electedLeader: designatedLeader }
     for (const broker of unreadReplicasThatMayHoldMore(evidence, designatedLeader)) {
       if (hasNothing(broker, state)) continue
       addTo(byBroker, broker, unsure ? { ...unread, unsure } : unread)
     }
   }
-  return inOrder([...byBroker].map(([broker, some]) => ({ broker, report, partitions: some })))
+  return mergeUnreadDisks([...byBroker].map(([broker, some]) => ({ broker, report, partitions: some })))
 }
 
 function unreadReplicasThatMayHoldMore({ state, replicas }: PartitionEvidence, leader: number): number[] {
@@ -84,18 +84,18 @@ function unreadReplicasThatMayHoldMore({ state, replicas }: PartitionEvidence, l
 }
 
 /** Adds the logs that a new election left unread. Its entry replaces an earlier entry for the same log. */
-export function withNewer(before: readonly UnreadDisk[], newer: readonly UnreadDisk[]): UnreadDisk[] {
+export function withNewerUnreadDisks(before: readonly UnreadDisk[], newer: readonly UnreadDisk[]): UnreadDisk[] {
   const names = new Map(newer.map(({ broker, partitions }) => [broker, new Set(partitions.map(partitionName))]))
-  return inOrder([
-    ...withoutPartitions(before, (broker, one) => names.get(broker)?.has(partitionName(one)) === true),
+  return mergeUnreadDisks([
+    ...withoutUnreadLogsWhere(before, (broker, one) => names.get(broker)?.has(partitionName(one)) === true),
     ...newer,
   ])
 }
 
 /** Removes the logs that match the predicate, and any disk that has no log left. */
-export function withoutPartitions(
+export function withoutUnreadLogsWhere(
   disks: readonly UnreadDisk[],
-  shouldRemove: (broker: number, partition: UnreadPartition, report: string | null) => boolean,
+  shouldRemove: (broker: number, partition: PartitionWithUnreadLog, report: string | null) => boolean,
 ): UnreadDisk[] {
   return disks.flatMap((disk) => {
     const partitions = disk.partitions.filter((one) => !shouldRemove(disk.broker, one, disk.report))
@@ -106,7 +106,7 @@ export function withoutPartitions(
 type Metadata = Pick<ClusterSnapshot, 'partitions' | 'brokers'>
 
 /** Drops the unread logs that no longer have anything to save. */
-export function stillUnread(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
+export function disksStillUnread(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
   const unread = new Set(
     disks.flatMap(({ broker, report, partitions }) => partitions.map((one) => logKey(broker, report, one))),
   )
@@ -123,12 +123,16 @@ export function stillUnread(disks: readonly UnreadDisk[], snapshot: Metadata): U
   })
 }
 
-function logKey(broker: number, report: string | null, { topic, partition, leaderEpoch }: UnreadPartition): string {
+function logKey(
+  broker: number,
+  report: string | null,
+  { topic, partition, leaderEpoch }: PartitionWithUnreadLog,
+): string {
   return `${broker} ${topic} ${partition} ${leaderEpoch} ${report}`
 }
 
 /** Keeps the logs that a start would truncate: an election has happened, and the replica is still unavailable. */
-export function truncatedByStart(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
+export function unreadLogsTruncatedByStart(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
   return withoutLogsWhere(disks, snapshot, ({ broker, state: brokerState }, one, state) => {
     if (state.leaderEpoch <= one.leaderEpoch) return true
     return isCountedOn(brokerState) && !state.offlineReplicas.includes(broker)
@@ -141,7 +145,7 @@ function withoutLogsWhere(
   snapshot: Metadata,
   shouldRemove: (
     disk: Pick<UnreadDisk, 'broker' | 'report'> & { readonly state: BrokerState | undefined },
-    one: UnreadPartition,
+    one: PartitionWithUnreadLog,
     state: PartitionState,
   ) => boolean,
 ): UnreadDisk[] {
@@ -150,14 +154,14 @@ function withoutLogsWhere(
   for (const { partitions } of disks) for (const partition of partitions) states.set(partition, null)
   for (const state of snapshot.partitions) if (states.get(state) === null) states.set(state, state)
   const brokers = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
-  return withoutPartitions(disks, (broker, one, report) => {
+  return withoutUnreadLogsWhere(disks, (broker, one, report) => {
     const state = states.get(one) ?? null
     return state === null || shouldRemove({ broker, report, state: brokers.get(broker) }, one, state)
   })
 }
 
 /** Merges the entries that have the same broker and report, and sorts them by broker. */
-export function inOrder(disks: readonly UnreadDisk[]): UnreadDisk[] {
+export function mergeUnreadDisks(disks: readonly UnreadDisk[]): UnreadDisk[] {
   return [...groupBy(disks, ({ broker, report }) => `${broker} ${report}`).values()]
     .flatMap((same) => {
       const [first] = same
@@ -167,13 +171,13 @@ export function inOrder(disks: readonly UnreadDisk[]): UnreadDisk[] {
 }
 
 /** Removes the logs that were noted for these elections (same partition and epoch), if their report matches. */
-export function withoutElections(
+export function withoutUnreadLogsOfElections(
   disks: readonly UnreadDisk[],
-  elections: readonly Election[],
+  elections: readonly ElectionWithEvidence[],
   shouldRemove: (report: string | null) => boolean,
 ): UnreadDisk[] {
   const epochs = new Map(elections.map(({ evidence: { state } }) => [partitionName(state), state.leaderEpoch]))
-  return withoutPartitions(
+  return withoutUnreadLogsWhere(
     disks,
     (_, one, report) => shouldRemove(report) && epochs.get(partitionName(one)) === one.leaderEpoch,
   )
@@ -190,12 +194,12 @@ export interface SavedLog extends TopicPartition {
  * the later leader may lack more. `path` is the report that the disk was compared with, and identifies the election if
  * that report has no leader epochs.
  */
-export function withoutSaved(
+export function withoutSavedLogs(
   disks: readonly UnreadDisk[],
   { broker, path, saved }: { readonly broker: number; readonly path: string; readonly saved: readonly SavedLog[] },
 ): UnreadDisk[] {
   const logs = new Map(saved.map((one) => [partitionName(one), one]))
-  return withoutPartitions(disks, (of, one, report) => {
+  return withoutUnreadLogsWhere(disks, (of, one, report) => {
     const log = logs.get(partitionName(one))
     if (of !== broker || log === undefined) return false
     const { leaderEpoch } = log.leaderLog

@@ -1,11 +1,11 @@
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
-import { hasOlderThan, leaderLog, readLog } from './held-logs.js'
-import { type SeenEmptyPartition, seenPartition, type WipedPartition } from './seen-partition.js'
+import { hasRecordsBeforeEpoch, logOfLeader, logReadFromBroker } from './held-logs.js'
+import { partitionAtEpoch, type SeenEmptyPartition, type WipedPartition } from './seen-partition.js'
 
 /** A remembered empty log whose old records are now either safe or lost for good. `log` is the leader's log. */
-export interface Settled {
+export interface SettledEmptyLog {
   readonly broker: number
   readonly seenAt: Date
   readonly seen: SeenEmptyPartition
@@ -21,8 +21,16 @@ export interface Settled {
  * epoch 7, while broker 2 held 13 records. If the leader's log now starts at offset 0 with epoch 7 or later, they are
  * lost. If it starts at offset 13 or later, retention may have deleted them, which is no wipe.
  */
-export function wipedSince({ broker, seenAt, seen, state, log, hadNothing, now }: Settled): WipedPartition[] {
-  const furthest = furthestHeld(seen)
+export function wipedSinceSeenEmpty({
+  broker,
+  seenAt,
+  seen,
+  state,
+  log,
+  hadNothing,
+  now,
+}: SettledEmptyLog): WipedPartition[] {
+  const furthest = highestEndOfOtherReplicas(seen)
   // A topic that was never written to looks wiped after every outage. So if no replica was seen with records, the log
   // must surely have been emptied, its broker must lead, and another replica must possibly have had records.
   if (furthest === 0 && seen.unsure === true) return []
@@ -32,16 +40,20 @@ export function wipedSince({ broker, seenAt, seen, state, log, hadNothing, now }
 }
 
 /** Whether an emptied replica rejoined the ISR without ever leading, and so cannot have truncated any other log. */
-export function hasCaughtUp(broker: number, seen: SeenEmptyPartition, { leader, isr }: PartitionState): boolean {
-  return seen.followsFirst === true && furthestHeld(seen) === 0 && leader !== null && isr.includes(broker)
+export function hasCaughtUpAsFollower(
+  broker: number,
+  seen: SeenEmptyPartition,
+  { leader, isr }: PartitionState,
+): boolean {
+  return seen.followsFirst === true && highestEndOfOtherReplicas(seen) === 0 && leader !== null && isr.includes(broker)
 }
 
 export function wipedPartition(broker: number, seen: SeenEmptyPartition, seenAt: Date, now: Date): WipedPartition {
-  return { ...seenPartition(seen), broker, held: seen.held, seenAt, noticedAt: now }
+  return { ...partitionAtEpoch(seen), broker, held: seen.held, seenAt, noticedAt: now }
 }
 
 function lacksOldRecords(seen: SeenEmptyPartition, log: ReplicaLog): boolean {
-  const furthest = furthestHeld(seen)
+  const furthest = highestEndOfOtherReplicas(seen)
   if (furthest > 0 && log.logStartOffset >= furthest) return false
   const [first] = log.epochs
   // If the records have no epochs, they may be the old ones, so the log does not count as lacking them.
@@ -49,33 +61,34 @@ function lacksOldRecords(seen: SeenEmptyPartition, log: ReplicaLog): boolean {
 }
 
 /** Whether every replica has lost the records that were seen earlier, and no unread replica may still have them. */
-export function areHoldersTruncated(
+export function areAllCopiesTruncated(
   seen: SeenEmptyPartition,
   evidence: PartitionEvidence | undefined,
-  hadNothing: Settled['hadNothing'],
+  hadNothing: SettledEmptyLog['hadNothing'],
 ): boolean {
-  if (evidence === undefined || furthestHeld(seen) === 0 || showsOldRecords(seen, evidence)) return false
+  if (evidence === undefined || highestEndOfOtherReplicas(seen) === 0 || showsOldRecords(seen, evidence)) return false
   const { state } = evidence
   // Logs are truncated only under a leader. If none was elected since, an empty log means an unmounted disk.
   if (state.leaderEpoch <= seen.leaderEpoch) return false
   return state.replicas.every((broker) => {
-    const log = readLog(broker, evidence) ?? (state.isr.includes(broker) ? leaderLog(state, evidence) : null)
+    const log =
+      logReadFromBroker(broker, evidence) ?? (state.isr.includes(broker) ? logOfLeader(state, evidence) : null)
     return log === null ? hadNothing(broker) : lacksOldRecords(seen, log)
   })
 }
 
 /** Whether a loss was reported and still applies. Records that reappear in a later outage can be lost again. */
-export function isLossKnown(seen: SeenEmptyPartition, evidence: PartitionEvidence | undefined): boolean {
+export function isLossAlreadyReported(seen: SeenEmptyPartition, evidence: PartitionEvidence | undefined): boolean {
   if (seen.lossKnownEpoch === undefined) return false
   if (evidence?.state.leader !== null || evidence.state.leaderEpoch < seen.lossKnownEpoch) return true
   return !showsOldRecords(seen, evidence)
 }
 
 function showsOldRecords({ leaderEpoch }: SeenEmptyPartition, { replicas }: PartitionEvidence): boolean {
-  return replicas.some((log) => log.kind === 'read' && hasOlderThan(leaderEpoch, log))
+  return replicas.some((log) => log.kind === 'read' && hasRecordsBeforeEpoch(leaderEpoch, log))
 }
 
 /** Returns the highest log end that the other replicas were read with, or 0 if none was read with records. */
-export function furthestHeld({ held }: Pick<SeenEmptyPartition, 'held'>): number {
+export function highestEndOfOtherReplicas({ held }: Pick<SeenEmptyPartition, 'held'>): number {
   return Math.max(0, ...held.map(({ logEndOffset }) => logEndOffset))
 }

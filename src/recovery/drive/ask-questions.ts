@@ -2,7 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
-import { declare } from './declare.js'
+import { recordDiskDeclaration } from './declare.js'
 import type { Operator, StepQuestion } from './operator.js'
 import { type DeclarePorts, questionOfStep, statementFromReply } from './statement.js'
 
@@ -23,14 +23,14 @@ export async function askQuestions(
     for (const [index, question] of questions.entries()) {
       const reply = replies[index] ?? { disks: null, paths: [] }
       try {
-        const latest = await current(operator.deliberates || index > 0)
+        const latest = await current(operator.takesTimeToAnswer || index > 0)
         const statement = statementFromReply(question, reply)
-        const { text } = await declare(latest.assessment, statement, latest.ports, [question.step])
+        const { text } = await recordDiskDeclaration(latest.assessment, statement, latest.ports, [question.step])
         operator.progress({ type: 'result', isDone: true, text })
       } catch (error) {
         // A mistyped path or a wrong answer is no reason to leave the recovery.
         const isMistake = error instanceof InputFileError || error instanceof RefusedError
-        if (!isMistake || !operator.deliberates) throw error
+        if (!isMistake || !operator.takesTimeToAnswer) throw error
         operator.progress({ type: 'result', isDone: false, text: error.message })
         // A reply that the cluster contradicts is not asked for again here, since the next reading may drop its question.
         if (error instanceof InputFileError) refused.push({ ...question, refused: { reply, problem: error.message } })

@@ -4,9 +4,9 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { ForecastStep } from '../../assessment/dry-run.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
-import { dryRunConfirmationPhrase, previewingPath } from './ceremony.js'
+import { dryRunConfirmationPhrase, previewingDryRun } from './ceremony.js'
 import type { HostCommandAccess } from './host-command.js'
-import type { Answer, HostCommand, Operator, Preview } from './operator.js'
+import type { ConfirmationAnswer, HostCommand, Operator, StepPreview } from './operator.js'
 
 /** What Auto may do without asking: the dry run that the operator confirmed last, and the host commands that it showed. */
 export class AutoApproval {
@@ -24,9 +24,9 @@ export class AutoApproval {
     access: HostCommandAccess & { readonly savedAs: string | null },
     maxBytesPerSecond: number | null,
     beyond: string | null,
-  ): Promise<Answer> {
+  ): Promise<ConfirmationAnswer> {
     const isDemo = operator.onHost !== undefined
-    const path = await runInSlices(previewingPath(assessment, access, isDemo, maxBytesPerSecond), sharedSlices)
+    const path = await runInSlices(previewingDryRun(assessment, access, isDemo, maxBytesPerSecond), sharedSlices)
     const phrase = dryRunConfirmationPhrase(path, access.savedAs)
     const answer = await operator.confirm({ kind: 'dryRun', ...path, phrase, beyond })
     this.#approval = answer === 'yes' ? new Approval(path.dryRun.steps, path.ifKilled?.steps) : null
@@ -40,7 +40,7 @@ export class AutoApproval {
   }
 
   /** Whether the approved dry run showed this step, and exactly the host command that performs it. */
-  covers({ forecast, command }: Preview): boolean {
+  covers({ forecast, command }: StepPreview): boolean {
     if (!this.isGiven || this.exceededBy(forecast) !== null) return false
     return command === null || this.#commands.some((shown) => isDeepStrictEqual(shown, command))
   }

@@ -1,10 +1,10 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { record } from '../../incident/incident-stores.js'
-import { isOnHost } from './ceremony.js'
+import { isStepOnHost } from './ceremony.js'
 import { commandAwaitingEffect } from './host-command.js'
 import { type Operator, type StepOutcome, untilStopped } from './operator.js'
-import { type DrivePorts, disksOf, type WithOptionalCluster } from './performing.js'
+import { brokerDiskAccess, type DrivePorts, type WithOptionalCluster } from './performing.js'
 import { type BrokerStartState, BrokerStartWatch } from './start-watch.js'
 
 type GetPorts = () => WithOptionalCluster<DrivePorts>
@@ -37,7 +37,7 @@ export class AwaitedHostSteps {
 
   /** Whether to begin a step on its host now. If its command has run already, this says so and usually awaits it. */
   shouldBegin(step: Step, assessment: Assessment, isNamed: boolean, timeLimitMs: number): boolean {
-    if (!isOnHost(step) || this.has(step)) return false
+    if (!isStepOnHost(step) || this.has(step)) return false
     const key = startKey(step)
     const wasStarted = this.performed.some((done) => done.step.id !== step.id && startKey(done.step) === key)
     // A voter that this run started has exited. Its watch has to report the failure, instead of a second start.
@@ -46,7 +46,7 @@ export class AwaitedHostSteps {
     if (ran === null) return true
     // A script that was killed and rerun names the step again, but its first command may still be working.
     const isOverdue = Date.now() - ran.at.getTime() > timeLimitMs
-    if (isNamed && (isOverdue || this.operator.deliberates)) {
+    if (isNamed && (isOverdue || this.operator.takesTimeToAnswer)) {
       this.operator.progress({ type: 'note', text: ran.text })
       return true
     }
@@ -102,7 +102,7 @@ export class AwaitedHostSteps {
     const { broker, kind } = step
     const isStart = kind === 'start' || kind === 'restoreQuorum'
     if (!isStart || broker === null || assessment.reading.hostsVia === undefined) return null
-    const disks = () => disksOf(getPorts().hosts, assessment)
+    const disks = () => brokerDiskAccess(getPorts().hosts, assessment)
     const watched = this.#starts.get(startKey(step)) ?? { watch: new BrokerStartWatch(broker, disks), lastNote: '' }
     this.#starts.set(startKey(step), watched)
     return watched

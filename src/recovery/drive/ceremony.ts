@@ -3,21 +3,21 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { dryRunning, dryRunningIfKilled, type ForecastStep } from '../../assessment/dry-run.js'
 import { offlineTime } from '../../assessment/offline-time.js'
 import { electText, typedName } from '../../assessment/plan/election-policy.js'
-import { isFetch } from '../../assessment/steps/inspect-rules.js'
+import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
 import { commandAwaitingEffect, type HostCommandAccess, hostCommandOf } from './host-command.js'
-import type { HostCommand, PathPreview, Preview } from './operator.js'
+import type { DryRunPreview, HostCommand, StepPreview } from './operator.js'
 import { writesToCluster } from './perform.js'
 
 /** Whether the step happens on a broker's host, and not in this program. */
-export function isOnHost({ action, args, kind }: Step): boolean {
-  return isFetch(action) || (args === null && kind !== 'declare' && kind !== 'wait')
+export function isStepOnHost({ action, args, kind }: Step): boolean {
+  return runsInspectCommand(action) || (args === null && kind !== 'declare' && kind !== 'wait')
 }
 
 /** Whether the demo can perform the step on its simulated hosts. */
-export function isPlayable({ action }: Step): boolean {
+export function canDemoPerform({ action }: Step): boolean {
   return (
     action.kind === 'stop' || action.kind === 'start' || (action.kind === 'restoreQuorum' && action.held === undefined)
   )
@@ -32,15 +32,15 @@ export async function forecastOfStep(assessment: Assessment, step: Step): Promis
 }
 
 /** Builds the dry run of all steps, and says who would perform each step on a host. Yields where the caller can pause. */
-export function* previewingPath(
+export function* previewingDryRun(
   assessment: Assessment,
   access: HostCommandAccess,
   isDemo: boolean,
   maxBytesPerSecond: number | null = null,
-): Generator<void, PathPreview> {
+): Generator<void, DryRunPreview> {
   const ifKilled = yield* dryRunningIfKilled(assessment)
-  const onHosts = [...(ifKilled?.assessment.steps ?? []), ...assessment.steps].filter(isOnHost).map((step) => {
-    if (isDemo && isPlayable(step)) return [step.id, 'demo'] as const
+  const onHosts = [...(ifKilled?.assessment.steps ?? []), ...assessment.steps].filter(isStepOnHost).map((step) => {
+    if (isDemo && canDemoPerform(step)) return [step.id, 'demo'] as const
     const command = hostCommandOf(step, assessment, access)
     return [step.id, command === null || typeof command === 'string' ? 'hand' : command] as const
   })
@@ -59,7 +59,7 @@ export function* previewingPath(
  * one ("start broker 3 again"), because a second start could restart a broker that is still loading its logs.
  */
 export function stepConfirmationPhrase(
-  { step, assessment, forecast, replay, command }: Preview,
+  { step, assessment, forecast, replay, command }: StepPreview,
   savedAs: string | null,
 ): string | null {
   const { kind, partitions, accept } = step
@@ -75,7 +75,7 @@ export function stepConfirmationPhrase(
 }
 
 /** The phrase that confirms a whole dry run, such as "recover prod". Null if none of its steps has a risk. */
-export function dryRunConfirmationPhrase({ dryRun, ifKilled }: PathPreview, savedAs: string | null): string | null {
+export function dryRunConfirmationPhrase({ dryRun, ifKilled }: DryRunPreview, savedAs: string | null): string | null {
   return [...dryRun.steps, ...(ifKilled?.steps ?? [])].some(isRisky)
     ? `recover ${typedName(savedAs) ?? 'cluster'}`
     : null

@@ -1,9 +1,9 @@
 import { posix } from 'node:path'
 import type { Assessment } from '../../assessment/assessment.js'
-import type { CopyChoice, Step } from '../../assessment/steps/step.js'
-import { isPartOfCopy } from '../../assessment/steps/step.js'
+import type { LogCopyCandidates, Step } from '../../assessment/steps/step.js'
+import { isPartOfLogCopy } from '../../assessment/steps/step.js'
 import type { Declaration, DiskState } from '../../incident/detectors/declarations.js'
-import { type BrokerDisks, disksIn } from '../../incident/disks.js'
+import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { record } from '../../incident/incident-stores.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
@@ -15,16 +15,16 @@ import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { brokerList } from '../../lib/text/wording.js'
 import { refuseWithoutExchange } from '../../salvage/copy/held-dirs.js'
-import type { DeclarePorts, Statement } from './statement.js'
+import type { DeclarePorts, DiskStatement } from './statement.js'
 
 /**
  * Records what the operator states about a broker's disks in the incident state. It writes nothing to the cluster.
  * @param asked the question steps that the statement may answer. A form also asks those that are not due yet.
  * @throws InputFileError for an unknown broker or a wrong path; RefusedError if the cluster contradicts the statement
  */
-export async function declare(
+export async function recordDiskDeclaration(
   assessment: Assessment,
-  statement: Statement,
+  statement: DiskStatement,
   ports: DeclarePorts,
   asked: readonly Step[] = assessment.steps.filter(({ state }) => state === 'ready'),
 ): Promise<{ readonly declarations: readonly Declaration[]; readonly text: string }> {
@@ -38,9 +38,9 @@ export async function declare(
     const ids = snapshot.brokers.map(({ id }) => id).join(', ')
     throw new InputFileError(`--broker: the cluster has no broker ${broker}; its brokers: ${ids}`)
   }
-  const known = disksIn(incident)(broker)
+  const known = brokerDisksLookup(incident)(broker)
   const questions = asked.filter(
-    (step) => step.kind === 'declare' && step.broker === broker && !isPartOfCopy(step.action),
+    (step) => step.kind === 'declare' && step.broker === broker && !isPartOfLogCopy(step.action),
   )
   const isAsked = (question: string): boolean =>
     questions.some(({ action }) => action.kind === 'declare' && action.question === question)
@@ -126,7 +126,7 @@ function withMounts(pending: readonly Declaration[], mounts: readonly string[]):
   return pending.map((fact) => ({ ...fact, mounts: [...new Set([...fact.mounts, ...mounts])] }))
 }
 
-function declarationText({ broker, disks, logDirs }: Statement): string {
+function declarationText({ broker, disks, logDirs }: DiskStatement): string {
   return `the disks of broker ${broker} are ${disks}${logDirs.length === 0 ? '' : ` (paths: ${logDirs.join(', ')})`}`
 }
 
@@ -146,7 +146,7 @@ function brokerPath(path: string, broker: number, { logDirs }: ClusterSnapshot):
 
 /** Separates the paths at which the disks can be read (`mounts`) from those that name a directory on the broker (`named`). */
 async function classifyPaths(
-  { broker, disks, logDirs }: Statement,
+  { broker, disks, logDirs }: DiskStatement,
   brokerPaths: readonly string[],
   assessment: Assessment,
   { identify }: DeclarePorts,
@@ -177,8 +177,8 @@ async function classifyPaths(
 /** Returns the question about the target of a log copy, if the statement answers it by declaring an offered broker intact. */
 function copyQuestionFor(
   [step]: readonly Step[],
-  { broker, disks, isOldDiskBack }: Statement,
-): { readonly step: Step; readonly choice: CopyChoice } | null {
+  { broker, disks, isOldDiskBack }: DiskStatement,
+): { readonly step: Step; readonly choice: LogCopyCandidates } | null {
   const choice = step?.action.kind === 'declare' ? step.action.copy : undefined
   if (step === undefined || choice === undefined || disks !== 'intact' || isOldDiskBack) return null
   return choice.targets.some((target) => target.broker === broker) ? { step, choice } : null
@@ -191,12 +191,12 @@ function copyQuestionFor(
  */
 async function nameCopyTarget(
   assessment: Assessment,
-  { step, choice }: { readonly step: Step; readonly choice: CopyChoice },
+  { step, choice }: { readonly step: Step; readonly choice: LogCopyCandidates },
   paths: readonly string[],
   ports: DeclarePorts,
 ): Promise<string> {
   const { clusterId, readAt: at } = assessment.reading.snapshot
-  let target: CopyChoice['targets'][number] | undefined
+  let target: LogCopyCandidates['targets'][number] | undefined
   for (const path of paths) {
     const owner = await ports.identify(path, { assessment, mayRun: true })
     const candidates = target === undefined ? choice.targets : [target]

@@ -5,7 +5,7 @@ import { unusable } from '../../salvage/files/files.js'
 import type { Disks } from '../../salvage/files/hosts.js'
 import { listOf } from '../../salvage/files/layout.js'
 import { pathWord } from '../../salvage/files/shell.js'
-import { logDirsOf } from '../../salvage/inspection/inspection.js'
+import { inspectedLogDirsOf } from '../../salvage/inspection/inspection.js'
 import { metaIn } from '../../salvage/log-dir/mounted-log-dir.js'
 import { loadOrNothing } from '../read/read-directories.js'
 import type { BrokerLogDirs, DiskExamination } from './examine.js'
@@ -25,7 +25,7 @@ export async function whyLogDirsMayBeWrong(
   stores: IncidentStores,
 ): Promise<string | null> {
   const { controllers, partitions } = assessment.reading.snapshot
-  const dirs = logDirsOf(inspection)
+  const dirs = inspectedLogDirsOf(inspection)
   const registered = controllers?.history?.brokers.get(broker)?.directories ?? []
   const unread = registered.filter((id) => !dirs.some(({ directoryId }) => directoryId === id))
   // Every directory id that the broker registered with the controllers was read, so these are the right directories.

@@ -1,8 +1,8 @@
 import { Approval } from '../../assessment/approval.js'
 import type { Assessment } from '../../assessment/assessment.js'
-import { isFetch } from '../../assessment/steps/inspect-rules.js'
-import { openInquiries } from '../../assessment/steps/phases.js'
-import { type Step, takesDown } from '../../assessment/steps/step.js'
+import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
+import { openDiskInquiries } from '../../assessment/steps/phases.js'
+import { isDisruptiveShutdown, type Step } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
@@ -10,26 +10,26 @@ import { counted, readOnlyText } from '../../lib/text/wording.js'
 import { askQuestions } from './ask-questions.js'
 import { AutoApproval } from './auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'
-import { forecastOfStep, isPlayable, stepConfirmationPhrase } from './ceremony.js'
+import { canDemoPerform, forecastOfStep, stepConfirmationPhrase } from './ceremony.js'
 import { type HostCommandAccess, hostCommandOf, runHostStep } from './host-command.js'
 import { isHostLookStep, type PrefetchedHostLooks, prefetchHostLooks } from './look.js'
 import type { DriveEvent, StepOutcome } from './operator.js'
-import { type HostCommand, type Operator, type Preview, untilStopped } from './operator.js'
+import { type HostCommand, type Operator, type StepPreview, untilStopped } from './operator.js'
 import { performStep, skipStep, worksWithoutBrokers, writesToCluster } from './perform.js'
 import { previewOfCopy } from './perform-copy.js'
 import { previewOfReplay } from './perform-produce.js'
 import { planRemedy } from './perform-remedy.js'
-import type { DrivePorts, LocalPerformer, WithOptionalCluster } from './performing.js'
+import type { DiskPerformerPorts, DrivePorts, WithOptionalCluster } from './performing.js'
 import type { DeclarePorts } from './statement.js'
 
 /** The result of reading the cluster. If no broker answers, `error` says why, and the steps come from the incident state. */
-export interface Read {
+export interface AssessedCluster {
   readonly assessment: Assessment
   readonly error?: Error
 }
 
 /** The driver's access to one cluster. It lasts for a whole recovery, during which any broker may stop. */
-export interface DriveSession<R extends Read> extends HostCommandAccess {
+export interface DriveSession<R extends AssessedCluster> extends HostCommandAccess {
   /** The name of the cluster's profile, which confirmation phrases include. Null if the cluster has no profile. */
   readonly savedAs: string | null
   /** The time limit for a profile's command, and for a wait in an unattended run. */
@@ -42,17 +42,17 @@ export interface DriveSession<R extends Read> extends HostCommandAccess {
 }
 
 /** Why the driver stops: the step needs the operator's decision or manual work, it has failed, or a wait has timed out. */
-export type Stop = 'decision' | 'byHand' | 'failed' | 'timedOut'
+export type DriverStopReason = 'decision' | 'byHand' | 'failed' | 'timedOut'
 
 /** The result of one attempt at a step. `next` means that the driver reads the cluster again and continues. */
-export type Turn = 'next' | Stop
+export type StepTurnResult = 'next' | DriverStopReason
 
-export interface Ended<R> {
-  readonly reading: R
-  readonly turn: Turn
+export interface DriverResult<R> {
+  readonly lastAssessed: R
+  readonly turn: StepTurnResult
 }
 
-export interface Performed {
+export interface PerformedStep {
   readonly step: Step
   readonly outcome: StepOutcome
 }
@@ -62,8 +62,8 @@ const PAUSE_PER_READING = 4
 const LONGEST_PAUSE_MS = 5_000
 
 /** Runs steps for every front end: previews one, has it confirmed, reads the cluster again, performs it and records it. */
-export class Driver<R extends Read> {
-  readonly performed: Performed[] = []
+export class Driver<R extends AssessedCluster> {
+  readonly performed: PerformedStep[] = []
   /** The step that was last announced to the operator, and the time from which a wait for it is measured. */
   #announced: { readonly step: Step; readonly sinceMs: number } | null = null
   readonly #awaited: AwaitedHostSteps
@@ -80,32 +80,32 @@ export class Driver<R extends Read> {
   }
 
   /** Performs the steps one by one, each with its own confirmation, until none is left or one stops the recovery. */
-  toEnd(first: R): Promise<Ended<R>> {
-    return this.#loop(first, (step, assessed) => this.take(step, assessed, false))
+  runStepByStep(first: R): Promise<DriverResult<R>> {
+    return this.#loop(first, (step, assessed) => this.takeStep(step, assessed, false))
   }
 
   /**
    * Runs the recovery with one form for all questions, and one confirmation of the dry run. Each step still comes from a fresh
    * reading of the cluster, and a step that exceeds the approved dry run brings a new dry run.
    */
-  auto(first: R): Promise<Ended<R>> {
+  runAuto(first: R): Promise<DriverResult<R>> {
     // A read-only session can approve nothing, so it goes step by step for as long as the steps only read.
     this.#isAuto = !this.session.readOnly
     return this.#loop(first, (step, assessed) =>
-      this.#isAuto ? this.#autoTurn(step, assessed) : this.take(step, assessed, false),
+      this.#isAuto ? this.#autoTurn(step, assessed) : this.takeStep(step, assessed, false),
     )
   }
 
-  async #loop(first: R, turnAt: (step: Step, assessed: R) => Promise<Turn>): Promise<Ended<R>> {
+  async #loop(first: R, turnAt: (step: Step, assessed: R) => Promise<StepTurnResult>): Promise<DriverResult<R>> {
     for (let assessed = first; ; assessed = await this.#read()) {
       const [step] = assessed.assessment.steps
-      if (step === undefined) return { reading: assessed, turn: this.#closingTurn() }
+      if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
       const turn = await turnAt(step, assessed)
-      if (turn !== 'next') return { reading: assessed, turn }
+      if (turn !== 'next') return { lastAssessed: assessed, turn }
     }
   }
 
-  async #autoTurn(step: Step, assessed: R): Promise<Turn> {
+  async #autoTurn(step: Step, assessed: R): Promise<StepTurnResult> {
     const { assessment } = assessed
     if (step.kind === 'fixRecord' || step.kind === 'chooseLeader') {
       this.#announce(step, assessment)
@@ -114,15 +114,15 @@ export class Driver<R extends Read> {
     // An urgent step must not wait for a form or a dry run, and no dry run can be made without a quorum.
     const first = assessment.steps.find(({ kind }) => kind !== 'save')
     const cannotWait = first?.isUrgent === true || first?.kind === 'restoreQuorum'
-    if (cannotWait || step.kind === 'wait' || this.#awaited.has(step)) return this.take(step, assessed, false)
+    if (cannotWait || step.kind === 'wait' || this.#awaited.has(step)) return this.takeStep(step, assessed, false)
     const isFirstDryRun = !this.#approval.isGiven
     const beyond = isFirstDryRun ? null : this.#approval.exceededBy(await forecastOfStep(assessment, step))
-    if (!isFirstDryRun && beyond === null) return this.take(step, assessed, false)
+    if (!isFirstDryRun && beyond === null) return this.takeStep(step, assessed, false)
     // Questions and disk readings come before a dry run, because its forecast depends on their results.
-    const inquiries = openInquiries(assessment)
+    const inquiries = openDiskInquiries(assessment)
     const [inquiry] = inquiries
     if (inquiry?.kind === 'declare') return this.#ask(inquiry, inquiries, assessed)
-    if (inquiry !== undefined) return this.take(inquiry, assessed, false)
+    if (inquiry !== undefined) return this.takeStep(inquiry, assessed, false)
     const why = beyond === null ? null : `${step.title} That needs your approval: ${beyond}.`
     const { maxBytesPerSecond } = this.session.portsAt(assessed)
     const answer = await this.#approval.request(this.operator, assessment, this.session, maxBytesPerSecond, why)
@@ -131,7 +131,7 @@ export class Driver<R extends Read> {
   }
 
   /** Makes one attempt at a ready step, or waits briefly for its effect. `isNamed` means that the operator asked for this step. */
-  async take(step: Step, assessed: R, isNamed = true): Promise<Turn> {
+  async takeStep(step: Step, assessed: R, isNamed = true): Promise<StepTurnResult> {
     const { operator, session } = this
     const { assessment } = assessed
     const { action } = step
@@ -139,7 +139,7 @@ export class Driver<R extends Read> {
     // An unattended run skips an early question. The question returns if the disk turns out to be needed.
     if (action.kind === 'declare' && action.isEarly && !operator.isPresent && !isNamed) return this.skip(step, assessed)
     if (action.kind === 'declare') return this.#ask(step, [], assessed)
-    if (isFetch(action)) return this.#beginOnHost(step, assessed)
+    if (runsInspectCommand(action)) return this.#beginOnHost(step, assessed)
     if (step.args !== null) return this.#perform(step, assessed, isNamed)
     if (this.#awaited.shouldBegin(step, assessment, isNamed, session.timeLimitMs))
       return this.#beginOnHost(step, assessed)
@@ -147,25 +147,25 @@ export class Driver<R extends Read> {
   }
 
   /** Pauses before the next reading, unless the awaited start has failed or an unattended run has waited too long. */
-  async #wait(step: Step, assessed: R): Promise<Turn> {
+  async #wait(step: Step, assessed: R): Promise<StepTurnResult> {
     const { operator, session } = this
     if ((await this.#awaited.checkStart(step, assessed.assessment, () => session.portsAt(assessed))) === 'failed')
       return 'failed'
     const waitedMs = performance.now() - (this.#announced?.sinceMs ?? 0)
-    if (!operator.deliberates && waitedMs > session.timeLimitMs) return 'timedOut'
+    if (!operator.takesTimeToAnswer && waitedMs > session.timeLimitMs) return 'timedOut'
     const pauseMs = Math.max(session.pollMs, Math.min(LONGEST_PAUSE_MS, PAUSE_PER_READING * this.#lastReadMs))
     await untilStopped(session.portsAt(assessed).clock.sleep(pauseMs), operator.stop)
     return 'next'
   }
 
-  async skip(step: Step, assessed: R): Promise<Turn> {
+  async skip(step: Step, assessed: R): Promise<StepTurnResult> {
     await skipStep(assessed.assessment, step, this.session.portsAt(assessed))
     this.operator.progress({ type: 'result', isDone: true, text: `Skipped: ${step.title}` })
     return 'next'
   }
 
   /** Shows what the step would change. Sends nothing that writes. */
-  async preview(step: Step, assessed: R, command: HostCommand | null = null): Promise<Preview> {
+  async preview(step: Step, assessed: R, command: HostCommand | null = null): Promise<StepPreview> {
     const { operator } = this
     const { assessment } = assessed
     const onEvent = (event: DriveEvent): void => operator.progress(event)
@@ -183,7 +183,7 @@ export class Driver<R extends Read> {
   }
 
   /** Fails the run if an election gave a partition the wrong leader, and no later election has corrected that. */
-  #closingTurn(): Turn {
+  #closingTurn(): StepTurnResult {
     const outcomes = this.performed.flatMap(({ outcome }) => outcome.election?.report.outcome ?? [])
     const last = new Map(outcomes.map((outcome) => [partitionName(outcome), outcome]))
     const wrong = [...last.values()].filter(({ code }) => code === 'otherLeader')
@@ -215,7 +215,7 @@ export class Driver<R extends Read> {
     this.operator.progress({ type: 'step', step, assessment })
   }
 
-  async #ask(first: Step, steps: readonly Step[], assessed: R): Promise<Turn> {
+  async #ask(first: Step, steps: readonly Step[], assessed: R): Promise<StepTurnResult> {
     const isAnswered = await askQuestions(this.operator, first, steps, assessed.assessment, async (mustReadAgain) => {
       const latest = mustReadAgain ? await this.#read() : assessed
       return { assessment: latest.assessment, ports: this.session.portsAt(latest) }
@@ -228,10 +228,10 @@ export class Driver<R extends Read> {
    * step must still be within its preview. Returns the step to perform, or the result of the turn if it must not run.
    */
   async #confirmAndRecheck(
-    preview: Preview,
+    preview: StepPreview,
     assessed: R,
     changes: boolean,
-  ): Promise<Turn | { step: Step; assessed: R }> {
+  ): Promise<StepTurnResult | { step: Step; assessed: R }> {
     const { operator, session } = this
     const { step, forecast, command } = preview
     const isApproved = this.#approval.covers(preview)
@@ -248,7 +248,7 @@ export class Driver<R extends Read> {
             changes,
           })
     if (answer !== 'yes') return answer === 'no' ? 'decision' : this.skip(step, assessed)
-    if (!changes && !operator.deliberates) return { step, assessed }
+    if (!changes && !operator.takesTimeToAnswer) return { step, assessed }
     const fresh = await this.#read()
     // The step must still be ready. Reading or remedying a stopped broker's disk affects no other step, so it may run out of
     // turn.
@@ -269,7 +269,7 @@ export class Driver<R extends Read> {
     return 'next'
   }
 
-  async #beginOnHost(step: Step, first: R): Promise<Turn> {
+  async #beginOnHost(step: Step, first: R): Promise<StepTurnResult> {
     const { operator, session } = this
     const { assessment } = first
     // A fenced broker may still be recovering its logs, and a restart would begin that recovery again.
@@ -278,7 +278,7 @@ export class Driver<R extends Read> {
       this.#awaited.add(step)
       return 'next'
     }
-    const play = isPlayable(step) ? operator.onHost : undefined
+    const play = canDemoPerform(step) ? operator.onHost : undefined
     const found = play === undefined ? hostCommandOf(step, assessment, session) : null
     if (typeof found === 'string') this.#note(found)
     const command = typeof found === 'string' ? null : found
@@ -287,9 +287,9 @@ export class Driver<R extends Read> {
     }
     const awaitsRepair = followsRepair(step) && this.performed.some(({ step: done }) => isRepairOf(step.broker, done))
     if (!operator.isPresent && (command === null || awaitsRepair)) return 'byHand'
-    const changes = command !== null || (play !== undefined && operator.deliberates)
+    const changes = command !== null || (play !== undefined && operator.takesTimeToAnswer)
     let assessed = first
-    if (changes || takesDown(step)) {
+    if (changes || isDisruptiveShutdown(step)) {
       const confirmed = await this.#confirmAndRecheck(await this.preview(step, first, command), first, changes)
       if (typeof confirmed === 'string') return confirmed
       assessed = confirmed.assessed
@@ -304,10 +304,12 @@ export class Driver<R extends Read> {
       const outcome = await runHostStep(job, session.portsAt(assessed), operator)
       this.performed.push({ step, outcome })
       if (step.kind === 'start') this.#awaited.forgetControllerStart(step)
-      operator.progress(isFetch(step.action) ? { type: 'performed', outcome } : { type: 'result', ...outcome })
+      operator.progress(
+        runsInspectCommand(step.action) ? { type: 'performed', outcome } : { type: 'result', ...outcome },
+      )
       operator.stop.throwIfAborted()
       // An inspect command changes nothing that could be awaited, and the recovery continues even if it has failed.
-      if (isFetch(step.action)) return 'next'
+      if (runsInspectCommand(step.action)) return 'next'
       if (!outcome.isDone) return 'failed'
     }
     await play?.(step)
@@ -317,14 +319,14 @@ export class Driver<R extends Read> {
     return 'next'
   }
 
-  async #perform(shown: Step, first: R, isNamed: boolean): Promise<Turn> {
+  async #perform(shown: Step, first: R, isNamed: boolean): Promise<StepTurnResult> {
     const { operator, session } = this
     const preview = await this.preview(shown, first)
     const { replay } = preview
     if (writesToCluster(shown) && session.readOnly) {
       throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
     }
-    const awaitsWork = shown.kind === 'fix' && operator.deliberates
+    const awaitsWork = shown.kind === 'fix' && operator.takesTimeToAnswer
     const confirmed = await this.#confirmAndRecheck(
       preview,
       first,
@@ -337,7 +339,7 @@ export class Driver<R extends Read> {
       throw assessed.error ?? new RefusedError('step', 'No broker answers, and nothing was sent.')
     }
     operator.progress({ type: 'performing', step })
-    const performer: LocalPerformer = {
+    const performer: DiskPerformerPorts = {
       ...ports,
       previewed: replay,
       remedy: preview.remedy,
@@ -351,7 +353,7 @@ export class Driver<R extends Read> {
     operator.stop.throwIfAborted()
     // If a host's disks could not be read, the next step asks the operator about them instead.
     if (outcome.isDone || isHostLookStep(step)) return 'next'
-    if (step.kind === 'fix' && !operator.deliberates) return 'byHand'
+    if (step.kind === 'fix' && !operator.takesTimeToAnswer) return 'byHand'
     // The first failure may only mean that a partition changed meanwhile, so the driver reads again. A second one stops it.
     this.#announced = null
     return this.performed.filter((earlier) => earlier.step.id === step.id).length > 1 ? 'failed' : 'next'

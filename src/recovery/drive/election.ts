@@ -56,7 +56,7 @@ export interface ElectionPreconditions {
 }
 
 /** Where and how the records that an election truncates are saved. */
-export interface Saving {
+export interface ElectionSalvageOptions {
   readonly folder: string
   /** Brokers with a failed log directory from which the operator has agreed to save records anyway. */
   readonly readAnyway?: readonly number[] | undefined
@@ -68,12 +68,12 @@ export interface SavePorts extends Omit<DrivePorts, 'cluster' | 'folders' | 'clu
   readonly cluster: ClusterToSave
 }
 
-export interface Election extends ElectionPreconditions {
+export interface ElectionJob extends ElectionPreconditions {
   readonly context: ApplyOptions['context']
   /** The risks of the plan that must be acknowledged, and which of them the operator has already accepted. */
   readonly terms: ElectionTerms & { readonly isAccepted: IsAccepted }
   /** Where to save the records that the election truncates. Null if nothing is saved first. */
-  readonly saving: Omit<Saving, 'timeLimitMs'> | null
+  readonly saving: Omit<ElectionSalvageOptions, 'timeLimitMs'> | null
   /** What earlier steps have saved, for the report. */
   readonly savedEarlier?: SalvageReport | null
   readonly attempts?: number
@@ -89,7 +89,7 @@ export interface Election extends ElectionPreconditions {
   readonly beforeWrite?: (() => Promise<void>) | undefined
 }
 
-export interface Elected {
+export interface CompletedElection {
   /** The plan as it was applied. Partitions that were refused, or whose risks were not accepted, are marked as skipped. */
   readonly plan: Plan
   readonly report: RecoveryReport
@@ -106,20 +106,24 @@ export interface Elected {
 /** Thrown when the operator declines the election. */
 export class DeclinedError extends RefusedError {}
 
-type ElectionOperator = Pick<Operator, 'deliberates' | 'stop' | 'confirm' | 'progress'>
+type ElectionOperator = Pick<Operator, 'takesTimeToAnswer' | 'stop' | 'confirm' | 'progress'>
 
 /**
  * Runs an election for every front end: checks that it is allowed, has it confirmed with its risks, saves the records that it
  * truncates, checks again, applies it, records it and keeps the report. It rejects only before the first write. If `unfinished`
  * is given, the first question opens synchronously, so that keys which are typed at once reach it.
  */
-export async function runElection(ports: DrivePorts, election: Election, operator: ElectionOperator): Promise<Elected> {
+export async function runElection(
+  ports: DrivePorts,
+  election: ElectionJob,
+  operator: ElectionOperator,
+): Promise<CompletedElection> {
   const { terms, saving } = election
-  if (election.unfinished === undefined) await refuseElection(ports, election)
+  if (election.unfinished === undefined) await assertElectionAllowed(ports, election)
   else refuse(ports, election)
   let { plan, snapshot, capabilities, timeLimitMs } = election
   if (plan.partitions.length > 0) plan = await confirmedPlan(plan, terms, operator)
-  if (operator.deliberates && plan.partitions.length > 0) {
+  if (operator.takesTimeToAnswer && plan.partitions.length > 0) {
     ;({ snapshot, capabilities } = await recheck(
       ports,
       { ...election, plan },
@@ -132,7 +136,7 @@ export async function runElection(ports: DrivePorts, election: Election, operato
   // A partition that got a leader meanwhile is not saved: it will not be elected, and its replicas already follow that leader.
   const partitions = plan.partitions.filter((planned) => !hasLeader(planned, snapshot))
   if (saving !== null && partitions.length > 0) {
-    salvage = await saveTruncated(ports, { ...plan, partitions }, { ...saving, timeLimitMs }, operator)
+    salvage = await saveRecordsToBeTruncated(ports, { ...plan, partitions }, { ...saving, timeLimitMs }, operator)
     operator.stop.throwIfAborted()
     plan = withSalvage(plan, salvage)
     plan = await decideAboutUnsaved(plan, terms.isAccepted, operator)
@@ -145,7 +149,7 @@ export async function runElection(ports: DrivePorts, election: Election, operato
 }
 
 /** Adds a hand-planned election to the finished steps. It never rejects, because the election has already happened. */
-async function recordAsStep(ports: DrivePorts, elected: Elected): Promise<Elected> {
+async function recordAsStep(ports: DrivePorts, elected: CompletedElection): Promise<CompletedElection> {
   const { plan, report, endedAt: at, problems } = elected
   const partitions = report.outcome.filter(({ result }) => result === 'elected')
   if (partitions.length === 0) return elected
@@ -171,7 +175,7 @@ async function recordAsStep(ports: DrivePorts, elected: Elected): Promise<Electe
 }
 
 /** Returns what forbids the election, or null. It uses only facts that were already read, and sends no request. */
-export function refusalOf(readOnly: boolean, preconditions: ElectionPreconditions): ElectionRefusal | null {
+export function whyElectionIsRefused(readOnly: boolean, preconditions: ElectionPreconditions): ElectionRefusal | null {
   const { plan, snapshot, capabilities, method, unfinished = [], whileDown = null } = preconditions
   // An empty plan is still checked if a journal is unfinished: an interrupted run may have left assignments to restore.
   if (plan.partitions.length + unfinished.length === 0) return null
@@ -181,14 +185,14 @@ export function refusalOf(readOnly: boolean, preconditions: ElectionPrecondition
 }
 
 function refuse({ readOnly }: Pick<DrivePorts, 'readOnly'>, preconditions: ElectionPreconditions): void {
-  const refusal = refusalOf(readOnly, preconditions)
+  const refusal = whyElectionIsRefused(readOnly, preconditions)
   if (refusal === null) return
   // A lost quorum is a failure of the cluster, and has another exit code than a refusal.
   throw refusal.reason === 'noQuorum' ? new Error(refusal.text) : new RefusedError('election', refusal.text)
 }
 
 /** Rejects if the cluster's state, the user's permissions or an unfinished journal on this machine forbid any election. */
-export async function refuseElection(
+export async function assertElectionAllowed(
   ports: Pick<DrivePorts, 'cluster' | 'journals' | 'readOnly'>,
   preconditions: ElectionPreconditions,
 ): Promise<void> {
@@ -206,9 +210,9 @@ export async function refuseElection(
  * Has the plan confirmed with all its risks at once. Only a person can accept new risks this way; a script elects only what its
  * options accept. If the person answers `skip`, the question is repeated for the partitions without unaccepted risks.
  */
-async function confirmedPlan(whole: Plan, terms: Election['terms'], operator: ElectionOperator): Promise<Plan> {
+async function confirmedPlan(whole: Plan, terms: ElectionJob['terms'], operator: ElectionOperator): Promise<Plan> {
   const accepted = admittedPlan(whole, terms, terms.isAccepted)
-  for (const plan of operator.deliberates ? [admittedPlan(whole, terms, () => true), accepted] : [accepted]) {
+  for (const plan of operator.takesTimeToAnswer ? [admittedPlan(whole, terms, () => true), accepted] : [accepted]) {
     const answer = await operator.confirm({ kind: 'election', plan })
     if (answer === 'yes') return plan
     if (answer === 'no') break
@@ -235,7 +239,7 @@ async function decideAboutUnsaved(plan: Plan, isAccepted: IsAccepted, operator: 
  */
 async function recheck(
   ports: DrivePorts,
-  election: Election,
+  election: ElectionJob,
   operator: ElectionOperator,
   since: string,
 ): Promise<ElectionPreconditions> {
@@ -244,7 +248,7 @@ async function recheck(
   const [{ reading }, capabilities] = await untilStopped(reads, operator.stop)
   if (!reading.isLive) throw new RefusedError('election', 'no broker answers; nothing was sent')
   const preconditions = { ...election, snapshot: reading.snapshot, capabilities }
-  await untilStopped(refuseElection(ports, preconditions), operator.stop)
+  await untilStopped(assertElectionAllowed(ports, preconditions), operator.stop)
   const alarmed = alarmRefusals(reading.alarms)
   const refused = election.plan.partitions.flatMap((planned) => {
     const refusal = alarmed(planned)
@@ -256,10 +260,10 @@ async function recheck(
 }
 
 /** Saves the records that a plan would truncate, without electing. After an interruption, it continues in the same folder. */
-export async function saveTruncated(
+export async function saveRecordsToBeTruncated(
   ports: SavePorts,
   plan: PlanToSave,
-  { folder, readAnyway = [], timeLimitMs }: Saving,
+  { folder, readAnyway = [], timeLimitMs }: ElectionSalvageOptions,
   operator: ElectionOperator,
 ): Promise<SalvageReport> {
   const { cluster, clock, journals, maxBytesPerSecond, requestTimeoutMs } = ports
@@ -294,10 +298,10 @@ export async function saveTruncated(
 /** Sends the election, keeps its report, and notes the disks that are still unread. No other function here sends one. */
 async function apply(
   { cluster, journals, clock, memory, folders, clusterName, readOnly, requestTimeoutMs }: DrivePorts,
-  { plan, context, capabilities, attempts = ELECTION_ATTEMPTS, recoveryDurationMs, timeLimitMs }: Election,
+  { plan, context, capabilities, attempts = ELECTION_ATTEMPTS, recoveryDurationMs, timeLimitMs }: ElectionJob,
   salvage: SalvageReport | null,
   operator: ElectionOperator,
-): Promise<Elected> {
+): Promise<CompletedElection> {
   const options: ApplyOptions = {
     context,
     mode: capabilities.mode,

@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { disksIn } from '../../incident/disks.js'
-import { isHarmful } from '../../incident/start-faults.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
+import { needsRemedyBeforeStart } from '../../incident/start-faults.js'
 import { hasRole, isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
@@ -8,10 +8,15 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { unusable } from '../../salvage/files/files.js'
 import type { Disks } from '../../salvage/files/hosts.js'
 import type { Layout } from '../../salvage/files/layout.js'
-import { type Diagnosis, diagnose, type Finding, faultOf } from '../../salvage/inspection/diagnose.js'
+import {
+  type DiagnosedFault,
+  diagnoseStart,
+  type StartDiagnosis,
+  toStartFault,
+} from '../../salvage/inspection/diagnose.js'
 import { type InspectOptions, inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import type { InspectedLog, Inspection } from '../../salvage/inspection/inspection.js'
-import type { Expected } from '../../salvage/inspection/scene.js'
+import type { BrokerExpectations } from '../../salvage/inspection/scene.js'
 import { awaitRelease } from '../../salvage/log-dir/broker-lock.js'
 import {
   type MountedLogDir,
@@ -24,7 +29,7 @@ import {
 import { compareDiskWithLeaders, type DiskReadResult, startFaultEvents } from './join-inspection.js'
 import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'
-import { disksOf, type LocalPerformer, type StepJob } from './performing.js'
+import { brokerDiskAccess, type DiskPerformerPorts, type StepJob } from './performing.js'
 
 /** A broker's log directories, on this machine or on its host. */
 export interface BrokerLogDirs extends Pick<InspectOptions, 'unchanged'> {
@@ -37,18 +42,18 @@ export interface BrokerLogDirs extends Pick<InspectOptions, 'unchanged'> {
   readonly unusable?: readonly UnusableDir[]
 }
 
-export interface DiskExamination extends Pick<Diagnosis, 'writable'> {
+export interface DiskExamination extends Pick<StartDiagnosis, 'writable'> {
   readonly dirs: readonly MountedLogDir[]
   readonly inspection: Inspection
   /** The comparison of the logs with their leaders'. The caller still has to record it in the incident state. */
   readonly joined: DiskReadResult
-  readonly findings: readonly Finding[]
+  readonly findings: readonly DiagnosedFault[]
   /** Whether no directory of the broker was left out. */
   readonly isComplete: boolean
 }
 
-export type DiskExaminationPorts = Pick<LocalPerformer, 'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'> &
-  Partial<Pick<LocalPerformer, 'onEvent'>>
+export type DiskExaminationPorts = Pick<DiskPerformerPorts, 'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'> &
+  Partial<Pick<DiskPerformerPorts, 'onEvent'>>
 
 /** False only if the log was read and ends at offset 0. An unreadable log may have records. */
 export function mayHaveRecords({ offsets }: InspectedLog): boolean {
@@ -56,7 +61,11 @@ export function mayHaveRecords({ offsets }: InspectedLog): boolean {
 }
 
 /** Collects what the cluster knows of a broker, to check whether it can start. `layout` is null without access to its host. */
-export function expectedBy({ reading, incident }: Assessment, broker: number, layout: Layout | null): Expected {
+export function clusterFactsForStartChecks(
+  { reading, incident }: Assessment,
+  broker: number,
+  layout: Layout | null,
+): BrokerExpectations {
   const { snapshot, isLive } = reading
   const { partitions: watched, voters = snapshot.quorum?.voters } = incident.progress
   return {
@@ -90,7 +99,7 @@ export async function findLogDirsOnHost(
   logDir: string | null = null,
 ): Promise<BrokerLogDirs> {
   const { clusterId } = assessment.reading.snapshot
-  const scopes = disksIn(assessment.incident)(broker)
+  const scopes = brokerDisksLookup(assessment.incident)(broker)
     .pending.filter((fact) => fact.disks === 'emptied' || fact.disks === 'gone')
     .flatMap((fact) => (logDir === null || fact.logDir === logDir ? hostPath(broker, fact.logDir ?? '') : []))
   const named = [hostPath(broker, logDir ?? '')]
@@ -112,7 +121,7 @@ export async function findLogDirsOnHost(
 }
 
 /** Reads the logs of a broker's unavailable replicas, compares them with their leaders', and finds faults that affect a start. */
-export async function examine(
+export async function examineBrokerDisks(
   assessment: Assessment,
   { broker, mounts, disks, lost = [], unusable = [], unchanged }: BrokerLogDirs,
   ports: DiskExaminationPorts,
@@ -127,7 +136,7 @@ export async function examine(
   const votes = incident.progress.voters?.some(
     ({ id, isAsked, aloneSince }) => id === broker && (isAsked ?? aloneSince),
   )
-  const mayBeStopping = !isOnHost || (disksIn(incident)(broker).isAsLastRead && votes !== true)
+  const mayBeStopping = !isOnHost || (brokerDisksLookup(incident)(broker).isAsLastRead && votes !== true)
   if (mayBeStopping && !isStarting) await awaitRelease(disks, await pathsOf(disks, mounts), clock, stop)
   const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'go on once it is up or has stopped' })
   const layout = isOnHost ? await disks.layoutOf(broker) : null
@@ -142,9 +151,9 @@ export async function examine(
   })
   const joined = await compareDiskWithLeaders(assessment, inspection, mounts, ports)
   const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
-  const expected = expectedBy(assessment, broker, layout)
+  const expected = clusterFactsForStartChecks(assessment, broker, layout)
   const names = new Set(spare.map(({ state }) => partitionName(state)))
-  const { findings, writable } = await diagnose(disks, inspection, { ...expected, spare: names }, unusable, stop)
+  const { findings, writable } = await diagnoseStart(disks, inspection, { ...expected, spare: names }, unusable, stop)
   // A directory that is declared lost but still has records may be replaced soon, so its faults are not reported.
   const going = inspection.directories.filter(({ path, logs }) => lost.includes(path) && logs.some(mayHaveRecords))
   return {
@@ -158,23 +167,28 @@ export async function examine(
 }
 
 /** Performs an `inspect` step: reads a broker's disks at the paths that were declared for them. */
-export async function inspect(
+export async function performInspect(
   { assessment, action }: StepJob<'inspect'>,
-  performer: LocalPerformer,
+  performer: DiskPerformerPorts,
 ): Promise<StepOutcome> {
   const { broker, mounts } = action
   const { clusterId } = assessment.reading.snapshot
-  const place = { broker, mounts, disks: disksOf(performer.hosts, assessment) }
-  const { dirs, joined, findings } = await untilStopped(examine(assessment, place, performer), performer.stop)
+  const place = { broker, mounts, disks: brokerDiskAccess(performer.hosts, assessment) }
+  const { dirs, joined, findings } = await untilStopped(
+    examineBrokerDisks(assessment, place, performer),
+    performer.stop,
+  )
   const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)
   if (other !== undefined) {
     const owner = `broker ${other.broker} of cluster ${other.clusterId ?? clusterId}`
     throw new InputFileError(`${other.path}: now belongs to ${owner}; mount the disk of broker ${broker} there`)
   }
   // A mount may be a disk image, whose owner and free space say nothing about the broker's real disk.
-  const ofImage: readonly Finding['code'][] = ['denied', 'full', 'noInodes', 'readOnly']
-  const faults = findings.filter((one) => isHarmful(one) && one.reaction !== 'empty' && !ofImage.includes(one.code))
+  const ofImage: readonly DiagnosedFault['code'][] = ['denied', 'full', 'noInodes', 'readOnly']
+  const faults = findings.filter(
+    (one) => needsRemedyBeforeStart(one) && one.reaction !== 'empty' && !ofImage.includes(one.code),
+  )
   const isMounted = mounts.every((path) => parseHostPath(path) === null)
-  const noted = isMounted ? startFaultEvents(assessment, broker, faults.map(faultOf), joined.event.at) : []
+  const noted = isMounted ? startFaultEvents(assessment, broker, faults.map(toStartFault), joined.event.at) : []
   return { isDone: true, text: joined.text, notes: joined.notes, events: [joined.event, ...noted] }
 }

@@ -1,8 +1,8 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { type FilledCommand, fillCommand } from '../../assessment/repair/repair-commands.js'
-import { isFetch, lastHostOf } from '../../assessment/steps/inspect-rules.js'
+import { lastKnownHostname, runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../../assessment/steps/step.js'
-import { byHandReason } from '../../assessment/steps/text.js'
+import { manualStepReason } from '../../assessment/steps/text.js'
 import { record } from '../../incident/incident-stores.js'
 import type { Progress } from '../../incident/record.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
@@ -11,12 +11,18 @@ import { RefusedError } from '../../lib/refused.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { utcText } from '../../lib/text/wording.js'
 import { setRoles } from '../../salvage/files/controller-only.js'
-import { INSPECTION_BYTES, parseInspection } from '../../salvage/inspection/inspection.js'
+import { MAX_INSPECTION_FILE_BYTES, parseInspection } from '../../salvage/inspection/inspection.js'
 import { EXIT_MS, POLL_MS } from '../../salvage/log-dir/broker-lock.js'
-import { type JoinPorts, joinInspection } from './join-inspection.js'
-import type { Confirmation, HostCommand, Operator, StepOutcome } from './operator.js'
-import { type DrivePorts, disksOf } from './performing.js'
-import { type CommandResult, endText, type RunOptions, runCommand, succeeded } from './run-command.js'
+import { type InspectionImportPorts, importInspectionIntoIncident } from './join-inspection.js'
+import type { ConfirmationRequest, HostCommand, Operator, StepOutcome } from './operator.js'
+import { brokerDiskAccess, type DrivePorts } from './performing.js'
+import {
+  type CommandResult,
+  commandExitText,
+  commandSucceeded,
+  type RunCommandOptions,
+  runCommand,
+} from './run-command.js'
 
 /** What the profile allows on the brokers' hosts. */
 export interface HostCommandAccess {
@@ -34,7 +40,7 @@ export function hostCommandOf(
   const name = commandNameOf(action)
   if (name === null || broker === null || readOnly) return null
   const filled = (which: HostCommand['name'], id: number): FilledCommand => {
-    const host = lastHostOf(id, reading, progress)
+    const host = lastKnownHostname(id, reading, progress)
     return fillCommand(repairCommands, which, { broker: id, host, logDir: onlyDirectoryOf(action, progress) })
   }
   const own = filled(name, broker)
@@ -43,7 +49,7 @@ export function hostCommandOf(
   const start = action.kind === 'restoreQuorum' ? action.start : undefined
   const isRestart = action.kind === 'start' && action.restoreRoles === true
   const stops = (start?.stops ?? (isRestart ? [broker] : [])).map((id) => filled('stop', id))
-  const refusal = byHandReason(action, roles !== null)
+  const refusal = manualStepReason(action, roles !== null)
   if (refusal !== null) return refusal
   if (stops.some(({ kind }) => kind !== 'command')) return 'The profile has no stop command that fits this step'
   // The start command is written for brokers. On a host with both a controller and a broker, it would start the broker.
@@ -84,7 +90,7 @@ function commandNameOf(action: Action): HostCommand['name'] | null {
   if (action.kind === 'start') return action.isFenced ? 'restart' : 'start'
   if (action.kind === 'restoreQuorum') return action.start === undefined ? null : 'start'
   if (action.kind === 'stop') return 'stop'
-  return isFetch(action) ? 'inspect' : null
+  return runsInspectCommand(action) ? 'inspect' : null
 }
 
 /** The log directory that a stop or a start repairs. Null unless there is exactly one. */
@@ -112,7 +118,7 @@ export function commandAwaitingEffect(
 }
 
 /** A host command that runs outside the steps, with the details that its confirmation shows. */
-export interface HostCommandRequest extends Omit<Confirmation & { readonly kind: 'command' }, 'kind'> {
+export interface HostCommandRequest extends Omit<ConfirmationRequest & { readonly kind: 'command' }, 'kind'> {
   /** Called after the confirmation, to check again and to record the start. If it rejects, nothing is run. */
   begin(): Promise<void>
 }
@@ -133,14 +139,14 @@ export async function confirmAndRunHostCommand(
 function execute(
   operator: Operator,
   command: HostCommand,
-  options: Pick<RunOptions, 'timeLimitMs'> & Partial<RunOptions>,
+  options: Pick<RunCommandOptions, 'timeLimitMs'> & Partial<RunCommandOptions>,
 ): Promise<CommandResult> {
   operator.progress({ type: 'running', command })
   const onLine = (line: string): void => operator.progress({ type: 'output', line })
   return runCommand(command.argv, { signal: operator.stop, onLine, ...options })
 }
 
-type HostPorts = JoinPorts & Pick<DrivePorts, 'hosts'>
+type HostPorts = InspectionImportPorts & Pick<DrivePorts, 'hosts'>
 
 /** A confirmed step, with the profile's command that performs it. */
 interface HostJob {
@@ -160,7 +166,7 @@ export async function runHostStep(job: HostJob, ports: HostPorts, operator: Oper
   const { step, assessment, command, timeLimitMs } = job
   const note = (result: 'begun' | 'failed', text: string): Promise<unknown> =>
     record(ports, assessment.reading.snapshot.clusterId, { type: 'step', step, result, text, at: ports.clock.now() })
-  const roles = command.roles === undefined ? '' : ` ${ROLES_TEXT[command.roles]}`
+  const roles = command.roles === undefined ? '' : ` ${ROLE_CHANGE_TEXT[command.roles]}`
   await note('begun', `Running the profile's ${command.name} command for broker ${step.broker}.${roles}`)
   if (command.name === 'inspect') {
     const outcome = await fetchInspection(job, ports, operator)
@@ -170,7 +176,7 @@ export async function runHostStep(job: HostJob, ports: HostPorts, operator: Oper
   }
   const run = async (one: HostCommand): Promise<StepOutcome> => {
     const result = await execute(operator, one, { timeLimitMs })
-    return { isDone: succeeded(result), text: `The ${one.name} command: ${endText(result)}.`, notes: [] }
+    return { isDone: commandSucceeded(result), text: `The ${one.name} command: ${commandExitText(result)}.`, notes: [] }
   }
   const inTurn = async (): Promise<StepOutcome> => {
     for (const argv of command.stops ?? []) {
@@ -188,7 +194,7 @@ export async function runHostStep(job: HostJob, ports: HostPorts, operator: Oper
 }
 
 /** Describes the change to server.properties, for the preview and the timeline. */
-export const ROLES_TEXT = {
+export const ROLE_CHANGE_TEXT = {
   controller:
     "Before the start, this program turns the broker's settings in its server.properties into comments. The step that starts the broker restores them.",
   own: "Before the start, this program restores the broker's settings in its server.properties.",
@@ -198,7 +204,7 @@ export const ROLES_TEXT = {
 async function changeRoles({ step, assessment, command }: HostJob, ports: HostPorts): Promise<string | null> {
   const { broker } = step
   if (command.roles === undefined || broker === null) return null
-  const disks = disksOf(ports.hosts, assessment)
+  const disks = brokerDiskAccess(ports.hosts, assessment)
   try {
     const deadline = ports.clock.monotonicMs() + EXIT_MS
     while (command.stops !== undefined && (await disks.processOf(broker)) !== 'stopped') {
@@ -216,24 +222,24 @@ async function changeRoles({ step, assessment, command }: HostJob, ports: HostPo
 const SOURCE = 'its output'
 
 /** Runs the profile's inspect command, and imports the inspection that it prints into the incident state. */
-async function fetchInspection(job: HostJob, ports: JoinPorts, operator: Operator): Promise<StepOutcome> {
+async function fetchInspection(job: HostJob, ports: InspectionImportPorts, operator: Operator): Promise<StepOutcome> {
   const { step, assessment, command, timeLimitMs } = job
   const chunks: Buffer[] = []
   const tooMuch = new AbortController()
   let bytes = 0
   const onStdout = (chunk: Buffer): void => {
     bytes += chunk.length
-    if (bytes > INSPECTION_BYTES) tooMuch.abort()
+    if (bytes > MAX_INSPECTION_FILE_BYTES) tooMuch.abort()
     else chunks.push(chunk)
   }
   const signal = AbortSignal.any([operator.stop, tooMuch.signal])
   const result = await execute(operator, command, { timeLimitMs, signal, onStdout })
   try {
-    if (tooMuch.signal.aborted) throw new InputFileError(`it printed more than ${bytesText(INSPECTION_BYTES)}`)
-    if (!succeeded(result)) throw new InputFileError(endText(result))
+    if (tooMuch.signal.aborted) throw new InputFileError(`it printed more than ${bytesText(MAX_INSPECTION_FILE_BYTES)}`)
+    if (!commandSucceeded(result)) throw new InputFileError(commandExitText(result))
     const inspection = parseInspection(Buffer.concat(chunks), SOURCE)
     if (inspection.broker !== step.broker) throw new InputFileError(`${SOURCE}: is of broker ${inspection.broker}`)
-    const { text, notes } = await joinInspection(assessment, inspection, ports, SOURCE)
+    const { text, notes } = await importInspectionIntoIncident(assessment, inspection, ports, SOURCE)
     return { isDone: true, text, notes }
   } catch (error) {
     if (!(error instanceof InputFileError || error instanceof RefusedError)) throw error

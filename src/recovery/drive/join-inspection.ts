@@ -1,26 +1,26 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { isFetch } from '../../assessment/steps/inspect-rules.js'
+import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { partitionsText } from '../../assessment/steps/text.js'
-import { leaderLog } from '../../incident/detectors/held-logs.js'
-import { disksIn } from '../../incident/disks.js'
+import { logOfLeader } from '../../incident/detectors/held-logs.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
 import type { DiskLog, IncidentEvent } from '../../incident/event.js'
 import { lookAt } from '../../incident/host-reads.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
 import type { StepSummary } from '../../incident/record.js'
-import { isHarmful, type StartFault } from '../../incident/start-faults.js'
+import { needsRemedyBeforeStart, type StartFault } from '../../incident/start-faults.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
 import { counted } from '../../lib/text/wording.js'
-import { type Inspection, logsOf } from '../../salvage/inspection/inspection.js'
+import { type Inspection, inspectedLogsOf } from '../../salvage/inspection/inspection.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
 import { hasAnyFolder, logsLoadedAtStart, replicaFoldersIn } from './loaded-logs.js'
 import { whyInspectionIsOutdated } from './outdated-inspection.js'
 
-export interface JoinPorts extends IncidentStores {
+export interface InspectionImportPorts extends IncidentStores {
   /** Null while no broker answers. */
   readonly cluster: Pick<Cluster, 'readReplicaLogs'> | null
   readonly clock: Clock
@@ -42,20 +42,25 @@ export interface DiskReadResult {
  * Imports an inspection that was made on another machine into the incident state. Messages refer to it as `source`.
  * @throws RefusedError, with nothing recorded, if it is of another cluster or an unknown broker, or is outdated
  */
-export async function joinInspection(
+export async function importInspectionIntoIncident(
   assessment: Assessment,
   inspection: Inspection,
-  ports: JoinPorts,
+  ports: InspectionImportPorts,
   source = 'the inspection',
 ): Promise<DiskReadResult> {
   const { broker, inspectedAt } = inspection
   refuseForeignOrOutdated(assessment, inspection, source)
   const joined = await compareDiskWithLeaders(assessment, inspection, [], ports)
   const { event, text } = joined
-  const faults = startFaultEvents(assessment, broker, (inspection.faults ?? []).filter(isHarmful), event.at)
+  const faults = startFaultEvents(
+    assessment,
+    broker,
+    (inspection.faults ?? []).filter(needsRemedyBeforeStart),
+    event.at,
+  )
   const id = `inspected-${broker}-${Date.parse(inspectedAt)}`
   const asked = assessment.steps.find(
-    (step) => step.state === 'ready' && step.broker === broker && isFetch(step.action),
+    (step) => step.state === 'ready' && step.broker === broker && runsInspectCommand(step.action),
   )
   const step: StepSummary = asked ?? { id, kind: 'inspect', title: text, reason: '', broker, partitions: [] }
   const isRepeated = assessment.done.some((done) => done.id === step.id)
@@ -91,7 +96,7 @@ function refuseForeignOrOutdated(assessment: Assessment, inspection: Inspection,
   // If the inspection has no cluster id, only its logs can show which cluster the disk belongs to.
   if (clusterId === null && found.every(({ current }) => current.length === 0))
     throw refusal('holds no log of a partition of this cluster')
-  if (!assessment.reading.isLive && found.length === 0 && logsOf(inspection).length > 0) {
+  if (!assessment.reading.isLive && found.length === 0 && inspectedLogsOf(inspection).length > 0) {
     throw refusal(
       'holds no log of a partition that was seen before the outage. With --host-prefix, recover reads the disks itself',
     )
@@ -112,7 +117,7 @@ export async function compareDiskWithLeaders(
   assessment: Assessment,
   inspection: Inspection,
   mounts: readonly string[],
-  ports: Omit<JoinPorts, keyof IncidentStores>,
+  ports: Omit<InspectionImportPorts, keyof IncidentStores>,
 ): Promise<DiskReadResult> {
   const { broker, directories } = inspection
   const { snapshot, planning, isLive } = assessment.reading
@@ -125,7 +130,7 @@ export async function compareDiskWithLeaders(
   const isRestEmptied =
     !isUp &&
     mounts.some((path) => parseHostPath(path) !== null) &&
-    disksIn(assessment.incident)(broker).pending.some(({ disks }) => disks === 'emptied')
+    brokerDisksLookup(assessment.incident)(broker).pending.some(({ disks }) => disks === 'emptied')
   const replicas = isRestEmptied ? own.filter(hasAnyFolder) : own
   const loaded = logsLoadedAtStart(assessment, inspection, replicas)
   const led = loaded
@@ -134,7 +139,7 @@ export async function compareDiskWithLeaders(
     .filter(({ leader }) => leader !== null)
   const options = { durationMs: ports.requestTimeoutMs, history: true, placements: false }
   const evidences = led.length === 0 ? [] : ((await ports.cluster?.readReplicaLogs(led, options)) ?? [])
-  const leaders = new Map(evidences.map((read) => [partitionName(read.state), leaderLog(read.state, read)]))
+  const leaders = new Map(evidences.map((read) => [partitionName(read.state), logOfLeader(read.state, read)]))
   const notes = [...directories, ...replicas.flatMap(({ current }) => current)].flatMap(({ warnings }) => warnings)
   const logs = loaded.flatMap(({ problems, isFolderMissing, ...read }): DiskLog[] => {
     const { state, log, salvageable } = read
@@ -156,7 +161,8 @@ export async function compareDiskWithLeaders(
   const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)
   if (absent.length > 0) notes.push(`No directory that was read holds ${partitionsText(absent)}: is one left out?`)
   // While no broker answers, the incident state knows only some partitions, so some logs on the disk may not be compared.
-  const isPartial = absent.length > 0 || (!isLive && replicas.filter(hasAnyFolder).length < logsOf(inspection).length)
+  const isPartial =
+    absent.length > 0 || (!isLive && replicas.filter(hasAnyFolder).length < inspectedLogsOf(inspection).length)
   const brokerEpoch = snapshot.controllers?.history?.brokers.get(broker)?.epoch
   const marks = {
     ...kindOfBrokerStop(snapshot, inspection, isPartial),

@@ -1,6 +1,6 @@
 import type { HandledDisk } from '../../incident/record.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import { type Inspection, logDirsOf } from '../../salvage/inspection/inspection.js'
+import { type Inspection, inspectedLogDirsOf } from '../../salvage/inspection/inspection.js'
 
 /**
  * What the `.kafka_cleanshutdown` markers in a stopped broker's log.dirs prove. A fact that they leave open is absent.
@@ -21,7 +21,7 @@ export function kindOfBrokerStop(
   inspection: Inspection,
   isPartial: boolean,
 ): Pick<HandledDisk, 'stop' | 'isFlushed'> {
-  const dirs = logDirsOf(inspection)
+  const dirs = inspectedLogDirsOf(inspection)
   const unmarked = dirs.filter(({ cleanShutdown }) => cleanShutdown === null)
   // A log directory without a marker proves an unclean stop. One with only the metadata log may not be in log.dirs, and
   // then never gets a marker, so it leaves the question open.

@@ -9,10 +9,10 @@ import {
   type InspectedDirectory,
   type InspectedLog,
   type Inspection,
-  logDirsOf,
+  inspectedLogDirsOf,
 } from '../../salvage/inspection/inspection.js'
 import { CHECK_AFTER_RENAME, foldersOf, withoutSuffix } from '../../salvage/log-dir/folder-names.js'
-import { replicaLogOn, upTo } from '../../salvage/log-dir/stored-log.js'
+import { logTruncatedTo, replicaLogFromDisk } from '../../salvage/log-dir/stored-log.js'
 
 /** A partition's folder from an inspection, with the log directory that holds it. */
 type Folder = InspectedLog & { readonly directory: InspectedDirectory; readonly path: string }
@@ -92,7 +92,7 @@ export function logsLoadedAtStart(
       return { state, log: emptyLog(broker), isFolderMissing, problems: [] }
     const isRecreated = state.replicas.includes(broker) && loadsNothing(false)
     const onDisk = first === undefined ? null : logIn(broker, first)
-    const loaded = onDisk === null ? null : upTo(onDisk, first?.loaded?.endOffset ?? onDisk.logEndOffset)
+    const loaded = onDisk === null ? null : logTruncatedTo(onDisk, first?.loaded?.endOffset ?? onDisk.logEndOffset)
     const log = isRecreated ? emptyLog(broker) : loaded
     // If the broker would start empty, records may still be saved from a folder that Kafka ignores.
     const source = log?.logEndOffset === 0 && !onDisk?.logEndOffset ? longestIgnoredFolder(replica) : first
@@ -129,7 +129,7 @@ function longestIgnoredFolder({ rejected, aside }: ReplicaFolders): Folder | und
 }
 
 function logIn(broker: number, { path, offsets }: Folder): ReplicaLog | null {
-  return offsets === null ? null : replicaLogOn(broker, path, offsets)
+  return offsets === null ? null : replicaLogFromDisk(broker, path, offsets)
 }
 
 function damageOf({ damage, loaded, offsets }: Folder): string[] {
@@ -165,7 +165,7 @@ function ignoredFolderProblems({ state, current, rejected, aside }: ReplicaFolde
  * partitions, or is deleted and created again, during the outage. Any sign that the disk once had the log rules this out.
  */
 function newlyAssignedTest({ incident }: Assessment, inspection: Inspection): (replica: ReplicaFolders) => boolean {
-  const [{ broker }, directories] = [inspection, logDirsOf(inspection)]
+  const [{ broker }, directories] = [inspection, inspectedLogDirsOf(inspection)]
   const missing = new Set(directories.flatMap(({ missingLogs = [] }) => missingLogs))
   const isAnyBlank = directories.some(({ logs }) => logs.length === 0)
   return ({ state, rejected, aside }) => {
@@ -189,7 +189,7 @@ function surelyAbsentTest(
   { reading, incident }: Assessment,
   inspection: Inspection,
 ): (replica: ReplicaFolders, needsNoTrace?: boolean) => boolean {
-  const [{ broker }, directories] = [inspection, logDirsOf(inspection)]
+  const [{ broker }, directories] = [inspection, inspectedLogDirsOf(inspection)]
   const { logDirs, controllers } = reading.snapshot
   const registered = controllers?.history?.brokers.get(broker)?.directories.length ?? 0
   const { partitions, failedDirs } = incident.progress

@@ -1,12 +1,12 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Declaration } from '../../incident/detectors/declarations.js'
-import { LEAST_EPOCH } from '../../incident/detectors/led-to-read.js'
-import { disksIn } from '../../incident/disks.js'
+import { MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
-import { hidesLog, isRemediable, type StartFault } from '../../incident/start-faults.js'
+import { faultHidesRecords, isRemediable, type StartFault } from '../../incident/start-faults.js'
 import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
-import { isForeign } from '../../salvage/inspection/diagnose.js'
-import { type InspectedLog, logsOf } from '../../salvage/inspection/inspection.js'
+import { mayBeForeignDirectory } from '../../salvage/inspection/diagnose.js'
+import { type InspectedLog, inspectedLogsOf } from '../../salvage/inspection/inspection.js'
 import { whyLogDirsMayBeWrong } from './doubt-of-place.js'
 import { type BrokerLogDirs, type DiskExamination, mayHaveRecords } from './examine.js'
 
@@ -30,20 +30,20 @@ export async function judgeDisks(
   faults: readonly StartFault[],
   stores: IncidentStores,
 ): Promise<DiskVerdict> {
-  const declared = disksIn(assessment.incident)(examined.broker).pending
+  const declared = brokerDisksLookup(assessment.incident)(examined.broker).pending
   const pending = declared.filter((fact) => logDir === null || fact.logDir === logDir)
   const undecided = { state: null, doubt: null, pending, areLogsUsable: false }
   // A directory that has failed without a visible cause may be dying. Only the operator knows if it will be replaced.
   if (logDir !== null && faults.length + pending.length === 0) return undecided
   // A directory that is not proven to be this broker's, such as an unmounted volume, says nothing about its replicas.
-  if (faults.some(isForeign)) return undecided
+  if (faults.some(mayBeForeignDirectory)) return undecided
   // A declaration of "intact" without paths does not confirm that the data is in the directories that were read.
   const isPlaceKnown = logDir !== null || pending.some(({ disks, mounts }) => disks !== 'intact' || mounts.length > 0)
   const doubt = isPlaceKnown ? null : await whyLogDirsMayBeWrong(assessment, examined, stores)
   if (doubt !== null) return { ...undecided, doubt }
   const state = diskStateOf(assessment, examined, pending)
   // Until its fault is remedied, a log that Kafka would not load reads as an empty one.
-  const mayHideLogs = logDir === null && faults.some((fault) => isRemediable(fault) || hidesLog(fault))
+  const mayHideLogs = logDir === null && faults.some((fault) => isRemediable(fault) || faultHidesRecords(fault))
   return { state, doubt, pending, areLogsUsable: state === 'intact' && !mayHideLogs }
 }
 
@@ -53,7 +53,7 @@ function diskStateOf(
   pending: readonly Declaration[],
 ): DiskVerdict['state'] {
   if (pending.length === 0 && mayBeReplaced(assessment, examined)) return null
-  const logs = logsOf(examined.inspection)
+  const logs = inspectedLogsOf(examined.inspection)
   if (logs.some(mayHaveRecords)) return 'intact'
   if (examined.mounts.every((dir) => examined.lost?.includes(dir))) return 'emptied'
   // A disk that was declared readable has records, so it is not one of these empty ones.
@@ -77,7 +77,7 @@ function mayBeReplaced({ reading }: Assessment, { inspection }: DiskExamination)
   const isOld = ({ offsets }: InspectedLog): boolean =>
     offsets === null ||
     offsets.logStartOffset > 0 ||
-    (offsets.logEndOffset > 0 && (offsets.epochs[0]?.epoch ?? 0) < LEAST_EPOCH)
+    (offsets.logEndOffset > 0 && (offsets.epochs[0]?.epoch ?? 0) < MIN_EPOCH_OF_EMPTIED_LEADER)
   const ledLast = (log: InspectedLog): boolean => {
     const state = offline.get(partitionName(log))
     return state !== undefined && lastLeader(state) === inspection.broker

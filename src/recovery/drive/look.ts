@@ -3,20 +3,20 @@ import type { Step } from '../../assessment/steps/step.js'
 import type { Declaration } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
-import { causesText, faultText, isHarmful, type StartFault } from '../../incident/start-faults.js'
+import { faultCausesText, faultText, needsRemedyBeforeStart, type StartFault } from '../../incident/start-faults.js'
 import { awaitsFencing } from '../../kafka/cluster/nodes.js'
 import { untilStopped } from '../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Disks } from '../../salvage/files/hosts.js'
-import { faultOf } from '../../salvage/inspection/diagnose.js'
-import { logDirsOf } from '../../salvage/inspection/inspection.js'
+import { toStartFault } from '../../salvage/inspection/diagnose.js'
+import { inspectedLogDirsOf } from '../../salvage/inspection/inspection.js'
 import { InUseError } from '../../salvage/log-dir/mounted-log-dir.js'
-import { type BrokerLogDirs, type DiskExamination, examine, findLogDirsOnHost } from './examine.js'
+import { type BrokerLogDirs, type DiskExamination, examineBrokerDisks, findLogDirsOnHost } from './examine.js'
 import { type DiskVerdict, judgeDisks } from './look-verdict.js'
 import type { StepOutcome } from './operator.js'
-import { disksOf, type LocalPerformer } from './performing.js'
-import { readLastStart } from './read-last-start.js'
+import { brokerDiskAccess, type DiskPerformerPorts } from './performing.js'
+import { readLastStartFromServerLog } from './read-last-start.js'
 
 /** The outcome of reading a broker's disks on its host, with the faults that would harm its start. */
 export interface HostLookOutcome extends StepOutcome {
@@ -24,7 +24,7 @@ export interface HostLookOutcome extends StepOutcome {
 }
 
 /** Disk readings that began before their step was due, by step id. Each is recorded only when its step is performed. */
-export type PrefetchedHostLooks = Map<string, NonNullable<LocalPerformer['looked']>>
+export type PrefetchedHostLooks = Map<string, NonNullable<DiskPerformerPorts['looked']>>
 
 /** Maximum hosts that are read at once. Each reading holds the ends of many logs in memory. */
 const HOSTS_AT_ONCE = 8
@@ -38,7 +38,7 @@ export function prefetchHostLooks(
   early: PrefetchedHostLooks,
   assessment: Assessment,
   step: Step,
-  performer: LocalPerformer,
+  performer: DiskPerformerPorts,
 ) {
   const own = early.get(step.id)
   early.delete(step.id)
@@ -64,19 +64,22 @@ export async function lookAtHostDisks(
   assessment: Assessment,
   broker: number,
   logDir: string | null,
-  performer: LocalPerformer,
+  performer: DiskPerformerPorts,
   held?: BrokerLogDirs,
 ): Promise<HostLookOutcome> {
-  const disks = disksOf(performer.hosts, assessment)
+  const disks = brokerDiskAccess(performer.hosts, assessment)
   const read = async (): Promise<(DiskExamination & BrokerLogDirs) | null> => {
     const place = held ?? (await findLogDirsOnHost(assessment, broker, disks, logDir))
-    return place.mounts.length === 0 ? null : { ...place, ...(await examine(assessment, place, performer)) }
+    return place.mounts.length === 0 ? null : { ...place, ...(await examineBrokerDisks(assessment, place, performer)) }
   }
   const examined = await untilStopped(read(), performer.stop).catch((error: unknown) => {
     if (error instanceof InputFileError) return error
     throw error
   })
-  const faults = examined === null || examined instanceof Error ? [] : examined.findings.filter(isHarmful).map(faultOf)
+  const faults =
+    examined === null || examined instanceof Error
+      ? []
+      : examined.findings.filter(needsRemedyBeforeStart).map(toStartFault)
   const via = performer.hosts?.key ?? null
   // Until the controller has fenced the stopped brokers, their roles can change and a supervisor may restart this one. So only
   // the faults are recorded for now.
@@ -97,7 +100,7 @@ export async function lookAtHostDisks(
   if (examined === null)
     return { isDone: true, text: `${subject} have no record to save.`, notes: [], events: [looked], faults }
   if (isProvisional) {
-    const found = faults.length === 0 ? 'show no fault.' : `have faults: ${causesText(faults)}`
+    const found = faults.length === 0 ? 'show no fault.' : `have faults: ${faultCausesText(faults)}`
     return { isDone: true, text: `${subject} ${found}`, notes: [], events: [looked], faults }
   }
   const verdict = await judgeDisks(assessment, examined, logDir, faults, performer)
@@ -130,7 +133,7 @@ function describeVerdict(
     ...(areLogsUsable ? joined.notes : []),
   ]
   if (areLogsUsable && faults.length === 0 && joined.event.logs.length > 0) return { text: joined.text.trim(), notes }
-  const ending = isAsked || faults.length === 0 ? '.' : `, and have faults: ${causesText(faults)}`
+  const ending = isAsked || faults.length === 0 ? '.' : `, and have faults: ${faultCausesText(faults)}`
   return { text: `${subject} ${verdictText(state, doubt, examined)}${ending}`.trim(), notes }
 }
 
@@ -143,7 +146,7 @@ function verdictText(
   doubt: string | null,
   { inspection }: DiskExamination,
 ): string {
-  const dirs = logDirsOf(inspection).map(({ path }) => parseHostPath(path)?.path ?? path)
+  const dirs = inspectedLogDirsOf(inspection).map(({ path }) => parseHostPath(path)?.path ?? path)
   if (state === 'intact') return 'hold its data'
   if (state === 'emptied') return `are emptied: no record is left in ${dirs.join(', ')}`
   const why = doubt === null ? '' : `. It may start with other directories than ${dirs.join(', ')}: ${doubt}`
@@ -179,7 +182,7 @@ function declaredEvent(
 }
 
 async function runningText(disks: Disks, broker: number, { fact }: InUseError): Promise<string> {
-  const last = await readLastStart(disks, await disks.layoutOf(broker))
+  const last = await readLastStartFromServerLog(disks, await disks.layoutOf(broker))
   const doing = typeof last === 'string' ? last : (last?.recovery ?? last?.cause)
   return `${fact}, though the cluster does not see the broker. ${doing ?? ''}`.trim()
 }

@@ -29,7 +29,7 @@ export function partitionCountReporter(
 const SETTLED_MS = 1_000
 
 /** Computes the finished share, the rate and the remaining time from the events of one step. */
-export class Meter {
+export class StepProgressMeter {
   #salvage = NO_SALVAGE
   #election = NOT_STARTED
   #elected = 0
@@ -49,7 +49,7 @@ export class Meter {
     const elapsedMs = workedMs - this.#sinceMs
     switch (event.type) {
       case 'count':
-        return measuredCount(event, elapsedMs)
+        return progressOfCount(event, elapsedMs)
       case 'salvage': {
         const saved = salvageAfter(this.#salvage, event.event)
         this.#salvage = saved
@@ -63,7 +63,7 @@ export class Meter {
         if (event.event.type === 'started') this.#toElect = event.event.total
         if (event.event.type === 'outcome') this.#elected += 1
         this.#election = progressAfter(this.#election, event.event)
-        const { amount } = measuredCount({ done: this.#elected, total: this.#toElect, unit: 'partition' }, elapsedMs)
+        const { amount } = progressOfCount({ done: this.#elected, total: this.#toElect, unit: 'partition' }, elapsedMs)
         const left = remainingMs(this.#election, elapsedMs, false)
         return { share: shareDone(this.#election, false), amount, remainingMs: left }
       }
@@ -73,7 +73,7 @@ export class Meter {
   }
 }
 
-export function measuredCount({ done, total, unit }: Omit<Count, 'type'>, elapsedMs: number): StepProgress {
+export function progressOfCount({ done, total, unit }: Omit<Count, 'type'>, elapsedMs: number): StepProgress {
   const share = total === 0 ? 1 : Math.min(1, done / total)
   const isSettled = elapsedMs >= SETTLED_MS && done > 0
   const text = unit === 'byte' ? bytesText : count
@@ -86,6 +86,6 @@ export function measuredCount({ done, total, unit }: Omit<Count, 'type'>, elapse
 }
 
 /** Formats progress, such as "176 MiB of about 293 MiB, 31 MiB/s, 4 s left". */
-export function measuredText({ amount, remainingMs: left }: Omit<StepProgress, 'share'>): string {
+export function stepProgressText({ amount, remainingMs: left }: Omit<StepProgress, 'share'>): string {
   return left === null ? amount : `${amount}, ${durationText(Math.max(1_000, left))} left`
 }

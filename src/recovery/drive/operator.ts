@@ -9,7 +9,7 @@ import type { RecoveryEvent, RecoveryReport } from '../../election/apply/outcome
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
-import type { Finding } from '../../salvage/inspection/diagnose.js'
+import type { DiagnosedFault } from '../../salvage/inspection/diagnose.js'
 import type { findingsIn } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { Change } from '../../salvage/remedy/changes.js'
@@ -20,19 +20,19 @@ export interface Operator {
   /** Whether someone is there who can do a step on a broker's host, and wait as long as it takes. */
   readonly isPresent: boolean
   /** Whether an answer takes time, so that the cluster has to be read again after it. */
-  readonly deliberates: boolean
+  readonly takesTimeToAnswer: boolean
   /** Aborted when the operator stops the work. Reading ends at once, and a write ends cleanly. */
   readonly stop: AbortSignal
   /** Asks all questions in one form. Resolves to a reply for each, or to null, which stops the recovery. */
-  ask(questions: readonly StepQuestion[]): Promise<readonly Reply[] | null>
-  confirm(request: Confirmation): Promise<Answer>
+  ask(questions: readonly StepQuestion[]): Promise<readonly QuestionReply[] | null>
+  confirm(request: ConfirmationRequest): Promise<ConfirmationAnswer>
   progress(event: DriveEvent): void
   /** Stops or starts a simulated node at once. Only the demo has it; elsewhere a person or a profile's command does that. */
   readonly onHost?: (step: Step) => Promise<void>
 }
 
 /** `skip` continues without what was asked about: the step, the risky partitions, or the dry run (then step by step). */
-export type Answer = 'yes' | 'skip' | 'no'
+export type ConfirmationAnswer = 'yes' | 'skip' | 'no'
 
 /** What a `declare` step needs to know: the state of a disk, paths, or both. */
 export interface StepQuestion {
@@ -48,10 +48,10 @@ export interface StepQuestion {
   /** Advice to the operator on how to find the answer. */
   readonly advice: string
   /** The previous reply and why it was refused, if the question is being repeated. */
-  readonly refused: { readonly reply: Reply; readonly problem: string } | null
+  readonly refused: { readonly reply: QuestionReply; readonly problem: string } | null
 }
 
-export interface Reply {
+export interface QuestionReply {
   /** The chosen state of the disks. Null if the question asks only for paths. */
   readonly disks: DiskState | null
   readonly paths: readonly string[]
@@ -61,7 +61,7 @@ export interface Reply {
 export interface RemedyPlan {
   /** The log directories that are held so that the broker cannot start, each mapped to its path with symbolic links resolved. */
   readonly dirs: ReadonlyMap<string, string>
-  readonly findings: readonly Finding[]
+  readonly findings: readonly DiagnosedFault[]
   readonly changes: readonly Change[]
   /** The folders on the host that receive the files which the remedy moves out of the log directories. */
   readonly asides: readonly string[]
@@ -78,16 +78,16 @@ export interface HostCommand {
 }
 
 /** The command lines in the order in which they run. */
-export function argvsOf({ stops = [], argv }: HostCommand): readonly HostCommand['argv'][] {
+export function commandLinesOf({ stops = [], argv }: HostCommand): readonly HostCommand['argv'][] {
   return [...stops, argv]
 }
 
 /** Something that the operator is asked to confirm. `phrase` is the text that a person must type to agree. */
-export type Confirmation =
+export type ConfirmationRequest =
   /** One previewed step. `phrase` is null if it has no risk. `changes` is true if it writes or runs a command. */
   | { readonly kind: 'step'; readonly step: Step; readonly phrase: string | null; readonly changes: boolean }
   /** The dry run of all steps. `phrase` is null if none has a risk. `beyond` says why the last approval no longer suffices. */
-  | (PathPreview & { readonly kind: 'dryRun'; readonly phrase: string | null; readonly beyond: string | null })
+  | (DryRunPreview & { readonly kind: 'dryRun'; readonly phrase: string | null; readonly beyond: string | null })
   /** A host command that runs outside the steps. */
   | {
       readonly kind: 'command'
@@ -104,7 +104,7 @@ export type Confirmation =
   | { readonly kind: 'failingBrokers'; readonly brokers: readonly number[]; readonly phrase: string }
 
 /** The details that are shown before a step is confirmed: its forecast, and what it would send, copy, change or run. */
-export interface Preview {
+export interface StepPreview {
   readonly step: Step
   readonly assessment: Assessment
   readonly forecast: ForecastStep
@@ -117,7 +117,7 @@ export interface Preview {
 }
 
 /** A dry run, and how its steps on hosts would be done. */
-export interface PathPreview {
+export interface DryRunPreview {
   readonly dryRun: DryRun
   /** A second dry run that assumes the brokers were killed. Null unless their kind of stop is unknown and changes the steps. */
   readonly ifKilled: DryRun | null
@@ -148,7 +148,7 @@ export type DriveEvent =
   | { readonly type: 'note' | 'alert' | 'warning'; readonly text: string }
   /** The driver begins to read something, which may take a while. */
   | { readonly type: 'reading'; readonly text: string }
-  | ({ readonly type: 'preview' } & Preview)
+  | ({ readonly type: 'preview' } & StepPreview)
   | { readonly type: 'performing'; readonly step: Step }
   | { readonly type: 'running'; readonly command: HostCommand }
   /** One line that the running command has printed, not escaped. */

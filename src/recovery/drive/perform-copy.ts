@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
 import type { Assessment } from '../../assessment/assessment.js'
-import { isPartOfCopy, type Step } from '../../assessment/steps/step.js'
+import { isPartOfLogCopy, type Step } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
@@ -13,10 +13,10 @@ import { checkCopy, copyLogs } from '../../salvage/copy/copy-logs.js'
 import type { CopyCheck, CopyOptions, CopyRequest, CopyResult } from '../../salvage/copy/request.js'
 import { undoCopy } from '../../salvage/copy/undo-copy.js'
 import type { Disks, Hosts } from '../../salvage/files/hosts.js'
-import { inspect } from './examine.js'
+import { performInspect } from './examine.js'
 import type { StepOutcome } from './operator.js'
 import { timestampedFolderPath } from './perform-save.js'
-import { disksOf, type LocalPerformer, type StepJob, suggestedCommandLine } from './performing.js'
+import { brokerDiskAccess, type DiskPerformerPorts, type StepJob, suggestedCommandLine } from './performing.js'
 
 /** The speed that a preview's time estimate assumes: that of a hard disk, or of a 1 Gbit/s network. */
 const BYTES_PER_SECOND = 100 * 1024 * 1024
@@ -24,9 +24,9 @@ const BYTES_PER_SECOND = 100 * 1024 * 1024
 const [LOCAL_LOG_MS, HOST_LOG_MS] = [100, 1_000]
 
 /** Replaces logs of a stopped broker with those of a readable disk. Later steps save and replay what cannot be copied. */
-export async function copy(
+export async function performCopy(
   { assessment, step, action }: StepJob<'copy'>,
-  performer: LocalPerformer,
+  performer: DiskPerformerPorts,
 ): Promise<StepOutcome> {
   const { clock, stop, onEvent } = performer
   const { broker, dirs, logs } = action
@@ -38,7 +38,10 @@ export async function copy(
   const result = await orSkip(step, copyLogs(request, { stop, now: () => clock.now(), onChecked, onProgress }))
   const copied = result.partitions.filter(({ outcome }) => outcome === 'copied').length
   const isDone = result.partitions.every(({ outcome }) => outcome === 'copied' || outcome === 'refused')
-  const readBack = await inspect({ assessment, step, action: { kind: 'inspect', broker, mounts: dirs } }, performer)
+  const readBack = await performInspect(
+    { assessment, step, action: { kind: 'inspect', broker, mounts: dirs } },
+    performer,
+  )
   const tried: IncidentEvent[] = isDone ? [{ type: 'copyTried', broker, partitions: logs, at: clock.now() }] : []
   const kept = copied === 0 || result.keptIn.length === 0 ? '' : ` Its old logs are in ${result.keptIn.join(' and ')}.`
   const isOnHost = dirs.some((dir) => parseHostPath(dir) !== null)
@@ -47,7 +50,7 @@ export async function copy(
     isDone,
     text: `Copied ${shareText(copied, logs.length, 'log')} to broker ${broker}.${kept}${undoable}`,
     ...(copied > 0 && { undo: suggestedCommandLine(isOnHost ? performer : {}, 'undo-copy', folder) }),
-    notes: [...problemsOf(result), ...readBack.notes],
+    notes: [...copyProblemLines(result), ...readBack.notes],
     events: [...(readBack.events ?? []), ...tried],
   }
 }
@@ -63,7 +66,7 @@ export async function previewOfCopy(
   hosts?: Hosts,
 ): Promise<string[]> {
   const action = assessment.steps.find(({ kind }) => kind === 'copy')?.action
-  if (!isPartOfCopy(step.action) || action?.kind !== 'copy') return []
+  if (!isPartOfLogCopy(step.action) || action?.kind !== 'copy') return []
   const request = requestOf(assessment, action, salvages, new Date(), hosts)
   const { space, partitions, writtenBytes, keptIn } = await orSkip(step, checkCopy(request))
   const refused = partitions.filter(({ refusal }) => refusal !== null)
@@ -103,7 +106,7 @@ function requestOf(
       isCompacted: isCompacted(topicConfigs.get(log.topic)),
     })),
     folder: folder ?? timestampedFolderPath(salvages, 'copy', at),
-    disks: disksOf(hosts, assessment),
+    disks: brokerDiskAccess(hosts, assessment),
   }
 }
 
@@ -122,12 +125,12 @@ function refusalOf({ id }: Step, why: string): RefusedError {
 }
 
 /** One line for each partition that a copy or its undo could not process, with the reason. */
-export function problemsOf({ partitions }: CopyResult<string>): string[] {
+export function copyProblemLines({ partitions }: CopyResult<string>): string[] {
   return partitions.flatMap((result) => ('reason' in result ? [`${partitionName(result)}: ${result.reason}`] : []))
 }
 
 /** Undoes the previewed part of a copy. The incident state forgets these logs first, so that no step relies on or copies them. */
-export async function undoRecorded(
+export async function undoCopyAndRecord(
   stores: IncidentStores,
   folder: string,
   { clusterId, target: { broker }, partitions }: CopyCheck,

@@ -4,7 +4,7 @@ import { allMark } from '../../assessment/plan/loss-summary.js'
 import { makePlan } from '../../assessment/plan/make-plan.js'
 import type { Plan } from '../../assessment/plan/plan.js'
 import type { LeaderChoice } from '../../assessment/plan/plan-partition.js'
-import { overruling, stepPlanning } from '../../assessment/steps/elect-rules.js'
+import { leaderOverrideFor, withAllRisksAccepted } from '../../assessment/steps/elect-rules.js'
 import { isDone } from '../../election/apply/report.js'
 import { findRestorable, unfinishedOn } from '../../election/journal/found.js'
 import { RESTORE_DEFAULTS, restoreReplicaOrder } from '../../election/restore/restore.js'
@@ -19,16 +19,16 @@ import { count, counted } from '../../lib/text/wording.js'
 import type { SalvagedPartition, SalvageReport } from '../../salvage/events.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { NO_RECORDS, sumOf } from '../../salvage/take/counted-batches.js'
-import { type Election, runElection } from './election.js'
+import { type ElectionJob, runElection } from './election.js'
 import type { StepOutcome } from './operator.js'
-import type { Performer, StepJob } from './performing.js'
+import type { PerformerPorts, StepJob } from './performing.js'
 
 /** Builds the election plan of a step from the logs that the step was based on. It is pure, except for the random plan id. */
-export function planOfStep(
+export function electionPlanOfStep(
   { snapshot, logs, planning }: Reading,
   { leaders, choices = [] }: StepJob<'elect'>['action'],
 ): Plan {
-  const context = stepPlanning(planning)
+  const context = withAllRisksAccepted(planning)
   const byHand = new Set(choices.filter(({ change }) => change === null).map(partitionName))
   const evidences: PartitionEvidence[] = []
   const named = new Map<string, LeaderChoice>()
@@ -37,7 +37,7 @@ export function planOfStep(
     const evidence = logs.get(name)
     if (evidence === undefined || leader === null) continue
     evidences.push(evidence)
-    const choice = overruling(evidence, context, leader, byHand.has(name))
+    const choice = leaderOverrideFor(evidence, context, leader, byHand.has(name))
     if (choice !== undefined) named.set(name, choice)
   }
   return makePlan({
@@ -52,13 +52,16 @@ export function planOfStep(
 }
 
 /** Performs an election step. The driver has already had it confirmed and read the cluster again, so it asks nothing. */
-export async function elect({ assessment, action }: StepJob<'elect'>, performer: Performer): Promise<StepOutcome> {
+export async function performElect(
+  { assessment, action }: StepJob<'elect'>,
+  performer: PerformerPorts,
+): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, stop, onEvent } = performer
   const { reading } = assessment
-  const plan = planOfStep(reading, action)
-  const election: Election = {
+  const plan = electionPlanOfStep(reading, action)
+  const election: ElectionJob = {
     plan,
-    context: stepPlanning(reading.planning),
+    context: withAllRisksAccepted(reading.planning),
     snapshot: reading.snapshot,
     capabilities: reading.capabilities ?? (await cluster.capabilities()),
     // No search is needed: an unfinished journal would be the first step, and would also prevent a new journal.
@@ -71,7 +74,7 @@ export async function elect({ assessment, action }: StepJob<'elect'>, performer:
     read: async () => assessment,
   }
   const { report, problems } = await runElection(performer, election, {
-    deliberates: false,
+    takesTimeToAnswer: false,
     stop,
     confirm: async () => 'yes',
     progress: onEvent,
@@ -98,7 +101,10 @@ export async function elect({ assessment, action }: StepJob<'elect'>, performer:
   }
 }
 
-export async function performRestoreAssignments(assessment: Assessment, performer: Performer): Promise<StepOutcome> {
+export async function performRestoreAssignments(
+  assessment: Assessment,
+  performer: PerformerPorts,
+): Promise<StepOutcome> {
   const { cluster, journals, clock, readOnly, requestTimeoutMs } = performer
   const { clusterId, topicConfigs } = assessment.reading.snapshot
   const found = unfinishedOn(await findRestorable(journals.storage, journals.processes), clusterId)

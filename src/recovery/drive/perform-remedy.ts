@@ -6,29 +6,29 @@ import { isRemediable } from '../../incident/start-faults.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { counted } from '../../lib/text/wording.js'
 import { releaseHold, throughHold, withHold } from '../../salvage/copy/held-dirs.js'
-import { changesOf, faultOf } from '../../salvage/inspection/diagnose.js'
+import { orderedRemedyChanges, toStartFault } from '../../salvage/inspection/diagnose.js'
 import { applyRemedy, asideOf } from '../../salvage/remedy/remedy.js'
 import {
   type BrokerLogDirs,
   type DiskExamination,
   type DiskExaminationPorts,
-  examine,
+  examineBrokerDisks,
   findLogDirsOnHost,
 } from './examine.js'
 import { lookAtHostDisks } from './look.js'
 import type { RemedyPlan, StepOutcome } from './operator.js'
 import { timestampedFolderPath } from './perform-save.js'
-import { disksOf, type LocalPerformer, type StepJob, suggestedCommandLine } from './performing.js'
+import { brokerDiskAccess, type DiskPerformerPorts, type StepJob, suggestedCommandLine } from './performing.js'
 
 /** Works out what a remedy step would change on the broker's disks. It only reads. Undefined for any other kind of step. */
 export async function planRemedy(
   assessment: Assessment,
   { action }: Step,
-  ports: DiskExaminationPorts & Pick<LocalPerformer, 'hosts'>,
+  ports: DiskExaminationPorts & Pick<DiskPerformerPorts, 'hosts'>,
 ): Promise<RemedyPlan | undefined> {
   if (action.kind !== 'remedy') return undefined
-  const place = await findLogDirsOnHost(assessment, action.broker, disksOf(ports.hosts, assessment))
-  return remedyPlanOf(await examine(assessment, place, ports), action)
+  const place = await findLogDirsOnHost(assessment, action.broker, brokerDiskAccess(ports.hosts, assessment))
+  return remedyPlanOf(await examineBrokerDisks(assessment, place, ports), action)
 }
 
 /** A remedy step applies either all automatic remedies, or the one remedy whose risk the operator has to accept. */
@@ -43,20 +43,20 @@ function remedyPlanOf(
   return {
     dirs: writable,
     findings,
-    changes: changesOf(findings),
+    changes: orderedRemedyChanges(findings),
     asides: [...new Set(moving.map(({ directory }) => asideOf(pathOnHost(writable.get(directory) ?? directory))))],
   }
 }
 
 /** Keeps the broker from starting, makes the previewed changes if the disks still need exactly these, and reads them again. */
-export async function remedy(
+export async function performRemedy(
   { assessment, action }: StepJob<'remedy'>,
-  performer: LocalPerformer,
+  performer: DiskPerformerPorts,
 ): Promise<StepOutcome> {
   const { broker } = action
   if (!performer.remedy?.changes.length) return lookAtHostDisks(assessment, broker, null, performer)
   const { dirs, changes } = performer.remedy
-  const disks = disksOf(performer.hosts, assessment)
+  const disks = brokerDiskAccess(performer.hosts, assessment)
   const target = { broker, dirs: [...dirs.keys()] }
   if (changes.every(({ kind }) => kind === 'release')) {
     await releaseHold(disks, target)
@@ -65,7 +65,7 @@ export async function remedy(
   }
   return withHold(disks, target, async (held) => {
     const place = await findLogDirsOnHost(assessment, broker, throughHold(disks))
-    const examined = await examine(assessment, place, performer)
+    const examined = await examineBrokerDisks(assessment, place, performer)
     const { findings, ...now } = remedyPlanOf(examined, action)
     if (!isDeepStrictEqual([now.dirs, now.changes], [dirs, changes])) {
       return { isDone: false, text: 'The disks have changed since the preview, and nothing was changed.', notes: [] }
@@ -74,7 +74,7 @@ export async function remedy(
     const { clusterId } = assessment.reading.snapshot
     const onProgress = (done: number): void =>
       performer.onEvent({ type: 'count', done, total: changes.length, unit: 'file' })
-    const plan = { clusterId, broker, name: basename(folder), dirs, changes, faults: findings.map(faultOf) }
+    const plan = { clusterId, broker, name: basename(folder), dirs, changes, faults: findings.map(toStartFault) }
     const problem = await applyRemedy(held, plan, folder, onProgress)
     const unchanged = problem === null ? unchangedBy(changes, examined) : undefined
     const after = await lookAtHostDisks(assessment, broker, null, performer, { ...place, unchanged })
@@ -105,7 +105,7 @@ function unchangedBy(changes: RemedyPlan['changes'], { inspection }: DiskExamina
 /** Reads the disks again, to check that the operator has fixed the faults that the program cannot remedy. */
 export async function verifyManualFix(
   { assessment, action }: StepJob<'fix'>,
-  performer: LocalPerformer,
+  performer: DiskPerformerPorts,
 ): Promise<StepOutcome> {
   const looked = await lookAtHostDisks(assessment, action.broker, null, performer)
   const isLeft = looked.faults.some(

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
-import type { WantedRecords } from '../../assessment/steps/step.js'
+import type { RecordsToSave } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import type { IncidentEvent, PartitionRanges } from '../../incident/event.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
@@ -13,7 +13,11 @@ import { freeName } from '../../lib/files/free-name.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { counted } from '../../lib/text/wording.js'
 import { stoppable } from '../../salvage/files/hosts.js'
-import { type DiskReading, type LostOnDisk, lostOnDisk } from '../../salvage/log-dir/lost-on-disk.js'
+import {
+  type DiskReadOptions,
+  findRecordsOnlyOnDisk,
+  type RecordsOnlyOnDisk,
+} from '../../salvage/log-dir/lost-on-disk.js'
 import { type MountedLogDir, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { rememberSalvage } from '../../salvage/produce/history-folders.js'
@@ -23,13 +27,13 @@ import { takeSalvage } from '../../salvage/take/take-salvage.js'
 import { withEmptyLeader } from '../../salvage/whole-disks/whole-logs.js'
 import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'
-import { disksOf, type LocalPerformer, type StepJob } from './performing.js'
-import { rangesByPartition, salvageSavedEvent } from './record-salvage.js'
+import { brokerDiskAccess, type DiskPerformerPorts, type StepJob } from './performing.js'
+import { mergeRangesByPartition, salvageSavedEvent } from './record-salvage.js'
 
 /** Saves the step's records into a new folder. Unreadable records stay to be saved, unless the operator accepted their loss. */
 export async function performSave(
   { assessment, step, action }: StepJob<'save'>,
-  performer: LocalPerformer,
+  performer: DiskPerformerPorts,
 ): Promise<StepOutcome> {
   const { folders, clock, journals, stop, requestTimeoutMs } = performer
   const { snapshot } = assessment.reading
@@ -62,7 +66,7 @@ export async function performSave(
   )
   const manifest = await readManifest(folder)
   await rememberSalvage(folders.salvageIndex, clusterId, folder)
-  const held = new Map(rangesByPartition(manifest.files).map((saved) => [partitionName(saved), saved.ranges]))
+  const held = new Map(mergeRangesByPartition(manifest.files).map((saved) => [partitionName(saved), saved.ranges]))
   const lacking = offsetRangesToSave(action)
     .map((records) => ({ ...records, ranges: withoutRanges(records.ranges, held.get(partitionName(records)) ?? []) }))
     .filter(({ ranges }) => ranges.length > 0)
@@ -93,10 +97,12 @@ export function timestampedFolderPath(parent: string, kind: string, at: Date): s
 
 /** The offset ranges that a save step should save, merged over all replicas of each partition. */
 export function offsetRangesToSave({ records }: StepJob<'save'>['action']): PartitionRanges[] {
-  return rangesByPartition(records.flatMap((wanted) => wanted.replicas.map(({ ranges }) => ({ ...wanted, ranges }))))
+  return mergeRangesByPartition(
+    records.flatMap((wanted) => wanted.replicas.map(({ ranges }) => ({ ...wanted, ranges }))),
+  )
 }
 
-function lossOfWanted({ replicas }: WantedRecords): Loss {
+function lossOfWanted({ replicas }: RecordsToSave): Loss {
   const atLeast = distinctOffsets(replicas.flatMap(({ ranges }) => ranges))
   const perReplica = replicas.map(({ broker, ranges }) => ({ broker, offsets: offsetsIn(ranges), ranges }))
   return { known: atLeast, atLeast, perReplica }
@@ -109,13 +115,13 @@ interface Source {
 
 async function sourceOf(
   { assessment, action }: Omit<StepJob<'save'>, 'step'>,
-  { cluster, hosts, stop, onEvent }: LocalPerformer,
+  { cluster, hosts, stop, onEvent }: DiskPerformerPorts,
 ): Promise<Source> {
   const { snapshot, logs } = assessment.reading
   if (action.disk !== null) {
     const states = action.records.flatMap((records) => findPartition(snapshot.partitions, records) ?? [])
     const dirs = await openLogDirs(action.disk.mounts, {
-      disks: stoppable(disksOf(hosts, assessment), stop),
+      disks: stoppable(brokerDiskAccess(hosts, assessment), stop),
       broker: action.disk.broker,
     })
     const { disk, plan } = await openDisk(dirs, snapshot, states, {
@@ -138,11 +144,11 @@ async function openDisk(
   dirs: readonly MountedLogDir[],
   snapshot: ClusterSnapshot,
   states: readonly PartitionState[],
-  options: DiskReading,
-): Promise<LostOnDisk> {
+  options: DiskReadOptions,
+): Promise<RecordsOnlyOnDisk> {
   const elected = states.map((state) => {
     const config = snapshot.topicConfigs.get(state.topic)
     return withEmptyLeader(state, { isCompacted: isCompacted(config), isTiered: config?.remoteStorage === true })
   })
-  return lostOnDisk(dirs, { clusterId: snapshot.clusterId, elected }, undefined, options)
+  return findRecordsOnlyOnDisk(dirs, { clusterId: snapshot.clusterId, elected }, undefined, options)
 }

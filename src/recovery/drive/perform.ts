@@ -1,36 +1,40 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { isPartOfCopy, type Step } from '../../assessment/steps/step.js'
-import { TRAITS } from '../../assessment/steps/traits.js'
+import { isPartOfLogCopy, type Step } from '../../assessment/steps/step.js'
+import { STEP_TRAITS } from '../../assessment/steps/traits.js'
 import { moveReplicas } from '../../election/apply/move-replicas.js'
 import { recreateEmpty } from '../../election/apply/recreate-empty.js'
 import { readUncleanOverrides, setUncleanOverrides } from '../../election/apply/unclean-setting.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { acknowledgeWiped, type IncidentStores, record } from '../../incident/incident-stores.js'
-import { isDestructive } from '../../incident/start-faults.js'
+import { canDestroyRecords } from '../../incident/start-faults.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
-import { inspect } from './examine.js'
+import { performInspect } from './examine.js'
 import { lookAtHostDisks } from './look.js'
 import type { StepOutcome } from './operator.js'
-import { copy } from './perform-copy.js'
-import { elect, performRestoreAssignments } from './perform-elect.js'
-import { produce } from './perform-produce.js'
-import { remedy, verifyManualFix } from './perform-remedy.js'
+import { performCopy } from './perform-copy.js'
+import { performElect, performRestoreAssignments } from './perform-elect.js'
+import { performReplay } from './perform-produce.js'
+import { performRemedy, verifyManualFix } from './perform-remedy.js'
 import { offsetRangesToSave, performSave } from './perform-save.js'
-import type { LocalPerformer, Performer, StepJob } from './performing.js'
+import type { DiskPerformerPorts, PerformerPorts, StepJob } from './performing.js'
 
 /** Whether the step changes the cluster, by a request or on a broker's disk. */
 export function writesToCluster({ kind }: Step): boolean {
-  return TRAITS[kind].writes
+  return STEP_TRAITS[kind].writes
 }
 
 /**
  * Performs a step that this program can do itself, and records it in the incident state. `assessment` must be read after the
  * step was confirmed. Rejects, with nothing sent, if the step is refused or its beginning cannot be recorded.
  */
-export async function performStep(assessment: Assessment, step: Step, performer: LocalPerformer): Promise<StepOutcome> {
+export async function performStep(
+  assessment: Assessment,
+  step: Step,
+  performer: DiskPerformerPorts,
+): Promise<StepOutcome> {
   const { clusterId } = assessment.reading.snapshot
   const { clock } = performer
   if (writesToCluster(step)) {
@@ -54,7 +58,7 @@ export async function performStep(assessment: Assessment, step: Step, performer:
 
 /** Leaves an optional step out for the rest of this incident. */
 export async function skipStep({ reading }: Assessment, step: Step, stores: IncidentStores): Promise<void> {
-  if (!canSkip(step))
+  if (!canSkipStep(step))
     throw new RefusedError('step', `step ${step.id} cannot be skipped: later steps are unsafe without it`)
   const { action } = step
   const { clusterId } = reading.snapshot
@@ -65,14 +69,14 @@ export async function skipStep({ reading }: Assessment, step: Step, stores: Inci
 }
 
 /** A save is not marked optional, because scripts may skip every optional step. An operator can still skip it explicitly. */
-export function canSkip({ isOptional, kind }: Step): boolean {
+export function canSkipStep({ isOptional, kind }: Step): boolean {
   return isOptional || kind === 'save'
 }
 
 /** One sentence that warns of the consequence of skipping this step. Null if there is none to warn of. */
-export function skipCost({ kind, action }: Step): string | null {
-  if (isPartOfCopy(action)) return 'Without the copy, the records that only the disk holds come back at new offsets.'
-  if (action.kind === 'fix' && action.faults.some(isDestructive))
+export function skipWarningText({ kind, action }: Step): string | null {
+  if (isPartOfLogCopy(action)) return 'Without the copy, the records that only the disk holds come back at new offsets.'
+  if (action.kind === 'fix' && action.faults.some(canDestroyRecords))
     return 'Unless they are saved, the start can then destroy these records for good.'
   if (action.kind === 'stop' && action.cause === 'unflushed')
     return 'If both brokers were killed, the next start can then truncate acknowledged records unsaved.'
@@ -84,28 +88,28 @@ export function skipCost({ kind, action }: Step): string | null {
 /** Whether the step needs only disks and the incident state, so that it can be performed while no broker answers. */
 export function worksWithoutBrokers({ action }: Step): boolean {
   const { kind } = action
-  return TRAITS[kind].needs === 'disks' || (kind === 'save' && action.disk !== null)
+  return STEP_TRAITS[kind].needs === 'disks' || (kind === 'save' && action.disk !== null)
 }
 
-async function run(assessment: Assessment, step: Step, local: LocalPerformer): Promise<StepOutcome> {
+async function run(assessment: Assessment, step: Step, local: DiskPerformerPorts): Promise<StepOutcome> {
   const { action } = step
   const job = { assessment, step }
   if (action.kind === 'giveUp') return giveUp(action.broker, local.clock.now())
   if (action.kind === 'inspect' && action.look !== undefined)
     return (await local.looked) ?? lookAtHostDisks(assessment, action.broker, action.look.logDir, local)
-  if (action.kind === 'remedy') return remedy({ ...job, action }, local)
+  if (action.kind === 'remedy') return performRemedy({ ...job, action }, local)
   if (action.kind === 'fix') return verifyManualFix({ ...job, action }, local)
-  if (action.kind === 'inspect') return inspect({ ...job, action }, local)
-  if (action.kind === 'copy') return copy({ ...job, action }, local)
+  if (action.kind === 'inspect') return performInspect({ ...job, action }, local)
+  if (action.kind === 'copy') return performCopy({ ...job, action }, local)
   if (action.kind === 'save') return performSave({ ...job, action }, local)
   const { cluster } = local
   if (cluster === null || !assessment.reading.isLive) throw new TypeError(`step ${step.id} needs a broker`)
   const performer = { ...local, cluster }
   switch (action.kind) {
     case 'elect':
-      return elect({ ...job, action }, performer)
+      return performElect({ ...job, action }, performer)
     case 'produce':
-      return produce({ ...job, action }, performer)
+      return performReplay({ ...job, action }, performer)
     case 'restoreAssignments':
       return performRestoreAssignments(assessment, performer)
     case 'disableUnclean':
@@ -131,7 +135,7 @@ function giveUp(broker: number, at: Date): StepOutcome {
 
 async function disableUnclean(
   { assessment, action }: StepJob<'disableUnclean'>,
-  performer: Performer,
+  performer: PerformerPorts,
 ): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, clock } = performer
   const before = await readUncleanOverrides(cluster, action.topics)
@@ -145,7 +149,7 @@ async function disableUnclean(
   return settingOutcome(results, 'Switched unclean leader election off for')
 }
 
-async function restoreUnclean({ action }: StepJob<'restoreUnclean'>, performer: Performer): Promise<StepOutcome> {
+async function restoreUnclean({ action }: StepJob<'restoreUnclean'>, performer: PerformerPorts): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, clock } = performer
   const values = new Map(action.settings.map(({ topic, before }) => [topic, before]))
   const results = await setUncleanOverrides(cluster, values, requestTimeoutMs)
@@ -167,7 +171,7 @@ function settingOutcome(results: Awaited<ReturnType<typeof setUncleanOverrides>>
 
 async function move(
   { assessment, action }: StepJob<'recreate' | 'reassign'>,
-  performer: Performer,
+  performer: PerformerPorts,
 ): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs: timeoutMs, stop } = performer
   const total = action.moves.length

@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { lastHostOf } from '../../assessment/steps/inspect-rules.js'
+import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../../assessment/steps/step.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
@@ -39,9 +39,10 @@ export function suggestedCommandLine(
 }
 
 /** Gives access to the brokers' disks: on their last known hosts if hosts can be reached, and otherwise on this machine only. */
-export function disksOf(hosts: Hosts | undefined, { reading, incident }: Assessment): Disks {
+export function brokerDiskAccess(hosts: Hosts | undefined, { reading, incident }: Assessment): Disks {
   return (
-    hosts?.disks((broker) => lastHostOf(broker, reading, incident.progress), reading.snapshot.clusterId) ?? localDisks
+    hosts?.disks((broker) => lastKnownHostname(broker, reading, incident.progress), reading.snapshot.clusterId) ??
+    localDisks
   )
 }
 
@@ -51,7 +52,7 @@ export type WithOptionalCluster<Ports extends DrivePorts> = Omit<Ports, 'cluster
 }
 
 /** The ports for performing one confirmed step, with what its preview showed. */
-export interface Performer extends DrivePorts {
+export interface PerformerPorts extends DrivePorts {
   /** The replay that the operator saw in the preview. No partition is sent more records than it shows. */
   readonly previewed?: ProducePlan | undefined
   /** The remedy that the operator saw in the preview. Nothing else is changed. */
@@ -62,7 +63,7 @@ export interface Performer extends DrivePorts {
   readonly onEvent: (event: DriveEvent) => void
 }
 
-export type LocalPerformer = WithOptionalCluster<Performer>
+export type DiskPerformerPorts = WithOptionalCluster<PerformerPorts>
 
 /** A step whose action has a known kind, with the assessment that it came from. */
 export interface StepJob<Kind extends Action['kind']> {

@@ -1,7 +1,7 @@
 import { errorCode, type Files, readEnd } from '../../salvage/files/files.js'
 import type { Layout } from '../../salvage/files/layout.js'
-import { type LastStart, lastStartIn, quotable } from '../../salvage/inspection/server-log.js'
-import { endText, runCommand, succeeded } from './run-command.js'
+import { type LastBrokerStart, lastStartInServerLog, quotableLogLine } from '../../salvage/inspection/server-log.js'
+import { commandExitText, commandSucceeded, runCommand } from './run-command.js'
 
 /** How much of the end of a server log is read: about 5,000 lines. */
 const END_BYTES = 1024 * 1024
@@ -12,11 +12,11 @@ const COMMAND_MS = 20_000
  * says why the log cannot be read, or null if neither source is configured.
  * @param after the `end` of an earlier result. Entries up to there are ignored.
  */
-export async function readLastStart(
+export async function readLastStartFromServerLog(
   files: Files,
   { serverLog, logCommand }: Pick<Layout, 'serverLog' | 'logCommand'>,
   after = '',
-): Promise<LastStart | string | null> {
+): Promise<LastBrokerStart | string | null> {
   const [program, ...words] = logCommand ?? []
   const fileEnd = async (path: string): Promise<Buffer | string> => {
     const bytes = (await readEnd(files, path, END_BYTES).catch(errorCode)) ?? 'ENOENT'
@@ -24,7 +24,7 @@ export async function readLastStart(
   }
   const log = program !== undefined ? await outputOf([program, ...words]) : serverLog && (await fileEnd(serverLog))
   if (log === null || typeof log === 'string') return log
-  return lastStartIn(String(log), after) ?? 'The format of its log is not understood; read the log yourself.'
+  return lastStartInServerLog(String(log), after) ?? 'The format of its log is not understood; read the log yourself.'
 }
 
 async function outputOf(argv: readonly [string, ...string[]]): Promise<Buffer | string> {
@@ -37,7 +37,7 @@ async function outputOf(argv: readonly [string, ...string[]]): Promise<Buffer | 
     onStderr: (chunk) => (stderr = Buffer.concat([stderr, chunk]).subarray(-END_BYTES)),
   })
   // The true order of stdout and stderr is lost. Joining them in a fixed order lets a later call find where this one ended.
-  if (succeeded(result)) return Buffer.concat([stderr, stdout])
-  const said = quotable(String(stderr).trim().split('\n').at(-1) ?? '')
-  return `The log command failed (${endText(result)})${said ? `: "${said}"` : ''}.`
+  if (commandSucceeded(result)) return Buffer.concat([stderr, stdout])
+  const said = quotableLogLine(String(stderr).trim().split('\n').at(-1) ?? '')
+  return `The log command failed (${commandExitText(result)})${said ? `: "${said}"` : ''}.`
 }

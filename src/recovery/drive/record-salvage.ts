@@ -8,7 +8,7 @@ import { groupBy } from '../../lib/groups.js'
 import type { SalvageManifest } from '../../salvage/manifest.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 
-export function rangesByPartition(
+export function mergeRangesByPartition(
   entries: readonly { readonly topic: string; readonly partition: number; readonly ranges: readonly LostRange[] }[],
 ): PartitionRanges[] {
   return [...groupBy(entries, partitionName).values()].flatMap((same) => {
@@ -20,7 +20,7 @@ export function rangesByPartition(
 
 /** The event that records a salvage. Only the offsets that its manifest lists count as saved. */
 export function salvageSavedEvent(folder: string, { files }: SalvageManifest, at: Date): IncidentEvent {
-  return { type: 'saved', folder: resolve(folder), partitions: rangesByPartition(files), at }
+  return { type: 'saved', folder: resolve(folder), partitions: mergeRangesByPartition(files), at }
 }
 
 /** Records a salvage that was taken outside the steps, so that the steps replay it and do not save its records again. */

@@ -3,17 +3,17 @@ import { hasLostAllDisks } from '../../assessment/repair/gate.js'
 import type { RepairMethod } from '../../assessment/repair/method.js'
 import type { Repair } from '../../assessment/repair/repair.js'
 import { type RunAsked, runCondition, runConfirmation, runRefusal } from '../../assessment/repair/run-refusal.js'
-import { disksIn } from '../../incident/disks.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { capitalized } from '../../lib/text/wording.js'
-import { declare } from './declare.js'
+import { recordDiskDeclaration } from './declare.js'
 import { confirmAndRunHostCommand } from './host-command.js'
 import type { HostCommand, Operator } from './operator.js'
 import type { CommandExit, CommandResult } from './run-command.js'
 
-export interface RepairOrder extends RunAsked {
+export interface RepairCommandRequest extends RunAsked {
   readonly command: HostCommand
   readonly timeLimitMs: number
   /** Extra lines that the confirmation shows. */
@@ -24,7 +24,7 @@ export interface RepairOrder extends RunAsked {
   prepare?(): Promise<void>
 }
 
-export function refuseCommand(repair: Repair, order: RepairOrder): void {
+export function assertRepairCommandAllowed(repair: Repair, order: RepairCommandRequest): void {
   const why = runRefusal(order.command.name, repair, order)
   if (why !== null) throw new RefusedError('step', `${why}; nothing was run`)
 }
@@ -34,12 +34,12 @@ export async function driveRepairCommand(
   operator: Operator,
   stores: IncidentStores,
   shown: Repair,
-  order: RepairOrder,
+  order: RepairCommandRequest,
 ): Promise<CommandResult | null> {
   const { command, timeLimitMs, notes = [] } = order
   const { name, argv } = command
   const { broker, path } = shown
-  refuseCommand(shown, order)
+  assertRepairCommandAllowed(shown, order)
   let repair = shown
   let startedAt = new Date()
   const failures: unknown[] = []
@@ -54,14 +54,14 @@ export async function driveRepairCommand(
     phrase: runConfirmation(name, broker, shown.method),
     notes: [runCondition(name, shown) ?? [], notes].flat(),
     async begin() {
-      if (operator.deliberates && name !== 'checkDisk') repair = await order.readAgain()
-      refuseCommand(repair, order)
+      if (operator.takesTimeToAnswer && name !== 'checkDisk') repair = await order.readAgain()
+      assertRepairCommandAllowed(repair, order)
       if (repair.method !== shown.method) {
         throw new RefusedError('step', 'the method has changed: read the steps again; nothing was run')
       }
       // Confirming a start also confirms the repair method. For other commands, only a method that was chosen is declared.
       const starts = name === 'start' || name === 'restart'
-      await declareMethod(repair, starts ? order.method : repair.choices.method, stores).catch(failed)
+      await declareDisksFromRepairMethod(repair, starts ? order.method : repair.choices.method, stores).catch(failed)
       if (name !== 'checkDisk') await expectChange(repair, name === 'start' ? 'start' : 'stop', stores).catch(failed)
       await order.prepare?.()
       startedAt = new Date()
@@ -79,14 +79,14 @@ export async function driveRepairCommand(
 }
 
 /** Declares the directory intact or emptied, as the repair method implies, unless the incident state already knows better. */
-export async function declareMethod(
+export async function declareDisksFromRepairMethod(
   { assessment, broker, path, phase, seenEmptiedAt, gate }: RepairFacts,
   method: RepairMethod | null,
   stores: IncidentStores,
 ): Promise<void> {
   if (method === null || (phase !== 'failed' && phase !== 'away')) return
   if (seenEmptiedAt !== null || hasLostAllDisks(assessment.incident, broker)) return
-  const { failedDirs, pending } = disksIn(assessment.incident)(broker)
+  const { failedDirs, pending } = brokerDisksLookup(assessment.incident)(broker)
   const disks = method === 'keep' ? 'intact' : 'emptied'
   const before = pending.find(({ logDir }) => logDir === path)?.disks
   // An old disk that was declared readable keeps that state after it is replaced, because records can still be saved from it.
@@ -96,7 +96,11 @@ export async function declareMethod(
   if (disks === 'emptied' && gate.blockers.some(({ code }) => code === 'onlyCopy')) return
   // The path is one on the broker's host. A directory with the same path on this machine must not be taken for its disk.
   const identify = (): Promise<never> => Promise.reject(new Error(`${path}: was not seen to fail`))
-  await declare(assessment, { broker, disks, logDirs: [path], isOldDiskBack: false }, { ...stores, identify })
+  await recordDiskDeclaration(
+    assessment,
+    { broker, disks, logDirs: [path], isOldDiskBack: false },
+    { ...stores, identify },
+  )
 }
 
 /** Records that the broker is about to stop or start for this repair, so that the steps do not ask why its state changed. */

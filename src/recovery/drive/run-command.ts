@@ -19,7 +19,7 @@ export interface CommandResult {
   readonly droppedBytes: number
 }
 
-export interface RunOptions {
+export interface RunCommandOptions {
   readonly timeLimitMs: number
   /** Aborting this signal stops the command with SIGTERM, and with SIGKILL after `graceMs`. */
   readonly signal: AbortSignal
@@ -33,12 +33,12 @@ export interface RunOptions {
 }
 
 /** Maximum output of one command that is shown. Further output is only counted. */
-export const SHOWN_BYTES = 256 * 1024
+export const MAX_SHOWN_OUTPUT_BYTES = 256 * 1024
 /** How many of the last lines of output the result keeps. */
-export const LINES_KEPT = 20
+export const OUTPUT_LINES_KEPT = 20
 const LINE_LENGTH = 500
 /** Shown after the output of a failed command. Commands get no terminal, since a prompt would compete with the console. */
-export const NO_PROMPTS = '(it had no terminal: ssh and sudo must work without a prompt)'
+export const NO_TERMINAL_HINT = '(it had no terminal: ssh and sudo must work without a prompt)'
 const GRACE_MS = 5_000
 /** How long to wait for the last output of a program that has exited while a child process still holds its pipes. */
 const DRAIN_MS = 1_000
@@ -50,7 +50,10 @@ const DRAIN_MS = 1_000
  * The command is finished when the program itself exits. A server that it leaves running, such as a broker started without
  * nohup, is neither awaited nor killed at the time limit, and its output is discarded.
  */
-export async function runCommand(argv: readonly [string, ...string[]], options: RunOptions): Promise<CommandResult> {
+export async function runCommand(
+  argv: readonly [string, ...string[]],
+  options: RunCommandOptions,
+): Promise<CommandResult> {
   const startedAt = new Date()
   const begun = performance.now()
   const [file, ...args] = argv
@@ -120,7 +123,7 @@ export async function runCommand(argv: readonly [string, ...string[]], options: 
     const result = await Promise.race([running, leftBehind])
     over = true
     for (const end of ends) end()
-    if (ended === null && (result.exitCode ?? 0) !== 0) options.onLine(NO_PROMPTS)
+    if (ended === null && (result.exitCode ?? 0) !== 0) options.onLine(NO_TERMINAL_HINT)
     return {
       argv,
       startedAt,
@@ -190,13 +193,13 @@ class BoundedLines {
     const bytes = Buffer.byteLength(line) + 1
     const cut = line.length > LINE_LENGTH ? `${line.slice(0, LINE_LENGTH)}...` : line
     this.kept.push(cut)
-    if (this.kept.length > LINES_KEPT) this.kept.shift()
-    if (this.#shown + bytes > SHOWN_BYTES) {
+    if (this.kept.length > OUTPUT_LINES_KEPT) this.kept.shift()
+    if (this.#shown + bytes > MAX_SHOWN_OUTPUT_BYTES) {
       this.dropped += bytes
       if (this.#told) return
       this.#told = true
       this.onLine(
-        `(more than ${SHOWN_BYTES / 1024} KiB: the rest is not shown, only its last ${LINES_KEPT} lines at the end)`,
+        `(more than ${MAX_SHOWN_OUTPUT_BYTES / 1024} KiB: the rest is not shown, only its last ${OUTPUT_LINES_KEPT} lines at the end)`,
       )
       return
     }
@@ -213,7 +216,7 @@ export interface CommandExit {
 }
 
 /** Describes how a command ended, such as "exit 0 after 3.2 s". */
-export function endText({ end, durationMs }: CommandExit): string {
+export function commandExitText({ end, durationMs }: CommandExit): string {
   const seconds = durationMs === null ? 'an unknown time' : secondsText(durationMs)
   switch (end.kind) {
     case 'notSeen':
@@ -231,6 +234,6 @@ export function endText({ end, durationMs }: CommandExit): string {
   }
 }
 
-export function succeeded({ end }: Pick<CommandExit, 'end'>): boolean {
+export function commandSucceeded({ end }: Pick<CommandExit, 'end'>): boolean {
   return end.kind === 'exited' && end.code === 0
 }

@@ -1,8 +1,8 @@
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { Disks } from '../../salvage/files/hosts.js'
-import type { LastStart } from '../../salvage/inspection/server-log.js'
+import type { LastBrokerStart } from '../../salvage/inspection/server-log.js'
 import { isInUse } from '../../salvage/log-dir/broker-lock.js'
-import { readLastStart } from './read-last-start.js'
+import { readLastStartFromServerLog } from './read-last-start.js'
 
 export interface BrokerStartState {
   /** `loading` means that the broker is recovering its logs, and `waiting` that nothing shows yet how the start will end. */
@@ -13,7 +13,7 @@ export interface BrokerStartState {
 interface HostObservation {
   readonly isRunning: boolean
   /** What the server log says about the last start, or a string that says why it could not be read. */
-  readonly log: LastStart | string
+  readonly log: LastBrokerStart | string
 }
 
 const NO_LOG = 'Its log says why; name it with --server-log or --server-log-command.'
@@ -65,7 +65,7 @@ export class BrokerStartWatch {
     // The locks are checked before the server log is read, so that the log of a process that has exited is complete.
     const isRunning = (await Promise.all(layout.logDirs.map((dir) => isInUse(disks, dir)))).includes(true)
     const after = typeof this.#before?.log === 'object' ? this.#before.log.end : ''
-    return { isRunning, log: (await readLastStart(disks, layout, after)) ?? NO_LOG }
+    return { isRunning, log: (await readLastStartFromServerLog(disks, layout, after)) ?? NO_LOG }
   }
 }
 

@@ -1,16 +1,16 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import type { StateQuestion, Step } from '../../assessment/steps/step.js'
-import { ANSWERS } from '../../assessment/steps/text.js'
+import type { DiskStateQuestion, Step } from '../../assessment/steps/step.js'
+import { DISK_STATE_ANSWERS } from '../../assessment/steps/text.js'
 import { DISK_STATES, type DiskState } from '../../incident/detectors/declarations.js'
-import { disksIn } from '../../incident/disks.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
 import { lookAt } from '../../incident/host-reads.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
-import { causesText } from '../../incident/start-faults.js'
+import { faultCausesText } from '../../incident/start-faults.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import type { Reply, StepQuestion } from './operator.js'
+import type { QuestionReply, StepQuestion } from './operator.js'
 
 /** What the operator states about a broker's disks. */
-export interface Statement {
+export interface DiskStatement {
   readonly broker: number
   readonly disks: DiskState
   /** Each is a log directory's path on the broker, or the path at which this machine can read one. */
@@ -42,7 +42,7 @@ export function hostPrefixHint({ action }: Step, { reading }: Assessment, length
   return `${HOST_PREFIX_OFFER} instead of asking you, and saves the records that a start would truncate.`
 }
 
-const ADVICE: Readonly<Record<Exclude<StateQuestion, 'down'>, string>> = {
+const ADVICE: Readonly<Record<Exclude<DiskStateQuestion, 'down'>, string>> = {
   directory:
     'Not sure? On the host, run "ls -l" and "df" on the directory, and read "dmesg". A full disk, a lost mount or wrong permissions leave the data intact. Mount or copy the directory here, read-only, and the restart truncates nothing unsaved.',
   returned: HOW_TO_CHECK,
@@ -50,7 +50,7 @@ const ADVICE: Readonly<Record<Exclude<StateQuestion, 'down'>, string>> = {
 
 function downAdvice(step: Step, broker: number, assessment: Assessment): string {
   const { faults = [] } = lookAt(assessment.incident.progress, broker, null) ?? {}
-  if (faults.length > 0) return `Its disks show: ${causesText(faults)}`
+  if (faults.length > 0) return `Its disks show: ${faultCausesText(faults)}`
   const hint = hostPrefixHint(step, assessment, 'short')
   const instead = hint === null ? '' : ` ${hint}`
   return `${HOW_TO_CHECK} ${HOW_TO_MOUNT} If the host does not answer and you cannot wait, say gone.${instead}`
@@ -66,7 +66,13 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
   switch (question) {
     case 'copy': {
       const paths = 'its log directories on this machine. To decline the copy, leave the path empty'
-      return { ...asked, subject: `Copy to broker ${broker}`, choices: {}, paths, advice: copyAdvice(step, assessment) }
+      return {
+        ...asked,
+        subject: `Copy to broker ${broker}`,
+        choices: {},
+        paths,
+        advice: copyTargetAdvice(step, assessment),
+      }
     }
     case 'mount':
       return { ...asked, subject: `Disk of broker ${broker}`, choices: {}, paths: here, advice: HOW_TO_MOUNT }
@@ -81,7 +87,7 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
       return {
         ...asked,
         subject: logDir === null ? `Broker ${broker}` : `${logDir} on broker ${broker}`,
-        choices: ANSWERS[question],
+        choices: DISK_STATE_ANSWERS[question],
         paths: paths[question],
         advice: question === 'down' ? downAdvice(step, broker, assessment) : ADVICE[question],
       }
@@ -92,10 +98,10 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
 /** Turns a reply into a statement. @throws InputFileError if the reply has paths although its disk state takes none */
 export function statementFromReply(
   { action, assessment, subject }: StepQuestion,
-  { disks: given, paths }: Reply,
-): Statement {
+  { disks: given, paths }: QuestionReply,
+): DiskStatement {
   const { broker, question, logDir } = action
-  const known = question === 'mount' ? disksIn(assessment.incident)(broker).pending.at(-1)?.disks : undefined
+  const known = question === 'mount' ? brokerDisksLookup(assessment.incident)(broker).pending.at(-1)?.disks : undefined
   const disks = given ?? known ?? 'intact'
   const takesPaths =
     given === null || (question === 'down' && disks !== 'gone') || (question === 'directory' && disks !== 'emptied')
@@ -105,19 +111,19 @@ export function statementFromReply(
 }
 
 /** Parses the disk state and the comma-separated paths that the operator typed. Null if the state is not one of the choices. */
-export function typedReply({ choices }: StepQuestion, state: string, paths: string): Reply | null {
+export function parseTypedReply({ choices }: StepQuestion, state: string, paths: string): QuestionReply | null {
   const disks = DISK_STATES.find((known) => known === state && Object.hasOwn(choices, known)) ?? null
   if (disks === null && Object.keys(choices).length > 0) return null
   return { disks, paths: paths.split(',').flatMap((path) => path.trim() || []) }
 }
 
 /** Advice for the question about a copy's target: which directories to name, and where that broker keeps its logs. */
-export function copyAdvice({ action }: Step, { reading: { snapshot }, incident }: Assessment): string {
+export function copyTargetAdvice({ action }: Step, { reading: { snapshot }, incident }: Assessment): string {
   const [first, ...others] = action.kind === 'declare' ? (action.copy?.targets ?? []) : []
   if (first === undefined) return ''
   const { host, state } = snapshot.brokers.find(({ id }) => id === first.broker) ?? {}
   const paths = (snapshot.logDirs ?? []).filter(({ broker }) => broker === first.broker).map(({ path }) => path)
-  const { mounts } = disksIn(incident)(first.broker)
+  const { mounts } = brokerDisksLookup(incident)(first.broker)
   const instead = others.map(({ broker }) => `broker ${broker}`).join(' or ')
   return [
     'The copy writes to them, so they must be the disks themselves, not an image.',

@@ -1,4 +1,4 @@
-import type { SeenEmptyStorage } from '../../incident/detectors/remembered.js'
+import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
 import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
 import { loadFacts } from '../../incident/incident-stores.js'
 import type { KeptRun } from './kept-run.js'
@@ -9,7 +9,7 @@ import type { KeptRun } from './kept-run.js'
  * @returns `trouble`: why that is not known, one line
  */
 export async function leftUnread(
-  memory: SeenEmptyStorage,
+  memory: RememberedFactsStore,
   { plan }: Pick<KeptRun, 'plan'>,
   path: string,
 ): Promise<{ readonly disks: readonly UnreadDisk[]; readonly trouble: string | null }> {

@@ -1,15 +1,15 @@
 import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { diskLogsIn, NO_DISK_LOGS } from '../../assessment/comparison/disk-logs.js'
 import { electionsBy } from '../../assessment/plan/election-method.js'
-import { type Choices, isOfEarlierIncident, NO_CHOICES } from '../../assessment/steps/choices.js'
-import { withInspectable } from '../../assessment/steps/inspect-rules.js'
-import { nodesAskedBy } from '../../assessment/steps/safeguards.js'
+import { isOfEarlierIncident, NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
+import { withInspectableBrokers } from '../../assessment/steps/inspect-rules.js'
+import { nodeChangesAdvisedBy } from '../../assessment/steps/safeguards.js'
 import { readMoveTargets } from '../../election/apply/move-replicas.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { alarmsAndDoubts, withRememberedAlarms } from '../../incident/detectors/alarms.js'
-import { declaredBrokers } from '../../incident/detectors/declarations.js'
-import { unavailable } from '../../incident/detectors/led-to-read.js'
-import type { Remembered } from '../../incident/detectors/remembered.js'
+import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
+import { unavailableReplicasOf } from '../../incident/detectors/led-to-read.js'
+import type { RememberedFacts } from '../../incident/detectors/remembered.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import {
   type IncidentStores,
@@ -51,7 +51,7 @@ export interface RecordPorts extends IncidentStores {
   leftByElections(clusterId: string): Promise<Pick<Reading, 'ordersLeft' | 'hasUnfinishedJournal'>>
   hasSalvage(folder: string): Promise<boolean>
   /** What the operator has chosen by hand. Never rejects. Absent: nothing. */
-  readonly choices?: (clusterId: string) => Promise<Choices>
+  readonly choices?: (clusterId: string) => Promise<OperatorChoices>
   /** Whether the profile has a command that inspects this broker's disks on its host. Absent: it has none. */
   readonly canInspect?: (broker: Broker) => boolean
   /** Absent: no host is reached. */
@@ -147,10 +147,10 @@ const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()
 async function readMoves(
   cluster: ClusterToRead,
   snapshot: ClusterSnapshot,
-  { declarations }: Remembered,
+  { declarations }: RememberedFacts,
   options: ReadOptions,
 ): Promise<Pick<Reading, 'moveTargets'> & { readonly capabilities: Capabilities | null }> {
-  const { withoutRecords } = declaredBrokers(declarations)
+  const { withoutRecords } = groupBrokersByDeclaration(declarations)
   const mayMove = snapshot.partitions.filter(
     ({ leader, replicas }) => leader === null || replicas.some((id) => withoutRecords.has(id)),
   )
@@ -189,7 +189,7 @@ export async function observeAndAssess(
     ...(ports.hosts?.key != null && { hostsVia: ports.hosts.key }),
     ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }),
   }
-  const reading = withInspectable(withDiskLogs(held, incident), incident.progress, ports.canInspect)
+  const reading = withInspectableBrokers(withDiskLogs(held, incident), incident.progress, ports.canInspect)
   const saved = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
   const choices = isOfEarlierIncident(saved, incident.progress) ? NO_CHOICES : saved
   const advise = (from: Reading): Promise<Assessment> => runInSlices(assessing(from, incident, choices), sharedSlices)
@@ -206,7 +206,7 @@ export async function observeAndAssess(
   const advised: IncidentEvent = {
     type: 'advised',
     next: advice.steps[0] ?? null,
-    nodes: nodesAskedBy(advice.steps, reading),
+    nodes: nodeChangesAdvisedBy(advice.steps, reading),
     at,
   }
   const applied = { before, after: update(incident, advised) }
@@ -236,7 +236,7 @@ function ledToRead(snapshot: ClusterSnapshot, { partitions }: Progress): Partiti
     const known = watched.size === 0 ? undefined : watched.get(partitionName(state))
     if (known !== undefined && (known.logs.length > 0 || known.state?.leaderEpoch !== state.leaderEpoch)) return true
     if (room <= 0 || state.isr.length === state.replicas.length) return false
-    const away = unavailable(state, brokers)
+    const away = unavailableReplicasOf(state, brokers)
     const isAtRisk =
       (away.length > 0 && (state.isr.length === 1 || away.some((id) => brokers.get(id) === 'fenced'))) ||
       passedOverIn(snapshot, state).length > 0

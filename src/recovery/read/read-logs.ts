@@ -1,19 +1,19 @@
 import { examining, logsOf } from '../../incident/detect.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
-import { alarmsAndDoubts, type Examined } from '../../incident/detectors/alarms.js'
+import { alarmsAndDoubts, type ExaminedReading } from '../../incident/detectors/alarms.js'
 import { hasInternalTopic } from '../../incident/detectors/all-empty.js'
-import { hasOlderThan, leaderLog } from '../../incident/detectors/held-logs.js'
-import { type LedReading, NO_LED } from '../../incident/detectors/led-by-emptied.js'
+import { hasRecordsBeforeEpoch, logOfLeader } from '../../incident/detectors/held-logs.js'
+import { type LeaderLogsReading, NO_LEADER_LOGS } from '../../incident/detectors/led-by-emptied.js'
 import {
-  type Disks,
-  isSuspect,
-  leaderStart,
-  leadersToAsk,
-  recordsOnDisks,
-  rememberedAndLed,
-  unavailable,
+  directoriesWithRecords,
+  type LogDirsOfBroker,
+  leaderLogAge,
+  needsAllLogsRead,
+  partitionsToCheckForEmptiedLeader,
+  seenEmptyPartitionsWithLeader,
+  unavailableReplicasOf,
 } from '../../incident/detectors/led-to-read.js'
-import { NOTHING_REMEMBERED, type Remembered, withReplacedDisks } from '../../incident/detectors/remembered.js'
+import { NOTHING_REMEMBERED, type RememberedFacts, withReplacedDisks } from '../../incident/detectors/remembered.js'
 import type { FactEvent } from '../../incident/event.js'
 import { updateFacts } from '../../incident/update.js'
 import { type Cluster, type LogReadProgress, takeSnapshot } from '../../kafka/cluster/cluster.js'
@@ -50,17 +50,17 @@ export interface LogOptions {
 
 /** The safety facts during one read. */
 export interface Facts {
-  readonly before: Remembered
+  readonly before: RememberedFacts
   /** Resolves to the facts with this event. Never rejects. */
-  add(last: Remembered, event: FactEvent): Promise<Remembered>
+  add(last: RememberedFacts, event: FactEvent): Promise<RememberedFacts>
 }
 
 export interface LogsRead {
-  readonly examined: Examined
+  readonly examined: ExaminedReading
   /** All logs that were read, of partitions with and without a leader. */
   readonly logs: readonly PartitionEvidence[]
   /** The safety facts with all that this read has shown. */
-  readonly remembered: Remembered
+  readonly remembered: RememberedFacts
 }
 
 /** A cluster whose leaders keep changing must still be reported. */
@@ -206,9 +206,9 @@ async function findOvertaken(
  * held. No later read can see those records. Undefined: the logs prove no wipe.
  */
 function proofOfWipe(evidence: PartitionEvidence, now: PartitionState): PartitionEvidence | undefined {
-  const leader = leaderLog(now, evidence)
+  const leader = logOfLeader(now, evidence)
   if (leader?.logEndOffset !== 0) return undefined
-  const isUncut = (log: ReplicaRead) => log.kind === 'read' && hasOlderThan(now.leaderEpoch, log)
+  const isUncut = (log: ReplicaRead) => log.kind === 'read' && hasRecordsBeforeEpoch(now.leaderEpoch, log)
   return evidence.replicas.some(isUncut) ? keepLogs(evidence, (log) => log === leader || isUncut(log)) : undefined
 }
 
@@ -235,26 +235,26 @@ type WellLed = WeakSet<PartitionState>
 async function readLedLogs(
   cluster: LedCluster,
   snapshot: ClusterSnapshot,
-  { seenEmpty }: Pick<Remembered, 'seenEmpty'>,
+  { seenEmpty }: Pick<RememberedFacts, 'seenEmpty'>,
   durationMs: number,
   well: WellLed = new WeakSet(),
   holdsNothing: LogOptions['holdsNothing'] = () => false,
-): Promise<LedReading> {
+): Promise<LeaderLogsReading> {
   const { brokers } = clusterContext(snapshot)
-  const inQuestion = leadersToAsk(snapshot, brokers)
+  const inQuestion = partitionsToCheckForEmptiedLeader(snapshot, brokers)
   const isAtStake = (state: PartitionState): boolean =>
-    !unavailable(state, brokers).every((id) => holdsNothing(id, state))
+    !unavailableReplicasOf(state, brokers).every((id) => holdsNothing(id, state))
   const unasked = inQuestion.filter((state) => !well.has(state) && isAtStake(state))
   const starts = unasked.length === 0 ? null : await cluster.leaderStarts(unasked, durationMs)
   const suspects = new Map<string, PartitionState>()
   for (const state of unasked) {
-    const start = leaderStart(state, starts?.get(state))
+    const start = leaderLogAge(state, starts?.get(state))
     if (start === 'older') well.add(state)
-    else if (isSuspect(state, start)) suspects.set(partitionName(state), state)
+    else if (needsAllLogsRead(state, start)) suspects.set(partitionName(state), state)
   }
   const doubtful = suspects.size > 0
-  for (const state of rememberedAndLed(snapshot, seenEmpty)) suspects.set(partitionName(state), state)
-  if (suspects.size === 0) return NO_LED
+  for (const state of seenEmptyPartitionsWithLeader(snapshot, seenEmpty)) suspects.set(partitionName(state), state)
+  if (suspects.size === 0) return NO_LEADER_LOGS
   const leaders = new Set([...suspects.values()].flatMap(({ leader }) => (typeof leader === 'number' ? [leader] : [])))
   const [read, disks] = await Promise.all([
     cluster.readReplicaLogs([...suspects.values()], { durationMs, history: true }),
@@ -262,12 +262,15 @@ async function readLedLogs(
   ])
   return {
     suspects: read,
-    records: recordsOnDisks(disks, snapshot, suspects),
+    records: directoriesWithRecords(disks, snapshot, suspects),
     nothingWritten: doubtful && !hasInternalTopic(snapshot) && disks.every(({ logDirs }) => isBlank(logDirs)),
   }
 }
 
-async function disksOf(cluster: Pick<Cluster, 'directories'>, brokers: ReadonlySet<number>): Promise<Disks[]> {
+async function disksOf(
+  cluster: Pick<Cluster, 'directories'>,
+  brokers: ReadonlySet<number>,
+): Promise<LogDirsOfBroker[]> {
   return Promise.all(
     [...brokers].map(async (broker) => {
       const read = await cluster.directories(broker).catch(() => null)
@@ -277,6 +280,6 @@ async function disksOf(cluster: Pick<Cluster, 'directories'>, brokers: ReadonlyS
 }
 
 /** All its directories are reported, and no replica in them has a byte. */
-function isBlank(logDirs: Disks['logDirs']): boolean {
+function isBlank(logDirs: LogDirsOfBroker['logDirs']): boolean {
   return logDirs?.every(({ replicas }) => replicas?.every(({ sizeBytes }) => sizeBytes === 0) === true) === true
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Remembered } from '../../incident/detectors/remembered.js'
+import type { RememberedFacts } from '../../incident/detectors/remembered.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import type { Progress } from '../../incident/record.js'
 import type { SeenCluster } from '../../incident/seen-placements.js'
@@ -8,7 +8,7 @@ import { errorText } from '../../lib/text/error-text.js'
 
 /** The incident record as a watcher uses it: it tells other programs' changes from its own. */
 export class FollowedRecord implements IncidentStores {
-  readonly memory: FollowedStore<Remembered>
+  readonly memory: FollowedStore<RememberedFacts>
   readonly progress: FollowedStore<Progress>
   /** Followed only so that `close` covers it. */
   readonly directories?: FollowedStore<SeenCluster>

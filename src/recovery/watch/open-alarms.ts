@@ -1,6 +1,6 @@
 import type { Alarm } from '../../incident/detectors/alarm.js'
-import { readLog } from '../../incident/detectors/held-logs.js'
-import { unavailable } from '../../incident/detectors/led-to-read.js'
+import { logReadFromBroker } from '../../incident/detectors/held-logs.js'
+import { unavailableReplicasOf } from '../../incident/detectors/led-to-read.js'
 import type { Reading } from '../../incident/reading.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
@@ -63,7 +63,7 @@ export class OpenAlarms {
       })
       if (entry.endangered.length > 0) open.set(key, entry)
       if (lost.length === 0) continue
-      const whole = [...new Set(lost.flatMap((state) => unavailable(state, brokers)))].sort((a, b) => a - b)
+      const whole = [...new Set(lost.flatMap((state) => unavailableReplicasOf(state, brokers)))].sort((a, b) => a - b)
       const names = lost.map(({ topic, partition }) => ({ topic, partition })).sort(byTopicPartition)
       cameTrue.push({ at, kind: 'alarmCameTrue', broker, partitions: names, whole, text })
     }
@@ -86,7 +86,7 @@ function isUnresolved(
   if (state.isr.length === 0 && state.lastKnownElr === null) return true
   if (!hasRole(broker, state)) return false
   return alarming.replicas.some((earlier) => {
-    const log = readLog(earlier.broker, now)
+    const log = logReadFromBroker(earlier.broker, now)
     return earlier.kind === 'read' && (log === null || log.logEndOffset < earlier.logEndOffset)
   })
 }

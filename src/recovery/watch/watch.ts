@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import { electionsBy, type MethodChoice } from '../../assessment/plan/election-method.js'
-import { type Choices, NO_CHOICES } from '../../assessment/steps/choices.js'
+import { NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
@@ -76,7 +76,7 @@ export class Watch {
     failure: null,
   }
   #notices: readonly Notice[] = []
-  #choices: Choices = NO_CHOICES
+  #choices: OperatorChoices = NO_CHOICES
   #directories: DirectoryQuery | null = null
   #advised: Assessment | null = null
   #problem: string | null = null
@@ -133,7 +133,7 @@ export class Watch {
     this.#wake()
   }
 
-  choose(choices: Choices): void {
+  choose(choices: OperatorChoices): void {
     const before = this.#choices.entries
     this.#choices = choices
     if (before === choices.entries || before.size + choices.entries.size === 0) return

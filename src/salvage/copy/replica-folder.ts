@@ -3,7 +3,7 @@ import { basename, join } from 'node:path'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { readEpochCheckpoint } from '../log-dir/checkpoints.js'
 import { foldersOf } from '../log-dir/folder-names.js'
-import { topicIdIn } from '../log-dir/log-copies.js'
+import { readTopicIdOfFolder } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 import type { JournalledLog } from './journal.js'
@@ -41,7 +41,7 @@ export async function findFolder(dirs: readonly MountedLogDir[], wanted: Wanted)
   }
   if (second !== undefined) throw new PartitionRefusal(`both ${dir.path} and ${second.path} have a folder ${name}`)
   const path = join(dir.path, name)
-  const topicId = (await topicIdIn(dir.files, path)) ?? wanted.topicId
+  const topicId = (await readTopicIdOfFolder(dir.files, path)) ?? wanted.topicId
   if (wanted.topicId !== null && topicId !== wanted.topicId) {
     throw new PartitionRefusal(`${path} holds another topic of that name (id ${topicId}, not ${wanted.topicId})`)
   }

@@ -4,7 +4,7 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { count } from '../../lib/text/wording.js'
 import { fitsEpochs } from '../log-dir/batch-runs.js'
 import { epochsText } from '../log-dir/checkpoints.js'
-import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
+import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { StoredLog } from '../log-dir/stored-log.js'
 import type { Depth, SegmentName, SegmentScan } from '../log-dir/stored-segment.js'
@@ -65,7 +65,7 @@ export async function copySourceLog(
   for (const path of parts.values()) await machine.remove(path)
   if (segments.at(-1)?.scan.runs.at(-1)?.to !== logEndOffset - 1) await addEmpty(logEndOffset)
   await add(EPOCH_CHECKPOINT, epochsText(epochs))
-  if (source.topicId !== null) await add(TOPIC_ID_FILE, topicIdText(source.topicId))
+  if (source.topicId !== null) await add(TOPIC_ID_FILE, partitionMetadataText(source.topicId))
 
   const { highWatermark, cleanedTo } = await readOffsets(source.dir.files, source.dir.path, partitionName(wanted))
   const withinLog = (offset: number): number => Math.min(Math.max(offset, logStartOffset), logEndOffset)

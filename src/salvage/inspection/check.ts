@@ -1,33 +1,33 @@
 import { join } from 'node:path'
-import type { Reaction, RemedyCode } from '../../incident/start-faults.js'
+import type { KafkaReaction, RemedyRiskCode } from '../../incident/start-faults.js'
 import { shellWord } from '../../lib/text/command-text.js'
 import type { Change } from '../remedy/changes.js'
-import type { Line } from './node.js'
-import type { Scene } from './scene.js'
-import type { DirFacts, LogFacts } from './start-facts.js'
+import type { KafkaKind } from './node.js'
+import type { BrokerFacts } from './scene.js'
+import type { LogDirFacts, LogFacts } from './start-facts.js'
 
 /** The file changes with which the program can fix a fault in one file or folder. */
 export interface Remedy {
   readonly changes: readonly Change[]
   /** The risk that the operator has to accept. It is absent if the evidence proves that the remedy is right. */
-  readonly accept?: RemedyCode
+  readonly accept?: RemedyRiskCode
 }
 
 /** One file or folder with a fault. */
-export interface Hit {
+export interface FaultyPath {
   readonly path: string
   /** Kafka's reaction to this particular path, if it differs from the check's usual reaction. */
-  readonly reaction?: Reaction
+  readonly reaction?: KafkaReaction
   /** Null if the operator has to fix the fault by hand. */
   readonly remedy: Remedy | null
 }
 
-type MessageText = string | ((dir: DirFacts, facts: Scene) => string | null)
+type MessageText = string | ((dir: LogDirFacts, facts: BrokerFacts) => string | null)
 
 /** A check for one kind of fault. Trust its reactions only where test/kafka/starts confirms them on a real broker. */
 export interface StartCheck {
   /** How each kind of Kafka reacts to the fault. Null means that it is no fault for that kind. */
-  readonly reactions: Readonly<Record<Line, Reaction | null>>
+  readonly reactions: Readonly<Record<KafkaKind, KafkaReaction | null>>
   /** Describes the fault in words that follow the path in a sentence, such as "is damaged". */
   readonly is: string
   /** Describes the remedy to the operator. It is absent if the program never has one for this fault. */
@@ -40,31 +40,31 @@ export interface StartCheck {
   readonly byHand?: MessageText
   /** Kafka may give up on the directory for this fault before it reads any log, and never meet the other faults. */
   readonly isMetFirst?: true
-  find(dir: DirFacts, facts: Scene): readonly Hit[]
+  find(dir: LogDirFacts, facts: BrokerFacts): readonly FaultyPath[]
 }
 
-export const MOVE = 'Move it out of the log directory.'
+export const MOVE_OUT_REMEDY = 'Move it out of the log directory.'
 
-export function everywhere(reaction: Reaction): StartCheck['reactions'] {
+export function inEveryKafkaKind(reaction: KafkaReaction): StartCheck['reactions'] {
   return { kraft: reaction, earlyKraft: reaction, zookeeper: reaction }
 }
 
-export function inKraft(reaction: Reaction): StartCheck['reactions'] {
+export function onlyInKraft(reaction: KafkaReaction): StartCheck['reactions'] {
   return { kraft: reaction, earlyKraft: reaction, zookeeper: null }
 }
 
-export function aside(path: string): Change {
+export function moveAsideChange(path: string): Change {
   return { kind: 'aside', path }
 }
 
 /** The changes that write a file, after moving any existing one aside. */
-export function rewrite(path: string, text: string, exists: boolean, { user }: Scene): Change[] {
+export function replaceFileChanges(path: string, text: string, exists: boolean, { user }: BrokerFacts): Change[] {
   const { uid, gid, mode } = user
-  return [...(exists ? [aside(path)] : []), { kind: 'write', path, text, owner: { uid, gid, mode } }]
+  return [...(exists ? [moveAsideChange(path)] : []), { kind: 'write', path, text, owner: { uid, gid, mode } }]
 }
 
 /** Builds a remedy that is automatic if it is proven right. Otherwise the operator has to accept a risk first. */
-export function provenIf(isProven: boolean, changes: readonly Change[]): Remedy {
+export function automaticIfProven(isProven: boolean, changes: readonly Change[]): Remedy {
   return isProven ? { changes } : { changes, accept: 'unprovenRemedy' }
 }
 
@@ -72,35 +72,35 @@ export function provenIf(isProven: boolean, changes: readonly Change[]): Remedy 
  * Withholds a remedy that moves records out of a log directory if that directory is the root of a volume. They would
  * land beside it on another file system, which a container discards when it stops.
  */
-export function ifRecordsMayMove({ isMountPoint }: DirFacts, remedy: Remedy): Remedy | null {
+export function remedyUnlessMountPoint({ isMountPoint }: LogDirFacts, remedy: Remedy): Remedy | null {
   return isMountPoint ? null : remedy
 }
 
 /** Returns a list with one faulty path if `isFound` is true, and an empty list otherwise. */
-export function when(isFound: boolean, path: string, remedy: Remedy | null, reaction?: Reaction): Hit[] {
+export function faultIf(isFound: boolean, path: string, remedy: Remedy | null, reaction?: KafkaReaction): FaultyPath[] {
   return isFound ? [{ path, remedy, ...(reaction && { reaction }) }] : []
 }
 
-type LogFunction<Result> = (log: LogFacts, facts: Scene, dir: DirFacts) => Result
+type LogFunction<Result> = (log: LogFacts, facts: BrokerFacts, dir: LogDirFacts) => Result
 
 /** Runs `find` on every log folder that Kafka loads, including -stray, -future and -delete folders. */
-export function ofEachLog(find: LogFunction<readonly Hit[]>): StartCheck['find'] {
+export function findInEachLog(find: LogFunction<readonly FaultyPath[]>): StartCheck['find'] {
   return (dir, facts) => (dir.isScanned ? dir.logs.flatMap((log) => find(log, facts, dir)) : [])
 }
 
 /** Reports a fault for each log that matches `isFound`. `file` names the faulty file within the log's folder. */
-export function eachLog(
+export function faultInEachLogWhere(
   isFound: LogFunction<boolean>,
   file = '',
   remedyOf?: LogFunction<Remedy | null>,
 ): StartCheck['find'] {
-  return ofEachLog((log, facts, dir) =>
+  return findInEachLog((log, facts, dir) =>
     isFound(log, facts, dir) ? [{ path: join(log.path, file), remedy: remedyOf?.(log, facts, dir) ?? null }] : [],
   )
 }
 
 /** Builds the command that saves a broker's records before a start that could destroy them. */
-export function saveAdvice({ dirs, layout }: Scene, logs: readonly LogFacts[] = []): string {
+export function salvageCommandText({ dirs, layout }: BrokerFacts, logs: readonly LogFacts[] = []): string {
   const paths = dirs.filter(({ isScanned }) => isScanned).flatMap(({ path }) => ['--log-dir', path])
   const topics = [...new Set(logs.map(({ topic }) => topic))].flatMap((topic) => ['--topic', topic])
   const command = `"salvage take ${[...paths, ...topics].map(shellWord).join(' ')} --output FOLDER"`

@@ -1,29 +1,35 @@
 import { dirname, join, relative } from 'node:path'
-import { isDestructive, isRemediable, REACTIONS, type Reaction, type StartFault } from '../../incident/start-faults.js'
+import {
+  canDestroyRecords,
+  isRemediable,
+  KAFKA_REACTIONS,
+  type KafkaReaction,
+  type StartFault,
+} from '../../incident/start-faults.js'
 import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
 import type { Files } from '../files/files.js'
 import type { Layout } from '../files/layout.js'
 import type { UnusableDir } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
-import type { Hit, Remedy, StartCheck } from './check.js'
+import type { FaultyPath, Remedy, StartCheck } from './check.js'
 import type { Inspection } from './inspection.js'
-import { LINES } from './node.js'
-import { type Expected, type Scene, sceneOf } from './scene.js'
-import { type CheckCode, START_CHECKS } from './start-checks.js'
-import { type DirFacts, readStartFacts } from './start-facts.js'
+import { KAFKA_KINDS } from './node.js'
+import { type BrokerExpectations, type BrokerFacts, brokerFactsOf } from './scene.js'
+import { START_CHECKS, type StartCheckCode } from './start-checks.js'
+import { type LogDirFacts, readDiskFactsForStart } from './start-facts.js'
 
 /** A fault with the files that have it, and the changes that remedy it. */
-export interface Finding extends StartFault {
-  readonly code: CheckCode | 'noDirectory'
+export interface DiagnosedFault extends StartFault {
+  readonly code: StartCheckCode | 'noDirectory'
   readonly paths: readonly string[]
   readonly changes: readonly Change[]
 }
 
 /** What Kafka will do with the inspected directories. */
-export interface Diagnosis {
+export interface StartDiagnosis {
   /** Worst first. */
-  readonly findings: readonly Finding[]
+  readonly findings: readonly DiagnosedFault[]
   readonly start: NonNullable<Inspection['start']>
   /** Maps each directory that a remedy can write to onto its real path, with symbolic links resolved. */
   readonly writable: ReadonlyMap<string, string>
@@ -32,7 +38,7 @@ export interface Diagnosis {
 }
 
 /** The expectations for a broker whose cluster cannot be read: only its id and its host's layout are known. */
-export function expectedOf(broker: number, layout: Layout | null): Expected {
+export function expectationsWithoutCluster(broker: number, layout: Layout | null): BrokerExpectations {
   return {
     broker,
     layout,
@@ -49,9 +55,9 @@ export function expectedOf(broker: number, layout: Layout | null): Expected {
   }
 }
 
-const CHECKS = Object.entries(START_CHECKS) as [CheckCode, StartCheck][]
+const CHECKS = Object.entries(START_CHECKS) as [StartCheckCode, StartCheck][]
 
-const EFFECTS: Readonly<Record<Reaction, string>> = {
+const EFFECTS: Readonly<Record<KafkaReaction, string>> = {
   destroys: ', so a start can destroy records',
   exits: ', so Kafka exits',
   offline: ', so Kafka takes the whole directory offline',
@@ -64,19 +70,19 @@ const EFFECTS: Readonly<Record<Reaction, string>> = {
 const DELETED_RECORDS_RISK = 'Records that were deleted with DeleteRecords, and are still in a segment, reappear.'
 
 /** Runs all start checks, and writes nothing. `unusable` names the directories that could not even be listed. */
-export async function diagnose(
+export async function diagnoseStart(
   files: Files,
   inspection: Inspection,
-  expected: Expected,
+  expected: BrokerExpectations,
   unusable: readonly UnusableDir[],
   stop?: AbortSignal,
-): Promise<Diagnosis> {
-  const facts = sceneOf(await readStartFacts(files, inspection, expected.layout, stop), expected)
+): Promise<StartDiagnosis> {
+  const facts = brokerFactsOf(await readDiskFactsForStart(files, inspection, expected.layout, stop), expected)
   const all = [...unusable.map(noDirectory), ...facts.dirs.flatMap((dir) => findingsIn(dir, facts))]
   // A copy or remedy holds a broker down by replacing meta.properties. Other faults are judged once that is restored.
   const held = all.filter(({ code }) => code === 'held')
   const findings = (held.length > 0 ? held : all).sort(
-    (a, b) => REACTIONS.indexOf(a.reaction) - REACTIONS.indexOf(b.reaction),
+    (a, b) => KAFKA_REACTIONS.indexOf(a.reaction) - KAFKA_REACTIONS.indexOf(b.reaction),
   )
   const writable = facts.dirs
     .filter(({ space }) => !space.isReadOnly)
@@ -89,7 +95,7 @@ export async function diagnose(
   }
 }
 
-function noDirectory({ path, code }: UnusableDir): Finding {
+function noDirectory({ path, code }: UnusableDir): DiagnosedFault {
   return {
     code: 'noDirectory',
     reaction: 'unknown',
@@ -103,16 +109,21 @@ function noDirectory({ path, code }: UnusableDir): Finding {
   }
 }
 
-function findingsIn(dir: DirFacts, facts: Scene): Finding[] {
+function findingsIn(dir: LogDirFacts, facts: BrokerFacts): DiagnosedFault[] {
   const all = findingsBy(dir, facts, true)
-  if (!all.some(isForeign)) return all
+  if (!all.some(mayBeForeignDirectory)) return all
   // Nothing else is changed on a disk that may belong to another broker. Faults that would destroy records are still
   // reported, without remedies, so that they block the start.
-  const destructive = all.some((one) => isForeign(one) && isRemediable(one)) ? findingsBy(dir, facts, false) : []
-  return [...all.filter((one) => isForeign(one) || one.code === 'held'), ...destructive.filter(isDestructive)]
+  const destructive = all.some((one) => mayBeForeignDirectory(one) && isRemediable(one))
+    ? findingsBy(dir, facts, false)
+    : []
+  return [
+    ...all.filter((one) => mayBeForeignDirectory(one) || one.code === 'held'),
+    ...destructive.filter(canDestroyRecords),
+  ]
 }
 
-function findingsBy(dir: DirFacts, facts: Scene, hasRemedies: boolean): Finding[] {
+function findingsBy(dir: LogDirFacts, facts: BrokerFacts, hasRemedies: boolean): DiagnosedFault[] {
   return CHECKS.flatMap(([code, check]) => {
     const found = check.find(dir, facts).map((hit) => (hasRemedies ? hit : { ...hit, remedy: null }))
     const hits = found.flatMap((hit) => judgeForKafkaKind(hit, check, dir, facts) ?? [])
@@ -122,15 +133,22 @@ function findingsBy(dir: DirFacts, facts: Scene, hasRemedies: boolean): Finding[
 }
 
 /** Whether the fault leaves open that the directory belongs to another broker, so that its logs prove nothing. */
-export function isForeign({ code, isAutomatic }: Pick<StartFault, 'code' | 'isAutomatic'>): boolean {
+export function mayBeForeignDirectory({ code, isAutomatic }: Pick<StartFault, 'code' | 'isAutomatic'>): boolean {
   return !isAutomatic && ['otherCluster', 'otherNode', 'noMeta', 'unformatted', 'held', 'noDirectory'].includes(code)
 }
 
-type JudgedFault = Required<Hit>
+type JudgedFault = Required<FaultyPath>
 
 /** Decides the reaction and remedy for this broker's kind of Kafka. Returns null if it is no fault for that kind. */
-function judgeForKafkaKind(hit: Hit, { reactions }: StartCheck, dir: DirFacts, facts: Scene): JudgedFault | null {
-  const [usual = null, ...others] = new Set((facts.line === null ? LINES : [facts.line]).map((line) => reactions[line]))
+function judgeForKafkaKind(
+  hit: FaultyPath,
+  { reactions }: StartCheck,
+  dir: LogDirFacts,
+  facts: BrokerFacts,
+): JudgedFault | null {
+  const [usual = null, ...others] = new Set(
+    (facts.kafkaKind === null ? KAFKA_KINDS : [facts.kafkaKind]).map((line) => reactions[line]),
+  )
   const remedy = hit.remedy !== null && isPermitted(hit.remedy, dir, facts) ? hit.remedy : null
   if (others.length > 0) {
     // The kind of Kafka is unknown and the kinds react differently, so no remedy can be proven right.
@@ -142,18 +160,21 @@ function judgeForKafkaKind(hit: Hit, { reactions }: StartCheck, dir: DirFacts, f
 }
 
 /** Predicts whether the broker exits or runs on if this directory fails during its start. */
-function reactionToFailure(dir: DirFacts, { layout, dirs, metadataDir, line, role }: Scene): Reaction {
+function reactionToFailure(
+  dir: LogDirFacts,
+  { layout, dirs, metadataDir, kafkaKind, role }: BrokerFacts,
+): KafkaReaction {
   // A broker halts without the directory of its metadata log, and without its last log directory.
   const isOnlyDir = layout?.logDirs.length === dirs.filter(({ isScanned }) => !isScanned).length + 1
-  if (isOnlyDir || (dir === metadataDir && line !== 'zookeeper')) return 'exits'
+  if (isOnlyDir || (dir === metadataDir && kafkaKind !== 'zookeeper')) return 'exits'
   // In ZooKeeper mode, Kafka 3.9 runs on without the directory and 2.8 exits. The disks do not show the version.
-  if (line === 'zookeeper') return 'unknown'
+  if (kafkaKind === 'zookeeper') return 'unknown'
   // On 3.9, a combined broker and controller that was killed also refuses the partitions of its other directories.
   return role !== 'broker' && !dir.isCleanShutdown ? 'unknown' : 'offline'
 }
 
 /** A remedy must not write to a read-only mount, or move a path that the broker's settings name, or its parent. */
-function isPermitted({ changes }: Remedy, dir: DirFacts, { layout, dirs }: Scene): boolean {
+function isPermitted({ changes }: Remedy, dir: LogDirFacts, { layout, dirs }: BrokerFacts): boolean {
   const configured = [
     ...(layout?.logDirs ?? []),
     layout?.serverLog ?? '',
@@ -166,12 +187,12 @@ function isPermitted({ changes }: Remedy, dir: DirFacts, { layout, dirs }: Scene
 }
 
 function findingOf(
-  code: CheckCode,
+  code: StartCheckCode,
   first: JudgedFault,
   more: readonly JudgedFault[],
-  dir: DirFacts,
-  facts: Scene,
-): Finding {
+  dir: LogDirFacts,
+  facts: BrokerFacts,
+): DiagnosedFault {
   const check: StartCheck = START_CHECKS[code]
   const { reaction, remedy } = first
   const words = (text: StartCheck['cost']): string | null =>
@@ -197,9 +218,9 @@ function findingOf(
  * makes Kafka exit, but not in a directory that it cannot lock, because it never lists that directory. So an exit is
  * certain only if no other fault masks it.
  */
-function predictStart(findings: readonly Finding[], { dirs }: Scene): Diagnosis['start'] {
-  const has = (...reactions: Reaction[]): boolean => findings.some(({ reaction }) => reactions.includes(reaction))
-  const hides = (other: Finding, exit: Finding): boolean => {
+function predictStart(findings: readonly DiagnosedFault[], { dirs }: BrokerFacts): StartDiagnosis['start'] {
+  const has = (...reactions: KafkaReaction[]): boolean => findings.some(({ reaction }) => reactions.includes(reaction))
+  const hides = (other: DiagnosedFault, exit: DiagnosedFault): boolean => {
     if (other.reaction === 'exits') return false
     const check: Partial<StartCheck> = other.code === 'noDirectory' ? {} : START_CHECKS[other.code]
     if (check.isMetFirst === true) return other.directory === exit.directory || exit.code === 'twin'
@@ -219,7 +240,7 @@ function predictStart(findings: readonly Finding[], { dirs }: Scene): Diagnosis[
  * Orders the changes of all remedies so that each can be made. Changes of ownership come first. Changes inside a folder
  * that another remedy moves are dropped, and the next diagnosis finds those faults again.
  */
-export function changesOf(findings: readonly Finding[]): Change[] {
+export function orderedRemedyChanges(findings: readonly DiagnosedFault[]): Change[] {
   const moved = new Set(
     findings.flatMap(({ changes }) =>
       changes.flatMap(({ kind, path }) => (kind === 'aside' || kind === 'rename' ? path : [])),
@@ -232,7 +253,7 @@ export function changesOf(findings: readonly Finding[]): Change[] {
 }
 
 /** Adds the faults to an inspection, and marks which directories and logs Kafka will serve, if that is known. */
-export function withDiagnosis(inspection: Inspection, { findings, start }: Diagnosis): Inspection {
+export function withDiagnosis(inspection: Inspection, { findings, start }: StartDiagnosis): Inspection {
   const unserved = new Set(
     findings.flatMap(({ code, reaction, paths }) => {
       if (code === 'setAside') return paths
@@ -248,9 +269,9 @@ export function withDiagnosis(inspection: Inspection, { findings, start }: Diagn
     }))
     return start === 'unknown' ? directory : { ...directory, logs, online }
   })
-  return { ...inspection, directories, faults: findings.map(faultOf), start }
+  return { ...inspection, directories, faults: findings.map(toStartFault), start }
 }
 
-export function faultOf({ paths: _, changes: __, ...fault }: Finding): StartFault {
+export function toStartFault({ paths: _, changes: __, ...fault }: DiagnosedFault): StartFault {
   return fault
 }

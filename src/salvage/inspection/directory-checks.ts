@@ -6,18 +6,18 @@ import { isLogFolder } from '../log-dir/entries.js'
 import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { isDraft } from '../remedy/changes.js'
 import {
-  aside,
-  everywhere,
-  type Hit,
-  ifRecordsMayMove,
-  MOVE,
-  provenIf,
+  automaticIfProven,
+  type FaultyPath,
+  faultIf,
+  inEveryKafkaKind,
+  MOVE_OUT_REMEDY,
+  moveAsideChange,
   type Remedy,
+  remedyUnlessMountPoint,
   type StartCheck,
-  when,
 } from './check.js'
-import { holdsRecords, mayRevealDeleted, type Scene } from './scene.js'
-import type { DirFacts, LogFacts } from './start-facts.js'
+import { type BrokerFacts, isCurrentLogWithRecords, mayRevealDeletedRecords } from './scene.js'
+import type { LogDirFacts, LogFacts } from './start-facts.js'
 
 /** Kafka needs room for checkpoints and for the metadata log before it serves anything. */
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
@@ -25,31 +25,31 @@ const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
 /** The checks of a log directory's file system, and of the files and folders that lie beside its logs. */
 export const DIRECTORY_CHECKS = {
   readOnly: {
-    reactions: everywhere('offline'),
+    reactions: inEveryKafkaKind('offline'),
     is: 'is mounted read-only',
     byHand:
       'See the kernel log for errors of the disk, check the file system, and mount it writable. If the disk is failing, save its records first.',
     isMetFirst: true,
-    find: ({ path, space }) => when(space.isReadOnly, path, null),
+    find: ({ path, space }) => faultIf(space.isReadOnly, path, null),
   },
   full: {
     // After a clean stop, Kafka may start in the space that it frees by deleting its own files, and fail later.
-    reactions: everywhere('unknown'),
+    reactions: inEveryKafkaKind('unknown'),
     is: 'is on a full disk',
     byHand: waysToMakeRoom,
     isMetFirst: true,
-    find: ({ path, space }) => when(space.freeBytes < LEAST_FREE.bytes && !space.isReadOnly, path, null),
+    find: ({ path, space }) => faultIf(space.freeBytes < LEAST_FREE.bytes && !space.isReadOnly, path, null),
   },
   noInodes: {
-    reactions: everywhere('unknown'),
+    reactions: inEveryKafkaKind('unknown'),
     is: 'is on a file system without free inodes',
     byHand: "Remove files that are not Kafka's, or grow the volume; df -i counts the inodes. Delete no segment.",
     isMetFirst: true,
     find: ({ path, space }) =>
-      when((space.freeInodes ?? LEAST_FREE.inodes) < LEAST_FREE.inodes && !space.isReadOnly, path, null),
+      faultIf((space.freeInodes ?? LEAST_FREE.inodes) < LEAST_FREE.inodes && !space.isReadOnly, path, null),
   },
   denied: {
-    reactions: everywhere('offline'),
+    reactions: inEveryKafkaKind('offline'),
     is: "may not be used by the broker's user",
     remedy: "Give it to the broker's user.",
     risk: (_, { user }) =>
@@ -64,15 +64,15 @@ export const DIRECTORY_CHECKS = {
       return denied.flatMap(({ path, info, needs }) => {
         const before = { uid: info.uid, gid: info.gid, mode: info.mode }
         const owner = { uid, gid, mode: info.mode | (needs << 6) }
-        const remedy = provenIf(isCertain, [{ kind: 'own', path, before, owner }])
-        return when(true, path, remedy, isMetAtOnce && isCertain ? undefined : 'unknown')
+        const remedy = automaticIfProven(isCertain, [{ kind: 'own', path, before, owner }])
+        return faultIf(true, path, remedy, isMetAtOnce && isCertain ? undefined : 'unknown')
       })
     },
   },
   foreignFolder: {
-    reactions: everywhere('exits'),
+    reactions: inEveryKafkaKind('exits'),
     is: 'is not the folder of a partition',
-    remedy: MOVE,
+    remedy: MOVE_OUT_REMEDY,
     risk: 'The folder is not empty. If the broker or another program needs its files, they are missing afterwards.',
     byHand: (_, { missingLogs: [missing] }) =>
       missing === undefined
@@ -81,20 +81,20 @@ export const DIRECTORY_CHECKS = {
     find: (dir, facts) =>
       dir.foreign.flatMap((folder) =>
         // Kafka takes any name that ends with a number for a partition.
-        when(true, folder.path, moveForeign(folder, dir, facts), isLogFolder(folder) ? 'unknown' : undefined),
+        faultIf(true, folder.path, moveForeign(folder, dir, facts), isLogFolder(folder) ? 'unknown' : undefined),
       ),
   },
   logStartCheckpoint: {
-    reactions: everywhere('offline'),
+    reactions: inEveryKafkaKind('offline'),
     is: 'is damaged',
-    remedy: MOVE,
+    remedy: MOVE_OUT_REMEDY,
     find(dir, facts) {
-      const isAtRisk = dir.logs.some((log) => holdsRecords(log) && mayRevealDeleted(log, facts))
+      const isAtRisk = dir.logs.some((log) => isCurrentLogWithRecords(log) && mayRevealDeletedRecords(log, facts))
       return checkpointHits(dir, true, isAtRisk ? { accept: 'deletedRecords' } : {})
     },
   },
   noLogStart: {
-    reactions: everywhere('unknown'),
+    reactions: inEveryKafkaKind('unknown'),
     is: 'is missing or empty, and records that DeleteRecords had removed are still in a segment',
     byHand: ({ logs }) => {
       const starts = logs.filter(beginsWithinSegment).map((log) => `${partitionName(log)} below ${log.firstEpochStart}`)
@@ -102,44 +102,47 @@ export const DIRECTORY_CHECKS = {
     },
     find({ path, checkpoints, logs, isScanned }) {
       const isLost = checkpoints.every(({ name, state }) => name !== LOG_START_CHECKPOINT || state === 'empty')
-      return when(isScanned && isLost && logs.some(beginsWithinSegment), join(path, LOG_START_CHECKPOINT), null)
+      return faultIf(isScanned && isLost && logs.some(beginsWithinSegment), join(path, LOG_START_CHECKPOINT), null)
     },
   },
   checkpoint: {
-    reactions: everywhere('offline'),
+    reactions: inEveryKafkaKind('offline'),
     is: 'is damaged',
-    remedy: MOVE,
+    remedy: MOVE_OUT_REMEDY,
     cost: 'Kafka rebuilds this file. The next start, or the first replication or compaction after it, may take longer.',
     find: (dir) => checkpointHits(dir, false, {}),
   },
   cachedIndex: {
-    reactions: everywhere('unknown'),
+    reactions: inEveryKafkaKind('unknown'),
     is: 'is not an intact index of a remote segment',
     remedy: 'Move it out: Kafka fetches the indexes from remote storage again.',
-    find: ({ oddCachedIndexes }) => oddCachedIndexes.map((path) => ({ path, remedy: { changes: [aside(path)] } })),
+    find: ({ oddCachedIndexes }) =>
+      oddCachedIndexes.map((path) => ({ path, remedy: { changes: [moveAsideChange(path)] } })),
   },
   leftover: {
-    reactions: everywhere('starts'),
+    reactions: inEveryKafkaKind('starts'),
     is: 'is left from an interrupted remedy',
-    remedy: MOVE,
+    remedy: MOVE_OUT_REMEDY,
     find: ({ entries, logs }) =>
       [...entries, ...logs.flatMap(({ oddFiles }) => oddFiles.filter(({ segment }) => segment?.size !== null))]
         .filter(({ name }) => isDraft(name))
-        .map(({ path }) => ({ path, remedy: { changes: [aside(path)] } })),
+        .map(({ path }) => ({ path, remedy: { changes: [moveAsideChange(path)] } })),
   },
 } as const satisfies Record<string, StartCheck>
 
 /** Offers to move a foreign folder out. Only an empty folder and lost+found are certainly safe to move. */
 function moveForeign(
-  { path, name, names, info }: DirFacts['foreign'][number],
-  dir: DirFacts,
-  facts: Scene,
+  { path, name, names, info }: LogDirFacts['foreign'][number],
+  dir: LogDirFacts,
+  facts: BrokerFacts,
 ): Remedy | null {
-  const changes = [aside(path)]
+  const changes = [moveAsideChange(path)]
   const mayBeLog = facts.missingLogs.length > 0 && names?.some((one) => one.endsWith('.log')) === true
   // The folder may be another volume, a log directory of its own, or a renamed log, so the operator has to decide.
   if (info.device !== dir.device || names?.includes(META_PROPERTIES) === true || mayBeLog) return null
-  return names?.length === 0 ? { changes } : ifRecordsMayMove(dir, provenIf(name === 'lost+found', changes))
+  return names?.length === 0
+    ? { changes }
+    : remedyUnlessMountPoint(dir, automaticIfProven(name === 'lost+found', changes))
 }
 
 /**
@@ -149,29 +152,33 @@ function moveForeign(
  */
 function beginsWithinSegment(log: LogFacts): boolean {
   return (
-    holdsRecords(log) &&
+    isCurrentLogWithRecords(log) &&
     log.offsets?.sizeBytes !== 0 &&
     (log.firstEpochStart ?? 0) > (log.offsets?.firstSegmentOffset ?? 0)
   )
 }
 
-function checkpointHits({ checkpoints, logs }: DirFacts, isOfLogStart: boolean, risk: Omit<Remedy, 'changes'>): Hit[] {
+function checkpointHits(
+  { checkpoints, logs }: LogDirFacts,
+  isOfLogStart: boolean,
+  risk: Omit<Remedy, 'changes'>,
+): FaultyPath[] {
   return checkpoints
     .filter(({ name, state }) => (name === LOG_START_CHECKPOINT) === isOfLogStart && isDamagedCheckpoint(state))
     .flatMap(({ path, name, state }) => {
       // Kafka reads the high watermarks only once it has a replica in the directory.
       const isReadAtOnce = !name.startsWith('replication') || logs.length > 0
-      return when(
+      return faultIf(
         true,
         path,
-        { changes: [aside(path)], ...risk },
+        { changes: [moveAsideChange(path)], ...risk },
         state === 'refused' && isReadAtOnce ? undefined : 'unknown',
       )
     })
 }
 
 /** Lists the options for freeing disk space. None of them removes the only copy of a record. */
-function waysToMakeRoom({ logs, space }: DirFacts, { dirs, spare }: Scene): string {
+function waysToMakeRoom({ logs, space }: LogDirFacts, { dirs, spare }: BrokerFacts): string {
   const bytesOf = (some: readonly LogFacts[]): string =>
     bytesText(some.reduce((sum, { offsets }) => sum + (offsets?.sizeBytes ?? 0), 0))
   const deleted = logs.filter(({ role }) => role === 'delete')

@@ -1,40 +1,40 @@
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import type { Reaction } from '../../incident/start-faults.js'
+import type { KafkaReaction } from '../../incident/start-faults.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { CHECK_AFTER_RENAME, parseFolder } from '../log-dir/folder-names.js'
-import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
+import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import {
-  aside,
-  eachLog,
-  everywhere,
-  ifRecordsMayMove,
-  ofEachLog,
-  provenIf,
+  automaticIfProven,
+  faultIf,
+  faultInEachLogWhere,
+  findInEachLog,
+  inEveryKafkaKind,
+  moveAsideChange,
   type Remedy,
-  rewrite,
+  remedyUnlessMountPoint,
+  replaceFileChanges,
   type StartCheck,
-  saveAdvice,
-  when,
+  salvageCommandText,
 } from './check.js'
 import {
-  endOf,
-  hasOtherId,
-  hasPresentId,
-  hasWholeId,
-  holdsRecords,
-  isCountedOn,
-  isEmpty,
-  isLedElsewhere,
-  isSaved,
+  type BrokerFacts,
+  currentLogsOfPartition,
+  endOffsetOfLog,
+  hasCurrentTopicId,
+  hasOtherTopicId,
+  hasValidTopicId,
+  isCurrentLogWithRecords,
+  isEmptyOnDisk,
+  isLedByOtherBroker,
+  isSavedToLogEnd,
   isTiered,
-  mayBeAssigned,
-  mayRevealDeleted,
-  namesakesOf,
-  type Scene,
-  stateOf,
+  mayBeAssignedToBroker,
+  mayRevealDeletedRecords,
+  partitionStateOfLog,
+  wasInSyncOrOnlyReplica,
 } from './scene.js'
-import type { DirFacts, LogFacts } from './start-facts.js'
+import type { LogDirFacts, LogFacts } from './start-facts.js'
 
 const WRITE_TOPIC_ID = `Write the topic's id into it, as "version: 0" and "topic_id: ID". In ZooKeeper mode, only move it out.`
 const FIND_TOPIC_ID = `Write the id that kafka-topics --describe shows into the file, as "version: 0" and "topic_id: ID". With connection options, inspect looks it up.`
@@ -44,35 +44,36 @@ const RENAME_BACK = `Move the empty log of that partition out, if there is one, 
 /** The checks of which folder Kafka uses for a replica, and of what it does with the partition's other folders. */
 export const FOLDER_CHECKS = {
   twin: {
-    reactions: everywhere('exits'),
+    reactions: inEveryKafkaKind('exits'),
     is: 'is also in another log directory',
     remedy: 'Move it out: it is empty, or of a deleted topic, or the other folder has the same records.',
     byHand: 'Save both with salvage take --log-dir, and move the one with the older epoch or the shorter log out.',
-    find: ofEachLog((log, facts, dir) => {
+    find: findInEachLog((log, facts, dir) => {
       // Kafka exits if two log directories hold the same partition. The extra folder is moved out only if no record is
       // lost: it is empty, identical to the kept one, or of a deleted topic.
       const [kept, ...others] = logsCheckedForDuplicates(log, facts).toSorted((a, b) => keepingOrder(a, b, facts))
       if (kept === undefined || !others.includes(log)) return []
       const isSame =
         log.topicId === kept.topicId && isDeepStrictEqual(fingerprintOf(log), fingerprintOf(kept)) && isSound(kept)
-      const isOld = hasOtherId(log, facts) && hasPresentId(kept, facts)
-      const remedy = { changes: [aside(log.path)] }
-      const safe = isEmpty(log) && !hasPresentId(log, facts) === !hasPresentId(kept, facts) ? remedy : null
+      const isOld = hasOtherTopicId(log, facts) && hasCurrentTopicId(kept, facts)
+      const remedy = { changes: [moveAsideChange(log.path)] }
+      const safe =
+        isEmptyOnDisk(log) && !hasCurrentTopicId(log, facts) === !hasCurrentTopicId(kept, facts) ? remedy : null
       // Kafka notices a duplicate only after it has loaded both folders, so damage in either may stop it earlier.
-      const reaction = isSound(kept) && (isSound(log) || isEmpty(log)) ? undefined : 'unknown'
-      return when(true, log.path, safe ?? (isSame || isOld ? ifRecordsMayMove(dir, remedy) : null), reaction)
+      const reaction = isSound(kept) && (isSound(log) || isEmptyOnDisk(log)) ? undefined : 'unknown'
+      return faultIf(true, log.path, safe ?? (isSame || isOld ? remedyUnlessMountPoint(dir, remedy) : null), reaction)
     }),
   },
   damagedTopicId: {
-    reactions: everywhere('exits'),
+    reactions: inEveryKafkaKind('exits'),
     is: 'is damaged',
     remedy: WRITE_TOPIC_ID,
     risk: OLD_TOPIC,
     byHand: `${FIND_TOPIC_ID} If the topic was deleted, or the folder has a suffix, move the whole folder out.`,
-    find: ofEachLog((log, facts) => {
-      if (log.idText === null || hasWholeId(log, facts)) return []
+    find: findInEachLog((log, facts) => {
+      if (log.idText === null || hasValidTopicId(log, facts)) return []
       const remedy = log.role === 'current' ? writeTopicId(log, facts) : null
-      return when(true, join(log.path, TOPIC_ID_FILE), remedy, reactionToId(log.idText))
+      return faultIf(true, join(log.path, TOPIC_ID_FILE), remedy, reactionToId(log.idText))
     }),
   },
   noTopicId: {
@@ -82,9 +83,12 @@ export const FOLDER_CHECKS = {
     remedy: WRITE_TOPIC_ID,
     risk: OLD_TOPIC,
     byHand: FIND_TOPIC_ID,
-    find: eachLog(
+    find: faultInEachLogWhere(
       (log, facts) =>
-        holdsRecords(log) && log.idText === null && mayBeAssigned(log, facts) && !isSuperseded(log, facts),
+        isCurrentLogWithRecords(log) &&
+        log.idText === null &&
+        mayBeAssignedToBroker(log, facts) &&
+        !isSuperseded(log, facts),
       TOPIC_ID_FILE,
       writeTopicId,
     ),
@@ -95,60 +99,60 @@ export const FOLDER_CHECKS = {
     remedy: WRITE_TOPIC_ID,
     risk: OLD_TOPIC,
     byHand: 'If the topic was deleted and created again, move the folder out.',
-    find: eachLog(hasWrongTopicId, TOPIC_ID_FILE, (log, facts) =>
-      provenIf(false, writeTopicId(log, facts)?.changes ?? []),
+    find: faultInEachLogWhere(hasWrongTopicId, TOPIC_ID_FILE, (log, facts) =>
+      automaticIfProven(false, writeTopicId(log, facts)?.changes ?? []),
     ),
   },
   stray: {
-    reactions: everywhere('empty'),
+    reactions: inEveryKafkaKind('empty'),
     is: 'holds the records of a replica that Kafka has set aside',
     remedy: RENAME_BACK,
     risk: OLD_TOPIC,
-    find: eachLog(
-      (log, facts) => log.role === 'stray' && isOnlyCopy(log, facts) && isCountedOn(log, facts),
+    find: faultInEachLogWhere(
+      (log, facts) => log.role === 'stray' && isOnlyCopy(log, facts) && wasInSyncOrOnlyReplica(log, facts),
       '',
       renameBack,
     ),
   },
   onlyCopy: {
-    reactions: everywhere('destroys'),
+    reactions: inEveryKafkaKind('destroys'),
     is: 'is the only folder with records of its partition, and has a suffix that lets Kafka delete it',
     remedy: RENAME_BACK,
     risk: 'A -future folder may be an unfinished move, which lacks the newest records. A -delete folder may have been deleted on purpose.',
-    find: eachLog(
+    find: faultInEachLogWhere(
       (log, facts) =>
         (log.role === 'future' || log.role === 'delete') &&
         isOnlyCopy(log, facts) &&
-        (log.role === 'future' ? !isLedElsewhere(log, facts) : isCountedOn(log, facts)),
+        (log.role === 'future' ? !isLedByOtherBroker(log, facts) : wasInSyncOrOnlyReplica(log, facts)),
       '',
       renameBack,
     ),
   },
   oddFuture: {
-    reactions: everywhere('unknown'),
+    reactions: inEveryKafkaKind('unknown'),
     is: 'is a move between directories that Kafka cannot have left like this',
     byHand: "If the partition's own folder has all of its records, move this one out of the log directory.",
-    find: eachLog((log, facts, dir) => {
+    find: faultInEachLogWhere((log, facts, dir) => {
       if (log.role !== 'future' || isOnlyCopy(log, facts)) return false
       const isAlike = (other: LogFacts): boolean => other !== log && partitionName(other) === partitionName(log)
       const futures = facts.dirs.flatMap(({ logs }) =>
         logs.filter((other) => other.role === 'future' && isAlike(other)),
       )
       const isBeside = dir.logs.some((other) => other.role === 'current' && isAlike(other))
-      return isBeside || futures.length > 0 || (log.idText === null && facts.line !== 'zookeeper')
+      return isBeside || futures.length > 0 || (log.idText === null && facts.kafkaKind !== 'zookeeper')
     }),
   },
   unknownLog: {
     reactions: { kraft: null, earlyKraft: 'destroys', zookeeper: null },
     is: 'has a topic id that the cluster does not know, and this version of Kafka deletes such a log',
     byHand: (_, facts) =>
-      `If its topic was deleted, go on without this step. Otherwise move the folder out, or save its records with ${saveAdvice(facts)}.`,
-    find: eachLog(
-      (log, facts) => hasUnknownTopicId(log, facts) && !hasWrongTopicId(log, facts) && !isSaved(log, facts),
+      `If its topic was deleted, go on without this step. Otherwise move the folder out, or save its records with ${salvageCommandText(facts)}.`,
+    find: faultInEachLogWhere(
+      (log, facts) => hasUnknownTopicId(log, facts) && !hasWrongTopicId(log, facts) && !isSavedToLogEnd(log, facts),
     ),
   },
   missingLog: {
-    reactions: everywhere('starts'),
+    reactions: inEveryKafkaKind('starts'),
     is: 'is listed in a checkpoint, and has no folder in these directories',
     byHand:
       'If it was moved or renamed, put it back. Otherwise the replica starts empty, and as a leader of a tiered topic it deletes the remote segments.',
@@ -161,15 +165,18 @@ export const FOLDER_CHECKS = {
         const mayLead = (state.leader ?? facts.broker) === facts.broker
         const isRenamed = facts.dirs.some(({ logs, isScanned }) =>
           logs.some(
-            (log) => log.topicId === state.topicId && endOf(log) > 0 && !(isScanned && mayBeAssigned(log, facts)),
+            (log) =>
+              log.topicId === state.topicId &&
+              endOffsetOfLog(log) > 0 &&
+              !(isScanned && mayBeAssignedToBroker(log, facts)),
           ),
         )
         const reaction = isTiered(state, facts) === true || isRenamed ? 'destroys' : undefined
-        return when(true, join(dir.path, name), null, mayLead ? reaction : undefined)
+        return faultIf(true, join(dir.path, name), null, mayLead ? reaction : undefined)
       }),
   },
   inPlaceOfLog: {
-    reactions: everywhere('unknown'),
+    reactions: inEveryKafkaKind('unknown'),
     is: 'has the name of a partition, and is no folder',
     byHand: 'Move it out of the log directory.',
     find: ({ entries, isScanned }, facts) =>
@@ -180,17 +187,17 @@ export const FOLDER_CHECKS = {
         .map(({ path }) => ({ path, remedy: null })),
   },
   otherStray: {
-    reactions: everywhere('starts'),
+    reactions: inEveryKafkaKind('starts'),
     is: 'holds records that Kafka has set aside, and does not serve',
     byHand: `If they are not of a deleted topic or a moved replica, move the new empty folder out, rename the stray back, and see that its partition.metadata has the topic's id. ${CHECK_AFTER_RENAME}`,
-    find: eachLog((log, facts) => {
-      if (log.role !== 'stray' || endOf(log) === 0 || !mayBeAssigned(log, facts)) return false
-      const isReplaced = namesakesOf(log, facts).some(holdsRecords)
-      return !isReplaced && (stateOf(log, facts) === undefined || hasOtherId(log, facts))
+    find: faultInEachLogWhere((log, facts) => {
+      if (log.role !== 'stray' || endOffsetOfLog(log) === 0 || !mayBeAssignedToBroker(log, facts)) return false
+      const isReplaced = currentLogsOfPartition(log, facts).some(isCurrentLogWithRecords)
+      return !isReplaced && (partitionStateOfLog(log, facts) === undefined || hasOtherTopicId(log, facts))
     }),
   },
   setAside: {
-    reactions: everywhere('starts'),
+    reactions: inEveryKafkaKind('starts'),
     is: 'does not count as a replica of this broker, and Kafka does not serve it',
     find: (dir, facts) =>
       dir.logs
@@ -200,58 +207,79 @@ export const FOLDER_CHECKS = {
 } as const satisfies Record<string, StartCheck>
 
 /** Whether Kafka will not serve this log, and is right not to, so that no other check reports it as a fault. */
-function isRightlySetAside(log: LogFacts, facts: Scene): boolean {
-  if (!mayBeAssigned(log, facts)) return true
-  if (hasOtherId(log, facts)) return !hasWrongTopicId(log, facts)
-  return facts.line === 'kraft' && log.idText === null && (!holdsRecords(log) || isSuperseded(log, facts))
+function isRightlySetAside(log: LogFacts, facts: BrokerFacts): boolean {
+  if (!mayBeAssignedToBroker(log, facts)) return true
+  if (hasOtherTopicId(log, facts)) return !hasWrongTopicId(log, facts)
+  return (
+    facts.kafkaKind === 'kraft' && log.idText === null && (!isCurrentLogWithRecords(log) || isSuperseded(log, facts))
+  )
 }
 
 /** The partition's logs that Kafka checks for duplicates. From 3.7 on, KRaft first sets strays aside. */
-function logsCheckedForDuplicates(log: LogFacts, facts: Scene): readonly LogFacts[] {
-  const named = namesakesOf(log, facts)
-  if (facts.line !== 'kraft') return named
-  return named.filter((one) => one.idText !== null && !hasOtherId(one, facts) && mayBeAssigned(one, facts))
+function logsCheckedForDuplicates(log: LogFacts, facts: BrokerFacts): readonly LogFacts[] {
+  const named = currentLogsOfPartition(log, facts)
+  if (facts.kafkaKind !== 'kraft') return named
+  return named.filter((one) => one.idText !== null && !hasOtherTopicId(one, facts) && mayBeAssignedToBroker(one, facts))
 }
 
 /**
  * Whether another folder of the partition is the real replica. That folder needs the current topic id. It also needs
  * records, unless this log has none or belongs to another topic.
  */
-function isSuperseded(log: LogFacts, facts: Scene): boolean {
+function isSuperseded(log: LogFacts, facts: BrokerFacts): boolean {
   const isReplica = (other: LogFacts): boolean =>
-    hasWholeId(other, facts) &&
-    !hasOtherId(other, facts) &&
-    (holdsRecords(other) || !holdsRecords(log) || hasOtherId(log, facts))
-  return namesakesOf(log, facts).some((other) => other !== log && isReplica(other))
+    hasValidTopicId(other, facts) &&
+    !hasOtherTopicId(other, facts) &&
+    (isCurrentLogWithRecords(other) || !isCurrentLogWithRecords(log) || hasOtherTopicId(log, facts))
+  return currentLogsOfPartition(log, facts).some((other) => other !== log && isReplica(other))
 }
 
 /** Whether the log has another topic's id, although it is the broker's only folder for a replica that was in sync. */
-function hasWrongTopicId(log: LogFacts, facts: Scene): boolean {
-  return holdsRecords(log) && hasOtherId(log, facts) && isCountedOn(log, facts) && !isSuperseded(log, facts)
+function hasWrongTopicId(log: LogFacts, facts: BrokerFacts): boolean {
+  return (
+    isCurrentLogWithRecords(log) &&
+    hasOtherTopicId(log, facts) &&
+    wasInSyncOrOnlyReplica(log, facts) &&
+    !isSuperseded(log, facts)
+  )
 }
 
-function hasUnknownTopicId(log: LogFacts, facts: Scene): boolean {
-  if (!holdsRecords(log) || !hasWholeId(log, facts) || !facts.hasAllPartitions) return false
-  return !facts.topicIds.has(log.topicId) && namesakesOf(log, facts).length === 1
+function hasUnknownTopicId(log: LogFacts, facts: BrokerFacts): boolean {
+  if (!isCurrentLogWithRecords(log) || !hasValidTopicId(log, facts) || !facts.hasAllPartitions) return false
+  return !facts.topicIds.has(log.topicId) && currentLogsOfPartition(log, facts).length === 1
 }
 
 /** Whether this -stray, -future or -delete folder is the partition's longest, while its current logs are empty. */
-function isOnlyCopy(log: LogFacts, facts: Scene): boolean {
+function isOnlyCopy(log: LogFacts, facts: BrokerFacts): boolean {
   const isCandidate = (one: LogFacts): boolean =>
-    one.role !== 'current' && partitionName(one) === partitionName(log) && endOf(one) > 0 && !hasOtherId(one, facts)
-  if (!isCandidate(log) || !mayBeAssigned(log, facts) || !namesakesOf(log, facts).every(isEmpty)) return false
-  return facts.dirs.flatMap(({ logs }) => logs.filter(isCandidate)).sort((a, b) => endOf(b) - endOf(a))[0] === log
+    one.role !== 'current' &&
+    partitionName(one) === partitionName(log) &&
+    endOffsetOfLog(one) > 0 &&
+    !hasOtherTopicId(one, facts)
+  if (
+    !isCandidate(log) ||
+    !mayBeAssignedToBroker(log, facts) ||
+    !currentLogsOfPartition(log, facts).every(isEmptyOnDisk)
+  )
+    return false
+  return (
+    facts.dirs
+      .flatMap(({ logs }) => logs.filter(isCandidate))
+      .sort((a, b) => endOffsetOfLog(b) - endOffsetOfLog(a))[0] === log
+  )
 }
 
 /**
  * Renames a folder back to its partition's name. That is proven right only for a stray with the current topic id. If
  * the topic id is missing, the next inspection writes it.
  */
-function renameBack(log: LogFacts, facts: Scene, dir: DirFacts): Remedy {
+function renameBack(log: LogFacts, facts: BrokerFacts, dir: LogDirFacts): Remedy {
   const back = { kind: 'rename', path: log.path, to: join(dir.path, partitionName(log)) } as const
-  const changes = [...namesakesOf(log, facts).map(({ path }) => aside(path)), back]
-  const remedy = provenIf(log.role === 'stray' && hasPresentId(log, facts), changes)
-  return remedy.accept === undefined && mayRevealDeleted(log, facts) ? { changes, accept: 'deletedRecords' } : remedy
+  const changes = [...currentLogsOfPartition(log, facts).map(({ path }) => moveAsideChange(path)), back]
+  const remedy = automaticIfProven(log.role === 'stray' && hasCurrentTopicId(log, facts), changes)
+  return remedy.accept === undefined && mayRevealDeletedRecords(log, facts)
+    ? { changes, accept: 'deletedRecords' }
+    : remedy
 }
 
 /**
@@ -260,26 +288,28 @@ function renameBack(log: LogFacts, facts: Scene, dir: DirFacts): Remedy {
  * may be left from a topic that was deleted while its directory was offline, and the remedy is only offered. Example: a
  * log with epoch 12 cannot belong to a partition in epoch 3. Without a cluster, the topic's other logs supply the id.
  */
-function writeTopicId(log: LogFacts, facts: Scene): Remedy | null {
-  const state = stateOf(log, facts)
+function writeTopicId(log: LogFacts, facts: BrokerFacts): Remedy | null {
+  const state = partitionStateOfLog(log, facts)
   const siblings = facts.hasAllPartitions
     ? []
     : [...facts.current.values()].flat().filter(({ topic }) => topic === log.topic)
-  const [agreed, other] = new Set(siblings.filter((one) => hasWholeId(one, facts)).map(({ topicId }) => topicId))
+  const [agreed, other] = new Set(siblings.filter((one) => hasValidTopicId(one, facts)).map(({ topicId }) => topicId))
   const topicId = state?.topicId ?? (other === undefined ? agreed : null)
   if (topicId == null || isSuperseded(log, facts)) return null
   const isAllRead = facts.layout === null || facts.dirs.length >= facts.layout.logDirs.length
-  const isOnly = isAllRead && namesakesOf(log, facts).length === 1
+  const isOnly = isAllRead && currentLogsOfPartition(log, facts).length === 1
   const fitsEpochs = (log.offsets?.latestEpoch ?? 0) <= (state?.leaderEpoch ?? -1)
   const path = join(log.path, TOPIC_ID_FILE)
   // In ZooKeeper mode, Kafka writes the present id into a missing file by itself.
   const changes =
-    facts.line === 'zookeeper' ? [aside(path)] : rewrite(path, topicIdText(topicId), log.idText !== null, facts)
-  return provenIf(isEmpty(log) || (isCountedOn(log, facts) && isOnly && fitsEpochs), changes)
+    facts.kafkaKind === 'zookeeper'
+      ? [moveAsideChange(path)]
+      : replaceFileChanges(path, partitionMetadataText(topicId), log.idText !== null, facts)
+  return automaticIfProven(isEmptyOnDisk(log) || (wasInSyncOrOnlyReplica(log, facts) && isOnly && fitsEpochs), changes)
 }
 
 /** Kafka's reaction to a damaged partition.metadata. `text` is undefined if the file cannot be read. */
-function reactionToId(text: string | undefined): Reaction {
+function reactionToId(text: string | undefined): KafkaReaction {
   // As measured on 4.4.0, Kafka exits on an empty or cut-off file, and takes the directory offline for a zeroed one.
   if (text === '' || /^version: 0\ntopic_id: [\w-]{1,20}$/.test(text ?? '')) return 'exits'
   return text?.replaceAll('\0', '') === '' ? 'offline' : 'unknown'
@@ -289,11 +319,11 @@ function reactionToId(text: string | undefined): Reaction {
  * Sorts duplicate logs so that the one to keep is first. It prefers the current topic id, then the higher log end, then
  * the higher log start, and then the log that its directory's high watermark checkpoint lists.
  */
-function keepingOrder(a: LogFacts, b: LogFacts, facts: Scene): number {
+function keepingOrder(a: LogFacts, b: LogFacts, facts: BrokerFacts): number {
   const isListed = ({ offsets }: LogFacts): number => Number(offsets?.highWatermark != null)
   const startOf = ({ offsets }: LogFacts): number => offsets?.logStartOffset ?? 0
-  const byId = Number(hasOtherId(a, facts)) - Number(hasOtherId(b, facts))
-  return byId || endOf(b) - endOf(a) || startOf(b) - startOf(a) || isListed(b) - isListed(a)
+  const byId = Number(hasOtherTopicId(a, facts)) - Number(hasOtherTopicId(b, facts))
+  return byId || endOffsetOfLog(b) - endOffsetOfLog(a) || startOf(b) - startOf(a) || isListed(b) - isListed(a)
 }
 
 function fingerprintOf({ offsets }: LogFacts): unknown {

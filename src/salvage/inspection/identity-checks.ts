@@ -1,9 +1,25 @@
 import { join } from 'node:path'
 import { HELD_META, HOLDING_LINE, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
-import { everywhere, type Hit, provenIf, type Remedy, rewrite, type StartCheck, when } from './check.js'
-import { clusterOf, hasPresentId, hasWholeId, holdsRecords, isCountedOn, mayBeAssigned, type Scene } from './scene.js'
-import type { DirFacts, LogFacts } from './start-facts.js'
+import {
+  automaticIfProven,
+  type FaultyPath,
+  faultIf,
+  inEveryKafkaKind,
+  type Remedy,
+  replaceFileChanges,
+  type StartCheck,
+} from './check.js'
+import {
+  type BrokerFacts,
+  expectedClusterIdOf,
+  hasCurrentTopicId,
+  hasValidTopicId,
+  isCurrentLogWithRecords,
+  mayBeAssignedToBroker,
+  wasInSyncOrOnlyReplica,
+} from './scene.js'
+import type { LogDirFacts, LogFacts } from './start-facts.js'
 
 const NEW_ID =
   'Kafka assigns a new directory id, and its partitions may stay without a leader until you restart the broker again.'
@@ -12,22 +28,26 @@ const OTHER_DISK = "If this is another broker's disk, this broker serves its log
 /** The checks of which cluster and broker meta.properties names. No remedy changes a cluster id. */
 export const IDENTITY_CHECKS = {
   held: {
-    reactions: everywhere('exits'),
+    reactions: inEveryKafkaKind('exits'),
     is: 'still holds the broker down after an interrupted copy or remedy',
     remedy: `Release the broker: move ${HELD_META} back over it.`,
     find: (dir) =>
       metaFaultIf(dir, isHeld(dir), { changes: [{ kind: 'release', path: join(dir.path, META_PROPERTIES) }] }),
   },
   otherCluster: {
-    reactions: everywhere('exits'),
+    reactions: inEveryKafkaKind('exits'),
     is: 'names another cluster',
     byHand:
       'Mount the right disk, restore meta.properties from a backup, or point the broker at its old controllers. Do not edit the id or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.',
     find: (dir, facts) =>
-      metaFaultIf(dir, hasValidMeta(dir) && (dir.meta?.clusterId ?? clusterOf(facts)) !== clusterOf(facts), null),
+      metaFaultIf(
+        dir,
+        hasValidMeta(dir) && (dir.meta?.clusterId ?? expectedClusterIdOf(facts)) !== expectedClusterIdOf(facts),
+        null,
+      ),
   },
   otherNode: {
-    reactions: everywhere('exits'),
+    reactions: inEveryKafkaKind('exits'),
     is: 'names another node',
     remedy: "Write this broker's node id into it.",
     risk: OTHER_DISK,
@@ -35,24 +55,33 @@ export const IDENTITY_CHECKS = {
       "Mount this broker's own disk. Correct node.id in the file only if you are sure that this disk is the right one.",
     find(dir, facts) {
       const { meta } = dir
-      if (meta === null || meta.broker === facts.broker || meta.clusterId !== clusterOf(facts) || !hasValidMeta(dir))
+      if (
+        meta === null ||
+        meta.broker === facts.broker ||
+        meta.clusterId !== expectedClusterIdOf(facts) ||
+        !hasValidMeta(dir)
+      )
         return []
       // The disk may belong to another broker or a controller, and be here through a wrong mount or setting.
       const isRegistered = facts.directoryIds.includes(meta.directoryId ?? '')
       const mayBeOwn = facts.directoryIds.length === 0 && facts.brokers?.includes(meta.broker) === false
       const isOffered = isRegistered || (mayBeOwn && dir.logs.some((log) => isOwnReplica(log, facts)))
-      return metaFaultIf(dir, true, isOffered ? provenIf(isRegistered, writeMeta(dir, facts, meta.directoryId)) : null)
+      return metaFaultIf(
+        dir,
+        true,
+        isOffered ? automaticIfProven(isRegistered, writeMeta(dir, facts, meta.directoryId)) : null,
+      )
     },
   },
   unformatted: {
     reactions: { kraft: 'exits', earlyKraft: 'exits', zookeeper: 'empty' },
     is: 'has neither meta.properties nor a log',
-    byHand: (_, { line }) =>
-      line === 'zookeeper'
+    byHand: (_, { kafkaKind }) =>
+      kafkaKind === 'zookeeper'
         ? 'Mount its volume. Skip this step only if it is a new disk.'
         : 'Mount its volume. Only if it is a new disk, format it with "kafka-storage format --ignore-formatted --cluster-id ID --config FILE".',
     find: (dir) =>
-      when(dir.meta === null && isBlank(dir), dir.path, null, dir.metaText === null ? undefined : 'unknown'),
+      faultIf(dir.meta === null && isBlank(dir), dir.path, null, dir.metaText === null ? undefined : 'unknown'),
   },
   noMeta: {
     // In ZooKeeper mode, Kafka writes a missing file by itself.
@@ -60,7 +89,7 @@ export const IDENTITY_CHECKS = {
     is: 'is missing or damaged',
     remedy: 'Write it again. If you moved it to hold the broker down, this releases the broker.',
     risk: OTHER_DISK,
-    cost: (dir, facts) => (facts.line === 'kraft' && directoryIdOf(dir, facts) === null ? NEW_ID : null),
+    cost: (dir, facts) => (facts.kafkaKind === 'kraft' && directoryIdOf(dir, facts) === null ? NEW_ID : null),
     byHand:
       "If these logs are this broker's, restore the file from a backup. Formatting would change the directory id.",
     isMetFirst: true,
@@ -68,11 +97,11 @@ export const IDENTITY_CHECKS = {
       if (hasValidMeta(dir) || (dir.meta === null && isBlank(dir))) return []
       const owned = ownership(dir, facts)
       const hasId = facts.layout?.config?.hasNodeId === true || facts.dirs.some(hasValidMeta)
-      if (facts.line === 'zookeeper' && dir.metaText === null && hasId && owned === 'proven') return []
-      const isOffered = owned !== 'none' && clusterOf(facts) !== null && facts.line !== null
-      const remedy = provenIf(owned === 'proven', writeMeta(dir, facts, directoryIdOf(dir, facts)))
+      if (facts.kafkaKind === 'zookeeper' && dir.metaText === null && hasId && owned === 'proven') return []
+      const isOffered = owned !== 'none' && expectedClusterIdOf(facts) !== null && facts.kafkaKind !== null
+      const remedy = automaticIfProven(owned === 'proven', writeMeta(dir, facts, directoryIdOf(dir, facts)))
       const path = join(dir.path, META_PROPERTIES)
-      return when(true, path, isOffered ? remedy : null, dir.metaText === null ? undefined : 'unknown')
+      return faultIf(true, path, isOffered ? remedy : null, dir.metaText === null ? undefined : 'unknown')
     },
   },
   sameDirectoryId: {
@@ -84,12 +113,12 @@ export const IDENTITY_CHECKS = {
     find(dir, facts) {
       const id = dir.meta?.directoryId ?? null
       const isSecond = id !== null && facts.dirs.find(({ meta }) => meta?.directoryId === id) !== dir
-      const isOwn = dir.meta?.broker === facts.broker && dir.meta.clusterId === clusterOf(facts)
+      const isOwn = dir.meta?.broker === facts.broker && dir.meta.clusterId === expectedClusterIdOf(facts)
       const hasTwins = dir.logs.some(({ folder }) => (facts.current.get(folder)?.length ?? 0) > 1)
       return metaFaultIf(
         dir,
         isSecond && isOwn && hasValidMeta(dir),
-        provenIf(!hasTwins, writeMeta(dir, facts, unclaimedId(facts))),
+        automaticIfProven(!hasTwins, writeMeta(dir, facts, unclaimedId(facts))),
       )
     },
   },
@@ -100,25 +129,29 @@ export const IDENTITY_CHECKS = {
     find(dir, { directoryIds }) {
       const id = dir.meta?.directoryId ?? null
       const isNew = id === null || (directoryIds.length > 0 && !directoryIds.includes(id))
-      return metaFaultIf(dir, isNew && hasValidMeta(dir) && dir.isScanned && dir.logs.some(holdsRecords), null)
+      return metaFaultIf(
+        dir,
+        isNew && hasValidMeta(dir) && dir.isScanned && dir.logs.some(isCurrentLogWithRecords),
+        null,
+      )
     },
   },
 } as const satisfies Record<string, StartCheck>
 
-function metaFaultIf({ path }: DirFacts, isFound: boolean, remedy: Remedy | null): Hit[] {
-  return when(isFound, join(path, META_PROPERTIES), remedy)
+function metaFaultIf({ path }: LogDirFacts, isFound: boolean, remedy: Remedy | null): FaultyPath[] {
+  return faultIf(isFound, join(path, META_PROPERTIES), remedy)
 }
 
-function isHeld({ metaText, entries }: DirFacts): boolean {
+function isHeld({ metaText, entries }: LogDirFacts): boolean {
   return metaText === null ? entries.some(({ name }) => name === HELD_META) : metaText.startsWith(HOLDING_LINE)
 }
 
-function isBlank({ logs, metadata }: DirFacts): boolean {
+function isBlank({ logs, metadata }: LogDirFacts): boolean {
   return logs.length === 0 && metadata === null
 }
 
 /** Whether meta.properties has the keys that Kafka needs, contains only settings, and is not cut off. */
-function hasValidMeta({ meta, metaText }: DirFacts): boolean {
+function hasValidMeta({ meta, metaText }: LogDirFacts): boolean {
   if (meta === null || metaText === null) return false
   const lines = metaText.split(/\r?\n/).filter((line) => !/^\s*(#|$)/.test(line))
   const isSetting = (line: string): boolean => /^\s*[\w.]+\s*[=:][ -~]+$/.test(line)
@@ -136,29 +169,29 @@ function hasValidMeta({ meta, metaText }: DirFacts): boolean {
  * - none: nothing links it to this broker. Giving it this broker's ids would turn all of its logs into strays.
  * - possible: anything in between.
  */
-function ownership(dir: DirFacts, facts: Scene): 'proven' | 'possible' | 'none' {
+function ownership(dir: LogDirFacts, facts: BrokerFacts): 'proven' | 'possible' | 'none' {
   if (facts.directoryIds.includes(dir.meta?.directoryId ?? '')) return 'proven'
   const logs = dir.logs.filter(({ role }) => role === 'current')
   const own = logs.filter((log) => isOwnReplica(log, facts))
   if (own.length === 0) {
     const mayBeOwn = (log: LogFacts): boolean =>
-      mayBeAssigned(log, facts) && !(facts.hasAllPartitions && hasWholeId(log, facts))
+      mayBeAssignedToBroker(log, facts) && !(facts.hasAllPartitions && hasValidTopicId(log, facts))
     const isUnknown = logs.length === 0 || logs.some(mayBeOwn)
     return isUnknown && facts.dirs.some((other) => hasValidMeta(other) && other.meta?.broker === facts.broker)
       ? 'possible'
       : 'none'
   }
   const isAlone = own.every(({ folder }) => facts.current.get(folder)?.length === 1)
-  const isNeeded = own.some((log) => isCountedOn(log, facts))
-  return isAlone && isNeeded && logs.every((log) => mayBeAssigned(log, facts)) ? 'proven' : 'possible'
+  const isNeeded = own.some((log) => wasInSyncOrOnlyReplica(log, facts))
+  return isAlone && isNeeded && logs.every((log) => mayBeAssignedToBroker(log, facts)) ? 'proven' : 'possible'
 }
 
-function isOwnReplica(log: LogFacts, facts: Scene): boolean {
-  return mayBeAssigned(log, facts) && hasPresentId(log, facts)
+function isOwnReplica(log: LogFacts, facts: BrokerFacts): boolean {
+  return mayBeAssignedToBroker(log, facts) && hasCurrentTopicId(log, facts)
 }
 
 /** Returns the registered directory id that no directory has, if exactly one id and one directory are left over. */
-function unclaimedId({ directoryIds, dirs, layout }: Scene): string | null {
+function unclaimedId({ directoryIds, dirs, layout }: BrokerFacts): string | null {
   const scanned = dirs.filter(({ isScanned }) => isScanned)
   const claimed = new Set(scanned.filter(hasValidMeta).flatMap(({ meta }) => meta?.directoryId ?? []))
   const [only = null, ...others] = directoryIds.filter((id) => !claimed.has(id))
@@ -167,18 +200,20 @@ function unclaimedId({ directoryIds, dirs, layout }: Scene): string | null {
 }
 
 /** Recovers a directory's id from its damaged meta.properties, or else takes the unclaimed registered id. */
-function directoryIdOf({ metaText, isScanned }: DirFacts, facts: Scene): string | null {
+function directoryIdOf({ metaText, isScanned }: LogDirFacts, facts: BrokerFacts): string | null {
   return /^directory\.id=([\w-]{22})$/m.exec(metaText ?? '')?.[1] ?? (isScanned ? unclaimedId(facts) : null)
 }
 
-function writeMeta({ path: dir, metaText }: DirFacts, facts: Scene, directoryId: string | null): Change[] {
+function writeMeta({ path: dir, metaText }: LogDirFacts, facts: BrokerFacts, directoryId: string | null): Change[] {
   const path = join(dir, META_PROPERTIES)
   const node =
-    facts.line === 'zookeeper' ? [`broker.id=${facts.broker}`, 'version=0'] : [`node.id=${facts.broker}`, 'version=1']
+    facts.kafkaKind === 'zookeeper'
+      ? [`broker.id=${facts.broker}`, 'version=0']
+      : [`node.id=${facts.broker}`, 'version=1']
   const lines = [
-    `cluster.id=${clusterOf(facts)}`,
+    `cluster.id=${expectedClusterIdOf(facts)}`,
     ...node,
     ...(directoryId === null ? [] : [`directory.id=${directoryId}`]),
   ]
-  return rewrite(path, `${lines.join('\n')}\n`, metaText !== null, facts)
+  return replaceFileChanges(path, `${lines.join('\n')}\n`, metaText !== null, facts)
 }

@@ -9,17 +9,23 @@ import type { NodeConfig } from '../files/layout.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { forEachIn } from '../log-dir/entries.js'
 import { METADATA_TOPIC, parseFolder } from '../log-dir/folder-names.js'
-import { topicIdIn } from '../log-dir/log-copies.js'
+import { readTopicIdOfFolder } from '../log-dir/log-copies.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
-import type { SegmentFlaw, SegmentsChecked } from '../log-dir/segment-flaws.js'
-import { type Loading, StoredLog } from '../log-dir/stored-log.js'
-import { type InspectedDirectory, type InspectedLog, type Inspection, MOST_LOGS, offsetsSchema } from './inspection.js'
+import type { SegmentCheckResult, SegmentFlaw } from '../log-dir/segment-flaws.js'
+import { type LogLoadOutcome, StoredLog } from '../log-dir/stored-log.js'
+import {
+  type InspectedDirectory,
+  type InspectedLog,
+  type Inspection,
+  logOffsetsSchema,
+  MAX_INSPECTED_LOGS,
+} from './inspection.js'
 
 /** How many bytes an inspection reads in addition to the ends of the logs. All logs get an equal share. */
 const EXTRA_BYTES = 32 * 1024 * 1024
 
 /** The result for the metadata log, whose segments `readMetadataLog` checks instead. */
-const NOT_CHECKED: SegmentsChecked = { flaws: [], unreadBytes: 0 }
+const NOT_CHECKED: SegmentCheckResult = { flaws: [], unreadBytes: 0 }
 
 export interface InspectOptions {
   readonly now: Date
@@ -88,7 +94,8 @@ async function inspectDir(
 ): Promise<InspectedDirectory> {
   const { path, directoryId, cleanShutdown, missingLogs, warnings } = dir
   const named = logFoldersIn(dir)
-  if (named.length > MOST_LOGS) throw new InputFileError(`${path}: has more than ${count(MOST_LOGS)} logs`)
+  if (named.length > MAX_INSPECTED_LOGS)
+    throw new InputFileError(`${path}: has more than ${count(MAX_INSPECTED_LOGS)} logs`)
   const read = await forEachIn(
     path,
     named,
@@ -127,7 +134,7 @@ async function inspectLog(
   const known = options.unchanged?.get(path)
   if (known !== undefined) return known
   const warnings: string[] = []
-  const identity = { ...name, topicId: await topicIdIn(dir.files, path) }
+  const identity = { ...name, topicId: await readTopicIdOfFolder(dir.files, path) }
   try {
     const isCompacted = options.isCompacted?.(name.topic)
     const stored = await StoredLog.open({ dir, path }, { ...name, isCompacted }, 'tail', (text) => warnings.push(text))
@@ -138,7 +145,7 @@ async function inspectLog(
     const { flaws, unreadBytes } =
       name.topic === METADATA_TOPIC ? NOT_CHECKED : await stored.check(dir.checkpointsOf(name), allowance)
     const { damage: found, ...loaded } = withFlaws(await stored.loading(), flaws, stored)
-    const offsets = offsetsSchema.safeParse(offsetsOf(stored)).data ?? null
+    const offsets = logOffsetsSchema.safeParse(offsetsOf(stored)).data ?? null
     const damage = offsets === null ? [...found, `${path} has offsets that no log can have`] : [...found]
     return {
       ...identity,
@@ -158,7 +165,7 @@ async function inspectLog(
 }
 
 /** Adds the damage found inside segments, and lowers the log end to where Kafka's recovery would truncate. */
-function withFlaws(loading: Loading, flaws: readonly SegmentFlaw[], { files, log }: StoredLog): Loading {
+function withFlaws(loading: LogLoadOutcome, flaws: readonly SegmentFlaw[], { files, log }: StoredLog): LogLoadOutcome {
   const inner = flaws.filter(({ rest, leavesGap }) => leavesGap === true || rest === 'records')
   const lines = inner
     .map(({ file, rest, intactBytes }) => [join(files.folder, file), rest, intactBytes] as const)

@@ -8,13 +8,13 @@ import { FOLDER_ROLES } from '../log-dir/folder-names.js'
 import { segmentFlawSchema } from '../log-dir/segment-flaws.js'
 
 /** Maximum logs in one inspected directory. */
-export const MOST_LOGS = 200_000
+export const MAX_INSPECTED_LOGS = 200_000
 
 const whole = z.int().min(0)
 const id = z.string().min(1).max(255)
 const lines = z.array(z.string().max(20_000))
 
-export const offsetsSchema = z
+export const logOffsetsSchema = z
   .strictObject({
     logStartOffset: whole,
     /** The offset after the last intact batch. For a damaged log without `loaded`, it may come from a checkpoint. */
@@ -46,7 +46,7 @@ const log = z.strictObject({
   partition: whole,
   topicId: id.nullable(),
   /** Null if the folder cannot be read. */
-  offsets: offsetsSchema.nullable(),
+  offsets: logOffsetsSchema.nullable(),
   /** One message for each damage that was found. If there is any, the log end is uncertain. */
   damage: lines,
   /** For a damaged log: its end after Kafka's recovery, and whether the batches that remain are undamaged. */
@@ -74,7 +74,7 @@ const directory = z.strictObject({
   warnings: lines,
   /** The logs that the directory's checkpoint lists but that have no folder, if there are any. */
   missingLogs: lines.exactOptional(),
-  logs: z.array(log).max(MOST_LOGS),
+  logs: z.array(log).max(MAX_INSPECTED_LOGS),
   /** Whether Kafka will use the directory after a start. Absent if that is unknown. */
   online: z.boolean().exactOptional(),
 })
@@ -100,12 +100,12 @@ export type Inspection = z.output<typeof inspectionSchema>
 export type InspectedDirectory = z.output<typeof directory>
 export type InspectedLog = z.output<typeof log>
 
-export function logsOf({ directories }: Inspection): InspectedLog[] {
+export function inspectedLogsOf({ directories }: Inspection): InspectedLog[] {
   return directories.flatMap(({ logs }) => logs)
 }
 
 /** The inspected directories that are in log.dirs, which excludes a separate metadata.log.dir. */
-export function logDirsOf({ directories }: Inspection): InspectedDirectory[] {
+export function inspectedLogDirsOf({ directories }: Inspection): InspectedDirectory[] {
   return directories.filter(({ isMetadataOnly }) => isMetadataOnly !== true)
 }
 
@@ -113,7 +113,7 @@ const KIND = 'kafka-recovery inspection'
 const FORMAT = 1
 
 /** Maximum size of an inspection file in bytes, which allows about 600 bytes for each of 200,000 logs. */
-export const INSPECTION_BYTES = 128 * 1024 * 1024
+export const MAX_INSPECTION_FILE_BYTES = 128 * 1024 * 1024
 
 /** Builds the JSON contents of an inspection file, with its format number and checksum. */
 export function inspectionDocument(inspection: Inspection): object {
@@ -132,7 +132,8 @@ export function looksLikeInspection(bytes: Uint8Array): boolean {
 
 /** @throws InputFileError if the file is not an inspection, has a newer format, or was edited */
 export function parseInspection(bytes: Uint8Array, file: string): Inspection {
-  if (bytes.length > INSPECTION_BYTES) throw new InputFileError(`${file}: ${tooLargeText(INSPECTION_BYTES, false)}`)
+  if (bytes.length > MAX_INSPECTION_FILE_BYTES)
+    throw new InputFileError(`${file}: ${tooLargeText(MAX_INSPECTION_FILE_BYTES, false)}`)
   const { value } = readStrictJson(bytes, file)
   if (!isJsonObject(value) || value.kind !== KIND) {
     throw new InputFileError(`${file}: is not a file of kafka-recovery inspect`)

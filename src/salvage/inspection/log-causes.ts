@@ -1,7 +1,7 @@
 import { IDENTITY_CHECKS } from './identity-checks.js'
 
 /** Matches login errors. They are never quoted, since they can contain a part of a password. */
-export const LOGIN = /jaas|LoginModule|LoginException/i
+export const LOGIN_ERROR_PATTERN = /jaas|LoginModule|LoginException/i
 
 /** The advice for errors about files. The message does not show which file is at fault, or whether it still is. */
 const CHECK_DISKS = 'Run inspect or recover to check its disks and find the remedy.'
@@ -10,7 +10,7 @@ const CHECK_DISKS = 'Run inspect or recover to check its disks and find the reme
  * The known causes of a failed start, each with its phrase in server.log and the advice. The first match counts. The
  * host's limits come first, because Kafka reports them as an error of whichever healthy file it was opening.
  */
-export const LOG_CAUSES: readonly (readonly [phrase: RegExp, advice: string])[] = [
+export const START_FAILURE_CAUSES: readonly (readonly [phrase: RegExp, advice: string])[] = [
   [/Too many open files/, 'Raise its limit of open files (LimitNOFILE or ulimit -n). The file is not at fault.'],
   [/Map failed/, 'Raise vm.max_map_count, or its limit of address space (ulimit -v). The file is not at fault.'],
   [/OutOfMemoryError: (Java heap|GC overhead)/, 'Give it a larger heap, with -Xmx in KAFKA_HEAP_OPTS.'],
@@ -23,7 +23,7 @@ export const LOG_CAUSES: readonly (readonly [phrase: RegExp, advice: string])[] 
   [/Failed to acquire lock on file/, 'Stop the process that holds the lock; inspect names it. Do not delete .lock.'],
   [/failed to bind to|BindException/, 'Stop the process that has the port (ss -ltnp), or correct listeners.'],
   [/load (PEM )?SSL keystore|NoSuchFile.*\.(p12|jks|pem)\b/, "Check that store's path, owner, type and password."],
-  [LOGIN, 'Correct its JAAS settings.'],
+  [LOGIN_ERROR_PATTERN, 'Correct its JAAS settings.'],
   [/Invalid cluster\.id|INCONSISTENT_CLUSTER_ID|InconsistentClusterId/, IDENTITY_CHECKS.otherCluster.byHand],
   [
     /DUPLICATE_BROKER_REG|NodeExists/,

@@ -1,5 +1,5 @@
 /** One logged event in a broker's server.log. */
-export interface LogEntry {
+export interface ServerLogEntry {
   readonly isError: boolean
   /** The message without its time and level, followed by the lines of its stack trace. */
   readonly lines: string[]
@@ -14,17 +14,20 @@ const PREFIXES = [
 /** Matches the start of an entry. In log4j, log4j2 and slf4j-simple, only a time and a thread precede the level. */
 const HEAD = /^(?:[\d[].{0,160}?[ []|\[)??(TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\]?:? +/
 /** Matches the messages of a JVM that cannot start, which have no log level. */
-export const NO_JVM = /^(Error occurred during init|Error: (Could not find|Exception thrown)|Unrecognized (VM )?option)/
+export const JVM_START_FAILURE_PATTERN =
+  /^(Error occurred during init|Error: (Could not find|Exception thrown)|Unrecognized (VM )?option)/
 /** Matches the messages in which the JVM or systemd reports that the process died, which have no log level. */
-export const ENDED = /^(Exception in thread "main"|# There is insufficient|Terminating due to|\S+: .* the OOM killer)/
+export const PROCESS_DEATH_PATTERN =
+  /^(Exception in thread "main"|# There is insufficient|Terminating due to|\S+: .* the OOM killer)/
 
 /** Splits a server log in any common format into entries. An unknown format gives no entries. */
-export function entriesIn(log: string): LogEntry[] {
-  const entries: LogEntry[] = []
+export function parseServerLog(log: string): ServerLogEntry[] {
+  const entries: ServerLogEntry[] = []
   for (const line of log.split(/\r?\n/).flatMap(unwrapped)) {
     const [head, level = ''] = HEAD.exec(line) ?? []
     if (head !== undefined) entries.push({ isError: /ERROR|FATAL/.test(level), lines: [line.slice(head.length)] })
-    else if (NO_JVM.test(line) || ENDED.test(line)) entries.push({ isError: true, lines: [line] })
+    else if (JVM_START_FAILURE_PATTERN.test(line) || PROCESS_DEATH_PATTERN.test(line))
+      entries.push({ isError: true, lines: [line] })
     else entries.at(-1)?.lines.push(line)
   }
   return entries

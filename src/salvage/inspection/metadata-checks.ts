@@ -1,25 +1,34 @@
 import { join } from 'node:path'
-import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
+import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
-import { aside, type Hit, inKraft, MOVE, provenIf, type StartCheck, saveAdvice, when } from './check.js'
-import { METADATA_FOLDER, QUORUM_STATE } from './metadata-log.js'
-import { holdsRecords, type Scene, stateOf } from './scene.js'
-import { BOOTSTRAP_FILE, type DirFacts, type LogFacts, type MetadataFacts } from './start-facts.js'
+import {
+  automaticIfProven,
+  type FaultyPath,
+  faultIf,
+  MOVE_OUT_REMEDY,
+  moveAsideChange,
+  onlyInKraft,
+  type StartCheck,
+  salvageCommandText,
+} from './check.js'
+import { METADATA_FOLDER, QUORUM_STATE_FILE } from './metadata-log.js'
+import { type BrokerFacts, isCurrentLogWithRecords, partitionStateOfLog } from './scene.js'
+import { BOOTSTRAP_FILE, type LogDirFacts, type LogFacts, type MetadataFacts } from './start-facts.js'
 
 const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
 /** The checks of the KRaft metadata log. A broker can fetch it again, but a sole controller has the only copy. */
 export const METADATA_CHECKS = {
   metadataLost: {
-    reactions: inKraft('destroys'),
+    reactions: onlyInKraft('destroys'),
     is: 'is missing, damaged or older than the logs, and no other controller is known to have the metadata',
     byHand: (_, facts) =>
-      `Kafka sets aside or deletes each log whose topic it does not know. Restore the folder from a backup, or from a broker that has a copy. If the metadata is lost for good, save the disks with ${saveAdvice(facts)}, and replay them into a new cluster.`,
+      `Kafka sets aside or deletes each log whose topic it does not know. Restore the folder from a backup, or from a broker that has a copy. If the metadata is lost for good, save the disks with ${salvageCommandText(facts)}, and replay them into a new cluster.`,
     find(dir, facts) {
       const isLost = mayBeOnlyCopy(facts)
         ? isMetadataLost(dir.metadata, facts)
         : facts.ranToTheEnd && hasNewerLog(facts)
-      return when(
+      return faultIf(
         isLost && dir === facts.metadataDir,
         dir.metadata?.damage?.path ?? join(dir.path, METADATA_FOLDER),
         null,
@@ -27,17 +36,22 @@ export const METADATA_CHECKS = {
     },
   },
   noMetadata: {
-    reactions: inKraft('unrecognised'),
+    reactions: onlyInKraft('unrecognised'),
     is: 'has no metadata log, nor has any other directory that was read',
     byHand: `If metadata.log.dir is a separate directory, add it with --log-dir: other faults may show only then. If ${METADATA_FOLDER} is lost on the only controller, do not start it: Kafka would set every log aside, or delete it.`,
     find(dir, facts) {
       const isUnseen =
         dir === facts.dirs[0] && facts.metadataDir === undefined && facts.layout?.config?.metadataDir == null
-      return when(isUnseen && mayBeOnlyCopy(facts), dir.path, null, facts.role === 'onlyVoter' ? 'unknown' : undefined)
+      return faultIf(
+        isUnseen && mayBeOnlyCopy(facts),
+        dir.path,
+        null,
+        facts.role === 'onlyVoter' ? 'unknown' : undefined,
+      )
     },
   },
   metadataSnapshot: {
-    reactions: inKraft('unknown'),
+    reactions: onlyInKraft('unknown'),
     is: 'is damaged',
     remedy: `Move ${METADATA_FOLDER} out; the broker fetches it from the controllers again.`,
     byHand: `On a broker without the controller role, whose controllers have its cluster id, move ${METADATA_FOLDER} out. On a controller it may be the only copy of the metadata.`,
@@ -45,31 +59,31 @@ export const METADATA_CHECKS = {
       if (!isDamaged(damage) || mayBeOnlyCopy(facts)) return []
       // With the metadata of another cluster, every log becomes a stray.
       const isSafe = facts.role === 'broker' && facts.hasAllPartitions && meta?.clusterId === facts.clusterId
-      return when(true, damage.path, isSafe ? { changes: [aside(path)] } : null)
+      return faultIf(true, damage.path, isSafe ? { changes: [moveAsideChange(path)] } : null)
     }),
   },
   quorumState: {
     // Kafka 3.6 discards a quorum-state file that it cannot parse.
     reactions: { kraft: 'exits', earlyKraft: 'unknown', zookeeper: null },
     is: 'is damaged',
-    remedy: MOVE,
+    remedy: MOVE_OUT_REMEDY,
     byHand:
       'On a broker without the controller role, move it out. A controller keeps its vote there: first see that the other voters have a leader.',
     find: inMetadata(({ quorumState, path: folder }, { role }) => {
       if (quorumState === null || isJson(quorumState)) return []
-      const path = join(folder, QUORUM_STATE)
+      const path = join(folder, QUORUM_STATE_FILE)
       // A voter that forgets its vote could vote twice in one epoch. That is harmless only if it is the sole voter.
-      const remedy = role === 'broker' || role === 'onlyVoter' ? { changes: [aside(path)] } : null
-      return when(true, path, remedy, quorumState.includes('}') ? 'unknown' : undefined)
+      const remedy = role === 'broker' || role === 'onlyVoter' ? { changes: [moveAsideChange(path)] } : null
+      return faultIf(true, path, remedy, quorumState.includes('}') ? 'unknown' : undefined)
     }),
   },
   metadataFile: {
-    reactions: inKraft('unknown'),
+    reactions: onlyInKraft('unknown'),
     is: 'is damaged',
     remedy: 'Move it out: Kafka starts without it, and writes again what it needs.',
     risk: 'The metadata log has no record, so a controller starts the cluster with default features.',
     find: inMetadata(({ path, idText, epochsFile, hasSegment }, _, dir) => {
-      const isIdDamaged = idText !== null && idText?.trimEnd() !== topicIdText(METADATA_TOPIC_ID)
+      const isIdDamaged = idText !== null && idText?.trimEnd() !== partitionMetadataText(METADATA_TOPIC_ID)
       // Kafka recovers this log at each start, and with it the leader epochs.
       const damaged = [
         isIdDamaged && TOPIC_ID_FILE,
@@ -78,19 +92,19 @@ export const METADATA_CHECKS = {
       const bootstrap = join(dir.path, BOOTSTRAP_FILE)
       return [
         ...damaged.flatMap((name) =>
-          name ? when(true, join(path, name), { changes: [aside(join(path, name))] }) : [],
+          name ? faultIf(true, join(path, name), { changes: [moveAsideChange(join(path, name))] }) : [],
         ),
-        ...when(dir.isBootstrapDamaged, bootstrap, provenIf(hasSegment, [aside(bootstrap)])),
+        ...faultIf(dir.isBootstrapDamaged, bootstrap, automaticIfProven(hasSegment, [moveAsideChange(bootstrap)])),
       ]
     }),
   },
   misplacedMetadata: {
-    reactions: inKraft('exits'),
+    reactions: onlyInKraft('exits'),
     is: 'is a metadata log outside the directory of the metadata log',
     byHand:
       'If it is the real one, correct metadata.log.dir or the order of log.dirs, or move it back. Otherwise move it out of the log directory.',
     find: (dir, { metadataDir }) =>
-      when(
+      faultIf(
         dir.metadata !== null && metadataDir !== undefined && dir !== metadataDir,
         join(dir.path, METADATA_FOLDER),
         null,
@@ -99,7 +113,7 @@ export const METADATA_CHECKS = {
 } as const satisfies Record<string, StartCheck>
 
 function inMetadata(
-  find: (metadata: MetadataFacts, facts: Scene, dir: DirFacts) => readonly Hit[],
+  find: (metadata: MetadataFacts, facts: BrokerFacts, dir: LogDirFacts) => readonly FaultyPath[],
 ): StartCheck['find'] {
   return (dir, facts) => (dir === facts.metadataDir && dir.metadata !== null ? find(dir.metadata, facts, dir) : [])
 }
@@ -108,7 +122,7 @@ function inMetadata(
  * Whether this node may hold the only copy of the metadata. If its role is unknown, that is assumed unless the cluster
  * answers, which proves that other nodes have the metadata.
  */
-function mayBeOnlyCopy({ role, hasAllPartitions }: Scene): boolean {
+function mayBeOnlyCopy({ role, hasAllPartitions }: BrokerFacts): boolean {
   return role === 'onlyVoter' || (role === null && !hasAllPartitions)
 }
 
@@ -117,11 +131,11 @@ function isDamaged(damage: MetadataFacts['damage']): damage is NonNullable<Metad
   return damage !== null && damage.of !== 'end'
 }
 
-function logsWithRecords({ dirs }: Scene): LogFacts[] {
-  return dirs.flatMap((dir) => dir.logs.filter(holdsRecords))
+function logsWithRecords({ dirs }: BrokerFacts): LogFacts[] {
+  return dirs.flatMap((dir) => dir.logs.filter(isCurrentLogWithRecords))
 }
 
-function isMetadataLost(metadata: MetadataFacts | null, facts: Scene): boolean {
+function isMetadataLost(metadata: MetadataFacts | null, facts: BrokerFacts): boolean {
   if (metadata === null || !metadata.hasSegment) return logsWithRecords(facts).length > 0
   return isDamaged(metadata.damage) || (facts.role === 'onlyVoter' && hasNewerLog(facts))
 }
@@ -130,9 +144,9 @@ function isMetadataLost(metadata: MetadataFacts | null, facts: Scene): boolean {
  * Whether a partition's log is newer than the metadata, which proves that metadata was lost. A node creates a folder,
  * or notes a leader epoch, only after the metadata log has it. Example: a log has epoch 8, and the metadata says 5.
  */
-function hasNewerLog(facts: Scene): boolean {
+function hasNewerLog(facts: BrokerFacts): boolean {
   const isAhead = (log: LogFacts): boolean => {
-    const state = stateOf(log, facts)
+    const state = partitionStateOfLog(log, facts)
     if (state === undefined)
       return log.offsets?.highWatermark != null || (log.topicId !== null && !facts.topicIds.has(log.topicId))
     return log.topicId === state.topicId && (log.offsets?.latestEpoch ?? 0) > state.leaderEpoch

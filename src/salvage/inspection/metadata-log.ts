@@ -14,7 +14,7 @@ import { headerAt, type Tail, tailFrom } from '../log-dir/intact-batches.js'
 import { fromLastEntry } from '../log-dir/segment-index.js'
 
 export const METADATA_FOLDER = '__cluster_metadata-0'
-export const QUORUM_STATE = 'quorum-state'
+export const QUORUM_STATE_FILE = 'quorum-state'
 
 const SNAPSHOT = /^\d{20}-\d{10}\.checkpoint$/
 const SEGMENT = /^\d{20}\.log$/
@@ -62,7 +62,7 @@ export async function readMetadataLog(
 ): Promise<MetadataLog> {
   const folder = join(dir, METADATA_FOLDER)
   const names = ((await files.list(folder).catch(unusable)) ?? []).sort()
-  const state = String(await readEnd(files, join(folder, QUORUM_STATE)).catch(unusable))
+  const state = String(await readEnd(files, join(folder, QUORUM_STATE_FILE)).catch(unusable))
   const voters = [...state.matchAll(/"voterId":\s*(\d+)/g)].map(([, id]) => ({
     id: Number(id),
     host: null,
@@ -84,7 +84,7 @@ export async function readMetadataLog(
 }
 
 /** Whether a file is a complete metadata snapshot. bootstrap.checkpoint has the same format. */
-export async function isWholeSnapshot(files: Files, path: string): Promise<boolean> {
+export async function isIntactMetadataSnapshot(files: Files, path: string): Promise<boolean> {
   return (await new LogReader(files, 'copy', null).snapshot(path)) === null
 }
 

@@ -8,14 +8,14 @@ import type { MetadataLog } from './metadata-log.js'
  * The kinds of Kafka that treat a disk differently. `kraft` is KRaft from 3.7 on, which has directory ids and renames
  * an unknown log to a stray. `earlyKraft` is KRaft before 3.7, which deletes such a log.
  */
-export const LINES = ['kraft', 'earlyKraft', 'zookeeper'] as const
-export type Line = (typeof LINES)[number]
+export const KAFKA_KINDS = ['kraft', 'earlyKraft', 'zookeeper'] as const
+export type KafkaKind = (typeof KAFKA_KINDS)[number]
 
 /** A node's role in the KRaft quorum. An `onlyVoter` holds the only authoritative copy of the metadata log. */
-export type Role = 'broker' | 'voter' | 'onlyVoter'
+export type QuorumRole = 'broker' | 'voter' | 'onlyVoter'
 
 /** The user that the broker runs as, with the mode of a new file. */
-export interface User extends Ownership {
+export interface BrokerOsUser extends Ownership {
   /** False if the files suggest several users, of which this is the most likely. */
   readonly isCertain: boolean
 }
@@ -25,11 +25,11 @@ export interface User extends Ownership {
  * Returns null if server.properties and the meta.properties files do not show it.
  * @param metaVersions the `version` of each meta.properties, which is 0 in ZooKeeper mode
  */
-export function lineOf(
+export function detectKafkaKind(
   config: NodeConfig | null,
   metaVersions: readonly number[],
   hasDirectoryIds: boolean,
-): Line | null {
+): KafkaKind | null {
   const [version, other] = new Set(metaVersions)
   const modeOnDisk = version === 0 ? 'zookeeper' : 'kraft'
   const doDisksAgree = version !== undefined && other === undefined
@@ -44,12 +44,12 @@ export function lineOf(
  * count one voter, as far as they give a count. Returns null if nothing shows whether it votes, or whether others do.
  * @param clusterVoters the voters that the cluster has reported, or null if it has not
  */
-export function roleOf(
+export function detectQuorumRole(
   broker: number,
   config: NodeConfig | null,
   onDisk: MetadataLog['voters'],
   clusterVoters: readonly number[] | null,
-): Role | null {
+): QuorumRole | null {
   const byDisk = onDisk?.length === 1 ? onDisk[0]?.id === broker : undefined
   const votes = config?.mode == null ? (clusterVoters?.includes(broker) ?? byDisk) : config.isController
   if (votes === undefined) return null
@@ -66,7 +66,11 @@ export function roleOf(
  * while directories of users 1001 and 999 leave the user uncertain.
  * @param tops the entries of each log directory
  */
-export async function userOf(files: Files, tops: readonly (readonly Entry[])[], layout: Layout | null): Promise<User> {
+export async function detectBrokerOsUser(
+  files: Files,
+  tops: readonly (readonly Entry[])[],
+  layout: Layout | null,
+): Promise<BrokerOsUser> {
   const owners = tops.flatMap((entries) => mostCommonOwner(entries) ?? []).filter(({ uid }) => uid !== 0)
   if (layout?.user != null) {
     const { uid, gid } = owners.find((owner) => owner.uid === layout.user?.uid) ?? layout.user

@@ -9,11 +9,11 @@ import {
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { groupBy } from '../../lib/groups.js'
 import type { Layout } from '../files/layout.js'
-import { type Line, lineOf, type Role, roleOf } from './node.js'
-import type { DirFacts, LogFacts, StartFacts } from './start-facts.js'
+import { detectKafkaKind, detectQuorumRole, type KafkaKind, type QuorumRole } from './node.js'
+import type { DiskFactsForStart, LogDirFacts, LogFacts } from './start-facts.js'
 
 /** What the cluster, the host and the incident state know about a broker. Its disks are checked against this. */
-export interface Expected {
+export interface BrokerExpectations {
   readonly broker: number
   /** The broker's paths and settings on its host, or null without access to the host. */
   readonly layout: Layout | null
@@ -39,11 +39,11 @@ export interface Expected {
 }
 
 /** Everything that the start checks know about a broker: its disks, the expectations, and lookups built from both. */
-export interface Scene extends StartFacts, Expected {
-  readonly line: Line | null
-  readonly role: Role | null
+export interface BrokerFacts extends DiskFactsForStart, BrokerExpectations {
+  readonly kafkaKind: KafkaKind | null
+  readonly role: QuorumRole | null
   /** The directory in which Kafka looks for the metadata log, or undefined if it is not among those read. */
-  readonly metadataDir: DirFacts | undefined
+  readonly metadataDir: LogDirFacts | undefined
   /** The logs whose folders have no -stray, -future or -delete suffix, by partition name. */
   readonly current: ReadonlyMap<string, readonly LogFacts[]>
   /** The topic ids that occur in `partitions`. */
@@ -56,14 +56,14 @@ export interface Scene extends StartFacts, Expected {
  * Combines the facts from a broker's disks with the expectations. If the node is the only voter, its own metadata log
  * replaces what the cluster reported, because that log is all that the node will know when it starts.
  */
-export function sceneOf(onDisk: StartFacts, given: Expected): Scene {
+export function brokerFactsOf(onDisk: DiskFactsForStart, given: BrokerExpectations): BrokerFacts {
   const { dirs } = onDisk
   const config = given.layout?.config ?? null
   const metadataDir = dirs.find(({ path, metadata }) => (config?.metadataDir ?? (metadata && path)) === path)
   const { voters = null, image = null, damage = null } = metadataDir?.metadata ?? {}
-  const role = roleOf(given.broker, config, voters, given.voters)
+  const role = detectQuorumRole(given.broker, config, voters, given.voters)
   const isOwnImage = role === 'onlyVoter' && image !== null && (damage === null || damage.of === 'end')
-  const expected: Expected = !isOwnImage
+  const expected: BrokerExpectations = !isOwnImage
     ? given
     : {
         ...given,
@@ -82,7 +82,7 @@ export function sceneOf(onDisk: StartFacts, given: Expected): Scene {
   return {
     ...onDisk,
     ...expected,
-    line: lineOf(config, versions, hasDirectoryIds),
+    kafkaKind: detectKafkaKind(config, versions, hasDirectoryIds),
     role,
     metadataDir,
     current: groupBy(
@@ -95,78 +95,80 @@ export function sceneOf(onDisk: StartFacts, given: Expected): Scene {
 }
 
 /** The id that the cluster reports. Without one, the metadata log's directory decides, as it does for Kafka. */
-export function clusterOf({ clusterId, dirs }: Scene): string | null {
+export function expectedClusterIdOf({ clusterId, dirs }: BrokerFacts): string | null {
   const named = dirs.filter(({ meta }) => meta?.clusterId != null)
   return clusterId ?? (named.find(({ metadata }) => metadata !== null) ?? named[0])?.meta?.clusterId ?? null
 }
 
-export function stateOf(log: LogFacts, { partitions }: Scene): PartitionState | undefined {
+export function partitionStateOfLog(log: LogFacts, { partitions }: BrokerFacts): PartitionState | undefined {
   return partitions.get(partitionName(log))
 }
 
 /** Lists the folders without a suffix that this log's partition has in all directories. */
-export function namesakesOf(log: LogFacts, { current }: Scene): readonly LogFacts[] {
+export function currentLogsOfPartition(log: LogFacts, { current }: BrokerFacts): readonly LogFacts[] {
   return current.get(partitionName(log)) ?? []
 }
 
-export function endOf({ offsets }: LogFacts): number {
+export function endOffsetOfLog({ offsets }: LogFacts): number {
   return offsets?.logEndOffset ?? 0
 }
 
-export function isEmpty({ offsets, damage, hasSegment }: LogFacts): boolean {
+export function isEmptyOnDisk({ offsets, damage, hasSegment }: LogFacts): boolean {
   return offsets?.logEndOffset === 0 && offsets.sizeBytes === 0 && (damage.length === 0 || !hasSegment)
 }
 
-export function holdsRecords(log: LogFacts): boolean {
-  return log.role === 'current' && endOf(log) > 0
+export function isCurrentLogWithRecords(log: LogFacts): boolean {
+  return log.role === 'current' && endOffsetOfLog(log) > 0
 }
 
 /** Whether the log is a replica of this broker, or may be one because the list of partitions is incomplete. */
-export function mayBeAssigned(log: LogFacts, facts: Scene): boolean {
-  const state = stateOf(log, facts)
+export function mayBeAssignedToBroker(log: LogFacts, facts: BrokerFacts): boolean {
+  const state = partitionStateOfLog(log, facts)
   return state === undefined ? !facts.hasAllPartitions && log.hasSegment : state.replicas.includes(facts.broker)
 }
 
 /** Whether the broker was in sync when it stopped, or is the only replica. If so, it had a log of the current topic. */
-export function isCountedOn(log: LogFacts, facts: Scene): boolean {
-  const state = stateOf(log, facts)
+export function wasInSyncOrOnlyReplica(log: LogFacts, facts: BrokerFacts): boolean {
+  const state = partitionStateOfLog(log, facts)
   if (state === undefined) return false
   return hasRole(facts.broker, state) || lastLeader(state) === facts.broker || isOnlyReplica(log, facts)
 }
 
-export function isOnlyReplica(log: LogFacts, facts: Scene): boolean {
-  return stateOf(log, facts)?.replicas.every((id) => id === facts.broker) === true
+export function isOnlyReplica(log: LogFacts, facts: BrokerFacts): boolean {
+  return partitionStateOfLog(log, facts)?.replicas.every((id) => id === facts.broker) === true
 }
 
 /** Whether another broker leads the partition, and this one returns as a follower that is out of sync. */
-export function isLedElsewhere(log: LogFacts, facts: Scene): boolean {
-  return (stateOf(log, facts)?.leader ?? facts.broker) !== facts.broker && !isCountedOn(log, facts)
+export function isLedByOtherBroker(log: LogFacts, facts: BrokerFacts): boolean {
+  return (
+    (partitionStateOfLog(log, facts)?.leader ?? facts.broker) !== facts.broker && !wasInSyncOrOnlyReplica(log, facts)
+  )
 }
 
 /** Whether a salvage holds the log's last record. That suffices, as the steps save all truncated records or none. */
-export function isSaved(log: LogFacts, { saved }: Scene): boolean {
-  const [last, epoch] = [endOf(log) - 1, log.offsets?.epochs.at(-1)?.epoch]
+export function isSavedToLogEnd(log: LogFacts, { saved }: BrokerFacts): boolean {
+  const [last, epoch] = [endOffsetOfLog(log) - 1, log.offsets?.epochs.at(-1)?.epoch]
   return (saved.get(partitionName(log)) ?? []).some(
     (range) => range.from <= last && last <= range.to && (range.epoch ?? epoch) === epoch,
   )
 }
 
 /** Whether Kafka can parse the log's partition.metadata. A topic id has 22 base64url characters. */
-export function hasWholeId(log: LogFacts, facts: Scene): boolean {
+export function hasValidTopicId(log: LogFacts, facts: BrokerFacts): boolean {
   const id = /^version: *0\r?\ntopic_id: *([\w-]+)(\r?\n|$)/.exec(log.idText ?? '')?.[1]
-  return id !== undefined && (id.length === 22 || id === stateOf(log, facts)?.topicId)
+  return id !== undefined && (id.length === 22 || id === partitionStateOfLog(log, facts)?.topicId)
 }
 
-export function hasOtherId(log: LogFacts, facts: Scene): boolean {
-  return hasWholeId(log, facts) && log.topicId !== (stateOf(log, facts)?.topicId ?? log.topicId)
+export function hasOtherTopicId(log: LogFacts, facts: BrokerFacts): boolean {
+  return hasValidTopicId(log, facts) && log.topicId !== (partitionStateOfLog(log, facts)?.topicId ?? log.topicId)
 }
 
-export function hasPresentId(log: LogFacts, facts: Scene): boolean {
-  return hasWholeId(log, facts) && log.topicId === stateOf(log, facts)?.topicId
+export function hasCurrentTopicId(log: LogFacts, facts: BrokerFacts): boolean {
+  return hasValidTopicId(log, facts) && log.topicId === partitionStateOfLog(log, facts)?.topicId
 }
 
 /** Whether the topic keeps segments in remote storage, or null if that is unknown. */
-export function isTiered({ topic }: Pick<LogFacts, 'topic'>, { layout, topicConfigs }: Scene): boolean | null {
+export function isTiered({ topic }: Pick<LogFacts, 'topic'>, { layout, topicConfigs }: BrokerFacts): boolean | null {
   const ofTopic = topicConfigs.get(topic)?.remoteStorage ?? null
   if (ofTopic !== null) return ofTopic
   return layout?.config?.hasRemoteStorage === false || INTERNAL_TOPICS.has(topic) ? false : null
@@ -177,8 +179,8 @@ export function isTiered({ topic }: Pick<LogFacts, 'topic'>, { layout, topicConf
  * first segment, and serves what DeleteRecords had removed from that segment. Example: segment 100 with a first epoch
  * that starts at 100 has nothing to bring back; with one that starts at 140, offsets 100 to 139 reappear.
  */
-export function mayRevealDeleted(log: LogFacts, facts: Scene): boolean {
+export function mayRevealDeletedRecords(log: LogFacts, facts: BrokerFacts): boolean {
   if (log.offsets?.sizeBytes === 0 && isTiered(log, facts) === false) return false
   const first = isTiered(log, facts) === false ? (log.offsets?.firstSegmentOffset ?? 0) : 0
-  return endOf(log) > 0 && (log.firstEpochStart === null || log.firstEpochStart > first)
+  return endOffsetOfLog(log) > 0 && (log.firstEpochStart === null || log.firstEpochStart > first)
 }

@@ -1,26 +1,34 @@
 import { join } from 'node:path'
-import type { Reaction } from '../../incident/start-faults.js'
+import type { KafkaReaction } from '../../incident/start-faults.js'
 import { epochsText, isDamagedCheckpoint, LOG_START_CHECKPOINT } from '../log-dir/checkpoints.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import type { SegmentFlaw } from '../log-dir/segment-flaws.js'
 import { type Change, isDraft } from '../remedy/changes.js'
 import {
-  aside,
-  eachLog,
-  everywhere,
-  type Hit,
-  ifRecordsMayMove,
-  MOVE,
-  ofEachLog,
-  provenIf,
+  automaticIfProven,
+  type FaultyPath,
+  faultIf,
+  faultInEachLogWhere,
+  findInEachLog,
+  inEveryKafkaKind,
+  MOVE_OUT_REMEDY,
+  moveAsideChange,
   type Remedy,
-  rewrite,
+  remedyUnlessMountPoint,
+  replaceFileChanges,
   type StartCheck,
-  saveAdvice,
-  when,
+  salvageCommandText,
 } from './check.js'
-import { holdsRecords, isLedElsewhere, isOnlyReplica, isSaved, isTiered, mayBeAssigned, type Scene } from './scene.js'
-import type { DirFacts, LogFacts, OddFile } from './start-facts.js'
+import {
+  type BrokerFacts,
+  isCurrentLogWithRecords,
+  isLedByOtherBroker,
+  isOnlyReplica,
+  isSavedToLogEnd,
+  isTiered,
+  mayBeAssignedToBroker,
+} from './scene.js'
+import type { LogDirFacts, LogFacts, UnexpectedLogFile } from './start-facts.js'
 
 const WRITE_EPOCHS = 'Write it again from the leader epochs of the batches.'
 const MAY_BE_TIERED =
@@ -35,62 +43,68 @@ const PARSED_NAME = /\.(log|index|timeindex|txnindex|snapshot|cleaned|swap)$/
 /** The checks of the files inside a log's folder: segments, indexes and the leader epoch checkpoint. */
 export const SEGMENT_CHECKS = {
   remoteEpochs: {
-    reactions: everywhere('destroys'),
+    reactions: inEveryKafkaKind('destroys'),
     is: 'is damaged or missing, and no other file has the leader epochs of the remote segments',
     byHand:
       'A leader deletes each remote segment whose epoch is not in that file. Copy the file from another replica that was in sync, or write it from the leader epoch index of the newest remote segment and the epochs that inspect shows.',
-    find: eachLog((log, facts) => lacksEpochs(log) && hasRemoteEpochs(log, facts) === true, EPOCH_CHECKPOINT),
+    find: faultInEachLogWhere(
+      (log, facts) => lacksEpochs(log) && hasRemoteEpochs(log, facts) === true,
+      EPOCH_CHECKPOINT,
+    ),
   },
   tieredLog: {
-    reactions: everywhere('unknown'),
+    reactions: inEveryKafkaKind('unknown'),
     is: 'is a damaged log of a tiered topic',
     byHand:
       'If it leads with a shorter log, it can delete remote segments. Let another replica lead, or copy the remote segments first, and then go on without this step.',
-    find: eachLog(
+    find: faultInEachLogWhere(
       (log, facts) =>
-        log.role === 'current' && log.damage.length > 0 && isTiered(log, facts) === true && !isLedElsewhere(log, facts),
+        log.role === 'current' &&
+        log.damage.length > 0 &&
+        isTiered(log, facts) === true &&
+        !isLedByOtherBroker(log, facts),
     ),
   },
   epochCheckpoint: {
-    reactions: everywhere('offline'),
+    reactions: inEveryKafkaKind('offline'),
     is: 'is damaged',
     remedy: WRITE_EPOCHS,
     risk: MAY_BE_TIERED,
     byHand: OTHER_EPOCHS,
-    find: ofEachLog((log, facts, dir) => {
+    find: findInEachLog((log, facts, dir) => {
       if ((log.epochsFile !== 'refused' && log.epochsFile !== 'odd') || !mayWriteEpochs(log, facts, dir)) return []
       const reaction = log.epochsFile === 'odd' ? 'unknown' : undefined
-      return when(true, join(log.path, EPOCH_CHECKPOINT), writeEpochs(log, facts), reaction)
+      return faultIf(true, join(log.path, EPOCH_CHECKPOINT), writeEpochs(log, facts), reaction)
     }),
   },
   noEpochs: {
-    reactions: everywhere('starts'),
+    reactions: inEveryKafkaKind('starts'),
     is: 'is missing or empty, so the log has lost its leader epochs',
     remedy: WRITE_EPOCHS,
     risk: MAY_BE_TIERED,
-    find: eachLog(
+    find: faultInEachLogWhere(
       (log, facts, dir) =>
         (log.epochsFile === 'missing' || log.epochsFile === 'empty') &&
         lacksEpochs(log) &&
         log.offsets?.sizeBytes !== 0 &&
-        mayBeAssigned(log, facts) &&
+        mayBeAssignedToBroker(log, facts) &&
         mayWriteEpochs(log, facts, dir),
       EPOCH_CHECKPOINT,
       writeEpochs,
     ),
   },
   segmentEnd: {
-    reactions: everywhere('unknown'),
+    reactions: inEveryKafkaKind('unknown'),
     is: 'ends with bytes that are no batch, although the broker stopped cleanly',
     remedy: 'Move its offset index out, and Kafka recovers this segment as after a crash.',
     find: eachFlaw((flaw, path) => {
       if (!endsAsAfterCrash(flaw) || flaw.recovery !== 'none') return []
       const exits = flaw.rest === 'zeros' && flaw.restBytes > HEADER_BYTES && flaw.unsoundIndexes.length === 0
-      return when(true, path, { changes: rebuildIndexes(path) }, exits ? 'exits' : undefined)
+      return faultIf(true, path, { changes: rebuildIndexes(path) }, exits ? 'exits' : undefined)
     }),
   },
   damagedIndex: {
-    reactions: everywhere('unknown'),
+    reactions: inEveryKafkaKind('unknown'),
     is: 'does not fit its segment',
     remedy: "Move the segment's offset index out, and Kafka rebuilds all of its indexes.",
     find: eachFlaw((flaw, path, log) => {
@@ -100,17 +114,17 @@ export const SEGMENT_CHECKS = {
       const names = flaw.unsoundIndexes.filter((name) => !(isLeftOpen && isTimeIndex(name)))
       return names.flatMap((name, index) => {
         const remedy = { changes: index === 0 ? rebuildIndexes(path) : [] }
-        return when(flaw.rest === 'none', join(log.path, name), remedy, isTimeIndex(name) ? 'destroys' : undefined)
+        return faultIf(flaw.rest === 'none', join(log.path, name), remedy, isTimeIndex(name) ? 'destroys' : undefined)
       })
     }),
   },
   damagedSegment: {
-    reactions: everywhere('destroys'),
+    reactions: inEveryKafkaKind('destroys'),
     is: 'is damaged',
     remedy: 'Move it out, and put a copy of its intact batches in its place.',
     risk: 'The bytes after those batches may have held records. The log then lacks them, and only the moved file has what is left.',
     byHand: (dir, facts) =>
-      `Kafka keeps at most the batches before the damage. Save the records with ${saveAdvice(
+      `Kafka keeps at most the batches before the damage. Save the records with ${salvageCommandText(
         facts,
         dir.logs.filter(({ flaws }) => flaws !== undefined),
       )}, and then go on without this step.`,
@@ -118,17 +132,17 @@ export const SEGMENT_CHECKS = {
       const reaction = reactionToDamage(flaw)
       if (reaction === null) return []
       const remedy = truncateAtDamage(flaw, path, log, facts)
-      const isSecured = flaw.recovery !== 'none' && (isLedElsewhere(log, facts) || isSaved(log, facts))
-      const offered = remedy && ifRecordsMayMove(dir, remedy)
-      return when(offered !== null || !isSecured, path, offered, reaction)
+      const isSecured = flaw.recovery !== 'none' && (isLedByOtherBroker(log, facts) || isSavedToLogEnd(log, facts))
+      const offered = remedy && remedyUnlessMountPoint(dir, remedy)
+      return faultIf(offered !== null || !isSecured, path, offered, reaction)
     }),
   },
   renamedSegment: {
-    reactions: everywhere('unknown'),
+    reactions: inEveryKafkaKind('unknown'),
     is: 'may be a segment that has lost its name',
     remedy: 'Rename it back.',
     risk: 'Someone may have renamed it because it is damaged, or it may be another file.',
-    find: ofEachLog(({ oddFiles }) =>
+    find: findInEachLog(({ oddFiles }) =>
       oddFiles.flatMap((file) => {
         if (
           file.segment === null ||
@@ -136,18 +150,18 @@ export const SEGMENT_CHECKS = {
         )
           return []
         // A remedy moves a segment out only after its replacement is complete, so a leftover draft is safe to rename.
-        return when(
+        return faultIf(
           true,
           file.path,
-          provenIf(isDraft(file.name), [{ kind: 'rename', path: file.path, to: file.segment.path }]),
+          automaticIfProven(isDraft(file.name), [{ kind: 'rename', path: file.path, to: file.segment.path }]),
         )
       }),
     ),
   },
   misnamedFile: {
-    reactions: everywhere('exits'),
+    reactions: inEveryKafkaKind('exits'),
     is: 'has the extension of a segment or an index, but its name is no offset',
-    remedy: MOVE,
+    remedy: MOVE_OUT_REMEDY,
     risk: 'It may hold records that no segment of the log has.',
     byHand: 'Move it out of the log directory, to a file system that lasts.',
     find: (dir) =>
@@ -157,13 +171,13 @@ export const SEGMENT_CHECKS = {
           .flatMap(({ path, name, info, segment }) => {
             const isSegment = /\.log(\.|$)/.test(name) && info.size > 0
             const isCopy = (segment?.size ?? -1) >= info.size && folder.isSound
-            const remedy = provenIf(!isSegment || isCopy, [aside(path)])
+            const remedy = automaticIfProven(!isSegment || isCopy, [moveAsideChange(path)])
             // Versions differ in whether they parse the name of a temporary file.
             const mayParse = /^[+-]?\d+\.|\.(swap|cleaned)$/.test(name) || info.kind !== 'file'
-            return when(
+            return faultIf(
               true,
               path,
-              isSegment && !isCopy ? ifRecordsMayMove(dir, remedy) : remedy,
+              isSegment && !isCopy ? remedyUnlessMountPoint(dir, remedy) : remedy,
               mayParse ? 'unknown' : undefined,
             )
           }),
@@ -171,7 +185,7 @@ export const SEGMENT_CHECKS = {
   },
   foreignFile: {
     // Some distributions of Kafka keep their own files in a log's folder, so no remedy moves an unknown file.
-    reactions: everywhere('unrecognised'),
+    reactions: inEveryKafkaKind('unrecognised'),
     is: 'is not a file that Apache Kafka writes',
     find: (dir) =>
       foldersIn(dir)
@@ -185,7 +199,7 @@ function foldersIn({
   logs,
   metadata,
   isScanned,
-}: DirFacts): { oddFiles: readonly OddFile[]; isSound: boolean; isServed: boolean }[] {
+}: LogDirFacts): { oddFiles: readonly UnexpectedLogFile[]; isSound: boolean; isServed: boolean }[] {
   const ofLogs = (isScanned ? logs : []).map(({ oddFiles, damage, flaws, role }) => ({
     oddFiles,
     isSound: damage.length === 0 && flaws === undefined,
@@ -200,14 +214,14 @@ function isTimeIndex(name: string): boolean {
   return name.endsWith('.timeindex')
 }
 
-function isRenamedSegment({ name, info, segment }: OddFile): boolean {
+function isRenamedSegment({ name, info, segment }: UnexpectedLogFile): boolean {
   return segment?.size === null && info.kind === 'file' && name.includes('.log')
 }
 
 function eachFlaw(
-  find: (flaw: SegmentFlaw, path: string, log: LogFacts, facts: Scene, dir: DirFacts) => readonly Hit[],
+  find: (flaw: SegmentFlaw, path: string, log: LogFacts, facts: BrokerFacts, dir: LogDirFacts) => readonly FaultyPath[],
 ): StartCheck['find'] {
-  return ofEachLog((log, facts, dir) =>
+  return findInEachLog((log, facts, dir) =>
     (log.flaws ?? []).flatMap((flaw) => find(flaw, join(log.path, flaw.file), log, facts, dir)),
   )
 }
@@ -218,11 +232,11 @@ function endsAsAfterCrash({ rest, leavesGap }: SegmentFlaw): boolean {
 
 /** Moves a segment's offset index aside, which makes Kafka recover the segment and rebuild all of its indexes. */
 function rebuildIndexes(segment: string): Change[] {
-  return [aside(segment.replace(/log$/, 'index'))]
+  return [moveAsideChange(segment.replace(/log$/, 'index'))]
 }
 
 /** Kafka's reaction to a damaged segment. Null if another check covers the flaw, or Kafka would remove no batch. */
-function reactionToDamage(flaw: SegmentFlaw): Reaction | null {
+function reactionToDamage(flaw: SegmentFlaw): KafkaReaction | null {
   const { rest, recovery } = flaw
   if (rest === 'none' || endsAsAfterCrash(flaw)) return null
   // Kafka does not read a flushed segment at its start, so the damage shows only when that part is fetched.
@@ -236,13 +250,13 @@ function reactionToDamage(flaw: SegmentFlaw): Reaction | null {
  * another replica could fill. A replica with a gap counts as in sync, and never fetches the missing offsets. Example:
  * if segment 100 is intact up to offset 119 and segment 200 follows, the replica would lack 120 to 199 for good.
  */
-function truncateAtDamage(flaw: SegmentFlaw, path: string, log: LogFacts, facts: Scene): Remedy | null {
+function truncateAtDamage(flaw: SegmentFlaw, path: string, log: LogFacts, facts: BrokerFacts): Remedy | null {
   const { rest, leavesGap = false, intactBytes: bytes } = flaw
   if (rest === 'records' || (leavesGap && !isOnlyReplica(log, facts)) || (bytes === 0 && rest === 'damaged'))
     return null
   const { uid, gid, mode } = facts.user
-  return provenIf(rest === 'zeros' && !leavesGap, [
-    aside(path),
+  return automaticIfProven(rest === 'zeros' && !leavesGap, [
+    moveAsideChange(path),
     { kind: 'cut', path, bytes, owner: { uid, gid, mode } },
   ])
 }
@@ -251,7 +265,7 @@ function lacksEpochs(log: LogFacts): boolean {
   if (log.epochsFile === 'refused' || log.epochsFile === 'odd') return true
   const hasBatches =
     (log.offsets?.epochs.length ?? 0) > 0 || (log.offsets?.sizeBytes === 0 && log.offsets.logEndOffset > 0)
-  return log.epochsFile !== 'sound' && holdsRecords(log) && hasBatches
+  return log.epochsFile !== 'sound' && isCurrentLogWithRecords(log) && hasBatches
 }
 
 /**
@@ -259,7 +273,7 @@ function lacksEpochs(log: LogFacts): boolean {
  * 3 of epoch 0 are remote, and epoch 2 is on the disk. A checkpoint rebuilt from the disk has only epoch 2, so the
  * leader would delete all remote segments of epoch 0.
  */
-function hasRemoteEpochs(log: LogFacts, facts: Scene): boolean | null {
+function hasRemoteEpochs(log: LogFacts, facts: BrokerFacts): boolean | null {
   if (log.role !== 'current' || log.offsets?.firstSegmentOffset === 0) return false
   return isTiered(log, facts) ?? (facts.layout?.config?.hasRemoteStorage || null)
 }
@@ -268,18 +282,23 @@ function hasRemoteEpochs(log: LogFacts, facts: Scene): boolean | null {
  * Whether the epoch checkpoint may be rebuilt now. A damaged log start checkpoint must be fixed first, because the
  * first epoch entry is the evidence for the log start, and a rebuilt entry would be false evidence.
  */
-function mayWriteEpochs(log: LogFacts, facts: Scene, { checkpoints }: DirFacts): boolean {
+function mayWriteEpochs(log: LogFacts, facts: BrokerFacts, { checkpoints }: LogDirFacts): boolean {
   const isStartLost = checkpoints.some(({ name, state }) => name === LOG_START_CHECKPOINT && isDamagedCheckpoint(state))
-  return hasRemoteEpochs(log, facts) !== true && !(isStartLost && holdsRecords(log))
+  return hasRemoteEpochs(log, facts) !== true && !(isStartLost && isCurrentLogWithRecords(log))
 }
 
 /**
  * Builds the remedy that writes leader-epoch-checkpoint from the log's batches. Kafka rebuilds this file only after an
  * unclean stop, and forcing one would cost the broker its place in every ELR.
  */
-function writeEpochs(log: LogFacts, facts: Scene): Remedy | null {
+function writeEpochs(log: LogFacts, facts: BrokerFacts): Remedy | null {
   const { offsets, epochsFile, path } = log
   if (offsets === null) return null
-  const changes = rewrite(join(path, EPOCH_CHECKPOINT), epochsText(offsets.epochs), epochsFile !== 'missing', facts)
-  return provenIf(hasRemoteEpochs(log, facts) === false, changes)
+  const changes = replaceFileChanges(
+    join(path, EPOCH_CHECKPOINT),
+    epochsText(offsets.epochs),
+    epochsFile !== 'missing',
+    facts,
+  )
+  return automaticIfProven(hasRemoteEpochs(log, facts) === false, changes)
 }

@@ -1,9 +1,9 @@
 import { count } from '../../lib/text/wording.js'
-import { LOG_CAUSES, LOGIN } from './log-causes.js'
-import { ENDED, entriesIn, type LogEntry, NO_JVM } from './log-formats.js'
+import { LOGIN_ERROR_PATTERN, START_FAILURE_CAUSES } from './log-causes.js'
+import { JVM_START_FAILURE_PATTERN, PROCESS_DEATH_PATTERN, parseServerLog, type ServerLogEntry } from './log-formats.js'
 
 /** What the end of a broker's server.log shows about its last start. */
-export interface LastStart {
+export interface LastBrokerStart {
   /** The last characters of the log, by which a later call recognises what it has already seen. */
   readonly end: string
   /** Whether the log shows that the process has exited. */
@@ -21,7 +21,7 @@ const QUOTED_LENGTH = 240
 const STARTING = /Registered .?kafka:type=kafka\.Log4jController|Transition from SHUTDOWN to STARTING/
 const REGISTERED = /Successfully registered broker|Kafka ?Server (id=\d+\] )?started/
 const EXITED = /Exiting Kafka|Encountered fatal fault|Shutdown broker because/
-const FATAL = [EXITED, NO_JVM, ENDED, /Fatal error during \w+ startup/]
+const FATAL = [EXITED, JVM_START_FAILURE_PATTERN, PROCESS_DEATH_PATTERN, /Fatal error during \w+ startup/]
 /** Matches errors that a broker may survive, although it loses a log directory or a thread. */
 const NON_FATAL_FAILURE = /Error while .*(log dir|in dir|checkpoint file|metadata file)|OutOfMemoryError/
 const STOPPED = /App info kafka\.server for \d+ unregistered/
@@ -29,11 +29,11 @@ const EXCEPTION = /^\s*(Caused by: )?[\w.$]+(Exception|Error)\b/
 const MAY_HOLD_SECRET = /jaas|sasl|passw|passphrase|secret|token|credential|(api|access|private).?key|:\/\/\S*@/i
 
 /** Ignores the log up to `after`, the `end` of an earlier result. Returns null if the log format is unknown. */
-export function lastStartIn(log: string, after = ''): LastStart | null {
+export function lastStartInServerLog(log: string, after = ''): LastBrokerStart | null {
   const known = after === '' ? -1 : log.lastIndexOf(after)
-  const entries = entriesIn(known < 0 ? log : log.slice(known + after.length))
+  const entries = parseServerLog(known < 0 ? log : log.slice(known + after.length))
   if (entries.length === 0 && known < 0 && !/^\s*(-- No entries --\s*)?$/.test(log)) return null
-  const begun = entries.findLastIndex((entry) => has(STARTING)(entry) || has(NO_JVM)(entry))
+  const begun = entries.findLastIndex((entry) => has(STARTING)(entry) || has(JVM_START_FAILURE_PATTERN)(entry))
   // Without INFO lines, nothing marks a start. The last attempt then begins after the exit of the previous one.
   const afterExits = entries.flatMap((entry, index) => (has(EXITED)(entry) ? index + 1 : []))
   const attempt = entries.slice(begun < 0 ? afterExits.at(-2) : begun)
@@ -42,16 +42,16 @@ export function lastStartIn(log: string, after = ''): LastStart | null {
   return { end: log.slice(-END_LENGTH), hasExited, cause: causeIn(attempt), recovery }
 }
 
-function has(phrase: RegExp): (entry: LogEntry) => boolean {
+function has(phrase: RegExp): (entry: ServerLogEntry) => boolean {
   return ({ lines }) => lines.some((line) => phrase.test(line))
 }
 
-function isFatal({ isError, lines: [message = ''] }: LogEntry): boolean {
+function isFatal({ isError, lines: [message = ''] }: ServerLogEntry): boolean {
   return isError && FATAL.some((phrase) => phrase.test(message))
 }
 
 /** Finds the root cause, which is the first failure. Other errors are ignored, as a healthy start logs some too. */
-function causeIn(attempt: readonly LogEntry[]): string | null {
+function causeIn(attempt: readonly ServerLogEntry[]): string | null {
   const failures = attempt.filter((entry) => isFatal(entry) || (entry.isError && has(NON_FATAL_FAILURE)(entry)))
   const fatal = failures.find(isFatal)
   // If the fatal error has its own exception, an earlier directory failure is not its cause.
@@ -59,12 +59,12 @@ function causeIn(attempt: readonly LogEntry[]): string | null {
   // A failed registration ends in a mere timeout. Kafka logs the real reason earlier, sometimes at INFO level.
   const isWaiting = !attempt.some(has(REGISTERED)) && roots.every(has(/(Cancellation|Timeout)Exception/))
   const evidence = [...roots, ...(isWaiting ? attempt.filter(has(/nable to register|INCONSISTENT_CLUSTER_ID/)) : [])]
-  for (const [phrase, advice] of LOG_CAUSES) {
+  for (const [phrase, advice] of START_FAILURE_CAUSES) {
     const entry = evidence.find(has(phrase))
     const line = entry?.lines.find((one) => phrase.test(one))
-    if (entry && line) return `${quoteText(has(LOGIN)(entry) ? null : quotable(line))} ${advice}`
+    if (entry && line) return `${quoteText(has(LOGIN_ERROR_PATTERN)(entry) ? null : quotableLogLine(line))} ${advice}`
   }
-  const lines = roots[0]?.lines.filter((line, index) => index === 0 || EXCEPTION.test(line)).map(quotable)
+  const lines = roots[0]?.lines.filter((line, index) => index === 0 || EXCEPTION.test(line)).map(quotableLogLine)
   return lines === undefined ? null : quoteText(lines.includes(null) ? null : lines.at(-1))
 }
 
@@ -73,7 +73,7 @@ function quoteText(text?: string | null): string {
 }
 
 /** Shortens a log line for quoting. Returns null if it may hold a secret, ignoring paths like /etc/secrets/a.p12. */
-export function quotable(line: string): string | null {
+export function quotableLogLine(line: string): string | null {
   if (MAY_HOLD_SECRET.test(line.replace(/(?<=^|\s)\/[\w./-]+/g, ''))) return null
   // Kafka's message about a wrong node id goes on to advise removing all data, so that part is dropped.
   const text = line.replace(/^\s*(Caused by:|at) |\. If you moved .*| \([\w.$]+\.[\w$]+\)$/g, '').trim()

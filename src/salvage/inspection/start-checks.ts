@@ -1,4 +1,4 @@
-import type { HidingCode } from '../../incident/start-faults.js'
+import type { RecordHidingFaultCode } from '../../incident/start-faults.js'
 import type { StartCheck } from './check.js'
 import { DIRECTORY_CHECKS } from './directory-checks.js'
 import { FOLDER_CHECKS } from './folder-checks.js'
@@ -13,6 +13,6 @@ export const START_CHECKS = {
   ...FOLDER_CHECKS,
   ...SEGMENT_CHECKS,
   ...METADATA_CHECKS,
-} as const satisfies Record<string, StartCheck> & Record<HidingCode, StartCheck>
+} as const satisfies Record<string, StartCheck> & Record<RecordHidingFaultCode, StartCheck>
 
-export type CheckCode = keyof typeof START_CHECKS
+export type StartCheckCode = keyof typeof START_CHECKS

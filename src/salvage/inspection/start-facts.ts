@@ -11,14 +11,20 @@ import {
 } from '../log-dir/checkpoints.js'
 import { CHECKPOINT, type Entry, entriesIn, forEachIn, isLogFolder } from '../log-dir/entries.js'
 import { parseFolder } from '../log-dir/folder-names.js'
-import { TOPIC_ID_FILE, topicIdText } from '../log-dir/log-copies.js'
+import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { type Identity, META_PROPERTIES, metaIn } from '../log-dir/mounted-log-dir.js'
 import { isSoundCachedIndex } from '../log-dir/segment-index.js'
 import { isDraft } from '../remedy/changes.js'
 import type { InspectedDirectory, InspectedLog, Inspection } from './inspection.js'
-import { isWholeSnapshot, METADATA_FOLDER, type MetadataLog, QUORUM_STATE, readMetadataLog } from './metadata-log.js'
-import { type User, userOf } from './node.js'
+import {
+  isIntactMetadataSnapshot,
+  METADATA_FOLDER,
+  type MetadataLog,
+  QUORUM_STATE_FILE,
+  readMetadataLog,
+} from './metadata-log.js'
+import { type BrokerOsUser, detectBrokerOsUser } from './node.js'
 
 export const BOOTSTRAP_FILE = 'bootstrap.checkpoint'
 /** The only folder in a log directory that Kafka does not treat as a log. */
@@ -31,7 +37,7 @@ const LOG_FILE =
 const METADATA_FILE = /^(\d{20}-\d{10}(\.checkpoint(\.deleted)?|\d*\.checkpoint\.part)|quorum-state(\.tmp)?)$/
 
 /** An entry of a log's folder that Kafka did not write. */
-export interface OddFile extends Entry {
+export interface UnexpectedLogFile extends Entry {
   /** The segment whose base offset starts the file's name, if any. `size` is null if its `.log` file is missing. */
   readonly segment: { readonly path: string; readonly size: number | null } | null
 }
@@ -45,7 +51,7 @@ interface FolderFacts {
   /** The first offset in leader-epoch-checkpoint, which Kafka moves along with the log start. Null if unknown. */
   readonly firstEpochStart: number | null
   readonly hasSegment: boolean
-  readonly oddFiles: readonly OddFile[]
+  readonly oddFiles: readonly UnexpectedLogFile[]
 }
 
 export interface LogFacts extends InspectedLog, FolderFacts {}
@@ -56,7 +62,7 @@ export interface MetadataFacts extends MetadataLog, FolderFacts {
 }
 
 /** The facts about one log directory that decide whether Kafka can start on it. */
-export interface DirFacts {
+export interface LogDirFacts {
   readonly path: string
   /** The path with symbolic links resolved. */
   readonly realPath: string
@@ -86,9 +92,9 @@ export interface DirFacts {
   readonly isMountPoint: boolean
 }
 
-export interface StartFacts {
-  readonly dirs: readonly DirFacts[]
-  readonly user: User
+export interface DiskFactsForStart {
+  readonly dirs: readonly LogDirFacts[]
+  readonly user: BrokerOsUser
 }
 
 interface ReadContext {
@@ -99,14 +105,14 @@ interface ReadContext {
 }
 
 /** Reads the facts that the start checks need in addition to an inspection. It writes nothing. */
-export async function readStartFacts(
+export async function readDiskFactsForStart(
   files: Files,
   inspection: Inspection,
   layout: Layout | null,
   stop?: AbortSignal,
-): Promise<StartFacts> {
+): Promise<DiskFactsForStart> {
   const tops = await Promise.all(inspection.directories.map(({ path }) => entriesIn(files, path)))
-  const user = await userOf(files, tops, layout)
+  const user = await detectBrokerOsUser(files, tops, layout)
   const reading = { files, layout, user, stop }
   const dirs = await Promise.all(inspection.directories.map((dir, index) => readDir(reading, dir, tops[index] ?? [])))
   return { dirs, user }
@@ -118,7 +124,7 @@ function neededPermissions({ name, info }: Entry): number {
   return /\.(log|index|timeindex|txnindex|lock)$/.test(name) ? 6 : 4
 }
 
-function deniedTo({ uid, gid }: Ownership, entries: readonly Entry[]): DirFacts['denied'] {
+function deniedTo({ uid, gid }: Ownership, entries: readonly Entry[]): LogDirFacts['denied'] {
   return entries.flatMap((entry) => {
     const { info } = entry
     // The user's supplementary groups are unknown, so it is assumed to be in every group except root's.
@@ -140,7 +146,7 @@ async function readDir(
   reading: ReadContext,
   directory: InspectedDirectory,
   entries: readonly Entry[],
-): Promise<DirFacts> {
+): Promise<LogDirFacts> {
   const { files, layout, user, stop } = reading
   const { path, logs } = directory
   const [info, realPath, space] = await Promise.all([files.stat(path), files.realPath(path), files.space(path)])
@@ -192,7 +198,7 @@ async function readDir(
     forEachIn(path, logs, readLog, stop),
     forEachIn(path, foreign, async (entry) => ({ ...entry, names: await files.list(entry.path).catch(unusable) })),
     has(METADATA_FOLDER) ? inside(METADATA_FOLDER).then((found) => readMetadata(reading, path, found)) : null,
-    !has(BOOTSTRAP_FILE) || isWholeSnapshot(files, join(path, BOOTSTRAP_FILE)),
+    !has(BOOTSTRAP_FILE) || isIntactMetadataSnapshot(files, join(path, BOOTSTRAP_FILE)),
     isScanned && has(REMOTE_INDEX_CACHE) ? readCache() : [],
   ])
   return {
@@ -226,7 +232,7 @@ async function readFolder(
 ): Promise<FolderFacts> {
   const sizes = new Map(entries.map(({ name, info }) => [name, info.size]))
   const sizeOf = (name: string): number | undefined => sizes.get(name)
-  const plainId = topicIdText(known?.topicId ?? '')
+  const plainId = partitionMetadataText(known?.topicId ?? '')
   const isIdKnown = known?.topicId != null && sizeOf(TOPIC_ID_FILE) === plainId.length
   const areEpochsKnown = known !== null && (sizeOf(EPOCH_CHECKPOINT) ?? 0) > 0
   const epochs = areEpochsKnown ? undefined : await textIn(files, entries, EPOCH_CHECKPOINT)
@@ -243,7 +249,7 @@ async function readFolder(
     const has = (suffix: string): boolean => sizeOf(`${base}.${suffix}`) !== undefined
     return base !== undefined && !has('log') && !has('log.swap') && has('index') && has('timeindex')
   }
-  const segmentOf = ({ name }: Entry): OddFile['segment'] => {
+  const segmentOf = ({ name }: Entry): UnexpectedLogFile['segment'] => {
     const base = /^\d{20}/.exec(name)?.[0]
     // A remedy's draft file counts as a trace of its segment even if the indexes are gone too.
     const hasTrace =
@@ -271,6 +277,6 @@ async function readMetadata(
   return {
     ...(await readMetadataLog(files, dir, isCopy ? 'copy' : 'whole')),
     ...(await readFolder(files, join(dir, METADATA_FOLDER), entries, null)),
-    quorumState: (await textIn(files, entries, QUORUM_STATE)) ?? null,
+    quorumState: (await textIn(files, entries, QUORUM_STATE_FILE)) ?? null,
   }
 }

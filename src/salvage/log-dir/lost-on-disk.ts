@@ -20,13 +20,13 @@ import type { ClusterToSave, PlanToSave } from '../take/take.js'
 import type { Run } from './batch-runs.js'
 import type { Warn } from './checkpoints.js'
 import { forEachIn, readAtOnce } from './entries.js'
-import { copiesOf, type LogCopy } from './log-copies.js'
+import { findPartitionFolders, type PartitionLogFolder } from './log-copies.js'
 import type { MountedLogDir } from './mounted-log-dir.js'
 import { StoredLog } from './stored-log.js'
 import type { Depth } from './stored-segment.js'
 
 /** What the directories of one broker hold of an elected partition. */
-export interface FoundReplica {
+export interface ReplicaFoundOnDisk {
   readonly elected: ElectedPartition
   readonly broker: number
   readonly logs: readonly StoredLog[]
@@ -39,17 +39,17 @@ export interface FoundReplica {
 }
 
 /** The records that disks hold and that the leaders lack, because they were elected without those disks. */
-export interface LostOnDisk {
+export interface RecordsOnlyOnDisk {
   readonly plan: PlanToSave
   /** An adapter through which a salvage reads the disks as if they were brokers. */
   readonly disk: ClusterToSave
-  readonly replicas: readonly FoundReplica[]
+  readonly replicas: readonly ReplicaFoundOnDisk[]
   /** Partitions of the report that no directory holds. */
   readonly notFound: readonly TopicPartition[]
   readonly warnings: readonly string[]
 }
 
-export interface DiskReading {
+export interface DiskReadOptions {
   /** `whole`, the default, finds all damage in the newest segments. `tail` reads only log ends and what is saved. */
   readonly depth?: 'whole' | 'tail'
   readonly stop?: AbortSignal
@@ -63,12 +63,12 @@ export interface DiskReading {
  * @param before the offsets that were already saved before that election
  * @throws InputFileError for a disk of another cluster
  */
-export async function lostOnDisk(
+export async function findRecordsOnlyOnDisk(
   dirs: readonly MountedLogDir[],
   report: Pick<ElectionReport, 'clusterId' | 'elected'>,
-  before = new AlreadySaved([]),
-  { depth = 'whole', stop, onCount }: DiskReading = {},
-): Promise<LostOnDisk> {
+  before = new AlreadySavedOffsets([]),
+  { depth = 'whole', stop, onCount }: DiskReadOptions = {},
+): Promise<RecordsOnlyOnDisk> {
   const { clusterId } = report
   const foreign = dirs.find((dir) => dir.clusterId !== null && dir.clusterId !== clusterId)
   if (foreign !== undefined) {
@@ -76,13 +76,13 @@ export async function lostOnDisk(
   }
   const logsByName = new Map<string, readonly StoredLog[]>()
   const partitions: PartitionLoss[] = []
-  const replicas: FoundReplica[] = []
+  const replicas: ReplicaFoundOnDisk[] = []
   const notFound: TopicPartition[] = []
   const warnings = dirs.flatMap((dir) => dir.warnings)
   const counted = counting(report.elected.length, onCount)
   const open = async (elected: ElectedPartition) => {
-    const [found, warned]: [FoundReplica[], string[]] = [[], []]
-    for (const [broker, copies] of groupBy(await copiesOf(dirs, elected), ({ dir }) => dir.broker)) {
+    const [found, warned]: [ReplicaFoundOnDisk[], string[]] = [[], []]
+    for (const [broker, copies] of groupBy(await findPartitionFolders(dirs, elected), ({ dir }) => dir.broker)) {
       found.push(await openReplica(elected, broker, copies, depth, (text) => warned.push(text)))
     }
     counted()
@@ -109,10 +109,10 @@ export async function lostOnDisk(
 async function openReplica(
   elected: ElectedPartition,
   broker: number,
-  copies: readonly LogCopy[],
+  copies: readonly PartitionLogFolder[],
   depth: Depth,
   warn: Warn,
-): Promise<FoundReplica> {
+): Promise<ReplicaFoundOnDisk> {
   const leaderEnd = elected.leaderLog.logEndOffset
   const isLeader = elected.leader === broker && isResultKnown(elected)
   const logs: StoredLog[] = []
@@ -257,7 +257,7 @@ async function answerFrom(
  * folder or partition that cannot. It verifies every file, because a record that is skipped as already saved may have
  * no other copy once the disk's broker starts. It never rejects.
  */
-export async function intactFiles(
+export async function intactSalvageFiles(
   folder: string,
   clusterId: string,
   partitions: readonly TopicPartition[],
@@ -279,7 +279,7 @@ export async function intactFiles(
 }
 
 /** The offsets that an election's salvage already holds. Replicas overlap, so these are not saved again from a disk. */
-export class AlreadySaved {
+export class AlreadySavedOffsets {
   private readonly ranges = new Map<string, LostRange[]>()
 
   constructor(files: SalvageManifest['files']) {

@@ -4,10 +4,10 @@ import type { ReplicaLoss } from '../../kafka/replication/loss.js'
 import { offsetsIn, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import { groupBy } from '../../lib/groups.js'
 import type { MissingRecords } from '../manifest.js'
-import type { FoundReplica, LostOnDisk } from './lost-on-disk.js'
+import type { RecordsOnlyOnDisk, ReplicaFoundOnDisk } from './lost-on-disk.js'
 import type { Damage } from './stored-segment.js'
 
-export interface CheckedReplica extends FoundReplica {
+export interface CheckedReplica extends ReplicaFoundOnDisk {
   /** Damage that held no wanted offset. The manifest lists the rest, unless another copy has made up for it. */
   readonly otherDamage: readonly Damage[]
   /** Every wanted offset is saved, whatever other damage there is. */
@@ -17,7 +17,7 @@ export interface CheckedReplica extends FoundReplica {
 
 /** Decides which replicas count as saved. @param missing of the manifest, after the take */
 export function checkReplicas(
-  { plan, replicas }: LostOnDisk,
+  { plan, replicas }: RecordsOnlyOnDisk,
   missing: readonly MissingRecords[],
 ): Promise<CheckedReplica[]> {
   const losses = new Map(plan.partitions.map((planned) => [partitionName(planned), planned.loss.perReplica]))

@@ -34,7 +34,7 @@ export const segmentFlawSchema = z.strictObject({
 /** A segment in a state that neither a clean shutdown nor a crash explains. */
 export type SegmentFlaw = z.output<typeof segmentFlawSchema>
 
-export interface SegmentsChecked {
+export interface SegmentCheckResult {
   /** The flaws in offset order. */
   readonly flaws: readonly SegmentFlaw[]
   readonly unreadBytes: number
@@ -78,7 +78,7 @@ export async function checkSegments(
   { isCleanShutdown, recoveryPoint }: LogCheckpoints,
   isCompacted: boolean,
   allowance: number,
-): Promise<SegmentsChecked> {
+): Promise<SegmentCheckResult> {
   let left = allowance
   const newestFirst = [...segments.entries()].reverse().flatMap(([index, segment]): SegmentToCheck[] => {
     const { path, isSwap } = segment.name
@@ -100,7 +100,7 @@ async function checkSegment(
   placed: SegmentToCheck,
   { names }: LogFiles,
   isCompacted: boolean,
-): Promise<SegmentsChecked> {
+): Promise<SegmentCheckResult> {
   const { segment, next, size, isUnflushed, isWithinAllowance } = placed
   const { name } = segment
   const isEndRead = next === undefined || isUnflushed

@@ -8,12 +8,12 @@ import type { Warn } from './checkpoints.js'
 import { NO_EPOCH } from './intact-batches.js'
 import { type LogFiles, listLogFiles } from './log-files.js'
 import { type LogCheckpoints, type MountedLogDir, NO_CHECKPOINTS } from './mounted-log-dir.js'
-import { checkSegments, type SegmentsChecked } from './segment-flaws.js'
+import { checkSegments, type SegmentCheckResult } from './segment-flaws.js'
 import type { SegmentScan } from './stored-segment.js'
 import { type Damage, type Depth, StoredSegment } from './stored-segment.js'
 
 /** What is known about a log from outside its folder. */
-export interface KnownLog extends TopicPartition {
+export interface KnownLogProperties extends TopicPartition {
   /** Whether the cluster shows that the topic is, or was, compacted. */
   readonly isCompacted?: boolean | undefined
   readonly isTiered?: boolean | undefined
@@ -21,15 +21,15 @@ export interface KnownLog extends TopicPartition {
   readonly leaderEnd?: number
 }
 
-interface LogContext extends KnownLog {
+interface LogContext extends KnownLogProperties {
   readonly checkpoints: LogCheckpoints
 }
 
 /** What a log holds at an offset: either a gap, or a run of intact batches in a segment. */
-export type Finding = Gap | { readonly kind: 'run'; readonly segment: StoredSegment; readonly run: Run }
+export type ContentAtOffset = Gap | { readonly kind: 'run'; readonly segment: StoredSegment; readonly run: Run }
 
 /** The damage that a starting broker finds in a log, and where the log ends afterwards. */
-export interface Loading {
+export interface LogLoadOutcome {
   readonly damage: readonly string[]
   /** The log end offset after Kafka's recovery has truncated the log. */
   readonly endOffset: number
@@ -60,7 +60,7 @@ export class StoredLog {
    */
   static async open(
     { dir, path: folder }: { readonly dir: MountedLogDir; readonly path: string },
-    known: KnownLog,
+    known: KnownLogProperties,
     depth: Depth,
     warn: Warn = () => {},
   ): Promise<StoredLog> {
@@ -89,7 +89,7 @@ export class StoredLog {
       }))
       .filter(({ startOffset }, index, all) => startOffset < (all[index + 1]?.startOffset ?? logEndOffset))
       .filter(({ epoch }) => epoch !== NO_EPOCH)
-    const log = replicaLogOn(dir.broker, folder, {
+    const log = replicaLogFromDisk(dir.broker, folder, {
       logStartOffset,
       logEndOffset,
       epochs,
@@ -97,12 +97,12 @@ export class StoredLog {
       sizeBytes: files.bytes,
     })
     const doubt = end.doubt ?? (checkpoint.length === 0 ? await unknownLastEpoch(segments, log) : null)
-    const intact = upTo(log, Math.max(intactEndOf(files, ending), swapEnd))
+    const intact = logTruncatedTo(log, Math.max(intactEndOf(files, ending), swapEnd))
     return new StoredLog(files, segments, swaps, context, log, doubt, intact, (ending?.tail ?? 'damaged') === 'damaged')
   }
 
   /** Returns what the segments hold at this offset. If that is a gap, it adds what a swap file holds there. */
-  async find(offset: number): Promise<Finding[]> {
+  async find(offset: number): Promise<ContentAtOffset[]> {
     const found = await this.findInSegments(offset)
     const swap = this.swaps.findLast(({ name }) => name.baseOffset <= offset)
     if (found.kind === 'run' || swap === undefined) return [found]
@@ -120,7 +120,7 @@ export class StoredLog {
    * segments above the recovery point, and truncates the log at the first bad batch. Example: with recovery point 150,
    * a bad batch at offset 180 makes the log end at 180, even if intact batches follow up to offset 300.
    */
-  async loading(): Promise<Loading> {
+  async loading(): Promise<LogLoadOutcome> {
     const { isCleanShutdown, recoveryPoint } = this.context.checkpoints
     const flushed = isCleanShutdown ? Number.POSITIVE_INFINITY : (recoveryPoint ?? 0)
     const inner = this.files.absent.map((path) => `${path} is missing`)
@@ -153,11 +153,11 @@ export class StoredLog {
    * Checks the segments for flaws that a starting broker would meet. `checkSegments` explains `allowance`.
    * @param checkpoints the partition's checkpoints, which Kafka applies to a stray folder too
    */
-  check(checkpoints: LogCheckpoints, allowance: number): Promise<SegmentsChecked> {
+  check(checkpoints: LogCheckpoints, allowance: number): Promise<SegmentCheckResult> {
     return checkSegments(this.segments, this.files, checkpoints, this.context.isCompacted === true, allowance)
   }
 
-  private async findInSegments(offset: number): Promise<Finding> {
+  private async findInSegments(offset: number): Promise<ContentAtOffset> {
     const index = this.segments.findLastIndex(({ name }) => name.baseOffset <= offset)
     const [segment, next] = [this.segments[index], this.segments[index + 1]]
     if (segment !== undefined) return this.findIn(segment, offset, next)
@@ -165,7 +165,11 @@ export class StoredLog {
     return { kind: 'gap', end, damage: `${this.log.logDir} has no segment before offset ${count(end)}` }
   }
 
-  private async findIn(segment: StoredSegment, offset: number, next: StoredSegment | undefined): Promise<Finding> {
+  private async findIn(
+    segment: StoredSegment,
+    offset: number,
+    next: StoredSegment | undefined,
+  ): Promise<ContentAtOffset> {
     const { path, isSwap } = segment.name
     const { runs, tail, indexed, damageText } = await segment.scanAround(offset)
     const index = runs.findLastIndex(({ to }) => to < offset)
@@ -209,7 +213,7 @@ export class StoredLog {
 type DiskOffsets = Pick<ReplicaLog, 'logStartOffset' | 'logEndOffset' | 'epochs' | 'highWatermark' | 'sizeBytes'>
 
 /** Describes a log on a disk in the same form as a log that a running broker reports. */
-export function replicaLogOn(broker: number, folder: string | null, offsets: DiskOffsets): ReplicaLog {
+export function replicaLogFromDisk(broker: number, folder: string | null, offsets: DiskOffsets): ReplicaLog {
   const { logStartOffset, logEndOffset, epochs, highWatermark, sizeBytes } = offsets
   const [first, last] = [epochs[0], epochs.at(-1)]
   const isEmpty = logEndOffset <= logStartOffset
@@ -238,12 +242,12 @@ function epochCoverageOf(
 }
 
 /** Returns the description of the log without its offsets from `end` on. */
-export function upTo(log: ReplicaLog, end: number): ReplicaLog {
+export function logTruncatedTo(log: ReplicaLog, end: number): ReplicaLog {
   if (end >= log.logEndOffset) return log
   const logEndOffset = Math.max(end, log.logStartOffset)
   const epochs = log.epochs.filter(({ startOffset }) => startOffset < logEndOffset)
   const highWatermark = log.highWatermark === null ? null : Math.min(log.highWatermark, logEndOffset)
-  return replicaLogOn(log.broker, log.logDir, { ...log, logEndOffset, epochs, highWatermark })
+  return replicaLogFromDisk(log.broker, log.logDir, { ...log, logEndOffset, epochs, highWatermark })
 }
 
 /**

@@ -2,7 +2,7 @@ import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { type InspectOptions, inspectDirs } from '../inspection/inspect-dirs.js'
-import { type InspectedLog, logsOf } from '../inspection/inspection.js'
+import { type InspectedLog, inspectedLogsOf } from '../inspection/inspection.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 
 export interface DiskLog extends InspectedLog {
@@ -33,7 +33,8 @@ export async function topicsOn(
   options: InspectOptions,
 ): Promise<{ readonly clusterId: string; readonly topics: readonly DiskTopic[] }> {
   const all: DiskLog[] = []
-  for (const dir of dirs) for (const log of logsOf(await inspectDirs([dir], options))) all.push({ ...log, dir })
+  for (const dir of dirs)
+    for (const log of inspectedLogsOf(await inspectDirs([dir], options))) all.push({ ...log, dir })
   // A topic that has only -delete folders was deleted on purpose, unless it is asked for.
   const live = new Set(all.filter(({ role }) => role !== 'delete').map(({ topicId }) => topicId))
   const isNamed = (log: DiskLog, word: string) => log.topic === word || log.topicId === word

@@ -5,7 +5,7 @@ import { commonRanges, offsetsIn, withoutRanges } from '../../kafka/replication/
 import { rankOrder } from '../../kafka/replication/rank.js'
 import { groupBy } from '../../lib/groups.js'
 import { withoutSuffix } from '../log-dir/folder-names.js'
-import { type LostOnDisk, lostOnDisk } from '../log-dir/lost-on-disk.js'
+import { findRecordsOnlyOnDisk, type RecordsOnlyOnDisk } from '../log-dir/lost-on-disk.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 import type { SalvagedFile } from '../manifest.js'
 import type { PartitionLoss } from '../take/partition-salvage.js'
@@ -17,7 +17,7 @@ interface DivergedTail extends TopicPartition {
   readonly offsets: number
 }
 
-export interface WholeLogs extends LostOnDisk {
+export interface WholeLogs extends RecordsOnlyOnDisk {
   readonly diverged: readonly DivergedTail[]
 }
 
@@ -56,7 +56,7 @@ export async function wholeLogs(
       .sort((a, b) => a - b)
       .map((partition) => withEmptyLeader({ topic, topicId, partition }, { isCompacted, isTiered: false })),
   )
-  const lost = await lostOnDisk(narrowed, { clusterId, elected })
+  const lost = await findRecordsOnlyOnDisk(narrowed, { clusterId, elected })
   const histories = lost.plan.partitions.map(bestHistory)
   return {
     ...lost,

@@ -3,7 +3,7 @@ import type { PlannedPartition } from '../../../src/assessment/plan/plan.js'
 import { record } from '../../../src/incident/incident-stores.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { ACCEPTABLE_CODES } from '../../../src/kafka/replication/planning-context.js'
-import { declare } from '../../../src/recovery/drive/declare.js'
+import { recordDiskDeclaration } from '../../../src/recovery/drive/declare.js'
 import { type RecordPorts, readAssessment } from '../../../src/recovery/read/read-assessment.js'
 import { readPlan } from '../../../src/recovery/read/read-plan.js'
 import type { SimulatedPartition } from '../../../src/simulator/model/partition.js'
@@ -40,7 +40,7 @@ async function plansOf(
     const mounts = world.disksOf(broker).flatMap((disk) => (world.isLive(disk) ? [] : mountOf(disk)))
     if (mounts.length === 0) continue
     const statement = { broker, disks: 'intact', logDirs: mounts, isOldDiskBack: false } as const
-    await declare(await read(), statement, { ...ports, identify: async () => ({ broker, clusterId }) })
+    await recordDiskDeclaration(await read(), statement, { ...ports, identify: async () => ({ broker, clusterId }) })
     const assessment = await read()
     const step = { ...assessment.steps[0]!, action: { kind: 'inspect', broker, mounts } } as const
     await record(

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { movedIn } from '../../../src/assessment/steps/cost.js'
-import { outlookOf } from '../../../src/assessment/steps/outlook.js'
-import { changed } from '../../../src/assessment/steps/partition.js'
-import { classOf, worldOf } from '../../../src/assessment/steps/world.js'
+import { truncatedOffsetsIn } from '../../../src/assessment/steps/cost.js'
+import { costOutlookOf } from '../../../src/assessment/steps/outlook.js'
+import { partitionWith } from '../../../src/assessment/steps/partition.js'
+import { partitionClassOf, worldOf } from '../../../src/assessment/steps/world.js'
 import { kill, start, stop, write } from '../../guide/written-incident.js'
 import { assessed } from './assessed.js'
 
@@ -18,9 +18,9 @@ test('where the best running replica is suspect, each partition has the cost of 
   const world = worldOf(reading, incident)
   const elections = world.partitions.map((partition) => {
     const replicas = partition.replicas.map((replica) => ({ ...replica, isSuspect: replica.broker === 2 }))
-    const peers = classOf(world, { ...partition, replicas })
-    const { broker, cost } = outlookOf(world, changed(partition, { replicas, peers })).election!
-    return { broker, moved: movedIn(cost) }
+    const peers = partitionClassOf(world, { ...partition, replicas })
+    const { broker, cost } = costOutlookOf(world, partitionWith(partition, { replicas, peers })).election!
+    return { broker, moved: truncatedOffsetsIn(cost) }
   })
   expect(elections).toEqual([
     { broker: 3, moved: 3 },

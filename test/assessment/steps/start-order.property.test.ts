@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { type Cost, costOf, FREE, isCheaper, plus } from '../../../src/assessment/steps/cost.js'
-import type { Outlook } from '../../../src/assessment/steps/outlook.js'
-import { cheapestOrder, within } from '../../../src/assessment/steps/path.js'
+import { addCosts, costFromHarms, isCheaper, type RecoveryCost, ZERO_COST } from '../../../src/assessment/steps/cost.js'
+import type { CostOutlook } from '../../../src/assessment/steps/outlook.js'
+import { cheapestStartOrder, orderRestrictedTo } from '../../../src/assessment/steps/path.js'
 import { runs } from '../../runs.js'
 
 const ids = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1)
@@ -23,24 +23,24 @@ function wishes(brokers: number): fc.Arbitrary<Wish[]> {
   return fc.array(wish, { maxLength: 4 * brokers, size: 'max' })
 }
 
-function priceOf({ wanted, offsets, harm }: Wish, order: readonly number[]): Cost {
-  return order[0] === wanted[0] ? FREE : costOf({ [harm]: offsets })
+function priceOf({ wanted, offsets, harm }: Wish, order: readonly number[]): RecoveryCost {
+  return order[0] === wanted[0] ? ZERO_COST : costFromHarms({ [harm]: offsets })
 }
 
-function total(all: readonly Wish[], order: readonly number[]): Cost {
-  return all.reduce((sum, wish) => plus(sum, priceOf(wish, within(order, wish.wanted))), FREE)
+function total(all: readonly Wish[], order: readonly number[]): RecoveryCost {
+  return all.reduce((sum, wish) => addCosts(sum, priceOf(wish, orderRestrictedTo(order, wish.wanted))), ZERO_COST)
 }
 
 function search(all: readonly Wish[], brokers: readonly number[], first: number | null = null) {
   const byOutlook = new Map(
-    all.map((wish) => [{ brokers: wish.wanted.toSorted((a, b) => a - b) } as unknown as Outlook, wish]),
+    all.map((wish) => [{ brokers: wish.wanted.toSorted((a, b) => a - b) } as unknown as CostOutlook, wish]),
   )
   let prices = 0
-  const price = (outlook: Outlook, order: readonly number[]): Cost => {
+  const price = (outlook: CostOutlook, order: readonly number[]): RecoveryCost => {
     prices += 1
     return priceOf(byOutlook.get(outlook)!, order)
   }
-  return { ...cheapestOrder(new Map([...byOutlook.keys()].map((key) => [key, 1])), brokers, price, first), prices }
+  return { ...cheapestStartOrder(new Map([...byOutlook.keys()].map((key) => [key, 1])), brokers, price, first), prices }
 }
 
 function orders(brokers: readonly number[]): number[][] {
@@ -75,7 +75,7 @@ test('many brokers that each have to start before the one with the next lower id
   const all = ids(12).flatMap((id) =>
     ids(id - 1).map((lower): Wish => ({ wanted: [id, lower], offsets: 1, harm: 'moved' })),
   )
-  expect(search(all, ids(12))).toMatchObject({ brokers: ids(12).toReversed(), cost: FREE })
+  expect(search(all, ids(12))).toMatchObject({ brokers: ids(12).toReversed(), cost: ZERO_COST })
 })
 
 test('one committed offset outweighs any number of uncommitted ones', () => {

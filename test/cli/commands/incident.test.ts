@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { exitOfError, messageOf } from '../../../src/cli/process/exit.js'
-import { nodeSeenEmptyStorage } from '../../../src/incident/detectors/seen-empty-file.js'
+import { rememberedFactsFileStore } from '../../../src/incident/detectors/seen-empty-file.js'
 import { exportText, parseExport } from '../../../src/incident/export-file.js'
 import { nodeRunRecords, repairRunsOf } from '../../../src/incident/repair-runs.js'
 import { nodeProgressStore } from '../../../src/incident/store.js'
@@ -56,7 +56,7 @@ async function annExports(): Promise<string> {
   const kept = await keepRun(join(root, 'ann', 'reports'), { ...run, endedAt: minutesIn(7) })
   const partitions = [{ topic: 't', topicId: null, partition: 0, leaderEpoch: 5 }]
   const unreadDisks = [{ broker: 1, report: 'path' in kept ? kept.path : null, partitions }]
-  await nodeSeenEmptyStorage(seenOf('ann')).update(clusterId, (facts) => ({ ...facts, unreadDisks }))
+  await rememberedFactsFileStore(seenOf('ann')).update(clusterId, (facts) => ({ ...facts, unreadDisks }))
   await nodeProgressStore(seenOf('ann')).update(clusterId, () => SAMPLE_PROGRESS)
   await nodeRunRecords(seenOf('ann')).add(clusterId, {
     broker: 2,
@@ -107,7 +107,7 @@ test('a colleague gets the same account, and a copy of the report that the unsav
   }
   const { totals, timeline } = await jsonAs('bob', 'incident', 'show')
   expect(totals).toEqual({ lostEntirely: [], cut: 10, saved: 6, produced: 4, unknown: 1, unreadBrokers: [3] })
-  const { unreadDisks } = await nodeSeenEmptyStorage(seenOf('bob')).load(clusterId)
+  const { unreadDisks } = await rememberedFactsFileStore(seenOf('bob')).load(clusterId)
   expect(unreadDisks).toMatchObject([{ broker: 1, report: timeline[1].report }])
   expect(timeline[1].report).toContain(join(root, 'bob', 'reports'))
 })

@@ -18,15 +18,15 @@ import { seenFolder } from '../../../src/cli/tasks/journals.js'
 import { withSession } from '../../../src/cli/tasks/session.js'
 import { nodeProgressStore } from '../../../src/incident/store.js'
 import type { BrokerHistory } from '../../../src/kafka/cluster/controllers/facts.js'
-import { inspect } from '../../../src/recovery/drive/examine.js'
-import { joinInspection } from '../../../src/recovery/drive/join-inspection.js'
-import type { LocalPerformer } from '../../../src/recovery/drive/performing.js'
+import { performInspect } from '../../../src/recovery/drive/examine.js'
+import { importInspectionIntoIncident } from '../../../src/recovery/drive/join-inspection.js'
+import type { DiskPerformerPorts } from '../../../src/recovery/drive/performing.js'
 import { observeAndAssess } from '../../../src/recovery/read/read-assessment.js'
 import {
   type InspectedLog,
   type Inspection,
+  inspectedLogsOf,
   inspectionDocument,
-  logsOf,
   parseInspection,
 } from '../../../src/salvage/inspection/inspection.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
@@ -59,7 +59,7 @@ async function incident() {
     /** Another file, with a valid checksum. */
     async edited(change: (inspection: Inspection, logs: InspectedLog[]) => unknown): Promise<string> {
       const inspection = readInspection(file)
-      change(inspection, logsOf(inspection))
+      change(inspection, inspectedLogsOf(inspection))
       writeFileSync(`${file}.edited`, JSON.stringify(inspectionDocument(inspection)))
       return `${file}.edited`
     },
@@ -192,9 +192,9 @@ describe('incident import of an inspection', () => {
     const { events } = await night.guided(async (session) => {
       const reading = await session.read()
       const action = { kind: 'inspect', broker: 3, mounts: [night.disk] } as const
-      const performer = { ...joinPortsOf(session, reading), stop: new AbortController().signal } as LocalPerformer
+      const performer = { ...joinPortsOf(session, reading), stop: new AbortController().signal } as DiskPerformerPorts
       expect(performer.cluster).toBeNull()
-      return inspect({ assessment: reading.assessment, step: reading.assessment.steps[0]!, action }, performer)
+      return performInspect({ assessment: reading.assessment, step: reading.assessment.steps[0]!, action }, performer)
     })
     expect(events).toMatchObject([
       { type: 'diskRead', logs: expect.arrayContaining([expect.objectContaining({ log: (await night.seen())?.log })]) },
@@ -247,7 +247,11 @@ describe('a broker that has run since its disk was read', () => {
     const inspection = readInspection(await night.edited((file) => Object.assign(file.directories[0]!, marks)))
     const joined = await night.guided(async (session) => {
       const reading = await session.read()
-      return joinInspection(withHistory(reading.assessment, history), inspection, joinPortsOf(session, reading)).then(
+      return importInspectionIntoIncident(
+        withHistory(reading.assessment, history),
+        inspection,
+        joinPortsOf(session, reading),
+      ).then(
         ({ text }) => text,
         ({ message }: Error) => message,
       )
@@ -271,7 +275,7 @@ describe('a broker that has run since its disk was read', () => {
     const night = await incident()
     await night.guided(async (session) => {
       const reading = await session.read()
-      await joinInspection(
+      await importInspectionIntoIncident(
         withHistory(reading.assessment, {}),
         readInspection(night.file),
         joinPortsOf(session, reading),

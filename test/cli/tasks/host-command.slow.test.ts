@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { NO_PROMPTS } from '../../../src/recovery/drive/run-command.js'
+import { NO_TERMINAL_HINT } from '../../../src/recovery/drive/run-command.js'
 import { played, unwrapped } from '../played.js'
 import { runMain } from '../run-main.js'
 
@@ -45,7 +45,7 @@ async function withCommands(failed: readonly string[], ...placeholders: readonly
 describe('{logDir} in a step', () => {
   test.each(['up', 'down'] as const)('is the one failed directory of a broker that is %s', async (state) => {
     const { recover } = await withCommands(['/data/b'], '{logDir}')
-    expect(await recover(state)).toContain(`| ran with /data/b | ${NO_PROMPTS}`)
+    expect(await recover(state)).toContain(`| ran with /data/b | ${NO_TERMINAL_HINT}`)
   })
 
   test.each([

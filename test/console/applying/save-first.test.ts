@@ -91,7 +91,7 @@ function started({ answers = [] as (string | null)[], isAlarmed = false }) {
       seen.plan = event.plan
       throw BEGINS
     }
-    const base = { deliberates: true, stop: abort.signal, confirm: async () => 'no' as const, progress }
+    const base = { takesTimeToAnswer: true, stop: abort.signal, confirm: async () => 'no' as const, progress }
     const operator = planOperator(control as never, base, plan)
     const confirm: typeof operator.confirm = async (request) =>
       request.kind === 'election' ? 'yes' : operator.confirm(request)

@@ -6,7 +6,7 @@ import { chooseMethod, undoWriteOffs, writeOff } from '../../../src/console/scre
 import { readRepairNow, repairKey } from '../../../src/console/screens/repair/repair-state.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { readServerList } from '../../../src/kafka/config/bootstrap-servers.js'
-import { declare } from '../../../src/recovery/drive/declare.js'
+import { recordDiskDeclaration } from '../../../src/recovery/drive/declare.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
 import { memoryPorts } from '../../repair/memory-ports.js'
@@ -79,6 +79,6 @@ it('the method is a declaration: an only copy is written off first, and a later 
   expect(notice).toContain('still declared emptied')
 
   const intact = { broker: 1, disks: 'intact', logDirs: ['/data/b'], isOldDiskBack: false } as const
-  await declare(removed.assessment, intact, recordPorts)
+  await recordDiskDeclaration(removed.assessment, intact, recordPorts)
   expect(await read()).toMatchObject({ method: 'keep', declared: 'intact' })
 })

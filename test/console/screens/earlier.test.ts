@@ -3,7 +3,7 @@ import type { ConsoleControl } from '../../../src/console/app/screen.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import type { ConsoleServices } from '../../../src/console/model/services.js'
 import { openEarlierRun, openEarlierRuns } from '../../../src/console/screens/plan/run/earlier-runs.js'
-import { NOTHING_REMEMBERED, type Remembered } from '../../../src/incident/detectors/remembered.js'
+import { NOTHING_REMEMBERED, type RememberedFacts } from '../../../src/incident/detectors/remembered.js'
 import { keepRun } from '../../../src/recovery/history/kept-run.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { elected, reportsFolder } from '../../history/elected.js'
@@ -45,7 +45,7 @@ it('lists what was elected on this machine, and opens the report of one, also of
     partitions: [{ topic: 't', partition: 0, topicId: null, leaderEpoch: 4 }],
   }
   const other = { ...left, broker: 7, report: '/another.json' }
-  const memory = memoryStore<Remembered>({ ...NOTHING_REMEMBERED, unreadDisks: [left, other] })
+  const memory = memoryStore<RememberedFacts>({ ...NOTHING_REMEMBERED, unreadDisks: [left, other] })
   await openEarlierRun(control, { memory }, run)
   const report = frame()
   // As `history show`: what is still to be saved, of this election alone.

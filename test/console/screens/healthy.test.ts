@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { healthLines } from '../../../src/console/screens/partitions/health-lines.js'
-import { NOTHING_REMEMBERED, type Remembered } from '../../../src/incident/detectors/remembered.js'
+import { NOTHING_REMEMBERED, type RememberedFacts } from '../../../src/incident/detectors/remembered.js'
 import type { ClusterSnapshot } from '../../../src/kafka/cluster/snapshot.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { plainText } from '../../../src/views/layout/line.js'
@@ -67,7 +67,7 @@ describe('a healthy cluster', () => {
   ])('names a disk that an election left unread, before its broker starts, at %ix%i', async (columns, rows) => {
     const partitions = [{ topic: 'orders', topicId: null, partition: 0, leaderEpoch: -1 }]
     const remembered = { ...NOTHING_REMEMBERED, unreadDisks: [{ broker: 3, report: '/reports/one.json', partitions }] }
-    const data = await dataOf(calm([3]), [], memoryStore<Remembered>(remembered))
+    const data = await dataOf(calm([3]), [], memoryStore<RememberedFacts>(remembered))
     const text = new DrawnConsole(data, { columns, rows }).frame().body.join(' ').replace(/\s+/g, ' ')
     expect(text).toContain('Do NOT start broker 3 yet')
     const steps = new DrawnConsole(data, { columns, rows: Math.max(20, rows) }).show('recovery').text

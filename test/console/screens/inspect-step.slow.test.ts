@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { declare } from '../../../src/recovery/drive/declare.js'
+import { recordDiskDeclaration } from '../../../src/recovery/drive/declare.js'
 import { inspectDirs } from '../../../src/salvage/inspection/inspect-dirs.js'
 import { inspectionDocument } from '../../../src/salvage/inspection/inspection.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
@@ -19,7 +19,7 @@ async function afterCommand(...inspect: [string, ...string[]]): Promise<NightCon
   await console.read()
   await expect.poll(() => console.data.steps.isCurrent).toBe(true)
   const statement = { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false } as const
-  await declare(console.data.steps.assessment!, statement, console.ports)
+  await recordDiskDeclaration(console.data.steps.assessment!, statement, console.ports)
   await console.read()
   await expect.poll(() => console.data.steps.assessment?.steps[0]?.id).toBe('inspect-1')
   await console.press('!')

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import { lossText } from '../../../src/lib/text/wording.js'
-import { declare } from '../../../src/recovery/drive/declare.js'
+import { recordDiskDeclaration } from '../../../src/recovery/drive/declare.js'
 import { NO_VERDICT } from '../../../src/recovery/watch/outage.js'
 import { listNamedScenarios, loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { WatchedNight } from '../../recovery/watch/watched-night.js'
@@ -109,7 +109,7 @@ it('says to start a broker once its start is the next step', async () => {
   await console.read()
   expect(verdict()).toBe('asks about broker 1')
   const statement = { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false } as const
-  await declare(console.data.steps.assessment!, statement, console.ports)
+  await recordDiskDeclaration(console.data.steps.assessment!, statement, console.ports)
   await console.read()
   await expect.poll(verdict).toBe('start broker 1')
   await console.close()

@@ -6,7 +6,7 @@ import { createRegistry } from '../../../src/console/engine/keys/registry.js'
 import { cameTrueLines } from '../../../src/console/screens/activity/came-true.js'
 import { openedAlarm } from '../../../src/console/screens/recovery/alarm-actions.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
-import { declare } from '../../../src/recovery/drive/declare.js'
+import { recordDiskDeclaration } from '../../../src/recovery/drive/declare.js'
 import { plainText } from '../../../src/views/layout/line.js'
 import { settled, WatchedNight } from '../../recovery/watch/watched-night.js'
 import { runs } from '../../runs.js'
@@ -51,7 +51,11 @@ function shown({ data, ui }: NightConsole, size = { columns: 160, rows: 50 }): s
 
 /** As from another shell. */
 async function declared(console: NightConsole, broker: number, disks: 'intact' | 'emptied' | 'gone'): Promise<void> {
-  await declare(console.data.steps.assessment!, { broker, disks, logDirs: [], isOldDiskBack: false }, console.ports)
+  await recordDiskDeclaration(
+    console.data.steps.assessment!,
+    { broker, disks, logDirs: [], isOldDiskBack: false },
+    console.ports,
+  )
   await read(console)
 }
 

@@ -16,7 +16,7 @@ import { createScreens } from '../../../src/console/screens/all.js'
 import { type ListState, settle } from '../../../src/console/state/list-state.js'
 import { createStore } from '../../../src/console/state/store.js'
 import { listOf, newUi, openView, type UiState, type ViewEntry, withList } from '../../../src/console/state/ui-state.js'
-import type { SeenEmptyStorage } from '../../../src/incident/detectors/remembered.js'
+import type { RememberedFactsStore } from '../../../src/incident/detectors/remembered.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import type { SessionOptions } from '../../../src/kafka/cluster/session.js'
 import { watchCluster } from '../../../src/kafka/cluster/watcher.js'
@@ -35,7 +35,7 @@ import { memoryPorts, watchedUntil, watchOn } from '../steps-on.js'
 export async function dataOf(
   { events: _, ...scenario }: Scenario,
   before: readonly ScenarioEvent[] = [],
-  memory?: SeenEmptyStorage,
+  memory?: RememberedFactsStore,
 ): Promise<ConsoleData> {
   const simulator = await startSimulator(scenario)
   try {

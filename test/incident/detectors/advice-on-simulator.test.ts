@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { startFindings } from '../../../src/cli/json/start-advice.js'
-import { forbidsStarts } from '../../../src/incident/detectors/alarm.js'
-import { alarmsAmong } from '../../../src/incident/detectors/alarms.js'
+import { alarmsForbidStarts } from '../../../src/incident/detectors/alarm.js'
+import { alarmsFromFindings } from '../../../src/incident/detectors/alarms.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import { epochTimers } from '../../../src/lib/clock.js'
@@ -167,7 +167,8 @@ test('where no alarm forbids starts, no start and no timer loses what the last l
       const [last] = setting.elr ? state.lastKnownElr! : state.isr
       if (state.leader !== null || last === undefined || alive.length === 0) return
       const snapshot = { brokers: [], partitions: [state], problems: [], internalTopics: new Set<string>() }
-      if (forbidsStarts(alarmsAmong(snapshot, touchesAlone(touchFindings([evidence], context)), context))) return
+      if (alarmsForbidStarts(alarmsFromFindings(snapshot, touchesAlone(touchFindings([evidence], context)), context)))
+        return
       const before = seen.partition('t', 0)!.logs.get(last)!.logEndOffset
       for (const id of BROKERS.filter((one) => !alive.includes(one))) {
         // Starting a replica that may lead before the last leader is up is warned of by itself.

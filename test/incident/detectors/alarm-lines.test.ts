@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { emptyLeaderLine, wipedLine } from '../../../src/incident/detectors/alarm-lines.js'
+import { emptiedLeaderAlarmText, wipedAlarmText } from '../../../src/incident/detectors/alarm-lines.js'
 import { wipedLines } from '../../../src/views/repair.js'
 
 const leader = { broker: 1, partitions: [{ topic: 'p', partition: 0 }], directories: [], whole: [4], writtenSince: 0 }
-const line = (cut: readonly number[]) => emptyLeaderLine({ ...leader, cut }, { host: null, cost: null })
+const line = (cut: readonly number[]) => emptiedLeaderAlarmText({ ...leader, cut }, { host: null, cost: null })
 
 it('the alarm about an emptied leader names the followers that cut their logs, and has them stopped, too', () => {
   expect(line([])).toContain('NOW stop broker 1 and whatever restarts it ')
@@ -18,8 +18,8 @@ it('after a wipe, status and repair stop no broker for files that may not exist'
   const wiped = { ...partition, broker: 1, seenAt: new Date(0), noticedAt: new Date(0) }
   const log = { leader: 1, logEndOffset: 0, seenEndOffset: 13, hadRecords: true, copiesAway: [] }
   for (const text of [
-    wipedLine([{ ...wiped, held: [] }]),
-    wipedLine([{ ...wiped, held: [{ broker: 2, logEndOffset: 13 }] }]),
+    wipedAlarmText([{ ...wiped, held: [] }]),
+    wipedAlarmText([{ ...wiped, held: [{ broker: 2, logEndOffset: 13 }] }]),
     wipedLines([{ ...partition, ...log, kind: 'empty' }], '/d').join('\n'),
   ]) {
     expect(text).toMatch(/hard-link .* unknown: a log with one segment from offset 0 leaves none/)

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { alarmsAmong } from '../../../src/incident/detectors/alarms.js'
+import { alarmsFromFindings } from '../../../src/incident/detectors/alarms.js'
 import {
-  brokerAlarmLine,
-  brokerAlarmsAmong,
-  costText,
-  unreadLeadersAmong,
+  harmfulLeaderAlarms,
+  harmfulLeaderAlarmText,
+  possibleLeadersWithUnreadLogs,
+  stoppingCostText,
 } from '../../../src/incident/detectors/broker-alarms.js'
-import type { EmptyLeader } from '../../../src/incident/detectors/led-by-emptied.js'
+import type { EmptiedLeader } from '../../../src/incident/detectors/led-by-emptied.js'
 import { costOfStopping } from '../../../src/incident/detectors/stopping-cost.js'
 import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import { notRead, scenarioCase, scenarioNames } from '../../recovery/scenario-evidence.js'
@@ -21,7 +21,7 @@ const notReadBut = (broker: number, log: ReplicaRead) => (log.broker === broker 
 
 describe('alarms of a broker', () => {
   it('stand together: the partitions that it would wipe, and no other', () => {
-    expect(brokerAlarmsAmong(touchFindings(evidences, context))).toEqual([
+    expect(harmfulLeaderAlarms(touchFindings(evidences, context))).toEqual([
       {
         broker: 1,
         // ledger-2 is led last by it as well, but there it has the best log.
@@ -44,38 +44,38 @@ describe('alarms of a broker', () => {
       readAt,
     })
     const [first, second] = evidences
-    expect(brokerAlarmsAmong(touchFindings([without(2, first!), without(3, second!)], context))).toMatchObject([
+    expect(harmfulLeaderAlarms(touchFindings([without(2, first!), without(3, second!)], context))).toMatchObject([
       { wipes: [2, 3] },
     ])
   })
 
   it('are about a start where only that makes it leader: a killed ELR member leaves the ELR as it registers', () => {
     const woken = scenarioCase(WOKEN)
-    const [alarm] = brokerAlarmsAmong(touchFindings(woken.evidences, woken.context))
+    const [alarm] = harmfulLeaderAlarms(touchFindings(woken.evidences, woken.context))
     expect(alarm).toMatchObject({ broker: 1, empty: false, wokenBy: [2], wipes: [2, 3] })
-    expect(brokerAlarmLine(alarm!, { host: null, cost: null })).toBe(
+    expect(harmfulLeaderAlarmText(alarm!, { host: null, cost: null })).toBe(
       `Broker 1 is up with a SHORTER log of ${alarm?.partitions.map(({ topic, partition }) => `${topic}-${partition}`)}, which it led last. When broker 2 starts, broker 1 may become leader, and then brokers 2 and 3 delete what that log lacks.`,
     )
     // A stop that was announced leaves it in the ELR: then its start is all right. No one can tell which it was.
     const [evidence] = woken.evidences
     const without = { ...evidence!, state: { ...evidence!.state, elr: [], lastKnownElr: [2] } }
-    expect(brokerAlarmsAmong(touchFindings([without], woken.context))).toEqual([])
+    expect(harmfulLeaderAlarms(touchFindings([without], woken.context))).toEqual([])
   })
 
   it('are in no other case', () => {
     for (const name of scenarioNames().filter((other) => other !== EMPTIED_LEADER && other !== WOKEN)) {
       const other = scenarioCase(name)
-      expect(brokerAlarmsAmong(touchFindings(other.evidences, other.context)), name).toEqual([])
+      expect(harmfulLeaderAlarms(touchFindings(other.evidences, other.context)), name).toEqual([])
     }
   })
 
   it('read as one line: what is up, what may happen, what a stop costs', () => {
-    const [alarm] = brokerAlarmsAmong(touchFindings(evidences, context))
+    const [alarm] = harmfulLeaderAlarms(touchFindings(evidences, context))
     const cost = { offline: 9, underMinIsr: 31, minIsrUnknown: false }
-    expect(brokerAlarmLine(alarm!, { host: 'kafka-1.eu', cost })).toBe(
+    expect(harmfulLeaderAlarmText(alarm!, { host: 'kafka-1.eu', cost })).toBe(
       'Broker 1 (kafka-1.eu) is up with an EMPTY log of 2 partitions, which it led last. It may become leader at any moment, and then brokers 2 and 3 delete their records. Stopping it takes 9 more partitions offline and 31 below min ISR until it returns.',
     )
-    expect(brokerAlarmLine(alarm!, { host: null, cost: null })).toBe(
+    expect(harmfulLeaderAlarmText(alarm!, { host: null, cost: null })).toBe(
       'Broker 1 is up with an EMPTY log of 2 partitions, which it led last. It may become leader at any moment, and then brokers 2 and 3 delete their records.',
     )
   })
@@ -87,7 +87,7 @@ describe('alarms of a broker', () => {
         replicas: evidence.replicas.map((log) => (log.broker === 3 || index > 0 ? notReadBut(1, log) : log)),
       }),
     )
-    expect(brokerAlarmsAmong(touchFindings(unread, context))).toMatchObject([{ broker: 1, wipes: [2, 3] }])
+    expect(harmfulLeaderAlarms(touchFindings(unread, context))).toMatchObject([{ broker: 1, wipes: [2, 3] }])
   })
 
   it('are unknown, not absent, where the broker that would lead was not read', () => {
@@ -97,10 +97,10 @@ describe('alarms of a broker', () => {
         replicas: evidence.replicas.map((replica) => (replica.broker === 1 ? notRead(1, 'late') : replica)),
       }),
     )
-    expect(brokerAlarmsAmong(touchFindings(unread, context))).toEqual([])
-    expect([...unreadLeadersAmong(touchFindings(unread, context)).keys()]).toEqual([1])
-    expect(unreadLeadersAmong(touchFindings(unread, context)).get(1)).toHaveLength(3)
-    expect(unreadLeadersAmong(touchFindings(evidences, context)).size).toBe(0)
+    expect(harmfulLeaderAlarms(touchFindings(unread, context))).toEqual([])
+    expect([...possibleLeadersWithUnreadLogs(touchFindings(unread, context)).keys()]).toEqual([1])
+    expect(possibleLeadersWithUnreadLogs(touchFindings(unread, context)).get(1)).toHaveLength(3)
+    expect(possibleLeadersWithUnreadLogs(touchFindings(evidences, context)).size).toBe(0)
   })
 })
 
@@ -109,8 +109,8 @@ describe('the cost of stopping a broker', () => {
     const leads = { broker: 1, partitions: [{ topic: 'led', partition: 0 }], directories: [], whole: [2], cut: [] }
     const snapshot = { brokers: [], partitions: [], problems: [], internalTopics: new Set<string>() }
     const touches = touchesAlone(touchFindings(evidences, context))
-    const costs = (emptied: readonly EmptyLeader[]) =>
-      alarmsAmong(snapshot, { ...touches, led: { emptied, unsure: [] } }, context).map(({ text }) =>
+    const costs = (emptied: readonly EmptiedLeader[]) =>
+      alarmsFromFindings(snapshot, { ...touches, led: { emptied, unsure: [] } }, context).map(({ text }) =>
         text.includes('Stopping it takes'),
       )
     expect(costs([])).toEqual([true])
@@ -150,7 +150,7 @@ describe('the cost of stopping a broker', () => {
   ])(
     '%i offline, %i below min ISR, some unknown %s: reads as a sentence',
     (offline, underMinIsr, minIsrUnknown, text) => {
-      expect(costText({ offline, underMinIsr, minIsrUnknown })).toBe(text)
+      expect(stoppingCostText({ offline, underMinIsr, minIsrUnknown })).toBe(text)
     },
   )
 

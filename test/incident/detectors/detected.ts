@@ -1,11 +1,11 @@
 import { startAdvice } from '../../../src/cli/json/start-advice.js'
 import { type AlarmFindings, alarmsAndDoubts } from '../../../src/incident/detectors/alarms.js'
-import { type TouchFinding, touchFinding } from '../../../src/incident/detectors/broker-alarms.js'
+import { type PredictedElection, predictElection } from '../../../src/incident/detectors/broker-alarms.js'
 import type { LogsOfReading } from '../../../src/incident/detectors/held-logs.js'
-import { NOTHING_LED } from '../../../src/incident/detectors/led-by-emptied.js'
-import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../../../src/incident/detectors/remembered.js'
-import { seenEmptyAway } from '../../../src/incident/detectors/seen-empty.js'
-import { uncleanTopics } from '../../../src/incident/detectors/unclean-elections.js'
+import { NO_EMPTIED_LEADERS } from '../../../src/incident/detectors/led-by-emptied.js'
+import { NOTHING_REMEMBERED, type RememberedFactsStore } from '../../../src/incident/detectors/remembered.js'
+import { emptiedBrokersUnsafeToStart } from '../../../src/incident/detectors/seen-empty.js'
+import { topicsOpenToUncleanElection } from '../../../src/incident/detectors/unclean-elections.js'
 import { disksToSave } from '../../../src/incident/detectors/unread-disks-advice.js'
 import { keepFacts, loadFacts } from '../../../src/incident/incident-stores.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
@@ -14,17 +14,17 @@ import { clusterContext } from '../../../src/kafka/replication/planning-context.
 import type { Facts, LogsCluster } from '../../../src/recovery/read/read-logs.js'
 import { readLogs } from '../../../src/recovery/read/read-logs.js'
 
-export function touchFindings(evidences: readonly PartitionEvidence[], context: Parameters<typeof touchFinding>[1]) {
-  return evidences.flatMap((evidence) => touchFinding(evidence, context) ?? [])
+export function touchFindings(evidences: readonly PartitionEvidence[], context: Parameters<typeof predictElection>[1]) {
+  return evidences.flatMap((evidence) => predictElection(evidence, context) ?? [])
 }
 
 /** Where nothing else was read, and nothing is remembered. */
-export function touchesAlone(touches: readonly TouchFinding[]): AlarmFindings {
-  return { touches, led: NOTHING_LED, allEmpty: new Map(), remembered: NOTHING_REMEMBERED }
+export function touchesAlone(touches: readonly PredictedElection[]): AlarmFindings {
+  return { touches, led: NO_EMPTIED_LEADERS, allEmpty: new Map(), remembered: NOTHING_REMEMBERED }
 }
 
 /** What the detectors make of a cluster, with the safety facts that `memory` keeps from one read to the next. */
-export async function readDetected(cluster: LogsCluster, first: ClusterSnapshot, memory: SeenEmptyStorage) {
+export async function readDetected(cluster: LogsCluster, first: ClusterSnapshot, memory: RememberedFactsStore) {
   const facts: Facts = {
     before: await loadFacts(memory, first.clusterId),
     add: (last, event) => keepFacts(memory, first.clusterId, event, last),
@@ -33,13 +33,13 @@ export async function readDetected(cluster: LogsCluster, first: ClusterSnapshot,
   const { snapshot, offline } = examined
   const context = clusterContext(snapshot)
   const { alarms, unsure } = alarmsAndDoubts(examined, remembered)
-  const seenEmpty = seenEmptyAway(remembered.seenEmpty, snapshot)
+  const seenEmpty = emptiedBrokersUnsafeToStart(remembered.seenEmpty, snapshot)
   return {
     alarms,
     remembered,
     seenEmpty,
     unsureLeaders: unsure,
-    uncleanTopics: uncleanTopics(unsure, snapshot, context),
+    uncleanTopics: topicsOpenToUncleanElection(unsure, snapshot, context),
     unreadDisks: disksToSave(remembered, snapshot),
     starts: startAdvice(offline, context, new Set(seenEmpty.map(({ broker }) => broker))),
   }

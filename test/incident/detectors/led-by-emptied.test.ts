@@ -1,8 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import type { RecordsOnDisk } from '../../../src/incident/detectors/emptied-or-unwritten.js'
-import { ledFindings } from '../../../src/incident/detectors/led-by-emptied.js'
-import { isSuspect, leaderStart, leadersToAsk, recordsOnDisks } from '../../../src/incident/detectors/led-to-read.js'
-import type { SeenEmpty } from '../../../src/incident/detectors/seen-empty.js'
+import type { DirectoryWithRecords } from '../../../src/incident/detectors/emptied-or-unwritten.js'
+import { findEmptiedLeaders } from '../../../src/incident/detectors/led-by-emptied.js'
+import {
+  directoriesWithRecords,
+  leaderLogAge,
+  needsAllLogsRead,
+  partitionsToCheckForEmptiedLeader,
+} from '../../../src/incident/detectors/led-to-read.js'
+import type { BrokerSeenEmpty } from '../../../src/incident/detectors/seen-empty.js'
 import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import type { BrokerState, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
 
@@ -62,11 +67,11 @@ function led(
 
 function found(
   suspects: readonly PartitionEvidence[],
-  records: readonly RecordsOnDisk[] = [],
-  seen: readonly SeenEmpty[] = [],
+  records: readonly DirectoryWithRecords[] = [],
+  seen: readonly BrokerSeenEmpty[] = [],
   nothingWritten = false,
 ) {
-  const { emptied, unsure } = ledFindings({ suspects, records, nothingWritten }, [], brokers, seen)
+  const { emptied, unsure } = findEmptiedLeaders({ suspects, records, nothingWritten }, [], brokers, seen)
   return {
     emptied: emptied.flatMap(({ partitions, cut }) => partitions.map(({ partition }) => [partition, ...cut])),
     unsure: unsure.flatMap(({ partitions, why }) => partitions.map(({ partition }) => `${partition} ${why}`)),
@@ -76,7 +81,7 @@ const EMPTIED = { emptied: [[0]], unsure: [] }
 const CUT = { emptied: [[0, 2]], unsure: [] }
 const DOUBT = { emptied: [], unsure: ['0 maybeEmptied'] }
 const WELL = { emptied: [], unsure: [] }
-const at = (logDir: string | null): RecordsOnDisk => ({ broker: 1, logDir })
+const at = (logDir: string | null): DirectoryWithRecords => ({ broker: 1, logDir })
 
 describe('a leader whose log has nothing from before, while a replica is away', () => {
   it('is taken for emptied where nothing shows that its directory is whole', () => {
@@ -139,7 +144,7 @@ describe('a leader whose log has nothing from before, while a replica is away', 
 })
 
 describe('what is remembered', () => {
-  const remembered = (broker: number, more: object = {}): SeenEmpty => ({
+  const remembered = (broker: number, more: object = {}): BrokerSeenEmpty => ({
     broker,
     seenAt: new Date(0),
     partitions: [],
@@ -166,7 +171,8 @@ describe('what is remembered', () => {
     const state = { ...evidence.state, replicas: [1, 2, 3], offlineReplicas: [2, 3] }
     const reading = { suspects: [{ ...evidence, state }], records: [], nothingWritten: false }
     const states = new Map(brokers).set(2, 'down')
-    const whole = (seen: readonly SeenEmpty[]) => ledFindings(reading, [], states, seen).emptied.map((one) => one.whole)
+    const whole = (seen: readonly BrokerSeenEmpty[]) =>
+      findEmptiedLeaders(reading, [], states, seen).emptied.map((one) => one.whole)
     expect(whole([])).toEqual([[2, 3]])
     expect(whole([remembered(2, { unsure: true })])).toEqual([[3]])
     expect(whole([remembered(2, { unsure: true }), remembered(3, { unsure: true })])).toEqual([[2, 3]])
@@ -199,12 +205,14 @@ describe('which logs are read', () => {
   it('asks for the log starts of leaders of whatever has a replica away', () => {
     const whole = { ...state, isr: [1, 2, 3], offlineReplicas: [] }
     const young = { ...state, leaderEpoch: 1 }
-    expect(leadersToAsk({ partitions: [state, whole, young, { ...state, leader: null }] }, brokers)).toEqual([state])
+    expect(
+      partitionsToCheckForEmptiedLeader({ partitions: [state, whole, young, { ...state, leader: null }] }, brokers),
+    ).toEqual([state])
   })
 
   it('reads on where a log begins with the present leadership, and where a leader that is alone was not read', () => {
-    const judged = (start: Parameters<typeof leaderStart>[1], of: PartitionState = state) =>
-      [leaderStart(of, start)].map((one) => [one, isSuspect(of, one)])[0]
+    const judged = (start: Parameters<typeof leaderLogAge>[1], of: PartitionState = state) =>
+      [leaderLogAge(of, start)].map((one) => [one, needsAllLogsRead(of, one)])[0]
     expect(judged({ offset: 0, epoch: 4 })).toEqual(['begins', true])
     expect(judged({ offset: 0, epoch: null })).toEqual(['begins', true])
     expect(judged({ offset: 0, epoch: 3 })).toEqual(['late', true])
@@ -219,7 +227,11 @@ describe('which logs are read', () => {
       const replicas = sizes.map((sizeBytes, partition) => ({ topic: 'p', partition, sizeBytes, isFuture: false }))
       const logDirs = [{ path: '/d', replicas }]
       const doubts = new Map(inDoubt.map((name) => [name, state]))
-      return recordsOnDisks([{ broker: 1, logDirs: reported ? logDirs : null }], { partitions: [state] }, doubts)
+      return directoriesWithRecords(
+        [{ broker: 1, logDirs: reported ? logDirs : null }],
+        { partitions: [state] },
+        doubts,
+      )
     }
     expect(found([0, 9], [])).toEqual([at('/d')])
     expect(found([9, 0], ['p-0'])).toEqual([])

@@ -7,13 +7,20 @@ import type { Declaration } from '../../../src/incident/detectors/declarations.j
 import type { LogsOfReading } from '../../../src/incident/detectors/held-logs.js'
 import {
   NOTHING_REMEMBERED,
-  type Remembered,
-  type SeenEmptyStorage,
+  type RememberedFacts,
+  type RememberedFactsStore,
 } from '../../../src/incident/detectors/remembered.js'
-import { refillsOnStart, type SeenEmpty, seenEmptyAway } from '../../../src/incident/detectors/seen-empty.js'
-import { nodeSeenEmptyStorage, rememberedAt } from '../../../src/incident/detectors/seen-empty-file.js'
-import { seenEmptyNow } from '../../../src/incident/detectors/seen-empty-now.js'
-import { seenPartition } from '../../../src/incident/detectors/seen-partition.js'
+import {
+  type BrokerSeenEmpty,
+  emptiedBrokersSafeToStart,
+  emptiedBrokersUnsafeToStart,
+} from '../../../src/incident/detectors/seen-empty.js'
+import {
+  loadRememberedFactsByServers,
+  rememberedFactsFileStore,
+} from '../../../src/incident/detectors/seen-empty-file.js'
+import { updateSeenEmptyLogs } from '../../../src/incident/detectors/seen-empty-now.js'
+import { partitionAtEpoch } from '../../../src/incident/detectors/seen-partition.js'
 import type { Sighted } from '../../../src/incident/event.js'
 import { acknowledgeWiped, keepFacts, loadFacts } from '../../../src/incident/incident-stores.js'
 import type { PartitionEvidence, ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
@@ -51,9 +58,9 @@ const EMPTY = {
   replicas: [1, 2],
   held: HELD,
 }
-const SEEN: SeenEmpty = { broker: 1, seenAt: new Date(1000), partitions: [EMPTY], elected: [] }
+const SEEN: BrokerSeenEmpty = { broker: 1, seenAt: new Date(1000), partitions: [EMPTY], elected: [] }
 /** The same, where its start costs nothing. */
-const ELECTED: SeenEmpty = { ...SEEN, partitions: [], elected: [EMPTY] }
+const ELECTED: BrokerSeenEmpty = { ...SEEN, partitions: [], elected: [EMPTY] }
 const NOW = new Date(2000)
 const log = (broker: number, ...epochs: [number, number][]): ReplicaLog =>
   replicaLog(broker, { logStartOffset: 0, logEndOffset: epochs.length === 0 ? 0 : 13, epochs })
@@ -80,13 +87,13 @@ const READING = {
 const NOTHING_SHOWN = { alarms: [], doubtful: [] }
 const CONFIGS: ReadonlyMap<string, TopicConfig> = new Map()
 function now(
-  before: SeenEmpty[],
+  before: BrokerSeenEmpty[],
   partition: PartitionState,
   replicas?: PartitionEvidence['replicas'],
   alarms: Alarm[] = [],
 ) {
   const reading = replicas === undefined ? NO_LOGS : logs(partition, replicas)
-  return seenEmptyNow(
+  return updateSeenEmptyLogs(
     before,
     { alarms, doubtful: [] },
     { partitions: [partition], topicConfigs: CONFIGS },
@@ -131,7 +138,7 @@ describe('a broker that was seen with an empty log', () => {
       return { evidenceOf: ({ partition }) => [first, second][partition], offline: () => [first, second] }
     }
     const seen = (logDir: string) =>
-      seenEmptyNow(
+      updateSeenEmptyLogs(
         [],
         { alarms: [ALARM], doubtful: [] },
         { partitions: [state(), other], topicConfigs: CONFIGS },
@@ -166,7 +173,7 @@ describe('a broker that was seen with an empty log', () => {
     for (const before of [SEEN, ELECTED]) {
       const { seenEmpty } = now([before], partition)
       expect(seenEmpty).toMatchObject([{ broker: 1, partitions: [{ partition: 0 }], elected: [] }])
-      expect(seenEmptyAway(seenEmpty, { brokers: [] })).toEqual(seenEmpty)
+      expect(emptiedBrokersUnsafeToStart(seenEmpty, { brokers: [] })).toEqual(seenEmpty)
     }
   })
 
@@ -188,8 +195,8 @@ describe('a broker that was seen with an empty log', () => {
     for (const before of [SEEN, ELECTED]) {
       const { seenEmpty } = now([before], partition, [notRead(1, 'down'), OLD])
       expect(seenEmpty).toMatchObject([{ broker: 1, partitions: [], elected: [{ partition: 0, logDir: '/d1' }] }])
-      expect(seenEmptyAway(seenEmpty, { brokers: [] })).toEqual([])
-      expect(refillsOnStart(seenEmpty, { brokers: [] })).toEqual(seenEmpty)
+      expect(emptiedBrokersUnsafeToStart(seenEmpty, { brokers: [] })).toEqual([])
+      expect(emptiedBrokersSafeToStart(seenEmpty, { brokers: [] })).toEqual(seenEmpty)
     }
   })
 
@@ -197,7 +204,7 @@ describe('a broker that was seen with an empty log', () => {
     const partition = state({ leaderEpoch: 7, elr: [2], lastKnownElr: [2] })
     const unclean = { minInsyncReplicas: 1, uncleanLeaderElection: true, cleanupPolicy: null, remoteStorage: null }
     const topicConfigs = new Map([['ledger', unclean]])
-    const { seenEmpty } = seenEmptyNow(
+    const { seenEmpty } = updateSeenEmptyLogs(
       [SEEN],
       { alarms: [], doubtful: [] },
       { partitions: [partition], topicConfigs },
@@ -262,14 +269,14 @@ describe('records that were seen, and are gone', () => {
 
   it('are not reported where each replica was seen empty, one at a time: nothing was ever written there', () => {
     const unread = { ...EMPTY, held: [] }
-    const each = [1, 2].map((broker): SeenEmpty => ({ ...SEEN, broker, partitions: [], elected: [unread] }))
+    const each = [1, 2].map((broker): BrokerSeenEmpty => ({ ...SEEN, broker, partitions: [], elected: [unread] }))
     expect(now(each, whole, [log(1), log(2)]).wiped).toEqual([])
   })
 })
 
 const remember = (
-  memory: SeenEmptyStorage,
-  last: Remembered,
+  memory: RememberedFactsStore,
+  last: RememberedFacts,
   shown: Sighted['shown'],
   snapshot: Sighted['snapshot'],
   logs: Sighted['logs'],
@@ -301,12 +308,12 @@ describe('a memory of one cluster', () => {
   })
 
   it('keeps what others saw meanwhile, and does not write it again and again', async () => {
-    const newer: SeenEmpty = {
+    const newer: BrokerSeenEmpty = {
       ...SEEN,
       partitions: [1, 0].map((partition) => ({ ...EMPTY, partition, leaderEpoch: 8 })),
     }
-    const memory = memoryStore<Remembered>({ ...NOTHING_REMEMBERED, seenEmpty: [newer] })
-    let last: Remembered = { ...NOTHING_REMEMBERED, seenEmpty: [SEEN] }
+    const memory = memoryStore<RememberedFacts>({ ...NOTHING_REMEMBERED, seenEmpty: [newer] })
+    let last: RememberedFacts = { ...NOTHING_REMEMBERED, seenEmpty: [SEEN] }
     const partitions = [0, 1].map((partition) => state({ partition, leaderEpoch: 8 }))
     for (let look = 0; look < 5; look += 1) {
       last = await remember(memory, last, NOTHING_SHOWN, { ...reading(), partitions }, NO_LOGS)
@@ -318,7 +325,7 @@ describe('a memory of one cluster', () => {
   })
 
   it('reports wiped partitions until they are acknowledged, by whichever program, or are gone', async () => {
-    const memory = memoryStore<Remembered>({ ...NOTHING_REMEMBERED, seenEmpty: [SEEN] })
+    const memory = memoryStore<RememberedFacts>({ ...NOTHING_REMEMBERED, seenEmpty: [SEEN] })
     const gone = logs(sync, [log(1, [6, 0]), log(2, [6, 0])])
     const first = await remember(memory, NOTHING_REMEMBERED, NOTHING_SHOWN, reading(sync), gone)
     expect(first).toMatchObject({ seenEmpty: [], wiped: [{ partition: 0, held: HELD }] })
@@ -326,7 +333,7 @@ describe('a memory of one cluster', () => {
     expect(await acknowledgeWiped(memory, 'a')).toHaveLength(1)
     expect((await remember(memory, first, NOTHING_SHOWN, reading(sync), gone)).wiped).toEqual([])
 
-    const other = memoryStore<Remembered>(first)
+    const other = memoryStore<RememberedFacts>(first)
     expect((await remember(other, first, NOTHING_SHOWN, { ...reading(), partitions: [] }, NO_LOGS)).wiped).toEqual([])
   })
 })
@@ -342,15 +349,15 @@ describe('on disk', () => {
   const UNREAD = {
     broker: 3,
     report: '/reports/one.json',
-    partitions: [{ ...seenPartition(EMPTY), unsure: true as const }],
+    partitions: [{ ...partitionAtEpoch(EMPTY), unsure: true as const }],
   }
-  const KEPT: Remembered = { servers: ['b1:1'], seenEmpty: [SEEN], wiped: [wipedPartition], unreadDisks: [UNREAD] }
+  const KEPT: RememberedFacts = { servers: ['b1:1'], seenEmpty: [SEEN], wiped: [wipedPartition], unreadDisks: [UNREAD] }
 
   it('outlives the program, for its owner alone, one file for each cluster', async () => {
-    const storage = nodeSeenEmptyStorage(join(folder, 'seen'))
+    const storage = rememberedFactsFileStore(join(folder, 'seen'))
     expect(await storage.load('a')).toEqual(NOTHING_REMEMBERED)
     await storage.update('a', () => KEPT)
-    expect(await nodeSeenEmptyStorage(join(folder, 'seen')).load('a')).toEqual(KEPT)
+    expect(await rememberedFactsFileStore(join(folder, 'seen')).load('a')).toEqual(KEPT)
     await storage.update('a', () => ({ ...KEPT, seenEmpty: [ELECTED] }))
     expect((await storage.load('a')).seenEmpty).toEqual([ELECTED])
     expect(await storage.load('b')).toEqual(NOTHING_REMEMBERED)
@@ -373,27 +380,27 @@ describe('on disk', () => {
         lastLed: [],
       },
     ]
-    await nodeSeenEmptyStorage(folder).update(READING.clusterId, (kept) => ({ ...kept, declarations }))
+    await rememberedFactsFileStore(folder).update(READING.clusterId, (kept) => ({ ...kept, declarations }))
     for (const shown of [NOTHING_SHOWN, { alarms: [ALARM], doubtful: [] }]) {
       const empty = logs(state(), [log(1), OLD])
-      const seen = await remember(nodeSeenEmptyStorage(folder), NOTHING_REMEMBERED, shown, READING, empty)
+      const seen = await remember(rememberedFactsFileStore(folder), NOTHING_REMEMBERED, shown, READING, empty)
       expect(seen.declarations).toEqual(declarations)
-      expect((await nodeSeenEmptyStorage(folder).load(READING.clusterId)).declarations).toEqual(declarations)
+      expect((await rememberedFactsFileStore(folder).load(READING.clusterId)).declarations).toEqual(declarations)
     }
   })
 
   it('is found by any server at which the cluster was reached', async () => {
-    await nodeSeenEmptyStorage(folder, ['bastion:9092']).update('a', () => KEPT)
-    await nodeSeenEmptyStorage(folder).update('b', () => ({ ...KEPT, servers: ['c:1'] }))
+    await rememberedFactsFileStore(folder, ['bastion:9092']).update('a', () => KEPT)
+    await rememberedFactsFileStore(folder).update('b', () => ({ ...KEPT, servers: ['c:1'] }))
     for (const server of ['bastion:9092', 'b1:1']) {
-      expect(await rememberedAt(folder, [server, 'other:1'])).toMatchObject([{ clusterId: 'a' }])
+      expect(await loadRememberedFactsByServers(folder, [server, 'other:1'])).toMatchObject([{ clusterId: 'a' }])
     }
-    expect(await rememberedAt(folder, ['other:1'])).toEqual([])
-    expect(await rememberedAt(join(folder, 'missing'), ['b1:1'])).toEqual([])
+    expect(await loadRememberedFactsByServers(folder, ['other:1'])).toEqual([])
+    expect(await loadRememberedFactsByServers(join(folder, 'missing'), ['b1:1'])).toEqual([])
   })
 
   it('reads files of older versions: what they do not have is unknown', async () => {
-    const storage = nodeSeenEmptyStorage(folder)
+    const storage = rememberedFactsFileStore(folder)
     await storage.update('a', () => KEPT)
     const [name = ''] = await readdir(folder)
     const old = { topic: 'ledger', topicId: 'id', partition: 0, leaderEpoch: 5 }
@@ -416,7 +423,7 @@ describe('on disk', () => {
     '{"clusterId":"a","seenEmpty":[{"broker":1,"seenAt":"never","partitions":[]}]}',
     '{"clusterId":"a","seenEmpty":[],"wiped":[{}]}',
   ])('what cannot be understood, be it in part, is told apart from nothing: %s', async (text) => {
-    const storage = nodeSeenEmptyStorage(folder)
+    const storage = rememberedFactsFileStore(folder)
     await storage.update('a', () => KEPT)
     const [name = ''] = await readdir(folder)
     await writeFile(join(folder, name), text)
@@ -433,6 +440,6 @@ describe('on disk', () => {
 
   it('a folder in place of the file is no memory either', async () => {
     await mkdir(join(folder, 'seen-empty-a.json'))
-    expect((await loadFacts(nodeSeenEmptyStorage(folder), 'a')).trouble).toContain('seen-empty-a.json: ')
+    expect((await loadFacts(rememberedFactsFileStore(folder), 'a')).trouble).toContain('seen-empty-a.json: ')
   })
 })

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { assess } from '../../../src/assessment/assessment.js'
 import { electableBeforeStarts, startsToJson } from '../../../src/cli/json/start-json.js'
 import { examining } from '../../../src/incident/detect.js'
-import { anyStartHarms } from '../../../src/incident/detectors/alarm.js'
+import { anyStartMayLoseRecords } from '../../../src/incident/detectors/alarm.js'
 import { alarmsAndDoubts } from '../../../src/incident/detectors/alarms.js'
-import { NO_LED } from '../../../src/incident/detectors/led-by-emptied.js'
+import { NO_LEADER_LOGS } from '../../../src/incident/detectors/led-by-emptied.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import type { BrokerState, ClusterSnapshot } from '../../../src/kafka/cluster/snapshot.js'
@@ -47,7 +47,7 @@ function assessed(evidences: readonly PartitionEvidence[], context: PlanningCont
     examining(
       snapshot,
       evidences.filter(({ state }) => state.leader === null),
-      NO_LED,
+      NO_LEADER_LOGS,
     ),
   )
   const { reading, incident } = observedNight(snapshot, evidences, remembered)
@@ -65,7 +65,7 @@ describe('the keys about starts in the JSON of status', () => {
           state: { ...evidence.state, partition },
         }))
         const assessment = assessed(evidences, context)
-        if (anyStartHarms(assessment.reading.alarms)) expect(startsToJson(assessment)).toEqual([])
+        if (anyStartMayLoseRecords(assessment.reading.alarms)) expect(startsToJson(assessment)).toEqual([])
       }),
     )
   })

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { startFindings } from '../../../src/cli/json/start-advice.js'
-import { alarmedBrokers, forbidsStarts } from '../../../src/incident/detectors/alarm.js'
-import { alarmsAmong } from '../../../src/incident/detectors/alarms.js'
+import { alarmsForbidStarts, brokersToStopForAlarms } from '../../../src/incident/detectors/alarm.js'
+import { alarmsFromFindings } from '../../../src/incident/detectors/alarms.js'
 import {
-  uncleanByController,
-  uncleanTopicsLines,
-  uncleanUnknown,
+  isControllerUncleanSettingUnknown,
+  isUncleanSettingUnknown,
+  uncleanElectionWarningLines,
 } from '../../../src/incident/detectors/unclean-elections.js'
 import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
 import type { BrokerState, PartitionState } from '../../../src/kafka/cluster/snapshot.js'
@@ -74,7 +74,7 @@ function alarmsOf(...cases: readonly Case[]) {
     problems: [],
     internalTopics: new Set<string>(),
   }
-  return alarmsAmong(snapshot, touchesAlone(touchFindings(evidences, context)), context)
+  return alarmsFromFindings(snapshot, touchesAlone(touchFindings(evidences, context)), context)
 }
 
 describe('unclean elections while the last leader is down', () => {
@@ -88,8 +88,8 @@ describe('unclean elections while the last leader is down', () => {
     expect(alarm!.commands).toEqual([
       'kafka-configs.sh --bootstrap-server kafka-2:9092 --alter --entity-type topics --entity-name t --add-config unclean.leader.election.enable=false',
     ])
-    expect(forbidsStarts([alarm!])).toBe(true)
-    expect(alarmedBrokers([alarm!]).size).toBe(0)
+    expect(alarmsForbidStarts([alarm!])).toBe(true)
+    expect(brokersToStopForAlarms([alarm!]).size).toBe(0)
   })
 
   it('have a line for each of a few topics, and one line for many', () => {
@@ -157,7 +157,7 @@ describe('unclean elections while the last leader is down', () => {
     await night.apply({ brokerDown: 1 })
     const stopped = await night.situation(night.snapshot())
     expect(stopped.uncleanTopics).toEqual(['whole'])
-    expect(uncleanTopicsLines(stopped.uncleanTopics, night.snapshot().brokers)).toHaveLength(2)
+    expect(uncleanElectionWarningLines(stopped.uncleanTopics, night.snapshot().brokers)).toHaveLength(2)
     night.configure('whole', 'unclean.leader.election.enable', 'false')
     expect((await night.situation(night.snapshot())).uncleanTopics).toEqual([])
   })
@@ -191,14 +191,14 @@ describe('unclean elections while the last leader is down', () => {
 
   it('are unknown where the configuration was not read: of a replica that is up, or that starts', () => {
     const { evidence, context } = offline(null, [log(2, 13)])
-    expect(uncleanUnknown(evidence.state, context)).toBe(true)
-    expect(uncleanUnknown(evidence.state, { ...context, topicConfigs: new Map() })).toBe(true)
+    expect(isUncleanSettingUnknown(evidence.state, context)).toBe(true)
+    expect(isUncleanSettingUnknown(evidence.state, { ...context, topicConfigs: new Map() })).toBe(true)
     for (const known of [offline(false, [log(2, 13)]), offline(true, [log(2, 13)])]) {
-      expect(uncleanUnknown(known.evidence.state, known.context)).toBe(false)
+      expect(isUncleanSettingUnknown(known.evidence.state, known.context)).toBe(false)
     }
     const noneAlive = offline(null, [])
-    expect(uncleanUnknown(noneAlive.evidence.state, noneAlive.context)).toBe(true)
-    expect(uncleanUnknown({ ...evidence.state, leader: 2 }, context)).toBe(false)
+    expect(isUncleanSettingUnknown(noneAlive.evidence.state, noneAlive.context)).toBe(true)
+    expect(isUncleanSettingUnknown({ ...evidence.state, leader: 2 }, context)).toBe(false)
   })
 
   it('are unknown where brokers tell their own value, and the controllers are others', () => {
@@ -217,13 +217,13 @@ describe('unclean elections while the last leader is down', () => {
       error: null,
     }))
     const quorum = (leader: number) => ({ leader, highWatermark: 0, voters: [], observers: new Map() })
-    expect(uncleanByController(evidence.state, ofBroker, { quorum: quorum(100), brokers })).toBe(true)
+    expect(isControllerUncleanSettingUnknown(evidence.state, ofBroker, { quorum: quorum(100), brokers })).toBe(true)
     // Set for the topic or the cluster; a broker that is the controller; ZooKeeper mode.
-    expect(uncleanByController(evidence.state, context, { quorum: quorum(100), brokers })).toBe(false)
-    expect(uncleanByController(evidence.state, ofBroker, { quorum: quorum(2), brokers })).toBe(false)
-    expect(uncleanByController(evidence.state, ofBroker, { quorum: null, brokers })).toBe(false)
-    expect(uncleanByController({ ...evidence.state, leader: 2 }, ofBroker, { quorum: quorum(100), brokers })).toBe(
-      false,
-    )
+    expect(isControllerUncleanSettingUnknown(evidence.state, context, { quorum: quorum(100), brokers })).toBe(false)
+    expect(isControllerUncleanSettingUnknown(evidence.state, ofBroker, { quorum: quorum(2), brokers })).toBe(false)
+    expect(isControllerUncleanSettingUnknown(evidence.state, ofBroker, { quorum: null, brokers })).toBe(false)
+    expect(
+      isControllerUncleanSettingUnknown({ ...evidence.state, leader: 2 }, ofBroker, { quorum: quorum(100), brokers }),
+    ).toBe(false)
   })
 })

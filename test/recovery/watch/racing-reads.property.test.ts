@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { startsToJson } from '../../../src/cli/json/start-json.js'
-import { NOTHING_REMEMBERED, type SeenEmptyStorage } from '../../../src/incident/detectors/remembered.js'
+import { NOTHING_REMEMBERED, type RememberedFactsStore } from '../../../src/incident/detectors/remembered.js'
 import type { Cluster } from '../../../src/kafka/cluster/cluster.js'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { partitionName } from '../../../src/kafka/cluster/snapshot.js'
@@ -23,7 +23,7 @@ const NEVER_MS = 3_600_000
 interface Night {
   readonly simulator: RunningSimulator
   readonly cluster: Cluster
-  readonly memory: SeenEmptyStorage
+  readonly memory: RememberedFactsStore
   /** Runs `read`, and starts broker 1 before its request of that number. Null: the read ended before that request. */
   race<Result>(request: number, read: () => Promise<Result>): Promise<{ readonly result: Result } | null>
   expectWipeRemembered(label: string): void

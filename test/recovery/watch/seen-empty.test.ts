@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
-import { seenEmptyAway } from '../../../src/incident/detectors/seen-empty.js'
+import { emptiedBrokersUnsafeToStart } from '../../../src/incident/detectors/seen-empty.js'
 import type { Outage } from '../../../src/recovery/watch/outage.js'
 import type { Watch } from '../../../src/recovery/watch/watch.js'
 import { memoryPorts } from '../../console/steps-on.js'
@@ -32,7 +32,7 @@ async function shown(night: WatchedNight, live: Watch) {
 }
 
 const seenEmptyIn = ({ assessment }: Outage) =>
-  seenEmptyAway(assessment!.incident.remembered.seenEmpty, assessment!.reading.snapshot)
+  emptiedBrokersUnsafeToStart(assessment!.incident.remembered.seenEmpty, assessment!.reading.snapshot)
 
 describe.each([
   ['keeps what it saw', false],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { chooseLeader, type Draft, emptyDraft } from '../../../src/assessment/plan/draft.js'
-import { declare } from '../../../src/recovery/drive/declare.js'
+import { recordDiskDeclaration } from '../../../src/recovery/drive/declare.js'
 import { memoryPorts, UNCLEAN_OFF } from '../../console/steps-on.js'
 import { held, settled, WatchedNight } from './watched-night.js'
 
@@ -30,7 +30,11 @@ async function watched(tookMs = 0) {
   const current = () => expect.poll(() => live.current().steps.isCurrent).toBe(true)
   await current()
   const intact = () =>
-    declare(live.current().steps.assessment!, { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false }, ports)
+    recordDiskDeclaration(
+      live.current().steps.assessment!,
+      { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false },
+      ports,
+    )
   return { night, live, state, rests, current, intact, ports }
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Remembered } from '../../../src/incident/detectors/remembered.js'
+import type { RememberedFacts } from '../../../src/incident/detectors/remembered.js'
 import { connectTo, simulators } from '../../cli/harness.js'
 import { memoryStore } from '../../memory-store.js'
 import { memoryPorts, readRepair } from '../memory-ports.js'
@@ -40,7 +40,7 @@ test.each([
     cluster,
     { broker: 1, path: '/d' },
     memoryPorts(
-      memoryStore<Remembered>(
+      memoryStore<RememberedFacts>(
         {
           servers: [],
           seenEmpty: [{ broker: 1, seenAt: new Date(5), partitions: [seen], elected: [] }],

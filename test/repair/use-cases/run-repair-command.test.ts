@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { nodeRunRecords, type RunRecord } from '../../../src/incident/repair-runs.js'
 import type { DriveEvent, Operator } from '../../../src/recovery/drive/operator.js'
 import { driveRepairCommand } from '../../../src/recovery/drive/repair-command.js'
-import { endText } from '../../../src/recovery/drive/run-command.js'
+import { commandExitText } from '../../../src/recovery/drive/run-command.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { connectTo, simulators } from '../../cli/harness.js'
 import { memoryPorts, readRepair } from '../memory-ports.js'
@@ -27,7 +27,7 @@ test('a command is recorded while it runs, and once when it has ended', async ()
     const events: DriveEvent['type'][] = []
     const operator: Operator = {
       isPresent: false,
-      deliberates: false,
+      takesTimeToAnswer: false,
       stop: new AbortController().signal,
       ask: async () => null,
       confirm: async () => 'yes',
@@ -49,7 +49,7 @@ test('a command is recorded while it runs, and once when it has ended', async ()
   }
   const meanwhile = await run('console.log("begun"); setTimeout(() => {}, 1000)')
   expect(meanwhile).toMatchObject([{ step: 'stop', end: { kind: 'notSeen' }, durationMs: null }])
-  expect(endText(meanwhile[0]!)).toMatch(/may still be running/)
+  expect(commandExitText(meanwhile[0]!)).toMatch(/may still be running/)
   expect(await load()).toMatchObject([{ step: 'stop', end: { kind: 'exited', code: 0 } }])
   await run('process.exit(3)')
   expect(await load()).toMatchObject([{ end: { code: 0 } }, { end: { code: 3 } }])

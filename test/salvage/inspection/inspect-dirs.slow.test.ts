@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { AT } from '../../../src/kafka/records/layout.js'
 import { localFiles } from '../../../src/salvage/files/local-files.js'
 import { inspectDirs } from '../../../src/salvage/inspection/inspect-dirs.js'
-import { inspectionDocument, logsOf } from '../../../src/salvage/inspection/inspection.js'
+import { inspectedLogsOf, inspectionDocument } from '../../../src/salvage/inspection/inspection.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
 import { fromLastEntry } from '../../../src/salvage/log-dir/segment-index.js'
 import { runs } from '../../runs.js'
@@ -62,7 +62,7 @@ async function inspected(...disks: string[]) {
   inspectionDocument(inspection)
   return inspection
 }
-const logWith = async (change: DiskFiles) => logsOf(await inspected(madeDisk({ ...KILLED, ...change })))[0]!
+const logWith = async (change: DiskFiles) => inspectedLogsOf(await inspected(madeDisk({ ...KILLED, ...change })))[0]!
 const changed = (change: (bytes: Buffer) => unknown) => {
   const bytes = Buffer.from(ACTIVE)
   change(bytes)
@@ -209,7 +209,7 @@ describe('the end of a log', () => {
   })
 
   it('is the base offset of a log that a follower has just begun there', async () => {
-    const [log] = logsOf(await inspected(madeDisk({ [fileAt(700)]: '', 't-0/leader-epoch-checkpoint': '' })))
+    const [log] = inspectedLogsOf(await inspected(madeDisk({ [fileAt(700)]: '', 't-0/leader-epoch-checkpoint': '' })))
     expect(log).toMatchObject({ offsets: { logStartOffset: 700, logEndOffset: 700, epochs: [] }, damage: [] })
   })
 })

@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { lastStartIn } from '../../../src/salvage/inspection/server-log.js'
+import { lastStartInServerLog } from '../../../src/salvage/inspection/server-log.js'
 
 // The logs are of real starts, without most INFO entries, repeated entries and stack frames, and with other paths.
 // Those of 4.4.0 are written by log4j2, and those of 3.9.2 by reload4j, both in Kafka's own layout.
 const LOGS = new URL('logs/', import.meta.url)
 const logOf = (name: string): string => readFileSync(new URL(`${name}.txt`, LOGS), 'utf8')
-const causeOf = (log: string) => lastStartIn(log)?.cause
+const causeOf = (log: string) => lastStartInServerLog(log)?.cause
 const entry = (text: string): string => `[2026-01-01 10:00:00,000] ${text}\n`
 const exit = (error: string): string =>
   `${entry('ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)')}${error}\n`
@@ -60,7 +60,7 @@ describe.each(FAILED)('the log %s', (name, cause) => {
   const log = logOf(name)
 
   test('gives its root cause, and no secret', () => {
-    expect(lastStartIn(log)).toMatchObject({
+    expect(lastStartInServerLog(log)).toMatchObject({
       cause: expect.stringMatching(cause),
       hasExited: !name.endsWith('running'),
     })
@@ -96,7 +96,7 @@ test('errors that do no harm are no cause, whatever their phrase', () => {
 
 test.each(['duplicate', 'no-quorum', 'other-cluster'])('%s shows while the broker still waits', (name) => {
   const waiting = logOf(`4.4.0/${name}`).split(/.*Shutting down because/)[0]!
-  expect(lastStartIn(waiting)).toMatchObject({ hasExited: false, cause: expect.stringMatching(CAUSES[name]!) })
+  expect(lastStartInServerLog(waiting)).toMatchObject({ hasExited: false, cause: expect.stringMatching(CAUSES[name]!) })
 })
 
 test.each([
@@ -128,19 +128,22 @@ test('a log without INFO gives its last attempt', () => {
 test('the end by the OOM killer shows in the journal', () => {
   const killed =
     'Jan 01 10:00:00 a systemd[1]: kafka.service: A process of this unit has been killed by the OOM killer.'
-  expect(lastStartIn(GOOD + killed)).toMatchObject({ hasExited: true, cause: expect.stringContaining('Free memory') })
+  expect(lastStartInServerLog(GOOD + killed)).toMatchObject({
+    hasExited: true,
+    cause: expect.stringContaining('Free memory'),
+  })
 })
 
 test('only what follows an earlier reading counts, also if both end with the same stack trace', () => {
   const failed = (time: string) => exit(`a.OddException\n${'\tat a.B.c(B.java)\n'.repeat(200)}`).replace('10:00', time)
-  const { end } = lastStartIn(failed('10:00'))!
-  expect(lastStartIn(failed('10:00'), end)).toMatchObject({ hasExited: false, cause: null })
-  expect(lastStartIn(failed('10:00') + failed('10:01'), end)?.hasExited).toBe(true)
+  const { end } = lastStartInServerLog(failed('10:00'))!
+  expect(lastStartInServerLog(failed('10:00'), end)).toMatchObject({ hasExited: false, cause: null })
+  expect(lastStartInServerLog(failed('10:00') + failed('10:01'), end)?.hasExited).toBe(true)
 })
 
 test('a format that is not understood is told from an empty log', () => {
   for (const log of ['<event severity="3">Exiting Kafka</event>', '{"sev":3,"text":"Exiting Kafka"}', '{"level":']) {
-    expect(lastStartIn(log)).toBeNull()
+    expect(lastStartInServerLog(log)).toBeNull()
   }
   for (const log of ['', '-- No entries --\n']) expect(causeOf(log)).toBeNull()
 })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { AlreadySaved } from '../../../src/salvage/log-dir/lost-on-disk.js'
+import { AlreadySavedOffsets } from '../../../src/salvage/log-dir/lost-on-disk.js'
 import type { SalvagedFile } from '../../../src/salvage/manifest.js'
 
 const LOST = { topic: 'orders', partition: 0, topicId: null }
@@ -21,7 +21,7 @@ const file = (change: Partial<SalvagedFile>) =>
   ({ ...LOST, broker: 1, complete: true, ranges: [{ from: 4000, to: 4299, epoch: 0 }], ...change }) as SalvagedFile
 
 it('of a disk only what no salvage has is saved', () => {
-  const left = new AlreadySaved([file({})]).withoutSaved(LOST, LOSS)
+  const left = new AlreadySavedOffsets([file({})]).withoutSaved(LOST, LOSS)
   expect(left).toMatchObject({ atLeast: 200, perReplica: [{ offsets: 200 }] })
   expect(left.perReplica[0]?.ranges).toEqual([
     { from: 4300, to: 4399, epoch: 0 },
@@ -35,5 +35,5 @@ it.each<[string, Partial<SalvagedFile>]>([
   ['another partition', { partition: 1 }],
   ['a file that is not whole', { complete: false }],
 ])('%s takes nothing from it', (_, change) => {
-  expect(new AlreadySaved([file(change)]).withoutSaved(LOST, LOSS)).toEqual(LOSS)
+  expect(new AlreadySavedOffsets([file(change)]).withoutSaved(LOST, LOSS)).toEqual(LOSS)
 })

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { lostOnDisk } from '../../../src/salvage/log-dir/lost-on-disk.js'
+import { findRecordsOnlyOnDisk } from '../../../src/salvage/log-dir/lost-on-disk.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
 import { salvageFolder } from '../take/salvage-bench.js'
 import { electedAt, fileAt, madeDisk, takeDisks } from './made-disk.js'
@@ -35,7 +35,7 @@ it.each([
 
 it('refuses the disk of another cluster', async () => {
   const dir = await openLogDirs([directory({ 'meta.properties': META.replace('played', 'other') })])
-  await expect(lostOnDisk(dir, REPORT)).rejects.toThrow('is of cluster other, the report is of played')
+  await expect(findRecordsOnlyOnDisk(dir, REPORT)).rejects.toThrow('is of cluster other, the report is of played')
 })
 
 it('opens each directory of a comma list once, also one with a comma in its name', async () => {
@@ -54,7 +54,7 @@ it('names a partition that holds messages before Kafka 0.11', async () => {
 
 it('names a partition that holds another topic of that name', async () => {
   const dirs = await openLogDirs([madeDisk({ 'old-0/partition.metadata': 'version: 0\ntopic_id: BBBB\n' })])
-  const { replicas, plan } = await lostOnDisk(dirs, REPORT)
+  const { replicas, plan } = await findRecordsOnlyOnDisk(dirs, REPORT)
   expect(replicas).toMatchObject([{ unreadable: [expect.stringContaining('deleted and created again')] }])
   expect(plan.partitions).toEqual([])
 })

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { ElectionReport } from '../../../src/election/files/report-file.js'
-import { lostOnDisk } from '../../../src/salvage/log-dir/lost-on-disk.js'
+import { findRecordsOnlyOnDisk } from '../../../src/salvage/log-dir/lost-on-disk.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
 import { histories, REPLICAS } from '../../recovery/histories.js'
 import { lostUnder, type SimulatedLog, toldLog } from '../../recovery/record-by-record.js'
@@ -55,7 +55,7 @@ const reportOf = (played: Played): ElectionReport => ({
 })
 
 async function takeFrom(disk: string, report: ElectionReport, folder: string): Promise<void> {
-  const { plan, disk: cluster, replicas } = await lostOnDisk(await openLogDirs([disk]), report)
+  const { plan, disk: cluster, replicas } = await findRecordsOnlyOnDisk(await openLogDirs([disk]), report)
   expect(replicas.flatMap(({ unreadable }) => unreadable)).toEqual([])
   const taken = await take(cluster, plan, folder)
   expect(taken.report.partitions.filter(({ incomplete }) => incomplete !== null)).toEqual([])

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { ElectedPartition } from '../../../src/election/files/report-file.js'
-import { type DiskReading, lostOnDisk } from '../../../src/salvage/log-dir/lost-on-disk.js'
+import { type DiskReadOptions, findRecordsOnlyOnDisk } from '../../../src/salvage/log-dir/lost-on-disk.js'
 import { type OpenOptions, openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
 import { checkReplicas } from '../../../src/salvage/log-dir/saved-replicas.js'
 import { readManifest } from '../../../src/salvage/manifest-file.js'
@@ -39,9 +39,9 @@ export async function takeDisks(
   disks: readonly string[],
   elected: readonly ElectedPartition[],
   folder = salvageFolder(),
-  { disks: files, ...reading }: DiskReading & OpenOptions = {},
+  { disks: files, ...reading }: DiskReadOptions & OpenOptions = {},
 ) {
-  const lost = await lostOnDisk(
+  const lost = await findRecordsOnlyOnDisk(
     await openLogDirs(disks, files && { disks: files }),
     { clusterId: 'played', elected },
     undefined,

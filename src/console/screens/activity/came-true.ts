@@ -1,5 +1,5 @@
-import { CUT_SEGMENTS_SHORT } from '../../../incident/detectors/alarm-lines.js'
-import { unavailable } from '../../../incident/detectors/led-to-read.js'
+import { TRUNCATED_SEGMENTS_SHORT_ADVICE } from '../../../incident/detectors/alarm-lines.js'
+import { unavailableReplicasOf } from '../../../incident/detectors/led-to-read.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { counted } from '../../../lib/text/wording.js'
@@ -28,13 +28,13 @@ export function cameTrueLines({
     // Where other replicas are unavailable they are whole: then an alarm says what to do.
     const led = notice.partitions.filter((one) => {
       const state = findPartition(states, one)
-      return state?.leader === broker && unavailable(state, brokers).length === 0
+      return state?.leader === broker && unavailableReplicasOf(state, brokers).length === 0
     })
     const [only] = led
     if (only === undefined) continue
     const what = led.length === 1 ? partitionName(only) : counted(led.length, 'partition')
     lines.push(
-      `${clockText(at, true)} TOO LATE: broker ${broker} leads ${what} with its empty log, and the others truncate theirs to match. ${CUT_SEGMENTS_SHORT}`,
+      `${clockText(at, true)} TOO LATE: broker ${broker} leads ${what} with its empty log, and the others truncate theirs to match. ${TRUNCATED_SEGMENTS_SHORT_ADVICE}`,
     )
   }
   return lines

@@ -1,4 +1,4 @@
-import { type Alarm, alarmedBrokers } from '../../../incident/detectors/alarm.js'
+import { type Alarm, brokersToStopForAlarms } from '../../../incident/detectors/alarm.js'
 import type { Declaration } from '../../../incident/detectors/declarations.js'
 import { type ReplacedDisk, replacedDisks, replacedDiskText } from '../../../incident/detectors/replaced-disks.js'
 import { type Broker, controllerRole, SHOWN_WITH_BROKERS } from '../../../kafka/cluster/snapshot.js'
@@ -89,7 +89,7 @@ function brokerRows(data: ConsoleData): BrokerRow[] {
       offline: offline && (offline.get(id) ?? 0),
       failed: failed.get(id)?.map(({ path }) => path) ?? (reporting.has(id) ? [] : null),
       replaced: replaced.filter((disk) => disk.broker === id),
-      alarms: (outage?.alarms ?? []).filter((alarm) => alarm.broker === id || alarmedBrokers([alarm]).has(id)),
+      alarms: (outage?.alarms ?? []).filter((alarm) => alarm.broker === id || brokersToStopForAlarms([alarm]).has(id)),
       declared: declarations.filter((fact) => fact.broker === id && fact.by === 'operator' && fact.phase !== 'past'),
       start: start === undefined ? null : stepNumber(data, start),
       isCurrent: steps.isCurrent,

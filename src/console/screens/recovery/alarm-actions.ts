@@ -1,5 +1,5 @@
 import type { Alarm } from '../../../incident/detectors/alarm.js'
-import { seenEmptyAway } from '../../../incident/detectors/seen-empty.js'
+import { emptiedBrokersUnsafeToStart } from '../../../incident/detectors/seen-empty.js'
 import { acknowledgeWiped } from '../../../incident/incident-stores.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import { byTopicPartition, partitionName, someNames, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
@@ -26,7 +26,7 @@ export function openedAlarm({ alarmOpened, outage }: ConsoleData): Alarm | null 
 export function withAlarmsOf(alarm: Alarm | null, outage: ConsoleData['outage']): Alarm | null {
   if (alarm?.broker == null || outage?.assessment == null) return null
   const { incident, reading } = outage.assessment
-  const seenEmpty = seenEmptyAway(incident.remembered.seenEmpty, reading.snapshot)
+  const seenEmpty = emptiedBrokersUnsafeToStart(incident.remembered.seenEmpty, reading.snapshot)
   // An alarm ends when its broker stops, which is when its partitions can be elected.
   const parts = [alarm, ...outage.alarms, ...seenEmpty].filter(({ broker }) => broker === alarm.broker)
   const named = parts.flatMap(({ partitions }): readonly TopicPartition[] => partitions)

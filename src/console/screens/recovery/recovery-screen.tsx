@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react'
 import { forget } from '../../../assessment/plan/draft.js'
 import { partitionName, type TopicPartition } from '../../../kafka/cluster/snapshot.js'
-import { canSkip } from '../../../recovery/drive/perform.js'
+import { canSkipStep } from '../../../recovery/drive/perform.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { Panels } from '../../components/panel.js'
 import { type Advised, askToSkip, doStep, stepHint } from '../../drive/steps.js'
@@ -167,7 +167,7 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
       scope: RECOVERY_SCREEN,
       enabled(context) {
         const found = ready(context)
-        return typeof found === 'string' ? found : canSkip(found.step) || 'later steps are unsafe without this one'
+        return typeof found === 'string' ? found : canSkipStep(found.step) || 'later steps are unsafe without this one'
       },
       run(context) {
         const found = ready(context)

@@ -12,8 +12,8 @@ import type { Step } from '../../../assessment/steps/step.js'
 import { partitionsText } from '../../../assessment/steps/text.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../../lib/text/bytes.js'
-import { declareMethod, driveRepairCommand } from '../../../recovery/drive/repair-command.js'
-import { endText, succeeded } from '../../../recovery/drive/run-command.js'
+import { declareDisksFromRepairMethod, driveRepairCommand } from '../../../recovery/drive/repair-command.js'
+import { commandExitText, commandSucceeded } from '../../../recovery/drive/run-command.js'
 import { facts, sentences, table } from '../../../views/document.js'
 import { methodText } from '../../../views/repair.js'
 import type { ActionContext, ConsoleControl } from '../../app/screen.js'
@@ -75,7 +75,7 @@ export async function chooseMethod(
   const repair = await readRepairNow(control, services, shown)
   const refusal = methodRefusal(repair, method, oldDiskBack)
   if (refusal !== null) return control.notice(`Nothing was changed: ${refusal}.`, 'warning')
-  await declareMethod(repair, method, services.recordPorts)
+  await declareDisksFromRepairMethod(repair, method, services.recordPorts)
   services.live.outdate()
   const after = await readRepairNow(control, services, shown)
   if (declaredInstead(method, after) !== null) {
@@ -206,6 +206,6 @@ export async function runRepairCommand(
       for (const line of [`${bytesText(result.droppedBytes)} were not shown; its last lines:`, ...result.output])
         onOutput(line)
     }
-    return { isDone: succeeded(result), text: `${name} of broker ${broker}: ${endText(result)}.` }
+    return { isDone: commandSucceeded(result), text: `${name} of broker ${broker}: ${commandExitText(result)}.` }
   })
 }

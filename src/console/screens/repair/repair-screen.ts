@@ -4,7 +4,7 @@ import type { RepairCommandName } from '../../../assessment/repair/repair-comman
 import type { Step } from '../../../assessment/steps/step.js'
 import { commandText } from '../../../lib/text/command-text.js'
 import { counted } from '../../../lib/text/wording.js'
-import { isOnHost, isPlayable } from '../../../recovery/drive/ceremony.js'
+import { canDemoPerform, isStepOnHost } from '../../../recovery/drive/ceremony.js'
 import { hostCommandOf } from '../../../recovery/drive/host-command.js'
 import { type Document, sentences } from '../../../views/document.js'
 import type { Column } from '../../../views/layout/columns.js'
@@ -143,7 +143,7 @@ function stepDetails(step: Step, view: View, { stepTools }: ConsoleServices): Do
   const { place, steps } = view.data
   const repair = repairIn(view)
   if (steps.assessment === null) return []
-  const isPlayed = stepTools.demo !== null && isPlayable(step)
+  const isPlayed = stepTools.demo !== null && canDemoPerform(step)
   const command = isPlayed
     ? 'The demo does this for you on the simulated host.'
     : hostCommandOf(step, steps.assessment, place)
@@ -211,7 +211,7 @@ function stepActions(services: ConsoleServices): Action<Context>[] {
       keys: ['x'],
       label: 'say that you did this step by hand: the cluster is read to confirm it',
       ...onReady(({ step }, { control }) =>
-        isOnHost(step) ? checkByHand(control, services, step) : control.notice('Enter does this step.', 'warning'),
+        isStepOnHost(step) ? checkByHand(control, services, step) : control.notice('Enter does this step.', 'warning'),
       ),
     },
   ]

@@ -1,4 +1,4 @@
-import { mayHold } from '../../../../assessment/steps/partition.js'
+import { mayReturnWithRecords } from '../../../../assessment/steps/partition.js'
 import { hasRole, type TopicPartition } from '../../../../kafka/cluster/snapshot.js'
 import { brokerList, count } from '../../../../lib/text/wording.js'
 import type { ConsoleControl } from '../../../app/screen.js'
@@ -25,7 +25,9 @@ export function awaitedBy(partitions: readonly TopicPartition[], { outage }: Pic
     const awaited = verdict.replicas.filter((replica) => {
       const { broker } = replica
       const isMissing = reading?.planning.brokers.get(broker) !== 'up'
-      return isMissing && mayHold(replica) && (broker === verdict.waitsFor || hasRole(broker, verdict.state))
+      return (
+        isMissing && mayReturnWithRecords(replica) && (broker === verdict.waitsFor || hasRole(broker, verdict.state))
+      )
     })
     for (const { broker } of awaited) brokers.add(broker)
     if (awaited.length > 0) waiting += 1

@@ -9,16 +9,16 @@ import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import { errorText } from '../../../../lib/text/error-text.js'
 import { brokerList, capitalized, count, counted } from '../../../../lib/text/wording.js'
 import {
+  type CompletedElection,
   DeclinedError,
-  type Elected,
-  type Election,
-  refusalOf,
+  type ElectionJob,
   runElection,
-  saveTruncated,
+  saveRecordsToBeTruncated,
+  whyElectionIsRefused,
 } from '../../../../recovery/drive/election.js'
 import {
-  type Answer,
-  type Confirmation,
+  type ConfirmationAnswer,
+  type ConfirmationRequest,
   type DriveEvent,
   type Operator,
   untilStopped,
@@ -49,7 +49,7 @@ import { REPORT_SCREEN } from './runs.js'
 type Control = ConsoleControl<ConsoleData>
 
 /** The risks of electing these partitions of the open plan. Its confirmation accepts them, and nothing before that. */
-export function termsIn(assessment: Assessment | null, { scope }: OpenedPlan, plan: Plan): Election['terms'] {
+export function termsIn(assessment: Assessment | null, { scope }: OpenedPlan, plan: Plan): ElectionJob['terms'] {
   // In the plan for a repair, as on the command line, the broker's logs are lost with its directory.
   const repaired = new Map(
     scope.whileDown === undefined ? [] : [[scope.whileDown, new Set(scope.partitions.map(partitionName))]],
@@ -95,7 +95,7 @@ export function electionOnScreen(
   control: Control,
   services: ConsoleServices,
   readOnly = control.data.place.readOnly,
-): Election | null {
+): ElectionJob | null {
   const { plan: opened, steps, saving, unfinished, watched } = control.data
   const refuse = (text: string): null => {
     control.notice(text, 'danger')
@@ -108,7 +108,7 @@ export function electionOnScreen(
   if (target !== null && 'problem' in target) return refuse(target.problem)
   const plan = planToElect(opened.now)
   const isSaved = saving.first && cutsRecords(plan.partitions)
-  const election: Election = {
+  const election: ElectionJob = {
     plan,
     context: steps.assessment.reading.planning,
     snapshot: watched.snapshot ?? steps.assessment.reading.snapshot,
@@ -122,7 +122,7 @@ export function electionOnScreen(
     read: () => services.live.assessNow(),
     isOwnStep: true,
   }
-  const refusal = refusalOf(readOnly, election)
+  const refusal = whyElectionIsRefused(readOnly, election)
   if (refusal?.reason === 'unfinishedJournal') return refuse(`${refusal.text}; R shows what would be restored`)
   if (refusal !== null) return refuse(refusal.text)
   // A command skips what an alarm is about. Here the plan can be changed first, so nothing is left out unseen.
@@ -138,7 +138,7 @@ const COLUMNS: readonly Column<PlannedPartition>[] = [
 ]
 
 /** The one confirmation: totals and risks stay on the screen, above the table. */
-function confirmationOf(data: ConsoleData, { plan, terms, saving }: Election): Typed {
+function confirmationOf(data: ConsoleData, { plan, terms, saving }: ElectionJob): Typed {
   const shown = { plan, terms, cluster: confirmedIn(data), saving: savingIn(data, plan, saving?.folder ?? null) }
   const left = plan.skipped.length + (data.plan?.now?.changed.size ?? 0)
   const heading = `Worst first${left === 0 ? '' : `; ${count(left)} more on the Plan screen are NOT elected`}`
@@ -161,7 +161,7 @@ export async function applyPlan(control: Control, services: ConsoleServices): Pr
   const title = `Elect leaders for ${counted(plan.partitions.length, 'partition')}.`
   await drive(control, services, { title }, async (operator) => {
     const base = planOperator(control, operator, plan)
-    const confirm = async (request: Confirmation): Promise<Answer> => {
+    const confirm = async (request: ConfirmationRequest): Promise<ConfirmationAnswer> => {
       if (request.kind !== 'election') return base.confirm(request)
       if (!(await isTyped(control, operator, confirmationOf(control.data, election)))) return 'no'
       control.update((data) => ({ ...data, run: { plan, salvage: saving } }), 'now')
@@ -203,7 +203,7 @@ function showReport(control: Control): void {
 }
 
 /** "Elected 37 of 40: 2 failed, 1 stale (plan 1f3a2b4c)." What matters most comes first: a list may cut the end. */
-function sentText({ plan, report }: Pick<Elected, 'plan' | 'report'>): string {
+function sentText({ plan, report }: Pick<CompletedElection, 'plan' | 'report'>): string {
   const { elected = 0, ...others } = report.summary
   const rest = countsInWords(others, count)
   const what = `Elected ${count(elected)} of ${count(plan.partitions.length)}${rest.length === 0 ? '' : `: ${rest.join(', ')}`}`
@@ -225,7 +225,7 @@ export async function saveOnly(control: Control, services: ConsoleServices): Pro
     if (!(await isTyped(control, operator, { label: 'Save these records?', expected: 'y', body }))) return null
     operator.progress({ type: 'reading', text: `Saving to ${folder}.` })
     operator.stop.throwIfAborted()
-    const report = await saveTruncated(
+    const report = await saveRecordsToBeTruncated(
       drivePortsIn(control.data, services),
       plan,
       { folder },
@@ -249,7 +249,7 @@ async function isTyped(control: Control, { stop }: Pick<Operator, 'stop'>, quest
   return !stop.aborted && (await untilStopped(control.ask(question), stop).catch(() => null)) !== null
 }
 
-type Elector = Pick<Operator, 'deliberates' | 'stop' | 'confirm' | 'progress'>
+type Elector = Pick<Operator, 'takesTimeToAnswer' | 'stop' | 'confirm' | 'progress'>
 
 /** Adds to the console's operator the questions about what could not be saved, and notes where the run saves. */
 export function planOperator(control: Control, operator: Elector, { planId }: Plan): Elector {

@@ -1,4 +1,4 @@
-import { alarmedBrokers } from '../../../../incident/detectors/alarm.js'
+import { brokersToStopForAlarms } from '../../../../incident/detectors/alarm.js'
 import type { Broker } from '../../../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../../../lib/groups.js'
 import { counted } from '../../../../lib/text/wording.js'
@@ -37,7 +37,7 @@ export function brokersPanel({ data, look }: AppView<ConsoleData>, width: number
 
 function standingsOf(data: ConsoleData, glyphs: Glyphs): BrokerStanding[] {
   const failed = groupBy(failedDirRows(data), ({ broker }) => broker)
-  const alarmed = alarmedBrokers(data.outage?.alarms ?? [])
+  const alarmed = brokersToStopForAlarms(data.outage?.alarms ?? [])
   return (data.watched.snapshot?.brokers ?? []).map((broker): BrokerStanding => {
     const paths = failed.get(broker.id)?.map(({ path }) => path)
     const { state } = broker

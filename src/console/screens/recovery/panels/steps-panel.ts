@@ -1,6 +1,6 @@
 import { type PhaseSteps, phaseOf, phasesOf } from '../../../../assessment/steps/phases.js'
 import type { Step } from '../../../../assessment/steps/step.js'
-import { PHASES } from '../../../../assessment/steps/traits.js'
+import { STEP_PHASES } from '../../../../assessment/steps/traits.js'
 import type { IncidentTotals } from '../../../../incident/totals.js'
 import { count, counted } from '../../../../lib/text/wording.js'
 import { phaseName, phaseSummary } from '../../../../views/dry-run.js'
@@ -20,7 +20,7 @@ import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
 
 type View = AppView<ConsoleData>
 
-export const PHASES_HEIGHT = PHASES.length + PANEL_EDGES
+export const PHASES_HEIGHT = STEP_PHASES.length + PANEL_EDGES
 
 /** The five phases, each with its progress, and below them what the incident has cost so far. */
 export function phasesPanel(view: View, width: number, height: number): PanelProps {
