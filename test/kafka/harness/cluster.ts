@@ -353,11 +353,11 @@ export class TestCluster {
   }
 
   /** ElectLeaders for one partition; resolves to the code answered for it. */
-  async elect(kind: 'preferred' | 'unclean', topic: string, partition: number): Promise<number> {
+  async elect(kind: 'preferred' | 'unclean', topic: string, partition: number, timeoutMs = 30_000): Promise<number> {
     const { errorCode, replicaElectionResults } = await (await this.administrator()).ask(ElectLeaders, {
       electionType: kind === 'preferred' ? 0 : 1,
       topicPartitions: [{ topic, partitions: [partition] }],
-      timeoutMs: 30_000,
+      timeoutMs,
     })
     return errorCode !== 0 ? errorCode : only(only(replicaElectionResults).partitionResult).errorCode
   }

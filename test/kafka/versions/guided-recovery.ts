@@ -48,7 +48,9 @@ export async function recoverWithClients({ version, mode, disks }: KafkaLine, op
   await site.empty(2, kafka.broker(2).logDirs)
   if (mode === 'kraft') await kafka.broker(2).formatMissingDirs()
   await kafka.start(1)
-  for (const partition of [0, 1]) await kafka.elect('unclean', 'passed-over', partition)
+  // In ZooKeeper mode the answer sometimes comes only at the request's timeout, so the metadata shows the result.
+  for (const partition of [0, 1]) await kafka.elect('unclean', 'passed-over', partition, 3_000)
+  await kafka.untilDescribed('passed-over', 'led by broker 1', (all) => all.every(({ leader }) => leader === 1))
   const acknowledged = () => load.ledgers.get('passed-over-1')!.acknowledged.length
   const wanted = acknowledged() + 50
   await until('the stale leader to take records', () =>
