@@ -67,8 +67,8 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
 }
 
 /**
- * Asks for a disk before the first start or election, if a later step will need it. Once another replica leads, the
- * records that only this disk holds can return at new offsets at best.
+ * Moves a question about where a disk is mounted to before the restore phase, which holds the starts and elections.
+ * Once another replica leads, the records that only this disk holds can at best be replayed at new offsets.
  */
 function withEarlyQuestions(steps: readonly Step[], asked: ReadonlySet<string>): readonly Step[] {
   const first = steps.findIndex((step) => phaseOf(step) === 'restore')
@@ -166,7 +166,8 @@ function stepOf(proposed: ProposedStep, id: string, state: Step['state'], hasFai
     broker: brokerOfAction(action) ?? (kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : null),
     partitions: proposed.partitions,
     action,
-    // A second attempt gives up what still cannot be read. Otherwise one bad segment would block the recovery for good.
+    // After a failed save, the next attempt gives up unreadable records. Otherwise one bad segment would block the
+    // recovery forever.
     accept: kind === 'save' && hasFailed ? [...accept, 'salvageIncomplete'] : accept,
     args: STEP_TRAITS[kind].needs === 'operator' ? null : ['recover', '--step', id],
     isOptional:

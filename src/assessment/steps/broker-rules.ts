@@ -70,8 +70,8 @@ function codesOfStop(cause: StopCause): StepCode[] {
 }
 
 /**
- * Starts the next broker of the cheapest order, or a later one whose start costs no more. If every such broker first
- * needs a save, a disk or a fix by hand, the result is that step for the first of them.
+ * Proposes to start the next broker of the cheapest order, or a later one whose start costs no more. If all these
+ * brokers first need a save, a mounted disk or a manual fix, it returns that preparation for the first of them.
  */
 export function startBroker(world: World): ProposedStep | readonly ProposedStep[] | null {
   const path = cheapestRecoveryOf(world)
@@ -125,7 +125,7 @@ function stopAgain(world: World, starting: number): ProposedStep | null {
   return null
 }
 
-/** The incident state tracks the first step, so a start that the operator began out of turn is moved to the front. */
+/** Moves a start that the operator has already begun to the front, because the incident state tracks only the first step. */
 function withBegunStartFirst({ incident }: World, starts: readonly ProposedStep[]): readonly ProposedStep[] {
   const asked = incident.progress.asked?.step
   const isAsked = ({ action }: ProposedStep): boolean =>
@@ -148,7 +148,7 @@ function independentStarts(world: World, first: number): ProposedStep[] {
 
 const SOLVED_BY_SAVING: ReadonlySet<Blocker['code']> = new Set(['unsaved', 'unreadDisk', 'replaces'])
 
-/** Saves the readable records that a start would truncate. After that, it asks for the disk that holds the rest. */
+/** Saves the readable records that a start would truncate, and then asks for the disk with the remaining records. */
 function prepareStart(world: World, broker: number, blockers: readonly Blocker[]): ProposedStep | null {
   const unsaved = saveBeforeTruncation(world, (partition) =>
     unsavedTruncatedByLeaders(partition, leadersAfter(partition, broker), broker),

@@ -56,7 +56,7 @@ function isSavedOrGivenUp({ hosts }: World, partition: Partition, broker: number
   return replica?.source === 'disk' && unsavedRangesOnBroker(partition, broker).length === 0
 }
 
-/** All offsets of a broker's replica that are not saved yet. They are saved if no order of steps lets that replica lead. */
+/** All offsets of a broker's replica that are not saved yet. A step saves them all if that replica cannot become leader. */
 export function unsavedRangesOnBroker({ replicas, secured }: Partition, broker: number): readonly LostRange[] {
   const held = replicas.find((replica) => replica.broker === broker)?.held
   return held == null ? [] : withoutRanges(rangesOf(held), secured)
@@ -180,16 +180,16 @@ export function blockersOf(world: World, broker: number): Blocker[] {
     if (effect === undefined) continue
     for (const holder of possiblyEmptiedBrokers(world, partition))
       blockers.push({ code: 'doubt', holder, partition: state })
-    // If another order is cheaper for this partition, that already blocks the start, and the records that the other
-    // order keeps in the log need not be saved.
+    // If another order of starts is cheaper for this partition, this start is already blocked. Records that the cheaper
+    // order does not truncate need no save, so they add no further blockers.
     const isCheapestOrder = !costlier.has(state)
     const risks = effect.risks.filter(({ code }) => isCheapestOrder || code !== 'replaces')
     for (const { code, holder } of risks.concat(
       unsavedRisks(partition, effect, isCheapestOrder),
       possibleWipeRisks(world, partition, broker),
     )) {
-      // Every risk but silent and unsaved ends once the endangered disk is saved or given up. For emptiedLeader, the
-      // endangered disk is that of the starting broker.
+      // A risk no longer blocks once the endangered disk is saved or given up, unless its code is 'silent' or
+      // 'unsaved'. For 'emptiedLeader', the endangered disk is that of the starting broker.
       const owner = code === 'emptiedLeader' ? broker : holder
       const isLifted = code !== 'silent' && code !== 'unsaved' && isSavedOrGivenUp(world, partition, owner)
       if (!isLifted) blockers.push({ code, holder, partition: state })
@@ -201,8 +201,8 @@ export function blockersOf(world: World, broker: number): Blocker[] {
 
 /**
  * The risks for unsaved records if a start gives an offline partition a leader. The running replicas and the started
- * one then truncate at once. If `countsAnyLeader` is false, only the records that the findings already list as unsaved
- * count, and not those that just the leaders of this particular start lack.
+ * one then truncate at once. The offsets in the partition's `unsaved` findings always count. If `countsAnyLeader` is
+ * true, so do any other unsaved offsets that a possible leader after this start lacks.
  */
 function unsavedRisks(partition: Partition, { broker, leaders }: StartEffect, countsAnyLeader: boolean): StartRisk[] {
   if (leaders.length === 0) return []
@@ -238,9 +238,9 @@ function costlierOrderBlockers(world: World, broker: number): Blocker[] {
 }
 
 /**
- * Holds back an unread replica if the leader's log has no old records and some replica has lost its disk. Either
- * nothing was written earlier, or an empty log has been elected. That is too little evidence to stop the leader, but
- * the unread disk may be the last copy, so it has to be read before its broker starts.
+ * Blocks the start of an unread replica if the leader's log has no old records and some replica has lost its disk.
+ * Either the partition had no earlier records, or an empty log was elected. That is too little evidence to stop the
+ * leader. But the unread disk may hold the last copy, so it has to be read before its broker starts.
  */
 function possibleWipeRisks(
   { declared }: World,

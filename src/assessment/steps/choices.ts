@@ -4,7 +4,7 @@ import type { PlanningContext } from '../../kafka/replication/planning-context.j
 import type { Draft, DraftChoice } from '../plan/draft.js'
 import { changedSince } from '../plan/stale.js'
 
-/** The decisions that the operator has made by hand for single partitions. The console's `Draft` satisfies this type. */
+/** The decisions that the operator has made by hand for single partitions, for example in the console. */
 export interface OperatorChoices extends Pick<Draft, 'entries'> {
   /** Why the saved choices could not be read. */
   readonly problem?: string
@@ -31,8 +31,8 @@ export type PartitionChoice =
   | { readonly kind: 'takenOut' }
 
 /**
- * Checks a choice against the current logs of an offline partition. A risk that was only accepted in the console's
- * draft does not count as a choice, because each step asks for its own acknowledgements.
+ * Checks a choice against the current logs of an offline partition. If the operator has only accepted a risk in the
+ * console, without choosing a leader, the result is null, because each step asks for its own acknowledgements.
  */
 export function revalidatedChoice(
   made: DraftChoice | undefined,

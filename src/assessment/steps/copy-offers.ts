@@ -57,15 +57,16 @@ function offersIn(world: World): LogCopyOffer[] {
     if (state.leader !== null) return []
     const name = partitionName(state)
     const earlier = named.get(name)
-    // A new offer needs a running cluster, and yields to a leader that the operator has chosen.
+    // A new copy is offered only if the cluster runs and the operator has not chosen a leader for the partition.
     if (earlier === undefined && (!reading.isLive || partition.choice?.kind === 'leader')) return []
     // Each partition gets one attempt. If one target has refused the log, stopping another one would be in vain.
     if (earlier !== undefined && earlier.phase !== 'named') return []
     // A pending reassignment can remove the target. Copying a log with remote (tiered) segments has not been tested.
     if (reading.moveTargets.has(name) || reading.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true)
       return []
-    // Wait for an unread replica that will return, since it may make the copy needless, unless it could lead while
-    // empty.
+    // Offer no copy while an unread replica may return with records, since its log may make the copy unnecessary. The
+    // exception is a replica that may be emptied and is in the ISR, ELR or last known ELR, because Kafka could elect
+    // it.
     const isAwaited = (replica: Replica): boolean => !replica.isSuspect || !hasRole(replica.broker, state)
     if (
       partition.replicas.some((replica) => replica.log === null && mayReturnWithRecords(replica) && isAwaited(replica))

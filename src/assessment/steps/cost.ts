@@ -97,7 +97,7 @@ interface Takeover {
   readonly leader: Replica
   /** Whether the leader's broker is known, or assumed, to have stopped cleanly. */
   readonly isClean: boolean
-  /** Whether a step picks the leader from the running replicas after comparing their logs. If not, it is imposed. */
+  /** Whether a step picks the leader by comparing the running replicas' logs. False if Kafka or the operator picks it. */
   readonly isChosen: boolean
   /** The replicas that ran before the election, so that their records could be read and saved. */
   readonly running: readonly Replica[]
@@ -134,7 +134,7 @@ function comparedHarms(
   if (replicas.every((replica) => lackedOf(replica).length === 0)) return {}
   // Only the best log counts for moved offsets. Records that it lacks were superseded by an earlier election.
   const [best] = replicasAndDisksBestFirst({ state, replicas }, () => true)
-  // Unsaved writes to an emptied leader do not count as lost, or they could justify wiping the original log.
+  // Unsaved writes to an emptied leader do not count as lost. Otherwise, wiping the original log could look cheaper.
   const isReplaced = ({ fate, isRefilled }: Replica): boolean =>
     fate === 'kept' && isRefilled && best?.isRefilled === false
   const saved = secured.concat(...replicas.filter(canBeSaved).map(lackedOf))
@@ -168,9 +168,10 @@ export function committedRanges(state: PartitionState, replicas: readonly Replic
 }
 
 /**
- * Estimates the harm to `other` from the roles, where its log or the leader's is unknown. A replica with a role had all
- * committed records, unless it is suspect, or was killed before it flushed them. Example: broker 1 is in the ELR, down
- * and unread. Electing broker 2, which has no role, costs one 'passedOver', or 'mayMove' if 1 can be saved.
+ * Estimates the harm to `other` if its log or the leader's is unknown. A replica with a role (ISR, ELR or last known
+ * ELR) had all committed records, unless it is suspect, or was killed before it flushed them. Example: broker 1 is in
+ * the ELR, down and unread. Electing broker 2, which has no role, costs one 'passedOver', or one 'mayMove' if the
+ * records of broker 1 can be saved.
  */
 function presumedHarm(
   { replicas }: Partition,

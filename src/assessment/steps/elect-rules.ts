@@ -90,8 +90,9 @@ export function electionCodesToAccept(
     codes.delete('empty')
   if (plan === null && partition.isInternal) codes.add('internalTopic')
   if (replicas.some(({ access }) => access === 'silent')) codes.add('unread')
-  // The plan's own betterMissing (plan/better-missing.ts) is replaced, because a step knows more. Example: broker 1 is
-  // in the ELR and down. The plan assumes that it holds more, but it does not if its disk was declared emptied.
+  // This replaces the plan's own betterMissing (plan/better-missing.ts), because a step also knows the declarations.
+  // Example: broker 1 is in the ELR and down. The plan assumes that it holds more, even if its disk was declared
+  // emptied.
   const isBetterMissing = replicas.some(
     (replica) => replica.access === 'away' && hasRole(replica.broker, state) && mayHoldMoreThan(leader, replica),
   )

@@ -25,7 +25,7 @@ import {
 } from './partition.js'
 import { PARTITIONS_PER_SLICE, type World } from './world.js'
 
-/** The findings of a partition. They are computed once for its class, and only the unsaved offsets for each partition. */
+/** The findings of a partition. Most are computed once for its whole class. The unsaved offsets are computed per partition. */
 export function partitionFindingsOf(partition: Partition): PartitionFindings {
   if (partition.findings !== null) return partition.findings
   partition.peers.findings ??= classFindings(partitionWith(partition, { secured: NONE, saves: 0 }))
@@ -196,7 +196,7 @@ function unreadHoldersOf({ unread }: Contest): Replica[] {
 /**
  * The replicas that would lose records worth keeping if `leader` were elected, since followers truncate to their
  * leader. Example: if broker 2 leads with offsets 0-12, broker 1 with the best log, 0-14, is a victim. If the leader is
- * suspect, so is every unread replica that may hold the original records.
+ * suspect, every unread replica that may hold the original records is a victim too.
  */
 function victimsOf(leader: Replica, contest: Contest): Replica[] {
   const { best } = contest
@@ -244,8 +244,8 @@ function tailStart(tail: TruncationExposure['tail'], { highWatermark }: ReplicaL
 }
 
 /**
- * The unsaved offsets that are truncated at once if one of `leaders` is elected. Only running replicas truncate at
- * once, and so does the broker `started`, if it is a start that causes the election.
+ * The unsaved offsets that are truncated at once if one of `leaders` is elected. These are the offsets on running
+ * replicas, and on the broker `started` if its start causes the election.
  */
 export function unsavedTruncatedByLeaders(
   partition: Partition,
@@ -286,7 +286,7 @@ function exposureOf(replica: Replica, { state, replicas }: Partition, contest: C
     const isOnlyCopy = leaders.length === 0 || !replicas.some(mayReturnWithRecords)
     return { broker, leaders: isOnlyCopy ? 'all' : leaders, tail: 'none' }
   }
-  // A precaution is only possible for records that can be read now.
+  // The tail of a log can be saved as a precaution only if its records can be read now.
   if (source === null) return { broker, leaders, tail: 'none' }
   // A refilled log is truncated completely if an unread replica returns with the original records and leads.
   if (replica.isRefilled && unreadHoldersOf(contest).length > 0) return { broker, leaders, tail: 'all' }

@@ -131,7 +131,7 @@ function withHost(world: World, broker: number, change: (host: BrokerHost) => Br
 /** The fields of a partition that a stop, a start or an election changes. */
 type Change = Pick<Partition, 'state' | 'replicas' | 'isDoubtful'>
 
-/** Returns a function that applies one step to a partition. A class stays together unless its members get different leaders. */
+/** Returns a function that applies one step to a partition. It splits a class only if its members get different leaders. */
 function classPreservingUpdater(): (partition: Partition, change: Change, leader?: number) => Partition {
   const classes = new Map<PartitionClass, PartitionClass[]>()
   return (partition, { state, replicas, isDoubtful }, leader) => {
@@ -193,7 +193,8 @@ function stateAfterStop(state: PartitionState, broker: number): PartitionState {
   const offlineReplicas = [...new Set([...state.offlineReplicas, broker])]
   if (state.leader === null || !state.isr.includes(broker)) return { ...state, offlineReplicas }
   const isr = state.isr.filter((id) => id !== broker)
-  // The last leader is kept in the ISR, as Kafka does without ELR. With ELR it would move there, and be elected alike.
+  // The last leader stays in the ISR, as in Kafka without ELR. With ELR, it would move to the ELR, with the same
+  // election result.
   if (isr.length === 0) return { ...state, leader: null, leaderEpoch: state.leaderEpoch + 1, offlineReplicas }
   return { ...state, leader: state.leader === broker ? (isr[0] ?? null) : state.leader, isr, offlineReplicas }
 }

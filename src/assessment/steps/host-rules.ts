@@ -39,13 +39,14 @@ function lastLook({ incident, reading }: World, broker: number, logDir: string |
   return last?.via === reading.hostsVia ? last : undefined
 }
 
-/** Whether to inspect a stopped broker's host. Each new declaration repeats that, since the operator may have repaired it. */
+/** Whether to inspect a stopped broker's host. It is inspected again after each declaration, which may follow a repair. */
 function isToLookAt(world: World, { id, disks }: BrokerHost): boolean {
   const { progress } = world.incident
   const { pending, mounts, isGivenUp } = disks
   const isGone = pending.some((fact) => fact.logDir === null && fact.disks === 'gone')
-  // Inspecting the host would replace the known paths of an old disk or of a copy's target, so those are left alone.
-  // Any other mount does not show the faults of the host, which is therefore still inspected.
+  // Inspecting the host would overwrite the recorded paths of a readable old disk or of a copy's target, so such a
+  // broker is skipped. A broker with any other mounted disk is still inspected, because a mount does not show the
+  // faults of the host.
   const isReadElsewhere =
     (pending.some((fact) => fact.disks === 'readable') || dirsOfTarget(progress, id) !== null) &&
     (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
@@ -55,7 +56,7 @@ function isToLookAt(world: World, { id, disks }: BrokerHost): boolean {
   return last === undefined || (last.isProvisional === true && isSettled) || pending.some(({ at }) => at > last.at)
 }
 
-/** The faults that the last inspection found on a stopped broker that will start again. A later declaration voids them. */
+/** The faults from the last inspection of a stopped broker that will start again. Empty after a later declaration. */
 export function knownStartFaults({ incident }: World, { id, state, disks }: BrokerHost): readonly StartFault[] {
   const last = lookAt(incident.progress, id, null)
   const isCurrent = last !== undefined && !disks.pending.some(({ at }) => at > last.at)
@@ -75,8 +76,9 @@ export function isFailedDirRemedied(world: World, host: BrokerHost, logDir: stri
 }
 
 /**
- * Remedies the faults on stopped brokers' disks. A log that Kafka would not load counts as empty, so this precedes any
- * election. Automatic remedies go first, since they may settle the rest. Each risky remedy is a step of its own.
+ * Remedies the faults on stopped brokers' disks. This rule precedes any election, because a log that Kafka would not
+ * load counts as empty. Automatic remedies run first, since they may also clear the other faults. Each risky remedy is
+ * a step of its own.
  */
 export function remedyFaults(world: World): ProposedStep[] {
   return [...world.hosts.values()].flatMap((host) => {

@@ -133,7 +133,7 @@ export class CostOutlook {
 
 /** Caches the outlook of each class. Null marks a class whose costs depend on offsets, so each partition has its own. */
 const outlooksByClass = new WeakMap<PartitionClass, CostOutlook | null>()
-/** Caches those outlooks by the array of replicas. A forecast save keeps that array, and does not change the costs. */
+/** Caches per-partition outlooks by the array of replicas. A forecast save keeps that array, and does not change the costs. */
 const outlooksByReplicas = new WeakMap<Partition['replicas'], CostOutlook>()
 /** Caches outlooks by `replicaStateKey`, so that classes which differ only in the order of their offsets share one. */
 const outlooksByRoles = new WeakMap<World['classes'], Map<string, CostOutlook>>()
@@ -160,10 +160,11 @@ function newOutlook(world: World, partition: Partition): CostOutlook {
  * Whether a last leader can be stopped again if its start shows that it was killed. That is offered once, and never for
  * a voter, whose stop can end the quorum.
  *
- * It lets the last leader start first while no disk is read. Say that brokers 1 and 2 are in the ELR, and 2 led last.
- * If 2 stopped cleanly, it leads with all records. If not, it leaves the ELR, and its log can be saved. But should 1
- * then return from a kill too, the ELR is empty, Kafka elects 2, and 1 truncates whatever 2 had not flushed. With 2
- * stopped again, 1 either leads or is read first.
+ * This option lets the last leader start first although no disk has been read. Example: brokers 1 and 2 are in the ELR,
+ * and broker 2 led last. If broker 2 stopped cleanly, it leads with all records. If it was killed, it leaves the ELR,
+ * and its log can be saved. If broker 1 then also returns from a kill, the ELR is empty, Kafka elects broker 2, and
+ * broker 1 truncates whatever broker 2 had not flushed. If broker 2 is stopped again first, broker 1 either leads or
+ * can be read before any election.
  */
 export function mayStopLastLeaderAgain({ reading, incident, settled }: World, broker: number | null): boolean {
   const { voters = reading.snapshot.quorum?.voters ?? [], timeline } = incident.progress
@@ -198,8 +199,8 @@ function costsOffsets(partition: Partition): boolean {
     const { broker, log, held, returns } = replica
     if (held !== null && held !== log) return true
     if (log === null || !returns || (broker !== live && !isRival(replica))) return false
-    // What the best live replica lacks of the other running ones costs nothing: those records are superseded, and
-    // saved.
+    // Records of other running replicas that the best live replica lacks cost nothing, because they are superseded and
+    // get saved.
     return replicas.some((other) => (broker !== live || isRival(other)) && lacksRecordsOf(log, other))
   })
 }

@@ -223,7 +223,7 @@ export interface PartitionFindings {
   readonly touched: ReplicaWithoutLogs | null
   readonly dangers: readonly Danger[]
   readonly unsaved: readonly UnsavedOffsets[]
-  /** The brokers with the best live log, if an unread replica may lead instead. One of them gives its newest records. */
+  /** The brokers with the best live log, if an unread replica may lead instead. A save reads the newest records from one. */
   readonly exposed: readonly number[]
   readonly starts: readonly StartEffect[]
 }

@@ -44,8 +44,9 @@ export class CheapestRecovery {
   readonly awaitCopy: ReadonlySet<number>
   readonly best: StartOrder
   /**
-   * The brokers that would lead with a shorter log if they started first after all nodes were down. If another broker
-   * starts first, the controllers fence them, and those leaders can still be chosen. The costs do not reflect this.
+   * The brokers that would lead with a shorter log if they were the first to start after all nodes were down. If
+   * another broker starts first, the controllers fence these brokers, and a step can still choose the leaders of their
+   * partitions. The costs do not include this effect.
    */
   readonly truncatingFirst = new Set<number>()
   readonly #outlooks = new Map<CostOutlook, number>()

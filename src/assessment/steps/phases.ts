@@ -5,7 +5,8 @@ import { STEP_PHASES, STEP_TRAITS, type StepPhase } from './traits.js'
 
 /** The phase of a step. It uses only the fields that the incident state stores, so a finished step keeps its phase. */
 export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhase {
-  // Only protective stops are containment. A stop for a repair names no partition, and the other stops have other ids.
+  // Only the stop of a broker that leads or may lead with a short log belongs to 'contain'. A stop for a repair names
+  // no partition, and the remaining kinds of stop have ids that do not begin with "stop-".
   if (kind === 'stop' && (partitions.length === 0 || !id.startsWith('stop-'))) return 'restore'
   if (kind === 'wait' && id.startsWith(`wait-${broker}`)) return 'ask'
   if (id.startsWith('wait-fenced')) return 'contain'
@@ -36,8 +37,8 @@ const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
 
 /**
  * The questions, disk inspections and remedies that can be dealt with now: those before the first step of the restore
- * or replay phase. Later ones rest on a forecast. The question about a log copy is included too, unless a start has to
- * reveal those logs first, because answering it now puts the copy into the first dry run.
+ * or replay phase. Later ones depend on a forecast. The question about a log copy is included too, so that the first
+ * dry run shows the copy. It is left out if a broker with one of the copy's partitions has to start first.
  */
 export function openDiskInquiries({ steps }: RecoveryAdvice): Step[] {
   const end = steps.findIndex((step) => phaseOf(step) === 'restore' || phaseOf(step) === 'replay')

@@ -44,7 +44,10 @@ export function voterStatesAfter(voters: VoterStates, action: Action): VoterStat
   return next
 }
 
-/** The stopped combined nodes that can vote again. Those that a step has named come first, and those with a lost disk last. */
+/**
+ * The stopped combined nodes that can vote again. The list begins with those that a step has already asked to run as
+ * controllers only, and ends with those whose disks are not intact.
+ */
 function startable({ hosts, incident }: World, voters: VoterStates): number[] {
   const rank = (id: number): number => {
     const disks = hosts.get(id)?.disks
@@ -78,8 +81,9 @@ export function restoreQuorumStep(world: World, voters: VoterStates, problem: st
 }
 
 /**
- * The voter that a step has stopped for a copy or a restart, if the quorum returns with it, and otherwise null. Every
- * other listed broker answers, so the metadata has missed no stop, and the work on this node can continue.
+ * The voter that a step has stopped for a copy or a restart, if starting that voter alone restores the quorum.
+ * Otherwise null. Work on this node can continue without a quorum only if no broker is unreachable, because the
+ * metadata has then missed no stop.
  */
 export function voterUnderMaintenance(
   { reading, incident }: Pick<World, 'reading' | 'incident'>,

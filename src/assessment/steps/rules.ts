@@ -27,7 +27,7 @@ type Rule = (world: World) => ProposedStep | readonly ProposedStep[] | null
 /** The order of a recovery. The first rule that has a step gives the next one. */
 const RULES: readonly Rule[] = [
   fixRecord,
-  // These come first, because records can be lost at any moment until they are done.
+  // These rules have priority, because records can be lost at any moment until their steps are done.
   disableUnclean,
   stopDangerous,
   saveAhead,
@@ -126,7 +126,7 @@ function awaitFreshView({ reading, isForecast }: World): ProposedStep | null {
   return isStale ? { action: { kind: 'wait', until: 'freshView', broker: null }, partitions: [] } : null
 }
 
-/** Asks the operator about disks: of running brokers that may be emptied, of brokers that are down, and failed ones. */
+/** Asks about the disks of brokers that are down or may have returned emptied, and about failed log directories. */
 function declare(world: World): ProposedStep[] {
   const { hosts, reading, incident, declared, settled } = world
   const ask = (

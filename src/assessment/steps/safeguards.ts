@@ -72,7 +72,10 @@ function isPlainStart({ action }: ProposedStep): boolean {
   return action.kind === 'start' && action.controllerOnly === undefined && action.restoreRoles === undefined
 }
 
-/** Whether the stopped broker must stay down. If the hosts can be reached, every stop must, since work on the disks follows. */
+/**
+ * Whether the step stops a broker that must then stay down. With access to the hosts, that holds for every stop,
+ * because later steps work on the broker's disks.
+ */
 function isToHold(action: Action, reading: Reading): action is Action & { readonly kind: 'stop' } {
   return isProtectiveStop(action) || (action.kind === 'stop' && reading.hostsVia !== undefined)
 }
@@ -117,7 +120,10 @@ function unheldAfter(world: World, unheld: UnconfirmedStops, action: Action): Un
   return action.kind === 'start' ? new Set([...unheld].filter((id) => id !== action.broker)) : unheld
 }
 
-/** A stopped broker that may be booting unseen and whose return would be unsafe, so that `starting` has to wait. Or null. */
+/**
+ * Returns a stopped broker for which the start of `starting` has to wait, or null. A supervisor may be restarting such
+ * a broker before the cluster shows it, and its return would be unsafe.
+ */
 export function unconfirmedStopBlocking(world: World, unheld: UnconfirmedStops, starting: number): number | null {
   return [...unheld].find((id) => id !== starting && blockersOf(world, id).length > 0) ?? null
 }

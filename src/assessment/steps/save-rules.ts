@@ -44,7 +44,10 @@ interface Wanted {
  */
 type SaveExtent = 'urgent' | 'doubtful' | 'newest' | 'deep'
 
-/** Returns the records of a partition that a step needs saved. All but `UNSAVED_FINDINGS` see only offline partitions. */
+/**
+ * Returns the records of a partition that must be saved before a step. Except for `UNSAVED_FINDINGS`, such a function
+ * is called only for offline partitions.
+ */
 type DueRecords = (partition: Partition) => readonly UnsavedOffsets[]
 
 const UNSAVED_FINDINGS: DueRecords = (partition) => partitionFindingsOf(partition).unsaved
@@ -96,9 +99,9 @@ export function saveFromBrokers(
 }
 
 /**
- * The records that a stop puts out of reach while an unavailable replica could be elected before the broker is back.
- * Normally only the newest are saved. A small log that may have been emptied is saved whole, even before an urgent
- * stop.
+ * The records to save before a broker stops, because they cannot be read while it is down, and a replica that is
+ * unavailable now could be elected meanwhile. Normally only the newest records are saved. A small log that may have
+ * been emptied is saved whole, even before an urgent stop.
  */
 function unreachableAfterStop(
   { partitions }: World,

@@ -114,7 +114,7 @@ export type Action =
       readonly logDir: string | null
       /** The possible sources and targets. Present only if `question` is 'copy'. */
       readonly copy?: LogCopyCandidates
-      /** Set if 'mount' is asked before an election can pass this disk over. If skipped, it returns when it is needed. */
+      /** Set if 'mount' is asked before the starts and elections. If skipped, it is asked again once the disk is needed. */
       readonly isEarly?: true
     }
   | {
@@ -165,8 +165,9 @@ export type Action =
       readonly look?: { readonly logDir: string | null }
     }
   /**
-   * Both deal with faults on a stopped broker's disks. In a remedy the program changes the files, for all automatic
-   * faults or for one kind whose risk is accepted. In a fix a person does the work, and the program checks it.
+   * A remedy and a fix both deal with faults on a stopped broker's disks. In a remedy, the program changes the files,
+   * either for all automatically remediable faults or for one kind of fault whose risk the operator accepts. In a fix,
+   * a person does the work, and the program checks it.
    */
   | { readonly kind: 'remedy'; readonly broker: number; readonly faults: readonly StartFault[] }
   | { readonly kind: 'fix'; readonly broker: number; readonly faults: readonly StartFault[] }

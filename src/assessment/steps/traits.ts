@@ -12,7 +12,10 @@ interface Traits {
    * does it through a running broker. disks: the program needs only disks and the incident state.
    */
   readonly needs: 'operator' | 'cluster' | 'disks'
-  /** The program changes the cluster or a broker's disk. Such a step is confirmed, journalled, and refused by --read-only. */
+  /**
+   * Whether the program changes the cluster or a broker's disk. Such a step is confirmed, is recorded in the incident's
+   * timeline before it begins, and is refused by --read-only.
+   */
   readonly writes: boolean
   /** Whether the step can lose records or take a broker down, so that the operator confirms it by typing a phrase. */
   readonly isRisky: boolean

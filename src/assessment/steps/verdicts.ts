@@ -154,8 +154,8 @@ function decisionsOf(steps: readonly Step[]): PartitionMap<Decision> {
 }
 
 /**
- * Whether a step can decide a partition's verdict. Saves and waits only prepare for that. So does the question about a
- * missing broker's disks, because the steps assume that they are intact until it is answered.
+ * Whether a step can decide a partition's verdict. Saves and waits cannot, since they only prepare other steps. Nor can
+ * the question about a missing broker's disks, because the steps assume intact disks until it is answered.
  */
 function decides({ action }: Step): boolean {
   if (action.kind === 'declare') return action.question === 'returned' || action.question === 'copy'

@@ -22,12 +22,14 @@ const CONTROLLER_FAULTS: readonly string[] = [
 ]
 
 /**
- * The steps that bring the quorum back, from what the hosts show. Empty: it is back, and the usual rules apply.
+ * The steps that restore the quorum, based on what the hosts show. If there are none, the caller applies its usual
+ * rules.
  *
- * Every voter starts as a controller only. With both roles it could lead partitions whatever its logs hold: from Kafka
- * 4.0 on, those in which it happens to be fenced last, and before that, those in which it registers first.
- * Example: nodes 1, 2 and 3 lose power together, and the log of 2 is torn. If the
- * new quorum fences 1, 3 and 2, then broker 2 is elected as it registers, and the others truncate their logs to its own.
+ * Every voter starts as a controller only. With both roles, a node could become leader whatever its logs hold. From
+ * Kafka 4.0 on, it would lead the partitions in which it is the last replica to be fenced. In earlier versions, it
+ * would lead those in which it is the first to register. Example: nodes 1, 2 and 3 lose power together, and the log of
+ * broker 2 is torn. If the new quorum fences brokers 1, 3 and 2 in that order, broker 2 is elected as it registers, and
+ * the others truncate their logs to match it.
  *
  * Partition logs are remedied only afterwards, since a supervisor would start a remedied node with both roles.
  */
@@ -71,7 +73,8 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
   }
   if (counted.length < majorityOf(nodes) || next === 'staleMajority') return [blockedQuorumStep(world, nodes, next)]
   const wait: ProposedStep = { action: { kind: 'wait', until: 'fenced', broker: null }, partitions: [] }
-  // A running broker still reports no quorum. Wait if a voter has just started. Otherwise the hosts cannot explain it.
+  // A running broker still reports no quorum. Wait if a step has started a voter. Otherwise the hosts show no cause, so
+  // no step is proposed here.
   if (world.reading.snapshot.brokers.some(({ state }) => state === 'up'))
     return nodes.some((node) => lastStartOf(world, node) !== undefined) || world.isForecast ? [wait] : []
   const isElected = hasMajorityRunning(found) || atWork !== undefined
@@ -106,9 +109,10 @@ function obstaclesOf(world: World, { id, metadataDir }: NodeOnHost): readonly St
  * The voter to start next, or why none may start.
  *
  * Raft keeps all committed metadata only if each majority has a voter that holds it, and an emptied or restored disk
- * breaks that. So the best log starts first, and the voters that lack some of it never run as a majority of their own.
- * Example: of three voters, 1 has the best log, and 2 and 3 were emptied. Node 2 can elect only node 1. Node 3 waits until
- * node 2 has copied the log, or the two could elect each other, and node 1 would truncate its log to nothing.
+ * breaks that. So the voter with the best log starts first, and the voters that are behind never run as a majority of
+ * their own. Example: of three voters, node 1 has the best log, and nodes 2 and 3 were emptied. Node 2 can elect only
+ * node 1. Node 3 waits until node 2 has copied the log. Otherwise nodes 2 and 3 could elect one of themselves, and node
+ * 1 would truncate its log to nothing.
  */
 function nextVoter(
   world: World,

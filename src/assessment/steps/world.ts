@@ -62,7 +62,10 @@ export const PARTITIONS_PER_SLICE = 128
 export interface LazyWorld {
   readonly world: World
   readonly choices: OperatorChoices
-  /** Whether the partition may need a step: it is offline, watched, in doubt, or has a replica on an unread disk. */
+  /**
+   * Whether the partition may need a step: it is offline, the incident state tracks its logs, its log may have been
+   * emptied, or it has a replica on an unread disk.
+   */
   isAtRisk(state: PartitionState): boolean
   describe(state: PartitionState): Partition
 }
@@ -156,8 +159,9 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
 }
 
 /**
- * The `stepKey` of each step that the operator has skipped. A step's id is its key plus a suffix such as ".2" for a
- * repetition. Saves are left out: skipping one gives up only its own records, and later saves are still needed.
+ * The id of each step that the operator has skipped, without a repetition suffix such as ".2". That equals the
+ * `stepKey` only for some steps, such as waits, remedies and fixes (see `idWithoutNumber` in advise.ts). Saves are left
+ * out: skipping one gives up only its own records, and later saves are still needed.
  */
 export function skippedStepKeys({ progress }: Incident): ReadonlySet<string> {
   return new Set(
@@ -174,7 +178,7 @@ interface Facts extends Pick<World, 'classes'> {
   readonly disks: (broker: number) => BrokerDisks
   readonly declared: BrokersByDeclaration
   readonly seenEmpty: ReturnType<typeof seenEmptyLogLookup>
-  /** The logs that an election passed over before anyone had read them, each as "<broker> <partitionName>". */
+  /** The logs that were still unread when another replica was elected, each as "<broker> <partitionName>". */
   readonly owed: ReadonlySet<string>
   readonly leadsEmpty: ReadonlySet<string>
   readonly doubtful: ReadonlySet<string>

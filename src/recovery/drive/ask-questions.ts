@@ -32,7 +32,8 @@ export async function askQuestions(
         const isMistake = error instanceof InputFileError || error instanceof RefusedError
         if (!isMistake || !operator.takesTimeToAnswer) throw error
         operator.progress({ type: 'result', isDone: false, text: error.message })
-        // A reply that the cluster contradicts is not asked for again here, since the next reading may drop its question.
+        // Only a question with an invalid reply is repeated. If the cluster contradicts a reply, the next reading may
+        // no longer need that question.
         if (error instanceof InputFileError) refused.push({ ...question, refused: { reply, problem: error.message } })
       }
     }

@@ -27,7 +27,10 @@ export class AwaitedHostSteps {
     this.#stepIds.add(id)
   }
 
-  /** Called when another step comes first. Withdraws a start that the operator was asked for and may still perform. */
+  /**
+   * Stops waiting for `step`, because the driver has moved on to another step. If the operator was asked to start a
+   * broker by hand and that broker is still down, this warns the operator not to start it yet.
+   */
   stopAwaiting(step: Step, assessment: Assessment): void {
     if (!this.#stepIds.delete(step.id) || step.kind !== 'start') return
     const isDown = assessment.reading.snapshot.brokers.some(({ id, state }) => id === step.broker && state === 'down')
@@ -35,16 +38,21 @@ export class AwaitedHostSteps {
     this.operator.progress({ type: 'alert', text: `The cluster has changed: do not start broker ${step.broker} yet.` })
   }
 
-  /** Whether to begin a step on its host now. If its command has run already, this says so and usually awaits it. */
+  /**
+   * Whether to begin a step on its host now. If the step's command has already run, this reports that and waits for its
+   * effect. It repeats the command only for a step requested by id (`isNamed`), if a person can confirm it or the time
+   * limit has passed.
+   */
   shouldBegin(step: Step, assessment: Assessment, isNamed: boolean, timeLimitMs: number): boolean {
     if (!isStepOnHost(step) || this.has(step)) return false
     const key = startKey(step)
     const wasStarted = this.performed.some((done) => done.step.id !== step.id && startKey(done.step) === key)
-    // A voter that this run started has exited. Its watch has to report the failure, instead of a second start.
+    // A voter that this run started has exited. Do not start it again, so that `checkStart` can report the failure.
     if (step.kind === 'restoreQuorum' && wasStarted && this.#starts.has(key)) return false
     const ran = commandAwaitingEffect(step, assessment)
     if (ran === null) return true
-    // A script that was killed and rerun names the step again, but its first command may still be working.
+    // A script that was killed and rerun requests the same step again, while the command of its first run may still be
+    // working.
     const isOverdue = Date.now() - ran.at.getTime() > timeLimitMs
     if (isNamed && (isOverdue || this.operator.takesTimeToAnswer)) {
       this.operator.progress({ type: 'note', text: ran.text })

@@ -41,7 +41,8 @@ export async function whyLogDirsMayBeWrong(
     if (meta?.broker === broker) return `the cluster has reported ${path}, which is still a directory of this broker`
   }
   const replicas = replicaFoldersIn(inspection, partitions)
-  // While no broker answers, the incident state knows only some partitions, so disks without any log count as lacking logs.
+  // While no broker answers, the incident state knows only some partitions. So if the disks hold no log at all, assume
+  // that logs are missing.
   const lacksLogs =
     replicas.some((one) => one.state.replicas.includes(broker) && !hasAnyFolder(one)) ||
     (!assessment.reading.isLive && dirs.every(({ logs }) => logs.length === 0))

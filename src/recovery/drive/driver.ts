@@ -37,7 +37,10 @@ export interface DriveSession<R extends AssessedCluster> extends HostCommandAcce
   /** The shortest pause between two readings of the cluster while the driver waits. */
   readonly pollMs: number
   read(): Promise<R>
-  /** Returns the ports that belong to this reading, because each reading may have opened a new connection. */
+  /**
+   * Returns the cluster client and the other dependencies that steps use (see `DrivePorts`). They belong to one
+   * reading, because each reading may have opened a new connection.
+   */
   portsAt(assessed: R): WithOptionalCluster<DrivePorts> & DeclarePorts
 }
 
@@ -57,7 +60,10 @@ export interface PerformedStep {
   readonly outcome: StepOutcome
 }
 
-/** Reading thousands of logs slows recovering brokers, so a wait pauses this many times as long as the last reading took. */
+/**
+ * Reading thousands of logs slows recovering brokers, so a wait pauses this many times as long as the last reading
+ * took. That pause is capped at `LONGEST_PAUSE_MS`, but is never shorter than the session's `pollMs`.
+ */
 const PAUSE_PER_READING = 4
 const LONGEST_PAUSE_MS = 5_000
 
@@ -136,7 +142,8 @@ export class Driver<R extends AssessedCluster> {
     const { assessment } = assessed
     const { action } = step
     this.#announce(step, assessment)
-    // An unattended run skips an early question. The question returns if the disk turns out to be needed.
+    // An unattended run skips an early question about a disk's mount path. It is asked again if a later step needs the
+    // disk.
     if (action.kind === 'declare' && action.isEarly && !operator.isPresent && !isNamed) return this.skip(step, assessed)
     if (action.kind === 'declare') return this.#ask(step, [], assessed)
     if (runsInspectCommand(action)) return this.#beginOnHost(step, assessed)
@@ -224,8 +231,9 @@ export class Driver<R extends AssessedCluster> {
   }
 
   /**
-   * Has a previewed step confirmed. If it changes anything or the answer took time, the cluster is then read again, and the
-   * step must still be within its preview. Returns the step to perform, or the result of the turn if it must not run.
+   * Asks the operator to confirm a previewed step, unless Auto's approval covers it. If the step changes anything or
+   * the answer took time, the cluster is then read again, and the step must not exceed what its preview showed. Returns
+   * the step to perform, or a `StepTurnResult` if the step must not run.
    */
   async #confirmAndRecheck(
     preview: StepPreview,

@@ -63,7 +63,7 @@ export interface ElectionSalvageOptions {
   readonly timeLimitMs?: number | undefined
 }
 
-/** The ports for saving records. `cluster` may also be a mounted disk that is read like a cluster. */
+/** The dependencies for saving records. `cluster` may also be a mounted disk that is read like a cluster. */
 export interface SavePorts extends Omit<DrivePorts, 'cluster' | 'folders' | 'clusterName' | 'readOnly'> {
   readonly cluster: ClusterToSave
 }
@@ -207,8 +207,9 @@ export async function assertElectionAllowed(
 }
 
 /**
- * Has the plan confirmed with all its risks at once. Only a person can accept new risks this way; a script elects only what its
- * options accept. If the person answers `skip`, the question is repeated for the partitions without unaccepted risks.
+ * Asks the operator to confirm the plan with all its risks at once. Only a person can accept new risks here. A script
+ * elects only what its options accept. If the person answers `skip`, the question is repeated for the partitions
+ * without unaccepted risks.
  */
 async function confirmedPlan(whole: Plan, terms: ElectionJob['terms'], operator: ElectionOperator): Promise<Plan> {
   const accepted = admittedPlan(whole, terms, terms.isAccepted)

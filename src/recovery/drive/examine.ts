@@ -130,7 +130,8 @@ export async function examineBrokerDisks(
   const { clock, stop } = ports
   const asked = incident.progress.asked?.step
   const isOnHost = mounts.some((path) => parseHostPath(path) !== null)
-  // A broker is fenced early in its shutdown, so its lock is awaited. If no step stopped it, it is more likely starting.
+  // A broker is fenced early in its shutdown, so the code below waits for it to release its directory locks. On a host,
+  // it waits only if a step stopped the broker. Otherwise a broker that holds its locks is more likely to be starting.
   const isStarting = asked?.kind === 'start' && asked.broker === broker
   // A node that keeps running as a controller never releases the lock of its metadata directory, so that is not awaited.
   const votes = incident.progress.voters?.some(

@@ -159,8 +159,9 @@ interface HostJob {
 }
 
 /**
- * Runs a step's host command, and records its beginning and any failure in the incident state. The success of a stop or a start
- * is recorded only once the cluster shows it. Rejects only if the incident state cannot be written.
+ * Runs a step's host command, and records its beginning and any failure in the incident state. The success of a stop or
+ * a start is recorded only once the cluster shows it. A failed command is an outcome. This rejects if the incident
+ * state cannot be written, or on an unexpected error.
  */
 export async function runHostStep(job: HostJob, ports: HostPorts, operator: Operator): Promise<StepOutcome> {
   const { step, assessment, command, timeLimitMs } = job
@@ -200,7 +201,10 @@ export const ROLE_CHANGE_TEXT = {
   own: "Before the start, this program restores the broker's settings in its server.properties.",
 } as const
 
-/** Changes the node's roles once its process has exited, which a stop command need not await. Returns a problem, or null. */
+/**
+ * Waits for the node's process to exit, since a stop command may return earlier, and then changes the node's roles.
+ * Returns a problem, or null.
+ */
 async function changeRoles({ step, assessment, command }: HostJob, ports: HostPorts): Promise<string | null> {
   const { broker } = step
   if (command.roles === undefined || broker === null) return null

@@ -84,8 +84,8 @@ export function logsLoadedAtStart(
     const { state, current, rejected } = replica
     const [first] = current
     const isFolderMissing = !hasAnyFolder(replica)
-    // A broker does not start with two folders of one name, so a rejected folder rules out a loadable one in an unread
-    // directory.
+    // Kafka refuses to start if two log directories each have a folder of the same name. So if a folder that Kafka
+    // rejects was found, assume that no unread directory holds a loadable folder for this replica.
     const loadsNothing = (needsNoTrace: boolean): boolean =>
       first === undefined && (rejected.length > 0 || isSurelyAbsent(replica, needsNoTrace))
     if (loadsNothing(state.leader !== null) && isNewlyAssigned(replica))
@@ -120,7 +120,10 @@ export function logsLoadedAtStart(
   })
 }
 
-/** Counts a current folder that only lacks its topic id, and a stray of this very topic. Others may be of a deleted topic. */
+/**
+ * The longest folder that Kafka ignores and that can be attributed to this topic: a current folder without a topic id,
+ * or a stray with this topic's id. Other ignored folders may belong to a deleted topic.
+ */
 function longestIgnoredFolder({ rejected, aside }: ReplicaFolders): Folder | undefined {
   return [
     ...rejected.filter(({ topicId }) => topicId === null),
@@ -180,10 +183,11 @@ function newlyAssignedTest({ incident }: Assessment, inspection: Inspection): (r
 }
 
 /**
- * Returns a test for whether a replica without a loadable folder is really absent, and not in a directory that was left out.
- * For example, only /data/a of two directories is read, and orders-0 is in /data/b. Taking it for empty would let its records
- * be truncated unsaved. Only the controllers know a stopped broker's directories. Without them, as many must be read as any
- * broker was seen with, and the disks must show a trace of the loss: a blank directory, a renamed folder or a checkpoint entry.
+ * Returns a test for whether a replica without a loadable folder is really absent, and not in a directory that was left
+ * out. For example, only /data/a of two directories is read, and orders-0 is in /data/b. Treating that replica as empty
+ * would let its records be truncated unsaved. Only the controllers know how many directories a stopped broker has.
+ * Without that number, the test needs as many directories read as any broker was seen with. Unless `needsNoTrace` is
+ * set, it then also needs a trace of the loss: a blank directory, a renamed folder or a checkpoint entry.
  */
 function surelyAbsentTest(
   { reading, incident }: Assessment,

@@ -84,8 +84,8 @@ function mayBeReplaced({ reading }: Assessment, { inspection }: DiskExamination)
   }
   return inspection.directories.some(({ logs }) => {
     const empty = logs.filter((log) => !mayHaveRecords(log) && offline.has(partitionName(log)))
-    // A leader notes its epoch even in an empty log. If that is missing, only the old logs that this broker led last
-    // count, because it can have copied the others as a follower.
+    // A leader records its epoch even in an empty log. If an empty log that this broker led last has no epoch, only
+    // other logs that it led last can prove an old disk. The broker may have copied the remaining logs as a follower.
     const lacksEpoch = empty.some((log) => ledLast(log) && log.offsets?.latestEpoch === null)
     return empty.length > 0 && !logs.some((log) => isOld(log) && (!lacksEpoch || ledLast(log)))
   })

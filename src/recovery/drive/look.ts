@@ -55,8 +55,8 @@ export function prefetchHostLooks(
 }
 
 /**
- * Performs a "look": reads a broker's disks on its host, and declares them intact or emptied if they leave no doubt. If they
- * do, or the host cannot be read, a later step asks the operator instead.
+ * Performs a "look": reads a broker's disks on its host, and declares them intact or emptied if the evidence is clear.
+ * If it is not, or the host cannot be read, a later step asks the operator instead.
  * @param logDir one failed directory of a running broker, or null for all directories of a stopped one
  * @param held the directories to read while a remedy holds the broker down
  */
@@ -125,7 +125,8 @@ function describeVerdict(
   const { broker, findings, joined } = examined
   // No step handles a stray that may be of a deleted topic, or a file that Kafka does not know, so the notes name them.
   const unusual = findings.filter(({ code, reaction }) => code === 'otherStray' || reaction === 'unrecognised')
-  // If a question follows, no step has shown the remedies yet. The notes do, because a remedy may change the answer.
+  // If the operator is asked about the disks next, the notes list the faults and their remedies. No step has shown them
+  // yet, and a remedy may change the answer.
   const isAsked = state === null && pending.length === 0
   const notes = [
     ...(doubt === null ? [] : [placeAdvice(broker)]),

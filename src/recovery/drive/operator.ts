@@ -154,7 +154,7 @@ export type DriveEvent =
   /** One line that the running command has printed, not escaped. */
   | { readonly type: 'output'; readonly line: string }
   | { readonly type: 'performed'; readonly outcome: StepOutcome }
-  /** A turn ended without a write by this program: after an answer, a skip, a host command, or a change in the cluster. */
+  /** An attempt at a step ended without a write by this program: after an answer, skip, host command or cluster change. */
   | { readonly type: 'result'; readonly isDone: boolean; readonly text: string }
   /** The driver now waits until the cluster shows the effect of a step on a host. `by` says who performs the step. */
   | {

@@ -55,9 +55,9 @@ function evidenceOfOtherDirectory({ reading }: Assessment, { broker, directories
 }
 
 /**
- * Dates an inspection without a clock. A broker's epoch is the offset of its registration in the metadata log, which it copies
- * before it loads any log. So if the broker last registered at offset 900 and the disk's copy ends at 750, it has started
- * since.
+ * Determines without a clock whether the broker has started since an inspection. A broker's epoch is the offset of its
+ * registration in the metadata log, and the broker fetches that log before it loads any partition. So if the broker
+ * last registered at offset 900 and the inspected metadata log ends at 750, the broker has started since.
  */
 function ageByRegistration(
   { reading }: Assessment,
@@ -88,14 +88,15 @@ export function evidenceOfLaterLog(
   const imported = disks.find((disk) => disk.broker === broker)?.inspectedAt
   const isEarlier = imported !== undefined && new Date(inspection.inspectedAt) < imported
   for (const { state, current } of replicas) {
-    // Of two folders with one name, the shorter may be an old copy beside the replica.
+    // If two log directories each have a folder for this partition, use the longer log. The shorter one may be an old
+    // copy.
     const [log] = current.toSorted((a, b) => (b.offsets?.logEndOffset ?? 0) - (a.offsets?.logEndOffset ?? 0))
     if (log?.offsets == null || log.damage.length > 0) continue
     const { logEndOffset, latestEpoch } = log.offsets
     const name = partitionName(state)
     const isLater = (epoch: number | undefined): boolean => epoch !== undefined && epoch > (latestEpoch ?? -1)
-    // A high watermark beyond the inspected end counts only if its epoch is not older: an unclean election may have truncated
-    // it.
+    // A high watermark beyond the inspected log's end counts only if it was seen in the same or a later epoch. One from
+    // an older epoch may cover records that an unclean election has truncated since.
     const isCommittedBeyond = ({ highWatermark, epochs }: ReplicaLog): boolean =>
       isFlushed && (highWatermark ?? 0) > logEndOffset && (epochs.at(-1)?.epoch ?? -1) >= (latestEpoch ?? -1)
     const isSeenLater = ({ log: seen, source, isDamaged }: SeenLog): boolean => {
@@ -108,7 +109,8 @@ export function evidenceOfLaterLog(
     }
     if (state.leader !== null) continue
     const others = (reading.logs.get(name)?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
-    // Being the last leader proves nothing, since Kafka can elect a broker that has just died. Records of that epoch prove it.
+    // Being the last leader does not prove that the broker ran, since Kafka can elect a broker that has just died.
+    // Records of its leader epoch on another replica do prove it.
     const ledEpoch = state.leaderEpoch - 1
     const hasLed = lastLeader(state) === broker && others.some(({ epochs }) => epochs.at(-1)?.epoch === ledEpoch)
     if (hasLed && isLater(ledEpoch)) return `the broker has led ${name} since, in leader epoch ${ledEpoch}`

@@ -56,8 +56,9 @@ export async function performCopy(
 }
 
 /**
- * Describes the space and time that a copy needs, and what it would leave out. It only reads. Empty unless the step is part of
- * a copy. @throws RefusedError if no log can be copied, so that no broker is stopped in vain
+ * Describes the space and time that a copy needs, and what it would leave out. It only reads. Empty unless the step is
+ * part of a copy.
+ * @throws RefusedError if the copy is refused, or if the step would stop a broker although no log can be copied
  */
 export async function previewOfCopy(
   assessment: Assessment,

@@ -51,7 +51,7 @@ export function electionPlanOfStep(
   })
 }
 
-/** Performs an election step. The driver has already had it confirmed and read the cluster again, so it asks nothing. */
+/** Performs an election step without questions. The driver already has the confirmation, and has read the cluster again. */
 export async function performElect(
   { assessment, action }: StepJob<'elect'>,
   performer: PerformerPorts,
@@ -64,7 +64,9 @@ export async function performElect(
     context: withAllRisksAccepted(reading.planning),
     snapshot: reading.snapshot,
     capabilities: reading.capabilities ?? (await cluster.capabilities()),
-    // No search is needed: an unfinished journal would be the first step, and would also prevent a new journal.
+    // The empty list skips the search for unfinished journals. The assessment has already searched, and if it had found
+    // one, a restoreAssignments step would precede this election. If one has appeared since, creating this election's
+    // journal is refused.
     unfinished: [],
     method: 'auto',
     terms: { refused: [], wanted: [], isAccepted: () => false },

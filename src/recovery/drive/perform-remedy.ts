@@ -90,8 +90,9 @@ export async function performRemedy(
 }
 
 /**
- * The inspected logs that the remedy did not touch, and that need no second reading. Replacing a damaged checkpoint changes
- * none, since it was ignored anyway. A chown can make a checkpoint readable, which affects every log.
+ * The inspected logs that the remedy did not change, and that need no second reading. Replacing a damaged checkpoint
+ * file changes no log, since the inspection ignored that file. A chown can make a checkpoint readable, so after a chown
+ * every log is read again.
  */
 function unchangedBy(changes: RemedyPlan['changes'], { inspection }: DiskExamination): BrokerLogDirs['unchanged'] {
   if (changes.some(({ kind }) => kind === 'own')) return undefined

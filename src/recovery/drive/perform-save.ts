@@ -30,7 +30,7 @@ import type { StepOutcome } from './operator.js'
 import { brokerDiskAccess, type DiskPerformerPorts, type StepJob } from './performing.js'
 import { mergeRangesByPartition, salvageSavedEvent } from './record-salvage.js'
 
-/** Saves the step's records into a new folder. Unreadable records stay to be saved, unless the operator accepted their loss. */
+/** Saves the step's records into a new folder. Unreadable records fail the step, unless the operator accepted their loss. */
 export async function performSave(
   { assessment, step, action }: StepJob<'save'>,
   performer: DiskPerformerPorts,

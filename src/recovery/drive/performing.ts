@@ -46,12 +46,12 @@ export function brokerDiskAccess(hosts: Hosts | undefined, { reading, incident }
   )
 }
 
-/** The same ports, with `cluster` null while no broker answers. Steps that only work on disks accept these. */
+/** The same dependencies, with `cluster` null while no broker answers. Steps that only work on disks accept these. */
 export type WithOptionalCluster<Ports extends DrivePorts> = Omit<Ports, 'cluster'> & {
   readonly cluster: Ports['cluster'] | null
 }
 
-/** The ports for performing one confirmed step, with what its preview showed. */
+/** The dependencies for performing one confirmed step, with what its preview showed. */
 export interface PerformerPorts extends DrivePorts {
   /** The replay that the operator saw in the preview. No partition is sent more records than it shows. */
   readonly previewed?: ProducePlan | undefined

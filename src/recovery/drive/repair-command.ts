@@ -78,7 +78,7 @@ export async function driveRepairCommand(
   return result
 }
 
-/** Declares the directory intact or emptied, as the repair method implies, unless the incident state already knows better. */
+/** Declares the directory intact or emptied, as the repair method implies, except in the cases that return early below. */
 export async function declareDisksFromRepairMethod(
   { assessment, broker, path, phase, seenEmptiedAt, gate }: RepairFacts,
   method: RepairMethod | null,
@@ -92,7 +92,7 @@ export async function declareDisksFromRepairMethod(
   // An old disk that was declared readable keeps that state after it is replaced, because records can still be saved from it.
   if (before === disks || (before === 'readable' && disks === 'emptied')) return
   if (disks === 'intact' && before === undefined && !failedDirs.includes(path)) return
-  // Declaring "emptied" would give up the only copy of a partition, which the operator must write off by name.
+  // Declaring "emptied" would give up the only copy of a partition. The operator has to declare that loss explicitly.
   if (disks === 'emptied' && gate.blockers.some(({ code }) => code === 'onlyCopy')) return
   // The path is one on the broker's host. A directory with the same path on this machine must not be taken for its disk.
   const identify = (): Promise<never> => Promise.reject(new Error(`${path}: was not seen to fail`))

@@ -86,7 +86,8 @@ export async function runCommand(
     try {
       process.kill(-running.pid, signal)
     } catch {
-      // The whole process group has already exited.
+      // Every error is ignored. ESRCH means that the whole process group has already exited. EPERM means that this user
+      // may not signal the group (for example, it runs as root), and the command then keeps running.
     }
   }
   const stop = (why: 'timedOut' | 'stopped') => {
@@ -109,7 +110,8 @@ export async function runCommand(
     running.once('exit', (code, signal) => {
       if (ended !== null) return
       const leave = () => {
-        // The command was stopped during the wait, and that path now ends its whole process group.
+        // The command was stopped or timed out during the wait for output, and `stop` now kills its whole process
+        // group.
         if (ended !== null) return
         // A child that still holds the pipes must not keep this process from exiting.
         for (const stream of streams) if (stream instanceof Socket) stream.unref()
