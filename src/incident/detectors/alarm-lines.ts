@@ -86,7 +86,10 @@ export const TRUNCATED_SEGMENTS_ADVICE: string = [
 export const TRUNCATED_SEGMENTS_SHORT_ADVICE: string =
   'Hard-link their *.log.deleted files now, if any exist (ln FILE FILE.keep)'
 
-/** Warnings about emptied brokers and wiped partitions, which commands without steps print if no broker answers. */
+/**
+ * Builds warnings about emptied brokers and wiped partitions. Commands that show no recovery steps print them when no
+ * broker answers.
+ */
 export function rememberedWarningLines({ seenEmpty, wiped }: RememberedFacts): string[] {
   return [
     ...seenEmpty.filter(({ partitions }) => partitions.length > 0).map(seenEmptyText),

@@ -185,7 +185,8 @@ function correctedByRememberedLogs(
     if (alone) return { ...election, harmful: false }
     if (election.harmful || effect.kind !== 'leads' || !isSurelyEmptied(seenEmpty(effect.broker, election)))
       return election
-    // The winner was seen emptied. Records written since then have a newer epoch, so its log only appears to be best.
+    // The predicted leader was seen with an emptied log. Any records that it has received since have a newer epoch, so
+    // its log ranks as the best although it lacks the old records.
     return { ...election, harmful: true, effect: { ...effect, holds: 'nothing' } }
   })
 }

@@ -41,8 +41,9 @@ export function brokersWithOnlyEmptyLogs(
 }
 
 /**
- * Whether the cluster is probably new: no log of an offline partition has a record, and no internal topic exists. An
- * alarm would ask to stop all brokers of such a cluster, so none is raised. Its partitions still need a decision.
+ * Whether the cluster is probably new: no log of an offline partition has a record, and no internal topic exists. Empty
+ * logs are normal in such a cluster, and an alarm about them would ask the operator to stop every broker. The offline
+ * partitions still need the operator's decision.
  */
 export function looksLikeNewCluster(
   snapshot: Pick<ClusterSnapshot, 'partitions' | 'internalTopics'>,

@@ -43,13 +43,19 @@ export interface PredictedElection extends TopicPartition {
   readonly harmful: boolean
   /** Whether the new leader was also the partition's last leader. */
   readonly ledLast: boolean
-  /** The brokers whose start would trigger the election. If there are none, anything can, even a Kafka timer. */
+  /**
+   * The brokers whose start would trigger the election. If the list is empty, the election can happen at any moment,
+   * for example on a Kafka timer.
+   */
   readonly wokenBy: readonly number[]
   /** The other replicas that may have records, which is all of them except those read with an empty log. */
   readonly mayHold: readonly number[]
-  /** The new leader's empty log, if no other reported log has a record: the partition may never have had any. */
+  /**
+   * The new leader's empty log if no replica has reported a record, and otherwise null. If it is set, the partition may
+   * never have been written to.
+   */
   readonly unwritten: ReplicaLog | null
-  /** The replicas that may lose records to an unclean election, which has its own alarm, or null if none may. */
+  /** The replicas that may lose records in an unclean election, or null if none may. This risk has its own alarm. */
   readonly unclean: readonly number[] | null
 }
 

@@ -30,12 +30,15 @@ export interface Declaration {
   /** Absolute paths at which this machine can read the broker's log directories. */
   readonly mounts: readonly string[]
   readonly at: Date
-  /** Who made the declaration. `stop` means a step that stopped the broker, whose logs are then as last read. */
+  /**
+   * The source of the declaration. `stop` means that a recovery step stopped the broker, so its logs are assumed to be
+   * unchanged since they were last read.
+   */
   readonly by: 'operator' | 'stop'
   readonly phase: DeclarationPhase
   /**
-   * The offline partitions whose last leader was this broker. If another one appears later, the broker has run
-   * unnoticed. It is null until a broker answers after the declaration.
+   * The offline partitions whose last leader was this broker. If a later reading shows a further such partition, the
+   * broker has run unnoticed in the meantime. The value is null until any broker answers after the declaration.
    */
   readonly lastLed: readonly (TopicPartition & { readonly leaderEpoch: number })[] | null
   /** The operator was already asked where the disk is mounted, so the question is not repeated. */

@@ -10,8 +10,8 @@ export interface DirectoryWithRecords {
 }
 
 /**
- * Tests whether a log without records has lost them. Normally only records in the log's own directory count as evidence
- * against that. With `anywhere`, records in any directory of its broker do.
+ * Tests whether an empty log once had records and has lost them. Other records in the same directory are evidence that
+ * it has not. If `anywhere` is true, records in any directory of the same broker count as such evidence.
  */
 export type EmptiedLogTest = (log: ReplicaLog, anywhere?: boolean) => boolean
 
@@ -21,9 +21,10 @@ export type EmptiedLogTest = (log: ReplicaLog, anywhere?: boolean) => boolean
  * therefore decides: a replaced disk is empty as a whole.
  *
  * Example: broker 1 has an empty log of orders-0 in /d1. If /d1 holds no other records, the log counts as emptied. If
- * /d1 also holds 500 records of payments-0, either is possible, since a replaced disk refills from other brokers and
- * Kafka may recreate a lost replica in a healthy directory. The test then fails, because a wrong alarm would stop a
- * healthy broker. It also fails in a cluster that looks new (`nothingWritten`).
+ * /d1 also holds 500 records of payments-0, the log may still have been emptied: a replaced disk refills from other
+ * brokers, and Kafka may recreate a lost replica in a healthy directory. The test then returns false, because a wrong
+ * alarm would stop a healthy broker. It also returns false in a cluster that looks new (`nothingWritten`). For a
+ * directory in which a log was certainly emptied earlier (`seen`), it always returns true.
  */
 export function buildEmptiedLogTest(
   records: readonly DirectoryWithRecords[],

@@ -68,8 +68,8 @@ export function isOriginalDiskBack(
 
 /**
  * Whether another replica's log proves that the broker, although seen empty, later led with its original records. A
- * follower keeps only what its leader has. Example: broker 1 was seen empty in epoch 7, and led last in epoch 9. If
- * broker 2 has records of epochs 5 and 9, then broker 1 had epoch 5 when it led.
+ * follower keeps only the records that its leader has. Example: broker 1 was seen empty in epoch 7, and was the last
+ * leader, in epoch 9. If broker 2 has records of epochs 5 and 9, then broker 1 had those of epoch 5 when it led.
  */
 export function hasLedWithOriginalRecords(
   broker: number,

@@ -27,7 +27,7 @@ import {
 } from './seen-empty.js'
 import { hasCaughtUpAsFollower } from './wiped-partition.js'
 
-/** The logs that were read of online partitions in order to detect emptied leaders. */
+/** The logs of online partitions that were read to detect emptied leaders. */
 export interface LeaderLogsReading {
   /** All logs of the partitions whose leader may have been emptied, or that were seen with an empty log before. */
   readonly suspects: readonly PartitionEvidence[]
@@ -57,7 +57,7 @@ export interface EmptiedLeader {
   readonly writtenSince: number
 }
 
-/** Leaders that may or may not have been emptied, grouped by the reason for the doubt. */
+/** Leaders that may have been emptied, grouped by the reason why that is uncertain. */
 export interface PossiblyEmptiedLeaders {
   /**
    * - maybeEmptied: the leader's log begins in a recent epoch, and it is unknown whether older records existed.
@@ -94,7 +94,8 @@ export function findEmptiedLeaders(
 ): EmptiedLeaderFindings {
   if (suspects.length === 0) return NO_EMPTIED_LEADERS
   const declared = groupBrokersByDeclaration(declarations)
-  // A broker that was seen emptied is stopped at once without a declaration, so it counts as declared emptied.
+  // A broker that was seen with an emptied log is stopped at once, before the operator declares anything about its
+  // disks. It is therefore treated as if it had been declared emptied.
   const seenEmptied = seen
     .filter(({ broker }) => surelyEmptiedLogsOfBroker(broker, seen).length > 0)
     .map(({ broker }) => broker)
@@ -126,8 +127,8 @@ export function findEmptiedLeaders(
     const leader = leaderOf(state)
     const away = leader === null ? [] : unavailableReplicasOf(state, brokers)
     const maybeWhole = away.filter((id) => !known.hasNothing(id, state) && !declared.withoutRecords.has(id))
-    // The alarm names the replicas to start first. One that may itself be emptied is named only as a last resort,
-    // because it could become leader and truncate the others.
+    // The alarm names the replicas to start first. A replica that may itself have been emptied is named only if there
+    // is no other, because it could become leader and make the remaining replicas truncate their logs.
     const undoubted = maybeWhole.filter((id) => known.logOf(id, state) === undefined)
     const whole = undoubted.length > 0 ? undoubted : maybeWhole
     if (leader === null || whole.length === 0) continue
@@ -186,7 +187,7 @@ interface LeaderEvidence {
   readonly controllers: ClusterSnapshot['controllers']
 }
 
-/** Judges whether the leader of one partition has an emptied log. `well` means that there is no sign of it. */
+/** Judges whether the leader of one partition has an emptied log. It returns `well` if nothing suggests so. */
 function judgeLeader(
   evidence: PartitionEvidence,
   leader: number,
@@ -206,7 +207,7 @@ function judgeLeader(
     if (log === null) return isSurelyEmptied(known.logOf(leader, state)) ? 'emptied' : 'unread'
     // The leader has records from before the log was seen empty, so the old records have survived.
     if (remembered.some((one) => hasRecordsBeforeEpoch(one.leaderEpoch, log))) return 'well'
-    // If the leader was already empty before it led, its log does not show that a wipe has truncated it.
+    // If the leader's log was already empty before it led, its lack of old records does not prove a wipe.
     const hadNothing = remembered.every(({ held }) =>
       held.some((one) => one.broker === leader && one.logEndOffset === 0),
     )
@@ -218,17 +219,18 @@ function judgeLeader(
   if (log === null) return alone ? 'unread' : 'well'
   const begins = logAgeOf(log, state)
   if (begins === 'older') {
-    // An earlier doubt remains, however many epochs ago it arose, until the leader has records from before it.
+    // A log that was once suspected of having been emptied stays suspect, however many epochs have passed. Only records
+    // in the leader's log from before the epoch of that suspicion clear it.
     return entries.every((one) => hasRecordsBeforeEpoch(one.leaderEpoch, log)) ? 'well' : 'maybeEmptied'
   }
-  // The log has recent records, which the rescue would truncate. A guess is not enough to raise that alarm.
+  // The log has recent records, and restoring the old ones would truncate them. A guess does not justify that alarm.
   if (begins === 'late' || !isEmptyLog(log)) return 'maybeEmptied'
-  // The alarm asks to stop the whole ISR, which costs far more than stopping one broker. So if the leader has in-sync
-  // followers, records on any of its disks reduce the alarm to a doubt.
+  // The alarm asks the operator to stop the whole ISR, which costs far more than stopping one broker. So if the leader
+  // has in-sync followers, other records on any of its disks lower the result to `maybeEmptied`, which raises no alarm.
   return known.looksEmptied(log, !alone) ? 'emptied' : 'maybeEmptied'
 }
 
-/** Uses the declarations to settle the doubt about a leader that may have been emptied. */
+/** Uses the declarations to decide, where possible, whether a `maybeEmptied` leader was really emptied. */
 function judgeByDeclarations(
   state: PartitionState,
   leader: number,
@@ -239,12 +241,14 @@ function judgeByDeclarations(
 ): 'emptied' | 'well' | 'maybeEmptied' {
   const { isr, replicas } = state
   if (!replicas.some((id) => emptiedBrokers.has(id))) {
-    // No replica is known to have lost a disk. The controllers' history or the operator can clear the leader.
+    // No replica is known to have lost a disk. The leader counts as healthy if its log ends at offset 0 and the
+    // controllers show that all replicas kept their disks, or if the operator has declared the disks of the whole ISR.
     const isUnused = log?.logEndOffset === 0 && haveReplicasKeptDisks(state, controllers)
     return isUnused || isr.every((id) => explained.has(id)) ? 'well' : 'maybeEmptied'
   }
-  // The rescue stops every in-sync replica, so it takes two of three signs: the leader is declared emptied, it is alone
-  // in the ISR, and its log has records. A log without records has most often just never been written to.
+  // Restoring the old records means stopping every in-sync replica, so the alarm needs two of these three signs: the
+  // leader is declared emptied, it is alone in the ISR, and its log has records. Records count as a sign because a log
+  // without any has most often never been written to.
   const signs = [emptied.has(leader), isr.length === 1, log !== null && !isEmptyLog(log)]
   return signs.filter(Boolean).length >= 2 ? 'emptied' : 'maybeEmptied'
 }

@@ -41,7 +41,10 @@ export function mayHaveEmptiedLeader(state: PartitionState, brokers: BrokerState
   )
 }
 
-/** Selects the partitions whose leaders are asked for their log start, which shows whether to read all logs. */
+/**
+ * Selects the partitions whose leaders are asked for their log start. The answer decides whether the logs of all
+ * replicas must be read.
+ */
 export function partitionsToCheckForEmptiedLeader(
   { partitions, controllers }: Pick<ClusterSnapshot, 'partitions' | 'controllers'>,
   brokers: BrokerStates,
@@ -52,8 +55,8 @@ export function partitionsToCheckForEmptiedLeader(
 }
 
 /**
- * Whether the controllers show that every leader came from the ISR since each unavailable replica left it. No emptied
- * log can have led in that time, so an empty log has never been written to.
+ * Whether the controllers show that every leader came from the ISR ever since the unavailable replicas left the ISR. If
+ * so, no emptied log can have led in that time, and an empty log on the leader has never been written to.
  */
 export function hasLeadershipStayedInIsr(
   state: PartitionState,
@@ -119,7 +122,10 @@ export interface LogDirsOfBroker {
   readonly logDirs: readonly Pick<LogDir, 'path' | 'replicas'>[] | null
 }
 
-/** Finds the directories with records, ignoring the suspect partitions that `inDoubt` lists by name. */
+/**
+ * Finds the directories that hold records. Records of the suspect partitions, whose names are the keys of `inDoubt`, do
+ * not count.
+ */
 export function directoriesWithRecords(
   disks: readonly LogDirsOfBroker[],
   snapshot: Pick<ClusterSnapshot, 'partitions'>,

@@ -16,7 +16,10 @@ export interface RememberedFacts {
   readonly seenEmpty: readonly BrokerSeenEmpty[]
   /** The wiped partitions, which stay here until the operator acknowledges them. */
   readonly wiped: readonly WipedPartition[]
-  /** Logs that elections left unread. Each stays until its broker is in sync, or it is saved or acknowledged. */
+  /**
+   * The logs that could not be read before an election. Each is remembered until its broker is in sync again, its
+   * records are saved, or the operator acknowledges the loss.
+   */
   readonly unreadDisks: readonly UnreadDisk[]
   /** What was declared about the brokers' disks, if anything. */
   readonly declarations?: readonly Declaration[]
@@ -29,7 +32,7 @@ export const NOTHING_REMEMBERED: RememberedFacts = { servers: [], seenEmpty: [],
 /** The interface of the storage that keeps each cluster's safety facts between runs. */
 export type RememberedFactsStore = ClusterStore<RememberedFacts>
 
-/** Adds the replicas that the controllers know to have lost their disk to the logs that were seen empty. */
+/** Extends `seenEmpty` with the replicas that have lost their disk according to the controllers. */
 export function withReplacedDisks(
   remembered: RememberedFacts,
   snapshot: Parameters<typeof replicasEmptiedByDiskReplacement>[0],
@@ -39,8 +42,8 @@ export function withReplacedDisks(
 }
 
 /**
- * Adds the newly detected wipes in `shown`. It drops earlier wipes of partitions that turned out never to have been
- * written to (`unwritten`), unless one of their replicas was seen with records.
+ * Adds the newly detected wipes (`shown`). It also drops an earlier wipe if the partition turned out never to have been
+ * written to (`unwritten`), unless one of its replicas was seen with records.
  */
 export function withWipedPartitions(
   remembered: RememberedFacts,

@@ -10,7 +10,7 @@ import type { Declaration } from './declarations.js'
 import { type BrokerSeenEmpty, seenEmptyLogLookup } from './seen-empty.js'
 import { partitionAtEpoch, type SeenEmptyPartition } from './seen-partition.js'
 
-/** A log directory that its broker registered earlier, and then started without. */
+/** A log directory that a broker once registered, and that was missing when the broker started later. */
 export interface ReplacedDisk {
   readonly broker: number
   /** The directory id from its meta.properties. The controllers do not know the path. */
@@ -53,9 +53,9 @@ export function replacedDiskText(disk: ReplacedDisk): string {
 }
 
 /**
- * Finds the replicas that the controllers know to have lost their directory, and that were not seen empty yet. They
- * count as seen empty from then on, so the usual rules raise and clear their alarms. For example, the alarm clears if
- * the log turns out to have old records, because its files were copied to the new disk.
+ * Finds the replicas that have lost their directory according to the controllers, and that were not seen empty yet.
+ * They count as seen empty from then on, so the usual rules raise and clear their alarms. For example, the alarm clears
+ * if the log turns out to have old records because someone copied its files to the new disk.
  */
 export function replicasEmptiedByDiskReplacement(
   {
@@ -93,8 +93,9 @@ export function replicasEmptiedByDiskReplacement(
 }
 
 /**
- * Whether an emptied replica has stayed out of the ISR since it was emptied, and Kafka cannot elect it before it has
- * caught up. Returns null if the controllers do not show it as emptied, which they stop doing once it has caught up.
+ * Whether an emptied replica has stayed out of the ISR since it was emptied, and must catch up before Kafka can elect
+ * it. An unknown unclean election setting counts as off. Returns null if the replica is an in-sync follower, or if the
+ * controllers do not show it as emptied. They stop showing that once the replica has caught up.
  */
 export function mustFollowBeforeLeading(
   broker: number,

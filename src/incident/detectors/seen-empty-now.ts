@@ -99,14 +99,15 @@ export function updateSeenEmptyLogs(
       const log = logOfLeader(state, evidence)
       const lossKnownEpoch = knownLosses.get(partitionName(one))
       const settled = log !== null && isSettled(broker, seen, state, log)
-      // Another replica may have been truncated to offset 0 since. `held` keeps its earlier end, so it needs an entry
-      // of its own to be remembered as empty.
+      // Another replica may have been truncated to offset 0 since it was last read. `held` still has that replica's
+      // earlier log end, so the replica gets an entry of its own, which marks it as empty.
       const leadsEmpty = !settled && log?.logEndOffset === 0 && log.broker !== broker && lossKnownEpoch === undefined
       for (const { broker: cut, logDir } of state.leader === null || leadsEmpty ? emptiedSince(held, evidence) : []) {
         note(cut, now, { ...partitionAtEpoch(state), replicas: state.replicas, logDir, held: [] })
       }
-      // The outcomes, in order: the loss is already reported; the partition is settled, with or without a wipe; it is
-      // not settled but every copy is truncated, which is a wipe; or the danger remains and the entry is kept.
+      // There are four cases. A loss that was already reported is not reported again. An entry whose old records are
+      // safe or lost for good (`settled`) is dropped, and any wipe is reported. If every copy is truncated, the wipe is
+      // reported and the entry is kept. Otherwise the danger remains, and the entry is kept too.
       if (lossKnownEpoch !== undefined) {
         if (!settled) note(broker, seenAt, { ...seen, lossKnownEpoch })
       } else if (settled) {
@@ -158,7 +159,10 @@ export function updateSeenEmptyLogs(
   }
 }
 
-/** Maps partition names to the epoch of their reported loss, so that several empty replicas report it only once. */
+/**
+ * Maps each partition's name to the epoch in which its loss was reported, so that a partition with several empty
+ * replicas is reported only once.
+ */
 function knownLossEpochs(before: readonly BrokerSeenEmpty[], logs: LogsOfReading): Map<string, number | undefined> {
   const known = before
     .flatMap(({ partitions, elected }) => [...partitions, ...elected])
@@ -208,7 +212,7 @@ function emptiedSince(held: readonly ReplicaLogEnd[], evidence: PartitionEvidenc
   })
 }
 
-/** Merges two sightings of one empty log. The later epoch counts, and the result is unsure only if both are. */
+/** Merges two observations of one empty log. The result has the later epoch, and is `unsure` only if both are. */
 function mergeSightings(earlier: SeenEmptyPartition, later: SeenEmptyPartition): SeenEmptyPartition {
   const { unsure, ...rest } = later
   const { lossKnownEpoch } = earlier
@@ -236,16 +240,18 @@ function statesOf(
 }
 
 /**
- * Whether the old records of an emptied replica are either safe or lost for good, so that it can be forgotten. Example:
- * broker 1 was seen empty in epoch 7, and now follows broker 2. If broker 2 has records of epoch 5, they are safe. If
- * it begins with epoch 7, it was truncated too, and an unavailable broker 3 may still hold the only copy.
+ * Whether the old records of an emptied replica are either safe or lost for good, so that its entry can be dropped.
+ * Example: broker 1 was seen empty in epoch 7, and now follows broker 2. If broker 2 has records of epoch 5, the old
+ * records are safe. If broker 2's log begins with epoch 7, that log was truncated too. The entry then stays, because an
+ * unavailable broker 3 may still hold the only copy.
  * @param log the leader's log
  */
 function isSettled(broker: number, seen: SeenEmptyPartition, state: PartitionState, log: ReplicaLog): boolean {
   if (allInSync(state)) return true
   if (!isInSyncFollower(broker, state)) return false
   const held = highestEndOfOtherReplicas(seen)
-  // A leader whose log starts beyond all that the others held has deleted those records by retention.
+  // If the leader's log starts at or after the highest end that the other replicas had, retention has deleted the old
+  // records.
   return hasRecordsBeforeEpoch(seen.leaderEpoch, log) || (held > 0 && log.logStartOffset >= held)
 }
 
@@ -255,7 +261,8 @@ function allInSync({ replicas, isr }: PartitionState): boolean {
 
 /**
  * Whether Kafka may elect the broker when it starts: it is in the ISR, ELR or last known ELR, those lists are unknown,
- * or the topic allows unclean elections. A current leader counts too, since it keeps such a place when it stops.
+ * or the topic allows unclean elections. If the partition has a leader, the result is true only for that leader, which
+ * stays in one of those lists when it stops.
  */
 function mayLeadOnStart(broker: number, state: PartitionState, unclean: boolean): boolean {
   if (state.leader !== null) return state.leader === broker
@@ -281,9 +288,10 @@ interface Sighting {
 }
 
 /**
- * Collects the empty logs to remember from one reading: those that alarms name, those of doubtful leaders, and the
- * followers of both. It adds any empty log of an offline partition for which another replica has records, because a
- * change of the ELR or the next election can make that log just as dangerous.
+ * Collects the empty logs to remember from one reading: the logs that alarms name, the logs of leaders that may have
+ * been emptied, and the logs of the in-sync followers of any certainly or possibly emptied leader. It also adds any
+ * empty log of an offline partition for which another replica has records, because a change of the ELR or the next
+ * election can make that log just as dangerous.
  */
 function sightings(
   alarms: readonly Alarm[],

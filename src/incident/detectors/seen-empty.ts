@@ -2,21 +2,24 @@ import { type ClusterSnapshot, partitionName, type TopicPartition } from '../../
 import type { SeenEmptyPartition } from './seen-partition.js'
 
 /**
- * A broker that was seen with empty logs of partitions whose records other replicas hold. Once it is stopped, nothing
- * in the cluster shows that its disk is not the original one. It is therefore remembered until it is in sync under
- * another leader, or its log has the old records again.
+ * A broker that was seen with empty logs of partitions whose records other replicas may hold. Once the broker is
+ * stopped, nothing in the cluster shows that its disk is not the original one. Each such log is therefore remembered
+ * until its danger has passed, as `updateSeenEmptyLogs` describes.
  */
 export interface BrokerSeenEmpty {
   readonly broker: number
   /** When the broker was last seen with an empty log. */
   readonly seenAt: Date
-  /** The partitions that are in danger: no other broker leads them, and this one may when it starts. */
+  /** The partitions in danger: no other broker leads them, and this broker may become their leader when it starts. */
   readonly partitions: readonly SeenEmptyPartition[]
-  /** The partitions that its start does not endanger: another broker leads them, or Kafka would not elect it. */
+  /**
+   * The other partitions. For example, another broker leads them, Kafka would not elect this broker, or they may never
+   * have had a record.
+   */
   readonly elected: readonly SeenEmptyPartition[]
 }
 
-/** Compares two lists but ignores times and exact log ends, which would cause a file write after every reading. */
+/** Compares two lists, ignoring times and exact log ends. Otherwise the file would be rewritten after every reading. */
 export function sameSeenEmptyLogs(a: readonly BrokerSeenEmpty[], b: readonly BrokerSeenEmpty[]): boolean {
   const plain = (seen: readonly BrokerSeenEmpty[]) =>
     JSON.stringify(
@@ -38,7 +41,10 @@ function seenEmptyOn(broker: number, seen: readonly BrokerSeenEmpty[]): readonly
   return seen.filter((one) => one.broker === broker).flatMap((one) => [...one.partitions, ...one.elected])
 }
 
-/** Lists the broker's emptied logs. Those that may never have had a record say nothing about its disks. */
+/**
+ * Lists the broker's logs that were certainly emptied. A log that may never have had a record is left out, because it
+ * is no evidence of a lost disk.
+ */
 export function surelyEmptiedLogsOfBroker(
   broker: number,
   seen: readonly BrokerSeenEmpty[],
@@ -81,8 +87,9 @@ export function withLossesMarkedReported(
 type EmptyReplicaTest = (broker: number, partition: TopicPartition) => boolean
 
 /**
- * Builds a test of whether a replica was seen without records, either as an emptied log or as another replica of its
- * partition. If that holds for all replicas, there is nothing to save: the partition was never used, or all is lost.
+ * Builds a test of whether a replica was seen without records. That applies to a log that was certainly emptied, and to
+ * any replica that an entry's `held` lists with end offset 0. If the test is true for all replicas of a partition,
+ * there is nothing to save: the partition was never used, or all its records are lost.
  */
 export function rememberedEmptyReplicaLookup(seen: readonly BrokerSeenEmpty[]): EmptyReplicaTest {
   return emptyReplicaLookup(seen.map(({ broker, partitions, elected }) => [broker, [...partitions, ...elected]]))

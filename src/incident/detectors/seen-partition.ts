@@ -24,24 +24,25 @@ export interface ReplicaLogEnd {
 }
 
 /**
- * A partition for which a broker was seen with an empty log, or with a log that begins with its own leadership.
- * `leaderEpoch` is the epoch in which it was last seen empty. Records of that epoch or later were written since.
+ * A partition for which a broker was seen with an empty log, or with only records written since it became leader.
+ * `leaderEpoch` is the epoch in which the log was last known to be empty. Records of that epoch or later are new.
  */
 export interface SeenEmptyPartition extends PartitionAtEpoch {
   /** The directory of the empty log, or null if it is unknown. */
   readonly logDir: string | null
   /** The replica assignment. It is empty if an older release stored the entry. */
   readonly replicas: readonly number[]
-  /** The highest log ends that other replicas were read with. A replica that is missing here was not read. */
+  /** The highest log end that was read on each other replica. What a replica that is not listed held is unknown. */
   readonly held: readonly ReplicaLogEnd[]
   /**
-   * Set if the partition may never have been written to: no replica was read with records, and the log's directory had
-   * older records of other partitions.
+   * Set if the log may not have been emptied, because the partition may never have had older records. In the typical
+   * case, no replica was read with records, and the log's directory holds older records of other partitions. Those
+   * records suggest that the disk was not replaced.
    */
   readonly unsure?: true
   /** The controllers showed that the replica has not led since it was emptied, and must catch up before it can. */
   readonly followsFirst?: true
-  /** The leader epoch in which the loss was reported, or accepted in an election. It is not reported again. */
+  /** The leader epoch in which the loss was reported, or accepted in an election. The loss is not reported again. */
   readonly lossKnownEpoch?: number
 }
 

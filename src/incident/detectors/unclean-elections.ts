@@ -48,7 +48,7 @@ export function replicasAtRiskOfUncleanElection(
 }
 
 /**
- * Whether Kafka may elect this partition uncleanly for all we know: the topic's setting is unknown, the partition is
+ * Whether an unclean election of this partition cannot be ruled out: the topic's setting is unknown, the partition is
  * offline, and no running replica can be elected cleanly.
  */
 export function isUncleanSettingUnknown(state: PartitionState, context: UncleanContext): boolean {
@@ -64,9 +64,10 @@ function hasNoCleanCandidate(state: PartitionState, { brokers }: Pick<UncleanCon
 }
 
 /**
- * Finds the partitions that Kafka may elect uncleanly once these brokers stop, or when any broker starts. Their topic
- * allows it, and they are either offline without a clean candidate or have only stopped brokers in the ISR. The
- * controller then elects any replica that is up, however short its log, or else the first one that starts.
+ * Finds the partitions that may get an unclean election once the brokers in `stopped` stop, or when any broker starts.
+ * Their topic allows unclean elections, and they are either offline without a clean candidate or have their whole ISR
+ * in `stopped`. The controller then elects any replica that is up, however short its log, or else the first replica
+ * that starts.
  */
 export function partitionsOpenToUncleanElection(
   stopped: ReadonlySet<number>,
@@ -81,7 +82,10 @@ export function partitionsOpenToUncleanElection(
   })
 }
 
-/** The topics in which an advised start, or the stop of a doubtful leader, may cause an unclean election. */
+/**
+ * Lists the topics in which an unclean election may follow if the operator starts a broker as advised, or stops a
+ * leader that may have been emptied.
+ */
 export function topicsOpenToUncleanElection(
   unsure: readonly PossiblyEmptiedLeaders[],
   { partitions }: Pick<ClusterSnapshot, 'partitions'>,
@@ -170,7 +174,7 @@ export function distinctTopicNames(partitions: readonly TopicPartition[]): strin
   return [...new Set(partitions.map(({ topic }) => topic))].sort()
 }
 
-/** Advises switching unclean election off before any start, for the cases in which no alarm says so. */
+/** Advises the operator to switch unclean election off before any start or stop, where no alarm gives that advice. */
 export function uncleanElectionWarningLines(topics: readonly string[], brokers: readonly Broker[]): string[] {
   if (topics.length === 0) return []
   return [
@@ -179,7 +183,7 @@ export function uncleanElectionWarningLines(topics: readonly string[], brokers: 
   ]
 }
 
-/** Maximum topics that get a command each. More topics are handled by one shell loop. */
+/** Maximum number of topics that each get their own command. With more topics, one shell loop handles all of them. */
 const MAX_COMMANDS = 3
 
 /** Builds the shell commands. Topic names need no quoting, as Kafka allows only letters, digits, ".", "_" and "-". */

@@ -59,7 +59,10 @@ function saveInPlaceText(one: boolean): string {
   return `${together} Where ${one ? 'the' : 'a'} disk is still in its host, run the command there, with a copy of the report, while ${one ? 'the' : 'its'} broker is stopped.`
 }
 
-/** Advice and a command to save a disk that a repair replaces. It is not urgent, as no start truncates that disk. */
+/**
+ * Builds the advice and the command for saving the records of an old disk that a repair replaces. This is not urgent,
+ * because no broker will start on that disk and truncate its logs.
+ */
 export function saveOldDiskSteps(disks: readonly UnreadDisk[]): Pick<SaveDisksStep, 'text' | 'words'>[] {
   return [...groupBy(disks, ({ report }) => report)].map(([report, some]) => {
     const names = partitionsOf(some)

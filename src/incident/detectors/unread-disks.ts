@@ -30,7 +30,10 @@ export interface PartitionWithUnreadLog extends PartitionAtEpoch {
  */
 export interface UnreadDisk {
   readonly broker: number
-  /** The path of the election's report, for comparing the disk. Null if the run is unfinished or was killed. */
+  /**
+   * The path of the election's report, with which the disk is later compared. It is null if the election has not
+   * finished, or if the program was killed during it.
+   */
   readonly report: string | null
   readonly partitions: readonly PartitionWithUnreadLog[]
 }
@@ -113,7 +116,7 @@ export function disksStillUnread(disks: readonly UnreadDisk[], snapshot: Metadat
   return withoutLogsWhere(disks, snapshot, ({ broker, report, state: brokerState }, one, state) => {
     // The topic was deleted and created again.
     if (!sameTopic(one, state.topicId)) return true
-    // If the very next leader is one of the unread replicas, it returned before the planned election took place.
+    // If the leader of the very next epoch is an unread replica, that replica returned before the planned election.
     const cameBack = typeof state.leader === 'number' && unread.has(logKey(state.leader, report, one))
     if (cameBack && state.leaderEpoch === one.leaderEpoch + 1) return true
     // A running broker deletes a replica that was reassigned away from it.
@@ -131,7 +134,7 @@ function logKey(
   return `${broker} ${topic} ${partition} ${leaderEpoch} ${report}`
 }
 
-/** Keeps the logs that a start would truncate: an election has happened, and the replica is still unavailable. */
+/** Keeps the logs that a start would truncate: the leader epoch has risen since, and the replica is still unavailable. */
 export function unreadLogsTruncatedByStart(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
   return withoutLogsWhere(disks, snapshot, ({ broker, state: brokerState }, one, state) => {
     if (state.leaderEpoch <= one.leaderEpoch) return true
@@ -183,16 +186,16 @@ export function withoutUnreadLogsOfElections(
   )
 }
 
-/** A log from which everything that one election truncates was saved, by reading a mounted disk. */
+/** A log on a mounted disk whose records were saved, as far as one particular election would truncate them. */
 export interface SavedLog extends TopicPartition {
   readonly leader: number
   readonly leaderLog: { readonly leaderEpoch?: number }
 }
 
 /**
- * Removes the logs that were saved from a broker's disk. A log stays if its partition was elected again since, because
- * the later leader may lack more. `path` is the report that the disk was compared with, and identifies the election if
- * that report has no leader epochs.
+ * Removes the logs that were saved from a broker's disk. A log stays if its partition has had another election since,
+ * because the later leader may lack more records. `path` is the path of the report that the disk was compared with. If
+ * that report has no leader epochs, the path identifies the election.
  */
 export function withoutSavedLogs(
   disks: readonly UnreadDisk[],

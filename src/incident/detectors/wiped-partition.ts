@@ -4,7 +4,7 @@ import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { hasRecordsBeforeEpoch, logOfLeader, logReadFromBroker } from './held-logs.js'
 import { partitionAtEpoch, type SeenEmptyPartition, type WipedPartition } from './seen-partition.js'
 
-/** A remembered empty log whose old records are now either safe or lost for good. `log` is the leader's log. */
+/** A log that was seen empty, of a partition whose old records are now either safe or lost. `log` is the leader's log. */
 export interface SettledEmptyLog {
   readonly broker: number
   readonly seenAt: Date
@@ -31,8 +31,9 @@ export function wipedSinceSeenEmpty({
   now,
 }: SettledEmptyLog): WipedPartition[] {
   const furthest = highestEndOfOtherReplicas(seen)
-  // A topic that was never written to looks wiped after every outage. So if no replica was seen with records, the log
-  // must surely have been emptied, its broker must lead, and another replica must possibly have had records.
+  // A topic that was never written to looks wiped after every outage. So if no replica was seen with records, a wipe is
+  // reported only under three conditions: the log was certainly emptied, its broker is now the leader, and at least one
+  // other replica was not seen empty.
   if (furthest === 0 && seen.unsure === true) return []
   const nothingToLose = seen.replicas.every((id) => id === broker || hadNothing(id))
   if (log === null || (furthest === 0 && (state.leader !== broker || nothingToLose))) return []
@@ -68,7 +69,8 @@ export function areAllCopiesTruncated(
 ): boolean {
   if (evidence === undefined || highestEndOfOtherReplicas(seen) === 0 || showsOldRecords(seen, evidence)) return false
   const { state } = evidence
-  // Logs are truncated only under a leader. If none was elected since, an empty log means an unmounted disk.
+  // A replica truncates its log only when it follows a leader. If the leader epoch has not risen since the log was seen
+  // empty, another empty log points to an unmounted disk and not to a wipe.
   if (state.leaderEpoch <= seen.leaderEpoch) return false
   return state.replicas.every((broker) => {
     const log =
@@ -88,7 +90,7 @@ function showsOldRecords({ leaderEpoch }: SeenEmptyPartition, { replicas }: Part
   return replicas.some((log) => log.kind === 'read' && hasRecordsBeforeEpoch(leaderEpoch, log))
 }
 
-/** Returns the highest log end that the other replicas were read with, or 0 if none was read with records. */
+/** Returns the highest log end offset that was read on any other replica, or 0 if no such log had records. */
 export function highestEndOfOtherReplicas({ held }: Pick<SeenEmptyPartition, 'held'>): number {
   return Math.max(0, ...held.map(({ logEndOffset }) => logEndOffset))
 }

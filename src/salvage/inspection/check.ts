@@ -32,13 +32,13 @@ export interface StartCheck {
   readonly is: string
   /** Describes the remedy to the operator. It is absent if the program never has one for this fault. */
   readonly remedy?: string
-  /** Describes what goes wrong if the fault has another cause than the one that an unproven remedy assumes. */
+  /** An unproven remedy assumes a cause for the fault. This text describes what goes wrong if that assumption is false. */
   readonly risk?: MessageText
   /** Describes the side effects that the remedy has even when it is right. */
   readonly cost?: MessageText
   /** Instructions for the operator, for the cases in which the program has no remedy. */
   readonly byHand?: MessageText
-  /** Kafka may give up on the directory for this fault before it reads any log, and never meet the other faults. */
+  /** Set if this fault may make Kafka give up on the directory before it reads any log, which hides other faults. */
   readonly isMetFirst?: true
   find(dir: LogDirFacts, facts: BrokerFacts): readonly FaultyPath[]
 }
@@ -69,8 +69,8 @@ export function automaticIfProven(isProven: boolean, changes: readonly Change[])
 }
 
 /**
- * Withholds a remedy that moves records out of a log directory if that directory is the root of a volume. They would
- * land beside it on another file system, which a container discards when it stops.
+ * Withholds a remedy that moves records out of a log directory if that directory is the root of a volume. The moved
+ * files would land in the parent directory, on another file system, which a container discards when it stops.
  */
 export function remedyUnlessMountPoint({ isMountPoint }: LogDirFacts, remedy: Remedy): Remedy | null {
   return isMountPoint ? null : remedy

@@ -31,7 +31,7 @@ export interface StartDiagnosis {
   /** Worst first. */
   readonly findings: readonly DiagnosedFault[]
   readonly start: NonNullable<Inspection['start']>
-  /** Maps each directory that a remedy can write to onto its real path, with symbolic links resolved. */
+  /** The real path, with symbolic links resolved, of each directory that a remedy can write to. */
   readonly writable: ReadonlyMap<string, string>
   /** Whether the topic ids on disk were compared with a complete list of the cluster's partitions. */
   readonly isCompared: boolean
@@ -69,7 +69,7 @@ const EFFECTS: Readonly<Record<KafkaReaction, string>> = {
 
 const DELETED_RECORDS_RISK = 'Records that were deleted with DeleteRecords, and are still in a segment, reappear.'
 
-/** Runs all start checks, and writes nothing. `unusable` names the directories that could not even be listed. */
+/** Runs all start checks, and writes nothing. `unusable` holds the directories that could not even be listed. */
 export async function diagnoseStart(
   files: Files,
   inspection: Inspection,
@@ -79,7 +79,8 @@ export async function diagnoseStart(
 ): Promise<StartDiagnosis> {
   const facts = brokerFactsOf(await readDiskFactsForStart(files, inspection, expected.layout, stop), expected)
   const all = [...unusable.map(noDirectory), ...facts.dirs.flatMap((dir) => findingsIn(dir, facts))]
-  // A copy or remedy holds a broker down by replacing meta.properties. Other faults are judged once that is restored.
+  // A copy or a remedy keeps a broker from starting by replacing its meta.properties. Until that file is restored, no
+  // other fault is reported.
   const held = all.filter(({ code }) => code === 'held')
   const findings = (held.length > 0 ? held : all).sort(
     (a, b) => KAFKA_REACTIONS.indexOf(a.reaction) - KAFKA_REACTIONS.indexOf(b.reaction),
@@ -112,8 +113,8 @@ function noDirectory({ path, code }: UnusableDir): DiagnosedFault {
 function findingsIn(dir: LogDirFacts, facts: BrokerFacts): DiagnosedFault[] {
   const all = findingsBy(dir, facts, true)
   if (!all.some(mayBeForeignDirectory)) return all
-  // Nothing else is changed on a disk that may belong to another broker. Faults that would destroy records are still
-  // reported, without remedies, so that they block the start.
+  // The disk may belong to another broker, so only faults of its identity get a remedy. If such a remedy exists, faults
+  // that would destroy records are reported too, without remedies, so that they block the start.
   const destructive = all.some((one) => mayBeForeignDirectory(one) && isRemediable(one))
     ? findingsBy(dir, facts, false)
     : []
@@ -132,7 +133,7 @@ function findingsBy(dir: LogDirFacts, facts: BrokerFacts, hasRemedies: boolean):
   })
 }
 
-/** Whether the fault leaves open that the directory belongs to another broker, so that its logs prove nothing. */
+/** Whether the fault means that the directory may belong to another broker, in which case its logs prove nothing. */
 export function mayBeForeignDirectory({ code, isAutomatic }: Pick<StartFault, 'code' | 'isAutomatic'>): boolean {
   return !isAutomatic && ['otherCluster', 'otherNode', 'noMeta', 'unformatted', 'held', 'noDirectory'].includes(code)
 }
@@ -164,7 +165,7 @@ function reactionToFailure(
   dir: LogDirFacts,
   { layout, dirs, metadataDir, kafkaKind, role }: BrokerFacts,
 ): KafkaReaction {
-  // A broker halts without the directory of its metadata log, and without its last log directory.
+  // A broker halts if it loses the directory of its metadata log, or its only remaining log directory.
   const isOnlyDir = layout?.logDirs.length === dirs.filter(({ isScanned }) => !isScanned).length + 1
   if (isOnlyDir || (dir === metadataDir && kafkaKind !== 'zookeeper')) return 'exits'
   // In ZooKeeper mode, Kafka 3.9 runs on without the directory and 2.8 exits. The disks do not show the version.
@@ -173,7 +174,10 @@ function reactionToFailure(
   return role !== 'broker' && !dir.isCleanShutdown ? 'unknown' : 'offline'
 }
 
-/** A remedy must not write to a read-only mount, or move a path that the broker's settings name, or its parent. */
+/**
+ * Whether the remedy is allowed. It must not write to a read-only mount. It also must not move a path that appears in
+ * the broker's settings, or any parent of such a path.
+ */
 function isPermitted({ changes }: Remedy, dir: LogDirFacts, { layout, dirs }: BrokerFacts): boolean {
   const configured = [
     ...(layout?.logDirs ?? []),

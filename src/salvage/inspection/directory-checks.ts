@@ -80,7 +80,7 @@ export const DIRECTORY_CHECKS = {
         : `No directory has the log of ${missing}. If this folder is that log, rename it back. Otherwise move it out of the log directory.`,
     find: (dir, facts) =>
       dir.foreign.flatMap((folder) =>
-        // Kafka takes any name that ends with a number for a partition.
+        // Kafka treats any folder whose name ends with a number as the log of a partition.
         faultIf(true, folder.path, moveForeign(folder, dir, facts), isLogFolder(folder) ? 'unknown' : undefined),
       ),
   },
@@ -147,8 +147,8 @@ function moveForeign(
 
 /**
  * Whether DeleteRecords has moved the log start into the middle of a segment. Kafka moves the first entry of
- * leader-epoch-checkpoint with it. Example: a first epoch at offset 140 in segment 100 shows that 100 to 139 were
- * deleted.
+ * leader-epoch-checkpoint along with the log start. Example: if the first segment has base offset 100 and the first
+ * epoch starts at 140, offsets 100 to 139 were deleted.
  */
 function beginsWithinSegment(log: LogFacts): boolean {
   return (

@@ -41,7 +41,7 @@ const FIND_TOPIC_ID = `Write the id that kafka-topics --describe shows into the 
 const OLD_TOPIC = 'If the topic was deleted and created again, this is a log of the old one, and its records return.'
 const RENAME_BACK = `Move the empty log of that partition out, if there is one, and rename this folder back. ${CHECK_AFTER_RENAME}`
 
-/** The checks of which folder Kafka uses for a replica, and of what it does with the partition's other folders. */
+/** These checks find which folder Kafka uses for a replica, and what Kafka does with the partition's other folders. */
 export const FOLDER_CHECKS = {
   twin: {
     reactions: inEveryKafkaKind('exits'),
@@ -49,8 +49,8 @@ export const FOLDER_CHECKS = {
     remedy: 'Move it out: it is empty, or of a deleted topic, or the other folder has the same records.',
     byHand: 'Save both with salvage take --log-dir, and move the one with the older epoch or the shorter log out.',
     find: findInEachLog((log, facts, dir) => {
-      // Kafka exits if two log directories hold the same partition. The extra folder is moved out only if no record is
-      // lost: it is empty, identical to the kept one, or of a deleted topic.
+      // Kafka exits if two log directories hold the same partition. The extra folder is moved out only if it is empty,
+      // belongs to a deleted topic, or has the same topic id, offsets, size and last epoch as the folder that is kept.
       const [kept, ...others] = logsCheckedForDuplicates(log, facts).toSorted((a, b) => keepingOrder(a, b, facts))
       if (kept === undefined || !others.includes(log)) return []
       const isSame =
@@ -206,7 +206,7 @@ export const FOLDER_CHECKS = {
   },
 } as const satisfies Record<string, StartCheck>
 
-/** Whether Kafka will not serve this log, and is right not to, so that no other check reports it as a fault. */
+/** Whether Kafka is right not to serve this log, for example because it is no longer assigned to this broker. */
 function isRightlySetAside(log: LogFacts, facts: BrokerFacts): boolean {
   if (!mayBeAssignedToBroker(log, facts)) return true
   if (hasOtherTopicId(log, facts)) return !hasWrongTopicId(log, facts)
@@ -215,7 +215,7 @@ function isRightlySetAside(log: LogFacts, facts: BrokerFacts): boolean {
   )
 }
 
-/** The partition's logs that Kafka checks for duplicates. From 3.7 on, KRaft first sets strays aside. */
+/** Lists the partition's logs that Kafka checks for duplicates. From 3.7 on, KRaft excludes stray logs from that check. */
 function logsCheckedForDuplicates(log: LogFacts, facts: BrokerFacts): readonly LogFacts[] {
   const named = currentLogsOfPartition(log, facts)
   if (facts.kafkaKind !== 'kraft') return named
@@ -223,8 +223,8 @@ function logsCheckedForDuplicates(log: LogFacts, facts: BrokerFacts): readonly L
 }
 
 /**
- * Whether another folder of the partition is the real replica. That folder needs the current topic id. It also needs
- * records, unless this log has none or belongs to another topic.
+ * Whether another folder of the partition is the real replica. That folder needs a valid topic id that is not known to
+ * differ from the current one. It also needs records, unless this log has none or belongs to another topic.
  */
 function isSuperseded(log: LogFacts, facts: BrokerFacts): boolean {
   const isReplica = (other: LogFacts): boolean =>
@@ -249,7 +249,10 @@ function hasUnknownTopicId(log: LogFacts, facts: BrokerFacts): boolean {
   return !facts.topicIds.has(log.topicId) && currentLogsOfPartition(log, facts).length === 1
 }
 
-/** Whether this -stray, -future or -delete folder is the partition's longest, while its current logs are empty. */
+/**
+ * Whether this -stray, -future or -delete folder has the highest log end among such folders of its partition, and the
+ * partition has no folder without a suffix that holds records.
+ */
 function isOnlyCopy(log: LogFacts, facts: BrokerFacts): boolean {
   const isCandidate = (one: LogFacts): boolean =>
     one.role !== 'current' &&
@@ -270,8 +273,8 @@ function isOnlyCopy(log: LogFacts, facts: BrokerFacts): boolean {
 }
 
 /**
- * Renames a folder back to its partition's name. That is proven right only for a stray with the current topic id. If
- * the topic id is missing, the next inspection writes it.
+ * Builds the remedy that renames a folder back to its partition's name. It is proven right only for a -stray folder
+ * with the current topic id. If the topic id is missing, the next inspection reports that as a separate fault.
  */
 function renameBack(log: LogFacts, facts: BrokerFacts, dir: LogDirFacts): Remedy {
   const back = { kind: 'rename', path: log.path, to: join(dir.path, partitionName(log)) } as const
@@ -283,10 +286,11 @@ function renameBack(log: LogFacts, facts: BrokerFacts, dir: LogDirFacts): Remedy
 }
 
 /**
- * Builds the remedy that restores partition.metadata. A broker that was in sync had a log of the current topic. So if
- * this is its only folder of the partition, and has no epoch beyond the partition's, it must be that log. Otherwise it
- * may be left from a topic that was deleted while its directory was offline, and the remedy is only offered. Example: a
- * log with epoch 12 cannot belong to a partition in epoch 3. Without a cluster, the topic's other logs supply the id.
+ * Builds the remedy that restores partition.metadata. A broker that was in sync had a log of the current topic. This
+ * folder must be that log if the broker has no other folder of the partition, and no epoch in it is higher than the
+ * partition's. For example, a log with epoch 12 cannot belong to a partition in epoch 3. Without this proof, a folder
+ * with records may be left from a topic that was deleted while its directory was offline, so the operator has to accept
+ * that risk. If no cluster was read, the topic id comes from the topic's other logs on this broker.
  */
 function writeTopicId(log: LogFacts, facts: BrokerFacts): Remedy | null {
   const state = partitionStateOfLog(log, facts)
@@ -316,8 +320,8 @@ function reactionToId(text: string | undefined): KafkaReaction {
 }
 
 /**
- * Sorts duplicate logs so that the one to keep is first. It prefers the current topic id, then the higher log end, then
- * the higher log start, and then the log that its directory's high watermark checkpoint lists.
+ * Sorts duplicate logs so that the one to keep is first. A log with another topic's id goes last. Among the rest, it
+ * prefers the higher log end, then the higher log start, and then a log with an entry in the high watermark checkpoint.
  */
 function keepingOrder(a: LogFacts, b: LogFacts, facts: BrokerFacts): number {
   const isListed = ({ offsets }: LogFacts): number => Number(offsets?.highWatermark != null)

@@ -25,7 +25,7 @@ const NEW_ID =
   'Kafka assigns a new directory id, and its partitions may stay without a leader until you restart the broker again.'
 const OTHER_DISK = "If this is another broker's disk, this broker serves its logs as its own."
 
-/** The checks of which cluster and broker meta.properties names. No remedy changes a cluster id. */
+/** These checks verify the cluster, node and directory ids in meta.properties. No remedy changes a cluster id. */
 export const IDENTITY_CHECKS = {
   held: {
     reactions: inEveryKafkaKind('exits'),
@@ -190,7 +190,10 @@ function isOwnReplica(log: LogFacts, facts: BrokerFacts): boolean {
   return mayBeAssignedToBroker(log, facts) && hasCurrentTopicId(log, facts)
 }
 
-/** Returns the registered directory id that no directory has, if exactly one id and one directory are left over. */
+/**
+ * Returns the id that the broker registered but that no directory has now. Returns null unless there is exactly one
+ * such id, and exactly one directory without an id of its own.
+ */
 function unclaimedId({ directoryIds, dirs, layout }: BrokerFacts): string | null {
   const scanned = dirs.filter(({ isScanned }) => isScanned)
   const claimed = new Set(scanned.filter(hasValidMeta).flatMap(({ meta }) => meta?.directoryId ?? []))
@@ -199,7 +202,7 @@ function unclaimedId({ directoryIds, dirs, layout }: BrokerFacts): string | null
   return others.length === 0 && scanned.length - claimed.size === 1 && isAllRead ? only : null
 }
 
-/** Recovers a directory's id from its damaged meta.properties, or else takes the unclaimed registered id. */
+/** Recovers a directory's id from its damaged meta.properties. If that fails, it falls back on `unclaimedId`. */
 function directoryIdOf({ metaText, isScanned }: LogDirFacts, facts: BrokerFacts): string | null {
   return /^directory\.id=([\w-]{22})$/m.exec(metaText ?? '')?.[1] ?? (isScanned ? unclaimedId(facts) : null)
 }

@@ -29,7 +29,7 @@ const NOT_CHECKED: SegmentCheckResult = { flaws: [], unreadBytes: 0 }
 
 export interface InspectOptions {
   readonly now: Date
-  /** The broker that will start on these directories. If it is absent, they must all name the same broker. */
+  /** The broker that will start on these directories. If it is absent, all directories must have the same broker id. */
   readonly broker?: number
   /** Whether the cluster reports a topic as compacted. Without it, only the files on disk can show compaction. */
   readonly isCompacted?: (topic: string) => boolean
@@ -44,7 +44,8 @@ export interface InspectOptions {
 
 /**
  * Reads the checkpoints and the end of every log. It writes nothing.
- * @throws InputFileError if the directories belong to different brokers, or a broker starts on them meanwhile
+ * @throws InputFileError if a broker starts on the directories meanwhile, or if `options.broker` is absent and they
+ * belong to different brokers or clusters
  */
 export async function inspectDirs(dirs: readonly MountedLogDir[], options: InspectOptions): Promise<Inspection> {
   const identity = commonOwnerOf(dirs, options.broker)
@@ -138,7 +139,8 @@ async function inspectLog(
   try {
     const isCompacted = options.isCompacted?.(name.topic)
     const stored = await StoredLog.open({ dir, path }, { ...name, isCompacted }, 'tail', (text) => warnings.push(text))
-    // A segment that this user may not open only looks damaged. Opening it throws, so it is reported as unreadable.
+    // A segment that this user may not open looks damaged although it may be intact. Opening it here throws an error,
+    // so that the log is reported as unreadable instead.
     for (const { path: segment } of stored.hasDamagedTail ? stored.files.segments.slice(-1) : []) {
       if (!stored.files.absent.includes(segment)) await (await dir.files.open(segment)).close()
     }
@@ -173,7 +175,7 @@ function withFlaws(loading: LogLoadOutcome, flaws: readonly SegmentFlaw[], { fil
     .map(([path, rest, at]) => `${path} ${rest === 'none' ? 'ends too early,' : 'is damaged'} at byte ${at}`)
   const truncations = flaws.flatMap(({ file, rest, recovery, endOffset }) => {
     if (recovery !== 'log' || rest === 'none') return []
-    // Where offsets go back, Kafka empties the whole segment.
+    // If a batch repeats earlier offsets, Kafka empties the whole segment.
     return rest === 'repeats' ? Number.parseInt(file, 10) : endOffset
   })
   return {

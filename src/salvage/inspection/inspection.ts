@@ -51,7 +51,7 @@ const log = z.strictObject({
   damage: lines,
   /** For a damaged log: its end after Kafka's recovery, and whether the batches that remain are undamaged. */
   loaded: z.strictObject({ endOffset: whole, isIntact: z.boolean() }).exactOptional(),
-  /** One message for each normal trace of a crash, which Kafka repairs by itself. */
+  /** One message for each normal effect of a crash that was found. Kafka repairs these by itself. */
   warnings: lines,
   /** Whether Kafka will serve the log after a start. Absent if that is unknown. */
   served: z.boolean().exactOptional(),
@@ -67,7 +67,10 @@ const directory = z.strictObject({
   directoryId: id.nullable(),
   /** The `.kafka_cleanshutdown` marker, if any. `brokerEpoch` is null if the file is empty or damaged, or says -1. */
   cleanShutdown: z.strictObject({ brokerEpoch: whole.nullable() }).nullable(),
-  /** The end offset of the metadata log, if it is here. It shows when the broker last ran without using a clock. */
+  /**
+   * The end offset of the metadata log, if this directory holds it. Comparing it with the broker epoch that the
+   * controllers report shows, without a clock, whether the broker has run since the inspection.
+   */
   metadataEndOffset: whole.nullable(),
   /** Set if this is a metadata.log.dir outside log.dirs. Earlier releases never set it. */
   isMetadataOnly: z.literal(true).exactOptional(),
@@ -122,8 +125,8 @@ export function inspectionDocument(inspection: Inspection): object {
 }
 
 /**
- * Whether a file claims to be an inspection, however damaged it is. The search includes the quotes around the kind,
- * which would be escaped if another JSON file merely mentioned it.
+ * Whether a file claims to be an inspection, however damaged it is. It searches for `KIND` together with the quotes
+ * around it. A JSON file that only quotes this text inside a string does not match, as its quotes are escaped.
  */
 export function looksLikeInspection(bytes: Uint8Array): boolean {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
@@ -154,7 +157,10 @@ export function parseInspection(bytes: Uint8Array, file: string): Inspection {
   return parsed.data
 }
 
-/** `checked` must come from the schema, which fixes the order of the keys, so a reformatted file still matches. */
+/**
+ * Computes the checksum. `checked` must be the output of the schema, which puts the keys in a fixed order, so that a
+ * reformatted file has the same checksum.
+ */
 function checksumOf(checked: Inspection): string {
   return createHash('sha256').update(JSON.stringify(checked)).digest('hex')
 }

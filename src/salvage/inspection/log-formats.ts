@@ -5,7 +5,10 @@ export interface ServerLogEntry {
   readonly lines: string[]
 }
 
-/** Prefixes that log collectors add, outermost first: compose or kubectl; a timestamp or CRI; syslog or journald. */
+/**
+ * Matches the prefixes that log collectors add to a line, from the outermost to the innermost: that of Docker Compose
+ * or kubectl, then a timestamp or a CRI prefix, and then that of syslog or journald.
+ */
 const PREFIXES = [
   /^([\w.-]+ +\||\[pod\/\S+\]) ?/,
   /^\d{4}-\d\d-\d\dT\S+ ((stdout|stderr) [FP] |[\w.-]+ [\w.@-]+\[\d+\]: )?/,

@@ -84,7 +84,7 @@ export const METADATA_CHECKS = {
     risk: 'The metadata log has no record, so a controller starts the cluster with default features.',
     find: inMetadata(({ path, idText, epochsFile, hasSegment }, _, dir) => {
       const isIdDamaged = idText !== null && idText?.trimEnd() !== partitionMetadataText(METADATA_TOPIC_ID)
-      // Kafka recovers this log at each start, and with it the leader epochs.
+      // Kafka recovers the metadata log at each start, and rebuilds its leader epoch checkpoint in the process.
       const damaged = [
         isIdDamaged && TOPIC_ID_FILE,
         (epochsFile === 'refused' || epochsFile === 'odd') && EPOCH_CHECKPOINT,
@@ -119,8 +119,8 @@ function inMetadata(
 }
 
 /**
- * Whether this node may hold the only copy of the metadata. If its role is unknown, that is assumed unless the cluster
- * answers, which proves that other nodes have the metadata.
+ * Whether this node may hold the only copy of the metadata. A node whose role is unknown is assumed to hold the only
+ * copy, unless the cluster answers. An answer proves that other nodes have the metadata.
  */
 function mayBeOnlyCopy({ role, hasAllPartitions }: BrokerFacts): boolean {
   return role === 'onlyVoter' || (role === null && !hasAllPartitions)

@@ -20,7 +20,7 @@ const SNAPSHOT = /^\d{20}-\d{10}\.checkpoint$/
 const SEGMENT = /^\d{20}\.log$/
 /** The types of KRaft's control records. */
 const [SNAPSHOT_FOOTER, VOTERS] = [4, 6]
-/** How many bytes are read of a metadata log that other nodes have too. */
+/** The number of bytes after which reading stops, if other nodes have the metadata log too. */
 const COPY_BYTES = 4 * 1024 * 1024
 /** Maximum bytes read for one batch. It is twice KRaft's limit, and keeps a damaged length from filling the memory. */
 const MAX_BATCH_BYTES = 16 * 1024 * 1024
@@ -83,7 +83,10 @@ export async function readMetadataLog(
   return { damage, image: reader.image(unclean), voters: reader.voters, end: reader.end, writtenAt: reader.writtenAt }
 }
 
-/** Whether a file is a complete metadata snapshot. bootstrap.checkpoint has the same format. */
+/**
+ * Whether a file is a complete metadata snapshot. bootstrap.checkpoint has the same format. Reading stops after about
+ * `COPY_BYTES`, so later damage in a larger file is not detected.
+ */
 export async function isIntactMetadataSnapshot(files: Files, path: string): Promise<boolean> {
   return (await new LogReader(files, 'copy', null).snapshot(path)) === null
 }
@@ -213,7 +216,8 @@ class LogReader {
         const record = this.#replay && decodeMetadataRecord(value)
         if (record !== null) this.#replay?.apply(record, at)
       } catch {
-        // The metadata would be a guess without that record, so the replay stops. The batches are still checked.
+        // The record could not be decoded or applied, so the metadata would be incomplete and no image is built. The
+        // remaining batches are still checked for damage.
         this.#replay = null
       }
     }

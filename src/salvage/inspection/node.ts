@@ -40,8 +40,9 @@ export function detectKafkaKind(
 }
 
 /**
- * Detects the node's role in the quorum. It is the only voter if its settings, its metadata log and the cluster all
- * count one voter, as far as they give a count. Returns null if nothing shows whether it votes, or whether others do.
+ * Detects the node's role in the quorum. The number of voters can come from its settings, its metadata log and the
+ * cluster. A voter is the only voter if each of these sources that has a number says one. Returns null if it is unknown
+ * whether the node is a voter, or how many voters there are.
  * @param clusterVoters the voters that the cluster has reported, or null if it has not
  */
 export function detectQuorumRole(
@@ -61,9 +62,9 @@ export function detectQuorumRole(
 
 /**
  * Detects the user that the broker runs as. The best evidence is its process or service, then the owner of server.log,
- * and then the owners of the log directories. Files owned by root are ignored: a restore can leave a whole directory to
- * root, and a broker that does run as root can use any file. Example: directories of root and of user 999 give 999,
- * while directories of users 1001 and 999 leave the user uncertain.
+ * and then the owners of the log directories. Files owned by root are ignored, because a restore can leave a whole
+ * directory owned by root, and a broker that does run as root can use any file. Example: if root and user 999 own the
+ * directories, the result is 999. If users 1001 and 999 own them, the result is uncertain.
  * @param tops the entries of each log directory
  */
 export async function detectBrokerOsUser(

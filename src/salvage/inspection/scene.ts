@@ -30,7 +30,10 @@ export interface BrokerExpectations {
   readonly directoryIds: readonly string[]
   /** The ids of the controllers, or null if they are unknown. */
   readonly voters: readonly number[] | null
-  /** Whether the partitions were read from the controllers' disks, and this broker was running when that log ends. */
+  /**
+   * Whether the partitions come from the metadata log on the controllers' disks, and this broker, which is now stopped,
+   * was still unfenced at the end of that metadata log.
+   */
   readonly ranToTheEnd: boolean
   /** The names of the partitions for which a running leader holds every record of this broker's log. */
   readonly spare: ReadonlySet<string>
@@ -94,7 +97,10 @@ export function brokerFactsOf(onDisk: DiskFactsForStart, given: BrokerExpectatio
   }
 }
 
-/** The id that the cluster reports. Without one, the metadata log's directory decides, as it does for Kafka. */
+/**
+ * Returns the cluster id that the cluster reports. If there is none, it uses the id in the metadata log's directory, as
+ * Kafka does, or else the id of the first directory that has one.
+ */
 export function expectedClusterIdOf({ clusterId, dirs }: BrokerFacts): string | null {
   const named = dirs.filter(({ meta }) => meta?.clusterId != null)
   return clusterId ?? (named.find(({ metadata }) => metadata !== null) ?? named[0])?.meta?.clusterId ?? null
@@ -104,7 +110,7 @@ export function partitionStateOfLog(log: LogFacts, { partitions }: BrokerFacts):
   return partitions.get(partitionName(log))
 }
 
-/** Lists the folders without a suffix that this log's partition has in all directories. */
+/** Lists the folders of this log's partition in all directories, except those with a -stray, -future or -delete suffix. */
 export function currentLogsOfPartition(log: LogFacts, { current }: BrokerFacts): readonly LogFacts[] {
   return current.get(partitionName(log)) ?? []
 }
@@ -127,7 +133,10 @@ export function mayBeAssignedToBroker(log: LogFacts, facts: BrokerFacts): boolea
   return state === undefined ? !facts.hasAllPartitions && log.hasSegment : state.replicas.includes(facts.broker)
 }
 
-/** Whether the broker was in sync when it stopped, or is the only replica. If so, it had a log of the current topic. */
+/**
+ * Whether the broker is in the partition's ISR, ELR or last known ELR, was its last leader, or is its only replica. If
+ * so, the broker had a log of the current topic, and not only one of a deleted topic with the same name.
+ */
 export function wasInSyncOrOnlyReplica(log: LogFacts, facts: BrokerFacts): boolean {
   const state = partitionStateOfLog(log, facts)
   if (state === undefined) return false
@@ -145,7 +154,10 @@ export function isLedByOtherBroker(log: LogFacts, facts: BrokerFacts): boolean {
   )
 }
 
-/** Whether a salvage holds the log's last record. That suffices, as the steps save all truncated records or none. */
+/**
+ * Whether the log's last record was saved, or given up by the operator. Checking that one record is enough, because the
+ * recovery steps save either all of the records that will be truncated or none.
+ */
 export function isSavedToLogEnd(log: LogFacts, { saved }: BrokerFacts): boolean {
   const [last, epoch] = [endOffsetOfLog(log) - 1, log.offsets?.epochs.at(-1)?.epoch]
   return (saved.get(partitionName(log)) ?? []).some(
@@ -175,9 +187,10 @@ export function isTiered({ topic }: Pick<LogFacts, 'topic'>, { layout, topicConf
 }
 
 /**
- * Whether the log would begin earlier without its entry in log-start-offset-checkpoint. Kafka then starts it at its
- * first segment, and serves what DeleteRecords had removed from that segment. Example: segment 100 with a first epoch
- * that starts at 100 has nothing to bring back; with one that starts at 140, offsets 100 to 139 reappear.
+ * Whether the log may begin earlier without its entry in log-start-offset-checkpoint. Kafka then starts the log at its
+ * first segment, and serves the records that DeleteRecords had removed from that segment. Example: the first segment
+ * has base offset 100. If the first leader epoch also starts at 100, no record reappears. If that epoch starts at 140,
+ * offsets 100 to 139 reappear.
  */
 export function mayRevealDeletedRecords(log: LogFacts, facts: BrokerFacts): boolean {
   if (log.offsets?.sizeBytes === 0 && isTiered(log, facts) === false) return false

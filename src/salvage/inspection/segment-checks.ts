@@ -108,8 +108,8 @@ export const SEGMENT_CHECKS = {
     is: 'does not fit its segment',
     remedy: "Move the segment's offset index out, and Kafka rebuilds all of its indexes.",
     find: eachFlaw((flaw, path, log) => {
-      // Kafka never closes a stray or a log that it is about to delete, so their time indexes stay padded with zeros.
-      // That matters only once such a folder is renamed back, and the next inspection then finds it.
+      // Kafka never closes a -stray or -delete log, so the time indexes of such a log stay padded with zeros. The
+      // padding matters only once the folder is renamed back, and the next inspection reports it then.
       const isLeftOpen = log.role === 'stray' || log.role === 'delete'
       const names = flaw.unsoundIndexes.filter((name) => !(isLeftOpen && isTimeIndex(name)))
       return names.flatMap((name, index) => {
@@ -149,7 +149,8 @@ export const SEGMENT_CHECKS = {
           file !== oddFiles.find((one) => isRenamedSegment(one) && one.segment?.path === file.segment?.path)
         )
           return []
-        // A remedy moves a segment out only after its replacement is complete, so a leftover draft is safe to rename.
+        // The file may be a replacement segment that an interrupted remedy left under its temporary name (`isDraft`).
+        // Renaming such a file is safe, because a remedy moves the original out only after the replacement is complete.
         return faultIf(
           true,
           file.path,
@@ -246,9 +247,10 @@ function reactionToDamage(flaw: SegmentFlaw): KafkaReaction | null {
 }
 
 /**
- * Builds the remedy that truncates a segment at its damage, if that loses no intact batch and leaves no gap that
- * another replica could fill. A replica with a gap counts as in sync, and never fetches the missing offsets. Example:
- * if segment 100 is intact up to offset 119 and segment 200 follows, the replica would lack 120 to 199 for good.
+ * Builds the remedy that truncates a segment at its damage. There is no remedy if that would lose intact batches with
+ * later offsets, or leave a gap that another replica could fill. A replica with a gap counts as in sync, and never
+ * fetches the missing offsets. Example: if segment 100 is intact up to offset 119 and segment 200 follows, the replica
+ * would lack 120 to 199 for good.
  */
 function truncateAtDamage(flaw: SegmentFlaw, path: string, log: LogFacts, facts: BrokerFacts): Remedy | null {
   const { rest, leavesGap = false, intactBytes: bytes } = flaw
@@ -279,8 +281,9 @@ function hasRemoteEpochs(log: LogFacts, facts: BrokerFacts): boolean | null {
 }
 
 /**
- * Whether the epoch checkpoint may be rebuilt now. A damaged log start checkpoint must be fixed first, because the
- * first epoch entry is the evidence for the log start, and a rebuilt entry would be false evidence.
+ * Whether the epoch checkpoint may be rebuilt now. A damaged log start checkpoint must be fixed first. While it is
+ * damaged, only the first entry of the epoch checkpoint shows where the log starts, and a rebuilt entry could show a
+ * wrong offset.
  */
 function mayWriteEpochs(log: LogFacts, facts: BrokerFacts, { checkpoints }: LogDirFacts): boolean {
   const isStartLost = checkpoints.some(({ name, state }) => name === LOG_START_CHECKPOINT && isDamagedCheckpoint(state))
@@ -288,8 +291,9 @@ function mayWriteEpochs(log: LogFacts, facts: BrokerFacts, { checkpoints }: LogD
 }
 
 /**
- * Builds the remedy that writes leader-epoch-checkpoint from the log's batches. Kafka rebuilds this file only after an
- * unclean stop, and forcing one would cost the broker its place in every ELR.
+ * Builds the remedy that writes leader-epoch-checkpoint from the log's batches. Kafka itself rebuilds this file only
+ * after an unclean stop. The remedy does not fake an unclean stop, because Kafka would remove the broker from every
+ * ELR.
  */
 function writeEpochs(log: LogFacts, facts: BrokerFacts): Remedy | null {
   const { offsets, epochsFile, path } = log

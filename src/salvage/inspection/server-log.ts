@@ -14,7 +14,10 @@ export interface LastBrokerStart {
   readonly recovery: string | null
 }
 
-/** How many characters `end` keeps. It must exceed a stack trace, since two starts can fail with the same one. */
+/**
+ * How many characters `end` keeps. It must be longer than a stack trace, because two starts can fail with the same
+ * stack trace and must still be distinguished.
+ */
 const END_LENGTH = 32_000
 const QUOTED_LENGTH = 240
 
@@ -28,7 +31,10 @@ const STOPPED = /App info kafka\.server for \d+ unregistered/
 const EXCEPTION = /^\s*(Caused by: )?[\w.$]+(Exception|Error)\b/
 const MAY_HOLD_SECRET = /jaas|sasl|passw|passphrase|secret|token|credential|(api|access|private).?key|:\/\/\S*@/i
 
-/** Ignores the log up to `after`, the `end` of an earlier result. Returns null if the log format is unknown. */
+/**
+ * Reads what server.log shows about the last start. It skips the text up to `after`, which is the `end` of an earlier
+ * result. Returns null if the log format is unknown.
+ */
 export function lastStartInServerLog(log: string, after = ''): LastBrokerStart | null {
   const known = after === '' ? -1 : log.lastIndexOf(after)
   const entries = parseServerLog(known < 0 ? log : log.slice(known + after.length))
@@ -72,7 +78,10 @@ function quoteText(text?: string | null): string {
   return text == null ? 'server.log has an error about a login; read it there.' : `server.log says: "${text}".`
 }
 
-/** Shortens a log line for quoting. Returns null if it may hold a secret, ignoring paths like /etc/secrets/a.p12. */
+/**
+ * Shortens a log line for quoting. Returns null if the line may hold a secret. A word such as "secret" within a path,
+ * as in /etc/secrets/a.p12, does not count.
+ */
 export function quotableLogLine(line: string): string | null {
   if (MAY_HOLD_SECRET.test(line.replace(/(?<=^|\s)\/[\w./-]+/g, ''))) return null
   // Kafka's message about a wrong node id goes on to advise removing all data, so that part is dropped.

@@ -48,7 +48,7 @@ interface FolderFacts {
   /** The contents of partition.metadata: null if the file is missing, and undefined if it cannot be read. */
   readonly idText: string | null | undefined
   readonly epochsFile: CheckpointState | 'missing'
-  /** The first offset in leader-epoch-checkpoint, which Kafka moves along with the log start. Null if unknown. */
+  /** The first offset in leader-epoch-checkpoint, or null if unknown. Kafka raises it when the log start rises. */
   readonly firstEpochStart: number | null
   readonly hasSegment: boolean
   readonly oddFiles: readonly UnexpectedLogFile[]
@@ -67,7 +67,7 @@ export interface LogDirFacts {
   /** The path with symbolic links resolved. */
   readonly realPath: string
   readonly entries: readonly Entry[]
-  /** The ids in meta.properties, or null if the file is missing or names no broker. */
+  /** The ids in meta.properties, or null if the file is missing or has no broker id. */
   readonly meta: Identity | null
   /** The contents of meta.properties, or null if the file is missing. */
   readonly metaText: string | null
@@ -118,7 +118,10 @@ export async function readDiskFactsForStart(
   return { dirs, user }
 }
 
-/** The permissions that Kafka needs. It writes segments, indexes and its lock in place, and replaces other files. */
+/**
+ * Returns the permission bits that Kafka needs on an entry. Kafka writes segments, indexes and its lock file in place.
+ * It replaces other files instead of writing to them, so those only need to be readable.
+ */
 function neededPermissions({ name, info }: Entry): number {
   if (info.kind === 'directory') return 7
   return /\.(log|index|timeindex|txnindex|lock)$/.test(name) ? 6 : 4
@@ -223,7 +226,10 @@ async function readDir(
   }
 }
 
-/** `known` is an inspection that found no fault in the log's small files. If it is null, they are read again. */
+/**
+ * Reads the facts about a log's folder. `known` is the inspected log if its partition.metadata and epoch checkpoint had
+ * no fault. If `known` is null, both files are read again.
+ */
 async function readFolder(
   files: Files,
   path: string,
@@ -251,7 +257,8 @@ async function readFolder(
   }
   const segmentOf = ({ name }: Entry): UnexpectedLogFile['segment'] => {
     const base = /^\d{20}/.exec(name)?.[0]
-    // A remedy's draft file counts as a trace of its segment even if the indexes are gone too.
+    // A remedy prepares a replacement segment under a temporary name (`isDraft`). Such a file shows that the segment
+    // existed, even if its `.log` file and its indexes are all missing.
     const hasTrace =
       (isDraft(name) && name.startsWith(`${base}.log.`)) ||
       ['log', 'index', 'timeindex'].some((suffix) => sizeOf(`${base}.${suffix}`) !== undefined)
