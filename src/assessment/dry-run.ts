@@ -7,7 +7,7 @@ import { isEmptyLog } from '../kafka/replication/rank.js'
 import { NONE } from '../lib/shared-lists.js'
 import { type Assessment, assessing } from './assessment.js'
 import { committedRanges, isInIsrOrElr } from './steps/cost.js'
-import { rangesLostByFollowing } from './steps/findings.js'
+import { rangesTruncatedOnReturn } from './steps/findings.js'
 import { worldAfter } from './steps/forecast.js'
 import { type Partition, type Replica, replicaOnBroker, seemsUnwritten } from './steps/partition.js'
 import { STEP_CODES, type Step, type StepCode } from './steps/step.js'
@@ -179,7 +179,7 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
         const started = replicaOnBroker(before.replicas, action.broker)
         if (started?.access !== 'away' || typeof leader !== 'number') return null
         if (before.state.leader === null) return takeover(before, replicaOnBroker(before.replicas, leader))
-        const truncated = rangesLostByFollowing(before, started)
+        const truncated = rangesTruncatedOnReturn(before, started)
         const unknownOn = started.isOwed ? [started.broker] : NONE
         return truncated.length + unknownOn.length === 0 ? null : { ...kept, truncated, unknownOn }
       }

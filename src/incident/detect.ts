@@ -2,11 +2,11 @@ import { byPartition } from '../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, sameTopic } from '../kafka/cluster/snapshot.js'
 import { clusterContext } from '../kafka/replication/planning-context.js'
-import { alarmsAndDoubts, type ExaminedReading } from './detectors/alarms.js'
+import { alarmsAndPossiblyEmptiedLeaders, type ReadingWithAlarmFindings } from './detectors/alarms.js'
 import { brokersWithOnlyEmptyLogs } from './detectors/all-empty.js'
 import { type PredictedElection, predictElection } from './detectors/broker-alarms.js'
-import type { LogsOfReading } from './detectors/held-logs.js'
-import type { LeaderLogsReading } from './detectors/led-by-emptied.js'
+import type { ReplicaLogLookup } from './detectors/held-logs.js'
+import type { EmptiedLeaderEvidence } from './detectors/led-by-emptied.js'
 import {
   hasNothingToRemember,
   NOTHING_REMEMBERED,
@@ -28,8 +28,8 @@ const MOST_ROUNDS = 4
 export function* examining(
   snapshot: ClusterSnapshot,
   offline: readonly PartitionEvidence[],
-  led: LeaderLogsReading,
-): Generator<void, ExaminedReading> {
+  led: EmptiedLeaderEvidence,
+): Generator<void, ReadingWithAlarmFindings> {
   const context = clusterContext(snapshot)
   const read = byPartition(offline)
   const touches: PredictedElection[] = []
@@ -52,13 +52,13 @@ export function* examining(
 }
 
 /** Repeats the detectors until nothing is added: an emptied log can show that others in its directory were emptied, too. */
-export function detected(before: RememberedFacts, examined: ExaminedReading): RememberedFacts {
+export function detected(before: RememberedFacts, examined: ReadingWithAlarmFindings): RememberedFacts {
   const { snapshot } = examined
   const logs = logsOf(examined.offline, examined.led.suspects)
   let remembered = withReplacedDisks(before, snapshot)
   for (let round = 0; round < MOST_ROUNDS; round += 1) {
     const last = remembered
-    const { alarms, unsure } = alarmsAndDoubts(examined, last)
+    const { alarms, unsure } = alarmsAndPossiblyEmptiedLeaders(examined, last)
     const doubtful = unsure.flatMap(({ why, partitions }) => (why === 'unread' ? [] : partitions))
     remembered = sighted(last, { shown: { alarms, doubtful }, snapshot, logs })
     if (sameRememberedFacts(last, remembered)) break
@@ -66,9 +66,12 @@ export function detected(before: RememberedFacts, examined: ExaminedReading): Re
   return remembered
 }
 
-export function logsOf(offline: readonly PartitionEvidence[], led: readonly PartitionEvidence[] = []): LogsOfReading {
+export function logsOf(
+  offline: readonly PartitionEvidence[],
+  led: readonly PartitionEvidence[] = [],
+): ReplicaLogLookup {
   let logs: ReturnType<typeof byPartition<PartitionEvidence>> | undefined
-  const evidenceOf: LogsOfReading['evidenceOf'] = (partition) => {
+  const evidenceOf: ReplicaLogLookup['evidenceOf'] = (partition) => {
     logs ??= byPartition([...led, ...offline])
     return logs.get(partition)
   }

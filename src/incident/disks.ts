@@ -3,7 +3,7 @@ import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js
 import type { StopKind } from '../kafka/replication/return-effect.js'
 import { hostPath, parseHostPath } from '../lib/files/host-path.js'
 import { dirsOfTarget } from './copies.js'
-import { type Declaration, type DiskState, describesNextStart } from './detectors/declarations.js'
+import { type Declaration, type DiskState, declarationAppliesToNextStart } from './detectors/declarations.js'
 import { isSurelyEmptied, seenEmptyLogLookup } from './detectors/seen-empty.js'
 import type { Incident, SeenLog } from './record.js'
 
@@ -63,7 +63,9 @@ function disksOf(
   broker: number,
   wasSeenEmpty: (partition: TopicPartition) => boolean,
 ): BrokerDisks {
-  const pending = (remembered.declarations ?? []).filter((fact) => fact.broker === broker && describesNextStart(fact))
+  const pending = (remembered.declarations ?? []).filter(
+    (fact) => fact.broker === broker && declarationAppliesToNextStart(fact),
+  )
   const whole = pending.find(({ logDir }) => logDir === null)
   const changed = new Map(
     pending.flatMap(({ logDir, disks }) => (logDir === null || disks === 'intact' ? [] : [[logDir, FATES[disks]]])),

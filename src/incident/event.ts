@@ -1,9 +1,9 @@
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import type { ClusterSnapshot, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
-import type { ExaminedReading } from './detectors/alarms.js'
+import type { ReadingWithAlarmFindings } from './detectors/alarms.js'
 import type { Declaration } from './detectors/declarations.js'
-import type { LogsOfReading } from './detectors/held-logs.js'
+import type { ReplicaLogLookup } from './detectors/held-logs.js'
 import type { EmptyLogFindings } from './detectors/seen-empty-now.js'
 import type { ElectionWithEvidence, SavedLog } from './detectors/unread-disks.js'
 import type { DirectoriesRead } from './observe-directories.js'
@@ -48,12 +48,12 @@ export interface AdvisedNodes {
 export interface Sighted {
   readonly shown: EmptyLogFindings
   readonly snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs' | 'readAt' | 'brokers' | 'controllers'>
-  readonly logs: LogsOfReading
+  readonly logs: ReplicaLogLookup
 }
 
 /** The events that change the safety facts alone. They are stored even if the rest of the record is damaged. */
 export type FactEvent =
-  | { readonly type: 'detected'; readonly examined: ExaminedReading }
+  | { readonly type: 'detected'; readonly examined: ReadingWithAlarmFindings }
   | ({ readonly type: 'sighted' } & Sighted)
   | { readonly type: 'wipesAcknowledged' }
   /** `report`: the plan's file, where it is handed to Kafka's own tools. Null: this program is about to elect. */

@@ -5,7 +5,7 @@ import { runAtOnce } from '../lib/slices.js'
 import { changed } from './change-watched.js'
 import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } from './copies.js'
 import { detected, sighted } from './detect.js'
-import { type Declaration, describesNextStart } from './detectors/declarations.js'
+import { type Declaration, declarationAppliesToNextStart } from './detectors/declarations.js'
 import type { RememberedFacts } from './detectors/remembered.js'
 import { hasNothingToRemember } from './detectors/remembered.js'
 import { rememberedEmptyReplicaLookup, withLossesMarkedReported } from './detectors/seen-empty.js'
@@ -235,7 +235,7 @@ function advised({ remembered, progress }: Incident, { next, nodes, at }: EventO
     if (progress.isRoutine) return { remembered, progress: NO_PROGRESS }
     const { declarations = [], ...rest } = remembered
     // Only a broker that will not return outlasts the incident.
-    const lasting = declarations.filter(describesNextStart)
+    const lasting = declarations.filter(declarationAppliesToNextStart)
     const timeline = [...progress.timeline, { at, text: 'No step is left.', step: null }]
     return {
       remembered: lasting.length === 0 ? rest : { ...rest, declarations: lasting },

@@ -10,7 +10,7 @@ import type { Hosts } from '../salvage/files/hosts.js'
 import { identityOf, openLogDirs, pathsOf } from '../salvage/log-dir/mounted-log-dir.js'
 import { MANIFEST_NAME } from '../salvage/manifest-file.js'
 import { brokerDiskAccess } from './drive/performing.js'
-import type { DeclarePorts } from './drive/statement.js'
+import type { DiskDeclarationPorts } from './drive/statement.js'
 import type { RecordPorts } from './read/read-assessment.js'
 
 /** What a front end has of a cluster before it is connected. */
@@ -25,7 +25,13 @@ export interface LocalState {
 }
 
 /** The guide's ports on this machine's files. */
-export function localPorts({ folder, memory, journals, servers, hosts }: LocalState): RecordPorts & DeclarePorts {
+export function localPorts({
+  folder,
+  memory,
+  journals,
+  servers,
+  hosts,
+}: LocalState): RecordPorts & DiskDeclarationPorts {
   return {
     memory,
     progress: nodeProgressStore(folder),

@@ -15,7 +15,7 @@ import {
 import { restoredByToolText } from '../election/apply/restore-guard.js'
 import { electedOf } from '../election/note-election.js'
 import type { UnreadDisk } from '../incident/detectors/unread-disks.js'
-import { saveDisksSteps } from '../incident/detectors/unread-disks-advice.js'
+import { adviceToSaveUnreadDisks } from '../incident/detectors/unread-disks-advice.js'
 import { knownLog, type ReplicaRead } from '../kafka/cluster/replica-log.js'
 import { byTopicPartition, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { count, counted, durationText, lossText, lostOffsetsText, secondsText, utcText } from '../lib/text/wording.js'
@@ -196,7 +196,7 @@ function remediesView({ report, salvage }: Run, unread: readonly UnreadDisk[], p
   return [
     ...listed(reordered, 'danger'),
     ...(report.openJournal === null ? [] : run(open, 'restore', ...place.connectionOptions)),
-    ...saveDisksSteps(unread).flatMap(({ text, words }) => run(text, ...words)),
+    ...adviceToSaveUnreadDisks(unread).flatMap(({ text, words }) => run(text, ...words)),
     ...folders.flatMap((folder) => run('Look at the saved records:', 'salvage', 'show', folder)),
     ...(folders.length === 0
       ? []

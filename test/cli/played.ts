@@ -7,7 +7,7 @@ import { demoHosts, demoOperator } from '../../src/cli/tasks/demo-operator.js'
 import { driveSession } from '../../src/cli/tasks/driving.js'
 import { withOperator } from '../../src/cli/tasks/operator.js'
 import { type Session, type SessionRead, withSession } from '../../src/cli/tasks/session.js'
-import { Driver, type StepTurnResult } from '../../src/recovery/drive/driver.js'
+import { Driver, type StepAttemptResult } from '../../src/recovery/drive/driver.js'
 import type { Operator } from '../../src/recovery/drive/operator.js'
 import { checkScenario } from '../../src/simulator/scenario.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
@@ -34,7 +34,7 @@ export interface Played {
   auto(
     operator?: Partial<Operator>,
     profile?: string,
-  ): Promise<{ readonly turn: StepTurnResult; readonly said: string }>
+  ): Promise<{ readonly turn: StepAttemptResult; readonly said: string }>
 }
 
 export async function played(given: object, ...connection: readonly string[]): Promise<Played> {

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { listActions } from '../../src/console/app/list-actions.js'
 import { runAtOnce } from '../../src/lib/slices.js'
-import { previewingDryRun } from '../../src/recovery/drive/ceremony.js'
+import { buildDryRunPreviewInSlices } from '../../src/recovery/drive/ceremony.js'
 import { sentences } from '../../src/views/document.js'
 import { dryRunView } from '../../src/views/dry-run.js'
 import { WatchedNight } from '../recovery/watch/watched-night.js'
@@ -26,7 +26,7 @@ function night(): WatchedNight {
 }
 
 function approve({ control, data }: NightConsole): void {
-  const table = dryRunView(runAtOnce(previewingDryRun(data.steps.assessment!, data.place, true)))
+  const table = dryRunView(runAtOnce(buildDryRunPreviewInSlices(data.steps.assessment!, data.place, true)))
   void control.ask({ label: 'Type: recover', expected: 'recover', table })
 }
 

@@ -6,7 +6,7 @@ import type { Verdict } from '../../src/assessment/steps/verdicts.js'
 import type { ConsoleData } from '../../src/console/model/console-data.js'
 import { comparedPartition } from '../../src/console/screens/compare/compared.js'
 import { planToJson } from '../../src/election/files/plan-json.js'
-import { describesNextStart } from '../../src/incident/detectors/declarations.js'
+import { declarationAppliesToNextStart } from '../../src/incident/detectors/declarations.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { ACCEPTABLE_CODES } from '../../src/kafka/replication/planning-context.js'
 import { summaryOf } from '../../src/recovery/watch/outage.js'
@@ -53,7 +53,7 @@ function judgeOf({ steps, incident }: Assessment, name: string): (claim: Claim) 
   const leaders = first?.action.kind === 'elect' && !isAsked ? first.action.leaders : []
   const elected = leaders.find((one) => partitionName(one) === name)?.leader ?? null
   const lost = (incident.remembered.declarations ?? [])
-    .filter((fact) => describesNextStart(fact) && fact.logDir === null && fact.disks !== 'intact')
+    .filter((fact) => declarationAppliesToNextStart(fact) && fact.logDir === null && fact.disks !== 'intact')
     .map(({ broker }) => broker)
   const starting = steps.filter(({ kind, state }) => kind === 'start' && state === 'ready').map(({ broker }) => broker)
   return ({ verdict, leader, awaited = [], blocked = [] }) => [

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Approval } from '../../src/assessment/approval.js'
 import type { Assessment } from '../../src/assessment/assessment.js'
 import { type DryRun, dryRunning, dryRunningIfKilled } from '../../src/assessment/dry-run.js'
-import { openDiskInquiries } from '../../src/assessment/steps/phases.js'
+import { diskStepsDueNow } from '../../src/assessment/steps/phases.js'
 import { worldOf } from '../../src/assessment/steps/world.js'
 import { totalsOf } from '../../src/incident/totals.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
@@ -54,7 +54,7 @@ function secondApprovals(runs: readonly DryRun[]): { needless: string[]; due: nu
     const next = run.assessment.steps.find(({ kind }) => kind !== 'save')
     if (first === undefined || next?.isUrgent || next?.kind === 'restoreQuorum' || first.step.kind === 'wait') continue
     const beyond = approved?.approval.exceededBy(first)
-    if (beyond !== null && openDiskInquiries(run.assessment).length > 0) {
+    if (beyond !== null && diskStepsDueNow(run.assessment).length > 0) {
       wasAsked ||= approved !== null && first.step.kind === 'declare'
       continue
     }
@@ -96,7 +96,7 @@ function surprises(runs: readonly DryRun[], last: Assessment): string[] | null {
   for (const run of runs) {
     const [first] = run.steps
     if (first === undefined || approved?.approval.exceededBy(first) === null) continue
-    approved = openDiskInquiries(run.assessment).length > 0 ? null : approvalOf(run)
+    approved = diskStepsDueNow(run.assessment).length > 0 ? null : approvalOf(run)
     if (approved?.approval.exceededBy(first) != null) return [`the dry run does not cover its own ${first.step.id}`]
   }
   if (approved === null) return null

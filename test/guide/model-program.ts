@@ -19,7 +19,7 @@ import { recordDiskDeclaration } from '../../src/recovery/drive/declare.js'
 import { importInspectionIntoIncident } from '../../src/recovery/drive/join-inspection.js'
 import { performStep } from '../../src/recovery/drive/perform.js'
 import { performRemedy, planRemedy } from '../../src/recovery/drive/perform-remedy.js'
-import type { PerformerPorts } from '../../src/recovery/drive/performing.js'
+import type { ConfirmedStepPorts } from '../../src/recovery/drive/performing.js'
 import { assessFromRecord } from '../../src/recovery/read/from-record.js'
 import { type RecordPorts, readAssessment } from '../../src/recovery/read/read-assessment.js'
 import { FakeProcesses, MemoryStorage } from '../election/journal/memory-storage.js'
@@ -87,10 +87,10 @@ export async function modelProgram(
     const killed = new Promise<null>((resolve) => {
       onKill = () => resolve(null)
     })
-    const performer: PerformerPorts = {
+    const performer: ConfirmedStepPorts = {
       ...ports,
       // Only the steps that move records use the record requests, which the model lacks.
-      cluster: (isKilled ? dyingAfterWrite(world, cluster, onKill) : cluster) as PerformerPorts['cluster'],
+      cluster: (isKilled ? dyingAfterWrite(world, cluster, onKill) : cluster) as ConfirmedStepPorts['cluster'],
       clock,
       folders: { reports, salvages: reports, salvageIndex: reports },
       clusterName: null,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { stepWords } from '../../src/assessment/steps/text.js'
+import { stepTitleAndReason } from '../../src/assessment/steps/text.js'
 
 const partitions = [{ topic: 'a-topic-with-a-name-that-fills-most-of-a-narrow-screen', partition: 0 }]
 
@@ -10,5 +10,5 @@ test.each([
   const replicas = [{ broker: 3, ranges: [{ from: 0, to: 1082, epoch: 0 }] }]
   const records = partitions.map((partition) => ({ ...partition, replicas }))
   const action = { kind: 'save', disk, offsets: 0, records, failingBrokers: [3] } as const
-  expect(stepWords({ action, partitions }).title).toMatch(says)
+  expect(stepTitleAndReason({ action, partitions }).title).toMatch(says)
 })

@@ -4,7 +4,7 @@ import {
   DECLARATION_PHASES,
   type Declaration,
   DISK_STATES,
-  describesNextStart,
+  declarationAppliesToNextStart,
 } from '../../src/incident/detectors/declarations.js'
 import { NOTHING_REMEMBERED, type RememberedFacts } from '../../src/incident/detectors/remembered.js'
 import { mergeProgress, mergeRemembered } from '../../src/incident/merge.js'
@@ -98,7 +98,7 @@ describe('safety facts', () => {
   ])('declarations that disagree are both set aside: $disks', (ours, theirs) => {
     const only = (declaration: Declaration): RememberedFacts => ({ ...NOTHING_REMEMBERED, declarations: [declaration] })
     const { declarations = [] } = mergeRemembered(only(ours), only(theirs))
-    expect(declarations.filter(describesNextStart)).toEqual([])
+    expect(declarations.filter(declarationAppliesToNextStart)).toEqual([])
     expect(declarations[0]).toEqual({ ...ours, contradiction: expect.stringContaining(`says ${theirs.disks}`) })
   })
 })

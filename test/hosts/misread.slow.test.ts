@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { inspectionDocument, parseInspection } from '../../src/salvage/inspection/inspection.js'
+import { inspectionFileJson, parseInspection } from '../../src/salvage/inspection/inspection.js'
 import { runInProcess } from '../cli/in-process.js'
 import { type Played, played, unwrapped } from '../cli/played.js'
 import { setProperty } from './faults.js'
@@ -188,7 +188,7 @@ describe('the kind of stop', () => {
     const file = await inspected(host.night, [host.a, host.b, addMetadataDir(host)])
     const inspection = parseInspection(readFileSync(file), file)
     const directories = inspection.directories.map(({ isMetadataOnly: _, ...directory }) => directory)
-    writeFileSync(file, JSON.stringify(inspectionDocument({ ...inspection, directories })))
+    writeFileSync(file, JSON.stringify(inspectionFileJson({ ...inspection, directories })))
     await host.night.run('incident', 'import', file)
     expect(stopIn(host)).toBe('unknown')
   })

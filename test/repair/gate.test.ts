@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Assessment } from '../../src/assessment/assessment.js'
 import { type GateInput, gatesOf } from '../../src/assessment/repair/gate.js'
-import { checkStart } from '../../src/assessment/steps/advise.js'
+import { startBlockersAssumingDisks } from '../../src/assessment/steps/advise.js'
 import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
 import type { HeldPartitions } from '../../src/incident/directories.js'
 import type { PartitionEvidence } from '../../src/kafka/cluster/replica-log.js'
@@ -59,7 +59,9 @@ test('through an open gate, an emptied broker leads no partition over replicas w
 test('the blockers are those of checkStart; another leader or a write-off opens the gate', () => {
   const { reading, incident } = assessed([copied])
   const shut = gateFor(copied)
-  expect(shut.blockers).toEqual(checkStart(reading, incident, 1, [{ path: '/data/b', disks: 'emptied' }]))
+  expect(shut.blockers).toEqual(
+    startBlockersAssumingDisks(reading, incident, 1, [{ path: '/data/b', disks: 'emptied' }]),
+  )
   expect(shut.holds).toMatchObject([{ reason: 'named', namedIn: ['ELR', 'last known ELR'], otherCopies: 'yes' }])
   expect(gateFor(copied, { writtenOff: new Set(['orders-0']) })).toMatchObject({
     open: true,

@@ -1,8 +1,8 @@
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { byTopicPartition, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Assessment } from '../assessment.js'
-import { checkStart } from '../steps/advise.js'
-import type { ChangedDisk } from '../steps/step.js'
+import { startBlockersAssumingDisks } from '../steps/advise.js'
+import type { LogDirChangedSinceLastRun } from '../steps/step.js'
 import { blockersText } from '../steps/text.js'
 
 /** What one partition says against the start of a broker. Other partitions may say more. */
@@ -14,7 +14,7 @@ export interface StartCheck {
   readonly objections: readonly string[]
 }
 
-const EMPTIED: readonly ChangedDisk[] = [{ path: null, disks: 'emptied' }]
+const EMPTIED: readonly LogDirChangedSinceLastRun[] = [{ path: null, disks: 'emptied' }]
 
 /** For each stopped broker of an offline partition that will return: with its old disk, if it has that, and with a new one. */
 export function checkStarts(
@@ -26,12 +26,20 @@ export function checkStarts(
   const alone = { ...reading, snapshot: { ...reading.snapshot, partitions: [state] } }
   const watched = incident.progress.partitions.filter((one) => byTopicPartition(one, partition) === 0)
   const record = { ...incident, progress: { ...incident.progress, partitions: watched } }
-  const check = (broker: number, disk: StartCheck['disk'], changed: readonly ChangedDisk[]): StartCheck => {
+  const check = (
+    broker: number,
+    disk: StartCheck['disk'],
+    changed: readonly LogDirChangedSinceLastRun[],
+  ): StartCheck => {
     // The steps weigh all partitions, and may choose an order that this one alone would not.
     const isNext =
       changed.length === 0 &&
       steps.some((step) => step.kind === 'start' && step.state === 'ready' && step.broker === broker)
-    return { broker, disk, objections: isNext ? [] : blockersText(checkStart(alone, record, broker, changed)) }
+    return {
+      broker,
+      disk,
+      objections: isNext ? [] : blockersText(startBlockersAssumingDisks(alone, record, broker, changed)),
+    }
   }
   return (verdicts.of(partition)?.replicas ?? [])
     .filter(({ broker, returns }) => returns && reading.planning.brokers.get(broker) !== 'up')

@@ -1,5 +1,5 @@
 import { type UnreadDisk, withoutUnreadLogsWhere } from '../../incident/detectors/unread-disks.js'
-import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
+import { unreadLogsToSaveBeforeStart } from '../../incident/detectors/unread-disks-advice.js'
 import type { Directory, HeldPartitions } from '../../incident/directories.js'
 import type { RunRecord } from '../../incident/repair-runs.js'
 import { type BrokerState, partitionName } from '../../kafka/cluster/snapshot.js'
@@ -59,7 +59,9 @@ export function factsOf(
     (one) => !writtenOff.has(partitionName(one)) && reading.directories?.elected.has(partitionName(one)) !== true,
   )
   const seenAt = incident.remembered.seenEmpty.find((one) => one.broker === broker)?.seenAt ?? reading.snapshot.readAt
-  const unreadDisks = disksToSave(incident.remembered, reading.snapshot).filter((disk) => disk.broker === broker)
+  const unreadDisks = unreadLogsToSaveBeforeStart(incident.remembered, reading.snapshot).filter(
+    (disk) => disk.broker === broker,
+  )
   const names = new Set(held.partitions.map(partitionName))
   return {
     assessment,

@@ -2,8 +2,8 @@ import { brokerDisksLookup } from '../../incident/disks.js'
 import type { Incident } from '../../incident/record.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Assessment } from '../assessment.js'
-import { checkStart } from '../steps/advise.js'
-import type { ChangedDisk } from '../steps/step.js'
+import { startBlockersAssumingDisks } from '../steps/advise.js'
+import type { LogDirChangedSinceLastRun } from '../steps/step.js'
 import { blockersText, partitionsText } from '../steps/text.js'
 import { type AffectedPartition, affectedPartitions, mayHaveRole } from './affected-partitions.js'
 import { type Contents, hasFailed } from './contents.js'
@@ -13,10 +13,10 @@ export interface GateHold extends TopicPartition, Pick<AffectedPartition, 'named
   readonly reason: 'named' | 'rolesUnknown'
 }
 
-/** The answer of `checkStart` for one state of the broker's directories, without what was written off. */
+/** The answer of `startBlockersAssumingDisks` for one state of the broker's directories, without what was written off. */
 export interface Gate {
   readonly open: boolean
-  readonly blockers: ReturnType<typeof checkStart>
+  readonly blockers: ReturnType<typeof startBlockersAssumingDisks>
   /** What an election or a write-off takes off the gate; by topic, then partition. */
   readonly holds: readonly GateHold[]
   /** Would keep it shut, and were written off by name. */
@@ -86,8 +86,8 @@ function checkGate(assessment: Assessment, input: GateInput, dirs: readonly Gate
   // The record knows log by log what is empty in a directory with which the broker has run.
   const changed = dirs
     .filter(({ held, isEmptied, isKept }) => isKept === true || !isEmptied || hasFailed(held))
-    .map(({ path, isKept }): ChangedDisk => ({ path, disks: isKept === true ? 'intact' : 'emptied' }))
-  const found = checkStart(reading, incident, broker, hasLostAllDisks(incident, broker) ? [] : changed)
+    .map(({ path, isKept }): LogDirChangedSinceLastRun => ({ path, disks: isKept === true ? 'intact' : 'emptied' }))
+  const found = startBlockersAssumingDisks(reading, incident, broker, hasLostAllDisks(incident, broker) ? [] : changed)
   const blocked = new Set(found.flatMap(({ partition }) => (partition === null ? [] : partitionName(partition))))
   const emptied = dirs.flatMap(({ held, isKept }) => (isKept === true ? [] : held))
   const names = new Set(emptied.flatMap(({ partitions }) => partitions.map(partitionName)))

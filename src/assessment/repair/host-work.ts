@@ -1,4 +1,4 @@
-import { type SaveDisksStep, saveOldDiskSteps } from '../../incident/detectors/unread-disks-advice.js'
+import { adviceToSaveReplacedDisks, type UnreadDiskSaveAdvice } from '../../incident/detectors/unread-disks-advice.js'
 import type { RepairFacts } from './facts.js'
 import type { RepairMethod } from './method.js'
 
@@ -135,9 +135,9 @@ function removeWork(repair: RepairFacts): HostWork {
 
 /** How to save what only the disk that is taken out holds. */
 function saveOldDisk({ unreadOnDisk }: RepairFacts): HostAction[] {
-  return saveOldDiskSteps(unreadOnDisk).flatMap(savingActions)
+  return adviceToSaveReplacedDisks(unreadOnDisk).flatMap(savingActions)
 }
 
-export function savingActions({ text, words }: Pick<SaveDisksStep, 'text' | 'words'>): HostAction[] {
+export function savingActions({ text, words }: Pick<UnreadDiskSaveAdvice, 'text' | 'words'>): HostAction[] {
   return [say(text), ...(words.length === 0 ? [] : [{ kind: 'program', words } as const])]
 }

@@ -2,33 +2,33 @@ import type { Declaration } from '../../incident/detectors/declarations.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Incident, StepSummary } from '../../incident/record.js'
 import { update } from '../../incident/update.js'
-import { type Blocker, blockersOf } from './check-start.js'
-import { computeFindingsInSlices } from './findings.js'
+import { type Blocker, startBlockersOf } from './check-start.js'
+import { groupPartitionsByRiskInSlices } from './findings.js'
 import { worldAfter, worldAfterStop } from './forecast.js'
 import { runsInspectCommand } from './inspect-rules.js'
 import { mayReturnWithRecords, type Partition } from './partition.js'
 import { phaseOf } from './phases.js'
 import {
+  brokerToConfirmDownBeforeStart,
   endsForecast,
-  nodeStatesAfter,
-  nodeStatesOf,
-  safeguardedProposals,
-  unconfirmedStopBlocking,
-  unconfirmedStopsIn,
+  nextStepsWithSafeguards,
+  stoppedBrokersThatMayRestart,
+  votersAndUnconfirmedStopsAfter,
+  votersAndUnconfirmedStopsOf,
 } from './safeguards.js'
 import {
   type Action,
   brokerOfAction,
-  type ChangedDisk,
   isPartOfLogCopy,
   isPrecaution,
   isProtectiveStop,
+  type LogDirChangedSinceLastRun,
   type ProposedStep,
   type RecoveryAdvice,
   type Step,
   stepKey,
 } from './step.js'
-import { stepWords } from './text.js'
+import { stepTitleAndReason } from './text.js'
 import { STEP_TRAITS } from './traits.js'
 import { buildWorldInSlices, type LazyWorld, worldOf } from './world.js'
 
@@ -45,11 +45,11 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
   const failed = new Set(results.filter(({ result }) => result === 'failed').map(({ id }) => id))
   const steps: Step[] = []
   let world = yield* buildWorldInSlices(lazyWorld)
-  let nodes = nodeStatesOf(world)
+  let nodes = votersAndUnconfirmedStopsOf(world)
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
   while (steps.length < most) {
-    yield* computeFindingsInSlices(world)
-    const proposals = safeguardedProposals(world, nodes)
+    yield* groupPartitionsByRiskInSlices(world)
+    const proposals = nextStepsWithSafeguards(world, nodes)
     if (proposals.length === 0) break
 
     const state = steps.length === 0 ? 'ready' : 'blocked'
@@ -58,7 +58,7 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
       usedIds.add(id)
       steps.push(stepOf(proposed, id, state, failed.has(id)))
       yield
-      nodes = nodeStatesAfter(world, nodes, proposed)
+      nodes = votersAndUnconfirmedStopsAfter(world, nodes, proposed)
       world = worldAfter(world, proposed)
     }
     if (proposals.some(({ action }) => endsForecast(world, action))) break
@@ -92,11 +92,11 @@ function withEarlyQuestions(steps: readonly Step[], asked: ReadonlySet<string>):
  * Lists the reasons why a broker must not be started, or restarted if it runs. An empty list means that it may start.
  * `changed` names directories to assume in another state, such as emptied. The incident state is not modified.
  */
-export function checkStart(
+export function startBlockersAssumingDisks(
   reading: Reading,
   incident: Incident,
   broker: number,
-  changed: readonly ChangedDisk[],
+  changed: readonly LogDirChangedSinceLastRun[],
 ): readonly Blocker[] {
   const at = reading.snapshot.readAt
   const declarations = changed.map(
@@ -114,9 +114,9 @@ export function checkStart(
   const assumed = update(incident, { type: 'declared', declarations, isOldDiskBack: false, at })
   const world = worldOf(reading, assumed)
   const isRunning = world.hosts.get(broker)?.state === 'up'
-  const unheld = unconfirmedStopBlocking(world, unconfirmedStopsIn(world), broker)
+  const unheld = brokerToConfirmDownBeforeStart(world, stoppedBrokersThatMayRestart(world), broker)
   const blockers: readonly Blocker[] = [
-    ...blockersOf(isRunning ? worldAfterStop(world, broker) : world, broker),
+    ...startBlockersOf(isRunning ? worldAfterStop(world, broker) : world, broker),
     ...(unheld === null ? [] : [{ code: 'unheld', holder: unheld, partition: null } as const]),
   ]
   if (changed.every(({ disks }) => disks === 'intact')) return blockers
@@ -162,7 +162,7 @@ function stepOf(proposed: ProposedStep, id: string, state: Step['state'], hasFai
     id,
     kind,
     state,
-    ...stepWords(proposed, state),
+    ...stepTitleAndReason(proposed, state),
     broker: brokerOfAction(action) ?? (kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : null),
     partitions: proposed.partitions,
     action,

@@ -7,25 +7,30 @@ import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { addTo } from '../../lib/groups.js'
 import {
   type Blocker,
-  blockersOf,
   brokersToStop,
   needsDiskRead,
   partitionsWithRecordsOnlyOnDisk,
+  startBlockersOf,
   unsavedRangesOnBroker,
 } from './check-start.js'
 import { isCheaper, truncatedOffsetsIn, ZERO_COST } from './cost.js'
-import { leaderAfterStart, partitionFindingsOf, unsavedTruncatedByLeaders } from './findings.js'
+import { leaderAfterStart, risksOfPartition, unsavedOffsetsLostIfElected } from './findings.js'
 import { worldAfter, worldAfterStop } from './forecast.js'
 import { isFailedDirRemedied, knownStartFaults, manualFixBeforeStart } from './host-rules.js'
 import { mayStopLastLeaderAgain } from './outlook.js'
 import { mayReturnWithRecords, type Partition, type Replica, replicaOnBroker } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
-import { saveBeforeTruncation, saveBeforeUnreadLeader, saveFromBrokers, saveRangesFromDisk } from './save-rules.js'
-import type { ChangedDisk, ProposedStep, StepCode, StopCause } from './step.js'
-import type { BrokerHost, World } from './world.js'
+import {
+  saveBeforeTruncation,
+  saveBeforeUnreadReplicaMayLead,
+  saveFromBrokers,
+  saveRangesFromDisk,
+} from './save-rules.js'
+import type { LogDirChangedSinceLastRun, ProposedStep, StepCode, StopCause } from './step.js'
+import type { BrokerWithDisks, World } from './world.js'
 
 /** Stops a broker that leads, or may be elected, with an emptied or shorter log. Its own records are saved first. */
-export function stopDangerous(world: World): ProposedStep | null {
+export function stopBrokerThatEndangersRecords(world: World): ProposedStep | null {
   const [first] = brokersToStop(world)
   if (first === undefined) return null
   const [broker, affected] = first
@@ -81,7 +86,7 @@ export function startBroker(world: World): ProposedStep | readonly ProposedStep[
     if (host === undefined || path.awaitCopy.has(id)) continue
     if (place > 0 && isCheaper(path.best.cost, path.orderStartingWith(id).cost, 'remote')) continue
     if (place > 0 && path.truncatingFirst.has(id) && !path.truncatingFirst.has(path.best.brokers[0] ?? id)) continue
-    const blockers = blockersOf(host.state === 'up' ? worldAfterStop(world, id) : world, id)
+    const blockers = startBlockersOf(host.state === 'up' ? worldAfterStop(world, id) : world, id)
     if (blockers.length > 0) {
       if (blockers.every(({ code }) => SOLVED_BY_SAVING.has(code)))
         preparations.push(() => prepareStart(world, id, blockers))
@@ -90,7 +95,7 @@ export function startBroker(world: World): ProposedStep | readonly ProposedStep[
     const fix = manualFixBeforeStart(world, host)
     if (fix === null) {
       const proposed =
-        (mayLeadUnread(world, id) ? saveBeforeUnreadLeader(world) : null) ??
+        (mayLeadUnread(world, id) ? saveBeforeUnreadReplicaMayLead(world) : null) ??
         stopAgain(world, id) ??
         startOrRepairStep(world, host)
       return proposed.action.kind === 'start'
@@ -120,7 +125,7 @@ function stopAgain(world: World, starting: number): ProposedStep | null {
     if (!wasStarted(broker) || !mayStopLastLeaderAgain(world, broker)) continue
     const { cost } = cheapestRecoveryOf(worldAfter(world, stopStep(world, broker, 'unflushed', affected))).best
     if (isCheaper(cost, cheapestRecoveryOf(world).best.cost, 'unflushed'))
-      return saveBeforeUnreadLeader(world) ?? nextStepTowardsStop(world, broker, 'unflushed', affected)
+      return saveBeforeUnreadReplicaMayLead(world) ?? nextStepTowardsStop(world, broker, 'unflushed', affected)
   }
   return null
 }
@@ -140,7 +145,7 @@ function independentStarts(world: World, first: number): ProposedStep[] {
   return path.best.brokers.flatMap((id) => {
     const host = world.hosts.get(id)
     if (host === undefined || host.state === 'up' || id === first || path.awaitCopy.has(id)) return []
-    return manualFixBeforeStart(world, host) === null && blockersOf(world, id).length === 0
+    return manualFixBeforeStart(world, host) === null && startBlockersOf(world, id).length === 0
       ? startOrRepairStep(world, host)
       : []
   })
@@ -151,7 +156,7 @@ const SOLVED_BY_SAVING: ReadonlySet<Blocker['code']> = new Set(['unsaved', 'unre
 /** Saves the readable records that a start would truncate, and then asks for the disk with the remaining records. */
 function prepareStart(world: World, broker: number, blockers: readonly Blocker[]): ProposedStep | null {
   const unsaved = saveBeforeTruncation(world, (partition) =>
-    unsavedTruncatedByLeaders(partition, leadersAfter(partition, broker), broker),
+    unsavedOffsetsLostIfElected(partition, leadersAfter(partition, broker), broker),
   )
   const holder = blockers[0]?.holder ?? null
   if (unsaved !== null || holder === null) return unsaved
@@ -175,20 +180,20 @@ function mayLeadUnread(world: World, broker: number): boolean {
 }
 
 function leadersAfter(partition: Partition, broker: number): readonly number[] {
-  return partitionFindingsOf(partition).starts.find((start) => start.broker === broker)?.leaders ?? []
+  return risksOfPartition(partition).starts.find((start) => start.broker === broker)?.leaders ?? []
 }
 
 /** The step that starts a broker, with what that start brings back and truncates. A running broker is stopped first. */
-function startOrRepairStep(world: World, host: BrokerHost): ProposedStep {
+function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
   const { id: broker, state, failedDirs, disks } = host
   if (state === 'up') return nextStepTowardsStop(world, broker, 'repair', [])
 
   const declared = disks.pending.filter((fact) => fact.logDir !== null || fact.disks !== 'intact')
-  const changed: ChangedDisk[] = [
+  const changed: LogDirChangedSinceLastRun[] = [
     ...declared.map(({ logDir, disks: state }) => ({ path: logDir, disks: state })),
     ...failedDirs
       .filter((path) => !declared.some(({ logDir }) => logDir === null || logDir === path))
-      .map((path): ChangedDisk => ({ path, disks: 'intact' })),
+      .map((path): LogDirChangedSinceLastRun => ({ path, disks: 'intact' })),
   ]
   const path = cheapestRecoveryOf(world)
   const own = path.partitions.filter(({ replicas }) =>
@@ -282,7 +287,7 @@ function askForDiskOrGiveUp({ hosts }: World, broker: number, partitions: readon
  * Asks where a disk is mounted, before any step depends on it. It asks about disks that were declared readable, and
  * about disks that may hold committed records which even the cheapest order of starts puts at risk.
  */
-export function askForMounts(world: World): ProposedStep[] {
+export function askWhereDisksAreMounted(world: World): ProposedStep[] {
   const { hosts, incident } = world
   const unsure = new Map<number, TopicPartition[]>()
   for (const host of hosts.values()) {
@@ -306,7 +311,7 @@ export function askForMounts(world: World): ProposedStep[] {
 }
 
 /** Asks for a disk that was declared readable and may still hold unsaved records, or proposes to give it up. */
-export function findReadableDisk(world: World): ProposedStep | null {
+export function askToMountOrGiveUpDisk(world: World): ProposedStep | null {
   for (const host of world.hosts.values()) {
     const { id, disks } = host
     if (disks.isGivenUp || !disks.pending.some((fact) => fact.disks === 'readable')) continue

@@ -5,7 +5,7 @@ import { hasRole, type PartitionState, type TopicPartition } from '../../kafka/c
 import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { addTo } from '../../lib/groups.js'
 import { isCheaper } from './cost.js'
-import { partitionFindingsOf, partitionsByFinding, unsavedTruncatedByLeaders } from './findings.js'
+import { partitionsByRisk, risksOfPartition, unsavedOffsetsLostIfElected } from './findings.js'
 import { worldAfterStop } from './forecast.js'
 import { electionCandidateOf } from './outlook.js'
 import {
@@ -18,7 +18,7 @@ import {
   type UnsavedOffsets,
 } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
-import type { BrokerHost, World } from './world.js'
+import type { BrokerWithDisks, World } from './world.js'
 
 /** Why a broker must not start yet. */
 export interface Blocker {
@@ -69,8 +69,8 @@ export function brokersToStop(world: World): ReadonlyMap<number, readonly Partit
   const known = stopsCache.get(world)
   if (known !== undefined) return known
   const found = new Map<number, Partition[]>()
-  for (const partition of partitionsByFinding(world).endangered) {
-    for (const { broker, holders } of partitionFindingsOf(partition).dangers) {
+  for (const partition of partitionsByRisk(world).endangered) {
+    for (const { broker, holders } of risksOfPartition(partition).dangers) {
       const isOpen = holders.some(
         (replica) => replica.access !== 'away' || !isSavedOrGivenUp(world, partition, replica.broker),
       )
@@ -114,7 +114,7 @@ export function possiblyEmptiedBrokers({ declared }: World, { state, replicas, i
 }
 
 /** Whether a disk that was declared readable still has to be read here, because it may hold the only copy of records. */
-export function needsDiskRead(world: World, { id, disks }: BrokerHost): boolean {
+export function needsDiskRead(world: World, { id, disks }: BrokerWithDisks): boolean {
   const { pending, mounts, unreadMounts, isGivenUp } = disks
   if (isGivenUp || !pending.some((fact) => fact.disks === 'readable')) return false
   if (mounts.length > 0) return unreadMounts.length > 0
@@ -129,7 +129,7 @@ export function partitionsWithRecordsOnlyOnDisk(world: World, broker: number): T
     if (replica === undefined || replica.access !== 'away' || replica.fate === 'lost' || replica.source !== null)
       return false
     if (state.leader !== null)
-      return replica.isOwed || partitionFindingsOf(partition).unsaved.some((entry) => entry.replica === replica)
+      return replica.isOwed || risksOfPartition(partition).unsaved.some((entry) => entry.replica === replica)
     if (replica.held === null || !replica.isExact) return true
     const own = withoutRanges(rangesOf(replica.held), secured)
     const log = electionCandidateOf(world, partition)?.log
@@ -153,7 +153,7 @@ export function findActiveAlarm({ reading }: World, code: Alarm['code']): Alarm 
  * - The start makes the controller look at every offline partition, even those without a replica on this broker, and
  * elect a running replica that has an emptied or shorter log.
  */
-export function blockersOf(world: World, broker: number): Blocker[] {
+export function startBlockersOf(world: World, broker: number): Blocker[] {
   const general = (code: Blocker['code']): Blocker => ({ code, holder: null, partition: null })
   const blockers = [
     ...(findActiveAlarm(world, 'noQuorum') === undefined ? [] : [general('noQuorum')]),
@@ -174,7 +174,7 @@ export function blockersOf(world: World, broker: number): Blocker[] {
   for (const blocker of costlier.values()) blockers.push(blocker)
   for (const partition of world.partitions) {
     const { state } = partition
-    const { starts, touched } = partitionFindingsOf(partition)
+    const { starts, touched } = risksOfPartition(partition)
     if (touched?.access === 'silent') blockers.push({ code: 'silent', holder: touched.broker, partition: state })
     const effect = starts.find((start) => start.broker === broker)
     if (effect === undefined) continue
@@ -208,8 +208,8 @@ function unsavedRisks(partition: Partition, { broker, leaders }: StartEffect, co
   if (leaders.length === 0) return []
   const follows = ({ replica }: UnsavedOffsets): boolean =>
     replica.broker === broker ? leaders.some((id) => id !== broker) : replica.access !== 'away'
-  const truncated = countsAnyLeader ? unsavedTruncatedByLeaders(partition, leaders, broker) : []
-  const unsaved = partitionFindingsOf(partition).unsaved.filter(follows).concat(truncated)
+  const truncated = countsAnyLeader ? unsavedOffsetsLostIfElected(partition, leaders, broker) : []
+  const unsaved = risksOfPartition(partition).unsaved.filter(follows).concat(truncated)
   return [...new Set(unsaved.map(({ replica }) => replica))].map(({ source, broker: holder }) => ({
     code: source === null ? 'unreadDisk' : 'unsaved',
     holder,
@@ -271,8 +271,8 @@ export function uncleanElectionTopics(world: World, stopped: readonly (readonly 
   const note = ({ topic, replicas }: PartitionState, mayStart: boolean): void => {
     if (replicas.length > 1) atRisk.set(topic, mayStart || atRisk.get(topic) === true)
   }
-  for (const partition of isLive ? partitionsByFinding(world).offline : []) {
-    note(partition.state, partitionFindingsOf(partition).starts.length > 0)
+  for (const partition of isLive ? partitionsByRisk(world).offline : []) {
+    note(partition.state, risksOfPartition(partition).starts.length > 0)
   }
   for (const state of stopped.flat().length === 0 ? [] : snapshot.partitions) {
     if (state.leader !== null && stopped.some((group) => state.isr.every((id) => group.includes(id)))) note(state, true)

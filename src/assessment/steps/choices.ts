@@ -17,7 +17,10 @@ export interface OperatorChoices extends Pick<Draft, 'entries'> {
 export const NO_CHOICES: OperatorChoices = { entries: new Map() }
 
 /** Whether the choices were saved before this incident began. A partition that was excluded then must not stay offline now. */
-export function isOfEarlierIncident({ savedAt }: Pick<OperatorChoices, 'savedAt'>, { id }: Progress): boolean {
+export function areChoicesFromEarlierIncident(
+  { savedAt }: Pick<OperatorChoices, 'savedAt'>,
+  { id }: Progress,
+): boolean {
   return savedAt !== undefined && id !== null && savedAt < new Date(id)
 }
 

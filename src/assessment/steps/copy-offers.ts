@@ -6,7 +6,7 @@ import {
   type Partition,
   type Replica,
   replicaOnBroker,
-  replicasAndDisksBestFirst,
+  replicasAndOldDisksBestFirst,
 } from './partition.js'
 import { LOG_COPY_STEP_KEYS } from './step.js'
 import type { World } from './world.js'
@@ -85,7 +85,7 @@ function offersIn(world: World): LogCopyOffer[] {
 
 /** The replica on a mounted old disk, if it has the best log and every known log that will return lacks some of it. */
 function bestOnReadableDisk(state: PartitionState, replicas: readonly Replica[]): Replica | null {
-  const [best] = replicasAndDisksBestFirst({ state, replicas }, ({ source }) => source === 'disk')
+  const [best] = replicasAndOldDisksBestFirst({ state, replicas }, ({ source }) => source === 'disk')
   if (best?.fate !== 'readable' || !best.isExact) return null
   const isNeeded = replicas.every(({ log, returns }) => log === null || !returns || lacksRecordsOf(log, best))
   return isNeeded ? replicaOnBroker(replicas, best.broker) : null

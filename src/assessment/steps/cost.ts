@@ -10,7 +10,7 @@ import {
   type Partition,
   type Replica,
   rangesLackedBy,
-  replicasAndDisksBestFirst,
+  replicasAndOldDisksBestFirst,
   replicasBestFirst,
 } from './partition.js'
 
@@ -133,7 +133,7 @@ function comparedHarms(
   const lackedOf = ({ held }: Replica): readonly LostRange[] => (held === null ? [] : rangesLackedBy(leader, held))
   if (replicas.every((replica) => lackedOf(replica).length === 0)) return {}
   // Only the best log counts for moved offsets. Records that it lacks were superseded by an earlier election.
-  const [best] = replicasAndDisksBestFirst({ state, replicas }, () => true)
+  const [best] = replicasAndOldDisksBestFirst({ state, replicas }, () => true)
   // Unsaved writes to an emptied leader do not count as lost. Otherwise, wiping the original log could look cheaper.
   const isReplaced = ({ fate, isRefilled }: Replica): boolean =>
     fate === 'kept' && isRefilled && best?.isRefilled === false

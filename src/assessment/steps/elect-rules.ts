@@ -8,7 +8,7 @@ import { NONE, orNone } from '../../lib/shared-lists.js'
 import { acknowledgementsOf } from '../plan/election-policy.js'
 import { type DecidedPartition, isPlanned } from '../plan/plan.js'
 import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
-import { partitionsByFinding, unsavedTruncatedByLeaders } from './findings.js'
+import { partitionsByRisk, unsavedOffsetsLostIfElected } from './findings.js'
 import { electionCandidateOf } from './outlook.js'
 import { lacksRecordsOf, mayReturnWithRecords, type Partition, type Replica, seemsUnwritten } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
@@ -66,13 +66,13 @@ function codesOfCandidate(world: World, partition: Partition): readonly StepCode
   const codes =
     partition.choice?.kind === 'takenOut'
       ? null
-      : electionCodesToAccept(world, partition, electionCandidateOf(world, partition))
+      : electionRisksToAcknowledge(world, partition, electionCandidateOf(world, partition))
   candidateCodes.set(partition.replicas, codes)
   return codes
 }
 
 /** The risks that the operator must acknowledge to elect `leader`. Null if that replica cannot be elected. */
-export function electionCodesToAccept(
+export function electionRisksToAcknowledge(
   world: World,
   partition: Partition,
   leader: Replica | null,
@@ -174,7 +174,7 @@ function isAbandoned({ reading }: World, { state, replicas }: Partition): boolea
 }
 
 /** Elects the partitions that gain nothing by waiting for a broker. It first saves what those elections truncate. */
-export function electDecided(world: World): ProposedStep | null {
+export function electWhereWaitingGainsNothing(world: World): ProposedStep | null {
   const path = cheapestRecoveryOf(world)
   const decided = new Set(
     path.partitions.filter(
@@ -185,14 +185,14 @@ export function electDecided(world: World): ProposedStep | null {
   if (decided.size === 0) return null
   const unsaved = saveBeforeTruncation(world, (partition) => {
     const leader = decided.has(partition) ? electionCandidateOf(world, partition) : null
-    return leader === null ? [] : unsavedTruncatedByLeaders(partition, [leader.broker], null)
+    return leader === null ? [] : unsavedOffsetsLostIfElected(partition, [leader.broker], null)
   })
   return unsaved ?? electStep(world, [...decided])
 }
 
 /** Reports the partitions that no other rule can bring online, with the reason why the first one cannot be elected. */
-export function chooseLeader(world: World): ProposedStep | null {
-  const left = partitionsByFinding(world).offline
+export function askToUnblockElection(world: World): ProposedStep | null {
+  const left = partitionsByRisk(world).offline
   const [first] = left
   if (first === undefined) return null
   const problem = whyStillOffline(world, first)
@@ -209,8 +209,8 @@ function whyStillOffline(world: World, partition: Partition): string {
 }
 
 /** Recreates partitions empty on running brokers, if all their replicas are on brokers that will not return. */
-export function recreate(world: World): ProposedStep | null {
-  const states = partitionsByFinding(world)
+export function recreateLostPartitionsEmpty(world: World): ProposedStep | null {
+  const states = partitionsByRisk(world)
     .offline.filter((partition) => isAbandoned(world, partition) && partition.choice?.kind !== 'takenOut')
     .map(({ state }) => state)
   const moves = movesOf(world, states)
@@ -220,10 +220,10 @@ export function recreate(world: World): ProposedStep | null {
 }
 
 /** Replaces the replicas on brokers that will not return, in partitions whose other replicas are too few for min ISR. */
-export function reassign(world: World): ProposedStep | null {
+export function reassignReplicasOfGoneBrokers(world: World): ProposedStep | null {
   const { snapshot, moveTargets } = world.reading
   if ([...world.hosts.values()].every(({ disks }) => disks.returns)) return null
-  const offline = new Set(partitionsByFinding(world).offline.map(({ state }) => partitionName(state)))
+  const offline = new Set(partitionsByRisk(world).offline.map(({ state }) => partitionName(state)))
   const isStuck = (state: PartitionState): boolean => {
     if (state.replicas.every((id) => returns(world, id)) || offline.has(partitionName(state))) return false
     const target = moveTargets.get(partitionName(state)) ?? state.replicas

@@ -9,24 +9,24 @@ import { emptyLog, type StopKind, winnerOfReturn } from '../../kafka/replication
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import {
-  type ClassFindings,
   lacksRecordsOf,
   mayReturnWithRecords,
+  type OffsetsToSaveRule,
   type Partition,
-  type PartitionFindings,
+  type PartitionClassRisks,
+  type PartitionRisks,
   partitionWith,
   type Replica,
   replicaOnBroker,
   replicasBestFirst,
   type StartEffect,
   type StartRisk,
-  type TruncationExposure,
   type UnsavedOffsets,
 } from './partition.js'
 import { PARTITIONS_PER_SLICE, type World } from './world.js'
 
 /** The findings of a partition. Most are computed once for its whole class. The unsaved offsets are computed per partition. */
-export function partitionFindingsOf(partition: Partition): PartitionFindings {
+export function risksOfPartition(partition: Partition): PartitionRisks {
   if (partition.findings !== null) return partition.findings
   partition.peers.findings ??= classFindings(partitionWith(partition, { secured: NONE, saves: 0 }))
   const { common, exposures } = partition.peers.findings
@@ -41,9 +41,9 @@ export function partitionFindingsOf(partition: Partition): PartitionFindings {
 }
 
 function withUnsaved(
-  { live, touched, dangers, exposed, starts }: PartitionFindings,
+  { live, touched, dangers, exposed, starts }: PartitionRisks,
   unsaved: readonly UnsavedOffsets[],
-): PartitionFindings {
+): PartitionRisks {
   return { live, touched, dangers, unsaved, exposed, starts }
 }
 
@@ -58,17 +58,17 @@ interface PartitionsByFinding {
 
 const indexes = new WeakMap<World['partitions'], PartitionsByFinding>()
 
-export function partitionsByFinding(world: World): PartitionsByFinding {
-  return indexes.get(world.partitions) ?? runAtOnce(computeFindingsInSlices(world))
+export function partitionsByRisk(world: World): PartitionsByFinding {
+  return indexes.get(world.partitions) ?? runAtOnce(groupPartitionsByRiskInSlices(world))
 }
 
-/** Computes `partitionsByFinding`, and yields where the caller can pause. This is most of the work of an assessment. */
-export function* computeFindingsInSlices({ partitions }: World): Generator<void, PartitionsByFinding> {
+/** Computes `partitionsByRisk`, and yields where the caller can pause. This is most of the work of an assessment. */
+export function* groupPartitionsByRiskInSlices({ partitions }: World): Generator<void, PartitionsByFinding> {
   const known = indexes.get(partitions)
   if (known !== undefined) return known
   const index: PartitionsByFinding = { offline: [], toSave: [], endangered: [], doubtful: [] }
   const add = (partition: Partition): void => {
-    const { unsaved, exposed, dangers } = partitionFindingsOf(partition)
+    const { unsaved, exposed, dangers } = risksOfPartition(partition)
     if (partition.state.leader === null) index.offline.push(partition)
     if (unsaved.length + exposed.length > 0) index.toSave.push(partition)
     if (dangers.length > 0) index.endangered.push(partition)
@@ -82,7 +82,7 @@ export function* computeFindingsInSlices({ partitions }: World): Generator<void,
   return index
 }
 
-function classFindings(partition: Partition): ClassFindings {
+function classFindings(partition: Partition): PartitionClassRisks {
   if (partition.state.leader === null) return offlineFindings(partition)
   const findings = findingsWithLeader(partition)
   return { common: findings.unsaved.length === 0 ? findings : null, exposures: NONE }
@@ -105,7 +105,7 @@ interface Contest {
 }
 
 /** The findings of a partition without a leader. They assume that unclean election is off, which an earlier step ensures. */
-function offlineFindings(partition: Partition): ClassFindings {
+function offlineFindings(partition: Partition): PartitionClassRisks {
   const { state, replicas, isWatched } = partition
   const contest = contestOf(partition)
   const { live, touched, returning, mayLead } = contest
@@ -218,7 +218,7 @@ function mayLeadUnread(state: PartitionState, { mayLead, unread }: Contest): boo
 /** Turns an exposure into the offsets of this partition that are not saved yet. Returns null if there are none. */
 function unsavedOf(
   { replicas, secured }: Partition,
-  { broker, leaders, tail }: TruncationExposure,
+  { broker, leaders, tail }: OffsetsToSaveRule,
 ): UnsavedOffsets | null {
   const replica = replicaOnBroker(replicas, broker)
   const held = replica?.held
@@ -238,7 +238,7 @@ function unsavedOf(
 }
 
 /** The first offset of the tail that has to be saved. Null if there is no tail, or the high watermark is unknown. */
-function tailStart(tail: TruncationExposure['tail'], { highWatermark }: ReplicaLog): number | null {
+function tailStart(tail: OffsetsToSaveRule['tail'], { highWatermark }: ReplicaLog): number | null {
   if (tail === 'none') return null
   return tail === 'all' ? 0 : highWatermark
 }
@@ -247,7 +247,7 @@ function tailStart(tail: TruncationExposure['tail'], { highWatermark }: ReplicaL
  * The unsaved offsets that are truncated at once if one of `leaders` is elected. These are the offsets on running
  * replicas, and on the broker `started` if its start causes the election.
  */
-export function unsavedTruncatedByLeaders(
+export function unsavedOffsetsLostIfElected(
   partition: Partition,
   leaders: readonly number[],
   started: number | null,
@@ -268,7 +268,7 @@ export function unsavedTruncatedByLeaders(
  * Example: broker 2 holds offsets 0-12 with high watermark 10, and the unread broker 1 is in the ELR. Kafka may elect
  * broker 1, whose role promises only the committed records, so offsets 10-12 are saved from broker 2.
  */
-function exposureOf(replica: Replica, { state, replicas }: Partition, contest: Contest): TruncationExposure | null {
+function exposureOf(replica: Replica, { state, replicas }: Partition, contest: Contest): OffsetsToSaveRule | null {
   const { broker, held, returns, fate, source, access } = replica
   if (held === null) return null
   const { best, live, mayLead } = contest
@@ -317,7 +317,7 @@ function startEffect(replica: Replica, partition: Partition, contest: Contest): 
 export const MAX_SAVES_PER_LEADER = 3
 
 /** The offsets that an unavailable replica is known to truncate when it returns and follows the current leader. */
-export function rangesLostByFollowing(
+export function rangesTruncatedOnReturn(
   { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
   { held }: Replica,
 ): readonly LostRange[] {
@@ -333,12 +333,12 @@ export function rangesLostByFollowing(
  * must be saved before broker 2 starts. If the log of broker 1 is suspect and ranks lower, broker 1 has to be stopped,
  * so that broker 2 can lead instead.
  */
-function findingsWithLeader({ state, replicas, secured, saves }: Partition): PartitionFindings {
+function findingsWithLeader({ state, replicas, secured, saves }: Partition): PartitionRisks {
   const leader = replicas.find(({ broker }) => broker === state.leader)
   const away = replicas.filter(({ access }) => access === 'away')
   const leaderLog = leader?.log ?? null
   const lostBy = (replica: Replica): readonly LostRange[] =>
-    withoutRanges(rangesLostByFollowing({ state, replicas }, replica), secured)
+    withoutRanges(rangesTruncatedOnReturn({ state, replicas }, replica), secured)
   // Stopping the leader gains nothing if its log would be elected again.
   const wouldReplaceLeader = (replica: Replica): boolean =>
     leader === undefined || replicasBestFirst(state, [leader, replica])[0] === replica

@@ -20,7 +20,7 @@ import {
   replicaOnBroker,
 } from './partition.js'
 import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
-import { type BrokerHost, partitionClassOf, type World } from './world.js'
+import { type BrokerWithDisks, partitionClassOf, type World } from './world.js'
 
 /**
  * The world that is expected after a step. The forecast assumes the best: undeclared disks are intact, and unread logs
@@ -123,7 +123,7 @@ function withDiskHandled(world: World, broker: number): World {
   return withHost(world, broker, (host) => ({ ...host, disks: { ...host.disks, unreadMounts: [], isGivenUp: true } }))
 }
 
-function withHost(world: World, broker: number, change: (host: BrokerHost) => BrokerHost): World {
+function withHost(world: World, broker: number, change: (host: BrokerWithDisks) => BrokerWithDisks): World {
   const host = world.hosts.get(broker)
   return host === undefined ? world : { ...world, hosts: new Map([...world.hosts, [broker, change(host)]]) }
 }

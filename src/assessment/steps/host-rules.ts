@@ -6,18 +6,18 @@ import { canDestroyRecords, faultHidesRecords, isRemediable, type StartFault } f
 import { awaitsFencing } from '../../kafka/cluster/nodes.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
-import { missingBrokerHosts } from './path.js'
+import { neededDownOrFencedBrokers } from './path.js'
 import { type ProposedStep, stepKey } from './step.js'
-import { type BrokerHost, skippedStepKeys, type World } from './world.js'
+import { type BrokerWithDisks, skippedStepKeys, type World } from './world.js'
 
 /** Inspects stopped brokers and failed directories on their hosts, if those can be reached, before the operator is asked. */
-export function lookAtHosts(world: World): ProposedStep[] {
+export function inspectDisksOnHosts(world: World): ProposedStep[] {
   if (world.reading.hostsVia === undefined) return []
   const look = (broker: number, logDir: string | null): ProposedStep => ({
     action: { kind: 'inspect', broker, mounts: [hostPath(broker, logDir ?? '')], look: { logDir } },
     partitions: [],
   })
-  const stopped = missingBrokerHosts(world).filter((host) => host.state === 'down' && isToLookAt(world, host))
+  const stopped = neededDownOrFencedBrokers(world).filter((host) => host.state === 'down' && isToLookAt(world, host))
   const failed = [...world.hosts.values()]
     .filter(({ state }) => state === 'up')
     .flatMap(({ id, failedDirs, disks }) =>
@@ -40,7 +40,7 @@ function lastLook({ incident, reading }: World, broker: number, logDir: string |
 }
 
 /** Whether to inspect a stopped broker's host. It is inspected again after each declaration, which may follow a repair. */
-function isToLookAt(world: World, { id, disks }: BrokerHost): boolean {
+function isToLookAt(world: World, { id, disks }: BrokerWithDisks): boolean {
   const { progress } = world.incident
   const { pending, mounts, isGivenUp } = disks
   const isGone = pending.some((fact) => fact.logDir === null && fact.disks === 'gone')
@@ -57,19 +57,19 @@ function isToLookAt(world: World, { id, disks }: BrokerHost): boolean {
 }
 
 /** The faults from the last inspection of a stopped broker that will start again. Empty after a later declaration. */
-export function knownStartFaults({ incident }: World, { id, state, disks }: BrokerHost): readonly StartFault[] {
+export function knownStartFaults({ incident }: World, { id, state, disks }: BrokerWithDisks): readonly StartFault[] {
   const last = lookAt(incident.progress, id, null)
   const isCurrent = last !== undefined && !disks.pending.some(({ at }) => at > last.at)
   return state === 'down' && disks.returns && isCurrent ? last.faults : []
 }
 
 /** The known faults, but only if the current host settings found them, so that a step can remedy or recheck them. */
-function faultsOf(world: World, host: BrokerHost): readonly StartFault[] {
+function faultsOf(world: World, host: BrokerWithDisks): readonly StartFault[] {
   return lastLook(world, host.id, null) === undefined ? [] : knownStartFaults(world, host)
 }
 
 /** Whether one inspection found why the directory had failed, and a later one found no fault on the stopped broker. */
-export function isFailedDirRemedied(world: World, host: BrokerHost, logDir: string): boolean {
+export function isFailedDirRemedied(world: World, host: BrokerWithDisks, logDir: string): boolean {
   const isIntact = host.disks.pending.every(({ disks }) => disks === 'intact')
   const [before, after] = [lastLook(world, host.id, logDir), lastLook(world, host.id, null)]
   return isIntact && host.disks.mounts.length > 0 && (before?.faults.length ?? 0) > 0 && after?.faults.length === 0
@@ -106,7 +106,7 @@ export function remedyFaults(world: World): ProposedStep[] {
  * The step that asks for a fix by hand before the broker starts, or null if none is needed. A failed start can cost the
  * broker its place in the ELR. A fault that would destroy or hide records needs a fix even if its remedy was declined.
  */
-export function manualFixBeforeStart(world: World, host: BrokerHost): ProposedStep | null {
+export function manualFixBeforeStart(world: World, host: BrokerWithDisks): ProposedStep | null {
   const skipped = skippedStepKeys(world.incident)
   const isDeclined = (fault: StartFault): boolean =>
     skipped.has(stepKey({ kind: 'remedy', broker: host.id, faults: [fault] }))

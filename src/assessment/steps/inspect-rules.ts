@@ -4,10 +4,10 @@ import type { Reading } from '../../incident/reading.js'
 import type { Progress } from '../../incident/record.js'
 import type { Broker } from '../../kafka/cluster/snapshot.js'
 import type { Action, ProposedStep } from './step.js'
-import type { BrokerHost, World } from './world.js'
+import type { BrokerWithDisks, World } from './world.js'
 
 /** Reads a disk that is mounted here, or runs the profile's inspect command. Known logs spare later steps from guessing. */
-export function inspect(world: World): ProposedStep | null {
+export function inspectMountedOrRemoteDisk(world: World): ProposedStep | null {
   const hosts = [...world.hosts.values()]
   // While no broker answers, read only the target of a copy, which may have been the last running broker. Other disks
   // wait, because the incident state alone does not list all partitions.
@@ -25,7 +25,7 @@ export function runsInspectCommand(action: Action): boolean {
 }
 
 /** Whether to offer the profile's inspect command. After a failure, it is offered again only after a new declaration. */
-function isToFetch({ reading, incident, settled }: World, { id, state, disks }: BrokerHost): boolean {
+function isToFetch({ reading, incident, settled }: World, { id, state, disks }: BrokerWithDisks): boolean {
   if (reading.inspectable?.has(id) !== true || state !== 'down' || settled.has(`inspect-${id}`)) return false
   if (disks.isGivenUp || disks.mounts.length > 0 || hasInspection(incident.progress, id)) return false
   const declared = disks.pending.findLast(
@@ -59,6 +59,6 @@ export function lastKnownHostname(broker: number, { snapshot }: Reading, progres
 }
 
 /** Whether the broker still has all its disks in use. A fenced broker runs, and locks every directory that has not failed. */
-function usesItsDisks({ state, failedDirs }: BrokerHost): boolean {
+function usesItsDisks({ state, failedDirs }: BrokerWithDisks): boolean {
   return state === 'fenced' && failedDirs.length === 0
 }

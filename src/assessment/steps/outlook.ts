@@ -2,7 +2,7 @@ import { hasRole, lastLeader, type PartitionState } from '../../kafka/cluster/sn
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { stateAfterReturn } from '../../kafka/replication/return-effect.js'
 import { addCosts, costFromHarms, costOfElecting, isCheaper, type RecoveryCost, ZERO_COST } from './cost.js'
-import { leaderAfterStart, partitionFindingsOf, possibleStopKinds } from './findings.js'
+import { leaderAfterStart, possibleStopKinds, risksOfPartition } from './findings.js'
 import {
   lacksRecordsOf,
   type Partition,
@@ -29,7 +29,7 @@ const ONE_REMOTE_RISK = costFromHarms({ remote: 1 })
  * Partitions with equal costs share one instance. Example: broker 2 runs with offsets 0-9, and broker 1 is in the ELR,
  * down, with 0-14. Electing broker 2 truncates five offsets, while starting broker 1 loses nothing, so it waits.
  */
-export class CostOutlook {
+export class ElectOrWaitCosts {
   /** The ids of the brokers whose start brings back a replica of this partition, in ascending order. */
   readonly brokers: readonly number[]
   /** The cheapest election that is possible before any start. Null if no replica is live. */
@@ -46,7 +46,7 @@ export class CostOutlook {
   ) {
     const obeysDesignation = reading.planning.elections === 'designated'
     const { state, replicas, choice } = partition
-    const { starts, touched } = partitionFindingsOf(partition)
+    const { starts, touched } = risksOfPartition(partition)
     this.brokers = starts.map(({ broker }) => broker).sort((a, b) => a - b)
     this.#running = replicas.filter(({ access }) => access === 'live')
     const chosen = this.#running.find(({ broker }) => choice?.kind === 'leader' && choice.broker === broker)
@@ -132,19 +132,19 @@ export class CostOutlook {
 }
 
 /** Caches the outlook of each class. Null marks a class whose costs depend on offsets, so each partition has its own. */
-const outlooksByClass = new WeakMap<PartitionClass, CostOutlook | null>()
+const outlooksByClass = new WeakMap<PartitionClass, ElectOrWaitCosts | null>()
 /** Caches per-partition outlooks by the array of replicas. A forecast save keeps that array, and does not change the costs. */
-const outlooksByReplicas = new WeakMap<Partition['replicas'], CostOutlook>()
+const outlooksByReplicas = new WeakMap<Partition['replicas'], ElectOrWaitCosts>()
 /** Caches outlooks by `replicaStateKey`, so that classes which differ only in the order of their offsets share one. */
-const outlooksByRoles = new WeakMap<World['classes'], Map<string, CostOutlook>>()
+const outlooksByRoles = new WeakMap<World['classes'], Map<string, ElectOrWaitCosts>>()
 
 /** The cached outlook of a partition, which must be offline. */
-export function costOutlookOf(world: World, partition: Partition): CostOutlook {
+export function electOrWaitCostsOf(world: World, partition: Partition): ElectOrWaitCosts {
   const { peers, replicas, choice } = partition
   const shared = choice?.kind === 'leader' ? null : outlooksByClass.get(peers)
   if (shared === undefined) {
     outlooksByClass.set(peers, costsOffsets(partition) ? null : sharedOutlook(world, partition))
-    return costOutlookOf(world, partition)
+    return electOrWaitCostsOf(world, partition)
   }
   if (shared !== null) return shared
   const own = outlooksByReplicas.get(replicas) ?? newOutlook(world, partition)
@@ -152,8 +152,8 @@ export function costOutlookOf(world: World, partition: Partition): CostOutlook {
   return own
 }
 
-function newOutlook(world: World, partition: Partition): CostOutlook {
-  return new CostOutlook(partition, world, mayStopLastLeaderAgain(world, lastLeader(partition.state)))
+function newOutlook(world: World, partition: Partition): ElectOrWaitCosts {
+  return new ElectOrWaitCosts(partition, world, mayStopLastLeaderAgain(world, lastLeader(partition.state)))
 }
 
 /**
@@ -172,11 +172,11 @@ export function mayStopLastLeaderAgain({ reading, incident, settled }: World, br
   return !voters.some(({ id }) => id === broker) && !settled.has(key) && !timeline.some(({ step }) => step?.id === key)
 }
 
-function sharedOutlook(world: World, partition: Partition): CostOutlook {
+function sharedOutlook(world: World, partition: Partition): ElectOrWaitCosts {
   const { classes } = world
-  const known = outlooksByRoles.get(classes) ?? new Map<string, CostOutlook>()
+  const known = outlooksByRoles.get(classes) ?? new Map<string, ElectOrWaitCosts>()
   const empty = partition.replicas.map(({ log }) => log !== null && isEmptyLog(log))
-  const key = `${replicaStateKey(partition)} ${partitionFindingsOf(partition).live} ${empty} ${mayStopLastLeaderAgain(world, lastLeader(partition.state))}`
+  const key = `${replicaStateKey(partition)} ${risksOfPartition(partition).live} ${empty} ${mayStopLastLeaderAgain(world, lastLeader(partition.state))}`
   const outlook = known.get(key) ?? newOutlook(world, partition)
   outlooksByRoles.set(classes, known.set(key, outlook))
   return outlook
@@ -184,14 +184,14 @@ function sharedOutlook(world: World, partition: Partition): CostOutlook {
 
 /** The running replica that is cheapest to elect now. Null if no replica is live, or the partition has a leader. */
 export function electionCandidateOf(world: World, partition: Partition): Replica | null {
-  const broker = partition.state.leader === null ? costOutlookOf(world, partition).election?.broker : undefined
+  const broker = partition.state.leader === null ? electOrWaitCostsOf(world, partition).election?.broker : undefined
   return replicaOnBroker(partition.replicas, broker ?? null)
 }
 
 /** Whether some likely leader may truncate known offsets. If none does, the costs depend on the roles alone. */
 function costsOffsets(partition: Partition): boolean {
   const { state, replicas } = partition
-  const { live } = partitionFindingsOf(partition)
+  const { live } = risksOfPartition(partition)
   // A suspect log can cost more than a shorter one, so any running replica may then be elected in its place.
   const isContested = replicaOnBroker(replicas, live)?.isSuspect === true
   const isRival = ({ broker, access }: Replica): boolean => isContested || access === 'away' || hasRole(broker, state)

@@ -79,8 +79,8 @@ export interface Partition {
   readonly isInternal: boolean
   readonly choice: PartitionChoice | null
   readonly peers: PartitionClass
-  /** Caches the result of `partitionFindingsOf` for this partition. Null until the first call. */
-  findings: PartitionFindings | null
+  /** Caches the result of `risksOfPartition` for this partition. Null until the first call. */
+  findings: PartitionRisks | null
 }
 
 /**
@@ -88,8 +88,8 @@ export interface Partition {
  * offsets, and a step changes them alike. A large outage has few classes, so the rules assess each class once.
  */
 export interface PartitionClass {
-  /** Caches the findings that the partitions of this class share. Null until `partitionFindingsOf` first needs them. */
-  findings: ClassFindings | null
+  /** Caches the findings that the partitions of this class share. Null until `risksOfPartition` first needs them. */
+  findings: PartitionClassRisks | null
 }
 
 /**
@@ -216,7 +216,7 @@ interface Danger {
 }
 
 /** What the rules can conclude from one partition, without looking at any other. */
-export interface PartitionFindings {
+export interface PartitionRisks {
   /** The broker of the best live replica. Null if no replica is live, or the partition has a leader. */
   readonly live: number | null
   /** The running replica that Kafka elects by itself as soon as anything triggers an election. Null if there is none. */
@@ -229,7 +229,7 @@ export interface PartitionFindings {
 }
 
 /** Describes which offsets of one broker's replica have to be saved, in a form that fits every partition of a class. */
-export interface TruncationExposure {
+export interface OffsetsToSaveRule {
   readonly broker: number
   /** Save the offsets that any of these possible leaders lacks. 'all' saves the whole log, since it is the only copy. */
   readonly leaders: readonly number[] | 'all'
@@ -238,11 +238,11 @@ export interface TruncationExposure {
 }
 
 /** The findings that all partitions of a class share. They are computed as if no record had been saved. */
-export interface ClassFindings {
+export interface PartitionClassRisks {
   /** Null if the findings depend on what is saved, in which case each partition computes its own. */
-  readonly common: PartitionFindings | null
+  readonly common: PartitionRisks | null
   /** `common` lists no unsaved offsets. Each partition computes its own from these descriptions. */
-  readonly exposures: readonly TruncationExposure[]
+  readonly exposures: readonly OffsetsToSaveRule[]
 }
 
 /** Whether the replica may have records once its broker runs: its disk is not lost, and its log is not known to be empty. */
@@ -312,7 +312,7 @@ export function replicasBestFirst(state: PartitionState, replicas: readonly Repl
 }
 
 /** Like `replicasBestFirst`, but each readable old disk that `counts` accepts competes as if its broker could use it. */
-export function replicasAndDisksBestFirst(
+export function replicasAndOldDisksBestFirst(
   { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
   counts: (disk: Replica) => boolean,
 ): Replica[] {

@@ -2,13 +2,13 @@ import { brokersToFence } from '../../kafka/cluster/nodes.js'
 import { addTo, countUp } from '../../lib/groups.js'
 import { logCopyOffers } from './copy-offers.js'
 import { addCosts, isCheaper, type RecoveryCost, ZERO_COST } from './cost.js'
-import { partitionFindingsOf, partitionsByFinding } from './findings.js'
-import { type CostOutlook, costOutlookOf } from './outlook.js'
+import { partitionsByRisk, risksOfPartition } from './findings.js'
+import { type ElectOrWaitCosts, electOrWaitCostsOf } from './outlook.js'
 import { lacksRecordsOf, type Partition, replicaOnBroker } from './partition.js'
-import type { BrokerHost, World } from './world.js'
+import type { BrokerWithDisks, World } from './world.js'
 
 /** The running brokers that have a failed log directory, unless the operator has skipped the stop for their repair. */
-export function brokersToRepair({ hosts, settled }: World): BrokerHost[] {
+export function runningBrokersWithFailedLogDirs({ hosts, settled }: World): BrokerWithDisks[] {
   return [...hosts.values()].filter(
     ({ id, state, failedDirs }) => state === 'up' && failedDirs.length > 0 && !settled.has(`stop-${id}`),
   )
@@ -19,7 +19,7 @@ export function brokersToRepair({ hosts, settled }: World): BrokerHost[] {
  * if it may have to take the replicas of a broker that will not return, or if a step has started its node as a
  * controller only, since a later step has to restore its roles.
  */
-export function missingBrokerHosts({ hosts, reading, incident }: World): BrokerHost[] {
+export function neededDownOrFencedBrokers({ hosts, reading, incident }: World): BrokerWithDisks[] {
   const missing = [...hosts.values()].filter(({ state }) => state === 'down' || state === 'fenced')
   if (!reading.isLive || reading.snapshot.nodes !== undefined || missing.some(({ disks }) => !disks.returns))
     return missing
@@ -49,22 +49,22 @@ export class CheapestRecovery {
    * partitions. The costs do not include this effect.
    */
   readonly truncatingFirst = new Set<number>()
-  readonly #outlooks = new Map<CostOutlook, number>()
-  readonly #orders = new Map<CostOutlook, readonly number[]>()
+  readonly #outlooks = new Map<ElectOrWaitCosts, number>()
+  readonly #orders = new Map<ElectOrWaitCosts, readonly number[]>()
   readonly #starting = new Map<number, StartOrder>()
 
   constructor(private readonly world: World) {
     const offered = new Set(logCopyOffers(world).map(({ partition }) => partition))
     this.awaitCopy = new Set([...offered].flatMap(({ state }) => state.replicas))
-    this.partitions = partitionsByFinding(world).offline.filter((partition) => !offered.has(partition))
+    this.partitions = partitionsByRisk(world).offline.filter((partition) => !offered.has(partition))
     const leads = new Map<number, number>()
     const isFirstStart =
       brokersToFence(world.reading.snapshot.nodes).length > 0 &&
       [...world.hosts.values()].every(({ state }) => state !== 'up')
     const truncating = this.truncatingFirst
     for (const partition of this.partitions) {
-      countUp(this.#outlooks, costOutlookOf(world, partition))
-      for (const { broker, leaders } of partitionFindingsOf(partition).starts) {
+      countUp(this.#outlooks, electOrWaitCostsOf(world, partition))
+      for (const { broker, leaders } of risksOfPartition(partition).starts) {
         if (leaders.length === 0) continue
         countUp(leads, broker)
         const log = isFirstStart ? replicaOnBroker(partition.replicas, broker)?.log : null
@@ -73,12 +73,15 @@ export class CheapestRecovery {
     }
     // This order breaks ties between equal costs: brokers with intact disks, brokers with changed disks, repairs of
     // running brokers, and brokers that wait for a copy. Within each group, those that bring more leaders come first.
-    const lateness = ({ id, state, disks }: BrokerHost): number => {
+    const lateness = ({ id, state, disks }: BrokerWithDisks): number => {
       if (this.awaitCopy.has(id)) return 3
       if (state === 'up') return 2
       return Number(disks.pending.some((fact) => fact.disks !== 'intact'))
     }
-    const brokers = [...missingBrokerHosts(world).filter(({ disks }) => disks.returns), ...brokersToRepair(world)]
+    const brokers = [
+      ...neededDownOrFencedBrokers(world).filter(({ disks }) => disks.returns),
+      ...runningBrokersWithFailedLogDirs(world),
+    ]
       .sort(
         (a, b) =>
           lateness(a) - lateness(b) ||
@@ -92,12 +95,12 @@ export class CheapestRecovery {
 
   /** Whether the cheapest plan elects a leader for this partition before the next start. */
   electsNow(partition: Partition): boolean {
-    const outlook = costOutlookOf(this.world, partition)
+    const outlook = electOrWaitCostsOf(this.world, partition)
     return outlook.electsNow(this.#bestOrderOf(outlook))
   }
 
   costOf(partition: Partition): RecoveryCost {
-    const outlook = costOutlookOf(this.world, partition)
+    const outlook = electOrWaitCostsOf(this.world, partition)
     return outlook.leastCost(this.#bestOrderOf(outlook))
   }
 
@@ -106,7 +109,7 @@ export class CheapestRecovery {
     const known = this.#starting.get(broker)
     if (known !== undefined) return known
     const { brokers } = this.best
-    const waits = (outlook: CostOutlook): boolean => !outlook.electsNow(this.#bestOrderOf(outlook))
+    const waits = (outlook: ElectOrWaitCosts): boolean => !outlook.electsNow(this.#bestOrderOf(outlook))
     const isBest = brokers[0] === broker && [...this.#outlooks.keys()].every(waits)
     const all = brokers.includes(broker) ? brokers : [broker, ...brokers]
     const order = isBest ? this.best : cheapestStartOrder(this.#outlooks, all, priceStarting(broker), broker)
@@ -115,7 +118,7 @@ export class CheapestRecovery {
   }
 
   costIfStartedFirst(broker: number, partition: Partition): RecoveryCost {
-    const outlook = costOutlookOf(this.world, partition)
+    const outlook = electOrWaitCostsOf(this.world, partition)
     return priceStarting(broker)(outlook, orderRestrictedTo(this.orderStartingWith(broker).brokers, outlook.brokers))
   }
 
@@ -126,23 +129,23 @@ export class CheapestRecovery {
   orderIfWaiting(
     partitions: readonly Partition[],
   ): { readonly brokers: readonly number[]; readonly extra: RecoveryCost } | null {
-    const held = new Set(partitions.map((partition) => costOutlookOf(this.world, partition)))
+    const held = new Set(partitions.map((partition) => electOrWaitCostsOf(this.world, partition)))
     const awaited = [...new Set([...held].flatMap((outlook) => this.#bestOrderOf(outlook)))]
     if (awaited.length === 0) return null
-    const price = (outlook: CostOutlook, order: readonly number[]): RecoveryCost =>
+    const price = (outlook: ElectOrWaitCosts, order: readonly number[]): RecoveryCost =>
       (held.has(outlook) ? outlook.costOfWaiting(order) : null) ?? outlook.leastCost(order)
     const { brokers, cost } = cheapestStartOrder(this.#outlooks, this.best.brokers, price)
     return { brokers: orderRestrictedTo(brokers, awaited), extra: addCosts(cost, this.best.cost, -1) }
   }
 
-  #bestOrderOf(outlook: CostOutlook): readonly number[] {
+  #bestOrderOf(outlook: ElectOrWaitCosts): readonly number[] {
     const order = this.#orders.get(outlook) ?? orderRestrictedTo(this.best.brokers, outlook.brokers)
     this.#orders.set(outlook, order)
     return order
   }
 }
 
-function priceStarting(broker: number): (outlook: CostOutlook, order: readonly number[]) => RecoveryCost {
+function priceStarting(broker: number): (outlook: ElectOrWaitCosts, order: readonly number[]) => RecoveryCost {
   return (outlook, order) => (order[0] === broker ? outlook.costOfWaiting(order) : null) ?? outlook.leastCost(order)
 }
 
@@ -168,12 +171,12 @@ interface StartOrder {
 /** The partitions that wait for the same brokers. Their cost depends only on the order among those brokers. */
 interface Group {
   readonly brokers: readonly number[]
-  readonly partitions: Map<CostOutlook, number>
+  readonly partitions: Map<ElectOrWaitCosts, number>
   readonly costs: Map<string, RecoveryCost>
 }
 
 /** What a partition costs if its brokers start in this order. */
-type Price = (outlook: CostOutlook, order: readonly number[]) => RecoveryCost
+type Price = (outlook: ElectOrWaitCosts, order: readonly number[]) => RecoveryCost
 
 /**
  * Searches for the cheapest order in which to start `brokers`. Their given order is always a candidate, and wins a tie.
@@ -183,7 +186,7 @@ type Price = (outlook: CostOutlook, order: readonly number[]) => RecoveryCost
  * @param first a broker that has to start first, whatever that costs
  */
 export function cheapestStartOrder(
-  outlooks: ReadonlyMap<CostOutlook, number>,
+  outlooks: ReadonlyMap<ElectOrWaitCosts, number>,
   brokers: readonly number[],
   price: Price,
   first: number | null = null,

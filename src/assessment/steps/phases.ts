@@ -40,7 +40,7 @@ const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
  * or replay phase. Later ones depend on a forecast. The question about a log copy is included too, so that the first
  * dry run shows the copy. It is left out if a broker with one of the copy's partitions has to start first.
  */
-export function openDiskInquiries({ steps }: RecoveryAdvice): Step[] {
+export function diskStepsDueNow({ steps }: RecoveryAdvice): Step[] {
   const end = steps.findIndex((step) => phaseOf(step) === 'restore' || phaseOf(step) === 'replay')
   const first = steps.slice(0, end < 0 ? undefined : end).filter(({ kind }) => INQUIRIES.includes(kind))
   const copy = steps.find(({ action }) => isPartOfLogCopy(action))

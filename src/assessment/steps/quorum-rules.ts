@@ -85,7 +85,7 @@ export function restoreQuorumStep(world: World, voters: VoterStates, problem: st
  * Otherwise null. Work on this node can continue without a quorum only if no broker is unreachable, because the
  * metadata has then missed no stop.
  */
-export function voterUnderMaintenance(
+export function stoppedVoterThatRestoresQuorum(
   { reading, incident }: Pick<World, 'reading' | 'incident'>,
   voters: VoterStates,
 ): number | null {
@@ -101,7 +101,7 @@ export function voterUnderMaintenance(
 }
 
 /** Whether the step works on `node`, and can be done without a controller. */
-export function isMaintenanceOfNode(node: number | null, action: Action): boolean {
+export function worksOnNodeWithoutQuorum(node: number | null, action: Action): boolean {
   return ['save', 'inspect', 'remedy', 'fix', 'copy', 'start'].includes(action.kind) && brokerOfAction(action) === node
 }
 

@@ -12,7 +12,7 @@ export function asControllersOnlyText(ids: readonly number[]): string {
   return ids.length === 1 ? `node ${ids.join()} as a controller only` : `nodes ${ids.join(', ')} as controllers only`
 }
 
-export function quorumStepWords({ problem, controllerOnly, others, survivors, start, held }: Restore): Words {
+export function quorumStepTitleAndReason({ problem, controllerOnly, others, survivors, start, held }: Restore): Words {
   const keep =
     survivors.length === 0 ? '' : ` Do not restart ${brokerList(survivors)}: no broker starts without a quorum.`
   if (start !== undefined) return startWords(start)

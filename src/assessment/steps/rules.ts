@@ -7,17 +7,27 @@ import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { rankOrder } from '../../kafka/replication/rank.js'
 import { addTo } from '../../lib/groups.js'
-import { askForMounts, findReadableDisk, startBroker, stopDangerous } from './broker-rules.js'
+import {
+  askToMountOrGiveUpDisk,
+  askWhereDisksAreMounted,
+  startBroker,
+  stopBrokerThatEndangersRecords,
+} from './broker-rules.js'
 import { brokersToStop, findActiveAlarm, possiblyEmptiedBrokers, uncleanElectionTopics } from './check-start.js'
 import { pendingLogCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
-import { chooseLeader, electDecided, reassign, recreate } from './elect-rules.js'
-import { partitionsByFinding } from './findings.js'
-import { lookAtHosts, remedyFaults } from './host-rules.js'
-import { inspect } from './inspect-rules.js'
+import {
+  askToUnblockElection,
+  electWhereWaitingGainsNothing,
+  reassignReplicasOfGoneBrokers,
+  recreateLostPartitionsEmpty,
+} from './elect-rules.js'
+import { partitionsByRisk } from './findings.js'
+import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
+import { inspectMountedOrRemoteDisk } from './inspect-rules.js'
 import { replicaOnBroker } from './partition.js'
-import { brokersToRepair, missingBrokerHosts } from './path.js'
-import { saveAhead, saveFromDisk } from './save-rules.js'
+import { neededDownOrFencedBrokers, runningBrokersWithFailedLogDirs } from './path.js'
+import { saveAtRiskRecordsFirst, saveFromDisk } from './save-rules.js'
 import { type DiskQuestion, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
@@ -29,26 +39,26 @@ const RULES: readonly Rule[] = [
   fixRecord,
   // These rules have priority, because records can be lost at any moment until their steps are done.
   disableUnclean,
-  stopDangerous,
-  saveAhead,
+  stopBrokerThatEndangersRecords,
+  saveAtRiskRecordsFirst,
   acknowledgeWiped,
   // These establish the facts about brokers and disks on which the later rules decide.
   restoreAssignments,
   awaitAnswers,
-  lookAtHosts,
+  inspectDisksOnHosts,
   remedyFaults,
   declare,
-  askForMounts,
-  inspect,
+  askWhereDisksAreMounted,
+  inspectMountedOrRemoteDisk,
   // These bring the partitions back online.
-  electDecided,
+  electWhereWaitingGainsNothing,
   saveFromDisk,
   startBroker,
   copyLogs,
-  findReadableDisk,
-  recreate,
-  reassign,
-  chooseLeader,
+  askToMountOrGiveUpDisk,
+  recreateLostPartitionsEmpty,
+  reassignReplicasOfGoneBrokers,
+  askToUnblockElection,
   // These return the cluster to its normal state.
   awaitMinIsr,
   produce,
@@ -57,7 +67,7 @@ const RULES: readonly Rule[] = [
 ]
 
 /** The steps that can be done next, from the first rule that has any. Empty if the recovery is complete. */
-export function nextProposals(world: World): readonly ProposedStep[] {
+export function nextStepsFromRules(world: World): readonly ProposedStep[] {
   for (const rule of RULES) {
     const proposed = [rule(world) ?? []].flat().filter(({ action }) => !world.settled.has(stepKey(action)))
     if (proposed.length > 0) return proposed
@@ -71,7 +81,7 @@ function fixRecord(world: World): ProposedStep | null {
 }
 
 function disableUnclean(world: World): ProposedStep | null {
-  const repaired = brokersToRepair(world).filter(({ disks }) => disks.pending.length > 0)
+  const repaired = runningBrokersWithFailedLogDirs(world).filter(({ disks }) => disks.pending.length > 0)
   const copy = pendingLogCopy(world)
   const restarted = [...repaired.map(({ id }) => id), ...(copy === null ? [] : [copy.target.broker])]
   const { on, unknown } = uncleanElectionTopics(world, [
@@ -139,7 +149,7 @@ function declare(world: World): ProposedStep[] {
     partitions,
   })
   const doubted = new Map<number, ProposedStep['partitions'][number][]>()
-  for (const partition of partitionsByFinding(world).doubtful)
+  for (const partition of partitionsByRisk(world).doubtful)
     for (const broker of possiblyEmptiedBrokers(world, partition)) addTo(doubted, broker, partition.state)
   for (const { code, broker, partitions } of reading.alarms) {
     if (code === 'allLogsEmpty' && broker !== null && !declared.explained.has(broker))
@@ -149,10 +159,10 @@ function declare(world: World): ProposedStep[] {
     if (contradiction !== undefined && phase === 'returned' && !doubted.has(broker)) doubted.set(broker, [])
   }
   const offlineOn = (broker: number): ProposedStep['partitions'] =>
-    partitionsByFinding(world)
+    partitionsByRisk(world)
       .offline.filter(({ state }) => state.offlineReplicas.includes(broker))
       .map(({ state }) => state)
-  const down = missingBrokerHosts(world).filter(
+  const down = neededDownOrFencedBrokers(world).filter(
     ({ id, state, disks }) => state === 'down' && disks.pending.length === 0 && !settled.has(`declare-${id}-down`),
   )
   const directories = [...hosts.values()]

@@ -1,17 +1,17 @@
 import type { AdvisedNodes } from '../../incident/event.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Hold } from '../../incident/record.js'
-import { blockersOf, findActiveAlarm } from './check-start.js'
+import { findActiveAlarm, startBlockersOf } from './check-start.js'
 import {
   adaptedToKeepQuorum,
-  isMaintenanceOfNode,
   restoreQuorumStep,
+  stoppedVoterThatRestoresQuorum,
   type VoterStates,
   voterStatesAfter,
   voterStatesOf,
-  voterUnderMaintenance,
+  worksOnNodeWithoutQuorum,
 } from './quorum-rules.js'
-import { nextProposals } from './rules.js'
+import { nextStepsFromRules } from './rules.js'
 import { type Action, isProtectiveStop, type ProposedStep, type Step } from './step.js'
 import { quorumRecoverySteps } from './voter-rules.js'
 import type { World } from './world.js'
@@ -20,26 +20,33 @@ import type { World } from './world.js'
  * Which voters run, and which stopped brokers may still come back by themselves. The rules choose stops and starts by
  * the logs alone. The safeguards then use this state to adapt those steps.
  */
-export interface NodeStates {
+export interface VotersAndUnconfirmedStops {
   readonly voters: VoterStates
   readonly unheld: UnconfirmedStops
 }
 
-export function nodeStatesOf(world: World): NodeStates {
+export function votersAndUnconfirmedStopsOf(world: World): VotersAndUnconfirmedStops {
   return {
     voters: voterStatesOf(world.reading.snapshot, world.incident.progress.voters),
-    unheld: unconfirmedStopsIn(world),
+    unheld: stoppedBrokersThatMayRestart(world),
   }
 }
 
-export function nodeStatesAfter(world: World, { voters, unheld }: NodeStates, { action }: ProposedStep): NodeStates {
+export function votersAndUnconfirmedStopsAfter(
+  world: World,
+  { voters, unheld }: VotersAndUnconfirmedStops,
+  { action }: ProposedStep,
+): VotersAndUnconfirmedStops {
   return { voters: voterStatesAfter(voters, action), unheld: unheldAfter(world, unheld, action) }
 }
 
 /** The next steps of the rules, adapted so that the quorum survives and stopped brokers stay down. Empty if none is left. */
-export function safeguardedProposals(world: World, { voters, unheld }: NodeStates): readonly ProposedStep[] {
+export function nextStepsWithSafeguards(
+  world: World,
+  { voters, unheld }: VotersAndUnconfirmedStops,
+): readonly ProposedStep[] {
   const guarded = (of: World): ProposedStep[] => {
-    const proposals = nextProposals(of)
+    const proposals = nextStepsFromRules(of)
     const safe = proposals.map((proposed) => adaptedToKeepQuorum(of, voters, keepingHolds(of, unheld, proposed)))
     // Several starts are offered together only if none of them waits for a stop or changes a voter's roles.
     return proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
@@ -53,9 +60,9 @@ export function safeguardedProposals(world: World, { voters, unheld }: NodeState
     return first.length > 0 ? first : guarded(asIfRestored)
   }
   if (lost === undefined) return guarded(world)
-  const node = voterUnderMaintenance(world, voters)
+  const node = stoppedVoterThatRestoresQuorum(world, voters)
   const work = node === null ? [] : guarded(asIfRestored)
-  if (work.length > 0 && work.every(({ action }) => isMaintenanceOfNode(node, action))) return work
+  if (work.length > 0 && work.every(({ action }) => worksOnNodeWithoutQuorum(node, action))) return work
   const onHosts = nodes === undefined ? [] : quorumRecoverySteps(world, nodes)
   return onHosts.length > 0 ? onHosts : [restoreQuorumStep(world, voters, lost.text)]
 }
@@ -81,7 +88,7 @@ function isToHold(action: Action, reading: Reading): action is Action & { readon
 }
 
 /** What the incident state must track for these steps: brokers that must stay down, and nodes to run as controllers only. */
-export function nodeChangesAdvisedBy(steps: readonly Step[], reading: Reading): AdvisedNodes {
+export function nodesToHoldOrRunAsController(steps: readonly Step[], reading: Reading): AdvisedNodes {
   const next = steps[0]?.action
   return {
     toHold: steps.flatMap(({ action }) => (isToHold(action, reading) ? [action.broker] : [])),
@@ -101,7 +108,7 @@ function holdMsOf({ reading }: World): number {
   return reading.holdMs ?? (reading.snapshot.simulated ? SIMULATED_HOLD_MS : HOLD_MS)
 }
 
-export function unconfirmedStopsIn(world: World): UnconfirmedStops {
+export function stoppedBrokersThatMayRestart(world: World): UnconfirmedStops {
   const { holds = [], timeline } = world.incident.progress
   const now = world.reading.snapshot.readAt.getTime()
   const isSkipped = ({ broker }: Hold): boolean => {
@@ -124,8 +131,12 @@ function unheldAfter(world: World, unheld: UnconfirmedStops, action: Action): Un
  * Returns a stopped broker for which the start of `starting` has to wait, or null. A supervisor may be restarting such
  * a broker before the cluster shows it, and its return would be unsafe.
  */
-export function unconfirmedStopBlocking(world: World, unheld: UnconfirmedStops, starting: number): number | null {
-  return [...unheld].find((id) => id !== starting && blockersOf(world, id).length > 0) ?? null
+export function brokerToConfirmDownBeforeStart(
+  world: World,
+  unheld: UnconfirmedStops,
+  starting: number,
+): number | null {
+  return [...unheld].find((id) => id !== starting && startBlockersOf(world, id).length > 0) ?? null
 }
 
 /**
@@ -135,7 +146,7 @@ export function unconfirmedStopBlocking(world: World, unheld: UnconfirmedStops, 
 function keepingHolds(world: World, unheld: UnconfirmedStops, proposed: ProposedStep): ProposedStep {
   const { action, accept = [] } = proposed
   if (action.kind === 'start') {
-    const broker = unconfirmedStopBlocking(world, unheld, action.broker)
+    const broker = brokerToConfirmDownBeforeStart(world, unheld, action.broker)
     const seconds = Math.ceil(holdMsOf(world) / 1_000)
     return broker === null ? proposed : { action: { kind: 'wait', until: 'held', broker, seconds }, partitions: [] }
   }

@@ -4,8 +4,8 @@ import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { logCopyOffers } from './copy-offers.js'
-import { MAX_SAVES_PER_LEADER, partitionFindingsOf, partitionsByFinding } from './findings.js'
-import { lookAtHosts } from './host-rules.js'
+import { MAX_SAVES_PER_LEADER, partitionsByRisk, risksOfPartition } from './findings.js'
+import { inspectDisksOnHosts } from './host-rules.js'
 import {
   mayReturnWithRecords,
   type Partition,
@@ -14,7 +14,7 @@ import {
   type UnsavedOffsets,
 } from './partition.js'
 import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
-import { leadsAloneWithoutHistory, type World } from './world.js'
+import { isSoleIsrLeaderWithSuspectLog, type World } from './world.js'
 
 /**
  * Maximum bytes of the precautionary save, over all partitions. Saving this much takes seconds.
@@ -50,14 +50,14 @@ type SaveExtent = 'urgent' | 'doubtful' | 'newest' | 'deep'
  */
 type DueRecords = (partition: Partition) => readonly UnsavedOffsets[]
 
-const UNSAVED_FINDINGS: DueRecords = (partition) => partitionFindingsOf(partition).unsaved
+const UNSAVED_FINDINGS: DueRecords = (partition) => risksOfPartition(partition).unsaved
 
 /**
  * Saves at-risk records from running brokers before any decision. While a host is still to be inspected, it saves only
  * the urgent ones, because reading the unknown logs there may make the precautionary save needless.
  */
-export function saveAhead(world: World): ProposedStep | null {
-  const isLookDue = lookAtHosts(world).some(({ action }) => !world.settled.has(stepKey(action)))
+export function saveAtRiskRecordsFirst(world: World): ProposedStep | null {
+  const isLookDue = inspectDisksOnHosts(world).some(({ action }) => !world.settled.has(stepKey(action)))
   return saveFromBrokers(world, null, UNSAVED_FINDINGS, isLookDue ? 'urgent' : 'newest')
 }
 
@@ -67,7 +67,7 @@ export function saveBeforeTruncation(world: World, due: DueRecords): ProposedSte
 }
 
 /** The full precautionary save, which is due before a start that may make an unread replica the leader. */
-export function saveBeforeUnreadLeader(world: World): ProposedStep | null {
+export function saveBeforeUnreadReplicaMayLead(world: World): ProposedStep | null {
   return saveFromBrokers(world, null, () => NONE, 'deep')
 }
 
@@ -123,7 +123,9 @@ function unreachableAfterStop(
   return contested.flatMap(({ partition, own }) => {
     const { broker, log } = own
     const isWhole =
-      log !== null && leadsAloneWithoutHistory(broker, partition.state, log) && (log.sizeBytes ?? 0) <= PRECAUTION_BYTES
+      log !== null &&
+      isSoleIsrLeaderWithSuspectLog(broker, partition.state, log) &&
+      (log.sizeBytes ?? 0) <= PRECAUTION_BYTES
     const newest = extent === 'newest' ? newestRecords(partition, own, PRECAUTION_BYTES / contested.length, extent) : []
     const ranges = isWhole ? withoutRanges(rangesOf(log), partition.secured) : newest
     return ranges.length === 0 ? [] : [{ partition, replicas: [{ broker, ranges }], diverged: [] }]
@@ -165,12 +167,12 @@ function wantedFrom(
   due: DueRecords,
 ): Wanted[] {
   const hasPrecaution = extent === 'newest' || extent === 'deep'
-  const { toSave, offline } = partitionsByFinding(world)
-  const exposedCount = hasPrecaution ? toSave.filter((one) => partitionFindingsOf(one).exposed.length > 0).length : 0
+  const { toSave, offline } = partitionsByRisk(world)
+  const exposedCount = hasPrecaution ? toSave.filter((one) => risksOfPartition(one).exposed.length > 0).length : 0
   const wanted: Wanted[] = []
   for (const partition of due === UNSAVED_FINDINGS ? toSave : offline) {
     const unsaved = due(partition)
-    const exposed = hasPrecaution ? firstSource(partition, partitionFindingsOf(partition).exposed, isSource) : undefined
+    const exposed = hasPrecaution ? firstSource(partition, risksOfPartition(partition).exposed, isSource) : undefined
     if (unsaved.length === 0 && exposed === undefined) continue
     const newest =
       exposed === undefined ? [] : newestRecords(partition, exposed, PRECAUTION_BYTES / exposedCount, extent)

@@ -39,7 +39,7 @@ export interface AssignmentChange extends TopicPartition {
 }
 
 /** A log directory whose state has changed since the broker last ran. A null `path` stands for all its directories. */
-export interface ChangedDisk {
+export interface LogDirChangedSinceLastRun {
   readonly path: string | null
   readonly disks: DiskState
 }
@@ -133,7 +133,7 @@ export type Action =
   | {
       readonly kind: 'start'
       readonly broker: number
-      readonly changed: readonly ChangedDisk[]
+      readonly changed: readonly LogDirChangedSinceLastRun[]
       readonly isFenced: boolean
       /** How many partitions may get a leader by this start. `electable` counts those that only gain a replica to elect. */
       readonly recovers: number
@@ -285,7 +285,7 @@ export function isPrecaution(action: Action): boolean {
 }
 
 /** Whether the step stops a broker or controller process at a cost that the operator has to acknowledge first. */
-export function isDisruptiveShutdown({ kind, accept }: Step): boolean {
+export function needsShutdownAcknowledgement({ kind, accept }: Step): boolean {
   return (kind === 'stop' && accept.length > 0) || accept.includes('endQuorum')
 }
 

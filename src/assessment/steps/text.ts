@@ -5,8 +5,8 @@ import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/text/wording.js'
 import type { Blocker } from './check-start.js'
 import { type HarmKind, isCheaper, worstHarmOf, ZERO_COST } from './cost.js'
-import { asControllersOnlyText, quorumStepWords } from './quorum-text.js'
-import type { Action, ChangedDisk, DiskStateQuestion, ProposedStep, Step } from './step.js'
+import { asControllersOnlyText, quorumStepTitleAndReason } from './quorum-text.js'
+import type { Action, DiskStateQuestion, LogDirChangedSinceLastRun, ProposedStep, Step } from './step.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
 type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }
@@ -24,11 +24,11 @@ function topicsText(topics: readonly string[]): string {
 }
 
 /** The words that the operator sees for a step: a title in the imperative, and the reason for it. */
-export function stepWords({ action, partitions }: ProposedStep, state: Step['state'] = 'ready'): Words {
+export function stepTitleAndReason({ action, partitions }: ProposedStep, state: Step['state'] = 'ready'): Words {
   const names = partitionsText(partitions)
   switch (action.kind) {
     case 'restoreQuorum':
-      return quorumStepWords(action)
+      return quorumStepTitleAndReason(action)
     case 'fixRecord':
       return { title: 'Fix the incident state.', reason: sentence(action.problem) }
     case 'chooseLeader':
@@ -314,7 +314,7 @@ function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: strin
 
 function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
   const { broker, changed, isFenced, recovers, electable, emptied, followsUnread, truncates, mayCutSaved } = action
-  const change = ({ path, disks }: ChangedDisk): string => {
+  const change = ({ path, disks }: LogDirChangedSinceLastRun): string => {
     if (path === null) return 'with its empty disks'
     return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
   }

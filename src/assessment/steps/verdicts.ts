@@ -5,7 +5,7 @@ import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { type DecidedPartition, isPlanned, type VerdictKind } from '../plan/plan.js'
 import type { PartitionChoice } from './choices.js'
-import { electionCodesToAccept, plannedElection } from './elect-rules.js'
+import { electionRisksToAcknowledge, plannedElection } from './elect-rules.js'
 import { electionCandidateOf } from './outlook.js'
 import { type Partition, type Replica, replicaOnBroker } from './partition.js'
 import type { Step, StepCode } from './step.js'
@@ -60,7 +60,7 @@ export class Verdict {
     const { accept = NONE, kind } = this.step ?? {}
     if (kind !== 'elect' || accept.length === 0) return accept
     const [{ world }, partition] = [this.#lazyWorld, this.#partition]
-    const own = electionCodesToAccept(
+    const own = electionRisksToAcknowledge(
       world,
       partition,
       replicaOnBroker(partition.replicas, this.leader) ?? electionCandidateOf(world, partition),

@@ -10,7 +10,7 @@ import {
   majorityOf,
   type NodeOnHost,
 } from '../../kafka/cluster/nodes.js'
-import { knownStartFaults, lookAtHosts, manualFixBeforeStart, remedyFaults } from './host-rules.js'
+import { inspectDisksOnHosts, knownStartFaults, manualFixBeforeStart, remedyFaults } from './host-rules.js'
 import { brokerOfAction, type ProposedStep, type QuorumObstacle, stepKey } from './step.js'
 import type { World } from './world.js'
 
@@ -57,7 +57,7 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     .filter((node) => node.process === 'stopped' && node !== atWork && lastStartOf(world, node) !== 'begun')
     .map(({ id }) => id)
   const isAboutStopped = ({ action }: ProposedStep): boolean => stopped.includes(brokerOfAction(action) ?? -1)
-  const looks = lookAtHosts(world).filter(
+  const looks = inspectDisksOnHosts(world).filter(
     (proposed) => isAboutStopped(proposed) && !world.settled.has(stepKey(proposed.action)),
   )
   if (looks.length > 0) return looks

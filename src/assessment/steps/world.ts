@@ -1,6 +1,6 @@
 import { type BrokersByDeclaration, groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { hasRecordsBeforeEpoch } from '../../incident/detectors/held-logs.js'
-import { logAgeByFirstEpoch, MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
+import { firstRecordAgeByEpoch, MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
 import { isSurelyEmptied, seenEmptyLogLookup } from '../../incident/detectors/seen-empty.js'
 import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
@@ -24,7 +24,7 @@ import { NO_CHOICES, type OperatorChoices, revalidatedChoice } from './choices.j
 import { type Partition, type PartitionClass, partitionClassKey, type Replica } from './partition.js'
 
 /** A broker, with what the incident state knows about its disks. */
-export interface BrokerHost {
+export interface BrokerWithDisks {
   readonly id: number
   readonly state: BrokerState
   readonly disks: BrokerDisks
@@ -37,7 +37,7 @@ export interface World {
   readonly incident: Incident
   readonly declared: BrokersByDeclaration
   /** Every broker that the metadata lists or a declaration names, by its id. */
-  readonly hosts: ReadonlyMap<number, BrokerHost>
+  readonly hosts: ReadonlyMap<number, BrokerWithDisks>
   /** Only the partitions that may need a step (see `LazyWorld.isAtRisk`), not all of the cluster. */
   readonly partitions: readonly Partition[]
   /** The `stepKey` of each step that is not proposed again, because the forecast has applied it or the operator skipped it. */
@@ -107,7 +107,7 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
   const hosts = new Map(
     [...unlisted, ...snapshot.brokers]
       .sort((a, b) => a.id - b.id)
-      .map(({ id, state }): [number, BrokerHost] => [
+      .map(({ id, state }): [number, BrokerWithDisks] => [
         id,
         { id, state, disks: disks(id), failedDirs: disks(id).failedDirs },
       ]),
@@ -174,7 +174,7 @@ export function skippedStepKeys({ progress }: Incident): ReadonlySet<string> {
 interface Facts extends Pick<World, 'classes'> {
   readonly choices: OperatorChoices
   readonly reading: Reading
-  readonly hosts: ReadonlyMap<number, BrokerHost>
+  readonly hosts: ReadonlyMap<number, BrokerWithDisks>
   readonly disks: (broker: number) => BrokerDisks
   readonly declared: BrokersByDeclaration
   readonly seenEmpty: ReturnType<typeof seenEmptyLogLookup>
@@ -206,7 +206,7 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
     isWatched,
     isInternal: isInternal(state.topic, facts.reading.planning.internalTopics),
     isDoubtful:
-      facts.doubtful.has(name) || replicas.some(({ broker, log }) => leadsAloneWithoutHistory(broker, state, log)),
+      facts.doubtful.has(name) || replicas.some(({ broker, log }) => isSoleIsrLeaderWithSuspectLog(broker, state, log)),
   }
 }
 
@@ -296,7 +296,7 @@ function accessOf(isAway: boolean, hasNotAnswered: boolean): Replica['access'] {
  * Whether the broker leads as the only member of the ISR, with a log that looks emptied: it begins at offset 0, but in
  * a leader epoch that only comes after an outage. A partition that was first written late looks the same.
  */
-export function leadsAloneWithoutHistory(broker: number, state: PartitionState, log: ReplicaLog | null): boolean {
+export function isSoleIsrLeaderWithSuspectLog(broker: number, state: PartitionState, log: ReplicaLog | null): boolean {
   if (state.leader !== broker || state.isr.length > 1 || state.replicas.length === 1) return false
   return log?.logStartOffset === 0 && (log.epochs[0]?.epoch ?? 0) >= MIN_EPOCH_OF_EMPTIED_LEADER
 }
@@ -332,7 +332,8 @@ function showsRefill(
     watched?.held.some(({ epoch }) => epoch !== null && epoch < (first?.epoch ?? state.leaderEpoch)) === true
   if (state.leader !== null) {
     return (
-      emptied.has(broker) && (leadsAloneWithoutHistory(broker, state, log) || (state.leader === broker && lacksHistory))
+      emptied.has(broker) &&
+      (isSoleIsrLeaderWithSuspectLog(broker, state, log) || (state.leader === broker && lacksHistory))
     )
   }
   if (first === undefined) return isEmptyLog(log) && emptied.has(broker)
@@ -342,6 +343,6 @@ function showsRefill(
   if (lacksHistory && watched.logs.some(isOfEmptied)) return true
   // Otherwise the log is refilled if it begins in one of the last epochs, which an emptied leader may have written.
   const beginsLate =
-    first.epoch >= MIN_EPOCH_OF_EMPTIED_LEADER && logAgeByFirstEpoch(first.epoch, state.leaderEpoch - 1) !== 'older'
+    first.epoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstRecordAgeByEpoch(first.epoch, state.leaderEpoch - 1) !== 'older'
   return beginsLate && state.replicas.some((id) => emptied.has(id))
 }

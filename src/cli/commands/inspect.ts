@@ -4,18 +4,18 @@ import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
-import { clusterFactsForStartChecks } from '../../recovery/drive/examine.js'
+import { startCheckContextFromAssessment } from '../../recovery/drive/examine.js'
 import { readLastStartFromServerLog } from '../../recovery/drive/read-last-start.js'
 import { nodeIdIn } from '../../salvage/files/find-node.js'
 import { type Disks, UNNAMED_NODE } from '../../salvage/files/hosts.js'
 import {
   diagnoseStart,
-  expectationsWithoutCluster,
   orderedRemedyChanges,
+  startCheckContextWithoutCluster,
   withDiagnosis,
 } from '../../salvage/inspection/diagnose.js'
 import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
-import { type Inspection, inspectionDocument } from '../../salvage/inspection/inspection.js'
+import { type Inspection, inspectionFileJson } from '../../salvage/inspection/inspection.js'
 import { InUseError, openLogDirs, pathsOf, sortOutUnusable } from '../../salvage/log-dir/mounted-log-dir.js'
 import type { Change } from '../../salvage/remedy/changes.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -53,10 +53,10 @@ export const inspect: CommandHandler<InspectOptions> = async (context, options) 
   const { inspection, ...checked } = await withDisks(context, isLocal ? withoutLog : options, (disks, assessment) =>
     interruption.whileReading(inspected(disks, assessment, paths, options, interruption.signal)),
   )
-  if (file !== null) await writeNewFile(file, `${JSON.stringify(inspectionDocument(inspection))}\n`)
+  if (file !== null) await writeNewFile(file, `${JSON.stringify(inspectionFileJson(inspection))}\n`)
   const all = options.all === true
   if (isPiped) output.note(inspectionHeadline(inspection))
-  if (isPiped || output.json) output.document(inspectionDocument(inspection))
+  if (isPiped || output.json) output.document(inspectionFileJson(inspection))
   else
     output.text(documentText(inspectionReport(inspection, file, all, options, checked), { width: output.columns, all }))
   return EXIT.done
@@ -103,8 +103,8 @@ async function inspected(
   const found = await inspectDirs(dirs, { now: new Date(), stop, ...owner })
   const expected =
     assessment === null
-      ? expectationsWithoutCluster(found.broker, layout)
-      : clusterFactsForStartChecks(assessment, found.broker, layout)
+      ? startCheckContextWithoutCluster(found.broker, layout)
+      : startCheckContextFromAssessment(assessment, found.broker, layout)
   const lastStart = typeof last === 'string' ? last : last?.cause
   const diagnosis = await diagnoseStart(disks, found, expected, unusable, stop)
   return {

@@ -2,7 +2,7 @@ import { STEP_CODES, type Step, type StepCode } from '../../assessment/steps/ste
 import { type IncidentTotals, totalsOf } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../lib/slices.js'
-import { previewingDryRun } from '../../recovery/drive/ceremony.js'
+import { buildDryRunPreviewInSlices } from '../../recovery/drive/ceremony.js'
 import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
 import type { DryRunPreview, Operator } from '../../recovery/drive/operator.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -66,7 +66,8 @@ async function drive(
   const source = fromControllersText(first.assessment.reading.snapshot)
   if (source !== null) say(output, ...labelled('', source, 0, width))
   say(output, ...voterLines(first.assessment.reading.snapshot, width))
-  const previewing = () => previewingDryRun(first.assessment, driven, false, driven.portsAt(first).maxBytesPerSecond)
+  const previewing = () =>
+    buildDryRunPreviewInSlices(first.assessment, driven, false, driven.portsAt(first).maxBytesPerSecond)
   const path = options.dryRun === true ? runAtOnce(previewing()) : null
   const driving = async (): Promise<Ended> => {
     if (path !== null) return dryRun(context, path, first, options.all === true)

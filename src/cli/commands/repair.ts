@@ -2,7 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { writtenOffIn } from '../../assessment/repair/progress.js'
 import { type Repair, type RepairChoices, repairOf, repairsOf, repairWords } from '../../assessment/repair/repair.js'
 import { nothingText } from '../../assessment/repair/run-refusal.js'
-import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
+import { unreadLogsToSaveBeforeStart } from '../../incident/detectors/unread-disks-advice.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import { type Document, sentences } from '../../views/document.js'
 import { programOn } from '../../views/program.js'
@@ -66,7 +66,9 @@ async function list(
   const repairs = repairsOf(assessment, broker, writtenOff)
   if (output.json) {
     noteDanger(context, assessment)
-    const unreadDisks = disksToSave(incident.remembered, reading.snapshot).filter((disk) => disk.broker === broker)
+    const unreadDisks = unreadLogsToSaveBeforeStart(incident.remembered, reading.snapshot).filter(
+      (disk) => disk.broker === broker,
+    )
     output.document({ broker, repairs: repairs.map(repairInShort), unreadDisks })
     return EXIT.done
   }

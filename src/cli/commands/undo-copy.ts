@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { RefusedError } from '../../lib/refused.js'
 import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
-import { copyProblemLines, undoCopyAndRecord } from '../../recovery/drive/perform-copy.js'
+import { copyProblemLines, undoLogCopyAndUpdateIncident } from '../../recovery/drive/perform-copy.js'
 import { readHeader } from '../../salvage/copy/journal.js'
 import { checkUndo } from '../../salvage/copy/undo-copy.js'
 import type { Disks } from '../../salvage/files/hosts.js'
@@ -50,7 +50,7 @@ async function undo(context: CommandContext, options: UndoCopyOptions, folder: s
   const progress = startProgress(output)
   interruption.deferTo(() => progress.note('Stopping cleanly, please wait.'))
   const stores = localStores()
-  const result = await undoCopyAndRecord(
+  const result = await undoLogCopyAndUpdateIncident(
     stores,
     folder,
     { ...check, partitions: possible },

@@ -18,7 +18,7 @@ import type { RepairCommandName } from '../../assessment/repair/repair-commands.
 import { gateFor } from '../../assessment/repair/run-refusal.js'
 import { blockersText } from '../../assessment/steps/text.js'
 import { withoutUnreadLogsWhere } from '../../incident/detectors/unread-disks.js'
-import { saveDisksSteps } from '../../incident/detectors/unread-disks-advice.js'
+import { adviceToSaveUnreadDisks } from '../../incident/detectors/unread-disks-advice.js'
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { freeName } from '../../lib/files/free-name.js'
 import { count, counted } from '../../lib/text/wording.js'
@@ -247,7 +247,9 @@ function saveSteps(input: StepsInput): PartialChecklistStep[] {
       title: `Save what the start of broker ${broker} would truncate`,
       why: 'A replica deletes what its leader lacks.',
       how:
-        disks.length === 0 ? [{ kind: 'program', words: ['recover'] }] : saveDisksSteps(disks).flatMap(savingActions),
+        disks.length === 0
+          ? [{ kind: 'program', words: ['recover'] }]
+          : adviceToSaveUnreadDisks(disks).flatMap(savingActions),
       check: 'this step is no longer listed',
       seen: blockersText(blockers).join('; '),
       isDone: false,

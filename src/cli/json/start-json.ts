@@ -3,7 +3,7 @@ import type { Step } from '../../assessment/steps/step.js'
 import { alarmsForbidStarts } from '../../incident/detectors/alarm.js'
 import { emptiedBrokersUnsafeToStart, rememberedEmptyReplicaLookup } from '../../incident/detectors/seen-empty.js'
 import type { SeenEmptyPartition } from '../../incident/detectors/seen-partition.js'
-import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
+import { unreadLogsToSaveBeforeStart } from '../../incident/detectors/unread-disks-advice.js'
 import type { Reading } from '../../incident/reading.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { byTopicPartition, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
@@ -17,7 +17,7 @@ export function startsToJson({ reading, incident: { remembered }, steps }: Asses
   const { snapshot, logs, planning } = reading
   const emptied = new Set(emptiedBrokersUnsafeToStart(remembered.seenEmpty, snapshot).map(({ broker }) => broker))
   const advice = startAdvice(logs.values(), planning, emptied)
-  const unread = disksToSave(remembered, snapshot)
+  const unread = unreadLogsToSaveBeforeStart(remembered, snapshot)
   const brokers = new Set(steps.filter(({ kind }) => kind === 'start').map(({ broker }) => broker))
   return [...brokers]
     .flatMap((id) => advice.filter(({ broker }) => broker === id))

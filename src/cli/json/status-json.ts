@@ -7,7 +7,7 @@ import {
   isControllerUncleanSettingUnknown,
   topicsOpenToUncleanElection,
 } from '../../incident/detectors/unclean-elections.js'
-import { disksToSave } from '../../incident/detectors/unread-disks-advice.js'
+import { unreadLogsToSaveBeforeStart } from '../../incident/detectors/unread-disks-advice.js'
 import type { SeenFailure } from '../../incident/directories.js'
 import {
   type ClusterSnapshot,
@@ -64,7 +64,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
       seenAt,
       partitions: elected,
     })),
-    unreadDisks: disksToSave(remembered, snapshot),
+    unreadDisks: unreadLogsToSaveBeforeStart(remembered, snapshot),
     electBeforeStart: electableBeforeStarts(assessment),
     uncleanElections: topicsOpenToUncleanElection(reading.doubts, snapshot, context),
     uncleanElectionsByController: [...new Set(byController.map(({ topic }) => topic))].sort(),

@@ -12,7 +12,7 @@ import {
   type Operator,
   type StepOutcome,
 } from '../../recovery/drive/operator.js'
-import { writesToCluster } from '../../recovery/drive/perform.js'
+import { writesToClusterOrBrokerDisk } from '../../recovery/drive/perform.js'
 import { type Confirmable, type DryRunView, dryRunView, phasedTitle } from '../../views/dry-run.js'
 import { EXAMPLES, listsEach } from '../../views/grouping.js'
 import type { TextLine } from '../../views/lines.js'
@@ -282,7 +282,7 @@ class Printer {
     const { isCompact = false } = this.options
     this.numbers &&= keptNumbers(assessment, this.numbers)
     const title = phasedTitle(step, this.numbers && stepNumbers(assessment, this.numbers)(step))
-    this.#isBrief = isCompact && this.#kindsShown.has(step.kind) && !writesToCluster(step)
+    this.#isBrief = isCompact && this.#kindsShown.has(step.kind) && !writesToClusterOrBrokerDisk(step)
     this.#kindsShown.add(step.kind)
     if (!isCompact) say(output, '')
     say(output, ...(step.isUrgent ? this.#alarmed(title) : labelled('', title, 0, this.#width)))

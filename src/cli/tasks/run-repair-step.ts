@@ -10,8 +10,8 @@ import { commandLines } from '../../lib/text/command-text.js'
 import { errorText } from '../../lib/text/error-text.js'
 import {
   assertRepairCommandAllowed,
+  confirmAndRunRepairCommand,
   declareDisksFromRepairMethod,
-  driveRepairCommand,
   type RepairCommandRequest,
 } from '../../recovery/drive/repair-command.js'
 import { commandExitText, commandSucceeded } from '../../recovery/drive/run-command.js'
@@ -124,7 +124,7 @@ export async function runForRepair(
     return EXIT.done
   }
   const result = await withOperator(context, { yes: options.yes === true }, (operator) =>
-    driveRepairCommand(operator, recordPortsOf(connected), repair, order),
+    confirmAndRunRepairCommand(operator, recordPortsOf(connected), repair, order),
   )
   if (result === null) return EXIT.refused
   if (result.droppedBytes > 0) {

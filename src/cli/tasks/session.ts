@@ -13,7 +13,7 @@ import { configuredHoldMs } from '../../kafka/config/hold-time.js'
 import { inStateFolder } from '../../kafka/config/state-folder.js'
 import { savedChoices } from '../../recovery/draft-store.js'
 import type { HostCommand } from '../../recovery/drive/operator.js'
-import type { DeclarePorts } from '../../recovery/drive/statement.js'
+import type { DiskDeclarationPorts } from '../../recovery/drive/statement.js'
 import { localPorts } from '../../recovery/local-ports.js'
 import { assessFromRecord } from '../../recovery/read/from-record.js'
 import { type ReadOptions, type RecordPorts, readAssessment } from '../../recovery/read/read-assessment.js'
@@ -42,7 +42,7 @@ export function hasBroker({ connected, assessment }: SessionRead): boolean {
 /** A cluster that is followed through a recovery, in which any broker may stop, and all may be down for a while. */
 export interface Session {
   readonly target: Target
-  readonly ports: RecordPorts & DeclarePorts
+  readonly ports: RecordPorts & DiskDeclarationPorts
   /** The folder of the incident record. */
   readonly folder: string
   /** @throws NoBrokerReachableError if no broker answers and no incident is open */
@@ -58,7 +58,7 @@ export function assessmentFor(connected: Connected, options: Partial<ReadOptions
 /** The demo stops the simulated brokers itself, and so knows that its stops hold. It ignores the user's drafts. */
 export const DEMO_PORTS = { holdMs: 0, choices: () => Promise.resolve(NO_CHOICES) } as const
 
-export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & DeclarePorts {
+export function recordPortsOf(target: Omit<Target, 'connect'>): RecordPorts & DiskDeclarationPorts {
   const { memory, journals, servers, recordFolder, hosts } = target
   const ports = localPorts({ folder: recordFolder, memory, journals, servers, hosts })
   const holdMs = configuredHoldMs()

@@ -2,10 +2,10 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { COMMAND_TIME_LIMIT_MS } from '../../assessment/repair/repair-commands.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { canDemoPerform, isStepOnHost } from '../../recovery/drive/ceremony.js'
-import { type AssessedCluster, Driver, type DriveSession, type StepTurnResult } from '../../recovery/drive/driver.js'
+import { type AssessedCluster, Driver, type DriveSession, type StepAttemptResult } from '../../recovery/drive/driver.js'
 import { hostCommandOf } from '../../recovery/drive/host-command.js'
 import { untilStopped } from '../../recovery/drive/operator.js'
-import { skipWarningText, writesToCluster } from '../../recovery/drive/perform.js'
+import { skipWarningText, writesToClusterOrBrokerDisk } from '../../recovery/drive/perform.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
@@ -62,7 +62,7 @@ export async function doStep(
 }
 
 /** Why Auto has ended, by the driver's last turn. */
-const AUTO_ENDS: Readonly<Record<StepTurnResult, string>> = {
+const AUTO_ENDS: Readonly<Record<StepAttemptResult, string>> = {
   next: 'No step is left.',
   decision: 'You have not confirmed, so Auto has stopped. Press u to go on, or Enter for a single step.',
   byHand: 'You have to do the next step by hand. Then press u to go on.',
@@ -97,7 +97,8 @@ export function stepHint(
     const command = hostCommandOf(step, assessment, place)
     if (command === null || typeof command === 'string') return 'how to do this step'
   }
-  const asks = isStepOnHost(step) || step.kind === 'declare' || step.accept.length > 0 || writesToCluster(step)
+  const asks =
+    isStepOnHost(step) || step.kind === 'declare' || step.accept.length > 0 || writesToClusterOrBrokerDisk(step)
   return asks ? 'do this step, asks first' : 'do this step at once'
 }
 

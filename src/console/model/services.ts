@@ -9,8 +9,8 @@ import type { RememberedFactsStore } from '../../incident/detectors/remembered.j
 import type { Progress } from '../../incident/record.js'
 import type { Watcher } from '../../kafka/cluster/watcher.js'
 import type { StepQuestion } from '../../recovery/drive/operator.js'
-import type { PerformerPorts } from '../../recovery/drive/performing.js'
-import type { DeclarePorts } from '../../recovery/drive/statement.js'
+import type { ConfirmedStepPorts } from '../../recovery/drive/performing.js'
+import type { DiskDeclarationPorts } from '../../recovery/drive/statement.js'
 import type { RecordPorts } from '../../recovery/read/read-assessment.js'
 import type { Watch } from '../../recovery/watch/watch.js'
 import type { ConsoleControl } from '../app/screen.js'
@@ -19,11 +19,11 @@ import type { LoadedSummary } from './saved-state.js'
 
 /** What the screens' actions work with: the use cases, and the ports that they are handed. */
 export interface ConsoleServices {
-  readonly cluster: PerformerPorts['cluster']
+  readonly cluster: ConfirmedStepPorts['cluster']
   readonly watcher: Watcher
   readonly live: Watch
   /** The incident record, and what else the steps need of this machine. */
-  readonly recordPorts: RecordPorts & DeclarePorts
+  readonly recordPorts: RecordPorts & DiskDeclarationPorts
   readonly stepTools: StepTools
   readonly drafts: DraftStorage
   /** Emptied logs and unread disks, from run to run. */
@@ -47,7 +47,7 @@ export interface ConsoleServices {
 
 /** This machine's folders, and the demo's hosts. */
 export interface StepTools {
-  readonly folders: PerformerPorts['folders']
+  readonly folders: ConfirmedStepPorts['folders']
   /** Null: the cluster is not a demo's. */
   readonly demo: DemoHands | null
   /** The summary of an incident, with this machine's reports. */

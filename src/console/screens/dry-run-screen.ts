@@ -2,7 +2,7 @@ import { createElement } from 'react'
 import type { Assessment } from '../../assessment/assessment.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
-import { previewingDryRun } from '../../recovery/drive/ceremony.js'
+import { buildDryRunPreviewInSlices } from '../../recovery/drive/ceremony.js'
 import type { Explanation } from '../../views/document.js'
 import { type DryRunView, dryRunView } from '../../views/dry-run.js'
 import { documentScreen } from '../app/list-screen.js'
@@ -28,7 +28,8 @@ export function dryRunScreens(services: ConsoleServices): Screen<ConsoleData>[] 
   const viewOf = ({ steps: { assessment }, place, numbers }: ConsoleData): DryRunView | null => {
     if (assessment === null || assessment.steps.length === 0) return null
     const isDemo = services.stepTools.demo !== null
-    const view = views.get(assessment) ?? dryRunView(runAtOnce(previewingDryRun(assessment, place, isDemo)), numbers)
+    const view =
+      views.get(assessment) ?? dryRunView(runAtOnce(buildDryRunPreviewInSlices(assessment, place, isDemo)), numbers)
     views.set(assessment, view)
     return view
   }

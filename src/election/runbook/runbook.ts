@@ -3,7 +3,7 @@ import { choiceReason } from '../../assessment/plan/rank-reason.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { type BrokerSeenEmpty, rememberedEmptyReplicaLookup } from '../../incident/detectors/seen-empty.js'
 import { disksLeftUnread } from '../../incident/detectors/unread-disks.js'
-import { type SaveDisksStep, saveDisksSteps } from '../../incident/detectors/unread-disks-advice.js'
+import { adviceToSaveUnreadDisks, type UnreadDiskSaveAdvice } from '../../incident/detectors/unread-disks-advice.js'
 import { type ClusterSnapshot, isCountedOn, partitionName } from '../../kafka/cluster/snapshot.js'
 import { connectingWords, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
 import { unknownLossText } from '../../kafka/replication/loss.js'
@@ -49,7 +49,7 @@ export function runbookFiles(
   const up = brokers.flatMap(({ id, state }) => (isCountedOn(state) ? id : [])).sort((a, b) => a - b)
   const files = new Map<string, string>()
   const batches = [...chunks(plan.partitions, batchSize)]
-  const disks = saveDisksSteps(
+  const disks = adviceToSaveUnreadDisks(
     awayAmong(disksLeftUnread(plan.partitions, PLAN_FILE, rememberedEmptyReplicaLookup(seenEmpty)), plan.partitions),
   )
   const lines = headLines(plan, recovery, steps, disks.length > 0)
@@ -166,7 +166,7 @@ function remarksOn({ loss, evidence, warnings }: PlannedPartition): string[] {
 }
 
 /** Printed, since who runs all of it reads no comments. */
-function afterwards(disks: readonly SaveDisksStep[], { program, connection }: RecoveryCommand): string[] {
+function afterwards(disks: readonly UnreadDiskSaveAdvice[], { program, connection }: RecoveryCommand): string[] {
   // The operator who runs this may have no incident record, so the steps cannot know which disks it leaves unread.
   const unread = disks.flatMap(({ text, words }) => [terminalText(text), `  ${commandText([...program, ...words])}`])
   const next = [

@@ -6,17 +6,17 @@ import { type Alarm, brokersToStopForAlarms } from './alarm.js'
 import { allLogsEmptyAlarmText, emptiedLeaderAlarmText, wipedAlarmText } from './alarm-lines.js'
 import { looksLikeNewCluster } from './all-empty.js'
 import {
-  harmfulLeaderAlarms,
-  harmfulLeaderAlarmText,
+  emptyOrShortLogMayLeadAlarms,
+  emptyOrShortLogMayLeadAlarmText,
   type PredictedElection,
   possibleLeadersWithUnreadLogs,
 } from './broker-alarms.js'
 import { type BrokersByDeclaration, contradictedDeclarationAlarms, groupBrokersByDeclaration } from './declarations.js'
 import { electionsOfMaybeUnwrittenLogs, possiblyEmptiedLeadersAfterStart } from './doubtful-touches.js'
 import {
+  type EmptiedLeaderEvidence,
   type EmptiedLeaderFindings,
   findEmptiedLeaders,
-  type LeaderLogsReading,
   type PossiblyEmptiedLeaders,
 } from './led-by-emptied.js'
 import type { RememberedFacts } from './remembered.js'
@@ -41,16 +41,16 @@ export interface AlarmFindings {
 }
 
 /** One reading of the cluster, with the findings that do not depend on the incident state. */
-export interface ExaminedReading extends Pick<AlarmFindings, 'touches' | 'allEmpty'> {
+export interface ReadingWithAlarmFindings extends Pick<AlarmFindings, 'touches' | 'allEmpty'> {
   readonly snapshot: ClusterSnapshot
-  readonly led: LeaderLogsReading
+  readonly led: EmptiedLeaderEvidence
   /** The logs of the partitions without a leader. */
   readonly offline: readonly PartitionEvidence[]
 }
 
 /** Returns the alarms of a reading, and the leaders that may have been emptied but raise no alarm. It is pure. */
-export function alarmsAndDoubts(
-  { snapshot, touches, offline, led, allEmpty }: ExaminedReading,
+export function alarmsAndPossiblyEmptiedLeaders(
+  { snapshot, touches, offline, led, allEmpty }: ReadingWithAlarmFindings,
   remembered: AlarmFindings['remembered'],
 ): { readonly alarms: readonly Alarm[]; readonly unsure: readonly PossiblyEmptiedLeaders[] } {
   const context = clusterContext(snapshot)
@@ -98,10 +98,10 @@ export function alarmsFromFindings(
     }),
   )
   const toStop = brokersToStopForAlarms(leading)
-  const harmful = harmfulLeaderAlarms(touches).map(
+  const harmful = emptyOrShortLogMayLeadAlarms(touches).map(
     (alarm): Alarm => ({
       code: alarm.empty ? 'emptyLogMayLead' : 'shorterLogMayLead',
-      text: harmfulLeaderAlarmText(alarm, {
+      text: emptyOrShortLogMayLeadAlarmText(alarm, {
         host: hosts.get(alarm.broker) ?? null,
         // If an `emptyLogLeads` alarm already asks to stop this broker, that alarm has stated the cost.
         cost: toStop.has(alarm.broker) ? null : cost(alarm.broker),

@@ -23,7 +23,7 @@ import { replicasAtRiskOfUncleanElection } from './unclean-elections.js'
 type AlarmContext = Pick<PlanningContext, 'brokers' | 'topicConfigs'>
 
 /** A running broker that the next election would make leader, although other replicas hold records that it lacks. */
-export interface HarmfulLeaderAlarm {
+export interface EmptyOrShortLogMayLeadAlarm {
   readonly broker: number
   readonly partitions: readonly TopicPartition[]
   /** Whether the broker's log is empty for every one of these partitions. */
@@ -119,7 +119,7 @@ function predictionOf(
 }
 
 /** Groups the harmful elections into one alarm for each new leader. The one with the most partitions is first. */
-export function harmfulLeaderAlarms(elections: readonly PredictedElection[]): HarmfulLeaderAlarm[] {
+export function emptyOrShortLogMayLeadAlarms(elections: readonly PredictedElection[]): EmptyOrShortLogMayLeadAlarm[] {
   const found = new Map<number, AlarmParts>()
   for (const { topic, partition, effect, harmful, ledLast, wokenBy, mayHold } of elections) {
     if (effect.kind !== 'leads' || !harmful) continue
@@ -160,13 +160,16 @@ function newAlarmParts(): AlarmParts {
 }
 
 /** Details that the alarm text includes if they are known. */
-export interface HarmfulLeaderAlarmDetails {
+export interface EmptyOrShortLogMayLeadAlarmDetails {
   readonly host: string | null
   readonly cost: StoppingCost | null
 }
 
 /** Describes the danger and the cost of a stop. It gives no instruction, since the steps decide about stops. */
-export function harmfulLeaderAlarmText(alarm: HarmfulLeaderAlarm, { host, cost }: HarmfulLeaderAlarmDetails): string {
+export function emptyOrShortLogMayLeadAlarmText(
+  alarm: EmptyOrShortLogMayLeadAlarm,
+  { host, cost }: EmptyOrShortLogMayLeadAlarmDetails,
+): string {
   const { broker, partitions, empty, ledLast, wipes, wokenBy } = alarm
   const log = empty ? 'an EMPTY log' : 'a SHORTER log'
   const names = partitions.length === 1 ? partitions.map(partitionName).join() : counted(partitions.length, 'partition')

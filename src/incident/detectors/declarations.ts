@@ -50,13 +50,15 @@ export interface Declaration {
 }
 
 /** Whether the declaration is uncontradicted, and describes the disks that the broker will next start with. */
-export function describesNextStart({ phase, contradiction }: Declaration): boolean {
+export function declarationAppliesToNextStart({ phase, contradiction }: Declaration): boolean {
   return (phase === 'down' || phase === 'failed') && contradiction === undefined
 }
 
 /** Whether the declaration says that no disk of the broker has a record left to save. */
 export function declaresAllDisksLost(fact: Declaration): boolean {
-  return describesNextStart(fact) && fact.logDir === null && (fact.disks === 'gone' || fact.disks === 'emptied')
+  return (
+    declarationAppliesToNextStart(fact) && fact.logDir === null && (fact.disks === 'gone' || fact.disks === 'emptied')
+  )
 }
 
 /** The brokers grouped by what was declared about their disks, as the detectors of emptied logs need them. */
@@ -73,7 +75,9 @@ export function groupBrokersByDeclaration(declarations: readonly Declaration[] =
   const brokersOf = (matches: (declaration: Declaration) => boolean): Set<number> =>
     new Set(declarations.filter(matches).map(({ broker }) => broker))
   return {
-    withoutRecords: brokersOf((fact) => describesNextStart(fact) && fact.logDir === null && fact.disks !== 'intact'),
+    withoutRecords: brokersOf(
+      (fact) => declarationAppliesToNextStart(fact) && fact.logDir === null && fact.disks !== 'intact',
+    ),
     emptied: brokersOf(({ disks, logDir }) => disks === 'emptied' || (disks !== 'intact' && logDir !== null)),
     explained: brokersOf(({ phase, contradiction }) => phase === 'returned' && contradiction === undefined),
   }

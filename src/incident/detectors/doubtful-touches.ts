@@ -3,7 +3,7 @@ import { byTopicPartition, type ClusterSnapshot } from '../../kafka/cluster/snap
 import { groupBy } from '../../lib/groups.js'
 import { looksLikeNewCluster } from './all-empty.js'
 import type { PredictedElection } from './broker-alarms.js'
-import { buildEmptiedLogTest } from './emptied-or-unwritten.js'
+import { buildEmptiedLogPredicate } from './emptied-or-unwritten.js'
 import type { PossiblyEmptiedLeaders } from './led-by-emptied.js'
 import { isInSyncForOtherPartition } from './led-to-read.js'
 import { type BrokerSeenEmpty, isSurelyEmptied, seenEmptyLogLookup } from './seen-empty.js'
@@ -27,7 +27,7 @@ export function electionsOfMaybeUnwrittenLogs(
   const records = [...brokers]
     .filter((broker) => isInSyncForOtherPartition(broker, snapshot, new Map()))
     .map((broker) => ({ broker, logDir: null }))
-  const looksEmptied = buildEmptiedLogTest(records, offline, seen, looksLikeNewCluster(snapshot, offline))
+  const looksEmptied = buildEmptiedLogPredicate(records, offline, seen, looksLikeNewCluster(snapshot, offline))
   const logSeen = seenEmptyLogLookup(seen)
   return empty.filter(
     (election) =>

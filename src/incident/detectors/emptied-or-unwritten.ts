@@ -13,7 +13,7 @@ export interface DirectoryWithRecords {
  * Tests whether an empty log once had records and has lost them. Other records in the same directory are evidence that
  * it has not. If `anywhere` is true, records in any directory of the same broker count as such evidence.
  */
-export type EmptiedLogTest = (log: ReplicaLog, anywhere?: boolean) => boolean
+export type EmptiedLogPredicate = (log: ReplicaLog, anywhere?: boolean) => boolean
 
 /**
  * Builds the test that distinguishes an emptied log from one that was never written to. The two look the same, even by
@@ -26,12 +26,12 @@ export type EmptiedLogTest = (log: ReplicaLog, anywhere?: boolean) => boolean
  * alarm would stop a healthy broker. It also returns false in a cluster that looks new (`nothingWritten`). For a
  * directory in which a log was certainly emptied earlier (`seen`), it always returns true.
  */
-export function buildEmptiedLogTest(
+export function buildEmptiedLogPredicate(
   records: readonly DirectoryWithRecords[],
   offline: Iterable<PartitionEvidence>,
   seen: readonly BrokerSeenEmpty[],
   nothingWritten: boolean,
-): EmptiedLogTest {
+): EmptiedLogPredicate {
   const emptied = new Set(
     seen.flatMap(({ broker, partitions, elected }) =>
       [...partitions, ...elected].filter(isSurelyEmptied).map(({ logDir }) => `${broker} ${logDir}`),

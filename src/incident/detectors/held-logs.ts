@@ -4,7 +4,7 @@ import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { PartitionAtEpoch, ReplicaLogEnd } from './seen-partition.js'
 
 /** Access to the replica logs that one reading of the cluster has fetched. */
-export interface LogsOfReading {
+export interface ReplicaLogLookup {
   /** Returns undefined if the partition's logs were not read. */
   readonly evidenceOf: (partition: TopicPartition) => PartitionEvidence | undefined
   /** The logs of the partitions without a leader. */

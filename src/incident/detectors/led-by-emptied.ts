@@ -8,12 +8,16 @@ import {
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { anyLogHasRecords } from './all-empty.js'
 import { type BrokersByDeclaration, type Declaration, groupBrokersByDeclaration } from './declarations.js'
-import { buildEmptiedLogTest, type DirectoryWithRecords, type EmptiedLogTest } from './emptied-or-unwritten.js'
+import {
+  buildEmptiedLogPredicate,
+  type DirectoryWithRecords,
+  type EmptiedLogPredicate,
+} from './emptied-or-unwritten.js'
 import { hasRecordsBeforeEpoch, logOfLeader, logReadFromBroker } from './held-logs.js'
 import {
   type BrokerStates,
+  firstRecordAgeByEpoch,
   hasLeadershipStayedInIsr,
-  logAgeByFirstEpoch,
   mayHaveEmptiedLeader,
   unavailableReplicasOf,
 } from './led-to-read.js'
@@ -28,7 +32,7 @@ import {
 import { hasCaughtUpAsFollower } from './wiped-partition.js'
 
 /** The logs of online partitions that were read to detect emptied leaders. */
-export interface LeaderLogsReading {
+export interface EmptiedLeaderEvidence {
   /** All logs of the partitions whose leader may have been emptied, or that were seen with an empty log before. */
   readonly suspects: readonly PartitionEvidence[]
   /** The directories in which the leaders of those partitions hold other records. */
@@ -37,7 +41,7 @@ export interface LeaderLogsReading {
   readonly nothingWritten: boolean
 }
 
-export const NO_LEADER_LOGS: LeaderLogsReading = { suspects: [], records: [], nothingWritten: false }
+export const NO_LEADER_LOGS: EmptiedLeaderEvidence = { suspects: [], records: [], nothingWritten: false }
 
 /**
  * A broker that leads partitions with an emptied log while other replicas are unavailable. Example: broker 1 returns
@@ -85,7 +89,7 @@ export const NO_EMPTIED_LEADERS: EmptiedLeaderFindings = { emptied: [], unsure: 
  * declarations. Only partitions with an unavailable replica that may still hold the records count. It is pure.
  */
 export function findEmptiedLeaders(
-  { suspects, records, nothingWritten }: LeaderLogsReading,
+  { suspects, records, nothingWritten }: EmptiedLeaderEvidence,
   offline: Iterable<PartitionEvidence>,
   brokers: BrokerStates,
   seen: readonly BrokerSeenEmpty[],
@@ -111,7 +115,7 @@ export function findEmptiedLeaders(
   const known: LeaderEvidence = {
     logOf,
     hasNothing: rememberedEmptyReplicaLookup(seen),
-    looksEmptied: buildEmptiedLogTest(
+    looksEmptied: buildEmptiedLogPredicate(
       [...records, ...leaderLogsWithOldRecords],
       offline,
       seen,
@@ -166,11 +170,11 @@ export function findEmptiedLeaders(
   }
 }
 
-/** Classifies a leader's log as `LeaderLogAge` describes. Records without leader epochs count as `older`. */
+/** Classifies a leader's log as `FirstRecordAge` describes. Records without leader epochs count as `older`. */
 function logAgeOf(log: ReplicaLog, { leaderEpoch }: PartitionState): 'older' | 'begins' | 'late' {
   if (isEmptyLog(log)) return log.logEndOffset === 0 ? 'begins' : 'older'
   const [first] = log.epochs
-  return log.logStartOffset > 0 || first === undefined ? 'older' : logAgeByFirstEpoch(first.epoch, leaderEpoch)
+  return log.logStartOffset > 0 || first === undefined ? 'older' : firstRecordAgeByEpoch(first.epoch, leaderEpoch)
 }
 
 /** Returns the leader's id. A leader without an address on this listener is known only if it is alone in the ISR. */
@@ -183,7 +187,7 @@ function leaderOf({ leader, isr }: PartitionState): number | null {
 interface LeaderEvidence {
   readonly logOf: ReturnType<typeof seenEmptyLogLookup>
   readonly hasNothing: ReturnType<typeof rememberedEmptyReplicaLookup>
-  readonly looksEmptied: EmptiedLogTest
+  readonly looksEmptied: EmptiedLogPredicate
   readonly controllers: ClusterSnapshot['controllers']
 }
 

@@ -86,19 +86,19 @@ export function seenEmptyPartitionsWithLeader(
  * - begins: the first record is of epoch 9, or the log has no record.
  * - unread: the leader did not report its log start.
  */
-export type LeaderLogAge = 'older' | 'begins' | 'late' | 'unread'
+export type FirstRecordAge = 'older' | 'begins' | 'late' | 'unread'
 
 /** How many epochs before the current one are assumed to belong to the same outage. */
 const LATE_EPOCHS = 2
 
-export function leaderLogAge({ leaderEpoch }: PartitionState, start: LogStart | undefined): LeaderLogAge {
+export function firstRecordAgeOfLeader({ leaderEpoch }: PartitionState, start: LogStart | undefined): FirstRecordAge {
   if (start === undefined) return 'unread'
   if (start.offset > 0) return 'older'
-  return start.epoch === null ? 'begins' : logAgeByFirstEpoch(start.epoch, leaderEpoch)
+  return start.epoch === null ? 'begins' : firstRecordAgeByEpoch(start.epoch, leaderEpoch)
 }
 
-/** Classifies a log that starts at offset 0 by the epoch of its first record. See `LeaderLogAge`. */
-export function logAgeByFirstEpoch(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
+/** Classifies a log that starts at offset 0 by the epoch of its first record. See `FirstRecordAge`. */
+export function firstRecordAgeByEpoch(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
   if (firstEpoch >= leaderEpoch) return 'begins'
   return firstEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstEpoch >= leaderEpoch - LATE_EPOCHS ? 'late' : 'older'
 }
@@ -107,7 +107,7 @@ export function logAgeByFirstEpoch(firstEpoch: number, leaderEpoch: number): 'ol
  * Whether all replica logs of the partition must be read, because its leader may have been emptied. If the leader's log
  * start is unknown and it has in-sync followers, a later reading asks for the log start again instead.
  */
-export function needsAllLogsRead(state: PartitionState, start: LeaderLogAge): boolean {
+export function needsAllLogsRead(state: PartitionState, start: FirstRecordAge): boolean {
   return start === 'begins' || start === 'late' || (start === 'unread' && state.isr.length === 1)
 }
 

@@ -97,7 +97,7 @@ export function replicasEmptiedByDiskReplacement(
  * it. An unknown unclean election setting counts as off. Returns null if the replica is an in-sync follower, or if the
  * controllers do not show it as emptied. They stop showing that once the replica has caught up.
  */
-export function mustFollowBeforeLeading(
+export function isUnelectableUntilCaughtUp(
   broker: number,
   state: PartitionState,
   { controllers, topicConfigs }: Pick<ClusterSnapshot, 'controllers' | 'topicConfigs'>,

@@ -16,12 +16,12 @@ import {
   hasLedWithOriginalRecords,
   hasRecordsBeforeEpoch,
   isOriginalDiskBack,
-  type LogsOfReading,
   logEndsOfOtherReplicas,
   logOfLeader,
   logReadFromBroker,
+  type ReplicaLogLookup,
 } from './held-logs.js'
-import { mustFollowBeforeLeading } from './replaced-disks.js'
+import { isUnelectableUntilCaughtUp } from './replaced-disks.js'
 import { type BrokerSeenEmpty, emptyReplicaLookup, rememberedEmptyReplicaLookup } from './seen-empty.js'
 import {
   partitionAtEpoch,
@@ -31,12 +31,12 @@ import {
   type WipedPartition,
 } from './seen-partition.js'
 import {
-  areAllCopiesTruncated,
+  detectWipeSinceSeenEmpty,
   hasCaughtUpAsFollower,
+  haveAllReplicasLostOldRecords,
   highestEndOfOtherReplicas,
   isLossAlreadyReported,
   wipedPartition,
-  wipedSinceSeenEmpty,
 } from './wiped-partition.js'
 
 export interface SeenEmptyLogsUpdate {
@@ -59,7 +59,7 @@ export function updateSeenEmptyLogs(
   before: readonly BrokerSeenEmpty[],
   { alarms, doubtful }: EmptyLogFindings,
   snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs' | 'controllers'>,
-  logs: LogsOfReading,
+  logs: ReplicaLogLookup,
   now: Date,
 ): SeenEmptyLogsUpdate {
   const fresh = sightings(alarms, doubtful, logs)
@@ -91,7 +91,7 @@ export function updateSeenEmptyLogs(
         held,
         // Once another replica is seen with records, the log was certainly emptied and not just never written to.
         ...(unsure === true && highestEndOfOtherReplicas({ held }) === 0 ? { unsure } : {}),
-        ...((mustFollowBeforeLeading(broker, state, snapshot) ?? followed) && { followsFirst: true }),
+        ...((isUnelectableUntilCaughtUp(broker, state, snapshot) ?? followed) && { followsFirst: true }),
       }
       if (hasCaughtUpAsFollower(broker, seen, state)) continue
       if (isOriginalDiskBack(broker, seen, state, evidence) || hasLedWithOriginalRecords(broker, seen, state, evidence))
@@ -112,9 +112,17 @@ export function updateSeenEmptyLogs(
         if (!settled) note(broker, seenAt, { ...seen, lossKnownEpoch })
       } else if (settled) {
         wiped.push(
-          ...wipedSinceSeenEmpty({ broker, seenAt, seen, state, log, hadNothing: (id) => hadNothing(id, one), now }),
+          ...detectWipeSinceSeenEmpty({
+            broker,
+            seenAt,
+            seen,
+            state,
+            log,
+            hadNothing: (id) => hadNothing(id, one),
+            now,
+          }),
         )
-      } else if (areAllCopiesTruncated(seen, evidence, (id) => hadNothing(id, one))) {
+      } else if (haveAllReplicasLostOldRecords(seen, evidence, (id) => hadNothing(id, one))) {
         wiped.push(wipedPartition(broker, seen, seenAt, now))
         note(broker, seenAt, { ...seen, lossKnownEpoch: state.leaderEpoch })
       } else note(broker, seenAt, seen)
@@ -163,7 +171,7 @@ export function updateSeenEmptyLogs(
  * Maps each partition's name to the epoch in which its loss was reported, so that a partition with several empty
  * replicas is reported only once.
  */
-function knownLossEpochs(before: readonly BrokerSeenEmpty[], logs: LogsOfReading): Map<string, number | undefined> {
+function knownLossEpochs(before: readonly BrokerSeenEmpty[], logs: ReplicaLogLookup): Map<string, number | undefined> {
   const known = before
     .flatMap(({ partitions, elected }) => [...partitions, ...elected])
     .filter((seen) => isLossAlreadyReported(seen, logs.evidenceOf(seen)))
@@ -296,7 +304,7 @@ interface Sighting {
 function sightings(
   alarms: readonly Alarm[],
   doubtful: readonly TopicPartition[],
-  { evidenceOf, offline }: LogsOfReading,
+  { evidenceOf, offline }: ReplicaLogLookup,
 ): Sighting[] {
   const found: Sighting[] = []
   const known = new Set<string>()

@@ -6,7 +6,7 @@ import type { RememberedFacts } from './remembered.js'
 import { type UnreadDisk, unreadLogsTruncatedByStart } from './unread-disks.js'
 
 /** Lists, for each broker, the logs that elections left unread and that its next start would truncate. */
-export function disksToSave(
+export function unreadLogsToSaveBeforeStart(
   { unreadDisks, declarations = [] }: RememberedFacts,
   snapshot: ClusterSnapshot,
 ): UnreadDisk[] {
@@ -15,7 +15,7 @@ export function disksToSave(
 }
 
 /** Advice to save the disks that an election left unread, before their brokers start. */
-export interface SaveDisksStep {
+export interface UnreadDiskSaveAdvice {
   readonly brokers: readonly number[]
   /** The advice as a clause, such as "before broker 3 starts again, ...". */
   readonly why: string
@@ -26,7 +26,7 @@ export interface SaveDisksStep {
 }
 
 /** Gives separate advice for each election, because a disk is compared with the leaders in that election's report. */
-export function saveDisksSteps(disks: readonly UnreadDisk[]): SaveDisksStep[] {
+export function adviceToSaveUnreadDisks(disks: readonly UnreadDisk[]): UnreadDiskSaveAdvice[] {
   return [...groupBy(disks, ({ report }) => report)].flatMap(([report, some]) => {
     const perhaps = some.filter(({ partitions }) => partitions.every(({ unsure }) => unsure === true))
     const surely = some.filter((disk) => !perhaps.includes(disk))
@@ -37,7 +37,7 @@ export function saveDisksSteps(disks: readonly UnreadDisk[]): SaveDisksStep[] {
   })
 }
 
-function stepFor(disks: readonly UnreadDisk[], report: string | null): SaveDisksStep {
+function stepFor(disks: readonly UnreadDisk[], report: string | null): UnreadDiskSaveAdvice {
   const brokers = disks.map(({ broker }) => broker)
   const one = brokers.length === 1
   const save =
@@ -63,7 +63,9 @@ function saveInPlaceText(one: boolean): string {
  * Builds the advice and the command for saving the records of an old disk that a repair replaces. This is not urgent,
  * because no broker will start on that disk and truncate its logs.
  */
-export function saveOldDiskSteps(disks: readonly UnreadDisk[]): Pick<SaveDisksStep, 'text' | 'words'>[] {
+export function adviceToSaveReplacedDisks(
+  disks: readonly UnreadDisk[],
+): Pick<UnreadDiskSaveAdvice, 'text' | 'words'>[] {
   return [...groupBy(disks, ({ report }) => report)].map(([report, some]) => {
     const names = partitionsOf(some)
     const save = report === null ? 'copy its log directory' : 'save them, if it can still be read'
@@ -73,7 +75,7 @@ export function saveOldDiskSteps(disks: readonly UnreadDisk[]): Pick<SaveDisksSt
 }
 
 /** Advice for partitions whose known logs were all empty: the unread disk holds either nothing or the only copy. */
-function stepForMaybeUnwritten(disks: readonly UnreadDisk[], report: string | null): SaveDisksStep {
+function stepForMaybeUnwritten(disks: readonly UnreadDisk[], report: string | null): UnreadDiskSaveAdvice {
   const brokers = disks.map(({ broker }) => broker)
   const names = partitionsOf(disks, true)
   const why = `if records are missing in ${someNames(names)}, save them from the disk of ${brokerList(brokers)} before it starts`

@@ -5,7 +5,7 @@ import { hasRecordsBeforeEpoch, logOfLeader, logReadFromBroker } from './held-lo
 import { partitionAtEpoch, type SeenEmptyPartition, type WipedPartition } from './seen-partition.js'
 
 /** A log that was seen empty, of a partition whose old records are now either safe or lost. `log` is the leader's log. */
-export interface SettledEmptyLog {
+export interface WipeCheckInput {
   readonly broker: number
   readonly seenAt: Date
   readonly seen: SeenEmptyPartition
@@ -21,7 +21,7 @@ export interface SettledEmptyLog {
  * epoch 7, while broker 2 held 13 records. If the leader's log now starts at offset 0 with epoch 7 or later, they are
  * lost. If it starts at offset 13 or later, retention may have deleted them, which is no wipe.
  */
-export function wipedSinceSeenEmpty({
+export function detectWipeSinceSeenEmpty({
   broker,
   seenAt,
   seen,
@@ -29,7 +29,7 @@ export function wipedSinceSeenEmpty({
   log,
   hadNothing,
   now,
-}: SettledEmptyLog): WipedPartition[] {
+}: WipeCheckInput): WipedPartition[] {
   const furthest = highestEndOfOtherReplicas(seen)
   // A topic that was never written to looks wiped after every outage. So if no replica was seen with records, a wipe is
   // reported only under three conditions: the log was certainly emptied, its broker is now the leader, and at least one
@@ -62,10 +62,10 @@ function lacksOldRecords(seen: SeenEmptyPartition, log: ReplicaLog): boolean {
 }
 
 /** Whether every replica has lost the records that were seen earlier, and no unread replica may still have them. */
-export function areAllCopiesTruncated(
+export function haveAllReplicasLostOldRecords(
   seen: SeenEmptyPartition,
   evidence: PartitionEvidence | undefined,
-  hadNothing: SettledEmptyLog['hadNothing'],
+  hadNothing: WipeCheckInput['hadNothing'],
 ): boolean {
   if (evidence === undefined || highestEndOfOtherReplicas(seen) === 0 || showsOldRecords(seen, evidence)) return false
   const { state } = evidence

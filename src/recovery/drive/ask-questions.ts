@@ -4,7 +4,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { recordDiskDeclaration } from './declare.js'
 import type { Operator, StepQuestion } from './operator.js'
-import { type DeclarePorts, questionOfStep, statementFromReply } from './statement.js'
+import { type DiskDeclarationPorts, questionOfStep, statementFromReply } from './statement.js'
 
 /** Asks the questions of `first` and `steps` in one form, and records the replies. Returns false if the operator gives none. */
 export async function askQuestions(
@@ -12,7 +12,7 @@ export async function askQuestions(
   first: Step,
   steps: readonly Step[],
   assessment: Assessment,
-  current: (mustReadAgain: boolean) => Promise<{ assessment: Assessment; ports: DeclarePorts }>,
+  current: (mustReadAgain: boolean) => Promise<{ assessment: Assessment; ports: DiskDeclarationPorts }>,
 ): Promise<boolean> {
   const due = [first, ...steps.filter((step) => step !== first && belongsInForm(step, steps))]
   let questions = due.flatMap((step) => questionOfStep(step, assessment) ?? [])

@@ -4,8 +4,8 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { ForecastStep } from '../../assessment/dry-run.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
-import { dryRunConfirmationPhrase, previewingDryRun } from './ceremony.js'
-import type { HostCommandAccess } from './host-command.js'
+import { buildDryRunPreviewInSlices, dryRunConfirmationPhrase } from './ceremony.js'
+import type { HostCommandSettings } from './host-command.js'
 import type { ConfirmationAnswer, HostCommand, Operator, StepPreview } from './operator.js'
 
 /** What Auto may do without asking: the dry run that the operator confirmed last, and the host commands that it showed. */
@@ -21,12 +21,15 @@ export class AutoApproval {
   async request(
     operator: Operator,
     assessment: Assessment,
-    access: HostCommandAccess & { readonly savedAs: string | null },
+    access: HostCommandSettings & { readonly savedAs: string | null },
     maxBytesPerSecond: number | null,
     beyond: string | null,
   ): Promise<ConfirmationAnswer> {
     const isDemo = operator.onHost !== undefined
-    const path = await runInSlices(previewingDryRun(assessment, access, isDemo, maxBytesPerSecond), sharedSlices)
+    const path = await runInSlices(
+      buildDryRunPreviewInSlices(assessment, access, isDemo, maxBytesPerSecond),
+      sharedSlices,
+    )
     const phrase = dryRunConfirmationPhrase(path, access.savedAs)
     const answer = await operator.confirm({ kind: 'dryRun', ...path, phrase, beyond })
     this.#approval = answer === 'yes' ? new Approval(path.dryRun.steps, path.ifKilled?.steps) : null

@@ -2,7 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { record } from '../../incident/incident-stores.js'
 import { isStepOnHost } from './ceremony.js'
-import { commandAwaitingEffect } from './host-command.js'
+import { pendingStopOrStartCommand } from './host-command.js'
 import { type Operator, type StepOutcome, untilStopped } from './operator.js'
 import { brokerDiskAccess, type DrivePorts, type WithOptionalCluster } from './performing.js'
 import { type BrokerStartState, BrokerStartWatch } from './start-watch.js'
@@ -34,7 +34,7 @@ export class AwaitedHostSteps {
   stopAwaiting(step: Step, assessment: Assessment): void {
     if (!this.#stepIds.delete(step.id) || step.kind !== 'start') return
     const isDown = assessment.reading.snapshot.brokers.some(({ id, state }) => id === step.broker && state === 'down')
-    if (!isDown || commandAwaitingEffect(step, assessment) !== null) return
+    if (!isDown || pendingStopOrStartCommand(step, assessment) !== null) return
     this.operator.progress({ type: 'alert', text: `The cluster has changed: do not start broker ${step.broker} yet.` })
   }
 
@@ -47,9 +47,9 @@ export class AwaitedHostSteps {
     if (!isStepOnHost(step) || this.has(step)) return false
     const key = startKey(step)
     const wasStarted = this.performed.some((done) => done.step.id !== step.id && startKey(done.step) === key)
-    // A voter that this run started has exited. Do not start it again, so that `checkStart` can report the failure.
+    // A voter that this run started has exited. Do not start it again, so that `startBlockersAssumingDisks` can report the failure.
     if (step.kind === 'restoreQuorum' && wasStarted && this.#starts.has(key)) return false
-    const ran = commandAwaitingEffect(step, assessment)
+    const ran = pendingStopOrStartCommand(step, assessment)
     if (ran === null) return true
     // A script that was killed and rerun requests the same step again, while the command of its first run may still be
     // working.

@@ -7,9 +7,9 @@ import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
-import { commandAwaitingEffect, type HostCommandAccess, hostCommandOf } from './host-command.js'
+import { type HostCommandSettings, hostCommandOf, pendingStopOrStartCommand } from './host-command.js'
 import type { DryRunPreview, HostCommand, StepPreview } from './operator.js'
-import { writesToCluster } from './perform.js'
+import { writesToClusterOrBrokerDisk } from './perform.js'
 
 /** Whether the step happens on a broker's host, and not in this program. */
 export function isStepOnHost({ action, args, kind }: Step): boolean {
@@ -32,9 +32,9 @@ export async function forecastOfStep(assessment: Assessment, step: Step): Promis
 }
 
 /** Builds the dry run of all steps, and says who would perform each step on a host. Yields where the caller can pause. */
-export function* previewingDryRun(
+export function* buildDryRunPreviewInSlices(
   assessment: Assessment,
-  access: HostCommandAccess,
+  access: HostCommandSettings,
   isDemo: boolean,
   maxBytesPerSecond: number | null = null,
 ): Generator<void, DryRunPreview> {
@@ -63,14 +63,14 @@ export function stepConfirmationPhrase(
   savedAs: string | null,
 ): string | null {
   const { kind, partitions, accept } = step
-  const isRepeated = command !== null && commandAwaitingEffect(step, assessment) !== null
+  const isRepeated = command !== null && pendingStopOrStartCommand(step, assessment) !== null
   // Only the preview of a replay shows whether anything is left to send: producers may have sent the records again.
   if ((!isRisky(forecast) && !isRepeated) || replay?.records === 0) return null
   if (kind === 'stop' || kind === 'start')
     return `${command?.name ?? kind} broker ${step.broker}${isRepeated ? ' again' : ''}`
   if (kind === 'restoreQuorum') return `start node ${step.broker}${isRepeated ? ' again' : ''}`
   if (kind === 'remedy') return `remedy broker ${step.broker}`
-  if (!writesToCluster(step)) return `accept ${counted(accept.length, 'risk')}`
+  if (!writesToClusterOrBrokerDisk(step)) return `accept ${counted(accept.length, 'risk')}`
   return electText(partitions.length, savedAs, kind === 'produce' ? 'replay' : kind)
 }
 

@@ -15,7 +15,7 @@ import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { brokerList } from '../../lib/text/wording.js'
 import { refuseWithoutExchange } from '../../salvage/copy/held-dirs.js'
-import type { DeclarePorts, DiskStatement } from './statement.js'
+import type { DiskDeclarationPorts, DiskStatement } from './statement.js'
 
 /**
  * Records what the operator states about a broker's disks in the incident state. It writes nothing to the cluster.
@@ -25,7 +25,7 @@ import type { DeclarePorts, DiskStatement } from './statement.js'
 export async function recordDiskDeclaration(
   assessment: Assessment,
   statement: DiskStatement,
-  ports: DeclarePorts,
+  ports: DiskDeclarationPorts,
   asked: readonly Step[] = assessment.steps.filter(({ state }) => state === 'ready'),
 ): Promise<{ readonly declarations: readonly Declaration[]; readonly text: string }> {
   const copy = copyQuestionFor(asked, statement)
@@ -149,7 +149,7 @@ async function classifyPaths(
   { broker, disks, logDirs }: DiskStatement,
   brokerPaths: readonly string[],
   assessment: Assessment,
-  { identify }: DeclarePorts,
+  { identify }: DiskDeclarationPorts,
 ): Promise<{ readonly mounts: readonly string[]; readonly named: readonly string[] }> {
   const { clusterId } = assessment.reading.snapshot
   const mounts: string[] = []
@@ -193,7 +193,7 @@ async function nameCopyTarget(
   assessment: Assessment,
   { step, choice }: { readonly step: Step; readonly choice: LogCopyCandidates },
   paths: readonly string[],
-  ports: DeclarePorts,
+  ports: DiskDeclarationPorts,
 ): Promise<string> {
   const { clusterId, readAt: at } = assessment.reading.snapshot
   let target: LogCopyCandidates['targets'][number] | undefined

@@ -8,9 +8,9 @@ import { pathWord } from '../../salvage/files/shell.js'
 import { inspectedLogDirsOf } from '../../salvage/inspection/inspection.js'
 import { metaIn } from '../../salvage/log-dir/mounted-log-dir.js'
 import { loadOrNothing } from '../read/read-directories.js'
-import type { BrokerLogDirs, DiskExamination } from './examine.js'
+import type { DiskExamination, DiskExaminationRequest } from './examine.js'
 import { hasAnyFolder, replicaFoldersIn } from './loaded-logs.js'
-import { evidenceOfLaterLog } from './outdated-inspection.js'
+import { evidenceOfLogNewerThanInspection } from './outdated-inspection.js'
 
 /**
  * Returns a clause that says why the directories that were read on a host may not be the broker's real ones, or null.
@@ -21,7 +21,7 @@ import { evidenceOfLaterLog } from './outdated-inspection.js'
  */
 export async function whyLogDirsMayBeWrong(
   assessment: Assessment,
-  { broker, disks, inspection }: DiskExamination & BrokerLogDirs,
+  { broker, disks, inspection }: DiskExamination & DiskExaminationRequest,
   stores: IncidentStores,
 ): Promise<string | null> {
   const { controllers, partitions } = assessment.reading.snapshot
@@ -51,7 +51,7 @@ export async function whyLogDirsMayBeWrong(
     if (logs.length === 0 && lacksLogs) return `${path} holds no log, and the cluster has not reported that directory`
     if (logs.length > 0 && directoryId !== null && unread.length > 0) return `the broker last started without ${path}`
   }
-  return evidenceOfLaterLog(assessment, inspection, replicas)
+  return evidenceOfLogNewerThanInspection(assessment, inspection, replicas)
 }
 
 /** The log directory paths that the broker reported while it ran, as far as the incident state has them. */

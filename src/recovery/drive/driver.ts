@@ -1,8 +1,8 @@
 import { Approval } from '../../assessment/approval.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
-import { openDiskInquiries } from '../../assessment/steps/phases.js'
-import { isDisruptiveShutdown, type Step } from '../../assessment/steps/step.js'
+import { diskStepsDueNow } from '../../assessment/steps/phases.js'
+import { needsShutdownAcknowledgement, type Step } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
@@ -11,16 +11,16 @@ import { askQuestions } from './ask-questions.js'
 import { AutoApproval } from './auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'
 import { canDemoPerform, forecastOfStep, stepConfirmationPhrase } from './ceremony.js'
-import { type HostCommandAccess, hostCommandOf, runHostStep } from './host-command.js'
-import { isHostLookStep, type PrefetchedHostLooks, prefetchHostLooks } from './look.js'
+import { type HostCommandSettings, hostCommandOf, runHostStep } from './host-command.js'
+import { isHostInspectionStep, type PrefetchedHostInspections, prefetchHostInspections } from './look.js'
 import type { DriveEvent, StepOutcome } from './operator.js'
 import { type HostCommand, type Operator, type StepPreview, untilStopped } from './operator.js'
-import { performStep, skipStep, worksWithoutBrokers, writesToCluster } from './perform.js'
+import { canRunWhileNoBrokerAnswers, performStep, skipStep, writesToClusterOrBrokerDisk } from './perform.js'
 import { previewOfCopy } from './perform-copy.js'
 import { previewOfReplay } from './perform-produce.js'
 import { planRemedy } from './perform-remedy.js'
-import type { DiskPerformerPorts, DrivePorts, WithOptionalCluster } from './performing.js'
-import type { DeclarePorts } from './statement.js'
+import type { DrivePorts, StepPortsWithOptionalCluster, WithOptionalCluster } from './performing.js'
+import type { DiskDeclarationPorts } from './statement.js'
 
 /** The result of reading the cluster. If no broker answers, `error` says why, and the steps come from the incident state. */
 export interface AssessedCluster {
@@ -29,7 +29,7 @@ export interface AssessedCluster {
 }
 
 /** The driver's access to one cluster. It lasts for a whole recovery, during which any broker may stop. */
-export interface DriveSession<R extends AssessedCluster> extends HostCommandAccess {
+export interface DriveSession<R extends AssessedCluster> extends HostCommandSettings {
   /** The name of the cluster's profile, which confirmation phrases include. Null if the cluster has no profile. */
   readonly savedAs: string | null
   /** The time limit for a profile's command, and for a wait in an unattended run. */
@@ -41,18 +41,18 @@ export interface DriveSession<R extends AssessedCluster> extends HostCommandAcce
    * Returns the cluster client and the other dependencies that steps use (see `DrivePorts`). They belong to one
    * reading, because each reading may have opened a new connection.
    */
-  portsAt(assessed: R): WithOptionalCluster<DrivePorts> & DeclarePorts
+  portsAt(assessed: R): WithOptionalCluster<DrivePorts> & DiskDeclarationPorts
 }
 
 /** Why the driver stops: the step needs the operator's decision or manual work, it has failed, or a wait has timed out. */
 export type DriverStopReason = 'decision' | 'byHand' | 'failed' | 'timedOut'
 
 /** The result of one attempt at a step. `next` means that the driver reads the cluster again and continues. */
-export type StepTurnResult = 'next' | DriverStopReason
+export type StepAttemptResult = 'next' | DriverStopReason
 
 export interface DriverResult<R> {
   readonly lastAssessed: R
-  readonly turn: StepTurnResult
+  readonly turn: StepAttemptResult
 }
 
 export interface PerformedStep {
@@ -74,7 +74,7 @@ export class Driver<R extends AssessedCluster> {
   #announced: { readonly step: Step; readonly sinceMs: number } | null = null
   readonly #awaited: AwaitedHostSteps
   readonly #approval = new AutoApproval()
-  readonly #prefetchedLooks: PrefetchedHostLooks = new Map()
+  readonly #prefetchedLooks: PrefetchedHostInspections = new Map()
   #isAuto = false
   #lastReadMs = 0
 
@@ -102,7 +102,7 @@ export class Driver<R extends AssessedCluster> {
     )
   }
 
-  async #loop(first: R, turnAt: (step: Step, assessed: R) => Promise<StepTurnResult>): Promise<DriverResult<R>> {
+  async #loop(first: R, turnAt: (step: Step, assessed: R) => Promise<StepAttemptResult>): Promise<DriverResult<R>> {
     for (let assessed = first; ; assessed = await this.#read()) {
       const [step] = assessed.assessment.steps
       if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
@@ -111,7 +111,7 @@ export class Driver<R extends AssessedCluster> {
     }
   }
 
-  async #autoTurn(step: Step, assessed: R): Promise<StepTurnResult> {
+  async #autoTurn(step: Step, assessed: R): Promise<StepAttemptResult> {
     const { assessment } = assessed
     if (step.kind === 'fixRecord' || step.kind === 'chooseLeader') {
       this.#announce(step, assessment)
@@ -125,7 +125,7 @@ export class Driver<R extends AssessedCluster> {
     const beyond = isFirstDryRun ? null : this.#approval.exceededBy(await forecastOfStep(assessment, step))
     if (!isFirstDryRun && beyond === null) return this.takeStep(step, assessed, false)
     // Questions and disk readings come before a dry run, because its forecast depends on their results.
-    const inquiries = openDiskInquiries(assessment)
+    const inquiries = diskStepsDueNow(assessment)
     const [inquiry] = inquiries
     if (inquiry?.kind === 'declare') return this.#ask(inquiry, inquiries, assessed)
     if (inquiry !== undefined) return this.takeStep(inquiry, assessed, false)
@@ -137,7 +137,7 @@ export class Driver<R extends AssessedCluster> {
   }
 
   /** Makes one attempt at a ready step, or waits briefly for its effect. `isNamed` means that the operator asked for this step. */
-  async takeStep(step: Step, assessed: R, isNamed = true): Promise<StepTurnResult> {
+  async takeStep(step: Step, assessed: R, isNamed = true): Promise<StepAttemptResult> {
     const { operator, session } = this
     const { assessment } = assessed
     const { action } = step
@@ -154,7 +154,7 @@ export class Driver<R extends AssessedCluster> {
   }
 
   /** Pauses before the next reading, unless the awaited start has failed or an unattended run has waited too long. */
-  async #wait(step: Step, assessed: R): Promise<StepTurnResult> {
+  async #wait(step: Step, assessed: R): Promise<StepAttemptResult> {
     const { operator, session } = this
     if ((await this.#awaited.checkStart(step, assessed.assessment, () => session.portsAt(assessed))) === 'failed')
       return 'failed'
@@ -165,7 +165,7 @@ export class Driver<R extends AssessedCluster> {
     return 'next'
   }
 
-  async skip(step: Step, assessed: R): Promise<StepTurnResult> {
+  async skip(step: Step, assessed: R): Promise<StepAttemptResult> {
     await skipStep(assessed.assessment, step, this.session.portsAt(assessed))
     this.operator.progress({ type: 'result', isDone: true, text: `Skipped: ${step.title}` })
     return 'next'
@@ -190,7 +190,7 @@ export class Driver<R extends AssessedCluster> {
   }
 
   /** Fails the run if an election gave a partition the wrong leader, and no later election has corrected that. */
-  #closingTurn(): StepTurnResult {
+  #closingTurn(): StepAttemptResult {
     const outcomes = this.performed.flatMap(({ outcome }) => outcome.election?.report.outcome ?? [])
     const last = new Map(outcomes.map((outcome) => [partitionName(outcome), outcome]))
     const wrong = [...last.values()].filter(({ code }) => code === 'otherLeader')
@@ -214,7 +214,7 @@ export class Driver<R extends AssessedCluster> {
 
   #announce(step: Step, assessment: Assessment): void {
     // Any other step may change a disk or take long, which outdates the disk readings that were prefetched.
-    if (!isHostLookStep(step)) this.#prefetchedLooks.clear()
+    if (!isHostInspectionStep(step)) this.#prefetchedLooks.clear()
     const last = this.#announced?.step
     if (last?.id === step.id) return
     if (last !== undefined) this.#awaited.stopAwaiting(last, assessment)
@@ -222,7 +222,7 @@ export class Driver<R extends AssessedCluster> {
     this.operator.progress({ type: 'step', step, assessment })
   }
 
-  async #ask(first: Step, steps: readonly Step[], assessed: R): Promise<StepTurnResult> {
+  async #ask(first: Step, steps: readonly Step[], assessed: R): Promise<StepAttemptResult> {
     const isAnswered = await askQuestions(this.operator, first, steps, assessed.assessment, async (mustReadAgain) => {
       const latest = mustReadAgain ? await this.#read() : assessed
       return { assessment: latest.assessment, ports: this.session.portsAt(latest) }
@@ -233,13 +233,13 @@ export class Driver<R extends AssessedCluster> {
   /**
    * Asks the operator to confirm a previewed step, unless Auto's approval covers it. If the step changes anything or
    * the answer took time, the cluster is then read again, and the step must not exceed what its preview showed. Returns
-   * the step to perform, or a `StepTurnResult` if the step must not run.
+   * the step to perform, or a `StepAttemptResult` if the step must not run.
    */
   async #confirmAndRecheck(
     preview: StepPreview,
     assessed: R,
     changes: boolean,
-  ): Promise<StepTurnResult | { step: Step; assessed: R }> {
+  ): Promise<StepAttemptResult | { step: Step; assessed: R }> {
     const { operator, session } = this
     const { step, forecast, command } = preview
     const isApproved = this.#approval.covers(preview)
@@ -277,7 +277,7 @@ export class Driver<R extends AssessedCluster> {
     return 'next'
   }
 
-  async #beginOnHost(step: Step, first: R): Promise<StepTurnResult> {
+  async #beginOnHost(step: Step, first: R): Promise<StepAttemptResult> {
     const { operator, session } = this
     const { assessment } = first
     // A fenced broker may still be recovering its logs, and a restart would begin that recovery again.
@@ -297,7 +297,7 @@ export class Driver<R extends AssessedCluster> {
     if (!operator.isPresent && (command === null || awaitsRepair)) return 'byHand'
     const changes = command !== null || (play !== undefined && operator.takesTimeToAnswer)
     let assessed = first
-    if (changes || isDisruptiveShutdown(step)) {
+    if (changes || needsShutdownAcknowledgement(step)) {
       const confirmed = await this.#confirmAndRecheck(await this.preview(step, first, command), first, changes)
       if (typeof confirmed === 'string') return confirmed
       assessed = confirmed.assessed
@@ -327,40 +327,42 @@ export class Driver<R extends AssessedCluster> {
     return 'next'
   }
 
-  async #perform(shown: Step, first: R, isNamed: boolean): Promise<StepTurnResult> {
+  async #perform(shown: Step, first: R, isNamed: boolean): Promise<StepAttemptResult> {
     const { operator, session } = this
     const preview = await this.preview(shown, first)
     const { replay } = preview
-    if (writesToCluster(shown) && session.readOnly) {
+    if (writesToClusterOrBrokerDisk(shown) && session.readOnly) {
       throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
     }
     const awaitsWork = shown.kind === 'fix' && operator.takesTimeToAnswer
     const confirmed = await this.#confirmAndRecheck(
       preview,
       first,
-      awaitsWork || (writesToCluster(shown) && replay?.records !== 0),
+      awaitsWork || (writesToClusterOrBrokerDisk(shown) && replay?.records !== 0),
     )
     if (typeof confirmed === 'string') return confirmed
     const { step, assessed } = confirmed
     const ports = session.portsAt(assessed)
-    if (ports.cluster === null && !worksWithoutBrokers(step)) {
+    if (ports.cluster === null && !canRunWhileNoBrokerAnswers(step)) {
       throw assessed.error ?? new RefusedError('step', 'No broker answers, and nothing was sent.')
     }
     operator.progress({ type: 'performing', step })
-    const performer: DiskPerformerPorts = {
+    const performer: StepPortsWithOptionalCluster = {
       ...ports,
       previewed: replay,
       remedy: preview.remedy,
       stop: operator.stop,
       onEvent: (event) => operator.progress(event),
     }
-    const looked = isNamed ? undefined : prefetchHostLooks(this.#prefetchedLooks, assessed.assessment, step, performer)
+    const looked = isNamed
+      ? undefined
+      : prefetchHostInspections(this.#prefetchedLooks, assessed.assessment, step, performer)
     const outcome = await performStep(assessed.assessment, step, { ...performer, looked })
     this.performed.push({ step, outcome })
     operator.progress({ type: 'performed', outcome })
     operator.stop.throwIfAborted()
     // If a host's disks could not be read, the next step asks the operator about them instead.
-    if (outcome.isDone || isHostLookStep(step)) return 'next'
+    if (outcome.isDone || isHostInspectionStep(step)) return 'next'
     if (step.kind === 'fix' && !operator.takesTimeToAnswer) return 'byHand'
     // The first failure may only mean that a partition changed meanwhile, so the driver reads again. A second one stops it.
     this.#announced = null

@@ -16,7 +16,7 @@ import {
 } from '../../salvage/inspection/diagnose.js'
 import { type InspectOptions, inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
 import type { InspectedLog, Inspection } from '../../salvage/inspection/inspection.js'
-import type { BrokerExpectations } from '../../salvage/inspection/scene.js'
+import type { StartCheckContext } from '../../salvage/inspection/scene.js'
 import { awaitRelease } from '../../salvage/log-dir/broker-lock.js'
 import {
   type MountedLogDir,
@@ -29,10 +29,10 @@ import {
 import { compareDiskWithLeaders, type DiskReadResult, startFaultEvents } from './join-inspection.js'
 import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'
-import { brokerDiskAccess, type DiskPerformerPorts, type StepJob } from './performing.js'
+import { brokerDiskAccess, type StepJob, type StepPortsWithOptionalCluster } from './performing.js'
 
 /** A broker's log directories, on this machine or on its host. */
-export interface BrokerLogDirs extends Pick<InspectOptions, 'unchanged'> {
+export interface DiskExaminationRequest extends Pick<InspectOptions, 'unchanged'> {
   readonly broker: number
   readonly mounts: readonly string[]
   readonly disks: Disks
@@ -52,8 +52,11 @@ export interface DiskExamination extends Pick<StartDiagnosis, 'writable'> {
   readonly isComplete: boolean
 }
 
-export type DiskExaminationPorts = Pick<DiskPerformerPorts, 'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'> &
-  Partial<Pick<DiskPerformerPorts, 'onEvent'>>
+export type DiskExaminationPorts = Pick<
+  StepPortsWithOptionalCluster,
+  'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'
+> &
+  Partial<Pick<StepPortsWithOptionalCluster, 'onEvent'>>
 
 /** False only if the log was read and ends at offset 0. An unreadable log may have records. */
 export function mayHaveRecords({ offsets }: InspectedLog): boolean {
@@ -61,11 +64,11 @@ export function mayHaveRecords({ offsets }: InspectedLog): boolean {
 }
 
 /** Collects what the cluster knows of a broker, to check whether it can start. `layout` is null without access to its host. */
-export function clusterFactsForStartChecks(
+export function startCheckContextFromAssessment(
   { reading, incident }: Assessment,
   broker: number,
   layout: Layout | null,
-): BrokerExpectations {
+): StartCheckContext {
   const { snapshot, isLive } = reading
   const { partitions: watched, voters = snapshot.quorum?.voters } = incident.progress
   return {
@@ -97,7 +100,7 @@ export async function findLogDirsOnHost(
   broker: number,
   disks: Disks,
   logDir: string | null = null,
-): Promise<BrokerLogDirs> {
+): Promise<DiskExaminationRequest> {
   const { clusterId } = assessment.reading.snapshot
   const scopes = brokerDisksLookup(assessment.incident)(broker)
     .pending.filter((fact) => fact.disks === 'emptied' || fact.disks === 'gone')
@@ -123,7 +126,7 @@ export async function findLogDirsOnHost(
 /** Reads the logs of a broker's unavailable replicas, compares them with their leaders', and finds faults that affect a start. */
 export async function examineBrokerDisks(
   assessment: Assessment,
-  { broker, mounts, disks, lost = [], unusable = [], unchanged }: BrokerLogDirs,
+  { broker, mounts, disks, lost = [], unusable = [], unchanged }: DiskExaminationRequest,
   ports: DiskExaminationPorts,
 ): Promise<DiskExamination> {
   const { reading, incident } = assessment
@@ -152,7 +155,7 @@ export async function examineBrokerDisks(
   })
   const joined = await compareDiskWithLeaders(assessment, inspection, mounts, ports)
   const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
-  const expected = clusterFactsForStartChecks(assessment, broker, layout)
+  const expected = startCheckContextFromAssessment(assessment, broker, layout)
   const names = new Set(spare.map(({ state }) => partitionName(state)))
   const { findings, writable } = await diagnoseStart(disks, inspection, { ...expected, spare: names }, unusable, stop)
   // A directory that is declared lost but still has records may be replaced soon, so its faults are not reported.
@@ -170,7 +173,7 @@ export async function examineBrokerDisks(
 /** Performs an `inspect` step: reads a broker's disks at the paths that were declared for them. */
 export async function performInspect(
   { assessment, action }: StepJob<'inspect'>,
-  performer: DiskPerformerPorts,
+  performer: StepPortsWithOptionalCluster,
 ): Promise<StepOutcome> {
   const { broker, mounts } = action
   const { clusterId } = assessment.reading.snapshot

@@ -25,7 +25,7 @@ import {
 } from './run-command.js'
 
 /** What the profile allows on the brokers' hosts. */
-export interface HostCommandAccess {
+export interface HostCommandSettings {
   /** The profile's commands for the brokers' hosts, such as start and stop. Null if it has none. */
   readonly repairCommands: RepairCommands | null
   readonly readOnly: boolean
@@ -35,7 +35,7 @@ export interface HostCommandAccess {
 export function hostCommandOf(
   { action, broker }: Step,
   { reading, incident: { progress } }: Assessment,
-  { repairCommands, readOnly }: HostCommandAccess,
+  { repairCommands, readOnly }: HostCommandSettings,
 ): HostCommand | string | null {
   const name = commandNameOf(action)
   if (name === null || broker === null || readOnly) return null
@@ -106,7 +106,7 @@ function onlyDirectoryOf(action: Action, { failedDirs }: Progress): string | nul
  * Finds a command that any run has begun for this stop or start, and that has neither failed nor shown its effect in the
  * cluster. Running it again could restart a broker that is still loading its logs.
  */
-export function commandAwaitingEffect(
+export function pendingStopOrStartCommand(
   { kind, broker }: Step,
   { incident }: Assessment,
 ): { readonly at: Date; readonly text: string } | null {

@@ -8,7 +8,7 @@ import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { mayBeForeignDirectory } from '../../salvage/inspection/diagnose.js'
 import { type InspectedLog, inspectedLogsOf } from '../../salvage/inspection/inspection.js'
 import { whyLogDirsMayBeWrong } from './doubt-of-place.js'
-import { type BrokerLogDirs, type DiskExamination, mayHaveRecords } from './examine.js'
+import { type DiskExamination, type DiskExaminationRequest, mayHaveRecords } from './examine.js'
 
 /** What the disks on a broker's host prove about its data. */
 export interface DiskVerdict {
@@ -25,7 +25,7 @@ export interface DiskVerdict {
 /** Decides whether the examined disks are intact or emptied. `logDir` is one failed directory, or null for all disks. */
 export async function judgeDisks(
   assessment: Assessment,
-  examined: DiskExamination & BrokerLogDirs,
+  examined: DiskExamination & DiskExaminationRequest,
   logDir: string | null,
   faults: readonly StartFault[],
   stores: IncidentStores,
@@ -49,7 +49,7 @@ export async function judgeDisks(
 
 function diskStateOf(
   assessment: Assessment,
-  examined: DiskExamination & BrokerLogDirs,
+  examined: DiskExamination & DiskExaminationRequest,
   pending: readonly Declaration[],
 ): DiskVerdict['state'] {
   if (pending.length === 0 && mayBeReplaced(assessment, examined)) return null

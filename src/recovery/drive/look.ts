@@ -12,43 +12,44 @@ import type { Disks } from '../../salvage/files/hosts.js'
 import { toStartFault } from '../../salvage/inspection/diagnose.js'
 import { inspectedLogDirsOf } from '../../salvage/inspection/inspection.js'
 import { InUseError } from '../../salvage/log-dir/mounted-log-dir.js'
-import { type BrokerLogDirs, type DiskExamination, examineBrokerDisks, findLogDirsOnHost } from './examine.js'
+import { type DiskExamination, type DiskExaminationRequest, examineBrokerDisks, findLogDirsOnHost } from './examine.js'
 import { type DiskVerdict, judgeDisks } from './look-verdict.js'
 import type { StepOutcome } from './operator.js'
-import { brokerDiskAccess, type DiskPerformerPorts } from './performing.js'
+import { brokerDiskAccess, type StepPortsWithOptionalCluster } from './performing.js'
 import { readLastStartFromServerLog } from './read-last-start.js'
 
 /** The outcome of reading a broker's disks on its host, with the faults that would harm its start. */
-export interface HostLookOutcome extends StepOutcome {
+export interface HostInspectionOutcome extends StepOutcome {
   readonly faults: readonly StartFault[]
 }
 
 /** Disk readings that began before their step was due, by step id. Each is recorded only when its step is performed. */
-export type PrefetchedHostLooks = Map<string, NonNullable<DiskPerformerPorts['looked']>>
+export type PrefetchedHostInspections = Map<string, NonNullable<StepPortsWithOptionalCluster['looked']>>
 
 /** Maximum hosts that are read at once. Each reading holds the ends of many logs in memory. */
 const HOSTS_AT_ONCE = 8
 
-export function isHostLookStep({ action }: Step): boolean {
+export function isHostInspectionStep({ action }: Step): boolean {
   return action.kind === 'inspect' && action.look !== undefined
 }
 
 /** Starts reading the hosts of the other stopped brokers in the background. Returns this step's prefetched result, if any. */
-export function prefetchHostLooks(
-  early: PrefetchedHostLooks,
+export function prefetchHostInspections(
+  early: PrefetchedHostInspections,
   assessment: Assessment,
   step: Step,
-  performer: DiskPerformerPorts,
+  performer: StepPortsWithOptionalCluster,
 ) {
   const own = early.get(step.id)
   early.delete(step.id)
-  for (const { id, state, action } of isHostLookStep(step) ? assessment.steps : []) {
+  for (const { id, state, action } of isHostInspectionStep(step) ? assessment.steps : []) {
     if (id === step.id || state !== step.state || early.has(id) || early.size + 1 >= HOSTS_AT_ONCE) continue
     if (action.kind !== 'inspect' || action.look?.logDir !== null) continue
     // The progress meter shows only the current step, so a background reading reports nothing.
-    const begun = lookAtHostDisks(assessment, action.broker, null, { ...performer, onEvent: () => {} }).catch(
-      () => null,
-    )
+    const begun = inspectAndDeclareHostDisks(assessment, action.broker, null, {
+      ...performer,
+      onEvent: () => {},
+    }).catch(() => null)
     early.set(id, begun)
   }
   return own
@@ -60,15 +61,15 @@ export function prefetchHostLooks(
  * @param logDir one failed directory of a running broker, or null for all directories of a stopped one
  * @param held the directories to read while a remedy holds the broker down
  */
-export async function lookAtHostDisks(
+export async function inspectAndDeclareHostDisks(
   assessment: Assessment,
   broker: number,
   logDir: string | null,
-  performer: DiskPerformerPorts,
-  held?: BrokerLogDirs,
-): Promise<HostLookOutcome> {
+  performer: StepPortsWithOptionalCluster,
+  held?: DiskExaminationRequest,
+): Promise<HostInspectionOutcome> {
   const disks = brokerDiskAccess(performer.hosts, assessment)
-  const read = async (): Promise<(DiskExamination & BrokerLogDirs) | null> => {
+  const read = async (): Promise<(DiskExamination & DiskExaminationRequest) | null> => {
     const place = held ?? (await findLogDirsOnHost(assessment, broker, disks, logDir))
     return place.mounts.length === 0 ? null : { ...place, ...(await examineBrokerDisks(assessment, place, performer)) }
   }
@@ -119,7 +120,7 @@ export async function lookAtHostDisks(
 function describeVerdict(
   subject: string,
   { state, doubt, pending, areLogsUsable }: DiskVerdict,
-  examined: DiskExamination & BrokerLogDirs,
+  examined: DiskExamination & DiskExaminationRequest,
   faults: readonly StartFault[],
 ): Pick<StepOutcome, 'text' | 'notes'> {
   const { broker, findings, joined } = examined
@@ -160,7 +161,7 @@ function placeAdvice(broker: number): string {
 
 function declaredEvent(
   { reading }: Assessment,
-  { broker, mounts: read }: BrokerLogDirs,
+  { broker, mounts: read }: DiskExaminationRequest,
   logDir: string | null,
   disks: 'intact' | 'emptied',
   pending: readonly Declaration[],

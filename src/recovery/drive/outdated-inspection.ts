@@ -24,7 +24,7 @@ export function whyInspectionIsOutdated(
     evidenceOfRunning(assessment, inspection.broker, logs) ??
     evidenceOfOtherDirectory(assessment, inspection) ??
     (byRegistration === 'older' ? 'the controllers show that the broker has started since' : null) ??
-    evidenceOfLaterLog(assessment, inspection, logs) ??
+    evidenceOfLogNewerThanInspection(assessment, inspection, logs) ??
     (byRegistration === 'current' ? null : evidenceOfLaterRun(assessment, inspection))
   )
 }
@@ -75,7 +75,7 @@ function ageByRegistration(
 }
 
 /** Returns a clause if the broker has had a later log than an inspected one. Damaged logs are ignored: they may lack anything. */
-export function evidenceOfLaterLog(
+export function evidenceOfLogNewerThanInspection(
   { reading, incident }: Assessment,
   inspection: Inspection,
   replicas: readonly ReplicaFolders[],

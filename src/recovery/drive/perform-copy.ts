@@ -16,7 +16,12 @@ import type { Disks, Hosts } from '../../salvage/files/hosts.js'
 import { performInspect } from './examine.js'
 import type { StepOutcome } from './operator.js'
 import { timestampedFolderPath } from './perform-save.js'
-import { brokerDiskAccess, type DiskPerformerPorts, type StepJob, suggestedCommandLine } from './performing.js'
+import {
+  brokerDiskAccess,
+  type StepJob,
+  type StepPortsWithOptionalCluster,
+  suggestedCommandLine,
+} from './performing.js'
 
 /** The speed that a preview's time estimate assumes: that of a hard disk, or of a 1 Gbit/s network. */
 const BYTES_PER_SECOND = 100 * 1024 * 1024
@@ -26,7 +31,7 @@ const [LOCAL_LOG_MS, HOST_LOG_MS] = [100, 1_000]
 /** Replaces logs of a stopped broker with those of a readable disk. Later steps save and replay what cannot be copied. */
 export async function performCopy(
   { assessment, step, action }: StepJob<'copy'>,
-  performer: DiskPerformerPorts,
+  performer: StepPortsWithOptionalCluster,
 ): Promise<StepOutcome> {
   const { clock, stop, onEvent } = performer
   const { broker, dirs, logs } = action
@@ -131,7 +136,7 @@ export function copyProblemLines({ partitions }: CopyResult<string>): string[] {
 }
 
 /** Undoes the previewed part of a copy. The incident state forgets these logs first, so that no step relies on or copies them. */
-export async function undoCopyAndRecord(
+export async function undoLogCopyAndUpdateIncident(
   stores: IncidentStores,
   folder: string,
   { clusterId, target: { broker }, partitions }: CopyCheck,

@@ -21,7 +21,7 @@ import { readManifest } from '../../salvage/manifest-file.js'
 import { NO_RECORDS, sumOf } from '../../salvage/take/counted-batches.js'
 import { type ElectionJob, runElection } from './election.js'
 import type { StepOutcome } from './operator.js'
-import type { PerformerPorts, StepJob } from './performing.js'
+import type { ConfirmedStepPorts, StepJob } from './performing.js'
 
 /** Builds the election plan of a step from the logs that the step was based on. It is pure, except for the random plan id. */
 export function electionPlanOfStep(
@@ -54,7 +54,7 @@ export function electionPlanOfStep(
 /** Performs an election step without questions. The driver already has the confirmation, and has read the cluster again. */
 export async function performElect(
   { assessment, action }: StepJob<'elect'>,
-  performer: PerformerPorts,
+  performer: ConfirmedStepPorts,
 ): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, stop, onEvent } = performer
   const { reading } = assessment
@@ -105,7 +105,7 @@ export async function performElect(
 
 export async function performRestoreAssignments(
   assessment: Assessment,
-  performer: PerformerPorts,
+  performer: ConfirmedStepPorts,
 ): Promise<StepOutcome> {
   const { cluster, journals, clock, readOnly, requestTimeoutMs } = performer
   const { clusterId, topicConfigs } = assessment.reading.snapshot

@@ -14,10 +14,10 @@ import { findingsIn, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
 import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'
-import type { DiskPerformerPorts, PerformerPorts, StepJob } from './performing.js'
+import type { ConfirmedStepPorts, StepJob, StepPortsWithOptionalCluster } from './performing.js'
 
 /** Assesses again as if no replay had been skipped, so that the operator can still choose to replay. */
-export async function withReplayOffered(assessment: Assessment): Promise<Assessment> {
+export async function reassessWithSkippedReplays(assessment: Assessment): Promise<Assessment> {
   const { remembered, progress } = assessment.incident
   const timeline = progress.timeline.filter(({ step }) => step?.kind !== 'produce' || step.result !== 'skipped')
   if (timeline.length === progress.timeline.length) return assessment
@@ -26,13 +26,14 @@ export async function withReplayOffered(assessment: Assessment): Promise<Assessm
   return { ...offered, incident: assessment.incident }
 }
 
-type ComparePorts = Pick<PerformerPorts, 'clock' | 'folders'> & Partial<Pick<PerformerPorts, 'stop' | 'onEvent'>>
+type ComparePorts = Pick<ConfirmedStepPorts, 'clock' | 'folders'> &
+  Partial<Pick<ConfirmedStepPorts, 'stop' | 'onEvent'>>
 
 /** Returns what a replay step would send. Undefined if the step is of another kind, or no broker answers. */
 export async function previewOfReplay(
   assessment: Assessment,
   step: Step,
-  { cluster, ...ports }: Pick<DiskPerformerPorts, 'cluster'> & ComparePorts,
+  { cluster, ...ports }: Pick<StepPortsWithOptionalCluster, 'cluster'> & ComparePorts,
 ): Promise<ProducePlan | undefined> {
   const { action } = step
   if (action.kind !== 'produce' || cluster === null || !assessment.reading.isLive) return undefined
@@ -42,7 +43,7 @@ export async function previewOfReplay(
 /** Compares the step's salvages with the leaders' logs. Sends nothing that writes. */
 function replayPlanOf(
   { assessment, step, action }: StepJob<'produce'>,
-  { cluster, clock, folders, stop, onEvent }: Pick<PerformerPorts, 'cluster'> & ComparePorts,
+  { cluster, clock, folders, stop, onEvent }: Pick<ConfirmedStepPorts, 'cluster'> & ComparePorts,
 ): Promise<ProducePlan> {
   const choice = {
     topic: [...new Set(step.partitions.map(({ topic }) => topic))],
@@ -66,7 +67,7 @@ function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
   }
 }
 
-export async function performReplay(job: StepJob<'produce'>, performer: PerformerPorts): Promise<StepOutcome> {
+export async function performReplay(job: StepJob<'produce'>, performer: ConfirmedStepPorts): Promise<StepOutcome> {
   const { cluster, clock, journals, requestTimeoutMs, stop, folders, previewed } = performer
   const { reading, incident } = job.assessment
   const plan = await unlessStopped(replayPlanOf(job, performer), stop)

@@ -9,22 +9,27 @@ import { releaseHold, throughHold, withHold } from '../../salvage/copy/held-dirs
 import { orderedRemedyChanges, toStartFault } from '../../salvage/inspection/diagnose.js'
 import { applyRemedy, asideOf } from '../../salvage/remedy/remedy.js'
 import {
-  type BrokerLogDirs,
   type DiskExamination,
   type DiskExaminationPorts,
+  type DiskExaminationRequest,
   examineBrokerDisks,
   findLogDirsOnHost,
 } from './examine.js'
-import { lookAtHostDisks } from './look.js'
+import { inspectAndDeclareHostDisks } from './look.js'
 import type { RemedyPlan, StepOutcome } from './operator.js'
 import { timestampedFolderPath } from './perform-save.js'
-import { brokerDiskAccess, type DiskPerformerPorts, type StepJob, suggestedCommandLine } from './performing.js'
+import {
+  brokerDiskAccess,
+  type StepJob,
+  type StepPortsWithOptionalCluster,
+  suggestedCommandLine,
+} from './performing.js'
 
 /** Works out what a remedy step would change on the broker's disks. It only reads. Undefined for any other kind of step. */
 export async function planRemedy(
   assessment: Assessment,
   { action }: Step,
-  ports: DiskExaminationPorts & Pick<DiskPerformerPorts, 'hosts'>,
+  ports: DiskExaminationPorts & Pick<StepPortsWithOptionalCluster, 'hosts'>,
 ): Promise<RemedyPlan | undefined> {
   if (action.kind !== 'remedy') return undefined
   const place = await findLogDirsOnHost(assessment, action.broker, brokerDiskAccess(ports.hosts, assessment))
@@ -51,16 +56,16 @@ function remedyPlanOf(
 /** Keeps the broker from starting, makes the previewed changes if the disks still need exactly these, and reads them again. */
 export async function performRemedy(
   { assessment, action }: StepJob<'remedy'>,
-  performer: DiskPerformerPorts,
+  performer: StepPortsWithOptionalCluster,
 ): Promise<StepOutcome> {
   const { broker } = action
-  if (!performer.remedy?.changes.length) return lookAtHostDisks(assessment, broker, null, performer)
+  if (!performer.remedy?.changes.length) return inspectAndDeclareHostDisks(assessment, broker, null, performer)
   const { dirs, changes } = performer.remedy
   const disks = brokerDiskAccess(performer.hosts, assessment)
   const target = { broker, dirs: [...dirs.keys()] }
   if (changes.every(({ kind }) => kind === 'release')) {
     await releaseHold(disks, target)
-    const after = await lookAtHostDisks(assessment, broker, null, performer)
+    const after = await inspectAndDeclareHostDisks(assessment, broker, null, performer)
     return { ...after, text: `Released broker ${broker}. ${after.text}` }
   }
   return withHold(disks, target, async (held) => {
@@ -77,7 +82,7 @@ export async function performRemedy(
     const plan = { clusterId, broker, name: basename(folder), dirs, changes, faults: findings.map(toStartFault) }
     const problem = await applyRemedy(held, plan, folder, onProgress)
     const unchanged = problem === null ? unchangedBy(changes, examined) : undefined
-    const after = await lookAtHostDisks(assessment, broker, null, performer, { ...place, unchanged })
+    const after = await inspectAndDeclareHostDisks(assessment, broker, null, performer, { ...place, unchanged })
     const isLeft = after.faults.some((left) => findings.some(({ cause }) => cause === left.cause))
     const made = problem ?? `Made ${counted(changes.length, 'change')} on broker ${broker}`
     return {
@@ -94,7 +99,10 @@ export async function performRemedy(
  * file changes no log, since the inspection ignored that file. A chown can make a checkpoint readable, so after a chown
  * every log is read again.
  */
-function unchangedBy(changes: RemedyPlan['changes'], { inspection }: DiskExamination): BrokerLogDirs['unchanged'] {
+function unchangedBy(
+  changes: RemedyPlan['changes'],
+  { inspection }: DiskExamination,
+): DiskExaminationRequest['unchanged'] {
   if (changes.some(({ kind }) => kind === 'own')) return undefined
   const changed = new Set(changes.flatMap(({ path }) => [path, dirname(path)]))
   const all = inspection.directories.flatMap(({ path, logs }) =>
@@ -106,9 +114,9 @@ function unchangedBy(changes: RemedyPlan['changes'], { inspection }: DiskExamina
 /** Reads the disks again, to check that the operator has fixed the faults that the program cannot remedy. */
 export async function verifyManualFix(
   { assessment, action }: StepJob<'fix'>,
-  performer: DiskPerformerPorts,
+  performer: StepPortsWithOptionalCluster,
 ): Promise<StepOutcome> {
-  const looked = await lookAtHostDisks(assessment, action.broker, null, performer)
+  const looked = await inspectAndDeclareHostDisks(assessment, action.broker, null, performer)
   const isLeft = looked.faults.some(
     (left) => !isRemediable(left) || action.faults.some(({ cause }) => cause === left.cause),
   )

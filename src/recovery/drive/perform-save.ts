@@ -27,13 +27,13 @@ import { takeSalvage } from '../../salvage/take/take-salvage.js'
 import { withEmptyLeader } from '../../salvage/whole-disks/whole-logs.js'
 import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'
-import { brokerDiskAccess, type DiskPerformerPorts, type StepJob } from './performing.js'
+import { brokerDiskAccess, type StepJob, type StepPortsWithOptionalCluster } from './performing.js'
 import { mergeRangesByPartition, salvageSavedEvent } from './record-salvage.js'
 
 /** Saves the step's records into a new folder. Unreadable records fail the step, unless the operator accepted their loss. */
 export async function performSave(
   { assessment, step, action }: StepJob<'save'>,
-  performer: DiskPerformerPorts,
+  performer: StepPortsWithOptionalCluster,
 ): Promise<StepOutcome> {
   const { folders, clock, journals, stop, requestTimeoutMs } = performer
   const { snapshot } = assessment.reading
@@ -115,7 +115,7 @@ interface Source {
 
 async function sourceOf(
   { assessment, action }: Omit<StepJob<'save'>, 'step'>,
-  { cluster, hosts, stop, onEvent }: DiskPerformerPorts,
+  { cluster, hosts, stop, onEvent }: StepPortsWithOptionalCluster,
 ): Promise<Source> {
   const { snapshot, logs } = assessment.reading
   if (action.disk !== null) {

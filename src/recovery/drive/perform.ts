@@ -12,17 +12,17 @@ import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
 import { performInspect } from './examine.js'
-import { lookAtHostDisks } from './look.js'
+import { inspectAndDeclareHostDisks } from './look.js'
 import type { StepOutcome } from './operator.js'
 import { performCopy } from './perform-copy.js'
 import { performElect, performRestoreAssignments } from './perform-elect.js'
 import { performReplay } from './perform-produce.js'
 import { performRemedy, verifyManualFix } from './perform-remedy.js'
 import { offsetRangesToSave, performSave } from './perform-save.js'
-import type { DiskPerformerPorts, PerformerPorts, StepJob } from './performing.js'
+import type { ConfirmedStepPorts, StepJob, StepPortsWithOptionalCluster } from './performing.js'
 
 /** Whether the step changes the cluster, by a request or on a broker's disk. */
-export function writesToCluster({ kind }: Step): boolean {
+export function writesToClusterOrBrokerDisk({ kind }: Step): boolean {
   return STEP_TRAITS[kind].writes
 }
 
@@ -33,11 +33,11 @@ export function writesToCluster({ kind }: Step): boolean {
 export async function performStep(
   assessment: Assessment,
   step: Step,
-  performer: DiskPerformerPorts,
+  performer: StepPortsWithOptionalCluster,
 ): Promise<StepOutcome> {
   const { clusterId } = assessment.reading.snapshot
   const { clock } = performer
-  if (writesToCluster(step)) {
+  if (writesToClusterOrBrokerDisk(step)) {
     if (performer.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
     await performer.cluster?.refuseMixedClusters()
     await record(performer, clusterId, { type: 'step', step, result: 'begun', text: step.title, at: clock.now() })
@@ -86,17 +86,17 @@ export function skipWarningText({ kind, action }: Step): string | null {
 }
 
 /** Whether the step needs only disks and the incident state, so that it can be performed while no broker answers. */
-export function worksWithoutBrokers({ action }: Step): boolean {
+export function canRunWhileNoBrokerAnswers({ action }: Step): boolean {
   const { kind } = action
   return STEP_TRAITS[kind].needs === 'disks' || (kind === 'save' && action.disk !== null)
 }
 
-async function run(assessment: Assessment, step: Step, local: DiskPerformerPorts): Promise<StepOutcome> {
+async function run(assessment: Assessment, step: Step, local: StepPortsWithOptionalCluster): Promise<StepOutcome> {
   const { action } = step
   const job = { assessment, step }
   if (action.kind === 'giveUp') return giveUp(action.broker, local.clock.now())
   if (action.kind === 'inspect' && action.look !== undefined)
-    return (await local.looked) ?? lookAtHostDisks(assessment, action.broker, action.look.logDir, local)
+    return (await local.looked) ?? inspectAndDeclareHostDisks(assessment, action.broker, action.look.logDir, local)
   if (action.kind === 'remedy') return performRemedy({ ...job, action }, local)
   if (action.kind === 'fix') return verifyManualFix({ ...job, action }, local)
   if (action.kind === 'inspect') return performInspect({ ...job, action }, local)
@@ -135,7 +135,7 @@ function giveUp(broker: number, at: Date): StepOutcome {
 
 async function disableUnclean(
   { assessment, action }: StepJob<'disableUnclean'>,
-  performer: PerformerPorts,
+  performer: ConfirmedStepPorts,
 ): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, clock } = performer
   const before = await readUncleanOverrides(cluster, action.topics)
@@ -149,7 +149,10 @@ async function disableUnclean(
   return settingOutcome(results, 'Switched unclean leader election off for')
 }
 
-async function restoreUnclean({ action }: StepJob<'restoreUnclean'>, performer: PerformerPorts): Promise<StepOutcome> {
+async function restoreUnclean(
+  { action }: StepJob<'restoreUnclean'>,
+  performer: ConfirmedStepPorts,
+): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, clock } = performer
   const values = new Map(action.settings.map(({ topic, before }) => [topic, before]))
   const results = await setUncleanOverrides(cluster, values, requestTimeoutMs)
@@ -171,7 +174,7 @@ function settingOutcome(results: Awaited<ReturnType<typeof setUncleanOverrides>>
 
 async function move(
   { assessment, action }: StepJob<'recreate' | 'reassign'>,
-  performer: PerformerPorts,
+  performer: ConfirmedStepPorts,
 ): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs: timeoutMs, stop } = performer
   const total = action.moves.length

@@ -52,7 +52,7 @@ export type WithOptionalCluster<Ports extends DrivePorts> = Omit<Ports, 'cluster
 }
 
 /** The dependencies for performing one confirmed step, with what its preview showed. */
-export interface PerformerPorts extends DrivePorts {
+export interface ConfirmedStepPorts extends DrivePorts {
   /** The replay that the operator saw in the preview. No partition is sent more records than it shows. */
   readonly previewed?: ProducePlan | undefined
   /** The remedy that the operator saw in the preview. Nothing else is changed. */
@@ -63,7 +63,7 @@ export interface PerformerPorts extends DrivePorts {
   readonly onEvent: (event: DriveEvent) => void
 }
 
-export type DiskPerformerPorts = WithOptionalCluster<PerformerPorts>
+export type StepPortsWithOptionalCluster = WithOptionalCluster<ConfirmedStepPorts>
 
 /** A step whose action has a known kind, with the assessment that it came from. */
 export interface StepJob<Kind extends Action['kind']> {

@@ -30,7 +30,7 @@ export function assertRepairCommandAllowed(repair: Repair, order: RepairCommandR
 }
 
 /** Confirms, checks again, runs and records a repair command. Null if it is declined. @throws RefusedError if it must not run */
-export async function driveRepairCommand(
+export async function confirmAndRunRepairCommand(
   operator: Operator,
   stores: IncidentStores,
   shown: Repair,

@@ -19,7 +19,7 @@ export interface DiskStatement {
   readonly isOldDiskBack: boolean
 }
 
-export interface DeclarePorts extends IncidentStores {
+export interface DiskDeclarationPorts extends IncidentStores {
   /** Returns a directory's broker and cluster. Rejects if it is no log directory, or its broker runs and `mayRun` is false. */
   identify(
     path: string,

@@ -1,12 +1,12 @@
 import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { diskLogsIn, NO_DISK_LOGS } from '../../assessment/comparison/disk-logs.js'
 import { electionsBy } from '../../assessment/plan/election-method.js'
-import { isOfEarlierIncident, NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
+import { areChoicesFromEarlierIncident, NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
 import { withInspectableBrokers } from '../../assessment/steps/inspect-rules.js'
-import { nodeChangesAdvisedBy } from '../../assessment/steps/safeguards.js'
+import { nodesToHoldOrRunAsController } from '../../assessment/steps/safeguards.js'
 import { readMoveTargets } from '../../election/apply/move-replicas.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
-import { alarmsAndDoubts, withRememberedAlarms } from '../../incident/detectors/alarms.js'
+import { alarmsAndPossiblyEmptiedLeaders, withRememberedAlarms } from '../../incident/detectors/alarms.js'
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { unavailableReplicasOf } from '../../incident/detectors/led-to-read.js'
 import type { RememberedFacts } from '../../incident/detectors/remembered.js'
@@ -106,7 +106,7 @@ export async function readAssessment(
     missingFoldersOf(stored.progress, ports),
     configuredVoters(cluster, snapshot),
   ])
-  const { alarms, unsure } = alarmsAndDoubts(examined, remembered)
+  const { alarms, unsure } = alarmsAndPossiblyEmptiedLeaders(examined, remembered)
   const returned = brokersReturned(first, snapshot, (was) => was === 'down')
   const reading: Reading = {
     snapshot,
@@ -191,7 +191,7 @@ export async function observeAndAssess(
   }
   const reading = withInspectableBrokers(withDiskLogs(held, incident), incident.progress, ports.canInspect)
   const saved = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
-  const choices = isOfEarlierIncident(saved, incident.progress) ? NO_CHOICES : saved
+  const choices = areChoicesFromEarlierIncident(saved, incident.progress) ? NO_CHOICES : saved
   const advise = (from: Reading): Promise<Assessment> => runInSlices(assessing(from, incident, choices), sharedSlices)
   const troubled = async (text: string): Promise<Assessment> => {
     const alarm: Alarm = { code: 'memoryFails', text, broker: null, partitions: [] }
@@ -206,7 +206,7 @@ export async function observeAndAssess(
   const advised: IncidentEvent = {
     type: 'advised',
     next: advice.steps[0] ?? null,
-    nodes: nodeChangesAdvisedBy(advice.steps, reading),
+    nodes: nodesToHoldOrRunAsController(advice.steps, reading),
     at,
   }
   const applied = { before, after: update(incident, advised) }

@@ -1,13 +1,13 @@
 import { examining, logsOf } from '../../incident/detect.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
-import { alarmsAndDoubts, type ExaminedReading } from '../../incident/detectors/alarms.js'
+import { alarmsAndPossiblyEmptiedLeaders, type ReadingWithAlarmFindings } from '../../incident/detectors/alarms.js'
 import { hasInternalTopic } from '../../incident/detectors/all-empty.js'
 import { hasRecordsBeforeEpoch, logOfLeader } from '../../incident/detectors/held-logs.js'
-import { type LeaderLogsReading, NO_LEADER_LOGS } from '../../incident/detectors/led-by-emptied.js'
+import { type EmptiedLeaderEvidence, NO_LEADER_LOGS } from '../../incident/detectors/led-by-emptied.js'
 import {
   directoriesWithRecords,
+  firstRecordAgeOfLeader,
   type LogDirsOfBroker,
-  leaderLogAge,
   needsAllLogsRead,
   partitionsToCheckForEmptiedLeader,
   seenEmptyPartitionsWithLeader,
@@ -56,7 +56,7 @@ export interface Facts {
 }
 
 export interface LogsRead {
-  readonly examined: ExaminedReading
+  readonly examined: ReadingWithAlarmFindings
   /** All logs that were read, of partitions with and without a leader. */
   readonly logs: readonly PartitionEvidence[]
   /** The safety facts with all that this read has shown. */
@@ -133,7 +133,7 @@ export async function readLogs(
 export async function readAlarms(cluster: LogsCluster, durationMs: number): Promise<readonly Alarm[]> {
   const facts: Facts = { before: NOTHING_REMEMBERED, add: async (last, event) => updateFacts(last, event) }
   const { examined, remembered } = await readLogs(cluster, await takeSnapshot(cluster, false), facts, { durationMs })
-  return alarmsAndDoubts(examined, remembered).alarms
+  return alarmsAndPossiblyEmptiedLeaders(examined, remembered).alarms
 }
 
 /** Whether a broker returned, and became a leader, after the snapshot listed the brokers. */
@@ -239,7 +239,7 @@ async function readLedLogs(
   durationMs: number,
   well: WellLed = new WeakSet(),
   holdsNothing: LogOptions['holdsNothing'] = () => false,
-): Promise<LeaderLogsReading> {
+): Promise<EmptiedLeaderEvidence> {
   const { brokers } = clusterContext(snapshot)
   const inQuestion = partitionsToCheckForEmptiedLeader(snapshot, brokers)
   const isAtStake = (state: PartitionState): boolean =>
@@ -248,7 +248,7 @@ async function readLedLogs(
   const starts = unasked.length === 0 ? null : await cluster.leaderStarts(unasked, durationMs)
   const suspects = new Map<string, PartitionState>()
   for (const state of unasked) {
-    const start = leaderLogAge(state, starts?.get(state))
+    const start = firstRecordAgeOfLeader(state, starts?.get(state))
     if (start === 'older') well.add(state)
     else if (needsAllLogsRead(state, start)) suspects.set(partitionName(state), state)
   }

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import type { KafkaReaction, RemedyRiskCode } from '../../incident/start-faults.js'
 import { shellWord } from '../../lib/text/command-text.js'
 import type { Change } from '../remedy/changes.js'
-import type { KafkaKind } from './node.js'
+import type { KafkaVariant } from './node.js'
 import type { BrokerFacts } from './scene.js'
 import type { LogDirFacts, LogFacts } from './start-facts.js'
 
@@ -27,7 +27,7 @@ type MessageText = string | ((dir: LogDirFacts, facts: BrokerFacts) => string | 
 /** A check for one kind of fault. Trust its reactions only where test/kafka/starts confirms them on a real broker. */
 export interface StartCheck {
   /** How each kind of Kafka reacts to the fault. Null means that it is no fault for that kind. */
-  readonly reactions: Readonly<Record<KafkaKind, KafkaReaction | null>>
+  readonly reactions: Readonly<Record<KafkaVariant, KafkaReaction | null>>
   /** Describes the fault in words that follow the path in a sentence, such as "is damaged". */
   readonly is: string
   /** Describes the remedy to the operator. It is absent if the program never has one for this fault. */
@@ -43,13 +43,13 @@ export interface StartCheck {
   find(dir: LogDirFacts, facts: BrokerFacts): readonly FaultyPath[]
 }
 
-export const MOVE_OUT_REMEDY = 'Move it out of the log directory.'
+export const MOVE_OUT_OF_LOG_DIR_TEXT = 'Move it out of the log directory.'
 
-export function inEveryKafkaKind(reaction: KafkaReaction): StartCheck['reactions'] {
+export function sameReactionInAllKafkaVariants(reaction: KafkaReaction): StartCheck['reactions'] {
   return { kraft: reaction, earlyKraft: reaction, zookeeper: reaction }
 }
 
-export function onlyInKraft(reaction: KafkaReaction): StartCheck['reactions'] {
+export function reactionOnlyInKraft(reaction: KafkaReaction): StartCheck['reactions'] {
   return { kraft: reaction, earlyKraft: reaction, zookeeper: null }
 }
 
@@ -64,7 +64,7 @@ export function replaceFileChanges(path: string, text: string, exists: boolean, 
 }
 
 /** Builds a remedy that is automatic if it is proven right. Otherwise the operator has to accept a risk first. */
-export function automaticIfProven(isProven: boolean, changes: readonly Change[]): Remedy {
+export function remedyAutomaticIfProven(isProven: boolean, changes: readonly Change[]): Remedy {
   return isProven ? { changes } : { changes, accept: 'unprovenRemedy' }
 }
 
@@ -84,7 +84,7 @@ export function faultIf(isFound: boolean, path: string, remedy: Remedy | null, r
 type LogFunction<Result> = (log: LogFacts, facts: BrokerFacts, dir: LogDirFacts) => Result
 
 /** Runs `find` on every log folder that Kafka loads, including -stray, -future and -delete folders. */
-export function findInEachLog(find: LogFunction<readonly FaultyPath[]>): StartCheck['find'] {
+export function findFaultsInEachLog(find: LogFunction<readonly FaultyPath[]>): StartCheck['find'] {
   return (dir, facts) => (dir.isScanned ? dir.logs.flatMap((log) => find(log, facts, dir)) : [])
 }
 
@@ -94,7 +94,7 @@ export function faultInEachLogWhere(
   file = '',
   remedyOf?: LogFunction<Remedy | null>,
 ): StartCheck['find'] {
-  return findInEachLog((log, facts, dir) =>
+  return findFaultsInEachLog((log, facts, dir) =>
     isFound(log, facts, dir) ? [{ path: join(log.path, file), remedy: remedyOf?.(log, facts, dir) ?? null }] : [],
   )
 }

@@ -14,8 +14,8 @@ import type { UnusableDir } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
 import type { FaultyPath, Remedy, StartCheck } from './check.js'
 import type { Inspection } from './inspection.js'
-import { KAFKA_KINDS } from './node.js'
-import { type BrokerExpectations, type BrokerFacts, brokerFactsOf } from './scene.js'
+import { KAFKA_VARIANTS } from './node.js'
+import { type BrokerFacts, brokerFactsOf, type StartCheckContext } from './scene.js'
 import { START_CHECKS, type StartCheckCode } from './start-checks.js'
 import { type LogDirFacts, readDiskFactsForStart } from './start-facts.js'
 
@@ -38,7 +38,7 @@ export interface StartDiagnosis {
 }
 
 /** The expectations for a broker whose cluster cannot be read: only its id and its host's layout are known. */
-export function expectationsWithoutCluster(broker: number, layout: Layout | null): BrokerExpectations {
+export function startCheckContextWithoutCluster(broker: number, layout: Layout | null): StartCheckContext {
   return {
     broker,
     layout,
@@ -73,7 +73,7 @@ const DELETED_RECORDS_RISK = 'Records that were deleted with DeleteRecords, and 
 export async function diagnoseStart(
   files: Files,
   inspection: Inspection,
-  expected: BrokerExpectations,
+  expected: StartCheckContext,
   unusable: readonly UnusableDir[],
   stop?: AbortSignal,
 ): Promise<StartDiagnosis> {
@@ -148,7 +148,7 @@ function judgeForKafkaKind(
   facts: BrokerFacts,
 ): JudgedFault | null {
   const [usual = null, ...others] = new Set(
-    (facts.kafkaKind === null ? KAFKA_KINDS : [facts.kafkaKind]).map((line) => reactions[line]),
+    (facts.kafkaKind === null ? KAFKA_VARIANTS : [facts.kafkaKind]).map((line) => reactions[line]),
   )
   const remedy = hit.remedy !== null && isPermitted(hit.remedy, dir, facts) ? hit.remedy : null
   if (others.length > 0) {

@@ -6,15 +6,15 @@ import { isLogFolder } from '../log-dir/entries.js'
 import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { isDraft } from '../remedy/changes.js'
 import {
-  automaticIfProven,
   type FaultyPath,
   faultIf,
-  inEveryKafkaKind,
-  MOVE_OUT_REMEDY,
+  MOVE_OUT_OF_LOG_DIR_TEXT,
   moveAsideChange,
   type Remedy,
+  remedyAutomaticIfProven,
   remedyUnlessMountPoint,
   type StartCheck,
+  sameReactionInAllKafkaVariants,
 } from './check.js'
 import { type BrokerFacts, isCurrentLogWithRecords, mayRevealDeletedRecords } from './scene.js'
 import type { LogDirFacts, LogFacts } from './start-facts.js'
@@ -23,9 +23,9 @@ import type { LogDirFacts, LogFacts } from './start-facts.js'
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
 
 /** The checks of a log directory's file system, and of the files and folders that lie beside its logs. */
-export const DIRECTORY_CHECKS = {
+export const LOG_DIR_CHECKS = {
   readOnly: {
-    reactions: inEveryKafkaKind('offline'),
+    reactions: sameReactionInAllKafkaVariants('offline'),
     is: 'is mounted read-only',
     byHand:
       'See the kernel log for errors of the disk, check the file system, and mount it writable. If the disk is failing, save its records first.',
@@ -34,14 +34,14 @@ export const DIRECTORY_CHECKS = {
   },
   full: {
     // After a clean stop, Kafka may start in the space that it frees by deleting its own files, and fail later.
-    reactions: inEveryKafkaKind('unknown'),
+    reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is on a full disk',
     byHand: waysToMakeRoom,
     isMetFirst: true,
     find: ({ path, space }) => faultIf(space.freeBytes < LEAST_FREE.bytes && !space.isReadOnly, path, null),
   },
   noInodes: {
-    reactions: inEveryKafkaKind('unknown'),
+    reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is on a file system without free inodes',
     byHand: "Remove files that are not Kafka's, or grow the volume; df -i counts the inodes. Delete no segment.",
     isMetFirst: true,
@@ -49,7 +49,7 @@ export const DIRECTORY_CHECKS = {
       faultIf((space.freeInodes ?? LEAST_FREE.inodes) < LEAST_FREE.inodes && !space.isReadOnly, path, null),
   },
   denied: {
-    reactions: inEveryKafkaKind('offline'),
+    reactions: sameReactionInAllKafkaVariants('offline'),
     is: "may not be used by the broker's user",
     remedy: "Give it to the broker's user.",
     risk: (_, { user }) =>
@@ -64,15 +64,15 @@ export const DIRECTORY_CHECKS = {
       return denied.flatMap(({ path, info, needs }) => {
         const before = { uid: info.uid, gid: info.gid, mode: info.mode }
         const owner = { uid, gid, mode: info.mode | (needs << 6) }
-        const remedy = automaticIfProven(isCertain, [{ kind: 'own', path, before, owner }])
+        const remedy = remedyAutomaticIfProven(isCertain, [{ kind: 'own', path, before, owner }])
         return faultIf(true, path, remedy, isMetAtOnce && isCertain ? undefined : 'unknown')
       })
     },
   },
   foreignFolder: {
-    reactions: inEveryKafkaKind('exits'),
+    reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'is not the folder of a partition',
-    remedy: MOVE_OUT_REMEDY,
+    remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
     risk: 'The folder is not empty. If the broker or another program needs its files, they are missing afterwards.',
     byHand: (_, { missingLogs: [missing] }) =>
       missing === undefined
@@ -85,16 +85,16 @@ export const DIRECTORY_CHECKS = {
       ),
   },
   logStartCheckpoint: {
-    reactions: inEveryKafkaKind('offline'),
+    reactions: sameReactionInAllKafkaVariants('offline'),
     is: 'is damaged',
-    remedy: MOVE_OUT_REMEDY,
+    remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
     find(dir, facts) {
       const isAtRisk = dir.logs.some((log) => isCurrentLogWithRecords(log) && mayRevealDeletedRecords(log, facts))
       return checkpointHits(dir, true, isAtRisk ? { accept: 'deletedRecords' } : {})
     },
   },
   noLogStart: {
-    reactions: inEveryKafkaKind('unknown'),
+    reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is missing or empty, and records that DeleteRecords had removed are still in a segment',
     byHand: ({ logs }) => {
       const starts = logs.filter(beginsWithinSegment).map((log) => `${partitionName(log)} below ${log.firstEpochStart}`)
@@ -106,23 +106,23 @@ export const DIRECTORY_CHECKS = {
     },
   },
   checkpoint: {
-    reactions: inEveryKafkaKind('offline'),
+    reactions: sameReactionInAllKafkaVariants('offline'),
     is: 'is damaged',
-    remedy: MOVE_OUT_REMEDY,
+    remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
     cost: 'Kafka rebuilds this file. The next start, or the first replication or compaction after it, may take longer.',
     find: (dir) => checkpointHits(dir, false, {}),
   },
   cachedIndex: {
-    reactions: inEveryKafkaKind('unknown'),
+    reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is not an intact index of a remote segment',
     remedy: 'Move it out: Kafka fetches the indexes from remote storage again.',
     find: ({ oddCachedIndexes }) =>
       oddCachedIndexes.map((path) => ({ path, remedy: { changes: [moveAsideChange(path)] } })),
   },
   leftover: {
-    reactions: inEveryKafkaKind('starts'),
+    reactions: sameReactionInAllKafkaVariants('starts'),
     is: 'is left from an interrupted remedy',
-    remedy: MOVE_OUT_REMEDY,
+    remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
     find: ({ entries, logs }) =>
       [...entries, ...logs.flatMap(({ oddFiles }) => oddFiles.filter(({ segment }) => segment?.size !== null))]
         .filter(({ name }) => isDraft(name))
@@ -142,7 +142,7 @@ function moveForeign(
   if (info.device !== dir.device || names?.includes(META_PROPERTIES) === true || mayBeLog) return null
   return names?.length === 0
     ? { changes }
-    : remedyUnlessMountPoint(dir, automaticIfProven(name === 'lost+found', changes))
+    : remedyUnlessMountPoint(dir, remedyAutomaticIfProven(name === 'lost+found', changes))
 }
 
 /**

@@ -5,17 +5,17 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { CHECK_AFTER_RENAME, parseFolder } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import {
-  automaticIfProven,
   faultIf,
   faultInEachLogWhere,
-  findInEachLog,
-  inEveryKafkaKind,
+  findFaultsInEachLog,
   moveAsideChange,
   type Remedy,
+  remedyAutomaticIfProven,
   remedyUnlessMountPoint,
   replaceFileChanges,
   type StartCheck,
   salvageCommandText,
+  sameReactionInAllKafkaVariants,
 } from './check.js'
 import {
   type BrokerFacts,
@@ -23,7 +23,7 @@ import {
   endOffsetOfLog,
   hasCurrentTopicId,
   hasOtherTopicId,
-  hasValidTopicId,
+  hasParsableTopicId,
   isCurrentLogWithRecords,
   isEmptyOnDisk,
   isLedByOtherBroker,
@@ -42,13 +42,13 @@ const OLD_TOPIC = 'If the topic was deleted and created again, this is a log of 
 const RENAME_BACK = `Move the empty log of that partition out, if there is one, and rename this folder back. ${CHECK_AFTER_RENAME}`
 
 /** These checks find which folder Kafka uses for a replica, and what Kafka does with the partition's other folders. */
-export const FOLDER_CHECKS = {
+export const REPLICA_FOLDER_CHECKS = {
   twin: {
-    reactions: inEveryKafkaKind('exits'),
+    reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'is also in another log directory',
     remedy: 'Move it out: it is empty, or of a deleted topic, or the other folder has the same records.',
     byHand: 'Save both with salvage take --log-dir, and move the one with the older epoch or the shorter log out.',
-    find: findInEachLog((log, facts, dir) => {
+    find: findFaultsInEachLog((log, facts, dir) => {
       // Kafka exits if two log directories hold the same partition. The extra folder is moved out only if it is empty,
       // belongs to a deleted topic, or has the same topic id, offsets, size and last epoch as the folder that is kept.
       const [kept, ...others] = logsCheckedForDuplicates(log, facts).toSorted((a, b) => keepingOrder(a, b, facts))
@@ -65,13 +65,13 @@ export const FOLDER_CHECKS = {
     }),
   },
   damagedTopicId: {
-    reactions: inEveryKafkaKind('exits'),
+    reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'is damaged',
     remedy: WRITE_TOPIC_ID,
     risk: OLD_TOPIC,
     byHand: `${FIND_TOPIC_ID} If the topic was deleted, or the folder has a suffix, move the whole folder out.`,
-    find: findInEachLog((log, facts) => {
-      if (log.idText === null || hasValidTopicId(log, facts)) return []
+    find: findFaultsInEachLog((log, facts) => {
+      if (log.idText === null || hasParsableTopicId(log, facts)) return []
       const remedy = log.role === 'current' ? writeTopicId(log, facts) : null
       return faultIf(true, join(log.path, TOPIC_ID_FILE), remedy, reactionToId(log.idText))
     }),
@@ -100,11 +100,11 @@ export const FOLDER_CHECKS = {
     risk: OLD_TOPIC,
     byHand: 'If the topic was deleted and created again, move the folder out.',
     find: faultInEachLogWhere(hasWrongTopicId, TOPIC_ID_FILE, (log, facts) =>
-      automaticIfProven(false, writeTopicId(log, facts)?.changes ?? []),
+      remedyAutomaticIfProven(false, writeTopicId(log, facts)?.changes ?? []),
     ),
   },
   stray: {
-    reactions: inEveryKafkaKind('empty'),
+    reactions: sameReactionInAllKafkaVariants('empty'),
     is: 'holds the records of a replica that Kafka has set aside',
     remedy: RENAME_BACK,
     risk: OLD_TOPIC,
@@ -115,7 +115,7 @@ export const FOLDER_CHECKS = {
     ),
   },
   onlyCopy: {
-    reactions: inEveryKafkaKind('destroys'),
+    reactions: sameReactionInAllKafkaVariants('destroys'),
     is: 'is the only folder with records of its partition, and has a suffix that lets Kafka delete it',
     remedy: RENAME_BACK,
     risk: 'A -future folder may be an unfinished move, which lacks the newest records. A -delete folder may have been deleted on purpose.',
@@ -129,7 +129,7 @@ export const FOLDER_CHECKS = {
     ),
   },
   oddFuture: {
-    reactions: inEveryKafkaKind('unknown'),
+    reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is a move between directories that Kafka cannot have left like this',
     byHand: "If the partition's own folder has all of its records, move this one out of the log directory.",
     find: faultInEachLogWhere((log, facts, dir) => {
@@ -152,7 +152,7 @@ export const FOLDER_CHECKS = {
     ),
   },
   missingLog: {
-    reactions: inEveryKafkaKind('starts'),
+    reactions: sameReactionInAllKafkaVariants('starts'),
     is: 'is listed in a checkpoint, and has no folder in these directories',
     byHand:
       'If it was moved or renamed, put it back. Otherwise the replica starts empty, and as a leader of a tiered topic it deletes the remote segments.',
@@ -176,7 +176,7 @@ export const FOLDER_CHECKS = {
       }),
   },
   inPlaceOfLog: {
-    reactions: inEveryKafkaKind('unknown'),
+    reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'has the name of a partition, and is no folder',
     byHand: 'Move it out of the log directory.',
     find: ({ entries, isScanned }, facts) =>
@@ -187,7 +187,7 @@ export const FOLDER_CHECKS = {
         .map(({ path }) => ({ path, remedy: null })),
   },
   otherStray: {
-    reactions: inEveryKafkaKind('starts'),
+    reactions: sameReactionInAllKafkaVariants('starts'),
     is: 'holds records that Kafka has set aside, and does not serve',
     byHand: `If they are not of a deleted topic or a moved replica, move the new empty folder out, rename the stray back, and see that its partition.metadata has the topic's id. ${CHECK_AFTER_RENAME}`,
     find: faultInEachLogWhere((log, facts) => {
@@ -197,7 +197,7 @@ export const FOLDER_CHECKS = {
     }),
   },
   setAside: {
-    reactions: inEveryKafkaKind('starts'),
+    reactions: sameReactionInAllKafkaVariants('starts'),
     is: 'does not count as a replica of this broker, and Kafka does not serve it',
     find: (dir, facts) =>
       dir.logs
@@ -228,7 +228,7 @@ function logsCheckedForDuplicates(log: LogFacts, facts: BrokerFacts): readonly L
  */
 function isSuperseded(log: LogFacts, facts: BrokerFacts): boolean {
   const isReplica = (other: LogFacts): boolean =>
-    hasValidTopicId(other, facts) &&
+    hasParsableTopicId(other, facts) &&
     !hasOtherTopicId(other, facts) &&
     (isCurrentLogWithRecords(other) || !isCurrentLogWithRecords(log) || hasOtherTopicId(log, facts))
   return currentLogsOfPartition(log, facts).some((other) => other !== log && isReplica(other))
@@ -245,7 +245,7 @@ function hasWrongTopicId(log: LogFacts, facts: BrokerFacts): boolean {
 }
 
 function hasUnknownTopicId(log: LogFacts, facts: BrokerFacts): boolean {
-  if (!isCurrentLogWithRecords(log) || !hasValidTopicId(log, facts) || !facts.hasAllPartitions) return false
+  if (!isCurrentLogWithRecords(log) || !hasParsableTopicId(log, facts) || !facts.hasAllPartitions) return false
   return !facts.topicIds.has(log.topicId) && currentLogsOfPartition(log, facts).length === 1
 }
 
@@ -279,7 +279,7 @@ function isOnlyCopy(log: LogFacts, facts: BrokerFacts): boolean {
 function renameBack(log: LogFacts, facts: BrokerFacts, dir: LogDirFacts): Remedy {
   const back = { kind: 'rename', path: log.path, to: join(dir.path, partitionName(log)) } as const
   const changes = [...currentLogsOfPartition(log, facts).map(({ path }) => moveAsideChange(path)), back]
-  const remedy = automaticIfProven(log.role === 'stray' && hasCurrentTopicId(log, facts), changes)
+  const remedy = remedyAutomaticIfProven(log.role === 'stray' && hasCurrentTopicId(log, facts), changes)
   return remedy.accept === undefined && mayRevealDeletedRecords(log, facts)
     ? { changes, accept: 'deletedRecords' }
     : remedy
@@ -297,7 +297,9 @@ function writeTopicId(log: LogFacts, facts: BrokerFacts): Remedy | null {
   const siblings = facts.hasAllPartitions
     ? []
     : [...facts.current.values()].flat().filter(({ topic }) => topic === log.topic)
-  const [agreed, other] = new Set(siblings.filter((one) => hasValidTopicId(one, facts)).map(({ topicId }) => topicId))
+  const [agreed, other] = new Set(
+    siblings.filter((one) => hasParsableTopicId(one, facts)).map(({ topicId }) => topicId),
+  )
   const topicId = state?.topicId ?? (other === undefined ? agreed : null)
   if (topicId == null || isSuperseded(log, facts)) return null
   const isAllRead = facts.layout === null || facts.dirs.length >= facts.layout.logDirs.length
@@ -309,7 +311,10 @@ function writeTopicId(log: LogFacts, facts: BrokerFacts): Remedy | null {
     facts.kafkaKind === 'zookeeper'
       ? [moveAsideChange(path)]
       : replaceFileChanges(path, partitionMetadataText(topicId), log.idText !== null, facts)
-  return automaticIfProven(isEmptyOnDisk(log) || (wasInSyncOrOnlyReplica(log, facts) && isOnly && fitsEpochs), changes)
+  return remedyAutomaticIfProven(
+    isEmptyOnDisk(log) || (wasInSyncOrOnlyReplica(log, facts) && isOnly && fitsEpochs),
+    changes,
+  )
 }
 
 /** Kafka's reaction to a damaged partition.metadata. `text` is undefined if the file cannot be read. */

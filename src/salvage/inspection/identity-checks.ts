@@ -2,19 +2,19 @@ import { join } from 'node:path'
 import { HELD_META, HOLDING_LINE, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import type { Change } from '../remedy/changes.js'
 import {
-  automaticIfProven,
   type FaultyPath,
   faultIf,
-  inEveryKafkaKind,
   type Remedy,
+  remedyAutomaticIfProven,
   replaceFileChanges,
   type StartCheck,
+  sameReactionInAllKafkaVariants,
 } from './check.js'
 import {
   type BrokerFacts,
   expectedClusterIdOf,
   hasCurrentTopicId,
-  hasValidTopicId,
+  hasParsableTopicId,
   isCurrentLogWithRecords,
   mayBeAssignedToBroker,
   wasInSyncOrOnlyReplica,
@@ -28,14 +28,14 @@ const OTHER_DISK = "If this is another broker's disk, this broker serves its log
 /** These checks verify the cluster, node and directory ids in meta.properties. No remedy changes a cluster id. */
 export const IDENTITY_CHECKS = {
   held: {
-    reactions: inEveryKafkaKind('exits'),
+    reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'still holds the broker down after an interrupted copy or remedy',
     remedy: `Release the broker: move ${HELD_META} back over it.`,
     find: (dir) =>
       metaFaultIf(dir, isHeld(dir), { changes: [{ kind: 'release', path: join(dir.path, META_PROPERTIES) }] }),
   },
   otherCluster: {
-    reactions: inEveryKafkaKind('exits'),
+    reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'names another cluster',
     byHand:
       'Mount the right disk, restore meta.properties from a backup, or point the broker at its old controllers. Do not edit the id or format: every log can become a stray. If the old metadata is lost, save the disk with salvage take --log-dir.',
@@ -47,7 +47,7 @@ export const IDENTITY_CHECKS = {
       ),
   },
   otherNode: {
-    reactions: inEveryKafkaKind('exits'),
+    reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'names another node',
     remedy: "Write this broker's node id into it.",
     risk: OTHER_DISK,
@@ -69,7 +69,7 @@ export const IDENTITY_CHECKS = {
       return metaFaultIf(
         dir,
         true,
-        isOffered ? automaticIfProven(isRegistered, writeMeta(dir, facts, meta.directoryId)) : null,
+        isOffered ? remedyAutomaticIfProven(isRegistered, writeMeta(dir, facts, meta.directoryId)) : null,
       )
     },
   },
@@ -99,7 +99,7 @@ export const IDENTITY_CHECKS = {
       const hasId = facts.layout?.config?.hasNodeId === true || facts.dirs.some(hasValidMeta)
       if (facts.kafkaKind === 'zookeeper' && dir.metaText === null && hasId && owned === 'proven') return []
       const isOffered = owned !== 'none' && expectedClusterIdOf(facts) !== null && facts.kafkaKind !== null
-      const remedy = automaticIfProven(owned === 'proven', writeMeta(dir, facts, directoryIdOf(dir, facts)))
+      const remedy = remedyAutomaticIfProven(owned === 'proven', writeMeta(dir, facts, directoryIdOf(dir, facts)))
       const path = join(dir.path, META_PROPERTIES)
       return faultIf(true, path, isOffered ? remedy : null, dir.metaText === null ? undefined : 'unknown')
     },
@@ -118,7 +118,7 @@ export const IDENTITY_CHECKS = {
       return metaFaultIf(
         dir,
         isSecond && isOwn && hasValidMeta(dir),
-        automaticIfProven(!hasTwins, writeMeta(dir, facts, unclaimedId(facts))),
+        remedyAutomaticIfProven(!hasTwins, writeMeta(dir, facts, unclaimedId(facts))),
       )
     },
   },
@@ -175,7 +175,7 @@ function ownership(dir: LogDirFacts, facts: BrokerFacts): 'proven' | 'possible' 
   const own = logs.filter((log) => isOwnReplica(log, facts))
   if (own.length === 0) {
     const mayBeOwn = (log: LogFacts): boolean =>
-      mayBeAssignedToBroker(log, facts) && !(facts.hasAllPartitions && hasValidTopicId(log, facts))
+      mayBeAssignedToBroker(log, facts) && !(facts.hasAllPartitions && hasParsableTopicId(log, facts))
     const isUnknown = logs.length === 0 || logs.some(mayBeOwn)
     return isUnknown && facts.dirs.some((other) => hasValidMeta(other) && other.meta?.broker === facts.broker)
       ? 'possible'

@@ -119,7 +119,7 @@ const FORMAT = 1
 export const MAX_INSPECTION_FILE_BYTES = 128 * 1024 * 1024
 
 /** Builds the JSON contents of an inspection file, with its format number and checksum. */
-export function inspectionDocument(inspection: Inspection): object {
+export function inspectionFileJson(inspection: Inspection): object {
   const checked = inspectionSchema.parse(inspection)
   return { kind: KIND, format: FORMAT, sha256: checksumOf(checked), ...checked }
 }

@@ -2,25 +2,25 @@ import { join } from 'node:path'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import {
-  automaticIfProven,
   type FaultyPath,
   faultIf,
-  MOVE_OUT_REMEDY,
+  MOVE_OUT_OF_LOG_DIR_TEXT,
   moveAsideChange,
-  onlyInKraft,
+  reactionOnlyInKraft,
+  remedyAutomaticIfProven,
   type StartCheck,
   salvageCommandText,
 } from './check.js'
 import { METADATA_FOLDER, QUORUM_STATE_FILE } from './metadata-log.js'
 import { type BrokerFacts, isCurrentLogWithRecords, partitionStateOfLog } from './scene.js'
-import { BOOTSTRAP_FILE, type LogDirFacts, type LogFacts, type MetadataFacts } from './start-facts.js'
+import { BOOTSTRAP_CHECKPOINT_FILE, type LogDirFacts, type LogFacts, type MetadataFacts } from './start-facts.js'
 
 const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
 /** The checks of the KRaft metadata log. A broker can fetch it again, but a sole controller has the only copy. */
 export const METADATA_CHECKS = {
   metadataLost: {
-    reactions: onlyInKraft('destroys'),
+    reactions: reactionOnlyInKraft('destroys'),
     is: 'is missing, damaged or older than the logs, and no other controller is known to have the metadata',
     byHand: (_, facts) =>
       `Kafka sets aside or deletes each log whose topic it does not know. Restore the folder from a backup, or from a broker that has a copy. If the metadata is lost for good, save the disks with ${salvageCommandText(facts)}, and replay them into a new cluster.`,
@@ -36,7 +36,7 @@ export const METADATA_CHECKS = {
     },
   },
   noMetadata: {
-    reactions: onlyInKraft('unrecognised'),
+    reactions: reactionOnlyInKraft('unrecognised'),
     is: 'has no metadata log, nor has any other directory that was read',
     byHand: `If metadata.log.dir is a separate directory, add it with --log-dir: other faults may show only then. If ${METADATA_FOLDER} is lost on the only controller, do not start it: Kafka would set every log aside, or delete it.`,
     find(dir, facts) {
@@ -51,7 +51,7 @@ export const METADATA_CHECKS = {
     },
   },
   metadataSnapshot: {
-    reactions: onlyInKraft('unknown'),
+    reactions: reactionOnlyInKraft('unknown'),
     is: 'is damaged',
     remedy: `Move ${METADATA_FOLDER} out; the broker fetches it from the controllers again.`,
     byHand: `On a broker without the controller role, whose controllers have its cluster id, move ${METADATA_FOLDER} out. On a controller it may be the only copy of the metadata.`,
@@ -66,7 +66,7 @@ export const METADATA_CHECKS = {
     // Kafka 3.6 discards a quorum-state file that it cannot parse.
     reactions: { kraft: 'exits', earlyKraft: 'unknown', zookeeper: null },
     is: 'is damaged',
-    remedy: MOVE_OUT_REMEDY,
+    remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
     byHand:
       'On a broker without the controller role, move it out. A controller keeps its vote there: first see that the other voters have a leader.',
     find: inMetadata(({ quorumState, path: folder }, { role }) => {
@@ -78,7 +78,7 @@ export const METADATA_CHECKS = {
     }),
   },
   metadataFile: {
-    reactions: onlyInKraft('unknown'),
+    reactions: reactionOnlyInKraft('unknown'),
     is: 'is damaged',
     remedy: 'Move it out: Kafka starts without it, and writes again what it needs.',
     risk: 'The metadata log has no record, so a controller starts the cluster with default features.',
@@ -89,17 +89,21 @@ export const METADATA_CHECKS = {
         isIdDamaged && TOPIC_ID_FILE,
         (epochsFile === 'refused' || epochsFile === 'odd') && EPOCH_CHECKPOINT,
       ]
-      const bootstrap = join(dir.path, BOOTSTRAP_FILE)
+      const bootstrap = join(dir.path, BOOTSTRAP_CHECKPOINT_FILE)
       return [
         ...damaged.flatMap((name) =>
           name ? faultIf(true, join(path, name), { changes: [moveAsideChange(join(path, name))] }) : [],
         ),
-        ...faultIf(dir.isBootstrapDamaged, bootstrap, automaticIfProven(hasSegment, [moveAsideChange(bootstrap)])),
+        ...faultIf(
+          dir.isBootstrapDamaged,
+          bootstrap,
+          remedyAutomaticIfProven(hasSegment, [moveAsideChange(bootstrap)]),
+        ),
       ]
     }),
   },
   misplacedMetadata: {
-    reactions: onlyInKraft('exits'),
+    reactions: reactionOnlyInKraft('exits'),
     is: 'is a metadata log outside the directory of the metadata log',
     byHand:
       'If it is the real one, correct metadata.log.dir or the order of log.dirs, or move it back. Otherwise move it out of the log directory.',

@@ -8,8 +8,8 @@ import type { MetadataLog } from './metadata-log.js'
  * The kinds of Kafka that treat a disk differently. `kraft` is KRaft from 3.7 on, which has directory ids and renames
  * an unknown log to a stray. `earlyKraft` is KRaft before 3.7, which deletes such a log.
  */
-export const KAFKA_KINDS = ['kraft', 'earlyKraft', 'zookeeper'] as const
-export type KafkaKind = (typeof KAFKA_KINDS)[number]
+export const KAFKA_VARIANTS = ['kraft', 'earlyKraft', 'zookeeper'] as const
+export type KafkaVariant = (typeof KAFKA_VARIANTS)[number]
 
 /** A node's role in the KRaft quorum. An `onlyVoter` holds the only authoritative copy of the metadata log. */
 export type QuorumRole = 'broker' | 'voter' | 'onlyVoter'
@@ -25,11 +25,11 @@ export interface BrokerOsUser extends Ownership {
  * Returns null if server.properties and the meta.properties files do not show it.
  * @param metaVersions the `version` of each meta.properties, which is 0 in ZooKeeper mode
  */
-export function detectKafkaKind(
+export function detectKafkaVariant(
   config: NodeConfig | null,
   metaVersions: readonly number[],
   hasDirectoryIds: boolean,
-): KafkaKind | null {
+): KafkaVariant | null {
   const [version, other] = new Set(metaVersions)
   const modeOnDisk = version === 0 ? 'zookeeper' : 'kraft'
   const doDisksAgree = version !== undefined && other === undefined

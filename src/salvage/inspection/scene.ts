@@ -9,11 +9,11 @@ import {
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { groupBy } from '../../lib/groups.js'
 import type { Layout } from '../files/layout.js'
-import { detectKafkaKind, detectQuorumRole, type KafkaKind, type QuorumRole } from './node.js'
+import { detectKafkaVariant, detectQuorumRole, type KafkaVariant, type QuorumRole } from './node.js'
 import type { DiskFactsForStart, LogDirFacts, LogFacts } from './start-facts.js'
 
 /** What the cluster, the host and the incident state know about a broker. Its disks are checked against this. */
-export interface BrokerExpectations {
+export interface StartCheckContext {
   readonly broker: number
   /** The broker's paths and settings on its host, or null without access to the host. */
   readonly layout: Layout | null
@@ -42,8 +42,8 @@ export interface BrokerExpectations {
 }
 
 /** Everything that the start checks know about a broker: its disks, the expectations, and lookups built from both. */
-export interface BrokerFacts extends DiskFactsForStart, BrokerExpectations {
-  readonly kafkaKind: KafkaKind | null
+export interface BrokerFacts extends DiskFactsForStart, StartCheckContext {
+  readonly kafkaKind: KafkaVariant | null
   readonly role: QuorumRole | null
   /** The directory in which Kafka looks for the metadata log, or undefined if it is not among those read. */
   readonly metadataDir: LogDirFacts | undefined
@@ -59,14 +59,14 @@ export interface BrokerFacts extends DiskFactsForStart, BrokerExpectations {
  * Combines the facts from a broker's disks with the expectations. If the node is the only voter, its own metadata log
  * replaces what the cluster reported, because that log is all that the node will know when it starts.
  */
-export function brokerFactsOf(onDisk: DiskFactsForStart, given: BrokerExpectations): BrokerFacts {
+export function brokerFactsOf(onDisk: DiskFactsForStart, given: StartCheckContext): BrokerFacts {
   const { dirs } = onDisk
   const config = given.layout?.config ?? null
   const metadataDir = dirs.find(({ path, metadata }) => (config?.metadataDir ?? (metadata && path)) === path)
   const { voters = null, image = null, damage = null } = metadataDir?.metadata ?? {}
   const role = detectQuorumRole(given.broker, config, voters, given.voters)
   const isOwnImage = role === 'onlyVoter' && image !== null && (damage === null || damage.of === 'end')
-  const expected: BrokerExpectations = !isOwnImage
+  const expected: StartCheckContext = !isOwnImage
     ? given
     : {
         ...given,
@@ -85,7 +85,7 @@ export function brokerFactsOf(onDisk: DiskFactsForStart, given: BrokerExpectatio
   return {
     ...onDisk,
     ...expected,
-    kafkaKind: detectKafkaKind(config, versions, hasDirectoryIds),
+    kafkaKind: detectKafkaVariant(config, versions, hasDirectoryIds),
     role,
     metadataDir,
     current: groupBy(
@@ -166,17 +166,17 @@ export function isSavedToLogEnd(log: LogFacts, { saved }: BrokerFacts): boolean 
 }
 
 /** Whether Kafka can parse the log's partition.metadata. A topic id has 22 base64url characters. */
-export function hasValidTopicId(log: LogFacts, facts: BrokerFacts): boolean {
+export function hasParsableTopicId(log: LogFacts, facts: BrokerFacts): boolean {
   const id = /^version: *0\r?\ntopic_id: *([\w-]+)(\r?\n|$)/.exec(log.idText ?? '')?.[1]
   return id !== undefined && (id.length === 22 || id === partitionStateOfLog(log, facts)?.topicId)
 }
 
 export function hasOtherTopicId(log: LogFacts, facts: BrokerFacts): boolean {
-  return hasValidTopicId(log, facts) && log.topicId !== (partitionStateOfLog(log, facts)?.topicId ?? log.topicId)
+  return hasParsableTopicId(log, facts) && log.topicId !== (partitionStateOfLog(log, facts)?.topicId ?? log.topicId)
 }
 
 export function hasCurrentTopicId(log: LogFacts, facts: BrokerFacts): boolean {
-  return hasValidTopicId(log, facts) && log.topicId === partitionStateOfLog(log, facts)?.topicId
+  return hasParsableTopicId(log, facts) && log.topicId === partitionStateOfLog(log, facts)?.topicId
 }
 
 /** Whether the topic keeps segments in remote storage, or null if that is unknown. */

@@ -5,19 +5,19 @@ import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import type { SegmentFlaw } from '../log-dir/segment-flaws.js'
 import { type Change, isDraft } from '../remedy/changes.js'
 import {
-  automaticIfProven,
   type FaultyPath,
   faultIf,
   faultInEachLogWhere,
-  findInEachLog,
-  inEveryKafkaKind,
-  MOVE_OUT_REMEDY,
+  findFaultsInEachLog,
+  MOVE_OUT_OF_LOG_DIR_TEXT,
   moveAsideChange,
   type Remedy,
+  remedyAutomaticIfProven,
   remedyUnlessMountPoint,
   replaceFileChanges,
   type StartCheck,
   salvageCommandText,
+  sameReactionInAllKafkaVariants,
 } from './check.js'
 import {
   type BrokerFacts,
@@ -43,7 +43,7 @@ const PARSED_NAME = /\.(log|index|timeindex|txnindex|snapshot|cleaned|swap)$/
 /** The checks of the files inside a log's folder: segments, indexes and the leader epoch checkpoint. */
 export const SEGMENT_CHECKS = {
   remoteEpochs: {
-    reactions: inEveryKafkaKind('destroys'),
+    reactions: sameReactionInAllKafkaVariants('destroys'),
     is: 'is damaged or missing, and no other file has the leader epochs of the remote segments',
     byHand:
       'A leader deletes each remote segment whose epoch is not in that file. Copy the file from another replica that was in sync, or write it from the leader epoch index of the newest remote segment and the epochs that inspect shows.',
@@ -53,7 +53,7 @@ export const SEGMENT_CHECKS = {
     ),
   },
   tieredLog: {
-    reactions: inEveryKafkaKind('unknown'),
+    reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is a damaged log of a tiered topic',
     byHand:
       'If it leads with a shorter log, it can delete remote segments. Let another replica lead, or copy the remote segments first, and then go on without this step.',
@@ -66,19 +66,19 @@ export const SEGMENT_CHECKS = {
     ),
   },
   epochCheckpoint: {
-    reactions: inEveryKafkaKind('offline'),
+    reactions: sameReactionInAllKafkaVariants('offline'),
     is: 'is damaged',
     remedy: WRITE_EPOCHS,
     risk: MAY_BE_TIERED,
     byHand: OTHER_EPOCHS,
-    find: findInEachLog((log, facts, dir) => {
+    find: findFaultsInEachLog((log, facts, dir) => {
       if ((log.epochsFile !== 'refused' && log.epochsFile !== 'odd') || !mayWriteEpochs(log, facts, dir)) return []
       const reaction = log.epochsFile === 'odd' ? 'unknown' : undefined
       return faultIf(true, join(log.path, EPOCH_CHECKPOINT), writeEpochs(log, facts), reaction)
     }),
   },
   noEpochs: {
-    reactions: inEveryKafkaKind('starts'),
+    reactions: sameReactionInAllKafkaVariants('starts'),
     is: 'is missing or empty, so the log has lost its leader epochs',
     remedy: WRITE_EPOCHS,
     risk: MAY_BE_TIERED,
@@ -94,7 +94,7 @@ export const SEGMENT_CHECKS = {
     ),
   },
   segmentEnd: {
-    reactions: inEveryKafkaKind('unknown'),
+    reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'ends with bytes that are no batch, although the broker stopped cleanly',
     remedy: 'Move its offset index out, and Kafka recovers this segment as after a crash.',
     find: eachFlaw((flaw, path) => {
@@ -104,7 +104,7 @@ export const SEGMENT_CHECKS = {
     }),
   },
   damagedIndex: {
-    reactions: inEveryKafkaKind('unknown'),
+    reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'does not fit its segment',
     remedy: "Move the segment's offset index out, and Kafka rebuilds all of its indexes.",
     find: eachFlaw((flaw, path, log) => {
@@ -119,7 +119,7 @@ export const SEGMENT_CHECKS = {
     }),
   },
   damagedSegment: {
-    reactions: inEveryKafkaKind('destroys'),
+    reactions: sameReactionInAllKafkaVariants('destroys'),
     is: 'is damaged',
     remedy: 'Move it out, and put a copy of its intact batches in its place.',
     risk: 'The bytes after those batches may have held records. The log then lacks them, and only the moved file has what is left.',
@@ -138,11 +138,11 @@ export const SEGMENT_CHECKS = {
     }),
   },
   renamedSegment: {
-    reactions: inEveryKafkaKind('unknown'),
+    reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'may be a segment that has lost its name',
     remedy: 'Rename it back.',
     risk: 'Someone may have renamed it because it is damaged, or it may be another file.',
-    find: findInEachLog(({ oddFiles }) =>
+    find: findFaultsInEachLog(({ oddFiles }) =>
       oddFiles.flatMap((file) => {
         if (
           file.segment === null ||
@@ -154,15 +154,15 @@ export const SEGMENT_CHECKS = {
         return faultIf(
           true,
           file.path,
-          automaticIfProven(isDraft(file.name), [{ kind: 'rename', path: file.path, to: file.segment.path }]),
+          remedyAutomaticIfProven(isDraft(file.name), [{ kind: 'rename', path: file.path, to: file.segment.path }]),
         )
       }),
     ),
   },
   misnamedFile: {
-    reactions: inEveryKafkaKind('exits'),
+    reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'has the extension of a segment or an index, but its name is no offset',
-    remedy: MOVE_OUT_REMEDY,
+    remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
     risk: 'It may hold records that no segment of the log has.',
     byHand: 'Move it out of the log directory, to a file system that lasts.',
     find: (dir) =>
@@ -172,7 +172,7 @@ export const SEGMENT_CHECKS = {
           .flatMap(({ path, name, info, segment }) => {
             const isSegment = /\.log(\.|$)/.test(name) && info.size > 0
             const isCopy = (segment?.size ?? -1) >= info.size && folder.isSound
-            const remedy = automaticIfProven(!isSegment || isCopy, [moveAsideChange(path)])
+            const remedy = remedyAutomaticIfProven(!isSegment || isCopy, [moveAsideChange(path)])
             // Versions differ in whether they parse the name of a temporary file.
             const mayParse = /^[+-]?\d+\.|\.(swap|cleaned)$/.test(name) || info.kind !== 'file'
             return faultIf(
@@ -186,7 +186,7 @@ export const SEGMENT_CHECKS = {
   },
   foreignFile: {
     // Some distributions of Kafka keep their own files in a log's folder, so no remedy moves an unknown file.
-    reactions: inEveryKafkaKind('unrecognised'),
+    reactions: sameReactionInAllKafkaVariants('unrecognised'),
     is: 'is not a file that Apache Kafka writes',
     find: (dir) =>
       foldersIn(dir)
@@ -222,7 +222,7 @@ function isRenamedSegment({ name, info, segment }: UnexpectedLogFile): boolean {
 function eachFlaw(
   find: (flaw: SegmentFlaw, path: string, log: LogFacts, facts: BrokerFacts, dir: LogDirFacts) => readonly FaultyPath[],
 ): StartCheck['find'] {
-  return findInEachLog((log, facts, dir) =>
+  return findFaultsInEachLog((log, facts, dir) =>
     (log.flaws ?? []).flatMap((flaw) => find(flaw, join(log.path, flaw.file), log, facts, dir)),
   )
 }
@@ -257,7 +257,7 @@ function truncateAtDamage(flaw: SegmentFlaw, path: string, log: LogFacts, facts:
   if (rest === 'records' || (leavesGap && !isOnlyReplica(log, facts)) || (bytes === 0 && rest === 'damaged'))
     return null
   const { uid, gid, mode } = facts.user
-  return automaticIfProven(rest === 'zeros' && !leavesGap, [
+  return remedyAutomaticIfProven(rest === 'zeros' && !leavesGap, [
     moveAsideChange(path),
     { kind: 'cut', path, bytes, owner: { uid, gid, mode } },
   ])
@@ -304,5 +304,5 @@ function writeEpochs(log: LogFacts, facts: BrokerFacts): Remedy | null {
     epochsFile !== 'missing',
     facts,
   )
-  return automaticIfProven(hasRemoteEpochs(log, facts) === false, changes)
+  return remedyAutomaticIfProven(hasRemoteEpochs(log, facts) === false, changes)
 }

@@ -26,7 +26,7 @@ import {
 } from './metadata-log.js'
 import { type BrokerOsUser, detectBrokerOsUser } from './node.js'
 
-export const BOOTSTRAP_FILE = 'bootstrap.checkpoint'
+export const BOOTSTRAP_CHECKPOINT_FILE = 'bootstrap.checkpoint'
 /** The only folder in a log directory that Kafka does not treat as a log. */
 const REMOTE_INDEX_CACHE = 'remote-log-index-cache'
 
@@ -160,7 +160,7 @@ async function readDir(
       ? directory.isMetadataOnly !== true
       : !config.isMetadataApart || config.metadataDir !== path
   const isUsed = (entry: Entry): boolean =>
-    [METADATA_FOLDER, META_PROPERTIES, BOOTSTRAP_FILE, '.lock'].includes(entry.name) ||
+    [METADATA_FOLDER, META_PROPERTIES, BOOTSTRAP_CHECKPOINT_FILE, '.lock'].includes(entry.name) ||
     (isScanned && (isLogFolder(entry) || CHECKPOINT.test(entry.name) || entry.name === REMOTE_INDEX_CACHE))
   const denied = [deniedTo(user, [{ path, name: '', info }, ...entries.filter(isUsed)])]
   const inside = async (folder: string): Promise<Entry[]> => {
@@ -201,7 +201,7 @@ async function readDir(
     forEachIn(path, logs, readLog, stop),
     forEachIn(path, foreign, async (entry) => ({ ...entry, names: await files.list(entry.path).catch(unusable) })),
     has(METADATA_FOLDER) ? inside(METADATA_FOLDER).then((found) => readMetadata(reading, path, found)) : null,
-    !has(BOOTSTRAP_FILE) || isIntactMetadataSnapshot(files, join(path, BOOTSTRAP_FILE)),
+    !has(BOOTSTRAP_CHECKPOINT_FILE) || isIntactMetadataSnapshot(files, join(path, BOOTSTRAP_CHECKPOINT_FILE)),
     isScanned && has(REMOTE_INDEX_CACHE) ? readCache() : [],
   ])
   return {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { partitionFindingsOf } from '../../../src/assessment/steps/findings.js'
-import { CostOutlook, costOutlookOf } from '../../../src/assessment/steps/outlook.js'
+import { risksOfPartition } from '../../../src/assessment/steps/findings.js'
+import { ElectOrWaitCosts, electOrWaitCostsOf } from '../../../src/assessment/steps/outlook.js'
 import type { Partition, Replica } from '../../../src/assessment/steps/partition.js'
 import { partitionClassOf, type World } from '../../../src/assessment/steps/world.js'
 import { NO_PROGRESS } from '../../../src/incident/record.js'
@@ -88,14 +88,14 @@ const partitions = fc
     }),
   )
 
-function costsOf(outlook: CostOutlook) {
+function costsOf(outlook: ElectOrWaitCosts) {
   const orders = [outlook.brokers, outlook.brokers.toReversed()]
   return { election: outlook.election, waiting: orders.map((order) => outlook.costOfWaiting(order)) }
 }
 
 /** Without the representative's logs, which a class shares and no rule may read. */
 function findingsIn(partition: Partition) {
-  const { touched, dangers, ...rest } = partitionFindingsOf(partition)
+  const { touched, dangers, ...rest } = risksOfPartition(partition)
   const holders = dangers.map((danger) => [danger.broker, danger.holders.map(({ broker }) => broker)])
   return { ...rest, touched: touched?.broker, holders }
 }
@@ -110,14 +110,14 @@ test('partitions share findings and outlooks only if each would have the same al
       settled: new Set(),
       classes: new Map(),
     } as unknown as World
-    const outlooks: CostOutlook[] = []
+    const outlooks: ElectOrWaitCosts[] = []
     for (const one of generated) {
       const partition = { ...one, peers: partitionClassOf(world, one) }
       const alone = { ...one, peers: { findings: null } }
       expect(findingsIn(partition)).toEqual(findingsIn(alone))
       if (one.state.leader !== null) continue
-      outlooks.push(costOutlookOf(world, partition))
-      expect(costsOf(costOutlookOf(world, partition))).toEqual(costsOf(new CostOutlook(alone, world, true)))
+      outlooks.push(electOrWaitCostsOf(world, partition))
+      expect(costsOf(electOrWaitCostsOf(world, partition))).toEqual(costsOf(new ElectOrWaitCosts(alone, world, true)))
     }
     shared.classes += generated.length - world.classes.size
     shared.outlooks += outlooks.length - new Set(outlooks).size

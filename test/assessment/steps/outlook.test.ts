@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { truncatedOffsetsIn } from '../../../src/assessment/steps/cost.js'
-import { costOutlookOf } from '../../../src/assessment/steps/outlook.js'
+import { electOrWaitCostsOf } from '../../../src/assessment/steps/outlook.js'
 import { partitionWith } from '../../../src/assessment/steps/partition.js'
 import { partitionClassOf, worldOf } from '../../../src/assessment/steps/world.js'
 import { kill, start, stop, write } from '../../guide/written-incident.js'
@@ -19,7 +19,7 @@ test('where the best running replica is suspect, each partition has the cost of 
   const elections = world.partitions.map((partition) => {
     const replicas = partition.replicas.map((replica) => ({ ...replica, isSuspect: replica.broker === 2 }))
     const peers = partitionClassOf(world, { ...partition, replicas })
-    const { broker, cost } = costOutlookOf(world, partitionWith(partition, { replicas, peers })).election!
+    const { broker, cost } = electOrWaitCostsOf(world, partitionWith(partition, { replicas, peers })).election!
     return { broker, moved: truncatedOffsetsIn(cost) }
   })
   expect(elections).toEqual([

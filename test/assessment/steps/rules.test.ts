@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { assess } from '../../../src/assessment/assessment.js'
-import { checkStart } from '../../../src/assessment/steps/advise.js'
+import { startBlockersAssumingDisks } from '../../../src/assessment/steps/advise.js'
 import type { WipedPartition } from '../../../src/incident/detectors/seen-partition.js'
 import type { Reading } from '../../../src/incident/reading.js'
 import { elect, fate, kill, LAGGING, replace, start, stop, write } from '../../guide/written-incident.js'
@@ -240,7 +240,12 @@ describe('a start', () => {
     ],
   ])('%s', async (_, outage, broker, disks, codes) => {
     const { reading, incident } = await assessed(outage)
-    const blockers = checkStart(reading, incident, broker, disks === 'intact' ? [] : [{ path: null, disks }])
+    const blockers = startBlockersAssumingDisks(
+      reading,
+      incident,
+      broker,
+      disks === 'intact' ? [] : [{ path: null, disks }],
+    )
     expect([...new Set(blockers.map(({ code }) => code))].join(' ')).toBe(codes)
   })
 })

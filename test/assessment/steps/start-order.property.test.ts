@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { addCosts, costFromHarms, isCheaper, type RecoveryCost, ZERO_COST } from '../../../src/assessment/steps/cost.js'
-import type { CostOutlook } from '../../../src/assessment/steps/outlook.js'
+import type { ElectOrWaitCosts } from '../../../src/assessment/steps/outlook.js'
 import { cheapestStartOrder, orderRestrictedTo } from '../../../src/assessment/steps/path.js'
 import { runs } from '../../runs.js'
 
@@ -33,10 +33,10 @@ function total(all: readonly Wish[], order: readonly number[]): RecoveryCost {
 
 function search(all: readonly Wish[], brokers: readonly number[], first: number | null = null) {
   const byOutlook = new Map(
-    all.map((wish) => [{ brokers: wish.wanted.toSorted((a, b) => a - b) } as unknown as CostOutlook, wish]),
+    all.map((wish) => [{ brokers: wish.wanted.toSorted((a, b) => a - b) } as unknown as ElectOrWaitCosts, wish]),
   )
   let prices = 0
-  const price = (outlook: CostOutlook, order: readonly number[]): RecoveryCost => {
+  const price = (outlook: ElectOrWaitCosts, order: readonly number[]): RecoveryCost => {
     prices += 1
     return priceOf(byOutlook.get(outlook)!, order)
   }

@@ -20,13 +20,13 @@ import { nodeProgressStore } from '../../../src/incident/store.js'
 import type { BrokerHistory } from '../../../src/kafka/cluster/controllers/facts.js'
 import { performInspect } from '../../../src/recovery/drive/examine.js'
 import { importInspectionIntoIncident } from '../../../src/recovery/drive/join-inspection.js'
-import type { DiskPerformerPorts } from '../../../src/recovery/drive/performing.js'
+import type { StepPortsWithOptionalCluster } from '../../../src/recovery/drive/performing.js'
 import { observeAndAssess } from '../../../src/recovery/read/read-assessment.js'
 import {
   type InspectedLog,
   type Inspection,
   inspectedLogsOf,
-  inspectionDocument,
+  inspectionFileJson,
   parseInspection,
 } from '../../../src/salvage/inspection/inspection.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
@@ -60,7 +60,7 @@ async function incident() {
     async edited(change: (inspection: Inspection, logs: InspectedLog[]) => unknown): Promise<string> {
       const inspection = readInspection(file)
       change(inspection, inspectedLogsOf(inspection))
-      writeFileSync(`${file}.edited`, JSON.stringify(inspectionDocument(inspection)))
+      writeFileSync(`${file}.edited`, JSON.stringify(inspectionFileJson(inspection)))
       return `${file}.edited`
     },
     guided: <T>(use: Parameters<typeof withSession<T>>[2]) =>
@@ -192,7 +192,10 @@ describe('incident import of an inspection', () => {
     const { events } = await night.guided(async (session) => {
       const reading = await session.read()
       const action = { kind: 'inspect', broker: 3, mounts: [night.disk] } as const
-      const performer = { ...joinPortsOf(session, reading), stop: new AbortController().signal } as DiskPerformerPorts
+      const performer = {
+        ...joinPortsOf(session, reading),
+        stop: new AbortController().signal,
+      } as StepPortsWithOptionalCluster
       expect(performer.cluster).toBeNull()
       return performInspect({ assessment: reading.assessment, step: reading.assessment.steps[0]!, action }, performer)
     })

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { recordDiskDeclaration } from '../../../src/recovery/drive/declare.js'
 import { inspectDirs } from '../../../src/salvage/inspection/inspect-dirs.js'
-import { inspectionDocument } from '../../../src/salvage/inspection/inspection.js'
+import { inspectionFileJson } from '../../../src/salvage/inspection/inspection.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
 import { WatchedNight } from '../../recovery/watch/watched-night.js'
 import { fileAt, madeDisk, offsets } from '../../salvage/log-dir/made-disk.js'
@@ -40,7 +40,7 @@ it("runs the profile's inspect command once it is confirmed, and joins what it p
     [fileAt(0, '.log', 'a-0')]: batch(offsets(0, 9), { leaderEpoch: 0 }),
   })
   const inspection = await inspectDirs(await openLogDirs([disk]), { now: new Date() })
-  writeFileSync(join(disk, 'printed'), JSON.stringify(inspectionDocument(inspection)))
+  writeFileSync(join(disk, 'printed'), JSON.stringify(inspectionFileJson(inspection)))
   const console = await afterCommand('cat', join(disk, 'printed'))
   expect(console.data.stepRun).toMatchObject({ state: 'done', text: 'Read 1 log from the inspection of broker 1.' })
   await console.close()

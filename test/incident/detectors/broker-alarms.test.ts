@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { alarmsFromFindings } from '../../../src/incident/detectors/alarms.js'
 import {
-  harmfulLeaderAlarms,
-  harmfulLeaderAlarmText,
+  emptyOrShortLogMayLeadAlarms,
+  emptyOrShortLogMayLeadAlarmText,
   possibleLeadersWithUnreadLogs,
   stoppingCostText,
 } from '../../../src/incident/detectors/broker-alarms.js'
@@ -21,7 +21,7 @@ const notReadBut = (broker: number, log: ReplicaRead) => (log.broker === broker 
 
 describe('alarms of a broker', () => {
   it('stand together: the partitions that it would wipe, and no other', () => {
-    expect(harmfulLeaderAlarms(touchFindings(evidences, context))).toEqual([
+    expect(emptyOrShortLogMayLeadAlarms(touchFindings(evidences, context))).toEqual([
       {
         broker: 1,
         // ledger-2 is led last by it as well, but there it has the best log.
@@ -44,38 +44,38 @@ describe('alarms of a broker', () => {
       readAt,
     })
     const [first, second] = evidences
-    expect(harmfulLeaderAlarms(touchFindings([without(2, first!), without(3, second!)], context))).toMatchObject([
-      { wipes: [2, 3] },
-    ])
+    expect(
+      emptyOrShortLogMayLeadAlarms(touchFindings([without(2, first!), without(3, second!)], context)),
+    ).toMatchObject([{ wipes: [2, 3] }])
   })
 
   it('are about a start where only that makes it leader: a killed ELR member leaves the ELR as it registers', () => {
     const woken = scenarioCase(WOKEN)
-    const [alarm] = harmfulLeaderAlarms(touchFindings(woken.evidences, woken.context))
+    const [alarm] = emptyOrShortLogMayLeadAlarms(touchFindings(woken.evidences, woken.context))
     expect(alarm).toMatchObject({ broker: 1, empty: false, wokenBy: [2], wipes: [2, 3] })
-    expect(harmfulLeaderAlarmText(alarm!, { host: null, cost: null })).toBe(
+    expect(emptyOrShortLogMayLeadAlarmText(alarm!, { host: null, cost: null })).toBe(
       `Broker 1 is up with a SHORTER log of ${alarm?.partitions.map(({ topic, partition }) => `${topic}-${partition}`)}, which it led last. When broker 2 starts, broker 1 may become leader, and then brokers 2 and 3 delete what that log lacks.`,
     )
     // A stop that was announced leaves it in the ELR: then its start is all right. No one can tell which it was.
     const [evidence] = woken.evidences
     const without = { ...evidence!, state: { ...evidence!.state, elr: [], lastKnownElr: [2] } }
-    expect(harmfulLeaderAlarms(touchFindings([without], woken.context))).toEqual([])
+    expect(emptyOrShortLogMayLeadAlarms(touchFindings([without], woken.context))).toEqual([])
   })
 
   it('are in no other case', () => {
     for (const name of scenarioNames().filter((other) => other !== EMPTIED_LEADER && other !== WOKEN)) {
       const other = scenarioCase(name)
-      expect(harmfulLeaderAlarms(touchFindings(other.evidences, other.context)), name).toEqual([])
+      expect(emptyOrShortLogMayLeadAlarms(touchFindings(other.evidences, other.context)), name).toEqual([])
     }
   })
 
   it('read as one line: what is up, what may happen, what a stop costs', () => {
-    const [alarm] = harmfulLeaderAlarms(touchFindings(evidences, context))
+    const [alarm] = emptyOrShortLogMayLeadAlarms(touchFindings(evidences, context))
     const cost = { offline: 9, underMinIsr: 31, minIsrUnknown: false }
-    expect(harmfulLeaderAlarmText(alarm!, { host: 'kafka-1.eu', cost })).toBe(
+    expect(emptyOrShortLogMayLeadAlarmText(alarm!, { host: 'kafka-1.eu', cost })).toBe(
       'Broker 1 (kafka-1.eu) is up with an EMPTY log of 2 partitions, which it led last. It may become leader at any moment, and then brokers 2 and 3 delete their records. Stopping it takes 9 more partitions offline and 31 below min ISR until it returns.',
     )
-    expect(harmfulLeaderAlarmText(alarm!, { host: null, cost: null })).toBe(
+    expect(emptyOrShortLogMayLeadAlarmText(alarm!, { host: null, cost: null })).toBe(
       'Broker 1 is up with an EMPTY log of 2 partitions, which it led last. It may become leader at any moment, and then brokers 2 and 3 delete their records.',
     )
   })
@@ -87,7 +87,7 @@ describe('alarms of a broker', () => {
         replicas: evidence.replicas.map((log) => (log.broker === 3 || index > 0 ? notReadBut(1, log) : log)),
       }),
     )
-    expect(harmfulLeaderAlarms(touchFindings(unread, context))).toMatchObject([{ broker: 1, wipes: [2, 3] }])
+    expect(emptyOrShortLogMayLeadAlarms(touchFindings(unread, context))).toMatchObject([{ broker: 1, wipes: [2, 3] }])
   })
 
   it('are unknown, not absent, where the broker that would lead was not read', () => {
@@ -97,7 +97,7 @@ describe('alarms of a broker', () => {
         replicas: evidence.replicas.map((replica) => (replica.broker === 1 ? notRead(1, 'late') : replica)),
       }),
     )
-    expect(harmfulLeaderAlarms(touchFindings(unread, context))).toEqual([])
+    expect(emptyOrShortLogMayLeadAlarms(touchFindings(unread, context))).toEqual([])
     expect([...possibleLeadersWithUnreadLogs(touchFindings(unread, context)).keys()]).toEqual([1])
     expect(possibleLeadersWithUnreadLogs(touchFindings(unread, context)).get(1)).toHaveLength(3)
     expect(possibleLeadersWithUnreadLogs(touchFindings(evidences, context)).size).toBe(0)

@@ -1,12 +1,12 @@
 import { startAdvice } from '../../../src/cli/json/start-advice.js'
-import { type AlarmFindings, alarmsAndDoubts } from '../../../src/incident/detectors/alarms.js'
+import { type AlarmFindings, alarmsAndPossiblyEmptiedLeaders } from '../../../src/incident/detectors/alarms.js'
 import { type PredictedElection, predictElection } from '../../../src/incident/detectors/broker-alarms.js'
-import type { LogsOfReading } from '../../../src/incident/detectors/held-logs.js'
+import type { ReplicaLogLookup } from '../../../src/incident/detectors/held-logs.js'
 import { NO_EMPTIED_LEADERS } from '../../../src/incident/detectors/led-by-emptied.js'
 import { NOTHING_REMEMBERED, type RememberedFactsStore } from '../../../src/incident/detectors/remembered.js'
 import { emptiedBrokersUnsafeToStart } from '../../../src/incident/detectors/seen-empty.js'
 import { topicsOpenToUncleanElection } from '../../../src/incident/detectors/unclean-elections.js'
-import { disksToSave } from '../../../src/incident/detectors/unread-disks-advice.js'
+import { unreadLogsToSaveBeforeStart } from '../../../src/incident/detectors/unread-disks-advice.js'
 import { keepFacts, loadFacts } from '../../../src/incident/incident-stores.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
 import type { ClusterSnapshot } from '../../../src/kafka/cluster/snapshot.js'
@@ -32,7 +32,7 @@ export async function readDetected(cluster: LogsCluster, first: ClusterSnapshot,
   const { examined, remembered } = await readLogs(cluster, first, facts, { durationMs: 1_000 })
   const { snapshot, offline } = examined
   const context = clusterContext(snapshot)
-  const { alarms, unsure } = alarmsAndDoubts(examined, remembered)
+  const { alarms, unsure } = alarmsAndPossiblyEmptiedLeaders(examined, remembered)
   const seenEmpty = emptiedBrokersUnsafeToStart(remembered.seenEmpty, snapshot)
   return {
     alarms,
@@ -40,9 +40,9 @@ export async function readDetected(cluster: LogsCluster, first: ClusterSnapshot,
     seenEmpty,
     unsureLeaders: unsure,
     uncleanTopics: topicsOpenToUncleanElection(unsure, snapshot, context),
-    unreadDisks: disksToSave(remembered, snapshot),
+    unreadDisks: unreadLogsToSaveBeforeStart(remembered, snapshot),
     starts: startAdvice(offline, context, new Set(seenEmpty.map(({ broker }) => broker))),
   }
 }
 
-export const NO_LOGS: LogsOfReading = { evidenceOf: () => undefined, offline: () => [] }
+export const NO_LOGS: ReplicaLogLookup = { evidenceOf: () => undefined, offline: () => [] }

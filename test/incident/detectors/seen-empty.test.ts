@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { Alarm } from '../../../src/incident/detectors/alarm.js'
 import type { Declaration } from '../../../src/incident/detectors/declarations.js'
-import type { LogsOfReading } from '../../../src/incident/detectors/held-logs.js'
+import type { ReplicaLogLookup } from '../../../src/incident/detectors/held-logs.js'
 import {
   NOTHING_REMEMBERED,
   type RememberedFacts,
@@ -67,7 +67,7 @@ const log = (broker: number, ...epochs: [number, number][]): ReplicaLog =>
 const OLD = log(2, [0, 0], [3, 10])
 
 /** The logs of one partition in that state. */
-function logs(partition: PartitionState, replicas: PartitionEvidence['replicas']): LogsOfReading {
+function logs(partition: PartitionState, replicas: PartitionEvidence['replicas']): ReplicaLogLookup {
   const evidence = { state: partition, replicas, readAt: NOW }
   return {
     evidenceOf: (one) =>
@@ -132,7 +132,7 @@ describe('a broker that was seen with an empty log', () => {
 
     const other = state({ partition: 1, lastKnownElr: [2] })
     const at = (logDir: string) => ({ ...log(1), logDir })
-    const reading = (logDir: string): LogsOfReading => {
+    const reading = (logDir: string): ReplicaLogLookup => {
       const first = { state: state(), replicas: [at('/d1'), OLD], readAt: NOW }
       const second = { state: other, replicas: [at(logDir), OLD], readAt: NOW }
       return { evidenceOf: ({ partition }) => [first, second][partition], offline: () => [first, second] }

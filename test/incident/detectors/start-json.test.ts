@@ -4,7 +4,7 @@ import { assess } from '../../../src/assessment/assessment.js'
 import { electableBeforeStarts, startsToJson } from '../../../src/cli/json/start-json.js'
 import { examining } from '../../../src/incident/detect.js'
 import { anyStartMayLoseRecords } from '../../../src/incident/detectors/alarm.js'
-import { alarmsAndDoubts } from '../../../src/incident/detectors/alarms.js'
+import { alarmsAndPossiblyEmptiedLeaders } from '../../../src/incident/detectors/alarms.js'
 import { NO_LEADER_LOGS } from '../../../src/incident/detectors/led-by-emptied.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.js'
@@ -51,7 +51,7 @@ function assessed(evidences: readonly PartitionEvidence[], context: PlanningCont
     ),
   )
   const { reading, incident } = observedNight(snapshot, evidences, remembered)
-  return assess({ ...reading, alarms: alarmsAndDoubts(examined, remembered).alarms }, incident)
+  return assess({ ...reading, alarms: alarmsAndPossiblyEmptiedLeaders(examined, remembered).alarms }, incident)
 }
 
 describe('the keys about starts in the JSON of status', () => {

@@ -7,7 +7,7 @@ import type { PartitionOutcome, RecoveryReport } from '../../../src/election/app
 import { leaderLogIn } from '../../../src/election/apply/partition-outcome.js'
 import { reportOf } from '../../../src/election/apply/report.js'
 import { applyNotingDisks, keepUnreadDisks } from '../../../src/election/note-election.js'
-import { saveDisksSteps } from '../../../src/incident/detectors/unread-disks-advice.js'
+import { adviceToSaveUnreadDisks } from '../../../src/incident/detectors/unread-disks-advice.js'
 import { keepFacts } from '../../../src/incident/incident-stores.js'
 import { partitionName, type TopicPartition } from '../../../src/kafka/cluster/snapshot.js'
 import { clusterContext } from '../../../src/kafka/replication/planning-context.js'
@@ -88,7 +88,7 @@ async function electAll(night: PlayedNight): Promise<readonly PlannedPartition[]
 }
 
 async function advice(night: PlayedNight): Promise<string> {
-  return saveDisksSteps((await night.situation(night.snapshot())).unreadDisks)
+  return adviceToSaveUnreadDisks((await night.situation(night.snapshot())).unreadDisks)
     .flatMap(({ text, words }) => [text, words.join(' ')])
     .join('\n')
 }

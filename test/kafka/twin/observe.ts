@@ -1,7 +1,7 @@
 import type { Placement, PlannedPartition, SkippedPartition } from '../../../src/assessment/plan/plan.js'
 import { isPlanned } from '../../../src/assessment/plan/plan.js'
 import { examining } from '../../../src/incident/detect.js'
-import { alarmsAndDoubts } from '../../../src/incident/detectors/alarms.js'
+import { alarmsAndPossiblyEmptiedLeaders } from '../../../src/incident/detectors/alarms.js'
 import { NO_LEADER_LOGS } from '../../../src/incident/detectors/led-by-emptied.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import type { Cluster } from '../../../src/kafka/cluster/cluster.js'
@@ -97,7 +97,10 @@ export function observe(ports: readonly number[], partitions: readonly TopicPart
     const named = new Set(partitions.map(partitionName))
     return {
       brokers: Object.fromEntries(snapshot.brokers.map(({ id, state }) => [id, state])),
-      alarms: alarmsAndDoubts(runAtOnce(examining(snapshot, offline, NO_LEADER_LOGS)), NOTHING_REMEMBERED)
+      alarms: alarmsAndPossiblyEmptiedLeaders(
+        runAtOnce(examining(snapshot, offline, NO_LEADER_LOGS)),
+        NOTHING_REMEMBERED,
+      )
         .alarms.flatMap(({ code, broker, partitions: about }) =>
           about
             .map(partitionName)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { nodeRunRecords, type RunRecord } from '../../../src/incident/repair-runs.js'
 import type { DriveEvent, Operator } from '../../../src/recovery/drive/operator.js'
-import { driveRepairCommand } from '../../../src/recovery/drive/repair-command.js'
+import { confirmAndRunRepairCommand } from '../../../src/recovery/drive/repair-command.js'
 import { commandExitText } from '../../../src/recovery/drive/run-command.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { connectTo, simulators } from '../../cli/harness.js'
@@ -36,7 +36,7 @@ test('a command is recorded while it runs, and once when it has ended', async ()
         if (type === 'output') meanwhile = load()
       },
     }
-    await driveRepairCommand(operator, { ...ports, runs: records }, reading, {
+    await confirmAndRunRepairCommand(operator, { ...ports, runs: records }, reading, {
       command: { name: 'stop', argv: [process.execPath, '-e', script] },
       timeLimitMs: 60_000,
       method: null,

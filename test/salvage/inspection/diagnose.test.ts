@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { KAFKA_KINDS } from '../../../src/salvage/inspection/node.js'
+import { KAFKA_VARIANTS } from '../../../src/salvage/inspection/node.js'
 import { metadataBatches } from '../../hosts/metadata-log.js'
 import { checkpoint, type DiskFiles, fileAt } from '../log-dir/made-disk.js'
 import {
@@ -39,7 +39,7 @@ const joined = (...parts: Buffer[]) => Buffer.concat(parts)
 const holed = (base: number) => segment(base, base + 10).fill(0, 3 * BATCH_BYTES, 4 * BATCH_BYTES)
 const FOLLOWER = { leader: 2, isr: [2] }
 
-describe.each(KAFKA_KINDS)('healthy disks of %s', (line) => {
+describe.each(KAFKA_VARIANTS)('healthy disks of %s', (line) => {
   test.each([
     ['after a clean stop', {}],
     ['after a kill', KILLED],

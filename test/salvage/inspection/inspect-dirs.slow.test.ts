@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { AT } from '../../../src/kafka/records/layout.js'
 import { localFiles } from '../../../src/salvage/files/local-files.js'
 import { inspectDirs } from '../../../src/salvage/inspection/inspect-dirs.js'
-import { inspectedLogsOf, inspectionDocument } from '../../../src/salvage/inspection/inspection.js'
+import { inspectedLogsOf, inspectionFileJson } from '../../../src/salvage/inspection/inspection.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
 import { fromLastEntry } from '../../../src/salvage/log-dir/segment-index.js'
 import { runs } from '../../runs.js'
@@ -59,7 +59,7 @@ const CLEAN: DiskFiles = {
 async function inspected(...disks: string[]) {
   const inspection = await inspectDirs(await openLogDirs(disks), { now: new Date(0) })
   // Whatever the disk holds, the result has to fit the file's schema.
-  inspectionDocument(inspection)
+  inspectionFileJson(inspection)
   return inspection
 }
 const logWith = async (change: DiskFiles) => inspectedLogsOf(await inspected(madeDisk({ ...KILLED, ...change })))[0]!

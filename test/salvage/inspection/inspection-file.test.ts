@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Inspection } from '../../../src/salvage/inspection/inspection.js'
-import { inspectionDocument, looksLikeInspection, parseInspection } from '../../../src/salvage/inspection/inspection.js'
+import { inspectionFileJson, looksLikeInspection, parseInspection } from '../../../src/salvage/inspection/inspection.js'
 
 const epochs = [{ epoch: 2, startOffset: 5 }]
 const offsets = { logStartOffset: 5, logEndOffset: 90, firstSegmentOffset: 0, highWatermark: 80, epochs }
@@ -15,7 +15,7 @@ const INSPECTION: Inspection = {
     { path: '/a', directoryId: null, cleanShutdown: null, metadataEndOffset: 9, warnings: [], logs: [log] },
   ],
 }
-const TEXT = JSON.stringify(inspectionDocument(INSPECTION))
+const TEXT = JSON.stringify(inspectionFileJson(INSPECTION))
 const parsed = (text: string) => parseInspection(Buffer.from(text), 'f.json')
 
 it('is read back, also with other white space and another order of keys', () => {

@@ -1,11 +1,15 @@
 import { type PartitionState, partitionName } from '../../../src/kafka/cluster/snapshot.js'
 import type { NodeConfig } from '../../../src/salvage/files/layout.js'
 import { localFiles } from '../../../src/salvage/files/local-files.js'
-import { diagnoseStart, expectationsWithoutCluster, withDiagnosis } from '../../../src/salvage/inspection/diagnose.js'
+import {
+  diagnoseStart,
+  startCheckContextWithoutCluster,
+  withDiagnosis,
+} from '../../../src/salvage/inspection/diagnose.js'
 import { inspectDirs } from '../../../src/salvage/inspection/inspect-dirs.js'
-import { inspectedLogsOf, inspectionDocument } from '../../../src/salvage/inspection/inspection.js'
-import type { KafkaKind } from '../../../src/salvage/inspection/node.js'
-import type { BrokerExpectations } from '../../../src/salvage/inspection/scene.js'
+import { inspectedLogsOf, inspectionFileJson } from '../../../src/salvage/inspection/inspection.js'
+import type { KafkaVariant } from '../../../src/salvage/inspection/node.js'
+import type { StartCheckContext } from '../../../src/salvage/inspection/scene.js'
 import { openLogDirs } from '../../../src/salvage/log-dir/mounted-log-dir.js'
 import { checkpoint, type DiskFiles, fileAt, madeDisk, offsets } from '../log-dir/made-disk.js'
 import { batch, record } from '../made-salvage.js'
@@ -44,7 +48,7 @@ export const KILLED: DiskFiles = {
 }
 
 export interface Case {
-  readonly line?: KafkaKind
+  readonly line?: KafkaVariant
   /** Changes to the first directory, which has the metadata log, and to the second one, which has t-0. */
   readonly a?: DiskFiles
   readonly b?: DiskFiles
@@ -52,11 +56,11 @@ export interface Case {
   readonly config?: Partial<NodeConfig> | null
   /** Null: no cluster answers. */
   readonly state?: Partial<PartitionState> | null
-  readonly expected?: Partial<BrokerExpectations>
+  readonly expected?: Partial<StartCheckContext>
   readonly prepare?: (a: string, b: string) => void
 }
 
-function metaOf(line: KafkaKind, directory: string): string {
+function metaOf(line: KafkaVariant, directory: string): string {
   if (line === 'zookeeper') return 'cluster.id=played\nbroker.id=1\nversion=0\n'
   return `cluster.id=played\nnode.id=1\nversion=1\n${line === 'kraft' ? `directory.id=${directory.repeat(22)}\n` : ''}`
 }
@@ -95,11 +99,11 @@ export async function judged({ line = 'kraft', config = {}, state = {}, ...given
     hasAllPartitions: true,
     partitions: new Map([[partitionName(partition), partition]]),
   }
-  const expected = { ...expectationsWithoutCluster(1, layout), ...(state && cluster), ...given.expected }
+  const expected = { ...startCheckContextWithoutCluster(1, layout), ...(state && cluster), ...given.expected }
   const found = await inspectDirs(await openLogDirs([a, b], { broker: 1 }), { now: new Date(0), broker: 1 })
   const diagnosis = await diagnoseStart(localFiles, found, expected, [])
   const inspection = withDiagnosis(found, diagnosis)
-  inspectionDocument(inspection)
+  inspectionFileJson(inspection)
   const faults = diagnosis.findings.map(({ code, reaction, isAutomatic, accept }) =>
     [code, reaction, isAutomatic ? 'automatic' : (accept ?? 'no remedy')].join(': '),
   )

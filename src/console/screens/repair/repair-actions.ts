@@ -12,7 +12,7 @@ import type { Step } from '../../../assessment/steps/step.js'
 import { partitionsText } from '../../../assessment/steps/text.js'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../../lib/text/bytes.js'
-import { declareDisksFromRepairMethod, driveRepairCommand } from '../../../recovery/drive/repair-command.js'
+import { confirmAndRunRepairCommand, declareDisksFromRepairMethod } from '../../../recovery/drive/repair-command.js'
 import { commandExitText, commandSucceeded } from '../../../recovery/drive/run-command.js'
 import { facts, sentences, table } from '../../../views/document.js'
 import { methodText } from '../../../views/repair.js'
@@ -190,7 +190,7 @@ export async function runRepairCommand(
   const demo = name === 'start' && brokerState === 'down' ? services.stepTools.demo : null
   const onOutput = keepOutput(control, repair)
   await drive(control, services, { title: `Repair of ${path}:`, onOutput }, async (operator) => {
-    const result = await driveRepairCommand(operator, services.recordPorts, repair, {
+    const result = await confirmAndRunRepairCommand(operator, services.recordPorts, repair, {
       command: { name, argv: filled.argv },
       timeLimitMs: COMMAND_TIME_LIMIT_MS,
       // The method is on the screen, and the confirmation names the old disk, so it counts as stated.

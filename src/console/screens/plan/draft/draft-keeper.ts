@@ -1,5 +1,5 @@
 import type { Draft, DraftStorage } from '../../../../assessment/plan/draft.js'
-import { isOfEarlierIncident } from '../../../../assessment/steps/choices.js'
+import { areChoicesFromEarlierIncident } from '../../../../assessment/steps/choices.js'
 import { findPartition } from '../../../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../../../kafka/cluster/snapshot.js'
 import { errorText } from '../../../../lib/text/error-text.js'
@@ -82,7 +82,7 @@ export function createDraftKeeper(storage: DraftStorage): DraftKeeper {
 function takeUp(control: Control, earlier: EarlierDraft): boolean {
   const { outage, watched } = control.data
   if (outage?.assessment == null) return false
-  if (isOfEarlierIncident(earlier, outage.assessment.incident.progress)) return true
+  if (areChoicesFromEarlierIncident(earlier, outage.assessment.incident.progress)) return true
   const checked = checkDraft(
     earlier.draft,
     outage,
