@@ -6,7 +6,7 @@ import { DECLARATION_PHASES, type Declaration } from './detectors/declarations.j
 import type { RememberedFacts } from './detectors/remembered.js'
 import type { BrokerSeenEmpty } from './detectors/seen-empty.js'
 import type { SeenEmptyPartition } from './detectors/seen-partition.js'
-import { mergeUnreadDisks, type UnreadDisk } from './detectors/unread-disks.js'
+import { mergeUnreadLogsByBrokerAndElection, type UnreadDisk } from './detectors/unread-disks.js'
 import { latestRunOfEachBroker } from './outdated-reads.js'
 import {
   type HandledDisk,
@@ -218,7 +218,7 @@ function mergeUnread(local: readonly UnreadDisk[], imported: readonly UnreadDisk
     disks.flatMap((disk) => disk.partitions.map((log) => ({ ...disk, partitions: [log] })))
   const keyOf = ({ broker, partitions }: UnreadDisk): string =>
     `${broker} ${partitions.map((log) => `${logName(log)} ${log.leaderEpoch} ${log.electedLeader}`)}`
-  return mergeUnreadDisks(
+  return mergeUnreadLogsByBrokerAndElection(
     unionBy(logsOf(local), logsOf(imported), keyOf, (ours, theirs) => ({
       ...ours,
       report: ours.report ?? theirs.report,

@@ -120,8 +120,7 @@ export function startBlockersAssumingDisks(
     ...(unheld === null ? [] : [{ code: 'unheld', holder: unheld, partition: null } as const]),
   ]
   if (changed.every(({ disks }) => disks === 'intact')) return blockers
-  // A declaration reports a loss that has already happened. These changes are only proposed, so it is still possible to
-  // refuse one that would destroy the last copy of a partition.
+  // The disk changes in `changed` have not happened yet, so one that would destroy a partition's last copy is refused.
   const hasCopy = ({ replicas }: Partition): boolean => replicas.some(mayReturnWithRecords)
   const before = new Set(
     worldOf(reading, incident)

@@ -17,7 +17,7 @@ import { isCheaper, truncatedOffsetsIn, ZERO_COST } from './cost.js'
 import { leaderAfterStart, risksOfPartition, unsavedOffsetsLostIfElected } from './findings.js'
 import { worldAfter, worldAfterStop } from './forecast.js'
 import { isFailedDirRemedied, knownStartFaults, manualFixBeforeStart } from './host-rules.js'
-import { mayStopLastLeaderAgain } from './outlook.js'
+import { mayStopLastLeaderAfterUncleanReturn } from './outlook.js'
 import { mayReturnWithRecords, type Partition, type Replica, replicaOnBroker } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
 import {
@@ -107,7 +107,7 @@ export function startBroker(world: World): ProposedStep | readonly ProposedStep[
   return preparations[0]?.() ?? null
 }
 
-/** Stops a killed last leader again, if the start of `starting` could get it elected (see `mayStopLastLeaderAgain`). */
+/** Stops a killed last leader again, if the start of `starting` could get it elected (see `mayStopLastLeaderAfterUncleanReturn`). */
 function stopAgain(world: World, starting: number): ProposedStep | null {
   const { reading, incident } = world
   const wasStarted = (broker: number): boolean =>
@@ -122,7 +122,7 @@ function stopAgain(world: World, starting: number): ProposedStep | null {
       addTo(exposed, last.broker, partition)
   }
   for (const [broker, affected] of exposed) {
-    if (!wasStarted(broker) || !mayStopLastLeaderAgain(world, broker)) continue
+    if (!wasStarted(broker) || !mayStopLastLeaderAfterUncleanReturn(world, broker)) continue
     const { cost } = cheapestRecoveryOf(worldAfter(world, stopStep(world, broker, 'unflushed', affected))).best
     if (isCheaper(cost, cheapestRecoveryOf(world).best.cost, 'unflushed'))
       return saveBeforeUnreadReplicaMayLead(world) ?? nextStepTowardsStop(world, broker, 'unflushed', affected)

@@ -46,8 +46,8 @@ const HARMS = [
   /** Counts uncommitted offsets that are truncated from the best log. */
   'tailMoved',
   /**
-   * Counts partitions with an unlikely or minor harm: a log that should hold nothing more is not compared, superseded
-   * records are truncated, or a broker that returns unplanned could cause a wipe.
+   * Counts partitions with an unlikely or minor harm: an unread log that probably has no further records is not checked,
+   * superseded records are truncated, or a broker that returns unplanned could cause a wipe.
    */
   'remote',
   /** Counts partitions for which a broker has to be started twice. */
@@ -121,9 +121,10 @@ export function costOfElecting(partition: Partition, takeover: Takeover): Recove
 }
 
 /**
- * The harms that follow from comparing known logs with the leader's. Example: broker 1 holds offsets 0-14 with high
- * watermark 13, and broker 2 leads with 0-9. That costs 3 'moved' (10-12) and 2 'tailMoved' (13-14). If the records of
- * broker 1 cannot be saved, it also costs 3 'lost' and 2 'tailLost'.
+ * Counts the offsets that the known logs truncate under this leader. Committed ones count as 'moved', because a replay
+ * gives them new offsets, and uncommitted ones as 'tailMoved'. Example: broker 1 holds offsets 0-14 with high watermark
+ * 13, and broker 2 leads with 0-9. That costs 3 'moved' and 2 'tailMoved'. If the records of broker 1 cannot be saved,
+ * it also costs 3 'lost' and 2 'tailLost'.
  */
 function comparedHarms(
   { state, replicas, secured, isInternal }: Partition,

@@ -48,7 +48,7 @@ function withUnsaved(
 }
 
 /** The partitions of a world, grouped by what the rules look for, so that no rule has to scan all of them. */
-interface PartitionsByFinding {
+interface PartitionsByRisk {
   readonly offline: Partition[]
   /** The partitions whose findings list unsaved offsets or exposed brokers. */
   readonly toSave: Partition[]
@@ -56,17 +56,17 @@ interface PartitionsByFinding {
   readonly doubtful: Partition[]
 }
 
-const indexes = new WeakMap<World['partitions'], PartitionsByFinding>()
+const indexes = new WeakMap<World['partitions'], PartitionsByRisk>()
 
-export function partitionsByRisk(world: World): PartitionsByFinding {
+export function partitionsByRisk(world: World): PartitionsByRisk {
   return indexes.get(world.partitions) ?? runAtOnce(groupPartitionsByRiskInSlices(world))
 }
 
 /** Computes `partitionsByRisk`, and yields where the caller can pause. This is most of the work of an assessment. */
-export function* groupPartitionsByRiskInSlices({ partitions }: World): Generator<void, PartitionsByFinding> {
+export function* groupPartitionsByRiskInSlices({ partitions }: World): Generator<void, PartitionsByRisk> {
   const known = indexes.get(partitions)
   if (known !== undefined) return known
-  const index: PartitionsByFinding = { offline: [], toSave: [], endangered: [], doubtful: [] }
+  const index: PartitionsByRisk = { offline: [], toSave: [], endangered: [], doubtful: [] }
   const add = (partition: Partition): void => {
     const { unsaved, exposed, dangers } = risksOfPartition(partition)
     if (partition.state.leader === null) index.offline.push(partition)
@@ -314,7 +314,7 @@ function startEffect(replica: Replica, partition: Partition, contest: Contest): 
 }
 
 /** Maximum saves of an emptied leader before it is stopped anyway. Without a limit, producers could delay the stop forever. */
-export const MAX_SAVES_PER_LEADER = 3
+export const MAX_SAVES_OF_EMPTIED_LEADER = 3
 
 /** The offsets that an unavailable replica is known to truncate when it returns and follows the current leader. */
 export function rangesTruncatedOnReturn(
@@ -350,7 +350,7 @@ function findingsWithLeader({ state, replicas, secured, saves }: Partition): Par
   const holders = leader?.isSuspect === true ? away.filter(isHolder) : []
   // What producers have written to an emptied leader is truncated once the original log leads again.
   const savesLeader =
-    holders.length > 0 && leaderLog !== null && leader?.isRefilled === true && saves < MAX_SAVES_PER_LEADER
+    holders.length > 0 && leaderLog !== null && leader?.isRefilled === true && saves < MAX_SAVES_OF_EMPTIED_LEADER
   const unsaved: UnsavedOffsets[] = [
     ...away.map((replica) => ({ replica, diverged: lostBy(replica), doubtful: [] })),
     ...(savesLeader ? [{ replica: leader, diverged: withoutRanges(rangesOf(leaderLog), secured), doubtful: [] }] : []),

@@ -8,7 +8,7 @@ import { hostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
 import { neededDownOrFencedBrokers } from './path.js'
 import { type ProposedStep, stepKey } from './step.js'
-import { type BrokerWithDisks, skippedStepKeys, type World } from './world.js'
+import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js'
 
 /** Inspects stopped brokers and failed directories on their hosts, if those can be reached, before the operator is asked. */
 export function inspectDisksOnHosts(world: World): ProposedStep[] {
@@ -107,7 +107,7 @@ export function remedyFaults(world: World): ProposedStep[] {
  * broker its place in the ELR. A fault that would destroy or hide records needs a fix even if its remedy was declined.
  */
 export function manualFixBeforeStart(world: World, host: BrokerWithDisks): ProposedStep | null {
-  const skipped = skippedStepKeys(world.incident)
+  const skipped = skippedStepBaseIds(world.incident)
   const isDeclined = (fault: StartFault): boolean =>
     skipped.has(stepKey({ kind: 'remedy', broker: host.id, faults: [fault] }))
   const faults = faultsOf(world, host).filter(

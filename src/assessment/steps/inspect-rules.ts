@@ -7,7 +7,7 @@ import type { Action, ProposedStep } from './step.js'
 import type { BrokerWithDisks, World } from './world.js'
 
 /** Reads a disk that is mounted here, or runs the profile's inspect command. Known logs spare later steps from guessing. */
-export function inspectMountedOrRemoteDisk(world: World): ProposedStep | null {
+export function inspectViaMountOrProfileCommand(world: World): ProposedStep | null {
   const hosts = [...world.hosts.values()]
   // While no broker answers, read only the target of a copy, which may have been the last running broker. Other disks
   // wait, because the incident state alone does not list all partitions.

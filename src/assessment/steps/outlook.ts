@@ -42,7 +42,7 @@ export class ElectOrWaitCosts {
   constructor(
     private readonly partition: Partition,
     { reading }: Pick<World, 'reading'>,
-    private readonly mayStopLastLeaderAgain: boolean,
+    private readonly mayStopLastLeaderAfterUncleanReturn: boolean,
   ) {
     const obeysDesignation = reading.planning.elections === 'designated'
     const { state, replicas, choice } = partition
@@ -115,7 +115,7 @@ export class ElectOrWaitCosts {
       const [next, all] = [stateAfterReturn(state, { broker: started.broker, stop }), [...running, started]]
       const isUnread = started.log === null && !started.isSuspect
       const stopsAgain =
-        this.mayStopLastLeaderAgain && isUnread && started.broker === lastLeader(state) && later.length > 0
+        this.mayStopLastLeaderAfterUncleanReturn && isUnread && started.broker === lastLeader(state) && later.length > 0
       const restarted = stopsAgain ? this.#start(next, running, [...later, started.broker], [started]) : null
       const cost = [
         this.#start(next, all, later, saved),
@@ -153,20 +153,23 @@ export function electOrWaitCostsOf(world: World, partition: Partition): ElectOrW
 }
 
 function newOutlook(world: World, partition: Partition): ElectOrWaitCosts {
-  return new ElectOrWaitCosts(partition, world, mayStopLastLeaderAgain(world, lastLeader(partition.state)))
+  return new ElectOrWaitCosts(partition, world, mayStopLastLeaderAfterUncleanReturn(world, lastLeader(partition.state)))
 }
 
 /**
  * Whether a last leader can be stopped again if its start shows that it was killed. That is offered once, and never for
  * a voter, whose stop can end the quorum.
  *
- * This option lets the last leader start first although no disk has been read. Example: brokers 1 and 2 are in the ELR,
- * and broker 2 led last. If broker 2 stopped cleanly, it leads with all records. If it was killed, it leaves the ELR,
- * and its log can be saved. If broker 1 then also returns from a kill, the ELR is empty, Kafka elects broker 2, and
- * broker 1 truncates whatever broker 2 had not flushed. If broker 2 is stopped again first, broker 1 either leads or
- * can be read before any election.
+ * This option lets the last leader start first although no disk has been read. Example: brokers 1 and 2 are in the ELR
+ * and were both killed. Broker 2 led last, and starts first. Its unclean return removes it from the ELR.
+ * - Without the stop, broker 1 returns and also leaves the ELR. Kafka then elects broker 2 as the last known leader, and
+ *   broker 1 truncates whatever broker 2 had not flushed.
+ * - With the stop, Kafka cannot elect broker 2, so the log of broker 1 can be read before any election.
  */
-export function mayStopLastLeaderAgain({ reading, incident, settled }: World, broker: number | null): boolean {
+export function mayStopLastLeaderAfterUncleanReturn(
+  { reading, incident, settled }: World,
+  broker: number | null,
+): boolean {
   const { voters = reading.snapshot.quorum?.voters ?? [], timeline } = incident.progress
   const key = `stopAgain-${broker}`
   return !voters.some(({ id }) => id === broker) && !settled.has(key) && !timeline.some(({ step }) => step?.id === key)
@@ -176,7 +179,7 @@ function sharedOutlook(world: World, partition: Partition): ElectOrWaitCosts {
   const { classes } = world
   const known = outlooksByRoles.get(classes) ?? new Map<string, ElectOrWaitCosts>()
   const empty = partition.replicas.map(({ log }) => log !== null && isEmptyLog(log))
-  const key = `${replicaStateKey(partition)} ${risksOfPartition(partition).live} ${empty} ${mayStopLastLeaderAgain(world, lastLeader(partition.state))}`
+  const key = `${replicaStateKey(partition)} ${risksOfPartition(partition).live} ${empty} ${mayStopLastLeaderAfterUncleanReturn(world, lastLeader(partition.state))}`
   const outlook = known.get(key) ?? newOutlook(world, partition)
   outlooksByRoles.set(classes, known.set(key, outlook))
   return outlook

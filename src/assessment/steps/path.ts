@@ -15,9 +15,8 @@ export function runningBrokersWithFailedLogDirs({ hosts, settled }: World): Brok
 }
 
 /**
- * The brokers that are down or fenced and that the recovery needs. One without replicas is normally left out. It counts
- * if it may have to take the replicas of a broker that will not return, or if a step has started its node as a
- * controller only, since a later step has to restore its roles.
+ * The down or fenced brokers that the recovery needs. A broker without replicas is included only if it may replace a
+ * broker that will not return, if its roles must be restored, or if the reading does not come from running brokers alone.
  */
 export function neededDownOrFencedBrokers({ hosts, reading, incident }: World): BrokerWithDisks[] {
   const missing = [...hosts.values()].filter(({ state }) => state === 'down' || state === 'fenced')

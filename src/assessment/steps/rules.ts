@@ -24,7 +24,7 @@ import {
 } from './elect-rules.js'
 import { partitionsByRisk } from './findings.js'
 import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
-import { inspectMountedOrRemoteDisk } from './inspect-rules.js'
+import { inspectViaMountOrProfileCommand } from './inspect-rules.js'
 import { replicaOnBroker } from './partition.js'
 import { neededDownOrFencedBrokers, runningBrokersWithFailedLogDirs } from './path.js'
 import { saveAtRiskRecordsFirst, saveFromDisk } from './save-rules.js'
@@ -49,7 +49,7 @@ const RULES: readonly Rule[] = [
   remedyFaults,
   declare,
   askWhereDisksAreMounted,
-  inspectMountedOrRemoteDisk,
+  inspectViaMountOrProfileCommand,
   // These bring the partitions back online.
   electWhereWaitingGainsNothing,
   saveFromDisk,

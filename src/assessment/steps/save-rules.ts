@@ -4,7 +4,7 @@ import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { logCopyOffers } from './copy-offers.js'
-import { MAX_SAVES_PER_LEADER, partitionsByRisk, risksOfPartition } from './findings.js'
+import { MAX_SAVES_OF_EMPTIED_LEADER, partitionsByRisk, risksOfPartition } from './findings.js'
 import { inspectDisksOnHosts } from './host-rules.js'
 import {
   mayReturnWithRecords,
@@ -117,7 +117,8 @@ function unreachableAfterStop(
     const hasRival = replicas.some(
       (replica) => replica.access === 'away' && !replica.hasFollowed && mayReturnWithRecords(replica),
     )
-    const isDue = own !== undefined && isAlone && hasRival && saves < MAX_SAVES_PER_LEADER && !covered.has(partition)
+    const isDue =
+      own !== undefined && isAlone && hasRival && saves < MAX_SAVES_OF_EMPTIED_LEADER && !covered.has(partition)
     return isDue ? [{ partition, own }] : []
   })
   return contested.flatMap(({ partition, own }) => {

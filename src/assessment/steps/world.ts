@@ -141,7 +141,7 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
     hosts,
     partitions: NONE,
     classes,
-    settled: skippedStepKeys(incident),
+    settled: skippedStepBaseIds(incident),
     choicesProblem: choices.problem ?? null,
     settings: progress.settings,
     copies: progress.copies ?? NONE,
@@ -163,7 +163,7 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
  * `stepKey` only for some steps, such as waits, remedies and fixes (see `idWithoutNumber` in advise.ts). Saves are left
  * out: skipping one gives up only its own records, and later saves are still needed.
  */
-export function skippedStepKeys({ progress }: Incident): ReadonlySet<string> {
+export function skippedStepBaseIds({ progress }: Incident): ReadonlySet<string> {
   return new Set(
     progress.timeline.flatMap(({ step }) =>
       step?.result === 'skipped' && step.kind !== 'save' ? [step.id.split('.')[0] ?? ''] : [],

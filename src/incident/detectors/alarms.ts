@@ -31,7 +31,7 @@ import { costOfStopping } from './stopping-cost.js'
 import { partitionsOpenToUncleanElection, type UncleanElectionRisk, uncleanElectionAlarm } from './unclean-elections.js'
 
 /** The results of the detectors, from which the alarms are built. */
-export interface AlarmFindings {
+export interface DetectorResults {
   /** The predicted election of each offline partition in which a running broker may become leader. */
   readonly touches: readonly PredictedElection[]
   readonly led: EmptiedLeaderFindings
@@ -41,7 +41,7 @@ export interface AlarmFindings {
 }
 
 /** One reading of the cluster, with the findings that do not depend on the incident state. */
-export interface ReadingWithAlarmFindings extends Pick<AlarmFindings, 'touches' | 'allEmpty'> {
+export interface ReadingWithAlarmFindings extends Pick<DetectorResults, 'touches' | 'allEmpty'> {
   readonly snapshot: ClusterSnapshot
   readonly led: EmptiedLeaderEvidence
   /** The logs of the partitions without a leader. */
@@ -51,7 +51,7 @@ export interface ReadingWithAlarmFindings extends Pick<AlarmFindings, 'touches' 
 /** Returns the alarms of a reading, and the leaders that may have been emptied but raise no alarm. It is pure. */
 export function alarmsAndPossiblyEmptiedLeaders(
   { snapshot, touches, offline, led, allEmpty }: ReadingWithAlarmFindings,
-  remembered: AlarmFindings['remembered'],
+  remembered: DetectorResults['remembered'],
 ): { readonly alarms: readonly Alarm[]; readonly unsure: readonly PossiblyEmptiedLeaders[] } {
   const context = clusterContext(snapshot)
   const leaders = findEmptiedLeaders(
@@ -76,7 +76,7 @@ export function alarmsAndPossiblyEmptiedLeaders(
 /** Turns the findings of the detectors into alarms, the most urgent first. */
 export function alarmsFromFindings(
   snapshot: Pick<ClusterSnapshot, 'brokers' | 'partitions' | 'problems' | 'internalTopics'>,
-  { touches: found, led, allEmpty, remembered }: AlarmFindings,
+  { touches: found, led, allEmpty, remembered }: DetectorResults,
   context: Pick<PlanningContext, 'brokers' | 'topicConfigs'>,
 ): Alarm[] {
   const declared = groupBrokersByDeclaration(remembered.declarations)

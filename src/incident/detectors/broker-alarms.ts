@@ -149,7 +149,7 @@ interface AlarmParts {
   readonly partitions: TopicPartition[]
   readonly wipes: Set<number>
   readonly wokenBy: Set<number>
-  /** Whether at least one of the partitions can be elected without the start of another broker. */
+  /** Whether Kafka may elect a leader for one of these partitions at any moment, even if no broker starts. */
   anyMoment: boolean
   empty: boolean
   ledLast: boolean

@@ -105,8 +105,8 @@ export function findEmptiedLeaders(
     .map(({ broker }) => broker)
   const emptiedBrokers = new Set([...declared.emptied, ...seenEmptied])
   const logOf = seenEmptyLogLookup(seen)
-  // Some partitions were read only because a follower was emptied. If their leader has old records, that is evidence
-  // that the leader's directory was not replaced.
+  // `suspects` also holds partitions in which only a follower was emptied. Old records on their leaders are evidence
+  // that the directories of those leaders were not replaced.
   const leaderLogsWithOldRecords = suspects.flatMap((evidence) => {
     const log = logOfLeader(evidence.state, evidence)
     const isOld = log !== null && logAgeOf(log, evidence.state) === 'older'

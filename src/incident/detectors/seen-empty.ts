@@ -88,7 +88,7 @@ type EmptyReplicaTest = (broker: number, partition: TopicPartition) => boolean
 
 /**
  * Builds a test of whether a replica was seen without records. That applies to a log that was certainly emptied, and to
- * any replica that an entry's `held` lists with end offset 0. If the test is true for all replicas of a partition,
+ * any replica that had end offset 0 when another was seen empty. If the test is true for all replicas of a partition,
  * there is nothing to save: the partition was never used, or all its records are lost.
  */
 export function rememberedEmptyReplicaLookup(seen: readonly BrokerSeenEmpty[]): EmptyReplicaTest {

@@ -65,7 +65,9 @@ export function disksLeftUnread(
       addTo(byBroker, broker, unsure ? { ...unread, unsure } : unread)
     }
   }
-  return mergeUnreadDisks([...byBroker].map(([broker, some]) => ({ broker, report, partitions: some })))
+  return mergeUnreadLogsByBrokerAndElection(
+    [...byBroker].map(([broker, some]) => ({ broker, report, partitions: some })),
+  )
 }
 
 function unreadReplicasThatMayHoldMore({ state, replicas }: PartitionEvidence, leader: number): number[] {
@@ -89,7 +91,7 @@ function unreadReplicasThatMayHoldMore({ state, replicas }: PartitionEvidence, l
 /** Adds the logs that a new election left unread. Its entry replaces an earlier entry for the same log. */
 export function withNewerUnreadDisks(before: readonly UnreadDisk[], newer: readonly UnreadDisk[]): UnreadDisk[] {
   const names = new Map(newer.map(({ broker, partitions }) => [broker, new Set(partitions.map(partitionName))]))
-  return mergeUnreadDisks([
+  return mergeUnreadLogsByBrokerAndElection([
     ...withoutUnreadLogsWhere(before, (broker, one) => names.get(broker)?.has(partitionName(one)) === true),
     ...newer,
   ])
@@ -164,7 +166,7 @@ function withoutLogsWhere(
 }
 
 /** Merges the entries that have the same broker and report, and sorts them by broker. */
-export function mergeUnreadDisks(disks: readonly UnreadDisk[]): UnreadDisk[] {
+export function mergeUnreadLogsByBrokerAndElection(disks: readonly UnreadDisk[]): UnreadDisk[] {
   return [...groupBy(disks, ({ broker, report }) => `${broker} ${report}`).values()]
     .flatMap((same) => {
       const [first] = same

@@ -84,7 +84,7 @@ export async function recordDiskDeclaration(
       ...(isOldDiskBack ? { isOldDiskBack } : {}),
     }
   })
-  // A statement that only says where a disk is mounted adds the mounts to the earlier declarations, and keeps their state.
+  // If the operator gives only mount paths, they are added to the earlier declarations. The declared disk state stays.
   const isAboutPlace = isAsked('mount') || (mounts.length > 0 && named.length === 0 && open.length === 0)
   const isOnlyPlace =
     isAboutPlace &&

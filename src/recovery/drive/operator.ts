@@ -129,7 +129,7 @@ export interface DryRunPreview {
 
 export interface StepOutcome {
   readonly isDone: boolean
-  /** One sentence for the operator and the timeline. */
+  /** The result in a few sentences, for the operator and the timeline. */
   readonly text: string
   /** One line each: what failed, or what the operator has to know. */
   readonly notes: readonly string[]

@@ -17,7 +17,7 @@ import type { StepOutcome } from './operator.js'
 import type { ConfirmedStepPorts, StepJob, StepPortsWithOptionalCluster } from './performing.js'
 
 /** Assesses again as if no replay had been skipped, so that the operator can still choose to replay. */
-export async function reassessWithSkippedReplays(assessment: Assessment): Promise<Assessment> {
+export async function reassessAsIfNoReplayWasSkipped(assessment: Assessment): Promise<Assessment> {
   const { remembered, progress } = assessment.incident
   const timeline = progress.timeline.filter(({ step }) => step?.kind !== 'produce' || step.result !== 'skipped')
   if (timeline.length === progress.timeline.length) return assessment

@@ -21,7 +21,7 @@ import { performRemedy, verifyManualFix } from './perform-remedy.js'
 import { offsetRangesToSave, performSave } from './perform-save.js'
 import type { ConfirmedStepPorts, StepJob, StepPortsWithOptionalCluster } from './performing.js'
 
-/** Whether the step changes the cluster, by a request or on a broker's disk. */
+/** Whether the program itself changes the cluster in this step, by a request or on a disk. Stops and starts do not count. */
 export function writesToClusterOrBrokerDisk({ kind }: Step): boolean {
   return STEP_TRAITS[kind].writes
 }

@@ -6,7 +6,7 @@ export interface CommandResult {
   readonly argv: readonly string[]
   readonly startedAt: Date
   readonly durationMs: number
-  /** `signal` means that another process killed it. After `timedOut` and `stopped`, this program did. */
+  /** With `timedOut` and `stopped`, this program sent a signal. With `signal`, the command crashed or another process did. */
   readonly end:
     | { readonly kind: 'exited'; readonly code: number }
     | { readonly kind: 'signal'; readonly signal: string }

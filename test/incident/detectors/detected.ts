@@ -1,5 +1,5 @@
 import { startAdvice } from '../../../src/cli/json/start-advice.js'
-import { type AlarmFindings, alarmsAndPossiblyEmptiedLeaders } from '../../../src/incident/detectors/alarms.js'
+import { alarmsAndPossiblyEmptiedLeaders, type DetectorResults } from '../../../src/incident/detectors/alarms.js'
 import { type PredictedElection, predictElection } from '../../../src/incident/detectors/broker-alarms.js'
 import type { ReplicaLogLookup } from '../../../src/incident/detectors/held-logs.js'
 import { NO_EMPTIED_LEADERS } from '../../../src/incident/detectors/led-by-emptied.js'
@@ -19,7 +19,7 @@ export function touchFindings(evidences: readonly PartitionEvidence[], context: 
 }
 
 /** Where nothing else was read, and nothing is remembered. */
-export function touchesAlone(touches: readonly PredictedElection[]): AlarmFindings {
+export function touchesAlone(touches: readonly PredictedElection[]): DetectorResults {
   return { touches, led: NO_EMPTIED_LEADERS, allEmpty: new Map(), remembered: NOTHING_REMEMBERED }
 }
 

@@ -3,7 +3,7 @@ import { type ReactElement, useEffect } from 'react'
 import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../../lib/text/bytes.js'
 import { count, utcText } from '../../../lib/text/wording.js'
-import { reassessWithSkippedReplays } from '../../../recovery/drive/perform-produce.js'
+import { reassessAsIfNoReplayWasSkipped } from '../../../recovery/drive/perform-produce.js'
 import { type Document, sentences } from '../../../views/document.js'
 import { lossSummary } from '../../../views/incident-summary-parts.js'
 import type { Column } from '../../../views/layout/columns.js'
@@ -126,13 +126,13 @@ export function replayAction(scope: string, services: ConsoleServices): Action<A
     enabled: ({ data }) => data.steps.isCurrent || 'the steps are not current: wait a moment',
     async run({ control, data }) {
       if (data.steps.assessment === null) return
-      const assessment = await reassessWithSkippedReplays(data.steps.assessment)
+      const assessment = await reassessAsIfNoReplayWasSkipped(data.steps.assessment)
       const step = assessment.steps.find(({ kind }) => kind === 'produce')
       if (step === undefined) return control.notice('The leaders lack no saved record of this incident.', 'ok')
       if (step.state !== 'ready') {
         return control.notice('Finish the earlier steps first: they decide which records are truncated.', 'warning')
       }
-      await doStep(control, services, { step, assessment, readvise: reassessWithSkippedReplays })
+      await doStep(control, services, { step, assessment, readvise: reassessAsIfNoReplayWasSkipped })
     },
   }
 }
