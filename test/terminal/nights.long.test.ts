@@ -229,7 +229,7 @@ describe('a plan that two consoles share', () => {
     const started = await night(sharedNight())
     const before = started.assignments()
     const small = await started.open({ columns: 60, rows: 20 })
-    await small.waitFor('13 ready to elect')
+    await small.waitFor('13 ready to')
     await small.waitFor(/6 (partitions )?waiting for a broker to start/)
     small.send('b')
     await small.waitFor('Type "gone 4"')
@@ -249,7 +249,7 @@ describe('a plan that two consoles share', () => {
     // 4 is back: it leads what it led last, and loses records of what it is a mere replica of.
     await started.simulator.apply({ brokerUp: 4 })
     const wide = await started.open({ columns: 120, rows: 40 })
-    await wide.waitFor('18 ready to elect')
+    await wide.waitFor('18 partitions ready to elect')
     wide.send(':open plan night.json\r')
     await wide.waitFor('13 to elect')
     await wide.waitFor('5 CHANGED')

@@ -161,7 +161,7 @@ describe('a log directory that fails while the console is open', () => {
     // It led clicks-0 last, so keeping the directory is advised.
     await screen.waitFor(/Method +keep the directory/)
     screen.send('i')
-    await screen.waitFor("Broker 1 reports /data/b offline: read that broker's log first")
+    await screen.waitFor("Broker 1 reports /data/b offline: read that broker's server log first")
     screen.send('h')
 
     // The disk is looked at: what it says is shown, and that it failed.
