@@ -21,6 +21,8 @@ function advising(world: World, steps: () => RobotStep[], run: Program['run']): 
     inspect: async () => {},
 
     wait: async () => {},
+    alarms: () => [],
+    freeStateFolder() {},
     loseState() {},
     saved: async () => [],
     totals: async () => ({ partitions, unreadBrokers: [], lostEntirely: [] }),

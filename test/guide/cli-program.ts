@@ -64,11 +64,16 @@ export const cliProgram: OpenProgram = async (world, beforeRequest, readsControl
     }
   }
 
+  let alarms: readonly string[] = []
   return {
     async steps() {
       await updateMounts()
-      return (JSON.parse(await command('status', '--json')) as { steps: RobotStep[] }).steps
+      const status = JSON.parse(await command('status', '--json')) as { steps: RobotStep[]; alarms: { code: string }[] }
+      alarms = status.alarms.map(({ code }) => code)
+      return status.steps
     },
+    alarms: () => alarms,
+    freeStateFolder() {},
     async declare({ broker, disks, logDir, mounted }) {
       const paths = [...(logDir === null ? [] : [logDir]), ...(await Promise.all(mounted.map(mount)))]
       await command(

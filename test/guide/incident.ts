@@ -24,6 +24,11 @@ export interface Incident {
   readonly offlineRecords: readonly RecordId[]
   /** Whether the operator can mount intact disks, too. Readable ones can always be mounted. */
   readonly mountsIntact: boolean
+  /**
+   * Whether the operator mounts no intact disk, and only the first directory of a readable one, until a step asks for a
+   * path. No seed draws this, because the oracle expects every disk that can be mounted to be read.
+   */
+  readonly mountsOnRequest?: boolean
   /** Whether the operator can write the directories of a surviving broker, and so accepts a copy. */
   readonly acceptsCopy: boolean
   /** Whether the operator imports an inspection of each down broker whose disks can be read on its host. */

@@ -76,6 +76,7 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
       const down = known.filter(({ isUp }) => !isUp)
       const { leader } = cluster.quorum
       const noQuorum = { code: 'noQuorum', broker: null, text: 'no controller quorum' } as const
+      const stale = { code: 'staleView', broker: null, text: 'the metadata lags behind the controller' } as const
       const snapshot: ClusterSnapshot = {
         clusterId: cluster.clusterId,
         simulated: true,
@@ -86,7 +87,7 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
           host: `b${id}`,
           port: 9092,
           rack: null,
-          state: state.current,
+          state: world.staleView?.brokers.get(id) ?? state.current,
           error: null,
         })),
         partitions,
@@ -96,6 +97,7 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
         quorum: options.quorum && !cluster.usesZookeeper && world.hasQuorum ? quorumOf(world) : null,
         problems: [
           ...(options.quorum && !world.hasQuorum ? [noQuorum] : []),
+          ...(options.quorum && world.staleView !== null ? [stale] : []),
           ...down.map(({ id }) => ({ code: 'brokerDown', broker: id, text: `broker ${id} is down` }) as const),
         ],
       }
@@ -204,8 +206,11 @@ function answerOf({ topic, partition }: TopicPartition, { code, message }: ApiEr
   return { topic, partition, code, name: errorName(code), message, retriable: false }
 }
 
-function stateOf({ cluster }: World, partition: SimulatedPartition, withElr: boolean): PartitionState {
-  const { leader, leaderEpoch, replicas, isr, elr, lastKnownElr } = partition.registration.current
+function stateOf({ cluster, staleView }: World, partition: SimulatedPartition, withElr: boolean): PartitionState {
+  const registration = staleView?.partitions.get(partition) ?? partition.registration.current
+  const { leader, leaderEpoch, replicas, isr, elr, lastKnownElr } = registration
+  const isOnline = (id: number) =>
+    staleView === null ? cluster.isReplicaOnline(partition, id) : staleView.brokers.get(id) === 'up'
   return {
     topic: partition.topic.name,
     topicId: partition.topic.id,
@@ -215,7 +220,7 @@ function stateOf({ cluster }: World, partition: SimulatedPartition, withElr: boo
     replicas,
     isr,
     ...(withElr && !cluster.usesZookeeper ? { elr, lastKnownElr } : { elr: null, lastKnownElr: null }),
-    offlineReplicas: replicas.filter((id) => !cluster.isReplicaOnline(partition, id)),
+    offlineReplicas: replicas.filter((id) => !isOnline(id)),
   }
 }
 
@@ -232,6 +237,7 @@ function readOf(world: World, state: PartitionState, id: number): ReplicaRead {
   const log = world.cluster.partition(state.topic, state.partition)!.log(id)
   const isListedOffline = state.offlineReplicas.includes(id)
   if (!broker.isUp) return notRead(id, isListedOffline ? 'down' : 'connection')
+  if (world.isSilent(id)) return notRead(id, 'late')
   if (log === null) return notRead(id, 'error')
   if (!broker.isOnline(log.logDir)) return notRead(id, 'offlineLogDir')
   return isListedOffline ? notRead(id, 'down') : logOf(id, log)

@@ -5,9 +5,9 @@ import type { Assessment } from '../../src/assessment/assessment.js'
 import type { Step } from '../../src/assessment/steps/step.js'
 import { stepsToJson } from '../../src/cli/json/steps-json.js'
 import { findRestorable, isUnfinished, unfinishedOn } from '../../src/election/journal/found.js'
-import { NOTHING_REMEMBERED } from '../../src/incident/detectors/remembered.js'
+import { NOTHING_REMEMBERED, type Remembered } from '../../src/incident/detectors/remembered.js'
 import { record } from '../../src/incident/incident-stores.js'
-import { NO_PROGRESS } from '../../src/incident/record.js'
+import { NO_PROGRESS, type Progress } from '../../src/incident/record.js'
 import type { SeenCluster } from '../../src/incident/seen-placements.js'
 import { totalsOf } from '../../src/incident/totals.js'
 import type { Cluster } from '../../src/kafka/cluster/cluster.js'
@@ -23,7 +23,7 @@ import type { ConfirmedStepPorts } from '../../src/recovery/drive/performing.js'
 import { assessFromRecord } from '../../src/recovery/read/from-record.js'
 import { type RecordPorts, readAssessment } from '../../src/recovery/read/read-assessment.js'
 import { FakeProcesses, MemoryStorage } from '../election/journal/memory-storage.js'
-import { memoryStore } from '../memory-store.js'
+import { type MemoryStore, memoryStore } from '../memory-store.js'
 import { modelCluster } from './model-cluster.js'
 import { withModelControllers } from './model-controllers.js'
 import { ModelHosts } from './model-hosts.js'
@@ -59,7 +59,7 @@ export async function modelProgram(
   }
   const reports = mkdtempSync(join(tmpdir(), 'robot-'))
   const hosts = new ModelHosts(world, reports)
-  const newPorts = (): StateFolder => ({ ...stateFolder(salvages), ...(world.reachesHosts && { hosts }) })
+  const newPorts = (): StateFolder => ({ ...stateFolder(world, salvages), ...(world.reachesHosts && { hosts }) })
   const directories = world.disks.map(({ broker, path }) => ({
     broker,
     path,
@@ -109,12 +109,19 @@ export async function modelProgram(
     world.story.push(`  ${outcome === null ? 'killed after its write' : [outcome.text, ...outcome.notes].join(' | ')}`)
   }
 
+  let alarms: readonly string[] = []
   return {
     read,
     async steps() {
       const assessment = await read()
       onSteps(assessment)
+      alarms = assessment.reading.alarms.map(({ code }) => code)
       return stepsToJson(assessment)
+    },
+    alarms: () => alarms,
+    freeStateFolder() {
+      ports.memory.writeError = null
+      ports.progress.writeError = null
     },
     async declare({ broker, disks, logDir, mounted }) {
       const logDirs = [...(logDir === null ? [] : [logDir]), ...mounted.map(mountOf)]
@@ -186,14 +193,19 @@ function isOnHost({ action }: Step): boolean {
   return action.kind === 'remedy' || action.kind === 'fix'
 }
 
-type StateFolder = RecordPorts & { readonly journals: { storage: MemoryStorage; processes: FakeProcesses } }
+type StateFolder = RecordPorts & {
+  readonly journals: { storage: MemoryStorage; processes: FakeProcesses }
+  readonly memory: MemoryStore<Remembered>
+  readonly progress: MemoryStore<Progress>
+}
 
-function stateFolder(salvages: ModelSalvages): StateFolder {
+function stateFolder(world: World, salvages: ModelSalvages): StateFolder {
+  const writeError = world.hasFullStateFolder ? new Error('ENOSPC: no space left on device') : null
   const journals = { storage: new MemoryStorage(), processes: new FakeProcesses() }
   return {
     journals,
-    memory: memoryStore(NOTHING_REMEMBERED),
-    progress: memoryStore(NO_PROGRESS),
+    memory: memoryStore(NOTHING_REMEMBERED, writeError),
+    progress: memoryStore(NO_PROGRESS, writeError),
     servers: ['b1:9092'],
     hasSalvage: async (folder) => salvages.has(folder),
     async leftByElections(clusterId) {

@@ -59,9 +59,14 @@ export class Oracle {
   readonly #initial: ReadonlySet<RecordId>
   /** Records that a step of the program took out of its own reach. */
   readonly #givenAway = new Set<RecordId>()
+  /** Records that running brokers held of the offline partitions when the program's last read began. */
+  #servedOffline: readonly RecordId[] = []
+  /** Those of them that were unsaved while the program waited for an answer, which can take a person hours. */
+  readonly #leftWaiting = new Set<RecordId>()
   /** The records of each log that was copied, in the order of their offsets. */
   readonly #copied = new Map<SimulatedPartition, readonly RecordId[]>()
   readonly #settings: string
+  readonly #assignments: ReadonlyMap<SimulatedPartition, readonly number[]>
   readonly #books: Books
   readonly #minIsr: ReadonlyMap<SimulatedPartition, number>
   /**
@@ -70,6 +75,7 @@ export class Oracle {
    */
   readonly #oldTails: Set<RecordId>
   #lostFolders = 0
+  #isBrokerAskedFor = false
   /** How many state folders had been lost at the last read: a colleague knows nothing from before the first one. */
   #operator = 0
 
@@ -80,6 +86,7 @@ export class Oracle {
     offlineRecords: readonly RecordId[],
   ) {
     this.#settings = settingsOf(world)
+    this.#assignments = new Map(world.partitions.map((one) => [one, one.registration.current.replicas]))
     this.#books = new Books(world, incident)
     this.#minIsr = new Map(world.partitions.map((partition) => [partition, world.cluster.minIsr(partition)]))
     this.observe({ kind: 'history', by: 'mishap' })
@@ -97,6 +104,22 @@ export class Oracle {
     this.#operator = this.#lostFolders
     this.#shown = this.#inReach
     this.#books.noteRead()
+    const { partitions, cluster } = this.world
+    this.#servedOffline = partitions.flatMap((partition) => {
+      const { leader, replicas } = partition.registration.current
+      const online = leader < 0 ? replicas.filter((id) => cluster.isReplicaOnline(partition, id)) : []
+      return online.flatMap((id) => idsIn(partition, partition.log(id)))
+    })
+  }
+
+  /** Call it when a step asks the operator a question. */
+  noteQuestion(): void {
+    for (const record of this.#servedOffline) if (!this.#saved.has(record)) this.#leftWaiting.add(record)
+  }
+
+  /** Call it when no broker will return, and the last step asks for a new one. */
+  noteBrokerAskedFor(): void {
+    this.#isBrokerAskedFor = true
   }
 
   /**
@@ -167,6 +190,9 @@ export class Oracle {
   }
 
   #judgeCut(record: RecordId, { kind, by }: Cause): Pick<Loss, 'kind' | 'rule'> {
+    if (by === 'mishap' && this.#leftWaiting.has(record) && this.#inReach.has(record)) {
+      return { kind: `left unsaved during a question, then cut by ${kind}`, rule: 'forbidden' }
+    }
     if (by === 'mishap') return { kind: `cut by ${kind}`, rule: 'reportable' }
     if (by === 'staleStep') return { kind: 'cut by a step after an unseen mishap', rule: 'reportable' }
     if (this.#inReach.has(record)) return { kind: `cut unsaved by ${kind}`, rule: 'forbidden' }
@@ -235,12 +261,17 @@ export class Oracle {
     }
     for (const [partition, minIsr] of this.#minIsr) {
       const { leader, isr } = partition.registration.current
-      if (leader < 0 && this.#startable > 0) addTo(found, 'no leader', nameOf(partition))
+      if (leader < 0 && !this.#isBrokerAskedFor) addTo(found, 'no leader', nameOf(partition))
       else if (isr.length < minIsr && this.#startable >= minIsr) addTo(found, 'under min ISR', nameOf(partition))
     }
     if (settingsOf(this.world) !== this.#settings) {
       if (this.#operator > 0) exemptions.add('settings lost with the state folder')
       else addTo(found, 'settings changed', settingsOf(this.world))
+    }
+    for (const [partition, before] of this.#assignments) {
+      const { replicas } = partition.registration.current
+      const hasSameReplicas = `${replicas.toSorted()}` === `${before.toSorted()}`
+      if (hasSameReplicas && `${replicas}` !== `${before}`) addTo(found, 'replica order changed', nameOf(partition))
     }
     const isNamed = ([, { operator, isRecorded }]: [RecordId, Saving]) => isRecorded && operator === this.#operator
     const gaps = {

@@ -37,6 +37,10 @@ export interface Program {
   run(step: RobotStep, isKilled: boolean): Promise<void>
   /** Lets enough time pass for replicas to catch up. */
   wait(): Promise<void>
+  /** The codes of the alarms that the last read raised. */
+  alarms(): readonly string[]
+  /** The operator frees space on the disk of the state folder. */
+  freeStateFolder(): void
   /** A colleague continues with an empty state folder. */
   loseState(): void
   /** The records in all salvages so far, those of earlier operators included. */

@@ -86,6 +86,12 @@ class Robot {
     const titles: string[] = []
     for (let step = await this.#next(); step !== undefined; step = await this.#next()) {
       const { kind } = step
+      // The robot cannot add a broker, so its part ends when a step asks for one.
+      if (kind === 'chooseLeader' && this.world.dead.size === this.world.brokers.length) {
+        this.world.story.push(`the last step: ${step.title} ${step.reason}`)
+        this.oracle.noteBrokerAskedFor()
+        return
+      }
       titles.push(step.title)
       if (titles.length > MAX_STEPS) throw new Stuck('too many steps', this.done.slice(-8).join(' '))
       if (titles.length > MAX_REPEATS && new Set(titles.slice(-MAX_REPEATS - 1)).size === 1) {
@@ -107,6 +113,8 @@ class Robot {
       if (kind === 'start' || kind === 'wait') await this.mishaps.runTimers({ ...cause, kind: `a timer after ${kind}` })
     }
     await this.mishaps.runTimers({ kind: 'a timer after the last step', by: 'step' })
+    const [alarm] = this.program.alarms()
+    if (alarm !== undefined) throw new Stuck(`ends with an alarm: ${alarm}`, 'no step is left to clear it')
   }
 
   async #next(): Promise<RobotStep | undefined> {
@@ -135,11 +143,10 @@ class Robot {
       await this.program.declare({ broker: step.broker!, disks: 'intact', logDir: null, mounted })
     } else if (kind === 'declare') {
       this.#guardQuestion(step)
+      this.oracle.noteQuestion()
       const isInspected = await this.#inspect(step)
       const truth = this.#answer(step.broker!, step)
-      // The disk of an inspected broker is mounted only if a step asks for it.
-      const answer =
-        isInspected && truth.disks === 'readable' && truth.logDir === null ? { ...truth, mounted: [] } : truth
+      const answer = { ...truth, mounted: this.#mountedFor(step, truth, isInspected) }
 
       const { broker, disks, logDir, mounted } = answer
       this.world.story.push(
@@ -161,6 +168,7 @@ class Robot {
       else await this.program.declare(this.#answer(dead, step))
     } else if (kind === 'start') await this.#start(step.broker!, step)
     else if (kind === 'wait') await this.program.wait()
+    else if (kind === 'fixRecord') this.program.freeStateFolder()
     else if (kind === 'fix') {
       for (const disk of this.world.disksOf(step.broker!)) if (disk.fault?.is === 'full') disk.fault = null
       await this.program.run(step, isKilled)
@@ -230,6 +238,14 @@ class Robot {
     return { broker, disks: fate, logDir: isWhole || question === 'mount' ? null : first.path, mounted }
   }
 
+  /** The disks that the operator mounts with this answer, of those that can be mounted. */
+  #mountedFor({ question }: RobotStep, { disks, logDir, mounted }: Answer, isInspected: boolean): readonly Disk[] {
+    // The disk of an inspected broker is mounted only if a step asks for it.
+    if (isInspected && disks === 'readable' && logDir === null) return []
+    if (this.incident.mountsOnRequest !== true || question === 'mount') return mounted
+    return disks === 'readable' ? mounted.slice(0, 1) : []
+  }
+
   #mountable(disks: readonly Disk[]): Disk[] {
     const byHand = { ...this.incident, reachesHosts: false }
     return disks.filter((disk) => !this.world.isLive(disk) && canMount(this.world, byHand, disk))
@@ -238,11 +254,25 @@ class Robot {
   async #stop(broker: number, step: RobotStep): Promise<void> {
     const { world } = this
     this.#guardQuorum(broker, step)
+    this.#guardFollowers(broker, step)
     if (step.accept.includes('supervised')) await world.play({ supervise: { broker } })
     await world.play(
       step.controllerOnly?.includes(broker) === true ? { controllerOnly: broker } : { brokerDown: broker },
     )
     this.mishaps.keptDown.add(broker)
+  }
+
+  /** A stop for a repair or a copy is not urgent, so it must not take a partition offline that a follower will soon keep online. */
+  #guardFollowers(broker: number, { accept, title }: RobotStep): void {
+    if (!accept.includes('repairDisk') && !accept.includes('stopForCopy')) return
+    const { cluster, partitions } = this.world
+    for (const partition of partitions) {
+      const { leader, isr, replicas } = partition.registration.current
+      const hasFollower = replicas.some((id) => id !== broker && cluster.isReplicaOnline(partition, id))
+      if (leader === broker && isr.length === 1 && hasFollower) {
+        throw new Stuck('stops a leader before its follower has caught up', title)
+      }
+    }
   }
 
   /** Call it before the process of this node ends. */

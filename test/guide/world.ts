@@ -7,6 +7,7 @@ import { type BrokerPorts, Events } from '../../src/simulator/events.js'
 import type { SimulatedBroker } from '../../src/simulator/model/broker.js'
 import type { SimulatedCluster } from '../../src/simulator/model/cluster.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
+import type { Registration } from '../../src/simulator/model/registration.js'
 import {
   emptyLog,
   epochSpans,
@@ -46,6 +47,12 @@ export type Move =
   | { readonly electsEmptiedAtOnce: boolean }
   /** While true, a combined node that stops goes on as a controller only. False stops those controllers. */
   | { readonly keepsVoters: boolean }
+  /** The broker stays registered, but does not answer the program's questions about its logs for this long. */
+  | { readonly silent: { readonly broker: number; readonly forMs: number } }
+  /** For this long the program gets the metadata of this moment, from a broker that is cut off from the controllers. */
+  | { readonly staleView: { readonly forMs: number } }
+  /** The disk of the operator's state folder fills up. */
+  | { readonly fullStateFolder: true }
 
 interface Records {
   readonly broker: number
@@ -97,6 +104,14 @@ class ManualClock implements Timers {
   }
 }
 
+/** The metadata of an earlier moment. */
+interface StaleView {
+  /** When it ends, in ms of the world's clock. */
+  readonly until: number
+  readonly brokers: ReadonlyMap<number, SimulatedBroker['state']['current']>
+  readonly partitions: ReadonlyMap<SimulatedPartition, Registration>
+}
+
 const NO_PORTS: BrokerPorts = { open: async () => {}, close: async () => {} }
 
 /** The truth of an incident: the simulator's model, the fate of each disk, and the story so far. */
@@ -119,14 +134,18 @@ export class World {
   hasRecordedDirs = false
   /** The metadata after a blackout, until a quorum has had the time to fence the brokers. */
   unfencedImage: MetadataImage | null = null
+  hasFullStateFolder = false
   #keepsVoters = false
+  #staleView: StaleView | null = null
+  /** When each silent broker answers again, in ms of the world's clock. */
+  readonly #silentUntil = new Map<number, number>()
   /** A transport with sockets sets its own. */
   ports: BrokerPorts = NO_PORTS
   readonly #events: Events
 
   constructor(scenario: Scenario, clock?: Timers) {
     this.cluster = buildCluster(scenario, clock ?? this.clock)
-    this.controller = new Controller(this.cluster, null)
+    this.controller = new Controller(this.cluster, scenario.catchUpOffsetsPerSecond ?? null)
     this.#events = new Events(this.controller, {
       open: (broker) => this.ports.open(broker),
       close: (broker) => this.ports.close(broker),
@@ -170,6 +189,15 @@ export class World {
   /** Whether its broker serves it now. */
   isLive(disk: Disk): boolean {
     return this.broker(disk.broker).isUp && !this.isFailed(disk)
+  }
+
+  isSilent(broker: number): boolean {
+    return this.clock.now() < (this.#silentUntil.get(broker) ?? 0)
+  }
+
+  /** The metadata that the program gets instead of the present one. Null: it gets the present one. */
+  get staleView(): StaleView | null {
+    return this.clock.now() < (this.#staleView?.until ?? 0) ? this.#staleView : null
   }
 
   /** Whether a process holds its lock file. */
@@ -252,6 +280,9 @@ export class World {
       this.cluster.partition(topic, partition)!.setLog(broker, emptyLog(path))
     } else if ('electsEmptiedAtOnce' in move) this.electsEmptiedAtOnce = move.electsEmptiedAtOnce
     else if ('keepsVoters' in move) await this.#keepVoters(move.keepsVoters)
+    else if ('silent' in move) this.#silentUntil.set(move.silent.broker, this.clock.now() + move.silent.forMs)
+    else if ('staleView' in move) this.#freezeView(move.staleView.forMs)
+    else if ('fullStateFolder' in move) this.hasFullStateFolder = true
     else await this.#apply(move)
     await this.settled()
     this.noteRefills()
@@ -280,6 +311,14 @@ export class World {
   async #keepVoters(keeps: boolean): Promise<void> {
     this.#keepsVoters = keeps
     for (const { id, isUp } of keeps ? [] : this.brokers) if (!isUp) await this.#apply({ brokerDown: id })
+  }
+
+  #freezeView(forMs: number): void {
+    this.#staleView = {
+      until: this.clock.now() + forMs,
+      brokers: new Map(this.brokers.map(({ id, state }) => [id, state.current])),
+      partitions: new Map(this.partitions.map((partition) => [partition, partition.registration.current])),
+    }
   }
 
   #appendAlone({ broker, topic, partition: index, records }: Records): void {

@@ -10,6 +10,10 @@ export interface Case {
   readonly history: readonly Move[]
   readonly mountsIntact?: boolean
   readonly operator?: Partial<typeof PLAIN_OPERATOR>
+  /** The number of offsets that a follower copies in a second. Absent: it catches up at once. */
+  readonly catchUpOffsetsPerSecond?: number
+  /** What differs from a quiet recovery with ELR. */
+  readonly recovery?: Partial<Pick<Incident, 'mode' | 'mishaps' | 'supervised' | 'mountsOnRequest' | 'reachesHosts'>>
 }
 
 export const write = (records: number, partition = 0): Move => ({ appendRecords: { topic: 't', partition, records } })
@@ -25,7 +29,8 @@ export const replace = (broker: number, path = '/a'): Move => ({ replaceLogDir: 
 /** Brokers 1, 2 and 3 are left with 15, 13 and 10 records, and all are down. */
 export const LAGGING = [write(10), stop(3), write(3), stop(2), write(2), kill(1)]
 
-export function incidentOfCase({ partitions, config = {}, history, mountsIntact = false, operator }: Case): Incident {
+export function incidentOfCase(written: Case): Incident {
+  const { partitions, config = {}, history, mountsIntact = false, operator, catchUpOffsetsPerSecond } = written
   const healthy = partitions.map((replicas, partition) => {
     const placed = replicas.map((replica) => (typeof replica === 'number' ? ([replica, '/a'] as const) : replica))
     const assignment = placed.map(([broker]) => broker)
@@ -43,7 +48,11 @@ export function incidentOfCase({ partitions, config = {}, history, mountsIntact 
     }
   })
   const brokers = [1, 2, 3].map((id) => ({ id, logDirs: ['/a', '/b'] }))
-  const scenario = scenarioOf({ brokers, topics: [{ name: 't', config, partitions: healthy }] })
+  const scenario = scenarioOf({
+    brokers,
+    topics: [{ name: 't', config, partitions: healthy }],
+    catchUpOffsetsPerSecond,
+  })
   const quiet = {
     ...PLAIN_OPERATOR,
     ...operator,
@@ -52,5 +61,5 @@ export function incidentOfCase({ partitions, config = {}, history, mountsIntact 
     balancesLeaders: false,
     mishaps: [],
   }
-  return { seed: 0, mode: 'elr', scenario, history, mountsIntact, ...quiet }
+  return { seed: 0, mode: 'elr', scenario, history, mountsIntact, ...quiet, ...written.recovery }
 }
