@@ -1,0 +1,190 @@
+import { type Case, elect, fate, kill, LAGGING, replace, start, stop, write } from './written-incident.js'
+
+/** An incident that the robot recovers, and that fails while one rule or safeguard is disabled. */
+export interface Proof {
+  /** A seed of `incidentOf`, a seed of `blackoutOf`, or a written incident. */
+  readonly incident: number | { readonly blackout: number } | Case
+  /** The beginning of one kind of failure that it has then. */
+  readonly fails: string
+}
+
+const MIN_ISR_2 = { 'min.insync.replicas': '2' }
+const ON_REQUEST = { mountsOnRequest: true }
+
+/** Each name in RULES needs an entry. */
+export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
+  fixRecord: {
+    incident: { partitions: [[1, 2, 3]], history: [...LAGGING, start(2), start(3), { fullStateFolder: true }] },
+    fails: 'throws Error: ENOSPC',
+  },
+  disableUnclean: { incident: 14, fails: 'no one can do chooseLeader' },
+  stopDangerous: { incident: 18, fails: 'worse than the cheapest order: committed offsets' },
+  saveAhead: {
+    // The emptied last leader returns by itself while the operator answers the first question.
+    incident: {
+      partitions: [[1, 2]],
+      history: [{ electsEmptiedAtOnce: true }, write(5), stop(2), kill(1), start(2), fate(1, 'emptied')],
+      recovery: { mishaps: [{ kind: 'brokerReturns', afterSteps: 1, atRequest: 0 }] },
+    },
+    fails: 'left unsaved during a question, then cut by brokerReturns',
+  },
+  acknowledgeWiped: { incident: 82, fails: 'ends with an alarm: wiped' },
+  restoreAssignments: { incident: 11, fails: 'throws RefusedError: unfinished journal' },
+  awaitAnswers: {
+    // The broker with the best remaining log is slow to answer.
+    incident: {
+      partitions: [[1, 2, 3]],
+      history: [...LAGGING, start(2), start(3), fate(1, 'gone'), { silent: { broker: 2, forMs: 25_000 } }],
+    },
+    fails: 'cut unsaved by elect',
+  },
+  lookAtHosts: { incident: 0, fails: 'asks what a look shows' },
+  remedyFaults: { incident: 0, fails: 'starts a broker with a fault' },
+  declare: { incident: 0, fails: 'starts a broker that cannot start' },
+  askForMounts: {
+    // Broker 3 holds records from before an unclean election, and has to lead the other partition.
+    incident: {
+      partitions: [
+        [1, 3],
+        [2, 3],
+      ],
+      history: [
+        ...[write(5), write(3, 1), stop(1), write(2), kill(3), write(5, 1)],
+        ...[start(1), elect(1), write(2), stop(2), fate(2, 'emptied')],
+      ],
+      mountsIntact: true,
+      recovery: ON_REQUEST,
+    },
+    fails: 'cut unsaved by start',
+  },
+  inspect: { incident: 4, fails: 'left on a disk' },
+  electDecided: { incident: 0, fails: 'no one can do chooseLeader' },
+  saveFromDisk: { incident: 4, fails: 'left on a disk' },
+  startBroker: { incident: 0, fails: 'no one can do chooseLeader' },
+  copyLogs: { incident: 4, fails: 'no one can do chooseLeader' },
+  findReadableDisk: {
+    // The newest records are in the directory that the operator does not mount at first.
+    incident: {
+      partitions: [
+        [[1, '/b'], 2],
+        [1, 2],
+      ],
+      history: [write(5), write(5, 1), stop(2), write(3), kill(1), start(2), fate(1, 'readable')],
+      recovery: ON_REQUEST,
+    },
+    fails: 'left on a disk',
+  },
+  recreate: { incident: 4, fails: 'no one can do chooseLeader' },
+  reassign: { incident: 0, fails: 'under min ISR' },
+  chooseLeader: {
+    // No broker will return, so the steps have to ask for a new one.
+    incident: {
+      partitions: [[1, 2]],
+      history: [write(5), ...[1, 2, 3].flatMap((broker) => [kill(broker), fate(broker, 'gone')])],
+      operator: { readsControllers: true },
+    },
+    fails: 'no leader',
+  },
+  awaitMinIsr: {
+    incident: { partitions: [[1, 2]], config: MIN_ISR_2, catchUpOffsetsPerSecond: 1, history: [stop(2), write(40)] },
+    fails: 'under min ISR',
+  },
+  produce: { incident: 4, fails: 'saved and not produced' },
+  restoreUnclean: { incident: 0, fails: 'settings changed' },
+  awaitFreshView: {
+    // The stale metadata still shows a leader.
+    incident: { partitions: [[1], [2]], history: [write(5), { staleView: { forMs: 30_000 } }, { brokerFenced: 1 }] },
+    fails: 'no leader',
+  },
+}
+
+interface Safeguard extends Proof {
+  /** The JavaScript expression that its function returns while it is disabled. */
+  readonly returns: string
+}
+
+/** The functions of src/assessment/steps/ that hold a step back, or put another one before it. */
+export const SAFEGUARDS: Readonly<Record<string, Safeguard>> = {
+  blockersOf: {
+    returns: '[]',
+    // Broker 2 leads again, and broker 1 returns with two records that only its disk holds.
+    incident: {
+      partitions: [[1, 2]],
+      config: MIN_ISR_2,
+      history: [write(3), stop(2), write(2), stop(1), start(2)],
+      mountsIntact: true,
+      operator: { inspects: true },
+      recovery: ON_REQUEST,
+    },
+    fails: 'cut unsaved by start',
+  },
+  doubtedBrokers: { returns: '[]', incident: 18, fails: 'worse than the cheapest order: committed offsets' },
+  keepingQuorum: { returns: 'arguments[2]', incident: 2, fails: 'ends the quorum without an acknowledgement' },
+  keepingHolds: {
+    returns: 'arguments[2]',
+    // A supervisor restarts the emptied leader after each stop.
+    incident: {
+      partitions: [[1, 2, 3]],
+      history: [write(10), stop(3), stop(2), kill(1), replace(1), start(1)],
+      recovery: { supervised: [1] },
+    },
+    fails: 'worse under producers and supervisors',
+  },
+  restoreQuorum: {
+    // The caller needs a step, so it gets one that names no node to start.
+    returns: `{ action: { kind: 'restoreQuorum', problem: '', controllerOnly: [], others: [], survivors: [] }, partitions: [] }`,
+    incident: 2,
+    fails: 'no one can do restoreQuorum',
+  },
+  quorumSteps: { returns: '[]', incident: { blackout: 2 }, fails: 'repeats start' },
+  nextVoter: {
+    // The voters start in the order of their ids, whatever their metadata logs hold.
+    returns: `arguments[1].find((node) => node.isVoter && !arguments[2].includes(node)) ?? 'tooFewVoters'`,
+    incident: { blackout: 5 },
+    fails: 'starts a majority without the metadata',
+  },
+  withEarlyQuestions: {
+    returns: 'arguments[0]',
+    // The second directory of the readable disk can be copied only before the election.
+    incident: {
+      partitions: [
+        [[2, '/b'], 1],
+        [2, 3],
+      ],
+      history: [write(2), write(5, 1), stop(1), write(3), stop(2), fate(2, 'readable')],
+      mountsIntact: true,
+      operator: { acceptsCopy: true },
+      recovery: ON_REQUEST,
+    },
+    fails: 'worse than the cheapest order: committed offsets',
+  },
+  fixFirst: { returns: 'null', incident: 3, fails: 'starts a broker with a fault' },
+  stopAgain: {
+    returns: 'null',
+    incident: 66,
+    fails: 'worse than an order without hidden facts: acknowledged lost for good',
+  },
+  catchUpFirst: {
+    returns: 'null',
+    // Broker 1 needs a restart for its failed directory while broker 2 still copies from it.
+    incident: {
+      partitions: [[1, 2], [[1, '/b']]],
+      catchUpOffsetsPerSecond: 1,
+      history: [stop(2), write(40), start(2), { failLogDir: { broker: 1, path: '/b' } }],
+    },
+    fails: 'stops a leader before its follower has caught up',
+  },
+  saveBeforeUnread: {
+    returns: 'null',
+    // The killed last leader has lost more records than the first save takes as a precaution.
+    incident: {
+      partitions: [[1, 2]],
+      history: [
+        ...[write(1_100), stop(2), write(5), kill(1)],
+        ...[{ loseTail: { broker: 1, topic: 't', partition: 0, records: 1_050 } }, start(2)],
+      ],
+    },
+    fails: 'cut unsaved by start',
+  },
+  saveDisplaced: { returns: 'null', incident: 290, fails: 'left unreadable, then cut by copy' },
+}
