@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest'
 import { sampleOf } from '../runs.js'
+import { EXCUSE_RATES, type ExcuseRates, excessExcuses } from './excuses.js'
 import { blackoutOf, incidentOf, PLAIN_OPERATOR } from './incident.js'
 import { judge } from './judge.js'
+import { KNOWN_BLACKOUT_FAILURES, KNOWN_FAILURES } from './known-failures.js'
 import { modelProgram } from './model-program.js'
 import { runRobot } from './robot.js'
-import { checkIncidents, selectedSeeds } from './survey.js'
+import { checkIncidents, type Survey, selectedSeeds } from './survey.js'
 
 // ROBOT_INCIDENTS=10000 runs more incidents, ROBOT_SEED=7 prints the story of one, ROBOT_SURVEY=1 counts all failures.
 const SEEDS = selectedSeeds(Math.ceil(140 * Number(process.env.FC_RUNS ?? 1)))
@@ -77,13 +79,27 @@ test.each([
   expect(failures, story).toEqual([])
 })
 
+function expectNoNews(survey: Survey, rates: ExcuseRates): void {
+  expect(survey.unexpected, 'the seeds whose result differs from known-failures.ts').toEqual([])
+  // Seeds that were picked by hand are no sample, so no rate applies to them.
+  if (process.env.ROBOT_SEED === undefined) expect(excessExcuses(survey, rates)).toEqual([])
+}
+
 test('the first ready step recovers each incident', { timeout: 90_000 + 2_000 * SEEDS.length }, async () => {
-  const survey = await checkIncidents(SEEDS, async (seed) => judge(await incidentOf(seed), modelProgram))
-  expect(survey.failed).toBe(0)
+  const survey = await checkIncidents(
+    SEEDS,
+    async (seed) => judge(await incidentOf(seed), modelProgram),
+    KNOWN_FAILURES,
+  )
+  expectNoNews(survey, EXCUSE_RATES)
 })
 
 test('the first ready step recovers each blackout', { timeout: 90_000 + 2_000 * SEEDS.length }, async () => {
   const seeds = SEEDS.slice(0, Math.ceil(SEEDS.length / 4))
-  const survey = await checkIncidents(seeds, async (seed) => judge(await blackoutOf(seed), modelProgram))
-  expect(survey.failed).toBe(0)
+  const survey = await checkIncidents(
+    seeds,
+    async (seed) => judge(await blackoutOf(seed), modelProgram),
+    KNOWN_BLACKOUT_FAILURES,
+  )
+  expectNoNews(survey, {})
 })

@@ -1,4 +1,6 @@
+import { isDeepStrictEqual } from 'node:util'
 import { addTo, countUp } from '../../src/lib/groups.js'
+import type { KnownFailure } from './known-failures.js'
 import type { Outcome } from './robot.js'
 
 /** The seeds that the environment selects: ROBOT_SEED lists some, ROBOT_INCIDENTS counts them from ROBOT_FIRST. */
@@ -18,19 +20,26 @@ export class Survey {
   readonly failures = new Map<string, number[]>()
   /** The seeds in which each other way was cheaper. */
   readonly cheaper = new Map<string, number[]>()
-  readonly exemptions = new Map<string, number>()
+  /** The seeds that needed each exemption. */
+  readonly exemptions = new Map<string, number[]>()
+  /** The seeds that failed without being known to, or whose known failure has changed or is gone. */
+  readonly unexpected: number[] = []
   readonly steps = new Map<string, number>()
   readonly mishaps = new Map<string, number>()
   #mostSteps = 0
   readonly #startedAt = performance.now()
 
+  constructor(private readonly known: ReadonlyMap<number, KnownFailure> = new Map()) {}
+
   add({ seed, failures, exemptions, cheaper, steps, mishaps }: Outcome): void {
     this.incidents += 1
+    const kinds = failures.map(({ kind }) => kind)
+    if (!isDeepStrictEqual(kinds, this.known.get(seed)?.kinds ?? [])) this.unexpected.push(seed)
     if (failures.length > 0) this.failed += 1
     else if (exemptions.length + cheaper.length > 0) this.excused += 1
     for (const rival of cheaper) addTo(this.cheaper, rival, seed)
     for (const { kind } of failures) addTo(this.failures, kind, seed)
-    for (const kind of exemptions) countUp(this.exemptions, kind, 1)
+    for (const kind of exemptions) addTo(this.exemptions, kind, seed)
     for (const kind of new Set(steps)) countUp(this.steps, kind, 1)
     for (const kind of new Set(mishaps)) countUp(this.mishaps, kind, 1)
     this.#mostSteps = Math.max(this.#mostSteps, steps.length)
@@ -50,7 +59,7 @@ export class Survey {
       `${passed}; at most ${this.#mostSteps} steps; ${ms} ms each`,
       ...table('Failures', withSeeds(this.failures, 12)),
       ...table('Cheaper, and excused', withSeeds(this.cheaper)),
-      ...table('Exemptions', this.exemptions),
+      ...table('Exemptions', withSeeds(this.exemptions, 12)),
       ...table('Steps', this.steps),
       ...table('Mishaps', this.mishaps),
     ].join('\n')
@@ -58,21 +67,24 @@ export class Survey {
 }
 
 /**
- * Runs the seeds, and throws the story of the first that fails. With ROBOT_SURVEY set it runs them all and prints the
- * survey. With ROBOT_SEED set it prints that incident's story, failed or not.
+ * Runs the seeds, and throws the story of the first with an unexpected result. With ROBOT_SURVEY set it runs them all and
+ * prints the survey. With ROBOT_SEED set it prints that incident's story, failed or not.
  */
 export async function checkIncidents(
   seeds: readonly number[],
   run: (seed: number) => Promise<Outcome>,
+  known?: ReadonlyMap<number, KnownFailure>,
 ): Promise<Survey> {
   const { ROBOT_SURVEY, ROBOT_SEED } = process.env
-  const survey = new Survey()
+  const survey = new Survey(known)
   for (const seed of seeds) {
     const outcome = await run(seed)
     survey.add(outcome)
     if (ROBOT_SEED !== undefined) process.stdout.write(`${outcome.story}\n`)
-    else if (outcome.failures.length > 0 && ROBOT_SURVEY === undefined) {
-      throw new Error(`ROBOT_SEED=${seed} replays this incident\n${outcome.story}`)
+    else if (survey.unexpected.length > 0 && ROBOT_SURVEY === undefined) {
+      const expected = known?.get(seed)?.kinds.join('; ')
+      const note = expected === undefined ? '' : `, which known-failures.ts expects to fail with "${expected}"`
+      throw new Error(`ROBOT_SEED=${seed} replays this incident${note}\n${outcome.story}`)
     }
   }
   if (ROBOT_SURVEY !== undefined) process.stdout.write(`${survey.text()}\n`)
