@@ -68,8 +68,12 @@ export const cliProgram: OpenProgram = async (world, beforeRequest, readsControl
   return {
     async steps() {
       await updateMounts()
-      const status = JSON.parse(await command('status', '--json')) as { steps: RobotStep[]; alarms: { code: string }[] }
-      alarms = status.alarms.map(({ code }) => code)
+      const status = JSON.parse(await command('status', '--json')) as {
+        steps: RobotStep[]
+        alarms?: { code: string }[]
+      }
+      // While no broker answers, the document has steps but no alarms.
+      alarms = (status.alarms ?? []).map(({ code }) => code)
       return status.steps
     },
     alarms: () => alarms,
