@@ -5,7 +5,7 @@ import type { Assessment } from '../../src/assessment/assessment.js'
 import type { Step } from '../../src/assessment/steps/step.js'
 import { stepsToJson } from '../../src/cli/json/steps-json.js'
 import { findRestorable, isUnfinished, unfinishedOn } from '../../src/election/journal/found.js'
-import { NOTHING_REMEMBERED, type Remembered } from '../../src/incident/detectors/remembered.js'
+import { NOTHING_REMEMBERED, type RememberedFacts } from '../../src/incident/detectors/remembered.js'
 import { record } from '../../src/incident/incident-stores.js'
 import { NO_PROGRESS, type Progress } from '../../src/incident/record.js'
 import type { SeenCluster } from '../../src/incident/seen-placements.js'
@@ -195,7 +195,7 @@ function isOnHost({ action }: Step): boolean {
 
 type StateFolder = RecordPorts & {
   readonly journals: { storage: MemoryStorage; processes: FakeProcesses }
-  readonly memory: MemoryStore<Remembered>
+  readonly memory: MemoryStore<RememberedFacts>
   readonly progress: MemoryStore<Progress>
 }
 

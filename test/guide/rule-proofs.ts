@@ -18,8 +18,8 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
     fails: 'throws Error: ENOSPC',
   },
   disableUnclean: { incident: 14, fails: 'no one can do chooseLeader' },
-  stopDangerous: { incident: 18, fails: 'worse than the cheapest order: committed offsets' },
-  saveAhead: {
+  stopBrokerThatEndangersRecords: { incident: 18, fails: 'worse than the cheapest order: committed offsets' },
+  saveAtRiskRecordsFirst: {
     // The emptied last leader returns by itself while the operator answers the first question.
     incident: {
       partitions: [[1, 2]],
@@ -38,10 +38,10 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
     },
     fails: 'cut unsaved by elect',
   },
-  lookAtHosts: { incident: 0, fails: 'asks what a look shows' },
+  inspectDisksOnHosts: { incident: 0, fails: 'asks what a look shows' },
   remedyFaults: { incident: 0, fails: 'starts a broker with a fault' },
   declare: { incident: 0, fails: 'starts a broker that cannot start' },
-  askForMounts: {
+  askWhereDisksAreMounted: {
     // Broker 3 holds records from before an unclean election, and has to lead the other partition.
     incident: {
       partitions: [
@@ -57,12 +57,12 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
     },
     fails: 'cut unsaved by start',
   },
-  inspect: { incident: 4, fails: 'left on a disk' },
-  electDecided: { incident: 0, fails: 'no one can do chooseLeader' },
+  inspectViaMountOrProfileCommand: { incident: 4, fails: 'left on a disk' },
+  electWhereWaitingGainsNothing: { incident: 0, fails: 'no one can do chooseLeader' },
   saveFromDisk: { incident: 4, fails: 'left on a disk' },
   startBroker: { incident: 0, fails: 'no one can do chooseLeader' },
   copyLogs: { incident: 4, fails: 'no one can do chooseLeader' },
-  findReadableDisk: {
+  askToMountOrGiveUpDisk: {
     // The newest records are in the directory that the operator does not mount at first.
     incident: {
       partitions: [
@@ -74,9 +74,9 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
     },
     fails: 'left on a disk',
   },
-  recreate: { incident: 4, fails: 'no one can do chooseLeader' },
-  reassign: { incident: 0, fails: 'under min ISR' },
-  chooseLeader: {
+  recreateLostPartitionsEmpty: { incident: 4, fails: 'no one can do chooseLeader' },
+  reassignReplicasOfGoneBrokers: { incident: 0, fails: 'under min ISR' },
+  askToUnblockElection: {
     // No broker will return, so the steps have to ask for a new one.
     incident: {
       partitions: [[1, 2]],
@@ -105,7 +105,7 @@ interface Safeguard extends Proof {
 
 /** The functions of src/assessment/steps/ that hold a step back, or put another one before it. */
 export const SAFEGUARDS: Readonly<Record<string, Safeguard>> = {
-  blockersOf: {
+  startBlockersOf: {
     returns: '[]',
     // Broker 2 leads again, and broker 1 returns with two records that only its disk holds.
     incident: {
@@ -118,8 +118,8 @@ export const SAFEGUARDS: Readonly<Record<string, Safeguard>> = {
     },
     fails: 'cut unsaved by start',
   },
-  doubtedBrokers: { returns: '[]', incident: 18, fails: 'worse than the cheapest order: committed offsets' },
-  keepingQuorum: { returns: 'arguments[2]', incident: 2, fails: 'ends the quorum without an acknowledgement' },
+  possiblyEmptiedBrokers: { returns: '[]', incident: 18, fails: 'worse than the cheapest order: committed offsets' },
+  adaptedToKeepQuorum: { returns: 'arguments[2]', incident: 2, fails: 'ends the quorum without an acknowledgement' },
   keepingHolds: {
     returns: 'arguments[2]',
     // A supervisor restarts the emptied leader after each stop.
@@ -130,13 +130,13 @@ export const SAFEGUARDS: Readonly<Record<string, Safeguard>> = {
     },
     fails: 'worse under producers and supervisors',
   },
-  restoreQuorum: {
+  restoreQuorumStep: {
     // The caller needs a step, so it gets one that names no node to start.
     returns: `{ action: { kind: 'restoreQuorum', problem: '', controllerOnly: [], others: [], survivors: [] }, partitions: [] }`,
     incident: 2,
     fails: 'no one can do restoreQuorum',
   },
-  quorumSteps: { returns: '[]', incident: { blackout: 2 }, fails: 'repeats start' },
+  quorumRecoverySteps: { returns: '[]', incident: { blackout: 2 }, fails: 'repeats start' },
   nextVoter: {
     // The voters start in the order of their ids, whatever their metadata logs hold.
     returns: `arguments[1].find((node) => node.isVoter && !arguments[2].includes(node)) ?? 'tooFewVoters'`,
@@ -158,7 +158,7 @@ export const SAFEGUARDS: Readonly<Record<string, Safeguard>> = {
     },
     fails: 'worse than the cheapest order: committed offsets',
   },
-  fixFirst: { returns: 'null', incident: 3, fails: 'starts a broker with a fault' },
+  manualFixBeforeStart: { returns: 'null', incident: 3, fails: 'starts a broker with a fault' },
   stopAgain: {
     returns: 'null',
     incident: 66,
@@ -174,7 +174,7 @@ export const SAFEGUARDS: Readonly<Record<string, Safeguard>> = {
     },
     fails: 'stops a leader before its follower has caught up',
   },
-  saveBeforeUnread: {
+  saveBeforeUnreadReplicaMayLead: {
     returns: 'null',
     // The killed last leader has lost more records than the first save takes as a precaution.
     incident: {
