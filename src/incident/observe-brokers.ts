@@ -264,7 +264,9 @@ function unreadBrokersOf(
     ...(progress.restartingBrokers ?? []),
     ...left.filter((id) => !progress.unreadBrokers.includes(id)),
   ]
-  const restarting = (isCalm(reading, failedDirs) ? mayRestart : []).filter(
+  // An operator with an open declaration about any disk is in an incident, so the return of another broker is no routine restart.
+  const isRoutine = isCalm(reading, failedDirs) && !declarations.some(({ by, phase }) => by === 'operator' && phase !== 'past')
+  const restarting = (isRoutine ? mayRestart : []).filter(
     (id) => !returned.includes(id) && !declarations.some(({ broker, phase }) => broker === id && phase !== 'past'),
   )
   const whole = back.filter(

@@ -23,7 +23,7 @@ const OTHER_DIRECTORY_UNREAD = failing(
 
 const TAKEN_FOR_ROLLING_RESTART = failing(
   ['loss not reported: cut by brokerReturns'],
-  'A broker returns by itself while every partition has a leader, and before the state folder has a declaration of it.',
+  'A broker returns by itself while every partition has a leader, and while the state folder has no declaration.',
   'That looks like a rolling restart, so the summary does not name the broker, although it has truncated records.',
 )
 
@@ -58,7 +58,6 @@ export const KNOWN_FAILURES: ReadonlyMap<number, KnownFailure> = new Map([
   ],
   [736, OTHER_DIRECTORY_UNREAD],
   [741, EMPTY_FAILED_DIRECTORY],
-  [1064, TAKEN_FOR_ROLLING_RESTART],
   [
     1088,
     failing(
