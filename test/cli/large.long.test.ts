@@ -43,7 +43,7 @@ describe('1,200 of 1,800 partitions offline', () => {
     expect(lines).toContain(
       '1,150 partitions are skipped unless you accept the risks at the prompt, or with --accept committedLoss,betterMissing',
     )
-    expect(stdout).toMatch(/^! Committed.*^Worst first$.*^By topic$.*^Reasons$/ms)
+    expect(stdout).toMatch(/^! This truncates committed.*^Worst first$.*^By topic$.*^Reasons$/ms)
     expect(stdout).toMatch(/ recover[\s\\]+--bootstrap-server[\s\\\d.:,]+$/)
     // A script finds each of them.
     expect(stderr.match(/^audit-\d+: noCandidate: /gm)).toHaveLength(50)

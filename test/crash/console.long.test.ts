@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { calmNight } from '../terminal/harness/calm-night.js'
+import { readyToElect } from '../terminal/harness/ready-to-elect.js'
 import type { ScreenProgram } from '../terminal/harness/screen-program.js'
 import {
   acknowledge,
@@ -27,7 +28,7 @@ function hold({ simulator }: SimulatedConsoles, api: string, delayMs = NEVER_MS)
 
 async function begin(night: SimulatedConsoles): Promise<ScreenProgram> {
   const screen = await night.open()
-  await screen.waitFor('13 ready to elect')
+  await screen.waitFor(readyToElect(13))
   screen.send('a')
   await screen.waitFor('13 to elect')
   screen.send('a')

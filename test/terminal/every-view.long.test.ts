@@ -5,6 +5,7 @@ import type { ConsoleServices } from '../../src/console/model/services.js'
 import { createScreens } from '../../src/console/screens/all.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { calmNight } from './harness/calm-night.js'
+import { readyToElect } from './harness/ready-to-elect.js'
 import { expectRestored, type ShellJob } from './harness/shell-job.js'
 import { moveTo, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
@@ -167,7 +168,7 @@ describe('after the first step has saved records', () => {
 
 describe('a recovery', () => {
   const elect = async (job: ShellJob) => {
-    await job.waitFor('13 ready to elect')
+    await job.waitFor(readyToElect(13))
     await press(
       ['a', '13 to elect'],
       ['a', 'Type: elect 13 partitions'],

@@ -1,5 +1,6 @@
 import { expect } from 'vitest'
 import { calmNight } from './harness/calm-night.js'
+import { readyToElect } from './harness/ready-to-elect.js'
 import type { ScreenProgram } from './harness/screen-program.js'
 import { acknowledge, simulatedConsoles } from './harness/simulated-console.js'
 
@@ -63,7 +64,7 @@ export async function pressRandomKeys(seed: number, number: number): Promise<voi
     const open = () => started.open({ env: { EDITOR: 'true', VISUAL: 'true' } })
     // The first one stands before the last question when the keys begin: else it were luck whether anything is proven.
     let screen = await open()
-    await screen.waitFor('13 ready to elect')
+    await screen.waitFor(readyToElect(13))
     screen.send('a')
     await screen.waitFor('13 to elect')
     screen.send('a')

@@ -5,6 +5,7 @@ import type { Scenario } from '../../src/simulator/scenario/scenario-schema.js'
 import { calmNight } from './harness/calm-night.js'
 import { emptiedLeaderNight } from './harness/emptied-leader-night.js'
 import { lossOf, partitionKinds, RACK_OUTAGE, rackOutage } from './harness/rack-outage.js'
+import { readyToElect } from './harness/ready-to-elect.js'
 import type { ScreenProgram } from './harness/screen-program.js'
 import { acknowledge, moveTo, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
@@ -101,7 +102,7 @@ describe('a rack outage', () => {
     await screen.waitFor('900 OFFLINE of 1,800')
     await screen.waitFor('7/9 brokers up')
     await screen.waitFor(/660 (partitions )?waiting for a broker to start/)
-    await screen.waitFor('240 ready to elect')
+    await screen.waitFor(readyToElect(240))
     await screen.waitFor(/\(filter payments\).* 4 marked/)
     // A filter also finds partitions that have a leader again.
     expect(marked(screen)).toEqual(marks)
@@ -229,7 +230,7 @@ describe('a plan that two consoles share', () => {
     const started = await night(sharedNight())
     const before = started.assignments()
     const small = await started.open({ columns: 60, rows: 20 })
-    await small.waitFor('13 ready to')
+    await small.waitFor(readyToElect(13))
     await small.waitFor(/6 (partitions )?waiting for a broker to start/)
     small.send('b')
     await small.waitFor('Type "gone 4"')
@@ -249,7 +250,7 @@ describe('a plan that two consoles share', () => {
     // 4 is back: it leads what it led last, and loses records of what it is a mere replica of.
     await started.simulator.apply({ brokerUp: 4 })
     const wide = await started.open({ columns: 120, rows: 40 })
-    await wide.waitFor('18 partitions ready to elect')
+    await wide.waitFor(readyToElect(18))
     wide.send(':open plan night.json\r')
     await wide.waitFor('13 to elect')
     await wide.waitFor('5 CHANGED')

@@ -45,9 +45,10 @@ describe('Partitions', () => {
     const screen = await open({ columns, rows })
     await says(screen, '! Broker 6 (127.0.0.1) is up with an EMPTY log')
     await says(screen, '16 OFFLINE of 74, in 6 topics')
-    await says(screen, '1 partition waiting for a broker to stop, 15 waiting for a broker to start.')
     await says(screen, 'Nothing has been sent.')
-    if (columns < 80) return
+    // On the smallest screen the alarm leaves one line for the summary, and z shows the rest.
+    if (columns < 80) screen.send('z')
+    await says(screen, '1 partition waiting for a broker to stop, 15 waiting for a broker to start.')
     await says(screen, '1 alarm. Not checked: brokers 1 and 2, one disk of broker 3.')
     await says(screen, 'Internal: __consumer_offsets 2 (affects consumer groups).')
   })

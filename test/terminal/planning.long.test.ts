@@ -6,6 +6,7 @@ import { afterEach, describe, expect, inject, it } from 'vitest'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { calmNight } from './harness/calm-night.js'
 import { planA, upToConfirmation } from './harness/plan-a.js'
+import { readyToElect } from './harness/ready-to-elect.js'
 import { acknowledge, moveTo, type SimulatedConsoles, simulatedConsoles, unboxed } from './harness/simulated-console.js'
 
 // Proves, in a real pty against a simulated cluster: a plan is a dry run until its text is typed, and what was typed is what happens.
@@ -190,7 +191,7 @@ describe('a plan', () => {
     expect(started.writes()).toEqual([])
 
     const second = await started.open()
-    await second.waitFor('13 ready to elect')
+    await second.waitFor(readyToElect(13))
     second.send(`:open plan ${path}\r`)
     await second.waitFor('13 to elect')
     second.send('a')
@@ -379,7 +380,7 @@ describe('choices made by hand', () => {
 
     const second = await started.open()
     await second.waitFor('still hold for 2 partitions')
-    await second.waitFor('11 ready to elect')
+    await second.waitFor(readyToElect(11))
     expect(started.writes()).toEqual([])
   })
 })

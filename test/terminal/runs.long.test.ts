@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { calmNight } from './harness/calm-night.js'
+import { readyToElect } from './harness/ready-to-elect.js'
 import type { ScreenProgram } from './harness/screen-program.js'
 import { acknowledge, placeOf, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
@@ -176,7 +177,7 @@ describe('saved clusters', () => {
     await screen.waitFor('OFFLINE of')
     screen.send('1')
     await screen.waitFor((lines) => lines.join('\n').includes('READ-ONLY prod-eu'))
-    await screen.waitFor('13 ready to elect')
+    await screen.waitFor(readyToElect(13))
     screen.send('a')
     await screen.waitFor('13 to elect')
     screen.send('a')

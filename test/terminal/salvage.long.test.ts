@@ -7,6 +7,7 @@ import { recordsOf } from '../../src/kafka/records/read-records.js'
 import type { Scenario } from '../../src/simulator/scenario/scenario-schema.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { connectTo } from '../cli/harness.js'
+import { readyToElect } from './harness/ready-to-elect.js'
 import { acknowledge, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
 // Proves, in a real pty against a simulated cluster: records that diverged are looked at, saved, elected over, produced again and read.
@@ -46,7 +47,7 @@ describe('a night on which records diverged', () => {
     expect(cut).toHaveLength(300)
 
     const screen = await started.open()
-    await screen.waitFor('2 ready to elect')
+    await screen.waitFor(readyToElect(2))
     screen.send('\r')
     await screen.waitFor('IF ELECTED')
     screen.send('v')
@@ -54,7 +55,7 @@ describe('a night on which records diverged', () => {
     screen.send('y')
     await screen.waitFor(/4,000 +0 .*Value .*orders-\d-0-4000/s)
     screen.send('1')
-    await screen.waitFor('2 ready to elect')
+    await screen.waitFor(readyToElect(2))
     screen.send('a')
     await screen.waitFor(/Saves +601 offsets/)
     screen.send('a')
@@ -94,7 +95,7 @@ describe('a night on which records diverged', () => {
     const scenario = loadNamedScenario('save-first')
     const started = await night({ ...scenario, faults: [{ broker: 1, api: 'Fetch', delayMs: 1500, topic: 'orders' }] })
     const screen = await started.open({ args: ['--bootstrap-server', started.simulator.bootstrapServers] })
-    await screen.waitFor('2 ready to elect')
+    await screen.waitFor(readyToElect(2))
     screen.send('a')
     await screen.waitFor('2 to elect')
     screen.send('a')
@@ -110,7 +111,7 @@ describe('a night on which records diverged', () => {
     const reader = await started.open({
       args: ['--read-only', '--bootstrap-server', started.simulator.bootstrapServers],
     })
-    await reader.waitFor('2 ready to elect')
+    await reader.waitFor(readyToElect(2))
     reader.send('a')
     await reader.waitFor('2 to elect')
     reader.send('w')

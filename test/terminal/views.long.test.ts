@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { calmNight } from './harness/calm-night.js'
+import { readyToElect } from './harness/ready-to-elect.js'
 import { moveTo, type SimulatedConsoles, simulatedConsoles } from './harness/simulated-console.js'
 
 // In a real pty against a simulated cluster: an alarm on every screen that it concerns, and the tabs about the cluster.
@@ -46,7 +47,7 @@ describe('an alarm', () => {
     await screen.waitFor('2 to elect')
     // They are to be elected now: nothing waits for a broker whose log of them is lost.
     screen.send('1')
-    await screen.waitFor('2 ready to elect')
+    await screen.waitFor(readyToElect(2))
   })
 })
 
@@ -64,7 +65,7 @@ describe('a broker that was seen emptied', () => {
     screen.send('!')
     await screen.waitFor(/Elect .*\d +Start broker 1/s)
     screen.send('h')
-    await screen.waitFor('2 ready to elect')
+    await screen.waitFor(readyToElect(2))
     expect(screen.text()).not.toMatch(/DO NOW: Start broker 1/)
     screen.send('o\r')
     await screen.waitFor(/1 +down, not read/)

@@ -1,9 +1,10 @@
+import { readyToElect } from './ready-to-elect.js'
 import type { ScreenProgram } from './screen-program.js'
 import { acknowledge, type SimulatedConsoles } from './simulated-console.js'
 
 /** The ready partitions on the Plan screen. */
 export async function planA(screen: ScreenProgram, elect = 13): Promise<void> {
-  await screen.waitFor('13 ready to elect')
+  await screen.waitFor(readyToElect(13))
   screen.send('a')
   await screen.waitFor(`${elect} to elect`)
 }
