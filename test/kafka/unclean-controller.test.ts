@@ -41,7 +41,7 @@ test("brokers say that unclean elections are off, and Kafka elects by the contro
   await outage('true')
   const [first] = await openSteps(['--bootstrap-server', kafka.bootstrapServers])
   expect(first).toMatchObject({ kind: 'disableUnclean', title: 'Switch unclean leader election off for topic u.' })
-  expect(first?.reason).toMatch(/Only the controllers know whether it is on/)
+  expect(first?.reason).toMatch(/The setting cannot be read/)
   await kafka.start(3)
   await kafka.untilDescribed('u', 'led by 3, which has less', ([view]) => view?.leader === 3)
 })

@@ -44,7 +44,7 @@ it("the default demo's approval fits 80x24, and its steps keep their numbers to 
   const screen = await inTmux('night-shift', 'xterm-256color')
   screen.send('u')
   await screen.waitFor('Type: stop broker 6')
-  expect(screen.text().match(/may become leader|if it becomes leader/g)).toHaveLength(1)
+  expect(screen.text().match(/may become leader|if it becomes leader/gi)).toHaveLength(1)
   screen.send('stop broker 6\r')
   await screen.waitFor('What became of the disks')
   screen.send('\r')

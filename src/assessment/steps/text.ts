@@ -48,7 +48,7 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
         title: `Switch unclean leader election off for ${topicsText(action.topics)}.`,
         reason: action.isKnownOn
           ? 'With unclean election on, Kafka can elect any replica at any moment, and the other replicas then delete the records that it lacks.'
-          : 'Only the controllers know whether it is on (see --bootstrap-controller). If it is, starting any broker can elect a stale replica.',
+          : 'The setting cannot be read (--bootstrap-controller shows its default). If it is on, starting any broker can elect a stale replica.',
       }
     case 'restoreUnclean':
       return {

@@ -38,7 +38,7 @@ describe('unclean elections on, the last leader down', () => {
       /DO NOW: Switch unclean leader election off for 3 topics\. Do NOT start/,
     )
     expect(joined(new DrawnConsole(data, SIZE).show('recovery').body)).toContain(
-      'Only the controllers know whether it is on',
+      'The setting cannot be read',
     )
   })
 })
