@@ -75,7 +75,7 @@ function recordBytes(log: ReplicaLog | undefined): number {
 }
 
 /** From this long on, the operator may prefer a shorter outage to the records. s */
-const LONG_SAVE_SECONDS = 30
+export const LONG_SAVE_SECONDS = 30
 
 /** "The outage lasts about 14 s more (6 s for saves), plus the time of 1 start." */
 export function offlineTimeText({ seconds, savingSeconds, starts }: OfflineTime): string {

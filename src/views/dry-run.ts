@@ -1,5 +1,5 @@
 import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
-import { offlineTimeText } from '../assessment/offline-time.js'
+import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
 import { type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
 import { STEP_CODES, type Step } from '../assessment/steps/step.js'
 import { DISK_STATE_ANSWERS, partitionsText } from '../assessment/steps/text.js'
@@ -42,17 +42,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const { dryRun, onHosts } = path
   const { steps, totals, assessment } = dryRun
   const numberOf = stepNumbers(assessment, kept)
-  const rows: Row[] = []
-  for (const forecast of steps) {
-    const { step } = forecast
-    const earlier = step.kind === 'save' && rows.at(-1)?.steps[0].step.kind === 'save' ? rows.pop()?.steps : undefined
-    const number = `${earlier === undefined ? '' : `${numberOf(earlier[0].step)}-`}${numberOf(step)}`
-    const own: Row['steps'] = earlier ? [...earlier, forecast] : [forecast]
-    const partitions = earlier
-      ? new Set(own.flatMap((one) => one.step.partitions.map(partitionName))).size
-      : step.partitions.length
-    rows.push({ number, steps: own, partitions, isByHand: onHosts.get(step.id) === 'hand' })
-  }
+  const rows = rowsOf(steps, numberOf, (step) => onHosts.get(step.id) === 'hand')
   const risksOf = (some: readonly ForecastStep[]): Document =>
     riskSentences(
       STEP_CODES.flatMap((code) => {
@@ -77,10 +67,9 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const isOpen = steps.some(({ step: { action } }) => action.kind === 'declare' && action.question !== 'copy')
   const last = steps.at(-1)?.step
   const isCutShort = last?.kind === 'restoreQuorum' || last?.id.startsWith('wait-fenced') === true
-  const head = [
-    ...totalSentences(totals, { noAmount: isCutShort ? 'not known yet' : undecidedText(dryRun) }),
-    ...sentences([path.offline && offlineTimeText(path.offline)]),
-  ]
+  const amounts = totalSentences(totals, { noAmount: isCutShort ? 'not known yet' : undecidedText(dryRun) })
+  const head = [...amounts, ...sentences([path.offline && offlineTimeText(path.offline)])]
+  const afterKill = otherOutcome(path, risksOf)
   const risks = [
     ...sentences(
       [
@@ -93,9 +82,10 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ...sentences([mayReplayMore(dryRun) ? UNSHOWN_REPLAY : null], 'unknown'),
     ...risksOf(steps),
     ...steps.flatMap(commandsOf),
-    ...otherOutcome(path, risksOf),
+    ...afterKill.summary,
   ]
   const details = [
+    ...afterKill.details,
     ...section('Partitions, worst first', table([stepColumn, ...EFFECT_COLUMNS], effects)),
     ...section('Reasons', steps.flatMap(reasonOf)),
   ]
@@ -115,7 +105,8 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const online = `${one ? 'brings' : 'bring'} ${counted(totals.recovers, 'partition')} online`
   return {
     title: `${counted(steps.length, 'step')} ${totals.recovers > 0 ? online : one ? 'is left' : 'are left'}`,
-    head,
+    // On a small screen, the time of a short recovery matters less than a row of the table. Tab shows it.
+    head: (path.offline?.seconds ?? 0) < LONG_SAVE_SECONDS ? amounts : head,
     table: stepTable,
     explanations: [{ row: null, title: 'All steps', brief, whole: [...head, ...brief, ...details] }, ...explanations],
     summary: [...head, { line: '' }, { table: stepTable }, { line: '' }, ...brief],
@@ -123,12 +114,31 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   }
 }
 
+function rowsOf(
+  steps: readonly ForecastStep[],
+  numberOf: (step: Step) => string,
+  isByHand: (step: Step) => boolean,
+): Row[] {
+  const rows: Row[] = []
+  for (const forecast of steps) {
+    const { step } = forecast
+    const earlier = step.kind === 'save' && rows.at(-1)?.steps[0].step.kind === 'save' ? rows.pop()?.steps : undefined
+    const number = `${earlier === undefined ? '' : `${numberOf(earlier[0].step)}-`}${numberOf(step)}`
+    const own: Row['steps'] = earlier ? [...earlier, forecast] : [forecast]
+    const partitions = earlier
+      ? new Set(own.flatMap((one) => one.step.partitions.map(partitionName))).size
+      : step.partitions.length
+    rows.push({ number, steps: own, partitions, isByHand: isByHand(step) })
+  }
+  return rows
+}
+
 /** What else the approval covers: the steps if brokers were killed, with the risks and commands that only they have. */
 function otherOutcome(
   { dryRun, ifKilled, onHosts }: DryRunPreview,
   risksOf: (steps: readonly ForecastStep[]) => Document,
-): Document {
-  if (ifKilled === null) return []
+): Confirmable {
+  if (ifKilled === null) return { summary: [], details: [] }
   const brokers = dryRun.steps.flatMap(({ step: { action } }) =>
     action.kind === 'start' && action.recoversIfKilled !== undefined ? action.broker : [],
   )
@@ -138,19 +148,23 @@ function otherOutcome(
     const isShown = dryRun.steps.some((one) => one.step.kind === step.kind && one.step.broker === step.broker)
     return typeof by === 'string' || isShown ? [] : commandLinesOf(by).map((command) => ({ command }))
   })
-  const titles = ifKilled.steps.map(({ step }) => step.title).join(' ')
-  const who = `${brokerList(brokers.toSorted((a, b) => a - b))} stopped`
-  return [
-    ...sentences(
-      [
-        `The table assumes that ${who} cleanly. After a kill, the steps are these instead, and your approval covers them too: ${titles}`,
-      ],
-      'unknown',
-    ),
+  const who = brokerList(brokers.toSorted((a, b) => a - b))
+  const summary = [
+    ...sentences([`Approving also covers the steps in case ${who} did not stop cleanly.`], 'unknown'),
     ...(isWorse(ifKilled.totals, dryRun.totals) ? totalSentences(ifKilled.totals) : []),
     ...risksOf(ifKilled.steps.map((one) => ({ ...one, risks: one.risks.filter((code) => !shown.has(code)) }))),
     ...(commands.length === 0 ? [] : [{ sentence: 'For those steps, your profile also runs:' }, ...commands]),
   ]
+  // These steps get their numbers only if they come.
+  const rows = rowsOf(
+    ifKilled.steps,
+    () => '',
+    (step) => onHosts.get(step.id) === 'hand',
+  )
+  return {
+    summary,
+    details: section(`Steps if ${who} did not stop cleanly`, [{ table: tableOf(STEP_COLUMNS.slice(1), rows) }]),
+  }
 }
 
 function isWorse(totals: Totals, than: Totals): boolean {

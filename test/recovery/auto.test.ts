@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import type { ConfirmationRequest, Operator } from '../../src/recovery/drive/operator.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { dryRunView } from '../../src/views/dry-run.js'
+import { documentText } from '../../src/views/render.js'
 import { RISK_WORDS } from '../../src/views/risks.js'
 import { type Played, played, unwrapped } from '../cli/played.js'
 
@@ -70,7 +71,10 @@ describe('ceremony', () => {
       },
     })
     expect([turn, asked.map(({ kind }) => kind)]).toEqual(['next', ['dryRun']])
-    const shown = asked.flatMap((request) => (request.kind === 'dryRun' ? dryRunView(request).summary : []))
+    const views = asked.flatMap((request) => (request.kind === 'dryRun' ? dryRunView(request) : []))
+    const shown = views.flatMap(({ summary, details }) =>
+      documentText([...summary, ...details], { width: 200, all: true }),
+    )
     return { night, forms, phrases, said: unwrapped(said), shown: JSON.stringify(shown) }
   }
 
@@ -94,7 +98,7 @@ describe('ceremony', () => {
       topics: [{ ...topic, partitions: [{ ...topic!.partitions[1], partition: 0, logs }] }],
     })
     expect(forms).toHaveLength(1)
-    expect(shown).toMatch(/After a kill, .*Stop broker 2 again/)
+    expect(shown).toMatch(/Steps if broker 2 did not stop cleanly.*Stop broker 2 again/)
     expect(said).toMatch(steps)
     expect(await totalsOf(night)).toEqual({ cut: moved, saved: moved, produced: moved })
   })
