@@ -27,7 +27,5 @@ test.each(NAMES)('%s costs the same by Auto as by single steps, and its dry run 
   const confirm = async (request: ConfirmationRequest) => (asked.push(request) ? 'yes' : 'no')
   expect((await night.auto({ takesTimeToAnswer: true, confirm })).turn).toBe('next')
   expect(await totalsOf(night)).toEqual(expected)
-  // The answer about a copy is given after an election, and brings steps that no dry run could show.
-  const again = name === 'keep-offsets' ? [expect.stringMatching(/^Stop broker 1 for the copy/)] : []
-  expect(asked.flatMap((request) => (request.kind === 'dryRun' ? [request.beyond] : []))).toEqual([null, ...again])
+  expect(asked.flatMap((request) => (request.kind === 'dryRun' ? [request.beyond] : []))).toEqual([null])
 })
