@@ -177,16 +177,23 @@ export function nextStepLines(
   if (step === undefined) return []
   const width = screenWidth(columns)
   const danger = dangerLines(assessment, width)
-  const words = [step.title, step.isUrgent ? '' : step.reason, hostAdvice(step, assessment)].filter(
-    (part) => part !== '',
-  )
-  const isByHand = step.args === null && step.kind !== 'declare' && step.kind !== 'wait'
-  const lead = isByHand ? 'Then run:' : step.kind === 'declare' ? 'This command asks:' : 'Run:'
+  const words = [step.title, step.isUrgent ? '' : step.reason, leadToCommand(step, assessment)]
   return [
     ...danger,
-    ...labelled('DO NOW', `${words.join(' ')} ${lead}`, LABEL_WIDTH, width),
+    ...labelled('DO NOW', words.filter(Boolean).join(' '), LABEL_WIDTH, width),
     ...runLines(connection, ['recover'], width),
   ]
+}
+
+/** The words between a step and the `recover` command: what to do on the host first, and what the command is for. */
+function leadToCommand(step: Step, assessment: Assessment): string {
+  const { action, kind, args } = step
+  if (kind === 'declare') return 'This command asks:'
+  // `recover` changes the roles in a known settings file itself, or prints the change. Nothing has to be done before it.
+  if (action.kind === 'restoreQuorum' && action.held === undefined && action.start?.node.rolesFile)
+    return 'This command leads through it:'
+  const isByHand = args === null && kind !== 'wait'
+  return `${hostAdvice(step, assessment)} ${isByHand ? 'Then run:' : 'Run:'}`.trim()
 }
 
 /** The possible answers to a `declare` step, one line each. */

@@ -352,8 +352,8 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
 
 function ifKilledText({ broker, recovers, recoversIfKilled = 0 }: ActionOf<'start'>): string {
   const online = recoversIfKilled === 0 ? 'no partition' : `only ${counted(recoversIfKilled, 'partition')}`
-  const effect = recoversIfKilled === recovers ? 'Kafka elects other replicas' : `this start brings ${online} online`
-  return `Nothing shows how broker ${broker} stopped: if it was killed, ${effect}.`
+  const effect = recoversIfKilled === recovers ? 'Kafka elects other replicas' : `${online} can come online`
+  return `Broker ${broker} may have been killed; then ${effect}.`
 }
 
 /** The title names the source first, because two saves may differ in nothing else and a narrow screen drops the end. */

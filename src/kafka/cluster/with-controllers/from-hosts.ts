@@ -97,5 +97,5 @@ function withEachBroker(image: MetadataImage, nodes: readonly NodeOnHost[]): Met
 export function fromDisksText(nodes: readonly NodeOnHost[]): string {
   const serving = nodes.flatMap(({ id, process }) => (process === 'serving' ? id : []))
   const cutOff = ` The port of ${brokerList(serving)} is open on its host, so check the addresses and the firewall.`
-  return `No broker answers. This state comes from the metadata log on the voters' disks.${serving.length === 0 ? '' : cutOff}`
+  return `No broker answers. This state comes from the voters' metadata logs.${serving.length === 0 ? '' : cutOff}`
 }
