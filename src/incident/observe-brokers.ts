@@ -265,7 +265,8 @@ function unreadBrokersOf(
     ...left.filter((id) => !progress.unreadBrokers.includes(id)),
   ]
   // An operator with an open declaration about any disk is in an incident, so the return of another broker is no routine restart.
-  const isRoutine = isCalm(reading, failedDirs) && !declarations.some(({ by, phase }) => by === 'operator' && phase !== 'past')
+  const isRoutine =
+    isCalm(reading, failedDirs) && !declarations.some(({ by, phase }) => by === 'operator' && phase !== 'past')
   const restarting = (isRoutine ? mayRestart : []).filter(
     (id) => !returned.includes(id) && !declarations.some(({ broker, phase }) => broker === id && phase !== 'past'),
   )

@@ -37,8 +37,6 @@ describe('unclean elections on, the last leader down', () => {
     expect(joined(new DrawnConsole(data, SIZE).frame().body)).toMatch(
       /DO NOW: Switch unclean leader election off for 3 topics\. Do NOT start/,
     )
-    expect(joined(new DrawnConsole(data, SIZE).show('recovery').body)).toContain(
-      'The setting cannot be read',
-    )
+    expect(joined(new DrawnConsole(data, SIZE).show('recovery').body)).toContain('The setting cannot be read')
   })
 })
