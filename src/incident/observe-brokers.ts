@@ -89,7 +89,7 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
       ...(progress.looks && { looks: progress.looks.filter(({ broker }) => !ranUnseen.includes(broker)) }),
       ...unreadBrokersOf(progress, reading, { failedDirs, declarations, ranUnseen }),
       ...observeNodes(progress, reading, at),
-      silent: silentBrokers(progress, reading, at),
+      silent: silentBrokers(progress, reading, failedDirs, at),
       asked: finished === null ? progress.asked : null,
       timeline: entries.length === 0 ? progress.timeline : [...progress.timeline, ...entries],
     },
@@ -193,7 +193,14 @@ function withKnownAddresses({ brokers }: ClusterSnapshot, progress: Progress): P
   })
 }
 
-function silentBrokers({ silent }: Progress, { snapshot, logs }: Reading, at: Date): Progress['silent'] {
+/** The brokers that the cluster counts on, but that have not reported all their logs yet. */
+function silentBrokers(
+  progress: Progress,
+  { snapshot, logs }: Reading,
+  failedDirs: readonly FailedDir[],
+  at: Date,
+): Progress['silent'] {
+  const { silent } = progress
   // No broker is fenced without a quorum, and the session of a dead one begins again when the quorum returns.
   if (hasNoQuorum(snapshot)) return []
   const counted = new Set(snapshot.brokers.filter(({ state }) => isCountedOn(state)).map(({ id }) => id))
@@ -203,9 +210,29 @@ function silentBrokers({ silent }: Progress, { snapshot, logs }: Reading, at: Da
       if (kind === 'notRead' && counted.has(broker) && !state.offlineReplicas.includes(broker)) now.add(broker)
     }
   }
+  for (const broker of brokersStillAssigningReplicas(progress, snapshot, failedDirs)) now.add(broker)
   return [...now]
     .sort((a, b) => a - b)
     .map((broker) => silent.find((known) => known.broker === broker) ?? { broker, since: at })
+}
+
+/**
+ * The brokers that have just started, and whose replicas the metadata still lists as offline although no directory has
+ * failed. A new disk has a new directory id, and its replicas are offline until the controller has recorded that id.
+ * Example: broker 1 returns with an empty disk and is up, while orders-0 lists it as offline for another moment. That
+ * replica is not on a failed disk, so the operator must not be asked to mount one.
+ */
+function brokersStillAssigningReplicas(
+  { brokers: before, silent }: Progress,
+  { brokers, partitions }: ClusterSnapshot,
+  failedDirs: readonly FailedDir[],
+): number[] {
+  const hasJustStarted = (id: number): boolean =>
+    before.some((broker) => broker.id === id && broker.state !== 'up') || silent.some(({ broker }) => broker === id)
+  return brokers
+    .filter(({ id, state }) => state === 'up' && hasJustStarted(id) && !failedDirs.some(({ broker }) => broker === id))
+    .map(({ id }) => id)
+    .filter((id) => partitions.some(({ offlineReplicas }) => offlineReplicas.includes(id)))
 }
 
 /** What a snapshot has changed in the record. */

@@ -3,6 +3,7 @@ import { assess } from '../../../src/assessment/assessment.js'
 import { startBlockersAssumingDisks } from '../../../src/assessment/steps/advise.js'
 import type { WipedPartition } from '../../../src/incident/detectors/seen-partition.js'
 import type { Reading } from '../../../src/incident/reading.js'
+import { update } from '../../../src/incident/update.js'
 import { elect, fate, kill, LAGGING, replace, start, stop, write } from '../../guide/written-incident.js'
 import { assessed, type Outage, pathOf, USUAL } from './assessed.js'
 
@@ -222,6 +223,29 @@ describe('the record', () => {
     const { reading, incident } = await assessed({ ...USUAL, declared: { 1: 'gone' } })
     const silent = [{ broker: 3, since: new Date(reading.snapshot.readAt.getTime() - ms) }]
     expect(pathOf(assess(reading, { ...incident, progress: { ...incident.progress, silent } }))).toBe(path)
+  })
+})
+
+describe('a broker that has just started with a new disk, whose replicas are still listed as offline', () => {
+  const outages: [string, Outage][] = [
+    ['unwritten', { partitions: [[1, 2]], history: [stop(2), kill(1), replace(1), start(2)] }],
+    ['written', { ...USUAL, history: [...USUAL.history, replace(1)] }],
+    ['its only replica', { ...ONLY_COPY, history: [...ONLY_COPY.history, replace(1)] }],
+  ]
+
+  test.each(outages)('is waited for, at most 30 s: %s', async (_, outage) => {
+    const { reading, incident } = await assessed({ ...outage, declared: { 1: 'emptied' } })
+    const { snapshot } = reading
+    const brokers = snapshot.brokers.map((broker) => ({ ...broker, state: 'up' as const }))
+    let observed = incident
+    const firstStepAfter = (ms: number) => {
+      const at = new Date(snapshot.readAt.getTime() + ms)
+      const later = { ...reading, snapshot: { ...snapshot, brokers, readAt: at } }
+      observed = update(observed, { type: 'observed', reading: later, servers: [], at })
+      return assess(later, observed).steps.find(({ kind }) => kind !== 'save')?.id
+    }
+    expect([firstStepAfter(1_000), firstStepAfter(30_000)]).toEqual(['wait-1', 'wait-1'])
+    expect(firstStepAfter(31_000)).not.toBe('wait-1')
   })
 })
 
