@@ -80,6 +80,8 @@ interface Ledger {
   readonly cut: readonly LostRange[]
   /** By the steps so far: a replica that returns later loses the same offsets, and they count once. */
   counted: readonly LostRange[]
+  /** The partition has already lost its whole log in this incident, and has had a leader since. */
+  readonly hasBegunAgain: boolean
 }
 
 /** Pure. Plays the steps on the forecast again, and yields after each. `last`: the later ones are left out. */
@@ -125,7 +127,8 @@ class Ledgers {
   constructor({ reading, incident, steps }: Assessment) {
     for (const watched of incident.progress.partitions) {
       const saved = watched.saved.flatMap(({ folder, ranges }) => (reading.missingFolders.has(folder) ? [] : ranges))
-      this.#add(watched, { savedAlready: saved, replayed: watched.produced, cut: watched.cut })
+      const hasBegunAgain = watched.lost !== undefined && (watched.state?.leaderEpoch ?? 0) > watched.lost.leaderEpoch
+      this.#add(watched, { savedAlready: saved, replayed: watched.produced, cut: watched.cut, hasBegunAgain })
     }
     for (const { action } of steps) {
       for (const records of action.kind === 'save' ? action.records : []) {
@@ -136,7 +139,8 @@ class Ledgers {
   }
 
   of(partition: TopicPartition): Ledger {
-    return this.#all.get(partition) ?? this.#add(partition, { savedAlready: NONE, replayed: NONE, cut: NONE })
+    const nothing = { savedAlready: NONE, replayed: NONE, cut: NONE, hasBegunAgain: false }
+    return this.#all.get(partition) ?? this.#add(partition, nothing)
   }
 
   replays(): ForecastStep['replays'] {
@@ -148,7 +152,7 @@ class Ledgers {
     })
   }
 
-  #add(partition: TopicPartition, known: Pick<Ledger, 'savedAlready' | 'replayed' | 'cut'>): Ledger {
+  #add(partition: TopicPartition, known: Omit<Ledger, 'savedBySteps' | 'counted'>): Ledger {
     const ledger = { ...known, savedBySteps: NONE, counted: NONE }
     this.#all.set(partition, ledger)
     this.#partitions.push(partition)
@@ -188,7 +192,8 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
         const truncated = before.replicas.flatMap(({ held }) => (held === null ? [] : rangesOf(held)))
         const unknownOn = before.replicas.flatMap(({ broker, isExact }) => (isExact ? [] : [broker]))
         const [first = null] = action.moves[index]?.to ?? []
-        return { ...kept, leader: first, recovers: true, truncated, unknownOn, beginsAgain: true }
+        const wasReadBlank = before.replicas.every(({ held }) => held !== null) && seemsUnwritten(before)
+        return { ...kept, leader: first, recovers: true, truncated, unknownOn, beginsAgain: !wasReadBlank }
       }
       case 'copy': {
         const log = index === undefined ? undefined : action.logs[index]
@@ -252,7 +257,7 @@ function takeover(before: Partition, leader: Replica | null): Change {
 }
 
 function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
-  const { before, leader, recovers, unknownOn } = change
+  const { before, leader, recovers } = change
   const { state, replicas } = before
   const truncated = withoutRanges(mergeRanges(change.truncated), ledger.counted)
   ledger.counted = ledger.counted.concat(truncated)
@@ -260,6 +265,9 @@ function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
   const all = distinctOffsets(truncated)
   const open = distinctOffsets(unsaved)
   const lost = distinctOffsets(withoutRanges(unsaved, ledger.savedBySteps))
+  // A leader that restarts with the empty log of an earlier total loss does not lose those records a second time.
+  const isSameLoss = change.beginsAgain && ledger.hasBegunAgain && replicaOnBroker(replicas, leader)?.fate === 'kept'
+  const unknownOn = isSameLoss ? change.unknownOn.filter((broker) => broker !== leader) : change.unknownOn
   return {
     topic: state.topic,
     partition: state.partition,
@@ -274,7 +282,7 @@ function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
     lost,
     unknownOn,
     lostOn: unknownOn.filter((broker) => isEmptied(replicaOnBroker(replicas, broker))),
-    isLostEntirely: change.beginsAgain && (all === 0 || lost > 0),
+    isLostEntirely: change.beginsAgain && (all === 0 ? !isSameLoss : lost > 0),
   }
 }
 

@@ -299,6 +299,8 @@ function afterStart(world: World, broker: number): World {
       ...replica,
       access: 'live',
       fate: 'kept',
+      // A replica that returns either whole or empty is expected whole. The reading after the start decides.
+      ...(replica.fate === 'unsure' && { isRefilled: false, isSuspect: false }),
       held: replica.log,
       source: replica.log === null ? null : 'broker',
       isOwed: false,
