@@ -37,7 +37,7 @@ try {
   )
   await until(() => offlineIn(text()) !== null, text)
   console.log(`  first counts          ${seconds().padStart(8)}   ${memory(terminal.pid)}`)
-  await until(() => /Steps: \d+ of \d+ done/.test(text()), text)
+  await until(() => /Recovery: \d+ of [\d,]+ steps done/.test(text()), text)
   console.log(
     `  first steps           ${seconds().padStart(8)}   ${memory(terminal.pid)}   ${offlineIn(text())} offline`,
   )
