@@ -1,6 +1,6 @@
 import type { Voter } from '../../incident/record.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import { type Action, brokerOfAction, type ProposedStep, stepKey } from './step.js'
+import { type Action, brokerOfAction, isProtectiveStop, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** How each voter of the controller quorum runs: 'combined' with its broker, 'alone' as a controller only, or not at all. */
@@ -37,6 +37,8 @@ export function stopEndsQuorum(voters: VoterStates, node: number): boolean {
 }
 
 export function voterStatesAfter(voters: VoterStates, action: Action): VoterStates {
+  if (action.kind === 'wait' && action.until === 'voterCaughtUp' && action.broker !== null)
+    return new Map([...voters, [action.broker, 'combined']])
   if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return voters
   const next = new Map(voters)
   if (voters.has(action.broker)) next.set(action.broker, action.kind === 'start' ? 'combined' : 'stopped')
@@ -106,6 +108,21 @@ export function worksOnNodeWithoutQuorum(node: number | null, action: Action): b
 }
 
 /**
+ * The wait for a lagging voter whose vote is needed to keep the quorum while `node` is down, or null. A voter whose
+ * broker is up is behind only briefly, after its own restart or an election among the controllers. Example: node 3 has
+ * just restarted, and node 2 is next. Restarting node 2 now could end the quorum, but a moment later it cannot.
+ */
+function waitForLaggingVoter({ hosts, settled }: World, voters: VoterStates, node: number): ProposedStep | null {
+  if (!stopEndsQuorum(voters, node)) return null
+  for (const [broker, runs] of voters) {
+    const action = { kind: 'wait', until: 'voterCaughtUp', broker } as const
+    const isLagging = runs === 'stopped' && hosts.get(broker)?.state === 'up'
+    if (isLagging && !settled.has(stepKey(action))) return { action, partitions: [] }
+  }
+  return null
+}
+
+/**
  * Adapts a stop or a start so that a majority of the voters keeps running. Example: nodes 1, 2 and 3 are voters, and 3
  * is down. Stopping broker 1 would end the quorum, so the step also starts node 1 again as a controller only.
  */
@@ -115,6 +132,9 @@ export function adaptedToKeepQuorum(world: World, voters: VoterStates, proposed:
   const { broker } = action
   // In a cluster of one node, no other broker needs the quorum.
   if (action.kind === 'stop' && voters.size === 1 && world.hosts.size === 1) return proposed
+  // A protective stop never waits, because the broker could become leader in the meantime.
+  const waitForVoter = isProtectiveStop(action) ? null : waitForLaggingVoter(world, voters, broker)
+  if (waitForVoter !== null) return waitForVoter
   const acknowledged: ProposedStep = { ...proposed, accept: [...accept, 'endQuorum'] }
   if (action.kind === 'stop')
     return stopEndsQuorum(voters, broker)

@@ -213,7 +213,7 @@ export type Action =
   | { readonly kind: 'recreate' | 'reassign'; readonly moves: readonly AssignmentChange[] }
   | {
       readonly kind: 'wait'
-      readonly until: 'answers' | 'caughtUp' | 'minIsr' | 'freshView' | 'vote' | 'started' | 'fenced'
+      readonly until: 'answers' | 'caughtUp' | 'minIsr' | 'freshView' | 'vote' | 'voterCaughtUp' | 'started' | 'fenced'
       readonly broker: number | null
     }
   | { readonly kind: 'wait'; readonly until: 'held'; readonly broker: number; readonly seconds: number }

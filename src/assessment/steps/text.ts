@@ -399,6 +399,11 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
         reason:
           'The node still counts as a live voter, although its broker is down. If it has only just stopped, that changes within 10 s.',
       }
+    case 'voterCaughtUp':
+      return {
+        title: `Wait for node ${broker} to catch up with the controller quorum.`,
+        reason: 'Its metadata log is behind, and the quorum needs its vote while the next step stops another voter.',
+      }
     case 'started':
       return {
         title: `Wait for broker ${broker}, which is starting.`,

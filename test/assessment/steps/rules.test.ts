@@ -249,6 +249,32 @@ describe('a broker that has just started with a new disk, whose replicas are sti
   })
 })
 
+describe('a voter that runs, but has not caught up', () => {
+  /** Nodes 1, 2 and 3 are the voters, and node 1 runs as a controller only if its broker is down. */
+  async function pathWhileBehind(outage: Outage, behind: number | null): Promise<string> {
+    const { reading, incident } = await assessed(outage)
+    const voters = [1, 2, 3].map((id) => ({ id, logEndOffset: 9, caughtUp: id !== behind }))
+    const quorum = { leader: 2, highWatermark: 9, voters, observers: new Map() }
+    const progress = { ...incident.progress, voters: [{ id: 1, aloneSince: new Date(0) }, { id: 2 }, { id: 3 }] }
+    return pathOf(assess({ ...reading, snapshot: { ...reading.snapshot, quorum } }, { ...incident, progress }))
+  }
+
+  test.each<[string, Outage, string]>([
+    ['the restart of a controller with both roles', { ...USUAL, declared: { 1: 'intact' } }, 'start-1'],
+    ['the stop for a repair', FAILED_DIRECTORY, 'stop-1'],
+  ])('is waited for before %s, and the quorum is not given up', async (_, outage, step) => {
+    const usual = await pathWhileBehind(outage, null)
+    expect(usual).toContain(step)
+    expect(await pathWhileBehind(outage, 3)).toBe(usual.replace(step, `wait-3 ${step}`))
+  })
+
+  test('does not delay the stop of an emptied leader', async () => {
+    const history = [write(5), stop(2), write(3), kill(1), replace(1), start(1)]
+    const outage: Outage = { partitions: [[1, 2]], history, declared: { 1: 'emptied' } }
+    expect(await pathWhileBehind(outage, 3)).toMatch(/^(disableUnclean |save )*stop-1\(endQuorum\)/)
+  })
+})
+
 describe('a start', () => {
   test.each<[string, Outage, number, 'intact' | 'emptied', string]>([
     ['of the last leader with its disks is safe', ONLY_COPY, 1, 'intact', ''],
