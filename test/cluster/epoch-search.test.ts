@@ -211,6 +211,33 @@ describe('EpochSearch', () => {
     expect(run({ start: 10, end: 15, cache: [{ epoch: 40, startOffset: 10 }] }, 40).probes).toBe(1)
   })
 
+  it('never joins answers from before and after the truncation of a follower', () => {
+    const epochAt = (epochs: readonly BrokerLog['cache'][number][], offset: number) =>
+      epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch
+    const moments = fc.record({ cutAt: fc.nat(), fetched: fc.nat(700), answersBefore: fc.nat(20) })
+    fc.assert(
+      fc.property(logs, moments, ({ log, leaderEpoch: earlierEpoch }, { cutAt, fetched, answersBefore }) => {
+        fc.pre(log.end > log.start + 1)
+        const leaderEpoch = earlierEpoch + 1
+        const cut = log.start + 1 + (cutAt % (log.end - log.start - 1))
+        const kept = log.cache.filter(({ startOffset }) => startOffset < cut)
+        const cache = fetched === 0 ? kept : [...kept, { epoch: leaderEpoch, startOffset: cut }]
+        const after = { start: log.start, end: cut + fetched, cache }
+        const search = new EpochSearch(log.start, log.end, leaderEpoch, firstEpoch(log), { isFollower: true })
+        for (let answers = 0, probe = search.probe(); probe !== null; answers += 1, probe = search.probe()) {
+          search.accept(brokerAnswer(answers < answersBefore ? log : after, probe))
+        }
+        if (search.moved) return
+        const { epochs } = search.result()
+        const offsets = Array.from({ length: search.end - log.start }, (_, index) => log.start + index)
+        const describes = ({ cache: real, end }: BrokerLog) =>
+          search.end <= end && offsets.every((offset) => epochAt(epochs, offset) === epochAt(real, offset))
+        expect(describes(log) || describes(after)).toBe(true)
+      }),
+      { numRuns: 500 },
+    )
+  })
+
   it('says that the log moved when its newest epoch ends below the log end that was read', () => {
     const log = { start: 0, end: 80, cache: [{ epoch: 2, startOffset: 0 }] }
     const search = new EpochSearch(0, 90, 3, 2)

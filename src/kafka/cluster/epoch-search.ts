@@ -21,10 +21,12 @@ export interface EpochHistory {
 
 const NO_EPOCHS: EpochHistory = { lastWrittenEpoch: { kind: 'unknown' }, epochs: [], epochCoverage: 'none' }
 
-type Phase = 'find last' | 'walk down' | 'done' | 'moved'
+type Phase = 'find last' | 'walk down' | 'confirm' | 'done' | 'moved'
 
-/** What spares the search questions. A wrong last epoch does no harm. */
+/** What is known before the search. A wrong last epoch does no harm. */
 export interface KnownBefore {
+  /** Whether another broker leads the partition, so that this log may be truncated between two answers. */
+  readonly isFollower?: boolean
   /** The last written epoch, where GetReplicaLogInfo reported it (KIP-1275). */
   readonly lastWritten?: number | undefined
   /** The same replica's log when it was read before. */
@@ -76,6 +78,8 @@ export class EpochSearch {
   #stride = 1
   #probe: number
   readonly #hint: number | null
+  /** The epoch of the leader that this replica follows. Null if it follows none. */
+  readonly #followedEpoch: number | null
   /** The history of before, newest first; empty: none that can be built upon. */
   readonly #before: readonly EpochEnd[]
   /** Where the oldest epoch found begins: the log start, unless older records have no epochs. */
@@ -103,13 +107,14 @@ export class EpochSearch {
     this.#above = leaderEpoch + 1
     this.#before = known.log === undefined ? [] : endsBefore(known.log, logStartOffset, firstEpoch)
     this.#hint = known.lastWritten ?? known.log?.epochs.at(-1)?.epoch ?? null
+    this.#followedEpoch = known.isFollower === true ? leaderEpoch : null
     this.#probe = Math.min(this.#hint ?? leaderEpoch, leaderEpoch)
     this.#phase = logStartOffset === logEndOffset || leaderEpoch < 0 ? 'done' : 'find last'
   }
 
   /** The E to ask next; null: nothing more to ask. */
   probe(): number | null {
-    return this.#phase === 'find last' || this.#phase === 'walk down' ? this.#probe : null
+    return this.#phase === 'done' || this.#phase === 'moved' ? null : this.#probe
   }
 
   /** The log end to which the history belongs. */
@@ -124,13 +129,35 @@ export class EpochSearch {
 
   /** Stop after the last written epoch is known: for re-checks that need no history. */
   get lastWrittenKnown(): boolean {
-    return this.#phase === 'done' || (this.#phase === 'walk down' && this.#lastWrittenIndex() !== null)
+    if (this.#phase === 'walk down') return this.#lastWrittenIndex() !== null
+    return this.#phase === 'done' || this.#phase === 'confirm'
   }
 
   accept(answer: EpochAnswer): void {
-    if (this.#phase === 'find last') this.#findLast(answer)
-    else if (this.#phase === 'walk down') this.#walkDown(answer)
+    const phase = this.#phase
+    if (phase === 'find last') this.#findLast(answer)
+    else if (phase === 'walk down') this.#walkDown(answer)
+    else if (phase === 'confirm') this.#confirm(answer)
     this.#takeFromBefore()
+    if (phase === 'walk down' && this.#phase === 'done') this.#askAgainIfTruncatable()
+  }
+
+  /**
+   * A follower that has no record of its leader's epoch may still truncate, so its newest epoch is asked for once more.
+   *
+   * Example: epoch 0 ends at 101, and epoch 1 at 240. The follower truncates to 100 after the answer for epoch 1, and
+   * then says that epoch 0 ends at 100. Together, these answers describe an offset 100 of epoch 1, which never existed.
+   */
+  #askAgainIfTruncatable(): void {
+    const [newest] = this.#ends
+    if (newest === undefined || this.#followedEpoch === null || newest.epoch >= this.#followedEpoch) return
+    this.#phase = 'confirm'
+    this.#probe = newest.epoch
+  }
+
+  #confirm(answer: EpochAnswer): void {
+    const isKept = answer.kind === 'epoch' && answer.epoch === this.#probe && answer.endOffset >= this.#end
+    this.#phase = isKept ? 'done' : 'moved'
   }
 
   /**

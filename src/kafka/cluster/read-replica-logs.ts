@@ -96,7 +96,8 @@ async function readOnce(
     const { start, end, firstEpoch, partition, lastWritten } = reading
     if (start === null || end === null) fail(partition, leftOut)
     else {
-      const known = { lastWritten, log: options.before(partition) }
+      const isFollower = partition.leader !== null && partition.leader !== broker
+      const known = { lastWritten, log: options.before(partition), isFollower }
       reading.search = new EpochSearch(start, end, partition.leaderEpoch, firstEpoch, known)
     }
   })
