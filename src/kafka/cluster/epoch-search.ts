@@ -143,7 +143,7 @@ export class EpochSearch {
   }
 
   /**
-   * A follower that has no record of its leader's epoch may still truncate, so its newest epoch is asked for once more.
+   * A follower that has no record of its leader's epoch may still truncate, so its newest epoch is asked for again.
    *
    * Example: epoch 0 ends at 101, and epoch 1 at 240. The follower truncates to 100 after the answer for epoch 1, and
    * then says that epoch 0 ends at 100. Together, these answers describe an offset 100 of epoch 1, which never existed.
