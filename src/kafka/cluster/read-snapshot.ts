@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import pLimit from 'p-limit'
+import { systemClock } from '../../lib/clock.js'
 import { addTo } from '../../lib/groups.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
@@ -371,7 +371,7 @@ async function lasting(
   let refused = first
   for (let quiet = 0, progress = 0; quiet < ROUNDS.quiet; ) {
     if (refused.every(isFirm) || progress === ROUNDS.progress) return refused.filter(isFirm)
-    await sleep(ROUNDS.ms)
+    await systemClock.sleep(ROUNDS.ms)
     const left = await again(refused)
     quiet = left.length < refused.length ? 0 : quiet + 1
     if (quiet === 0) progress++
