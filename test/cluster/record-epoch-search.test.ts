@@ -89,6 +89,29 @@ describe('the epochs of a log, by its records', () => {
     expect(run({ ...log, end: 900_000 }, 1, before).probes).toBeGreaterThan(10)
   })
 
+  it('are never joined from answers before and after a truncation', () => {
+    const moments = fc.record({ cutAt: fc.nat(), fetched: fc.nat(200), answersBefore: fc.nat(12) })
+    fc.assert(
+      fc.property(logs, moments, (log, { cutAt, fetched, answersBefore }) => {
+        const kept = log.batches.slice(0, cutAt % Math.max(1, log.batches.length))
+        const last = kept.at(-1)
+        // The leader has more records of the last common epoch, where the follower had those of a newer one.
+        fc.pre(last !== undefined && last.epoch !== log.batches[kept.length]?.epoch)
+        const records = Array.from({ length: fetched }, (_, index) => last.to + 1 + index)
+        const after = [...kept, ...records.map((offset) => ({ epoch: last.epoch, from: offset, to: offset }))]
+        const search = new RecordEpochSearch(log.start, log.end)
+        for (let answers = 0, probe = search.probe(); probe !== null; answers += 1, probe = search.probe()) {
+          const batches = answers < answersBefore ? log.batches : after
+          search.accept(batches.filter(({ to }) => to >= probe).slice(0, 1))
+        }
+        if (search.moved) return
+        const whole = answersBefore === 0 ? { ...log, batches: after } : log
+        expect(search.result().epochs).toEqual(run(whole, 1).epochs)
+      }),
+      { numRuns: runs(300) },
+    )
+  })
+
   it('are unknown for messages of an old format, and a log that got shorter is read again', () => {
     const old = { epoch: -1, from: 0, to: 9 }
     expect(run({ start: 0, end: 10, batches: [old] }, 1)).toMatchObject({

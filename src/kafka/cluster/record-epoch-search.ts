@@ -19,6 +19,8 @@ export class RecordEpochSearch {
   /** By offset; neighbours have different epochs. */
   #known: EpochStretch[] = []
   #moved = false
+  /** Whether the last record is still to be read a second time. See `probe`. */
+  #isUnconfirmed = false
 
   /** The same replica's log when it was read before, with this very end. */
   readonly #before: readonly EpochStart[]
@@ -47,9 +49,19 @@ export class RecordEpochSearch {
     return this.#known.length > 0
   }
 
-  /** Offset of the record whose epoch is wanted next; null: nothing more to ask. */
+  /**
+   * The offset of the record whose epoch is wanted next, or null if there is nothing more to ask.
+   *
+   * A history of several epochs that was joined from several answers ends with a second look at the last record, because
+   * a follower can truncate between two answers. Example: epoch 1 has offsets 100 to 239. The follower truncates to 100
+   * and fetches epoch 0 up to 150. The answers then place the start of epoch 1 at 150, where it never was.
+   */
   probe(): number | null {
     if (this.#moved || this.#start === this.#end) return null
+    return this.#unknownOffset() ?? (this.#isUnconfirmed ? this.#end - 1 : null)
+  }
+
+  #unknownOffset(): number | null {
     const [first] = this.#known
     if (first === undefined) return this.#end - 1
     if (first.from > this.#start) return this.#start
@@ -65,6 +77,7 @@ export class RecordEpochSearch {
     let next = this.probe()
     if (next === null) return
     if (found.length === 0) this.#moved = true
+    const addsToEarlierAnswer = this.#known.length > 0 && this.#unknownOffset() !== null
     const all = [...this.#known]
     for (const { epoch, from, to } of found) {
       // What was compacted away before a batch counts as part of it.
@@ -74,6 +87,7 @@ export class RecordEpochSearch {
       next = to + 1
     }
     this.#join(all.sort((a, b) => a.from - b.from || a.to - b.to))
+    this.#isUnconfirmed = addsToEarlierAnswer && this.#known.length > 1
     this.#takeFromBefore()
   }
 
