@@ -1,4 +1,5 @@
 import { missingFrom, rangesOf } from '../incident/observe-partitions.js'
+import { hasHadLeaderSince } from '../incident/total-losses.js'
 import { PartitionMap } from '../kafka/cluster/partition-map.js'
 import { hasRole, INTERNAL_TOPICS, knownLeader, lastLeader, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { distinctOffsets, lossOf } from '../kafka/replication/loss.js'
@@ -127,7 +128,8 @@ class Ledgers {
   constructor({ reading, incident, steps }: Assessment) {
     for (const watched of incident.progress.partitions) {
       const saved = watched.saved.flatMap(({ folder, ranges }) => (reading.missingFolders.has(folder) ? [] : ranges))
-      const hasBegunAgain = watched.lost !== undefined && (watched.state?.leaderEpoch ?? 0) > watched.lost.leaderEpoch
+      const { lost, state } = watched
+      const hasBegunAgain = lost !== undefined && state !== null && hasHadLeaderSince(lost, state)
       this.#add(watched, { savedAlready: saved, replayed: watched.produced, cut: watched.cut, hasBegunAgain })
     }
     for (const { action } of steps) {

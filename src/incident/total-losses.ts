@@ -24,7 +24,7 @@ export function totalLossOf(
   const { state: before, lost, held, logs } = watched
   const read = (evidence?.replicas ?? []).flatMap((replica) => reportedLog(replica) ?? [])
   // Until some replica leads, another declaration can take the loss back.
-  if (lost !== undefined && (state.leader !== null || state.leaderEpoch > lost.leaderEpoch)) {
+  if (lost !== undefined && hasHadLeaderSince(lost, state)) {
     return read.some((log) => hasRecordsBeforeEpoch(lost.leaderEpoch, log)) ? undefined : lost
   }
   const outage = state.leader === null || before === null ? state : before
@@ -63,6 +63,11 @@ export function totalLossOf(
       ? isDecided
       : brokers.length === outage.replicas.length && !watched.isUnwritten
   return isLost ? { at: lost?.at ?? at, leaderEpoch, brokers } : undefined
+}
+
+/** Whether the partition has a leader after the loss of its whole log, or has had one. */
+export function hasHadLeaderSince(lost: Lost, { leader, leaderEpoch }: PartitionState): boolean {
+  return leader !== null || leaderEpoch > lost.leaderEpoch
 }
 
 /** Whether the log starts at offset 0, and has no record from before this epoch. */
