@@ -2,7 +2,7 @@ import { byTopicPartition, partitionName } from '../kafka/cluster/snapshot.js'
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import { unionBy } from '../lib/groups.js'
 import { utcText } from '../lib/text/wording.js'
-import { DECLARATION_PHASES, type Declaration } from './detectors/declarations.js'
+import { DECLARATION_LIFECYCLE, type Declaration } from './detectors/declarations.js'
 import type { RememberedFacts } from './detectors/remembered.js'
 import type { BrokerSeenEmpty } from './detectors/seen-empty.js'
 import type { SeenEmptyPartition } from './detectors/seen-partition.js'
@@ -237,7 +237,7 @@ function withDeclaration(local: readonly Declaration[], imported: Declaration): 
   const ofDisk = ofBroker.filter(({ logDir }) => logDir === imported.logDir)
   const same = ofDisk.find(({ at, disks }) => at.getTime() === imported.at.getTime() && disks === imported.disks)
   if (same !== undefined) {
-    const isFurther = DECLARATION_PHASES.indexOf(imported.phase) > DECLARATION_PHASES.indexOf(same.phase)
+    const isFurther = DECLARATION_LIFECYCLE.indexOf(imported.phase) > DECLARATION_LIFECYCLE.indexOf(same.phase)
     const contradiction = same.contradiction ?? imported.contradiction
     return replacing(same, {
       ...same,

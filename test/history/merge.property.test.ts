@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
-  DECLARATION_PHASES,
+  DECLARATION_LIFECYCLE,
   type Declaration,
   DISK_STATES,
   declarationAppliesToNextStart,
@@ -55,7 +55,7 @@ const remembered: fc.Arbitrary<RememberedFacts> = record({
   unreadDisks: byBroker(record({ broker: small, report: fc.constantFrom(null, '/a', '/b'), partitions: logs })),
   declarations: byBroker(
     fc
-      .tuple(fc.constantFrom(...DISK_STATES), small, fc.constantFrom(...DECLARATION_PHASES), small)
+      .tuple(fc.constantFrom(...DISK_STATES), small, fc.constantFrom(...DECLARATION_LIFECYCLE), small)
       .map((args) => declared(...args)),
   ),
 })

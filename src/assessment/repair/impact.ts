@@ -19,7 +19,7 @@ import { effectOfReturn, emptyLog, isHarmful } from '../../kafka/replication/ret
 import { addTo } from '../../lib/groups.js'
 import { count, counted } from '../../lib/text/wording.js'
 import type { Assessment } from '../assessment.js'
-import { countVoters, stopEndsQuorum, voterStatesOf } from '../steps/quorum-rules.js'
+import { countVoters, stopEndsQuorum, voterRunModesOf } from '../steps/quorum-rules.js'
 import { CONTROLLER_ONLY_INSTRUCTIONS } from '../steps/text.js'
 import { type AffectedPartition, logOn } from './affected-partitions.js'
 import type { Contents } from './contents.js'
@@ -184,7 +184,7 @@ function quorumImpact(
   if (quorum.voters.some(({ caughtUp }) => caughtUp === undefined)) {
     return { kind: 'unknown', reason: 'which controllers are alive was not reported' }
   }
-  const voters = voterStatesOf(snapshot, incident.progress.voters)
+  const voters = voterRunModesOf(snapshot, incident.progress.voters)
   const { running, needed } = countVoters(voters)
   return {
     kind: 'member',

@@ -4,13 +4,16 @@ import { type Action, brokerOfAction, isProtectiveStop, type ProposedStep, stepK
 import type { World } from './world.js'
 
 /** How each voter of the controller quorum runs: 'combined' with its broker, 'alone' as a controller only, or not at all. */
-export type VoterStates = ReadonlyMap<number, 'combined' | 'alone' | 'stopped'>
+export type VoterRunModes = ReadonlyMap<number, 'combined' | 'alone' | 'stopped'>
 
 /** How long the quorum may still report a voter as caught up after it has stopped. */
 const LAST_VOTE_MS = 10_000
 
 /** Determines how each voter runs, using `known` from the incident state too. A voter counts as running only on evidence. */
-export function voterStatesOf({ brokers, quorum, readAt }: ClusterSnapshot, known: readonly Voter[] = []): VoterStates {
+export function voterRunModesOf(
+  { brokers, quorum, readAt }: ClusterSnapshot,
+  known: readonly Voter[] = [],
+): VoterRunModes {
   return new Map(
     (quorum?.voters ?? known).map(({ id }) => {
       const state = brokers.find((broker) => broker.id === id)?.state
@@ -25,18 +28,18 @@ export function voterStatesOf({ brokers, quorum, readAt }: ClusterSnapshot, know
 }
 
 /** The ids of the running voters, and how many voters are needed for a majority. */
-export function countVoters(voters: VoterStates): { readonly running: readonly number[]; readonly needed: number } {
+export function countVoters(voters: VoterRunModes): { readonly running: readonly number[]; readonly needed: number } {
   const running = [...voters].filter(([, runs]) => runs !== 'stopped').map(([id]) => id)
   return { running, needed: Math.floor(voters.size / 2) + 1 }
 }
 
 /** Whether stopping this node leaves fewer than a majority of the voters running. */
-export function stopEndsQuorum(voters: VoterStates, node: number): boolean {
+export function stopEndsQuorum(voters: VoterRunModes, node: number): boolean {
   const { running, needed } = countVoters(voters)
   return running.includes(node) && running.length - 1 < needed
 }
 
-export function voterStatesAfter(voters: VoterStates, action: Action): VoterStates {
+export function voterStatesAfter(voters: VoterRunModes, action: Action): VoterRunModes {
   if (action.kind === 'wait' && action.until === 'voterCaughtUp' && action.broker !== null)
     return new Map([...voters, [action.broker, 'combined']])
   if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return voters
@@ -50,7 +53,7 @@ export function voterStatesAfter(voters: VoterStates, action: Action): VoterStat
  * The stopped combined nodes that can vote again. The list begins with those that a step has already asked to run as
  * controllers only, and ends with those whose disks are not intact.
  */
-function startable({ hosts, incident }: World, voters: VoterStates): number[] {
+function startable({ hosts, incident }: World, voters: VoterRunModes): number[] {
   const rank = (id: number): number => {
     const disks = hosts.get(id)?.disks
     if (disks?.pending.some((fact) => fact.disks !== 'intact') === true) return 3
@@ -64,7 +67,7 @@ function startable({ hosts, incident }: World, voters: VoterStates): number[] {
 }
 
 /** Asks to start enough nodes as controllers only. That is always safe for the logs: no broker registers, so none can lead. */
-export function restoreQuorumStep(world: World, voters: VoterStates, problem: string): ProposedStep {
+export function restoreQuorumStep(world: World, voters: VoterRunModes, problem: string): ProposedStep {
   const { running, needed } = countVoters(voters)
   const lacking = Math.max(0, needed - running.filter((id) => voters.get(id) === 'combined').length)
   const nodes = startable(world, voters)
@@ -89,7 +92,7 @@ export function restoreQuorumStep(world: World, voters: VoterStates, problem: st
  */
 export function stoppedVoterThatRestoresQuorum(
   { reading, incident }: Pick<World, 'reading' | 'incident'>,
-  voters: VoterStates,
+  voters: VoterRunModes,
 ): number | null {
   if (reading.snapshot.brokers.some(({ state }) => state === 'unreachable')) return null
   const { asked, copies = [] } = incident.progress
@@ -112,7 +115,7 @@ export function worksOnNodeWithoutQuorum(node: number | null, action: Action): b
  * broker is up is behind only briefly, after its own restart or an election among the controllers. Example: node 3 has
  * just restarted, and node 2 is next. Restarting node 2 now could end the quorum, but a moment later it cannot.
  */
-function waitForLaggingVoter({ hosts, settled }: World, voters: VoterStates, node: number): ProposedStep | null {
+function waitForLaggingVoter({ hosts, settled }: World, voters: VoterRunModes, node: number): ProposedStep | null {
   if (!stopEndsQuorum(voters, node)) return null
   for (const [broker, runs] of voters) {
     const action = { kind: 'wait', until: 'voterCaughtUp', broker } as const
@@ -126,7 +129,7 @@ function waitForLaggingVoter({ hosts, settled }: World, voters: VoterStates, nod
  * Adapts a stop or a start so that a majority of the voters keeps running. Example: nodes 1, 2 and 3 are voters, and 3
  * is down. Stopping broker 1 would end the quorum, so the step also starts node 1 again as a controller only.
  */
-export function adaptedToKeepQuorum(world: World, voters: VoterStates, proposed: ProposedStep): ProposedStep {
+export function adaptedToKeepQuorum(world: World, voters: VoterRunModes, proposed: ProposedStep): ProposedStep {
   const { action, accept = [] } = proposed
   if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return proposed
   const { broker } = action

@@ -6,9 +6,9 @@ import {
   adaptedToKeepQuorum,
   restoreQuorumStep,
   stoppedVoterThatRestoresQuorum,
-  type VoterStates,
+  type VoterRunModes,
+  voterRunModesOf,
   voterStatesAfter,
-  voterStatesOf,
   worksOnNodeWithoutQuorum,
 } from './quorum-rules.js'
 import { nextStepsFromRules } from './rules.js'
@@ -21,13 +21,13 @@ import type { World } from './world.js'
  * the logs alone. The safeguards then use this state to adapt those steps.
  */
 export interface VotersAndUnconfirmedStops {
-  readonly voters: VoterStates
+  readonly voters: VoterRunModes
   readonly unheld: UnconfirmedStops
 }
 
 export function votersAndUnconfirmedStopsOf(world: World): VotersAndUnconfirmedStops {
   return {
-    voters: voterStatesOf(world.reading.snapshot, world.incident.progress.voters),
+    voters: voterRunModesOf(world.reading.snapshot, world.incident.progress.voters),
     unheld: stoppedBrokersThatMayRestart(world),
   }
 }

@@ -4,7 +4,7 @@ import type { Alarm } from '../../incident/detectors/alarm.js'
 import { replacedDisks } from '../../incident/detectors/replaced-disks.js'
 import { emptiedBrokersSafeToStart, emptiedBrokersUnsafeToStart } from '../../incident/detectors/seen-empty.js'
 import {
-  isControllerUncleanSettingUnknown,
+  mayElectUncleanlyByControllerSetting,
   topicsOpenToUncleanElection,
 } from '../../incident/detectors/unclean-elections.js'
 import { unreadLogsToSaveBeforeStart } from '../../incident/detectors/unread-disks-advice.js'
@@ -25,7 +25,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
   const { remembered } = incident
   const status = statusOf(reading)
   const context = clusterContext(snapshot)
-  const byController = status.offline.filter((state) => isControllerUncleanSettingUnknown(state, context, snapshot))
+  const byController = status.offline.filter((state) => mayElectUncleanlyByControllerSetting(state, context, snapshot))
   return {
     cluster: clusterToJson(snapshot, name),
     offlinePartitions: status.offline.map((state) => ({

@@ -18,8 +18,8 @@ export type DiskState = (typeof DISK_STATES)[number]
  * - returned: the broker runs with the declared disks.
  * - past: the broker has stopped again since, so the declaration is only history.
  */
-export const DECLARATION_PHASES = ['failed', 'down', 'returned', 'past'] as const
-type DeclarationPhase = (typeof DECLARATION_PHASES)[number]
+export const DECLARATION_LIFECYCLE = ['failed', 'down', 'returned', 'past'] as const
+type DeclarationPhase = (typeof DECLARATION_LIFECYCLE)[number]
 
 /** A fact about a broker's disks that the cluster cannot show. */
 export interface Declaration {

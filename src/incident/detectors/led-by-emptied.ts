@@ -18,7 +18,7 @@ import {
   type BrokerStates,
   firstRecordAgeByEpoch,
   hasLeadershipStayedInIsr,
-  mayHaveEmptiedLeader,
+  mayHaveEmptiedLeaderAndUnavailableReplica,
   unavailableReplicasOf,
 } from './led-to-read.js'
 import { haveReplicasKeptDisks } from './replaced-disks.js'
@@ -217,7 +217,10 @@ function judgeLeader(
     )
     return hadNothing ? 'maybeEmptied' : 'emptied'
   }
-  if (!mayHaveEmptiedLeader(state, brokers) || hasLeadershipStayedInIsr(state, brokers, known.controllers))
+  if (
+    !mayHaveEmptiedLeaderAndUnavailableReplica(state, brokers) ||
+    hasLeadershipStayedInIsr(state, brokers, known.controllers)
+  )
     return 'well'
   // An unread leader is reported only if it is alone in the ISR. Otherwise a later reading tries again.
   if (log === null) return alone ? 'unread' : 'well'

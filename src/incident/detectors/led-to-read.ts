@@ -32,7 +32,7 @@ function isUnavailable(id: number, { isr, offlineReplicas }: PartitionState, bro
  * Whether the partition could have an emptied leader, and has an unavailable replica that would then hold the only
  * records. This test must stay cheap, because every reading runs it on all partitions.
  */
-export function mayHaveEmptiedLeader(state: PartitionState, brokers: BrokerStates): boolean {
+export function mayHaveEmptiedLeaderAndUnavailableReplica(state: PartitionState, brokers: BrokerStates): boolean {
   const { leader, leaderEpoch, replicas } = state
   return (
     leader !== null &&
@@ -50,7 +50,9 @@ export function partitionsToCheckForEmptiedLeader(
   brokers: BrokerStates,
 ): PartitionState[] {
   return partitions.filter(
-    (state) => mayHaveEmptiedLeader(state, brokers) && !hasLeadershipStayedInIsr(state, brokers, controllers),
+    (state) =>
+      mayHaveEmptiedLeaderAndUnavailableReplica(state, brokers) &&
+      !hasLeadershipStayedInIsr(state, brokers, controllers),
   )
 }
 

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { nodeClusterStore, type StoredFormat, storedAt } from '../../lib/files/node-cluster-store.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { readStrictJson } from '../../lib/strict-json.js'
-import { DECLARATION_PHASES, type Declaration, DISK_STATES } from './declarations.js'
+import { DECLARATION_LIFECYCLE, type Declaration, DISK_STATES } from './declarations.js'
 import type { RememberedFacts } from './remembered.js'
 import { hasNothingToRemember, NOTHING_REMEMBERED, type RememberedFactsStore } from './remembered.js'
 
@@ -45,7 +45,7 @@ const declaration = z.object({
   mounts: z.array(z.string()),
   at: date,
   by: z.enum(['operator', 'stop']),
-  phase: z.enum(DECLARATION_PHASES),
+  phase: z.enum(DECLARATION_LIFECYCLE),
   lastLed: z.array(z.object({ topic: z.string(), partition: z.int(), leaderEpoch: z.int() })).nullable(),
   mountAsked: z.literal(true).exactOptional(),
   isOldDiskBack: z.literal(true).exactOptional(),

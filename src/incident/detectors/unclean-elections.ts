@@ -51,7 +51,7 @@ export function replicasAtRiskOfUncleanElection(
  * Whether an unclean election of this partition cannot be ruled out: the topic's setting is unknown, the partition is
  * offline, and no running replica can be elected cleanly.
  */
-export function isUncleanSettingUnknown(state: PartitionState, context: UncleanContext): boolean {
+export function mayElectUncleanlyByUnknownSetting(state: PartitionState, context: UncleanContext): boolean {
   return (
     (context.topicConfigs.get(state.topic)?.uncleanLeaderElection ?? null) === null &&
     hasNoCleanCandidate(state, context)
@@ -102,7 +102,7 @@ export function topicsOpenToUncleanElection(
  * Whether a dedicated controller may allow unclean elections although the brokers report them as off. Unless the topic
  * or the cluster has a dynamic value, the controller uses its own server.properties, which no broker reports.
  */
-export function isControllerUncleanSettingUnknown(
+export function mayElectUncleanlyByControllerSetting(
   state: PartitionState,
   context: UncleanContext,
   { quorum, brokers }: Pick<ClusterSnapshot, 'quorum' | 'brokers'>,
@@ -111,7 +111,7 @@ export function isControllerUncleanSettingUnknown(
   const config = context.topicConfigs.get(state.topic)
   if (!separate || config?.uncleanLeaderElection !== false || config.uncleanLeaderElectionOfBroker !== true)
     return false
-  return isUncleanSettingUnknown(state, { ...context, topicConfigs: new Map() })
+  return mayElectUncleanlyByUnknownSetting(state, { ...context, topicConfigs: new Map() })
 }
 
 /** A partition that an unclean election may harm. */

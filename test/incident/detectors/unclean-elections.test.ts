@@ -3,8 +3,8 @@ import { startFindings } from '../../../src/cli/json/start-advice.js'
 import { alarmsForbidStarts, brokersToStopForAlarms } from '../../../src/incident/detectors/alarm.js'
 import { alarmsFromFindings } from '../../../src/incident/detectors/alarms.js'
 import {
-  isControllerUncleanSettingUnknown,
-  isUncleanSettingUnknown,
+  mayElectUncleanlyByControllerSetting,
+  mayElectUncleanlyByUnknownSetting,
   uncleanElectionWarningLines,
 } from '../../../src/incident/detectors/unclean-elections.js'
 import type { PartitionEvidence, ReplicaRead } from '../../../src/kafka/cluster/replica-log.js'
@@ -191,14 +191,14 @@ describe('unclean elections while the last leader is down', () => {
 
   it('are unknown where the configuration was not read: of a replica that is up, or that starts', () => {
     const { evidence, context } = offline(null, [log(2, 13)])
-    expect(isUncleanSettingUnknown(evidence.state, context)).toBe(true)
-    expect(isUncleanSettingUnknown(evidence.state, { ...context, topicConfigs: new Map() })).toBe(true)
+    expect(mayElectUncleanlyByUnknownSetting(evidence.state, context)).toBe(true)
+    expect(mayElectUncleanlyByUnknownSetting(evidence.state, { ...context, topicConfigs: new Map() })).toBe(true)
     for (const known of [offline(false, [log(2, 13)]), offline(true, [log(2, 13)])]) {
-      expect(isUncleanSettingUnknown(known.evidence.state, known.context)).toBe(false)
+      expect(mayElectUncleanlyByUnknownSetting(known.evidence.state, known.context)).toBe(false)
     }
     const noneAlive = offline(null, [])
-    expect(isUncleanSettingUnknown(noneAlive.evidence.state, noneAlive.context)).toBe(true)
-    expect(isUncleanSettingUnknown({ ...evidence.state, leader: 2 }, context)).toBe(false)
+    expect(mayElectUncleanlyByUnknownSetting(noneAlive.evidence.state, noneAlive.context)).toBe(true)
+    expect(mayElectUncleanlyByUnknownSetting({ ...evidence.state, leader: 2 }, context)).toBe(false)
   })
 
   it('are unknown where brokers tell their own value, and the controllers are others', () => {
@@ -217,13 +217,16 @@ describe('unclean elections while the last leader is down', () => {
       error: null,
     }))
     const quorum = (leader: number) => ({ leader, highWatermark: 0, voters: [], observers: new Map() })
-    expect(isControllerUncleanSettingUnknown(evidence.state, ofBroker, { quorum: quorum(100), brokers })).toBe(true)
+    expect(mayElectUncleanlyByControllerSetting(evidence.state, ofBroker, { quorum: quorum(100), brokers })).toBe(true)
     // Set for the topic or the cluster; a broker that is the controller; ZooKeeper mode.
-    expect(isControllerUncleanSettingUnknown(evidence.state, context, { quorum: quorum(100), brokers })).toBe(false)
-    expect(isControllerUncleanSettingUnknown(evidence.state, ofBroker, { quorum: quorum(2), brokers })).toBe(false)
-    expect(isControllerUncleanSettingUnknown(evidence.state, ofBroker, { quorum: null, brokers })).toBe(false)
+    expect(mayElectUncleanlyByControllerSetting(evidence.state, context, { quorum: quorum(100), brokers })).toBe(false)
+    expect(mayElectUncleanlyByControllerSetting(evidence.state, ofBroker, { quorum: quorum(2), brokers })).toBe(false)
+    expect(mayElectUncleanlyByControllerSetting(evidence.state, ofBroker, { quorum: null, brokers })).toBe(false)
     expect(
-      isControllerUncleanSettingUnknown({ ...evidence.state, leader: 2 }, ofBroker, { quorum: quorum(100), brokers }),
+      mayElectUncleanlyByControllerSetting({ ...evidence.state, leader: 2 }, ofBroker, {
+        quorum: quorum(100),
+        brokers,
+      }),
     ).toBe(false)
   })
 })
