@@ -59,7 +59,7 @@ export function anyLogHasRecords(evidences: Iterable<PartitionEvidence>): boolea
   return false
 }
 
-/** Almost every cluster that has been used has an internal topic, usually `__consumer_offsets`. */
+/** A cluster without an internal topic may be new, since almost every used cluster has `__consumer_offsets`. */
 export function hasInternalTopic({
   partitions,
   internalTopics,

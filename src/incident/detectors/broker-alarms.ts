@@ -39,7 +39,7 @@ export interface EmptyOrShortLogMayLeadAlarm {
 /** What Kafka's next election would do to an offline partition in which a running broker may become leader. */
 export interface PredictedElection extends TopicPartition {
   readonly effect: Extract<LeaderEffect, { kind: 'leads' | 'unknown' }>
-  /** Whether the new leader would lack records that other replicas hold. */
+  /** Whether the new leader would lack records that other replicas hold. It is false if `unclean` is set. */
   readonly harmful: boolean
   /** Whether the new leader was also the partition's last leader. */
   readonly ledLast: boolean
@@ -202,7 +202,7 @@ export function stoppingCostText(
   return `Stopping ${them} takes ${more} offline${below}${until}.${unknown}`
 }
 
-/** Finds the running brokers that Kafka may elect although their logs were not read, so the harm is unknown. */
+/** Finds the running brokers that Kafka may elect with unread logs, except where the unclean election alarm applies. */
 export function possibleLeadersWithUnreadLogs(
   elections: readonly PredictedElection[],
 ): ReadonlyMap<number, readonly TopicPartition[]> {

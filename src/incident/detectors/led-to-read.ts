@@ -99,7 +99,7 @@ export function firstRecordAgeOfLeader({ leaderEpoch }: PartitionState, start: L
   return start.epoch === null ? 'begins' : firstRecordAgeByEpoch(start.epoch, leaderEpoch)
 }
 
-/** Classifies a log that starts at offset 0 by the epoch of its first record. See `FirstRecordAge`. */
+/** Classifies a log that starts at offset 0 (see `FirstRecordAge`). A first record of epoch 0 or 1 is never `late`. */
 export function firstRecordAgeByEpoch(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
   if (firstEpoch >= leaderEpoch) return 'begins'
   return firstEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstEpoch >= leaderEpoch - LATE_EPOCHS ? 'late' : 'older'

@@ -99,9 +99,11 @@ export function updateSeenEmptyLogs(
       const log = logOfLeader(state, evidence)
       const lossKnownEpoch = knownLosses.get(partitionName(one))
       const settled = log !== null && isSettled(broker, seen, state, log)
-      // Another replica may have been truncated to offset 0 since it was last read. `held` still has that replica's
-      // earlier log end, so the replica gets an entry of its own, which marks it as empty.
       const leadsEmpty = !settled && log?.logEndOffset === 0 && log.broker !== broker && lossKnownEpoch === undefined
+      // `held` has the highest log end that was read on each other replica. A replica that had records and now ends at
+      // offset 0 still looks complete there, so it gets an entry of its own, which marks it as empty. This applies only
+      // if the partition is offline, or if another broker leads it with an empty log and the loss is neither settled
+      // nor reported (`leadsEmpty`).
       for (const { broker: cut, logDir } of state.leader === null || leadsEmpty ? emptiedSince(held, evidence) : []) {
         note(cut, now, { ...partitionAtEpoch(state), replicas: state.replicas, logDir, held: [] })
       }
@@ -296,10 +298,10 @@ interface Sighting {
 }
 
 /**
- * Collects the empty logs to remember from one reading: the logs that alarms name, the logs of leaders that may have
- * been emptied, and the logs of the in-sync followers of any certainly or possibly emptied leader. It also adds any
- * empty log of an offline partition for which another replica has records, because a change of the ELR or the next
- * election can make that log just as dangerous.
+ * Collects the empty logs to remember from one reading: the logs that the `EMPTY_LOG_ALARMS` name, the logs of leaders
+ * that may have been emptied, and the logs of the in-sync followers of any certainly or possibly emptied leader. It
+ * also adds any empty log of an offline partition for which another replica has records, because a change of the ELR or
+ * the next election can make that log just as dangerous.
  */
 function sightings(
   alarms: readonly Alarm[],
@@ -318,7 +320,8 @@ function sightings(
     for (const partition of partitions) {
       const evidence = evidenceOf(partition)
       const log = logReadFromBroker(broker, evidence)
-      // For a broker that does not lead yet, the log must be empty. If it was not read, the alarm's code decides.
+      // If the broker does not lead yet, only an empty log is remembered. An unread log counts as empty unless the
+      // alarm is `shorterLogMayLead`.
       const isEmpty = log === null ? code !== 'shorterLogMayLead' : isEmptyLog(log)
       if (code !== 'emptyLogLeads' && !isEmpty) continue
       add(sightingOf(broker, partition, log, evidence))

@@ -116,7 +116,7 @@ export function seenEmptyPartitionNames(seen: readonly BrokerSeenEmpty[]): Reado
   return new Set(seen.flatMap(({ partitions, elected }) => [...partitions, ...elected].map(partitionName)))
 }
 
-/** The down or fenced brokers that may lead with an empty log if they start. Running ones have an alarm instead. */
+/** The brokers that are not `up` and may lead with an empty log if they start. Those that are up have an alarm. */
 export function emptiedBrokersUnsafeToStart(
   seen: readonly BrokerSeenEmpty[],
   { brokers }: Pick<ClusterSnapshot, 'brokers'>,
@@ -126,7 +126,7 @@ export function emptiedBrokersUnsafeToStart(
 }
 
 /**
- * The down or fenced brokers whose emptied logs are no longer a danger, because they refill from the leaders after a
+ * The brokers that are not `up` and whose emptied logs are no danger, because they refill from the leaders after a
  * start. Logs with nothing to refill are left out: their partition was never written to, or its records are lost.
  */
 export function emptiedBrokersSafeToStart(

@@ -27,7 +27,7 @@ type UncleanContext = Pick<PlanningContext, 'brokers' | 'topicConfigs'>
 /**
  * Returns the replicas that may lose records if the controller holds an unclean election by itself. Example: broker 1
  * is down with 15 records, and broker 2 is up with 13. Kafka elects broker 2, so the result is [1]. Returns null if the
- * topic forbids unclean elections, the winner comes from the ISR or ELR, or nothing can be lost.
+ * topic's setting is off or unknown, the winner comes from the ISR or ELR, or nothing can be lost.
  */
 export function replicasAtRiskOfUncleanElection(
   effect: LeaderEffect,
@@ -65,9 +65,9 @@ function hasNoCleanCandidate(state: PartitionState, { brokers }: Pick<UncleanCon
 
 /**
  * Finds the partitions that may get an unclean election once the brokers in `stopped` stop, or when any broker starts.
- * Their topic allows unclean elections, and they are either offline without a clean candidate or have their whole ISR
- * in `stopped`. The controller then elects any replica that is up, however short its log, or else the first replica
- * that starts.
+ * Their topic allows unclean elections, they have several replicas, and they are either offline without a clean
+ * candidate or have their whole ISR in `stopped`. The controller then elects any replica that is up, however short its
+ * log, or else the first replica that starts.
  */
 export function partitionsOpenToUncleanElection(
   stopped: ReadonlySet<number>,
@@ -99,8 +99,9 @@ export function topicsOpenToUncleanElection(
 }
 
 /**
- * Whether a dedicated controller may allow unclean elections although the brokers report them as off. Unless the topic
- * or the cluster has a dynamic value, the controller uses its own server.properties, which no broker reports.
+ * Whether a dedicated controller may elect a leader uncleanly although the brokers report the setting as off. The
+ * partition must be offline, with no running replica that can be elected cleanly. Unless the topic or the cluster has a
+ * dynamic value, the controller uses its own server.properties, which no broker reports.
  */
 export function mayElectUncleanlyByControllerSetting(
   state: PartitionState,

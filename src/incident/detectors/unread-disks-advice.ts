@@ -5,7 +5,7 @@ import { declaresAllDisksLost } from './declarations.js'
 import type { RememberedFacts } from './remembered.js'
 import { type UnreadDisk, unreadLogsTruncatedByStart } from './unread-disks.js'
 
-/** Lists, for each broker, the logs that elections left unread and that its next start would truncate. */
+/** Lists the unread logs that each broker's next start would truncate, unless all its disks are declared lost. */
 export function unreadLogsToSaveBeforeStart(
   { unreadDisks, declarations = [] }: RememberedFacts,
   snapshot: ClusterSnapshot,

@@ -77,7 +77,7 @@ function unreadReplicasThatMayHoldMore({ state, replicas }: PartitionEvidence, l
     if (replica.kind === 'read' || replica.broker === leader) return []
     const { shown, onDisk } = replica
     const lostOnDisk = onDisk !== undefined && elected?.kind === 'read' ? lossOnDisk(elected, onDisk) : null
-    // If the log was read from its disk, the comparison with the elected log decides.
+    // If the log was read from its disk, the comparison with the elected log decides, unless it is inconclusive.
     if (lostOnDisk?.offsets === 0) return []
     if (lostOnDisk !== null && lostOnDisk.ranges.length > 0) return replica.broker
     // A leader from the ISR or ELR has every committed record, so replicas that had fallen behind do not count.
@@ -118,7 +118,8 @@ export function disksStillUnread(disks: readonly UnreadDisk[], snapshot: Metadat
   return withoutLogsWhere(disks, snapshot, ({ broker, report, state: brokerState }, one, state) => {
     // The topic was deleted and created again.
     if (!sameTopic(one, state.topicId)) return true
-    // If the leader of the very next epoch is an unread replica, that replica returned before the planned election.
+    // If the leader of the very next epoch is an unread replica, that replica returned before the planned election. The
+    // election did not take place, so all logs that were noted for it are dropped.
     const cameBack = typeof state.leader === 'number' && unread.has(logKey(state.leader, report, one))
     if (cameBack && state.leaderEpoch === one.leaderEpoch + 1) return true
     // A running broker deletes a replica that was reassigned away from it.
@@ -209,7 +210,8 @@ export function withoutSavedLogs(
     if (of !== broker || log === undefined) return false
     const { leaderEpoch } = log.leaderLog
     if (leaderEpoch === undefined) return report === path
-    // Several plans may have been made at one epoch, and only one of them was run.
+    // Several plans may have been made at one epoch, and only one of them was run. The save therefore counts only if
+    // the disk was compared with the leader that was really elected, or if that leader was not stored.
     if (one.leaderEpoch === leaderEpoch) return one.electedLeader === undefined || one.electedLeader === log.leader
     return one.leaderEpoch < leaderEpoch
   })

@@ -40,7 +40,10 @@ export function detectWipeSinceSeenEmpty({
   return lacksOldRecords(seen, log) ? [wipedPartition(broker, seen, seenAt, now)] : []
 }
 
-/** Whether an emptied replica rejoined the ISR without ever leading, and so cannot have truncated any other log. */
+/**
+ * Whether an emptied replica rejoined the ISR without ever leading, and so cannot have truncated any other log. It is
+ * false if another replica was seen with records, because the leader's log must then show whether they survived.
+ */
 export function hasCaughtUpAsFollower(
   broker: number,
   seen: SeenEmptyPartition,

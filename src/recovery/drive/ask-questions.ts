@@ -28,7 +28,7 @@ export async function askQuestions(
         const { text } = await recordDiskDeclaration(latest.assessment, statement, latest.ports, [question.step])
         operator.progress({ type: 'result', isDone: true, text })
       } catch (error) {
-        // A mistyped path or a wrong answer is no reason to leave the recovery.
+        // A mistyped path or a wrong answer ends the recovery only if no person is there to correct it.
         const isMistake = error instanceof InputFileError || error instanceof RefusedError
         if (!isMistake || !operator.takesTimeToAnswer) throw error
         operator.progress({ type: 'result', isDone: false, text: error.message })
@@ -43,7 +43,7 @@ export async function askQuestions(
 }
 
 function belongsInForm(step: Step, steps: readonly Step[]): boolean {
-  // The target of a copy can be chosen only after the disks are read.
+  // The question about a copy's target is left out, because it can be answered only after the disks are read.
   if (step.action.kind !== 'declare' || step.action.question === 'copy') return false
   if (step.action.question !== 'mount') return true
   // The question about the state of a disk already asks where it is mounted.

@@ -47,12 +47,12 @@ export class AwaitedHostSteps {
     if (!isStepOnHost(step) || this.has(step)) return false
     const key = startKey(step)
     const wasStarted = this.performed.some((done) => done.step.id !== step.id && startKey(done.step) === key)
-    // A voter that this run started has exited. Do not start it again, so that `startBlockersAssumingDisks` can report the failure.
+    // A voter that this run started has exited. It is not started again, so that `checkStart` can report the failure.
     if (step.kind === 'restoreQuorum' && wasStarted && this.#starts.has(key)) return false
     const ran = pendingStopOrStartCommand(step, assessment)
     if (ran === null) return true
     // A script that was killed and rerun requests the same step again, while the command of its first run may still be
-    // working.
+    // working. An unattended run therefore repeats the command only after the time limit.
     const isOverdue = Date.now() - ran.at.getTime() > timeLimitMs
     if (isNamed && (isOverdue || this.operator.takesTimeToAnswer)) {
       this.operator.progress({ type: 'note', text: ran.text })

@@ -64,7 +64,8 @@ export function stepConfirmationPhrase(
 ): string | null {
   const { kind, partitions, accept } = step
   const isRepeated = command !== null && pendingStopOrStartCommand(step, assessment) !== null
-  // Only the preview of a replay shows whether anything is left to send: producers may have sent the records again.
+  // A replay whose preview finds nothing to send needs no phrase. The forecast cannot show that case, in which
+  // producers have already sent the records again, for example.
   if ((!isRisky(forecast) && !isRepeated) || replay?.records === 0) return null
   if (kind === 'stop' || kind === 'start')
     return `${command?.name ?? kind} broker ${step.broker}${isRepeated ? ' again' : ''}`

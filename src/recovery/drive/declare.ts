@@ -52,7 +52,8 @@ export async function recordDiskDeclaration(
     : { mounts: [], named: statement.logDirs.map((path) => brokerPath(path, broker, snapshot)) }
   const isUp = state === 'up'
   const open = known.failedDirs.filter((path) => !known.pending.some(({ logDir }) => logDir === path))
-  // If the broker runs or was stopped by a step, a statement without paths is about its failed directories only.
+  // If a broker with failed directories runs or was stopped by a step, a statement without paths is about those
+  // directories only, unless it answers the question about the disks that the broker has returned with.
   const isAboutFailed = (isUp || known.isAsLastRead) && known.failedDirs.length > 0 && !isAsked('returned')
   const unnamed = isAboutFailed ? failedDirsMeant(open, known, disks) : [null]
   const scopes: readonly (string | null)[] = named.length > 0 ? named : unnamed

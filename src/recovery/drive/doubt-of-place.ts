@@ -36,7 +36,8 @@ export async function whyLogDirsMayBeWrong(
   for (const path of [...(await reportedPaths(assessment, broker, stores)), ...(await loggedPaths(disks, broker))]) {
     const own = await real(hostPath(broker, path))
     reported.add(own)
-    // A container has its directories under other paths than its host, so the path alone contradicts nothing.
+    // A container has its directories under other paths than its host. A reported path that was not read therefore
+    // raises a doubt only if its meta.properties names this broker.
     const meta = read.includes(own) ? null : await metaIn(disks, own).catch(unusable)
     if (meta?.broker === broker) return `the cluster has reported ${path}, which is still a directory of this broker`
   }

@@ -280,7 +280,7 @@ export class Driver<R extends AssessedCluster> {
   async #beginOnHost(step: Step, first: R): Promise<StepAttemptResult> {
     const { operator, session } = this
     const { assessment } = first
-    // A fenced broker may still be recovering its logs, and a restart would begin that recovery again.
+    // If a fenced broker is still recovering its logs, the driver waits, since a restart would repeat that recovery.
     const isRestart = step.action.kind === 'start' && step.action.isFenced
     if (isRestart && (await this.#awaited.checkStart(step, assessment, () => session.portsAt(first))) === 'loading') {
       this.#awaited.add(step)
@@ -364,7 +364,8 @@ export class Driver<R extends AssessedCluster> {
     // If a host's disks could not be read, the next step asks the operator about them instead.
     if (outcome.isDone || isHostInspectionStep(step)) return 'next'
     if (step.kind === 'fix' && !operator.takesTimeToAnswer) return 'byHand'
-    // The first failure may only mean that a partition changed meanwhile, so the driver reads again. A second one stops it.
+    // A failure may only mean that a partition changed meanwhile, so the driver reads again. It stops instead if this
+    // run has performed the same step before, with any result.
     this.#announced = null
     return this.performed.filter((earlier) => earlier.step.id === step.id).length > 1 ? 'failed' : 'next'
   }

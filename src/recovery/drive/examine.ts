@@ -133,14 +133,15 @@ export async function examineBrokerDisks(
   const { clock, stop } = ports
   const asked = incident.progress.asked?.step
   const isOnHost = mounts.some((path) => parseHostPath(path) !== null)
-  // A broker is fenced early in its shutdown, so the code below waits for it to release its directory locks. On a host,
-  // it waits only if a step stopped the broker. Otherwise a broker that holds its locks is more likely to be starting.
   const isStarting = asked?.kind === 'start' && asked.broker === broker
-  // A node that keeps running as a controller never releases the lock of its metadata directory, so that is not awaited.
+  // A node that keeps running as a controller never unlocks its metadata directory, so it is not awaited on its host.
   const votes = incident.progress.voters?.some(
     ({ id, isAsked, aloneSince }) => id === broker && (isAsked ?? aloneSince),
   )
   const mayBeStopping = !isOnHost || (brokerDisksLookup(incident)(broker).isAsLastRead && votes !== true)
+  // A broker is fenced early in its shutdown, so this waits for it to release its directory locks, unless a step has
+  // asked for its start. On a host, it waits only if a step stopped the broker. Otherwise a broker that holds its locks
+  // is more likely to be starting.
   if (mayBeStopping && !isStarting) await awaitRelease(disks, await pathsOf(disks, mounts), clock, stop)
   const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'go on once it is up or has stopped' })
   const layout = isOnHost ? await disks.layoutOf(broker) : null
@@ -187,7 +188,7 @@ export async function performInspect(
     const owner = `broker ${other.broker} of cluster ${other.clusterId ?? clusterId}`
     throw new InputFileError(`${other.path}: now belongs to ${owner}; mount the disk of broker ${broker} there`)
   }
-  // A mount may be a disk image, whose owner and free space say nothing about the broker's real disk.
+  // These faults are ignored: a mount may be an image, whose owner and free space say nothing about the real disk.
   const ofImage: readonly DiagnosedFault['code'][] = ['denied', 'full', 'noInodes', 'readOnly']
   const faults = findings.filter(
     (one) => needsRemedyBeforeStart(one) && one.reaction !== 'empty' && !ofImage.includes(one.code),

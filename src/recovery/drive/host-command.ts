@@ -52,7 +52,8 @@ export function hostCommandOf(
   const refusal = manualStepReason(action, roles !== null)
   if (refusal !== null) return refusal
   if (stops.some(({ kind }) => kind !== 'command')) return 'The profile has no stop command that fits this step'
-  // The start command is written for brokers. On a host with both a controller and a broker, it would start the broker.
+  // On a host with both a controller and a broker, a start command without `{broker}` would start the broker, so it is
+  // not used for the controller.
   const isShared =
     start?.node.isBroker === false && reading.snapshot.brokers.some(({ host }) => host === start.node.host)
   if (isShared && repairCommands?.start?.some((word) => word.includes('{broker}')) !== true)
@@ -66,8 +67,9 @@ export function hostCommandOf(
 }
 
 /**
- * How the step changes the node's roles. A combined node starts as a controller only if the program can edit its
- * server.properties. The broker role is restored only if the timeline shows that this program removed it.
+ * How the step changes the node's roles. A combined node is switched to the controller role alone, provided that the
+ * program can edit its server.properties. The broker role is restored only if the timeline shows that this program
+ * removed it.
  */
 function rolesOf(
   action: Action,

@@ -88,7 +88,7 @@ function refuseForeignOrOutdated(assessment: Assessment, inspection: Inspection,
   if (clusterId !== null && clusterId !== snapshot.clusterId) {
     throw refusal(`is of cluster ${clusterId}, not of ${snapshot.clusterId}`, 'otherCluster')
   }
-  // A dead broker disappears from the metadata once it has no replica left, but its disk may still hold records.
+  // Declared brokers count too: a dead broker without replicas leaves the metadata, but its disk may hold records.
   const declared = (assessment.incident.remembered.declarations ?? []).map((fact) => fact.broker)
   const ids = [...new Set([...snapshot.brokers.map(({ id }) => id), ...declared])].sort((a, b) => a - b)
   if (!ids.includes(broker)) throw refusal(`is of broker ${broker}, and the cluster has brokers ${ids.join(', ')}`)
@@ -126,7 +126,8 @@ export async function compareDiskWithLeaders(
   const own = replicaFoldersIn(inspection, states).filter(
     (replica) => hasAnyFolder(replica) || replica.state.replicas.includes(broker),
   )
-  // On a stopped broker's host all remaining directories are read, so a log that is not found was on an emptied disk.
+  // On a stopped broker's host, all remaining directories are read. So if one of its disks is declared emptied, a log
+  // that is not found is assumed to have been on that disk.
   const isRestEmptied =
     !isUp &&
     mounts.some((path) => parseHostPath(path) !== null) &&

@@ -30,7 +30,7 @@ export function kindOfBrokerStop(
   const epochs = new Set(dirs.map(({ cleanShutdown }) => cleanShutdown?.brokerEpoch ?? null))
   const [epoch, ...others] = [...epochs].filter((one) => one !== null)
   if (epoch === undefined) {
-    // Before 3.7, and with ZooKeeper, there are no epochs in markers, no directory ids and no ELR.
+    // Before 3.7, and with ZooKeeper, markers have no epochs. A directory id or an ELR rules out such a broker.
     const writesEpochs =
       dirs.some(({ directoryId }) => directoryId !== null) || partitions.some(({ elr }) => elr?.length)
     // On a broker that writes epochs, markers without one are from a start that never registered.

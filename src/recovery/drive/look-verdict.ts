@@ -42,7 +42,7 @@ export async function judgeDisks(
   const doubt = isPlaceKnown ? null : await whyLogDirsMayBeWrong(assessment, examined, stores)
   if (doubt !== null) return { ...undecided, doubt }
   const state = diskStateOf(assessment, examined, pending)
-  // Until its fault is remedied, a log that Kafka would not load reads as an empty one.
+  // A log that Kafka would not load reads as an empty one, so no log is recorded until such faults are remedied.
   const mayHideLogs = logDir === null && faults.some((fault) => isRemediable(fault) || faultHidesRecords(fault))
   return { state, doubt, pending, areLogsUsable: state === 'intact' && !mayHideLogs }
 }
@@ -60,7 +60,8 @@ function diskStateOf(
   if (pending.some(({ disks }) => disks === 'readable')) return null
   // Any other declaration stays as it is, and the empty logs are recorded as they were read.
   if (pending.length > 0) return 'intact'
-  // Empty logs may be on a new disk on which the broker has run once, or of topics that no one has written to.
+  // Only disks that were all read and have no log at all count as emptied. Empty logs leave the state open: they may be
+  // on a new disk on which the broker has run once, or of topics that no one has written to.
   return logs.length === 0 && examined.isComplete ? 'emptied' : null
 }
 

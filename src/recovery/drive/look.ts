@@ -33,7 +33,10 @@ export function isHostInspectionStep({ action }: Step): boolean {
   return action.kind === 'inspect' && action.look !== undefined
 }
 
-/** Starts reading the hosts of the other stopped brokers in the background. Returns this step's prefetched result, if any. */
+/**
+ * If `step` reads a host's disks, this starts reading the hosts of the other stopped brokers in the background. Returns
+ * this step's prefetched result, if any.
+ */
 export function prefetchHostInspections(
   early: PrefetchedHostInspections,
   assessment: Assessment,

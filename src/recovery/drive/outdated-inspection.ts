@@ -83,7 +83,8 @@ export function evidenceOfLogNewerThanInspection(
   const { broker } = inspection
   const { partitions, disks } = incident.progress
   const watched = new Map(partitions.map((partition) => [partitionName(partition), partition.logs]))
-  // A crash can lose records that were not flushed. It cannot lose a leader epoch, which is flushed at once.
+  // A crash can lose unflushed records, so a shorter log counts as evidence only if the logs were flushed. A missing
+  // leader epoch always counts, because epochs are flushed at once.
   const isFlushed = kindOfBrokerStop(reading.snapshot, inspection, false).isFlushed === true
   const imported = disks.find((disk) => disk.broker === broker)?.inspectedAt
   const isEarlier = imported !== undefined && new Date(inspection.inspectedAt) < imported

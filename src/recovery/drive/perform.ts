@@ -56,7 +56,7 @@ export async function performStep(
   return outcome
 }
 
-/** Leaves an optional step out for the rest of this incident. */
+/** Leaves an optional step or a save out for the rest of this incident. Skipping a save gives its records up. */
 export async function skipStep({ reading }: Assessment, step: Step, stores: IncidentStores): Promise<void> {
   if (!canSkipStep(step))
     throw new RefusedError('step', `step ${step.id} cannot be skipped: later steps are unsafe without it`)

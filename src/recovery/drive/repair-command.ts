@@ -78,7 +78,11 @@ export async function confirmAndRunRepairCommand(
   return result
 }
 
-/** Declares the directory intact or emptied, as the repair method implies, except in the cases that return early below. */
+/**
+ * Declares the directory intact or emptied, as the repair method implies, while it is offline or its broker is away. It
+ * declares nothing if the directory was seen emptied, all disks of the broker are lost, or the declaration adds
+ * nothing. It never declares a readable disk, or one with the only copy of a partition, as emptied.
+ */
 export async function declareDisksFromRepairMethod(
   { assessment, broker, path, phase, seenEmptiedAt, gate }: RepairFacts,
   method: RepairMethod | null,
