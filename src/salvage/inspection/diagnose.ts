@@ -37,7 +37,7 @@ export interface StartDiagnosis {
   readonly isCompared: boolean
 }
 
-/** The expectations for a broker whose cluster cannot be read: only its id and its host's layout are known. */
+/** The context for a broker whose cluster cannot be read: only its id and its host's layout are known. */
 export function startCheckContextWithoutCluster(broker: number, layout: Layout | null): StartCheckContext {
   return {
     broker,
@@ -113,8 +113,8 @@ function noDirectory({ path, code }: UnusableDir): DiagnosedFault {
 function findingsIn(dir: LogDirFacts, facts: BrokerFacts): DiagnosedFault[] {
   const all = findingsBy(dir, facts, true)
   if (!all.some(mayBeForeignDirectory)) return all
-  // The disk may belong to another broker, so only faults of its identity get a remedy. If such a remedy exists, faults
-  // that would destroy records are reported too, without remedies, so that they block the start.
+  // The disk may belong to another broker, so only the faults of its identity are reported. If one of them has a
+  // remedy, faults that would destroy records are reported too, without remedies, so that they block the start.
   const destructive = all.some((one) => mayBeForeignDirectory(one) && isRemediable(one))
     ? findingsBy(dir, facts, false)
     : []
@@ -133,7 +133,10 @@ function findingsBy(dir: LogDirFacts, facts: BrokerFacts, hasRemedies: boolean):
   })
 }
 
-/** Whether the fault means that the directory may belong to another broker, in which case its logs prove nothing. */
+/**
+ * Whether the fault means that the directory may belong to another broker, in which case its logs prove nothing. A
+ * fault with an automatic remedy does not count.
+ */
 export function mayBeForeignDirectory({ code, isAutomatic }: Pick<StartFault, 'code' | 'isAutomatic'>): boolean {
   return !isAutomatic && ['otherCluster', 'otherNode', 'noMeta', 'unformatted', 'held', 'noDirectory'].includes(code)
 }
@@ -170,13 +173,14 @@ function reactionToFailure(
   if (isOnlyDir || (dir === metadataDir && kafkaKind !== 'zookeeper')) return 'exits'
   // In ZooKeeper mode, Kafka 3.9 runs on without the directory and 2.8 exits. The disks do not show the version.
   if (kafkaKind === 'zookeeper') return 'unknown'
-  // On 3.9, a combined broker and controller that was killed also refuses the partitions of its other directories.
+  // On 3.9, a combined broker and controller that was killed also refuses the partitions of its other directories. So
+  // after an unclean stop, the outcome is known only for a node that is certainly not a controller.
   return role !== 'broker' && !dir.isCleanShutdown ? 'unknown' : 'offline'
 }
 
 /**
- * Whether the remedy is allowed. It must not write to a read-only mount. It also must not move a path that appears in
- * the broker's settings, or any parent of such a path.
+ * Whether the remedy is allowed. It must not write to a read-only mount. It also must not move a log directory, the
+ * metadata directory or server.log, or any parent of these.
  */
 function isPermitted({ changes }: Remedy, dir: LogDirFacts, { layout, dirs }: BrokerFacts): boolean {
   const configured = [
@@ -241,8 +245,8 @@ function predictStart(findings: readonly DiagnosedFault[], { dirs }: BrokerFacts
 }
 
 /**
- * Orders the changes of all remedies so that each can be made. Changes of ownership come first. Changes inside a folder
- * that another remedy moves are dropped, and the next diagnosis finds those faults again.
+ * Orders the changes of all remedies so that each can be made. Changes of ownership come first. Other changes directly
+ * inside a folder that a remedy moves are dropped, and the next diagnosis finds those faults again.
  */
 export function orderedRemedyChanges(findings: readonly DiagnosedFault[]): Change[] {
   const moved = new Set(

@@ -19,7 +19,7 @@ import {
 import { type BrokerFacts, isCurrentLogWithRecords, mayRevealDeletedRecords } from './scene.js'
 import type { LogDirFacts, LogFacts } from './start-facts.js'
 
-/** Kafka needs room for checkpoints and for the metadata log before it serves anything. */
+/** With less free space, a disk counts as full, as Kafka must write checkpoints and the metadata log to start. */
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
 
 /** The checks of a log directory's file system, and of the files and folders that lie beside its logs. */
@@ -33,7 +33,7 @@ export const LOG_DIR_CHECKS = {
     find: ({ path, space }) => faultIf(space.isReadOnly, path, null),
   },
   full: {
-    // After a clean stop, Kafka may start in the space that it frees by deleting its own files, and fail later.
+    // The outcome is unknown: after a clean stop, Kafka may free space by deleting its files, start, and fail later.
     reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is on a full disk',
     byHand: waysToMakeRoom,
@@ -56,8 +56,8 @@ export const LOG_DIR_CHECKS = {
       `The files do not show which user the broker runs as. If it is not ${user.uid}, the broker cannot use them afterwards.`,
     isMetFirst: true,
     find({ path: dir, denied, isScanned }, { user: { uid, gid, isCertain } }) {
-      // Kafka opens its lock and the segments at once, and the other files when it first needs them.
-      // It may never write to a directory that holds only the metadata log.
+      // Kafka uses a log directory, its lock and the segments at once, so only a denial of those is certain to fail the
+      // start. It opens other files when it needs them, and may never write to a metadata-only directory.
       const isMetAtOnce = denied.some(
         ({ path, name }) => (path === dir && isScanned) || /^(\.lock|\d{20}\.log)$/.test(name),
       )
@@ -80,7 +80,7 @@ export const LOG_DIR_CHECKS = {
         : `No directory has the log of ${missing}. If this folder is that log, rename it back. Otherwise move it out of the log directory.`,
     find: (dir, facts) =>
       dir.foreign.flatMap((folder) =>
-        // Kafka treats any folder whose name ends with a number as the log of a partition.
+        // Kafka treats any folder whose name ends with a hyphen and a number as a log, so an exit is not certain.
         faultIf(true, folder.path, moveForeign(folder, dir, facts), isLogFolder(folder) ? 'unknown' : undefined),
       ),
   },
@@ -166,7 +166,7 @@ function checkpointHits(
   return checkpoints
     .filter(({ name, state }) => (name === LOG_START_CHECKPOINT) === isOfLogStart && isDamagedCheckpoint(state))
     .flatMap(({ path, name, state }) => {
-      // Kafka reads the high watermarks only once it has a replica in the directory.
+      // Kafka reads the high watermarks only for a directory with a replica, so elsewhere a failure is not certain.
       const isReadAtOnce = !name.startsWith('replication') || logs.length > 0
       return faultIf(
         true,

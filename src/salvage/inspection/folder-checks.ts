@@ -160,8 +160,8 @@ export const REPLICA_FOLDER_CHECKS = {
       dir.missingLogs.flatMap((name) => {
         const state = facts.partitions.get(name)
         if (!facts.missingLogs.includes(name) || state?.replicas.includes(facts.broker) !== true) return []
-        // A missing log is recreated empty. That destroys records if this broker may lead, and either the topic is
-        // tiered or the records are in a folder that Kafka does not load as this replica.
+        // A missing log is recreated empty. That can destroy records if this broker may lead, and either the topic is
+        // tiered or the log may be misplaced: a folder with the topic's id has records, but is no replica here.
         const mayLead = (state.leader ?? facts.broker) === facts.broker
         const isRenamed = facts.dirs.some(({ logs, isScanned }) =>
           logs.some(
@@ -215,7 +215,10 @@ function isRightlySetAside(log: LogFacts, facts: BrokerFacts): boolean {
   )
 }
 
-/** Lists the partition's logs that Kafka checks for duplicates. From 3.7 on, KRaft excludes stray logs from that check. */
+/**
+ * Lists the partition's logs that Kafka checks for duplicates. From 3.7 on, KRaft skips the logs that it renames to
+ * strays: those without partition.metadata, with another topic's id, or not assigned to this broker.
+ */
 function logsCheckedForDuplicates(log: LogFacts, facts: BrokerFacts): readonly LogFacts[] {
   const named = currentLogsOfPartition(log, facts)
   if (facts.kafkaKind !== 'kraft') return named
@@ -234,7 +237,10 @@ function isSuperseded(log: LogFacts, facts: BrokerFacts): boolean {
   return currentLogsOfPartition(log, facts).some((other) => other !== log && isReplica(other))
 }
 
-/** Whether the log has another topic's id, although it is the broker's only folder for a replica that was in sync. */
+/**
+ * Whether a log with records has another topic's id, although the broker was in sync or is the only replica. The
+ * partition may have other folders, as long as none of them can be the real replica (`isSuperseded`).
+ */
 function hasWrongTopicId(log: LogFacts, facts: BrokerFacts): boolean {
   return (
     isCurrentLogWithRecords(log) &&
@@ -250,8 +256,9 @@ function hasUnknownTopicId(log: LogFacts, facts: BrokerFacts): boolean {
 }
 
 /**
- * Whether this -stray, -future or -delete folder has the highest log end among such folders of its partition, and the
- * partition has no folder without a suffix that holds records.
+ * Whether this -stray, -future or -delete folder has records and the highest log end among such folders of a partition
+ * that may be assigned to this broker. Suffixed folders with another topic's id do not count, and every folder of the
+ * partition without a suffix must be empty.
  */
 function isOnlyCopy(log: LogFacts, facts: BrokerFacts): boolean {
   const isCandidate = (one: LogFacts): boolean =>
@@ -273,8 +280,8 @@ function isOnlyCopy(log: LogFacts, facts: BrokerFacts): boolean {
 }
 
 /**
- * Builds the remedy that renames a folder back to its partition's name. It is proven right only for a -stray folder
- * with the current topic id. If the topic id is missing, the next inspection reports that as a separate fault.
+ * Builds the remedy that renames a folder back to its partition's name. It is automatic only for a -stray folder with
+ * the current topic id, in which no deleted records can reappear. The next inspection reports a missing topic id.
  */
 function renameBack(log: LogFacts, facts: BrokerFacts, dir: LogDirFacts): Remedy {
   const back = { kind: 'rename', path: log.path, to: join(dir.path, partitionName(log)) } as const
@@ -287,10 +294,12 @@ function renameBack(log: LogFacts, facts: BrokerFacts, dir: LogDirFacts): Remedy
 
 /**
  * Builds the remedy that restores partition.metadata. A broker that was in sync had a log of the current topic. This
- * folder must be that log if the broker has no other folder of the partition, and no epoch in it is higher than the
- * partition's. For example, a log with epoch 12 cannot belong to a partition in epoch 3. Without this proof, a folder
- * with records may be left from a topic that was deleted while its directory was offline, so the operator has to accept
- * that risk. If no cluster was read, the topic id comes from the topic's other logs on this broker.
+ * folder must be that log if all directories were read, the partition has no other folder without a suffix, and no
+ * epoch in it is higher than the partition's. For example, a log with epoch 12 cannot belong to a partition in epoch 3.
+ * Without this proof, a folder with records may be left from a topic that was deleted while its directory was offline,
+ * so the operator has to accept that risk. If the list of partitions is incomplete and lacks the id, it comes from the
+ * topic's other logs on this broker, provided that they agree. Returns null without an id, or if another folder is the
+ * real replica.
  */
 function writeTopicId(log: LogFacts, facts: BrokerFacts): Remedy | null {
   const state = partitionStateOfLog(log, facts)
@@ -306,7 +315,7 @@ function writeTopicId(log: LogFacts, facts: BrokerFacts): Remedy | null {
   const isOnly = isAllRead && currentLogsOfPartition(log, facts).length === 1
   const fitsEpochs = (log.offsets?.latestEpoch ?? 0) <= (state?.leaderEpoch ?? -1)
   const path = join(log.path, TOPIC_ID_FILE)
-  // In ZooKeeper mode, Kafka writes the present id into a missing file by itself.
+  // In ZooKeeper mode, Kafka writes the current id into a missing file by itself, so moving the file out is enough.
   const changes =
     facts.kafkaKind === 'zookeeper'
       ? [moveAsideChange(path)]

@@ -62,7 +62,9 @@ export const IDENTITY_CHECKS = {
         !hasValidMeta(dir)
       )
         return []
-      // The disk may belong to another broker or a controller, and be here through a wrong mount or setting.
+      // A wrong mount or setting may have brought another node's disk here. So a remedy is offered only if this broker
+      // registered the directory id, or if those ids are unknown, no broker has the node id in the file, and the disk
+      // holds a replica of this broker.
       const isRegistered = facts.directoryIds.includes(meta.directoryId ?? '')
       const mayBeOwn = facts.directoryIds.length === 0 && facts.brokers?.includes(meta.broker) === false
       const isOffered = isRegistered || (mayBeOwn && dir.logs.some((log) => isOwnReplica(log, facts)))
@@ -84,7 +86,6 @@ export const IDENTITY_CHECKS = {
       faultIf(dir.meta === null && isBlank(dir), dir.path, null, dir.metaText === null ? undefined : 'unknown'),
   },
   noMeta: {
-    // In ZooKeeper mode, Kafka writes a missing file by itself.
     reactions: { kraft: 'exits', earlyKraft: 'exits', zookeeper: 'unknown' },
     is: 'is missing or damaged',
     remedy: 'Write it again. If you moved it to hold the broker down, this releases the broker.',
@@ -97,6 +98,7 @@ export const IDENTITY_CHECKS = {
       if (hasValidMeta(dir) || (dir.meta === null && isBlank(dir))) return []
       const owned = ownership(dir, facts)
       const hasId = facts.layout?.config?.hasNodeId === true || facts.dirs.some(hasValidMeta)
+      // In ZooKeeper mode, Kafka rewrites a missing file. That is no fault if it knows its id and the disk is its own.
       if (facts.kafkaKind === 'zookeeper' && dir.metaText === null && hasId && owned === 'proven') return []
       const isOffered = owned !== 'none' && expectedClusterIdOf(facts) !== null && facts.kafkaKind !== null
       const remedy = remedyAutomaticIfProven(owned === 'proven', writeMeta(dir, facts, directoryIdOf(dir, facts)))
@@ -191,8 +193,8 @@ function isOwnReplica(log: LogFacts, facts: BrokerFacts): boolean {
 }
 
 /**
- * Returns the id that the broker registered but that no directory has now. Returns null unless there is exactly one
- * such id, and exactly one directory without an id of its own.
+ * Returns the id that the broker registered but that no directory has now. Returns null unless all directories were
+ * read, there is exactly one such id, and exactly one log directory has no id of its own.
  */
 function unclaimedId({ directoryIds, dirs, layout }: BrokerFacts): string | null {
   const scanned = dirs.filter(({ isScanned }) => isScanned)
@@ -202,7 +204,7 @@ function unclaimedId({ directoryIds, dirs, layout }: BrokerFacts): string | null
   return others.length === 0 && scanned.length - claimed.size === 1 && isAllRead ? only : null
 }
 
-/** Recovers a directory's id from its damaged meta.properties. If that fails, it falls back on `unclaimedId`. */
+/** Recovers a directory's id from its damaged meta.properties. Only a log directory falls back on `unclaimedId`. */
 function directoryIdOf({ metaText, isScanned }: LogDirFacts, facts: BrokerFacts): string | null {
   return /^directory\.id=([\w-]{22})$/m.exec(metaText ?? '')?.[1] ?? (isScanned ? unclaimedId(facts) : null)
 }

@@ -105,7 +105,8 @@ async function inspectDir(
   )
   const found = read.filter((log) => log !== null)
   const metadata = found.find(({ topic, role }) => topic === METADATA_TOPIC && role === 'current')
-  // Kafka creates the recovery point checkpoint in each of log.dirs, before it loads any log.
+  // Kafka creates the recovery point checkpoint in each of log.dirs, before it loads any log. Without the node's
+  // settings, that file or the clean shutdown marker distinguishes an empty log directory from a metadata.log.dir.
   const isLogDir = cleanShutdown !== null || dir.folders.has('recovery-point-offset-checkpoint')
   const { metadataDir = null, isMetadataApart = false } = options.config ?? {}
   const isMetadataOnly =

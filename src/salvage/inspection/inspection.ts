@@ -17,11 +17,14 @@ const lines = z.array(z.string().max(20_000))
 export const logOffsetsSchema = z
   .strictObject({
     logStartOffset: whole,
-    /** The offset after the last intact batch. For a damaged log without `loaded`, it may come from a checkpoint. */
+    /**
+     * The offset after the last intact batch. In an inspection file from an earlier release, a damaged log lacks
+     * `loaded`, and this offset may come from a checkpoint and be too high.
+     */
     logEndOffset: whole,
     /** If this is above the log start, the older segments are in remote storage or missing. */
     firstSegmentOffset: whole,
-    /** The checkpointed high watermark, capped at the log end. Null if the checkpoint has no entry for the log. */
+    /** The checkpointed high watermark, clamped to the log. Null without an entry, or if the folder has a suffix. */
     highWatermark: whole.nullable(),
     /** The leader epochs that have records, ascending. */
     epochs: z.array(z.strictObject({ epoch: whole, startOffset: whole })),
@@ -45,7 +48,7 @@ const log = z.strictObject({
   topic: id,
   partition: whole,
   topicId: id.nullable(),
-  /** Null if the folder cannot be read. */
+  /** Null if the folder cannot be read, or if its offsets and epochs do not ascend. */
   offsets: logOffsetsSchema.nullable(),
   /** One message for each damage that was found. If there is any, the log end is uncertain. */
   damage: lines,
@@ -68,11 +71,11 @@ const directory = z.strictObject({
   /** The `.kafka_cleanshutdown` marker, if any. `brokerEpoch` is null if the file is empty or damaged, or says -1. */
   cleanShutdown: z.strictObject({ brokerEpoch: whole.nullable() }).nullable(),
   /**
-   * The end offset of the metadata log, if this directory holds it. Comparing it with the broker epoch that the
-   * controllers report shows, without a clock, whether the broker has run since the inspection.
+   * The end offset of the metadata log, or null unless this directory holds it undamaged. Comparing it with the broker
+   * epoch that the controllers report shows, without a clock, whether the broker has run since the inspection.
    */
   metadataEndOffset: whole.nullable(),
-  /** Set if this is a metadata.log.dir outside log.dirs. Earlier releases never set it. */
+  /** Set if this is a metadata.log.dir outside log.dirs. A directory without this key counts as one of log.dirs. */
   isMetadataOnly: z.literal(true).exactOptional(),
   warnings: lines,
   /** The logs that the directory's checkpoint lists but that have no folder, if there are any. */
@@ -93,7 +96,7 @@ const inspectionSchema = z.strictObject({
   directories: z.array(directory).min(1).max(1_000),
   /** The faults that Kafka will meet when it starts, worst first. Absent if the start checks were not run. */
   faults: z.array(startFaultSchema).exactOptional(),
-  /** The error of the broker's last start, if one was read from server.log. */
+  /** The error of the broker's last start according to server.log, or the reason why that log could not be read. */
   lastStart: z.string().max(20_000).exactOptional(),
   /** Whether the broker starts on these directories. Absent if the start checks were not run. */
   start: z.enum(['starts', 'exits', 'unknown']).exactOptional(),

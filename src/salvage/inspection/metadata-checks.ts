@@ -57,13 +57,13 @@ export const METADATA_CHECKS = {
     byHand: `On a broker without the controller role, whose controllers have its cluster id, move ${METADATA_FOLDER} out. On a controller it may be the only copy of the metadata.`,
     find: inMetadata(({ damage, path }, facts, { meta }) => {
       if (!isDamaged(damage) || mayBeOnlyCopy(facts)) return []
-      // With the metadata of another cluster, every log becomes a stray.
+      // The broker may fetch the log again only from its own cluster. Other metadata would make every log a stray.
       const isSafe = facts.role === 'broker' && facts.hasAllPartitions && meta?.clusterId === facts.clusterId
       return faultIf(true, damage.path, isSafe ? { changes: [moveAsideChange(path)] } : null)
     }),
   },
   quorumState: {
-    // Kafka 3.6 discards a quorum-state file that it cannot parse.
+    // Kafka 3.6 discards a quorum-state file that it cannot parse, so an exit is certain only from 3.7 on.
     reactions: { kraft: 'exits', earlyKraft: 'unknown', zookeeper: null },
     is: 'is damaged',
     remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
@@ -84,7 +84,7 @@ export const METADATA_CHECKS = {
     risk: 'The metadata log has no record, so a controller starts the cluster with default features.',
     find: inMetadata(({ path, idText, epochsFile, hasSegment }, _, dir) => {
       const isIdDamaged = idText !== null && idText?.trimEnd() !== partitionMetadataText(METADATA_TOPIC_ID)
-      // Kafka recovers the metadata log at each start, and rebuilds its leader epoch checkpoint in the process.
+      // The epoch checkpoint is safe to move out, as Kafka rebuilds it when it recovers the metadata log at each start.
       const damaged = [
         isIdDamaged && TOPIC_ID_FILE,
         (epochsFile === 'refused' || epochsFile === 'odd') && EPOCH_CHECKPOINT,
@@ -130,7 +130,7 @@ function mayBeOnlyCopy({ role, hasAllPartitions }: BrokerFacts): boolean {
   return role === 'onlyVoter' || (role === null && !hasAllPartitions)
 }
 
-/** Half a batch at the end of the log does not count as damage, since any crash can leave one. */
+/** Half a batch or zeros at the end of the log do not count as damage, since any crash can leave them. */
 function isDamaged(damage: MetadataFacts['damage']): damage is NonNullable<MetadataFacts['damage']> {
   return damage !== null && damage.of !== 'end'
 }

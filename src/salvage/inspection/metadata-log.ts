@@ -29,7 +29,7 @@ const MAX_BATCH_BYTES = 16 * 1024 * 1024
 export interface MetadataLog {
   /**
    * The first damaged file, if any. `snapshot` is the newest snapshot, which Kafka loads. `segment` has damage or
-   * follows a gap. `end` is a last segment that ends with half a batch, as after a crash.
+   * follows a gap. `end` is a last segment that ends with half a batch or with zeros, as after a crash.
    */
   readonly damage: { readonly path: string; readonly of: 'snapshot' | 'segment' | 'end' } | null
   /** The cluster's metadata up to the damage. Null if the log was read as a `copy`, or has unknown records. */

@@ -41,7 +41,7 @@ export interface StartCheckContext {
   readonly saved: ReadonlyMap<string, readonly LostRange[]>
 }
 
-/** Everything that the start checks know about a broker: its disks, the expectations, and lookups built from both. */
+/** Everything that the start checks know about a broker: its disks, their context, and lookups built from both. */
 export interface BrokerFacts extends DiskFactsForStart, StartCheckContext {
   readonly kafkaKind: KafkaVariant | null
   readonly role: QuorumRole | null
@@ -56,8 +56,9 @@ export interface BrokerFacts extends DiskFactsForStart, StartCheckContext {
 }
 
 /**
- * Combines the facts from a broker's disks with the expectations. If the node is the only voter, its own metadata log
- * replaces what the cluster reported, because that log is all that the node will know when it starts.
+ * Combines the facts from a broker's disks with their context. If the node is the only voter and its own metadata log
+ * can be replayed without damage, that log replaces what the cluster reported, because it is all that the node will
+ * know when it starts. The remains of a crash at the end of that log do not count as damage.
  */
 export function brokerFactsOf(onDisk: DiskFactsForStart, given: StartCheckContext): BrokerFacts {
   const { dirs } = onDisk
@@ -127,7 +128,7 @@ export function isCurrentLogWithRecords(log: LogFacts): boolean {
   return log.role === 'current' && endOffsetOfLog(log) > 0
 }
 
-/** Whether the log is a replica of this broker, or may be one because the list of partitions is incomplete. */
+/** Whether the partition is assigned to this broker, or is absent from an incomplete list and has a segment here. */
 export function mayBeAssignedToBroker(log: LogFacts, facts: BrokerFacts): boolean {
   const state = partitionStateOfLog(log, facts)
   return state === undefined ? !facts.hasAllPartitions && log.hasSegment : state.replicas.includes(facts.broker)
@@ -165,7 +166,7 @@ export function isSavedToLogEnd(log: LogFacts, { saved }: BrokerFacts): boolean 
   )
 }
 
-/** Whether Kafka can parse the log's partition.metadata. A topic id has 22 base64url characters. */
+/** Whether Kafka can parse partition.metadata. Its id must have 22 base64url characters, or be the topic's own id. */
 export function hasParsableTopicId(log: LogFacts, facts: BrokerFacts): boolean {
   const id = /^version: *0\r?\ntopic_id: *([\w-]+)(\r?\n|$)/.exec(log.idText ?? '')?.[1]
   return id !== undefined && (id.length === 22 || id === partitionStateOfLog(log, facts)?.topicId)
@@ -190,7 +191,8 @@ export function isTiered({ topic }: Pick<LogFacts, 'topic'>, { layout, topicConf
  * Whether the log may begin earlier without its entry in log-start-offset-checkpoint. Kafka then starts the log at its
  * first segment, and serves the records that DeleteRecords had removed from that segment. Example: the first segment
  * has base offset 100. If the first leader epoch also starts at 100, no record reappears. If that epoch starts at 140,
- * offsets 100 to 139 reappear.
+ * offsets 100 to 139 reappear. If the topic may be tiered, its first segment is assumed to be remote and to start at 0.
+ * If the start of the first epoch is unknown, any log with records is at risk.
  */
 export function mayRevealDeletedRecords(log: LogFacts, facts: BrokerFacts): boolean {
   if (log.offsets?.sizeBytes === 0 && isTiered(log, facts) === false) return false

@@ -173,7 +173,8 @@ export const SEGMENT_CHECKS = {
             const isSegment = /\.log(\.|$)/.test(name) && info.size > 0
             const isCopy = (segment?.size ?? -1) >= info.size && folder.isSound
             const remedy = remedyAutomaticIfProven(!isSegment || isCopy, [moveAsideChange(path)])
-            // Versions differ in whether they parse the name of a temporary file.
+            // An exit is not certain for a numeric name, a temporary file or an entry that is not a regular file. For
+            // example, versions differ in whether they parse the name of a temporary file.
             const mayParse = /^[+-]?\d+\.|\.(swap|cleaned)$/.test(name) || info.kind !== 'file'
             return faultIf(
               true,
@@ -247,10 +248,10 @@ function reactionToDamage(flaw: SegmentFlaw): KafkaReaction | null {
 }
 
 /**
- * Builds the remedy that truncates a segment at its damage. There is no remedy if that would lose intact batches with
- * later offsets, or leave a gap that another replica could fill. A replica with a gap counts as in sync, and never
- * fetches the missing offsets. Example: if segment 100 is intact up to offset 119 and segment 200 follows, the replica
- * would lack 120 to 199 for good.
+ * Builds the remedy that truncates a segment at its damage. There is no remedy if the segment is damaged from its first
+ * byte, or if truncation would lose intact batches with later offsets or leave a gap that another replica could fill. A
+ * replica with a gap counts as in sync, and never fetches the missing offsets. Example: if segment 100 is intact up to
+ * offset 119 and segment 200 follows, the replica would lack 120 to 199 for good.
  */
 function truncateAtDamage(flaw: SegmentFlaw, path: string, log: LogFacts, facts: BrokerFacts): Remedy | null {
   const { rest, leavesGap = false, intactBytes: bytes } = flaw
@@ -281,9 +282,9 @@ function hasRemoteEpochs(log: LogFacts, facts: BrokerFacts): boolean | null {
 }
 
 /**
- * Whether the epoch checkpoint may be rebuilt now. A damaged log start checkpoint must be fixed first. While it is
- * damaged, only the first entry of the epoch checkpoint shows where the log starts, and a rebuilt entry could show a
- * wrong offset.
+ * Whether the epoch checkpoint may be rebuilt now. It may not if `hasRemoteEpochs` is true. For a current log with
+ * records, a damaged log start checkpoint must be fixed first. While it is damaged, only the first entry of the epoch
+ * checkpoint shows where the log starts, and a rebuilt entry could show a wrong offset.
  */
 function mayWriteEpochs(log: LogFacts, facts: BrokerFacts, { checkpoints }: LogDirFacts): boolean {
   const isStartLost = checkpoints.some(({ name, state }) => name === LOG_START_CHECKPOINT && isDamagedCheckpoint(state))

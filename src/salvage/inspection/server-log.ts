@@ -56,7 +56,10 @@ function isFatal({ isError, lines: [message = ''] }: ServerLogEntry): boolean {
   return isError && FATAL.some((phrase) => phrase.test(message))
 }
 
-/** Finds the root cause, which is the first failure. Other errors are ignored, as a healthy start logs some too. */
+/**
+ * Finds the root cause: the first of `START_FAILURE_CAUSES` that matches a failure, or else the first failure. A
+ * failure is a fatal error or matches `NON_FATAL_FAILURE`. Other errors are ignored, as a healthy start logs some too.
+ */
 function causeIn(attempt: readonly ServerLogEntry[]): string | null {
   const failures = attempt.filter((entry) => isFatal(entry) || (entry.isError && has(NON_FATAL_FAILURE)(entry)))
   const fatal = failures.find(isFatal)

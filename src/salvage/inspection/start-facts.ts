@@ -48,7 +48,10 @@ interface FolderFacts {
   /** The contents of partition.metadata: null if the file is missing, and undefined if it cannot be read. */
   readonly idText: string | null | undefined
   readonly epochsFile: CheckpointState | 'missing'
-  /** The first offset in leader-epoch-checkpoint, or null if unknown. Kafka raises it when the log start rises. */
+  /**
+   * The first offset in leader-epoch-checkpoint, which Kafka raises with the log start. Null if the file is not sound,
+   * has no entry, or was not read again because `readFolder` trusted the inspection.
+   */
   readonly firstEpochStart: number | null
   readonly hasSegment: boolean
   readonly oddFiles: readonly UnexpectedLogFile[]
@@ -178,8 +181,8 @@ async function readDir(
   )
   const isLogStartLost = !checkpoints.some(({ name, state }) => name === LOG_START_CHECKPOINT && state === 'sound')
   const readLog = async (log: InspectedLog): Promise<LogFacts> => {
-    // The inspection has already read partition.metadata and the epoch checkpoint. They are read again only if the log
-    // is unusual, the log start checkpoint is lost, or remote storage is enabled.
+    // The inspection has already read partition.metadata and the epoch checkpoint. Its result is reused for a readable
+    // current log without warnings, unless the log start checkpoint is lost or remote storage is enabled.
     const isPlain = log.role === 'current' && log.offsets !== null && log.warnings.length === 0
     const known = isPlain && !isLogStartLost && config?.hasRemoteStorage !== true ? log : null
     return { ...log, ...(await readFolder(files, join(path, log.folder), await inside(log.folder), known)) }
@@ -227,8 +230,8 @@ async function readDir(
 }
 
 /**
- * Reads the facts about a log's folder. `known` is the inspected log if its partition.metadata and epoch checkpoint had
- * no fault. If `known` is null, both files are read again.
+ * Reads the facts about a log's folder. If the inspected log is given as `known`, partition.metadata is read again only
+ * if its id is unknown or its size is unexpected, and the epoch checkpoint only if it is missing or empty.
  */
 async function readFolder(
   files: Files,
