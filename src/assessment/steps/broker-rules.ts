@@ -107,7 +107,10 @@ export function startBroker(world: World): ProposedStep | readonly ProposedStep[
   return preparations[0]?.() ?? null
 }
 
-/** Stops a killed last leader again, if the start of `starting` could get it elected (see `mayStopLastLeaderAfterUncleanReturn`). */
+/**
+ * Stops a killed last leader again, if the start of `starting` could get it elected and the stop lowers the cost in
+ * 'unflushed' or a worse harm. See `mayStopLastLeaderAfterUncleanReturn`.
+ */
 function stopAgain(world: World, starting: number): ProposedStep | null {
   const { reading, incident } = world
   const wasStarted = (broker: number): boolean =>
@@ -130,7 +133,7 @@ function stopAgain(world: World, starting: number): ProposedStep | null {
   return null
 }
 
-/** Moves a start that the operator has already begun to the front, because the incident state tracks only the first step. */
+/** Keeps the start that the operator was last asked for first, because the incident state tracks only that step. */
 function withBegunStartFirst({ incident }: World, starts: readonly ProposedStep[]): readonly ProposedStep[] {
   const asked = incident.progress.asked?.step
   const isAsked = ({ action }: ProposedStep): boolean =>
@@ -138,7 +141,7 @@ function withBegunStartFirst({ incident }: World, starts: readonly ProposedStep[
   return starts.toSorted((a, b) => Number(isAsked(b)) - Number(isAsked(a)))
 }
 
-/** The other starts that can be done in any order. Once every partition has a leader, brokers return only as followers. */
+/** The other starts that can be done in any order. None while a partition is offline, as order then matters. */
 function independentStarts(world: World, first: number): ProposedStep[] {
   const path = cheapestRecoveryOf(world)
   if (!world.reading.isLive || world.partitions.some(({ state }) => state.leader === null)) return []
@@ -241,7 +244,7 @@ function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
     partitions: [...led, ...electable, ...emptied].map((partition) => partition.state),
     accept: [
       ...(failedDirs.some((dir) => !isFailedDirRemedied(world, host, dir)) ? (['repairDisk'] as const) : []),
-      // If the host cannot be inspected again, no step can verify a fix, so the start itself needs an acknowledgement.
+      // The fix of a destructive fault was skipped or cannot be verified, so the start itself needs an acknowledgement.
       ...(faults.some(canDestroyRecords) ? (['destructiveStart'] as const) : []),
     ],
   }
@@ -285,7 +288,7 @@ function askForDiskOrGiveUp({ hosts }: World, broker: number, partitions: readon
 
 /**
  * Asks where a disk is mounted, before any step depends on it. It asks about disks that were declared readable, and
- * about disks that may hold committed records which even the cheapest order of starts puts at risk.
+ * about those of partitions that cost 'passedOver' or a worse harm (see `HARMS`) even in the cheapest order of starts.
  */
 export function askWhereDisksAreMounted(world: World): ProposedStep[] {
   const { hosts, incident } = world

@@ -49,14 +49,14 @@ export interface Blocker {
   readonly partition: TopicPartition | null
 }
 
-/** Whether a broker's disk needs no more protection: its log of this partition is saved whole, or the disk is given up. */
+/** Whether a broker's disk is given up, or is readable here and its log of this partition is saved whole. */
 function isSavedOrGivenUp({ hosts }: World, partition: Partition, broker: number): boolean {
   if (hosts.get(broker)?.disks.isGivenUp === true) return true
   const replica = partition.replicas.find((candidate) => candidate.broker === broker)
   return replica?.source === 'disk' && unsavedRangesOnBroker(partition, broker).length === 0
 }
 
-/** All offsets of a broker's replica that are not saved yet. A step saves them all if that replica cannot become leader. */
+/** All unsaved offsets of a broker's replica. A step saves them from its mounted disk if they block a start. */
 export function unsavedRangesOnBroker({ replicas, secured }: Partition, broker: number): readonly LostRange[] {
   const held = replicas.find((replica) => replica.broker === broker)?.held
   return held == null ? [] : withoutRanges(rangesOf(held), secured)
@@ -64,7 +64,10 @@ export function unsavedRangesOnBroker({ replicas, secured }: Partition, broker: 
 
 const stopsCache = new WeakMap<World, ReadonlyMap<number, readonly Partition[]>>()
 
-/** The running brokers that have to be stopped, each with the partitions that it endangers. Followers precede leaders. */
+/**
+ * The running brokers that have to be stopped, each with the partitions that it endangers. Followers precede their
+ * leader, unless an earlier partition has already listed that leader.
+ */
 export function brokersToStop(world: World): ReadonlyMap<number, readonly Partition[]> {
   const known = stopsCache.get(world)
   if (known !== undefined) return known
@@ -100,7 +103,10 @@ function isUnreadHolder(replica: Replica): boolean {
   return replica.access === 'away' && replica.log === null && !replica.hasFollowed && mayReturnWithRecords(replica)
 }
 
-/** The running brokers that may have returned with an emptied log, so that the operator has to be asked about their disks. */
+/**
+ * The running brokers that may have returned with an emptied log, so that the operator has to be asked about their
+ * disks. There are none unless an unavailable replica may hold records that they lack.
+ */
 export function possiblyEmptiedBrokers({ declared }: World, { state, replicas, isDoubtful }: Partition): number[] {
   if (!isDoubtful) return []
   const suspects = replicas.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
@@ -261,9 +267,9 @@ interface UncleanTopics {
 }
 
 /**
- * Checks the unclean election setting of each topic that has an offline partition, or will have one while one of the
- * `stopped` groups of brokers is down. With the setting on, any start or Kafka's own timer elects the first live
- * replica. Example: broker 2 is elected with offsets 0-12, and broker 1, which is down with 0-14, loses 13-14.
+ * Checks the unclean election setting of each replicated topic that has an offline partition, or will have one while
+ * one of the `stopped` groups of brokers is down. With the setting on, any start or Kafka's own timer elects the first
+ * live replica. Example: broker 2 is elected with offsets 0-12, and broker 1, which is down with 0-14, loses 13-14.
  */
 export function uncleanElectionTopics(world: World, stopped: readonly (readonly number[])[] = []): UncleanTopics {
   const { snapshot, isLive } = world.reading

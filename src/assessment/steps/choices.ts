@@ -16,7 +16,7 @@ export interface OperatorChoices extends Pick<Draft, 'entries'> {
 
 export const NO_CHOICES: OperatorChoices = { entries: new Map() }
 
-/** Whether the choices were saved before this incident began. A partition that was excluded then must not stay offline now. */
+/** Whether the choices predate this incident. Callers then ignore them, so an old exclusion blocks no election. */
 export function areChoicesFromEarlierIncident(
   { savedAt }: Pick<OperatorChoices, 'savedAt'>,
   { id }: Progress,

@@ -61,7 +61,7 @@ function offersIn(world: World): LogCopyOffer[] {
     if (earlier === undefined && (!reading.isLive || partition.choice?.kind === 'leader')) return []
     // Each partition gets one attempt. If one target has refused the log, stopping another one would be in vain.
     if (earlier !== undefined && earlier.phase !== 'named') return []
-    // A pending reassignment can remove the target. Copying a log with remote (tiered) segments has not been tested.
+    // Offer no copy during a reassignment, which can remove the target, or with tiered storage, which is untested.
     if (reading.moveTargets.has(name) || reading.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true)
       return []
     // Offer no copy while an unread replica may return with records, since its log may make the copy unnecessary. The
@@ -83,7 +83,7 @@ function offersIn(world: World): LogCopyOffer[] {
   })
 }
 
-/** The replica on a mounted old disk, if it has the best log and every known log that will return lacks some of it. */
+/** The replica on a mounted old disk, if its log is undamaged and best, and no known returning log has all of it. */
 function bestOnReadableDisk(state: PartitionState, replicas: readonly Replica[]): Replica | null {
   const [best] = replicasAndOldDisksBestFirst({ state, replicas }, ({ source }) => source === 'disk')
   if (best?.fate !== 'readable' || !best.isExact) return null

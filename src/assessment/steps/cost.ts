@@ -135,7 +135,8 @@ function comparedHarms(
   if (replicas.every((replica) => lackedOf(replica).length === 0)) return {}
   // Only the best log counts for moved offsets. Records that it lacks were superseded by an earlier election.
   const [best] = replicasAndOldDisksBestFirst({ state, replicas }, () => true)
-  // Unsaved writes to an emptied leader do not count as lost. Otherwise, wiping the original log could look cheaper.
+  // If the best log is an original one, unsaved writes to an emptied leader do not count as lost. Otherwise, wiping the
+  // original log could look cheaper.
   const isReplaced = ({ fate, isRefilled }: Replica): boolean =>
     fate === 'kept' && isRefilled && best?.isRefilled === false
   const saved = secured.concat(...replicas.filter(canBeSaved).map(lackedOf))
@@ -154,9 +155,10 @@ function comparedHarms(
 }
 
 /**
- * The offsets that count as committed: those below the high watermark of any replica. A checkpointed high watermark
- * lags by seconds, so if several known logs have a role (ISR, ELR or last known ELR), the offsets that they all hold
- * count too. Example: with logs 0-14 and 0-12 in the ELR, 0-12 are committed even if both checkpoints say 10.
+ * The offsets that count as committed: those below the high watermark of any replica, or its whole log if that
+ * watermark is unknown. A checkpointed high watermark lags by seconds, so if several known logs have a role (ISR, ELR
+ * or last known ELR), the offsets that they all hold count too. Example: with logs 0-14 and 0-12 in the ELR, 0-12 are
+ * committed even if both checkpoints say 10.
  */
 export function committedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
   const below = replicas.flatMap(({ held }) =>
@@ -202,7 +204,7 @@ function presumedHarm(
   if (covered.length === 0 && (isTrusted(other) || !isKnownElsewhere || log === null)) {
     return [canBeSaved ? 'mayMove' : 'passedOver', weight]
   }
-  // The repair of a disk can take hours, and no partition stays offline that long for a replica that had fallen behind.
+  // A disk repair can take hours, so a replica that is not trusted adds no cost, and no partition waits for it.
   if (other.awaitsRepair && !isTrusted(other)) return ['remote', 0]
   if (canBeSaved) return ['remote', weight / 2]
   // The leader should have all committed records, unless a kill lost some that were not flushed yet.
@@ -212,7 +214,7 @@ function presumedHarm(
   return isFlushed ? ['remote', 1] : ['unflushed', weight]
 }
 
-/** Whether the broker is in the ISR or ELR. A broker that left the ELR after a kill stays out, even after a later clean stop. */
+/** Like `hasRole`, but without the last known ELR, whose members may have lost unflushed records in a kill. */
 export function isInIsrOrElr(broker: number, { isr, elr }: PartitionState): boolean {
   return isr.includes(broker) || elr?.includes(broker) === true
 }

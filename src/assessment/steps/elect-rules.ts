@@ -111,7 +111,7 @@ function isUnreadDisk({ fate, isExact }: Replica): boolean {
   return fate === 'readable' && !isExact
 }
 
-/** Elects the partitions that need no acknowledgement in a step of their own, so that an unattended run can restore them. */
+/** Elects the partitions that need no acknowledgement, for unattended runs. If there are none, elects all. */
 function electStep(world: World, decided: readonly Partition[]): ProposedStep {
   const all = decided.map((partition) => ({ partition, codes: codesOfCandidate(world, partition) ?? NONE }))
   const plain = all.filter(({ codes }) => codes.length === 0)
@@ -163,7 +163,7 @@ function missingBrokersByFate(partitions: readonly Partition[]): Record<'gone' |
   return { gone: sorted(missing.gone), emptied: sorted(missing.emptied), returning: sorted(missing.returning) }
 }
 
-/** Whether none of an offline partition's logs will return, so that only new, empty replicas can serve it. */
+/** Whether none of an offline partition's brokers will return, so that only new, empty replicas can serve it. */
 function isAbandoned({ reading }: World, { state, replicas }: Partition): boolean {
   if (state.leader !== null) return false
   // An interrupted recreate step leaves a pending reassignment with empty new replicas, which do not count.
@@ -229,7 +229,7 @@ export function reassignReplicasOfGoneBrokers(world: World): ProposedStep | null
     const target = moveTargets.get(partitionName(state)) ?? state.replicas
     const staying = target.filter((id) => returns(world, id)).length
     const needed = neededInSync({ topic: state.topic, replicas: target }, snapshot.topicConfigs) ?? 1
-    // A partition that was read without a leader and keeps no replica has already been recreated by the forecast.
+    // Leave out a partition that was read without a leader and keeps no replica, since the forecast has recreated it.
     return staying < needed && (state.leader !== null || staying > 0)
   }
   const moves = movesOf(world, snapshot.partitions.filter(isStuck))

@@ -104,7 +104,7 @@ interface Contest {
   readonly mayLead: readonly Replica[]
 }
 
-/** The findings of a partition without a leader. They assume that unclean election is off, which an earlier step ensures. */
+/** The findings of an offline partition. They assume that `disableUnclean` has switched unclean election off. */
 function offlineFindings(partition: Partition): PartitionClassRisks {
   const { state, replicas, isWatched } = partition
   const contest = contestOf(partition)
@@ -215,7 +215,7 @@ function mayLeadUnread(state: PartitionState, { mayLead, unread }: Contest): boo
   return mayLead.some(({ log }) => log === null) || unread.some(({ broker }) => hasRole(broker, state))
 }
 
-/** Turns an exposure into the offsets of this partition that are not saved yet. Returns null if there are none. */
+/** Applies an `OffsetsToSaveRule` to this partition. Returns the offsets not saved yet, or null if there are none. */
 function unsavedOf(
   { replicas, secured }: Partition,
   { broker, leaders, tail }: OffsetsToSaveRule,
@@ -245,7 +245,7 @@ function tailStart(tail: OffsetsToSaveRule['tail'], { highWatermark }: ReplicaLo
 
 /**
  * The unsaved offsets that are truncated at once if one of `leaders` is elected. These are the offsets on running
- * replicas, and on the broker `started` if its start causes the election.
+ * replicas, and on the broker `started` if its start causes the election. An unread leader counts only if suspect.
  */
 export function unsavedOffsetsLostIfElected(
   partition: Partition,
@@ -348,7 +348,7 @@ function findingsWithLeader({ state, replicas, secured, saves }: Partition): Par
     (!replica.isSuspect || replica.fate === 'unsure') &&
     (replica.log === null || (lostBy(replica).length > 0 && wouldReplaceLeader(replica)))
   const holders = leader?.isSuspect === true ? away.filter(isHolder) : []
-  // What producers have written to an emptied leader is truncated once the original log leads again.
+  // Save what producers have written to an emptied leader, because it is truncated once the original log leads again.
   const savesLeader =
     holders.length > 0 && leaderLog !== null && leader?.isRefilled === true && saves < MAX_SAVES_OF_EMPTIED_LEADER
   const unsaved: UnsavedOffsets[] = [

@@ -25,7 +25,7 @@ export function inspectDisksOnHosts(world: World): ProposedStep[] {
         .filter((path) => {
           const [last, fact] = [lastLook(world, id, path), disks.pending.find((one) => one.logDir === path)]
           if (fact === undefined) return last === undefined
-          // A directory that is to be emptied may still be readable.
+          // Inspect a directory again after it is declared emptied, because its records may still be readable.
           return fact.disks === 'emptied' && (last === undefined || fact.at > last.at)
         })
         .map((path) => look(id, path)),
@@ -39,7 +39,10 @@ function lastLook({ incident, reading }: World, broker: number, logDir: string |
   return last?.via === reading.hostsVia ? last : undefined
 }
 
-/** Whether to inspect a stopped broker's host. It is inspected again after each declaration, which may follow a repair. */
+/**
+ * Whether to inspect a stopped broker's host. It is inspected again after each declaration, which may follow a repair,
+ * and after the brokers are fenced if the last inspection came before that and so recorded only faults.
+ */
 function isToLookAt(world: World, { id, disks }: BrokerWithDisks): boolean {
   const { progress } = world.incident
   const { pending, mounts, isGivenUp } = disks
@@ -103,8 +106,8 @@ export function remedyFaults(world: World): ProposedStep[] {
 }
 
 /**
- * The step that asks for a fix by hand before the broker starts, or null if none is needed. A failed start can cost the
- * broker its place in the ELR. A fault that would destroy or hide records needs a fix even if its remedy was declined.
+ * The step that asks for a fix by hand, or null if none is needed. It precedes the start, since a failed start can cost
+ * the broker its place in the ELR. A fault that would destroy or hide records needs a fix if its remedy was declined.
  */
 export function manualFixBeforeStart(world: World, host: BrokerWithDisks): ProposedStep | null {
   const skipped = skippedStepBaseIds(world.incident)

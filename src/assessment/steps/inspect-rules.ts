@@ -58,7 +58,7 @@ export function lastKnownHostname(broker: number, { snapshot }: Reading, progres
   )
 }
 
-/** Whether the broker still has all its disks in use. A fenced broker runs, and locks every directory that has not failed. */
+/** Whether the broker is fenced and has no failed directory. It then still runs, and locks all its directories. */
 function usesItsDisks({ state, failedDirs }: BrokerWithDisks): boolean {
   return state === 'fenced' && failedDirs.length === 0
 }

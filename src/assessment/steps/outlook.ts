@@ -32,7 +32,7 @@ const ONE_REMOTE_RISK = costFromHarms({ remote: 1 })
 export class ElectOrWaitCosts {
   /** The ids of the brokers whose start brings back a replica of this partition, in ascending order. */
   readonly brokers: readonly number[]
-  /** The cheapest election that is possible before any start. Null if no replica is live. */
+  /** The cheapest election before any start, or the settled one (see `#isForced`). Null if no replica is live. */
   readonly election: PricedElection | null
   /** Whether the leader is already settled: the operator chose it, or Kafka elects it whichever replica is requested. */
   readonly #isForced: boolean
@@ -124,14 +124,14 @@ export class ElectOrWaitCosts {
         (least, other) => (other !== null && isCheaper(other, least) ? other : least),
         this.#elect(next, all)?.cost ?? ZERO_COST,
       )
-      // Kafka elects this suspect last leader as soon as the ELR is empty, which an unplanned restart can bring about.
+      // Add a remote risk, because an unplanned restart can empty the ELR, and Kafka then elects this suspect leader.
       return started.isSuspect && started.broker === lastLeader(state) ? addCosts(cost, ONE_REMOTE_RISK) : cost
     })
     return costs.reduce((mean, cost) => addCosts(mean, cost, 1 / costs.length), ZERO_COST)
   }
 }
 
-/** Caches the outlook of each class. Null marks a class whose costs depend on offsets, so each partition has its own. */
+/** Caches each class's outlook (its `ElectOrWaitCosts`). Null if costs depend on offsets, and so on the partition. */
 const outlooksByClass = new WeakMap<PartitionClass, ElectOrWaitCosts | null>()
 /** Caches per-partition outlooks by the array of replicas. A forecast save keeps that array, and does not change the costs. */
 const outlooksByReplicas = new WeakMap<Partition['replicas'], ElectOrWaitCosts>()
@@ -185,13 +185,16 @@ function sharedOutlook(world: World, partition: Partition): ElectOrWaitCosts {
   return outlook
 }
 
-/** The running replica that is cheapest to elect now. Null if no replica is live, or the partition has a leader. */
+/**
+ * The running replica to elect now: the one that Kafka or the operator has settled on, or else the cheapest. Null if no
+ * replica is live, or the partition has a leader.
+ */
 export function electionCandidateOf(world: World, partition: Partition): Replica | null {
   const broker = partition.state.leader === null ? electOrWaitCostsOf(world, partition).election?.broker : undefined
   return replicaOnBroker(partition.replicas, broker ?? null)
 }
 
-/** Whether some likely leader may truncate known offsets. If none does, the costs depend on the roles alone. */
+/** Whether the best live replica or a rival (`isRival`) may truncate known offsets. If not, roles set the costs. */
 function costsOffsets(partition: Partition): boolean {
   const { state, replicas } = partition
   const { live } = risksOfPartition(partition)

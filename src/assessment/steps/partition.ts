@@ -245,7 +245,7 @@ export interface PartitionClassRisks {
   readonly exposures: readonly OffsetsToSaveRule[]
 }
 
-/** Whether the replica may have records once its broker runs: its disk is not lost, and its log is not known to be empty. */
+/** Whether the replica's broker can run, may still have this log's disk, and the log is not known to be empty. */
 export function mayReturnWithRecords({ returns, fate, log }: Replica): boolean {
   return returns && (fate === 'kept' || fate === 'unsure') && (log === null || !isEmptyLog(log))
 }
@@ -294,8 +294,8 @@ type ReplicaWithLog = Replica & { readonly log: ReplicaLog }
  */
 export function replicasBestFirst(state: PartitionState, replicas: readonly Replica[]): Replica[] {
   const known = replicas.filter((replica): replica is ReplicaWithLog => replica.log !== null && replica.returns)
-  // Two logs that share no epoch are the result of a wipe. The later log is demoted like a refilled one, unless it has
-  // at least as many committed records as the older log has records.
+  // A log that begins at offset 0, in an epoch after the last one of another log, is the result of a wipe. It is
+  // demoted like a refilled one, unless its high watermark has reached the end offset of that other log.
   const beganAgain = (log: ReplicaLog): boolean =>
     log.logStartOffset === 0 &&
     known.some(({ log: other }) => {

@@ -15,8 +15,8 @@ export function runningBrokersWithFailedLogDirs({ hosts, settled }: World): Brok
 }
 
 /**
- * The down or fenced brokers that the recovery needs. A broker without replicas is included only if it may replace a
- * broker that will not return, if its roles must be restored, or if the reading does not come from running brokers alone.
+ * The down or fenced brokers that the recovery needs: those with a replica, and those asked to run as controllers only.
+ * All are needed if one of them will not return, if no broker answers, or if the nodes were read on their hosts.
  */
 export function neededDownOrFencedBrokers({ hosts, reading, incident }: World): BrokerWithDisks[] {
   const missing = [...hosts.values()].filter(({ state }) => state === 'down' || state === 'fenced')
@@ -71,7 +71,8 @@ export class CheapestRecovery {
       }
     }
     // This order breaks ties between equal costs: brokers with intact disks, brokers with changed disks, repairs of
-    // running brokers, and brokers that wait for a copy. Within each group, those that bring more leaders come first.
+    // running brokers, and brokers that wait for a copy. Within each group, those in `truncatingFirst` come last, and
+    // otherwise those that bring more leaders come first.
     const lateness = ({ id, state, disks }: BrokerWithDisks): number => {
       if (this.awaitCopy.has(id)) return 3
       if (state === 'up') return 2
@@ -179,9 +180,9 @@ type Price = (outlook: ElectOrWaitCosts, order: readonly number[]) => RecoveryCo
 
 /**
  * Searches for the cheapest order in which to start `brokers`. Their given order is always a candidate, and wins a tie.
- * Only brokers that share an offline partition with another one are moved. For a few of them every order is tried. For
- * more, a local search is used, which can miss the cheapest order.
- * @param outlooks each distinct outlook, with the number of partitions that share it
+ * Only brokers that share an offline partition with another one are moved. For up to `MAX_BROKERS_TO_PERMUTE` of them,
+ * every order is tried. For more, a local search is used, which can miss the cheapest order.
+ * @param outlooks each distinct `ElectOrWaitCosts`, with the number of partitions that share it
  * @param first a broker that has to start first, whatever that costs
  */
 export function cheapestStartOrder(

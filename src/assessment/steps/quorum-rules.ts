@@ -9,7 +9,10 @@ export type VoterRunModes = ReadonlyMap<number, 'combined' | 'alone' | 'stopped'
 /** How long the quorum may still report a voter as caught up after it has stopped. */
 const LAST_VOTE_MS = 10_000
 
-/** Determines how each voter runs, using `known` from the incident state too. A voter counts as running only on evidence. */
+/**
+ * Determines how each voter runs. A voter that the quorum reports as behind counts as stopped. One whose broker is down
+ * or unreachable counts as running only if `known`, from the incident state, shows it voting without its broker.
+ */
 export function voterRunModesOf(
   { brokers, quorum, readAt }: ClusterSnapshot,
   known: readonly Voter[] = [],

@@ -199,7 +199,7 @@ function awaitMinIsr({ reading, hosts, isForecast }: World): ProposedStep | null
   return behind.length === 0 ? null : { action: { kind: 'wait', until: 'minIsr', broker: null }, partitions: behind }
 }
 
-/** The truncated offsets of a partition that are saved and not yet replayed. Saves in `missing` folders do not count. */
+/** The truncated offsets saved outside the `missing` folders and not yet replayed. Internal topics have none. */
 export function rangesToReplay(
   { topic, cut, saved, produced }: WatchedPartition,
   missing: ReadonlySet<string>,

@@ -96,7 +96,7 @@ export function nodesToHoldOrRunAsController(steps: readonly Step[], reading: Re
   }
 }
 
-/** How long a stopped broker must stay quiet. A supervisor's restart reaches the controllers in less time than this. */
+/** How long a stopped broker must show no sign of life. A supervisor's restart reaches the controllers sooner. */
 const HOLD_MS = 30_000
 /** Replaces `HOLD_MS` in the simulator, where a broker needs no time to boot. */
 const SIMULATED_HOLD_MS = 3_000

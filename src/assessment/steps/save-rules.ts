@@ -66,7 +66,10 @@ export function saveBeforeTruncation(world: World, due: DueRecords): ProposedSte
   return saveFromBrokers(world, null, due) ?? saveFromDisk(world, due)
 }
 
-/** The full precautionary save, which is due before a start that may make an unread replica the leader. */
+/**
+ * Saves the newest records before a start that may make an unread replica the leader. `PRECAUTION_BYTES` still limits
+ * this save, but `PRECAUTION_OFFSETS` does not.
+ */
 export function saveBeforeUnreadReplicaMayLead(world: World): ProposedStep | null {
   return saveFromBrokers(world, null, () => NONE, 'deep')
 }
@@ -100,8 +103,9 @@ export function saveFromBrokers(
 
 /**
  * The records to save before a broker stops, because they cannot be read while it is down, and a replica that is
- * unavailable now could be elected meanwhile. Normally only the newest records are saved. A small log that may have
- * been emptied is saved whole, even before an urgent stop.
+ * unavailable now could be elected meanwhile. Normally only the newest records are saved. If the broker leads alone
+ * with a log that looks emptied and is not known to exceed `PRECAUTION_BYTES`, that log is saved whole, even before an
+ * urgent stop. A partition with `MAX_SAVES_OF_EMPTIED_LEADER` saves in this leader epoch is left out.
  */
 function unreachableAfterStop(
   { partitions }: World,

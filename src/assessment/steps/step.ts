@@ -121,7 +121,10 @@ export type Action =
       readonly kind: 'stop'
       readonly broker: number
       readonly cause: StopCause
-      /** The brokers that this one endangers, how many offsets they are known to hold, and whether its log is emptied. */
+      /**
+       * The endangered brokers, the sum of their longest known log of each partition, and whether this broker's logs of
+       * those partitions are all emptied.
+       */
       readonly endangered: { readonly brokers: readonly number[]; readonly offsets: number; readonly isEmpty: boolean }
       /** The number of partitions that lose their leader until it returns. */
       readonly goOffline: number
@@ -232,7 +235,7 @@ export interface Step extends StepSummary {
   readonly state: 'ready' | 'blocked'
   readonly action: Action
   readonly accept: readonly StepCode[]
-  /** The arguments of the command that performs the step, without connection options. Null for manual steps and waits. */
+  /** The arguments of the step's command, without connection options. Null if its `needs` trait is 'operator'. */
   readonly args: readonly string[] | null
   /** Whether the operator may skip this step and continue the recovery. */
   readonly isOptional: boolean

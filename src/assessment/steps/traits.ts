@@ -4,7 +4,7 @@ import type { Action } from './step.js'
 export const STEP_PHASES = ['contain', 'ask', 'save', 'restore', 'replay'] as const
 export type StepPhase = (typeof STEP_PHASES)[number]
 
-/** What holds for every step of one kind. No trait has a default, so a new kind does not compile until each is decided. */
+/** The general traits of a kind of step. No trait has a default, so a new kind compiles only once each is decided. */
 interface Traits {
   readonly phase: StepPhase
   /**
@@ -17,9 +17,9 @@ interface Traits {
    * timeline before it begins, and is refused by --read-only.
    */
   readonly writes: boolean
-  /** Whether the step can lose records or take a broker down, so that the operator confirms it by typing a phrase. */
+  /** Whether the kind alone makes a step need a typed phrase. `isRisky` in approval.ts adds the step's own risks. */
   readonly isRisky: boolean
-  /** Whether the operator may skip the step and continue the recovery. */
+  /** Whether the operator may skip the step and go on. `stepOf` in advise.ts makes exceptions in both directions. */
   readonly isOptional: boolean
 }
 

@@ -23,7 +23,7 @@ const CONTROLLER_FAULTS: readonly string[] = [
 
 /**
  * The steps that restore the quorum, based on what the hosts show. If there are none, the caller applies its usual
- * rules.
+ * rules. Those rules also start the node of a single-node cluster.
  *
  * Every voter starts as a controller only. With both roles, a node could become leader whatever its logs hold. From
  * Kafka 4.0 on, it would lead the partitions in which it is the last replica to be fenced. In earlier versions, it

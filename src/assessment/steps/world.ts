@@ -102,7 +102,7 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
   const { snapshot, alarms, doubts } = reading
   const { remembered, progress } = incident
   const disks = brokerDisksLookup(incident)
-  // A dead broker disappears from the metadata once it has no replica left, but its disk may still have to be saved.
+  // Add the declared brokers: a dead one without replicas is not in the metadata, but its disk may still need a save.
   const unlisted = (remembered.declarations ?? []).map(({ broker }) => ({ id: broker, state: 'down' as const }))
   const hosts = new Map(
     [...unlisted, ...snapshot.brokers]
@@ -265,7 +265,7 @@ function replicaOf(
     isRefilled,
     isSuspect: isRefilled || seen?.hasShrunk === true,
     hasFollowed: isAway && held === null && disks.wasOnline(state),
-    // Producers may have written to an emptied leader between its last salvage and its stop.
+    // A refilled log that was still growing counts too, because producers may have written to it after its last save.
     isOwed:
       isAway &&
       fate !== 'lost' &&
@@ -293,8 +293,8 @@ function accessOf(isAway: boolean, hasNotAnswered: boolean): Replica['access'] {
 }
 
 /**
- * Whether the broker leads as the only member of the ISR, with a log that looks emptied: it begins at offset 0, but in
- * a leader epoch that only comes after an outage. A partition that was first written late looks the same.
+ * Whether the broker leads a replicated partition as the only ISR member, with a log that looks emptied: it begins at
+ * offset 0, in epoch `MIN_EPOCH_OF_EMPTIED_LEADER` or later. A partition first written that late looks the same.
  */
 export function isSoleIsrLeaderWithSuspectLog(broker: number, state: PartitionState, log: ReplicaLog | null): boolean {
   if (state.leader !== broker || state.isr.length > 1 || state.replicas.length === 1) return false
@@ -341,7 +341,8 @@ function showsRefill(
   const isOfEmptied = ({ log: other }: SeenLog): boolean =>
     emptied.has(other.broker) && other.epochs[0]?.epoch === first.epoch
   if (lacksHistory && watched.logs.some(isOfEmptied)) return true
-  // Otherwise the log is refilled if it begins in one of the last epochs, which an emptied leader may have written.
+  // Otherwise the log is refilled if a broker of the partition is declared emptied, and the first record's epoch is at
+  // most `LATE_EPOCHS` older than the last leader's. An emptied leader may then have written the whole log.
   const beginsLate =
     first.epoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstRecordAgeByEpoch(first.epoch, state.leaderEpoch - 1) !== 'older'
   return beginsLate && state.replicas.some((id) => emptied.has(id))
