@@ -51,8 +51,12 @@ export class BrokerStartWatch {
       if (log?.recovery != null) return { kind: 'loading', text: `Broker ${this.broker} runs. ${log.recovery}` }
       return { kind: 'waiting', text: `Broker ${this.broker} runs, and is not yet unfenced.` }
     }
-    const hasExited = this.#hasRun || (log?.hasExited === true && this.#before?.isRunning !== true)
+    const hasBegunSince = typeof this.#before?.log === 'object' && log?.hasBegun === true
+    const isNewProcess = this.#before?.isRunning !== true || hasBegunSince
+    const hasExited = this.#hasRun || (log?.hasExited === true && isNewProcess)
     if (!hasExited) {
+      // The old process has ended, so the next one that takes the locks is the new one.
+      if (this.#before?.isRunning === true) this.#before = observed
       return { kind: 'waiting', text: `No process uses the log directories of broker ${this.broker} yet.` }
     }
     const cause = typeof observed.log === 'string' ? observed.log : observed.log.cause

@@ -6,6 +6,8 @@ import { JVM_START_FAILURE_PATTERN, PROCESS_DEATH_PATTERN, parseServerLog, type 
 export interface LastBrokerStart {
   /** The last characters of the log, by which a later call recognises what it has already seen. */
   readonly end: string
+  /** Whether the log shows that a process has started. Otherwise its entries may be those of an earlier process. */
+  readonly hasBegun: boolean
   /** Whether the log shows that the process has exited. */
   readonly hasExited: boolean
   /** The root cause of the failure, with advice if the cause is a known one. Null if nothing has failed. */
@@ -45,7 +47,7 @@ export function lastStartInServerLog(log: string, after = ''): LastBrokerStart |
   const attempt = entries.slice(begun < 0 ? afterExits.at(-2) : begun)
   const hasExited = attempt.some((entry) => isFatal(entry) || has(STOPPED)(entry))
   const recovery = hasExited ? null : recoveryIn(attempt.map(({ lines }) => lines[0]).join('\n'))
-  return { end: log.slice(-END_LENGTH), hasExited, cause: causeIn(attempt), recovery }
+  return { end: log.slice(-END_LENGTH), hasBegun: begun >= 0, hasExited, cause: causeIn(attempt), recovery }
 }
 
 function has(phrase: RegExp): (entry: ServerLogEntry) => boolean {
