@@ -13,13 +13,16 @@ export async function readOffsetCheckpoint(
   path: string,
   warn: Warn,
 ): Promise<ReadonlyMap<string, number>> {
-  const entries = await readEntries(files, path, OFFSET_ENTRY, warn)
+  const entries = entriesOf(await readText(files, path, warn), OFFSET_ENTRY) ?? ignored(path, 'is damaged', warn)
   return new Map(entries.map(([topic, partition, offset]) => [`${topic}-${partition}`, Number(offset)]))
 }
 
 /** Kafka's LeaderEpochCheckpointFile. Empty if the file is missing or damaged. */
 export async function readEpochCheckpoint(files: Files, path: string, warn: Warn): Promise<readonly EpochStart[]> {
-  const entries = await readEntries(files, path, EPOCH_ENTRY, warn)
+  const text = await readText(files, path, warn)
+  // Kafka uses the entries of a file that was cut off, so they are returned here as well.
+  if (checkpointState(text, EPOCH_ENTRY) === 'odd') warn(`${path} ends early, so its last entry may be wrong`)
+  const entries = entriesOf(text, EPOCH_ENTRY) ?? ignored(path, 'is damaged', warn)
   const epochs = entries.map(([epoch, offset]) => ({ epoch: Number(epoch), startOffset: Number(offset) }))
   const isAscending = epochs.every(({ epoch, startOffset }, index) => {
     const before = epochs[index - 1]
@@ -28,10 +31,12 @@ export async function readEpochCheckpoint(files: Files, path: string, warn: Warn
   return isAscending ? epochs : ignored(path, 'is damaged', warn)
 }
 
-async function readEntries(files: Files, path: string, entry: RegExp, warn: Warn): Promise<string[][]> {
+/** The text of a checkpoint. It is empty if the file is missing or cannot be read. */
+async function readText(files: Files, path: string, warn: Warn): Promise<string> {
   const bytes = await readEnd(files, path).catch(errorCode)
-  if (typeof bytes === 'string') return ignored(path, `cannot be read (${bytes})`, warn)
-  return entriesOf(String(bytes ?? ''), entry) ?? ignored(path, 'is damaged', warn)
+  if (typeof bytes !== 'string') return String(bytes ?? '')
+  ignored(path, `cannot be read (${bytes})`, warn)
+  return ''
 }
 
 /** A checkpoint has a version, a count, and one line for each entry. Null: it is damaged. */

@@ -77,6 +77,14 @@ describe('leader epochs', () => {
       'unknown',
       'epochCheckpoint: unknown: automatic',
     ],
+    ...['0\n1\n5 0', '0\n'].map(
+      (text): Row => [
+        `that are cut off are written too (${text.length} bytes)`,
+        { b: { [EPOCHS]: text, 'log-start-offset-checkpoint': checkpoint('t 0 0') } },
+        'unknown',
+        'epochCheckpoint: unknown: automatic',
+      ],
+    ),
     ['that are missing are written too', { b: { [EPOCHS]: null } }, 'starts', 'noEpochs: starts: automatic'],
     ...[zeros(), '', null, '0\n1\n5 0'].map(
       (text): Row => [
