@@ -2,7 +2,7 @@ import { PartitionMap } from '../kafka/cluster/partition-map.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { count } from '../lib/text/wording.js'
 import type { ForecastStep, PartitionEffect } from './dry-run.js'
-import type { Step, StepCode } from './steps/step.js'
+import type { Step, StepRiskCode } from './steps/step.js'
 import { STEP_TRAITS } from './steps/traits.js'
 
 /** Whether a step can cost records or take a broker down, so that it is confirmed with a typed phrase. */
@@ -102,7 +102,7 @@ export class Approval {
     if (step.kind === 'declare' || step.kind === 'remedy' || !this.#covers(alike, step))
       return 'the dry run did not have this step'
     // Offsets count where a partition gets its leader, and are truncated again at the start of each replica.
-    const isShown = (code: StepCode): boolean =>
+    const isShown = (code: StepRiskCode): boolean =>
       code === 'committedLoss'
         ? this.#hasCommittedLoss ||
           (fresh.totals.committed > 0 &&

@@ -11,7 +11,7 @@ import { committedRanges, isInIsrOrElr } from './steps/cost.js'
 import { rangesTruncatedOnReturn } from './steps/findings.js'
 import { worldAfter } from './steps/forecast.js'
 import { type Partition, type Replica, replicaOnBroker, seemsUnwritten } from './steps/partition.js'
-import { STEP_CODES, type Step, type StepCode } from './steps/step.js'
+import { STEP_RISK_CODES, type Step, type StepRiskCode } from './steps/step.js'
 import { buildWorldInSlices, lazyWorldOf, type World } from './steps/world.js'
 
 /** Offsets that leave the log. Unread replicas may add to each. */
@@ -60,7 +60,7 @@ export interface ForecastStep {
   readonly effects: readonly PartitionEffect[]
   readonly totals: Totals
   /** The step's codes, and those that its effects will need once the logs can be planned with. */
-  readonly risks: readonly StepCode[]
+  readonly risks: readonly StepRiskCode[]
   /** The offsets that a `produce` step replays. Empty for other steps. */
   readonly replays: readonly (TopicPartition & { readonly offsets: number })[]
 }
@@ -102,8 +102,8 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
     })
     effects.sort(worstFirst)
     const totals = totalsOf(effects)
-    const isImplied = (code: StepCode): boolean => code === 'committedLoss' && totals.committed > 0
-    const risks = STEP_CODES.filter((code) => step.accept.includes(code) || isImplied(code))
+    const isImplied = (code: StepRiskCode): boolean => code === 'committedLoss' && totals.committed > 0
+    const risks = STEP_RISK_CODES.filter((code) => step.accept.includes(code) || isImplied(code))
     steps.push({ step, effects, totals, risks, replays: step.kind === 'produce' ? ledgers.replays() : NONE })
     if (step.id === last?.id) break
     world = next

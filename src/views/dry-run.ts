@@ -1,7 +1,7 @@
 import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
 import { type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
-import { STEP_CODES, type Step } from '../assessment/steps/step.js'
+import { STEP_RISK_CODES, type Step } from '../assessment/steps/step.js'
 import { DISK_STATE_ANSWERS, partitionsText } from '../assessment/steps/text.js'
 import type { StepPhase } from '../assessment/steps/traits.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
@@ -45,7 +45,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const rows = rowsOf(steps, numberOf, (step) => onHosts.get(step.id) === 'hand')
   const risksOf = (some: readonly ForecastStep[]): Document =>
     riskSentences(
-      STEP_CODES.flatMap((code) => {
+      STEP_RISK_CODES.flatMap((code) => {
         const at = some.flatMap(({ step, risks }) => (risks.includes(code) ? step : []))
         return at.length === 0 ? [] : `${RISK_WORDS[code]}: ${stepRiskText(code, at, assessment)}`
       }),

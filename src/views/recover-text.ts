@@ -5,7 +5,7 @@ import { partitionsText } from '../assessment/steps/text.js'
 import { reachabilityOf, unservedText } from '../kafka/replication/reachability.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { DriverStopReason } from '../recovery/drive/driver.js'
-import { copyTargetAdvice, hostPrefixHint } from '../recovery/drive/statement.js'
+import { copyTargetAdvice, suggestHostPrefixOption } from '../recovery/drive/statement.js'
 import type { ConnectionOptions } from './command-line.js'
 import { runLines } from './command-line.js'
 import type { IncidentSummary } from './incident-summary.js'
@@ -127,7 +127,7 @@ function declareLines(
     returned: 'Add --log-dir PATH if only one directory was emptied.',
   }
   const directory = logDir === null ? [] : ['--log-dir', logDir]
-  const hostHint = hostPrefixHint(step, assessment, 'short')
+  const hostHint = suggestHostPrefixOption(step, assessment, 'short')
   return [
     ...say(`Stopped: this step needs your answer.${question === 'mount' ? '' : ' STATE is one of:'}`),
     ...answerLines(step),

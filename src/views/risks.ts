@@ -1,5 +1,5 @@
 import type { Assessment } from '../assessment/assessment.js'
-import type { Step, StepCode } from '../assessment/steps/step.js'
+import type { Step, StepRiskCode } from '../assessment/steps/step.js'
 import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { isInternal, lossEffects } from '../kafka/cluster/system-topics.js'
 import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
@@ -7,7 +7,7 @@ import { counted } from '../lib/text/wording.js'
 import type { Document } from './document.js'
 
 /** What the operator accepts with each code. */
-const RISKS: Readonly<Record<StepCode, string>> = {
+const RISKS: Readonly<Record<StepRiskCode, string>> = {
   committedLoss: 'This truncates committed records. Saved ones return at new offsets.',
   empty: 'An empty log becomes leader, and the partition starts without its records.',
   unread: 'A running replica could not be read, and what only it holds is lost.',
@@ -34,7 +34,7 @@ const RISKS: Readonly<Record<StepCode, string>> = {
 }
 
 /** What the table of a dry run calls each risk. The sentences below the table begin with these words. */
-export const RISK_WORDS: Readonly<Record<StepCode, string>> = {
+export const RISK_WORDS: Readonly<Record<StepRiskCode, string>> = {
   committedLoss: 'moved',
   empty: 'empty',
   unread: 'unread',
@@ -59,14 +59,14 @@ export const RISK_WORDS: Readonly<Record<StepCode, string>> = {
 }
 
 /** `partitions`: those that it concerns. Null: they are not counted. */
-export function riskText(code: StepCode, partitions: readonly TopicPartition[] | null = null): string {
+export function riskText(code: StepRiskCode, partitions: readonly TopicPartition[] | null = null): string {
   return partitions === null
     ? RISKS[code]
     : withDetail(riskOf(code, partitions), counted(partitions.length, 'partition'))
 }
 
 /** A doubt about the leaders of these steps names its partitions, unless an earlier step has yet to make their logs readable. */
-export function stepRiskText(code: StepCode, steps: readonly Step[], { verdicts, reading }: Assessment): string {
+export function stepRiskText(code: StepRiskCode, steps: readonly Step[], { verdicts, reading }: Assessment): string {
   const isMeant = ({ topic }: TopicPartition) =>
     code !== 'internalTopic' || isInternal(topic, reading.planning.internalTopics)
   const risk = riskOf(
@@ -84,7 +84,7 @@ export function stepRiskText(code: StepCode, steps: readonly Step[], { verdicts,
   return own.includes(null) || named.length === 0 ? risk : withDetail(risk, someNames(named))
 }
 
-function riskOf(code: StepCode, partitions: readonly TopicPartition[]): string {
+function riskOf(code: StepRiskCode, partitions: readonly TopicPartition[]): string {
   return code === 'recreateEmpty' || code === 'internalTopic'
     ? lossEffects(partitions, RISKS[code]).join(' ')
     : RISKS[code]

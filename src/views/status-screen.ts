@@ -15,7 +15,7 @@ import {
 import { unservedText } from '../kafka/replication/reachability.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
-import { hostPrefixHint } from '../recovery/drive/statement.js'
+import { suggestHostPrefixOption } from '../recovery/drive/statement.js'
 import type { ConnectionOptions } from './command-line.js'
 import { byTopic, EXAMPLES } from './grouping.js'
 import { recentLossLine } from './incident-summary-parts.js'
@@ -64,7 +64,7 @@ export function statusScreen(status: ClusterStatus | null, assessment: Assessmen
   if (assessment.steps.length === 0)
     return [...top, ...(status === null ? [] : labelled('', verdictOf(status, assessment), 0, width))]
   const [head, rows] = [[...top, '', title], rowsBelow(top)]
-  const [hostHint] = assessment.steps.flatMap((step) => hostPrefixHint(step, assessment, 'long') ?? [])
+  const [hostHint] = assessment.steps.flatMap((step) => suggestHostPrefixOption(step, assessment, 'long') ?? [])
   const hint = hostHint === undefined ? [] : labelled('', hostHint, 2, width)
   const shown = rows - hint.length >= LEAST_ROWS ? hint : []
   return [...head, ...pathLines(assessment, width, Math.max(LEAST_ROWS, rows - shown.length)), ...shown, '', ...next]

@@ -28,7 +28,7 @@ const { listNamedScenarios, loadNamedScenario } = await load('simulator/scenario
 const { ACKNOWLEDGED_CODES, ACCEPTABLE_CODES } = await load('assessment/plan/plan.js', 'recovery/planning/plan.js')
 const codes: string = (ACKNOWLEDGED_CODES ?? ACCEPTABLE_CODES).join()
 // The first releases have no steps.
-const { STEP_CODES = [] } = await load('assessment/steps/step.js', 'recovery/advice/step.js').catch(() => ({}))
+const { STEP_RISK_CODES = [] } = await load('assessment/steps/step.js', 'recovery/advice/step.js').catch(() => ({}))
 const commands = [kafkaRecovery, kafkaUncleanRecovery]
   .flatMap(commandsOf)
   .filter((command) => command.commands.length === 0 || command.options.length > 0)
@@ -48,7 +48,7 @@ const SAMPLES: Readonly<Record<string, readonly string[]>> = {
 }
 
 function usesOf({ long = '', short, required, argChoices }: Option, command: Command): string[] {
-  if (long === '--accept' && command.name() === 'recover') return [`${long} ${STEP_CODES.join()}`]
+  if (long === '--accept' && command.name() === 'recover') return [`${long} ${STEP_RISK_CODES.join()}`]
   if (!required) return short === undefined ? [long] : [long, short]
   return (argChoices ?? SAMPLES[long] ?? ['1']).map((value) => `${long} ${value}`)
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { STEP_CODES } from '../../src/assessment/steps/step.js'
+import { STEP_RISK_CODES } from '../../src/assessment/steps/step.js'
 import { runPlan } from '../../src/election/apply/apply-plan.js'
 import { findUnfinished } from '../../src/election/journal/found.js'
 import { nodeJournalStorage } from '../../src/election/journal/node-storage.js'
@@ -215,7 +215,7 @@ describe('by the command line, with --read-only and with a read-only profile', (
         expect(documentOf(ran).error.message).toMatch(/read-only: nothing is elected/)
       }
       expect((await recovery('declare', '--broker', '1', '--disks', 'gone', ...connection)).exit).toBe(0)
-      const guided = await recovery('recover', '--yes', '--accept', STEP_CODES.join(), '--json', ...connection)
+      const guided = await recovery('recover', '--yes', '--accept', STEP_RISK_CODES.join(), '--json', ...connection)
       expect(guided.exit, guided.stderr).toBe(4)
       expect(documentOf(guided).error.message).toMatch(/read-only: nothing is changed/)
       expect(requests.filter((api) => WRITES.includes(api))).toEqual([])

@@ -21,8 +21,8 @@ import {
   brokerOfAction,
   isPartOfLogCopy,
   isPrecaution,
-  isProtectiveStop,
   type LogDirChangedSinceLastRun,
+  mustKeepBrokerDown,
   type ProposedStep,
   type RecoveryAdvice,
   type Step,
@@ -177,7 +177,7 @@ function stepOf(proposed: ProposedStep, id: string, state: Step['state'], hasFai
       isPrecaution(action) ||
       accept.includes('readFailingBroker'),
     isUrgent:
-      (isProtectiveStop(action) && !isPartOfLogCopy(action)) ||
+      (mustKeepBrokerDown(action) && !isPartOfLogCopy(action)) ||
       (kind === 'disableUnclean' && action.isKnownOn) ||
       kind === 'acknowledgeWiped',
   }

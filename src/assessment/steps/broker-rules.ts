@@ -26,7 +26,7 @@ import {
   saveFromBrokers,
   saveRangesFromDisk,
 } from './save-rules.js'
-import type { LogDirChangedSinceLastRun, ProposedStep, StepCode, StopCause } from './step.js'
+import type { LogDirChangedSinceLastRun, ProposedStep, StepRiskCode, StopCause } from './step.js'
 import type { BrokerWithDisks, World } from './world.js'
 
 /** Stops a broker that leads, or may be elected, with an emptied or shorter log. Its own records are saved first. */
@@ -69,7 +69,7 @@ function stopStep(world: World, broker: number, cause: StopCause, affected: read
   }
 }
 
-function codesOfStop(cause: StopCause): StepCode[] {
+function codesOfStop(cause: StopCause): StepRiskCode[] {
   if (cause === 'repair') return ['repairDisk']
   return cause === 'copy' ? ['stopForCopy'] : []
 }

@@ -64,9 +64,9 @@ function offersIn(world: World): LogCopyOffer[] {
     // Offer no copy during a reassignment, which can remove the target, or with tiered storage, which is untested.
     if (reading.moveTargets.has(name) || reading.snapshot.topicConfigs.get(state.topic)?.remoteStorage === true)
       return []
-    // Offer no copy while an unread replica may return with records, since its log may make the copy unnecessary. The
-    // exception is a replica that may be emptied and is in the ISR, ELR or last known ELR, because Kafka could elect
-    // it.
+    // Offer no copy while an unread replica may return with records, since its log may make the copy unnecessary. Do
+    // not wait for a replica that may be emptied and is in the ISR, ELR or last known ELR, because Kafka could elect
+    // its empty log when it returns.
     const isAwaited = (replica: Replica): boolean => !replica.isSuspect || !hasRole(replica.broker, state)
     if (
       partition.replicas.some((replica) => replica.log === null && mayReturnWithRecords(replica) && isAwaited(replica))

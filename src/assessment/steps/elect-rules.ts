@@ -13,7 +13,7 @@ import { electionCandidateOf } from './outlook.js'
 import { lacksRecordsOf, mayReturnWithRecords, type Partition, type Replica, seemsUnwritten } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
 import { saveBeforeTruncation } from './save-rules.js'
-import { type AssignmentChange, type ProposedStep, STEP_CODES, type StepCode } from './step.js'
+import { type AssignmentChange, type ProposedStep, STEP_RISK_CODES, type StepRiskCode } from './step.js'
 import type { World } from './world.js'
 
 const ALL_ACCEPTED = new Set(ACCEPTABLE_CODES)
@@ -57,10 +57,10 @@ export function leaderOverrideFor(
 }
 
 /** Caches `codesOfCandidate`. The key is the array of replicas, because a save in the forecast keeps that array. */
-const candidateCodes = new WeakMap<Partition['replicas'], readonly StepCode[] | null>()
+const candidateCodes = new WeakMap<Partition['replicas'], readonly StepRiskCode[] | null>()
 
 /** The risks that the operator must acknowledge to elect the partition's candidate. Null if it cannot be elected. */
-function codesOfCandidate(world: World, partition: Partition): readonly StepCode[] | null {
+function codesOfCandidate(world: World, partition: Partition): readonly StepRiskCode[] | null {
   const known = candidateCodes.get(partition.replicas)
   if (known !== undefined) return known
   const codes =
@@ -76,12 +76,12 @@ export function electionRisksToAcknowledge(
   world: World,
   partition: Partition,
   leader: Replica | null,
-): readonly StepCode[] | null {
+): readonly StepRiskCode[] | null {
   if (leader === null) return null
   const { state, replicas } = partition
   const plan = plannedElection(world, partition, leader.broker)
   if (plan !== null && !isPlanned(plan)) return null
-  const codes = new Set<StepCode>(plan && acknowledgementsOf(plan, { lost: new Map(), tool: 'kafka-recovery' }))
+  const codes = new Set<StepRiskCode>(plan && acknowledgementsOf(plan, { lost: new Map(), tool: 'kafka-recovery' }))
   if (plan === null ? leader.log?.logEndOffset === 0 : plan.loss.all === true) codes.add('empty')
   // An empty leader is no special risk if the partition seems unwritten and no other replica may hold records. That
   // does not hold during a reassignment, where a new replica is empty although the partition may have records.
@@ -96,7 +96,7 @@ export function electionRisksToAcknowledge(
   const isBetterMissing = replicas.some(
     (replica) => replica.access === 'away' && hasRole(replica.broker, state) && mayHoldMoreThan(leader, replica),
   )
-  return orNone(STEP_CODES.filter((code) => (code === 'betterMissing' ? isBetterMissing : codes.has(code))))
+  return orNone(STEP_RISK_CODES.filter((code) => (code === 'betterMissing' ? isBetterMissing : codes.has(code))))
 }
 
 /** Whether an unavailable replica may hold records that `leader` lacks. Only a comparison of both logs rules that out. */
@@ -145,7 +145,7 @@ function electStep(world: World, decided: readonly Partition[]): ProposedStep {
       ...(world.isForecast ? {} : { alternative: cheapestRecoveryOf(world).orderIfWaiting(partitions) }),
     },
     partitions: leaders,
-    accept: STEP_CODES.filter((code) => wanted.has(code)),
+    accept: STEP_RISK_CODES.filter((code) => wanted.has(code)),
   }
 }
 

@@ -23,7 +23,7 @@ import {
   type StartRisk,
   type UnsavedOffsets,
 } from './partition.js'
-import { PARTITIONS_PER_SLICE, type World } from './world.js'
+import { PARTITIONS_BETWEEN_YIELDS, type World } from './world.js'
 
 /** The findings of a partition. Most are computed once for its whole class. The unsaved offsets are computed per partition. */
 export function risksOfPartition(partition: Partition): PartitionRisks {
@@ -74,8 +74,8 @@ export function* groupPartitionsByRiskInSlices({ partitions }: World): Generator
     if (dangers.length > 0) index.endangered.push(partition)
     if (partition.isDoubtful) index.doubtful.push(partition)
   }
-  for (let from = 0; from < partitions.length; from += PARTITIONS_PER_SLICE) {
-    partitions.slice(from, from + PARTITIONS_PER_SLICE).forEach(add)
+  for (let from = 0; from < partitions.length; from += PARTITIONS_BETWEEN_YIELDS) {
+    partitions.slice(from, from + PARTITIONS_BETWEEN_YIELDS).forEach(add)
     yield
   }
   indexes.set(partitions, index)
@@ -286,7 +286,7 @@ function exposureOf(replica: Replica, { state, replicas }: Partition, contest: C
     const isOnlyCopy = leaders.length === 0 || !replicas.some(mayReturnWithRecords)
     return { broker, leaders: isOnlyCopy ? 'all' : leaders, tail: 'none' }
   }
-  // The tail of a log can be saved as a precaution only if its records can be read now.
+  // An unread leader may truncate further records. They are saved as a precaution only if they can be read now.
   if (source === null) return { broker, leaders, tail: 'none' }
   // A refilled log is truncated completely if an unread replica returns with the original records and leads.
   if (replica.isRefilled && unreadHoldersOf(contest).length > 0) return { broker, leaders, tail: 'all' }

@@ -23,9 +23,9 @@ import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import { type BrokerWithDisks, partitionClassOf, type World } from './world.js'
 
 /**
- * The world that is expected after a step. The forecast assumes the best: undeclared disks are intact, and unread logs
- * hold what their roles promise. That is safe because it only lists the later steps. Before a step is performed, it is
- * decided again from a fresh reading.
+ * The world that is expected after a step. The forecast assumes that undeclared disks are intact, and that unread logs
+ * hold what their roles promise. It gives the later steps, the dry run and the cost of a stop. No step is performed
+ * from a forecast: each is decided again from a fresh reading.
  */
 export function worldAfter(before: World, { action, partitions: ofStep }: ProposedStep): World {
   const world: World = { ...before, isForecast: true }

@@ -63,13 +63,13 @@ export class ElectOrWaitCosts {
     return this.#waiting.get(key) ?? null
   }
 
-  /** Whether to elect a leader now, because waiting for the starts in `order` would cost no less. */
+  /** Whether to elect a leader now: the leader is already settled, or waiting for the starts in `order` costs no less. */
   electsNow(order: readonly number[]): boolean {
     const waiting = this.#isForced ? null : this.costOfWaiting(order)
     return this.election !== null && (waiting === null || !isCheaper(waiting, this.election.cost))
   }
 
-  /** The cost of the cheaper option under this order of starts: electing now, or waiting. */
+  /** The cost of the option that `electsNow` takes under this order of starts: electing now, or waiting. */
   leastCost(order: readonly number[]): RecoveryCost {
     return (this.electsNow(order) ? this.election?.cost : this.costOfWaiting(order)) ?? ZERO_COST
   }

@@ -182,7 +182,7 @@ function countBelow(values: readonly number[], limit: number): number {
  * - silent: `holder` runs but did not report its log, and it would lead or would follow a suspect leader.
  * - unsaved: records on `holder` would be truncated. They can be read, but are not saved yet.
  * - unreadDisk: records on `holder` may be truncated, and its disk cannot be read from here.
- * - replaces: an emptied log would lead, and would have to be stopped again while `holder` is unavailable.
+ * - replaces: an emptied or shortened log would lead while `holder`, which may have more records, is unavailable.
  */
 export interface StartRisk {
   readonly code: 'emptiedLeader' | 'silent' | 'unsaved' | 'unreadDisk' | 'replaces'

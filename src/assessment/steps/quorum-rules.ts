@@ -1,6 +1,6 @@
 import type { Voter } from '../../incident/record.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import { type Action, brokerOfAction, isProtectiveStop, type ProposedStep, stepKey } from './step.js'
+import { type Action, brokerOfAction, mustKeepBrokerDown, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** How each voter of the controller quorum runs: 'combined' with its broker, 'alone' as a controller only, or not at all. */
@@ -42,7 +42,7 @@ export function stopEndsQuorum(voters: VoterRunModes, node: number): boolean {
   return running.includes(node) && running.length - 1 < needed
 }
 
-export function voterStatesAfter(voters: VoterRunModes, action: Action): VoterRunModes {
+export function voterRunModesAfter(voters: VoterRunModes, action: Action): VoterRunModes {
   if (action.kind === 'wait' && action.until === 'voterCaughtUp' && action.broker !== null)
     return new Map([...voters, [action.broker, 'combined']])
   if ((action.kind !== 'stop' && action.kind !== 'start') || voters.size === 0) return voters
@@ -93,7 +93,7 @@ export function restoreQuorumStep(world: World, voters: VoterRunModes, problem: 
  * Otherwise null. Work on this node can continue without a quorum only if no broker is unreachable, because the
  * metadata has then missed no stop.
  */
-export function stoppedVoterThatRestoresQuorum(
+export function voterStoppedByStepThatRestoresQuorum(
   { reading, incident }: Pick<World, 'reading' | 'incident'>,
   voters: VoterRunModes,
 ): number | null {
@@ -139,7 +139,7 @@ export function adaptedToKeepQuorum(world: World, voters: VoterRunModes, propose
   // In a cluster of one node, no other broker needs the quorum.
   if (action.kind === 'stop' && voters.size === 1 && world.hosts.size === 1) return proposed
   // A protective stop never waits, because the broker could become leader in the meantime.
-  const waitForVoter = isProtectiveStop(action) ? null : waitForLaggingVoter(world, voters, broker)
+  const waitForVoter = mustKeepBrokerDown(action) ? null : waitForLaggingVoter(world, voters, broker)
   if (waitForVoter !== null) return waitForVoter
   const acknowledged: ProposedStep = { ...proposed, accept: [...accept, 'endQuorum'] }
   if (action.kind === 'stop')
@@ -155,7 +155,7 @@ export function adaptedToKeepQuorum(world: World, voters: VoterRunModes, propose
 
   // While no broker answers, a node that was asked to run as a controller only cannot be seen, so assume that it does.
   const isAlone = isUnsure || voters.get(broker) === 'alone'
-  const { running, needed } = countVoters(voterStatesAfter(voters, action))
+  const { running, needed } = countVoters(voterRunModesAfter(voters, action))
   const others = startable(world, voters).filter((id) => id !== broker)
   const first = isLive ? [] : others.slice(0, Math.max(0, needed - running.length))
   return {

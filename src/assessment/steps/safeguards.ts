@@ -5,14 +5,14 @@ import { findActiveAlarm, startBlockersOf } from './check-start.js'
 import {
   adaptedToKeepQuorum,
   restoreQuorumStep,
-  stoppedVoterThatRestoresQuorum,
   type VoterRunModes,
+  voterRunModesAfter,
   voterRunModesOf,
-  voterStatesAfter,
+  voterStoppedByStepThatRestoresQuorum,
   worksOnNodeWithoutQuorum,
 } from './quorum-rules.js'
 import { nextStepsFromRules } from './rules.js'
-import { type Action, isProtectiveStop, type ProposedStep, type Step } from './step.js'
+import { type Action, mustKeepBrokerDown, type ProposedStep, type Step } from './step.js'
 import { quorumRecoverySteps } from './voter-rules.js'
 import type { World } from './world.js'
 
@@ -37,7 +37,7 @@ export function votersAndUnconfirmedStopsAfter(
   { voters, unheld }: VotersAndUnconfirmedStops,
   { action }: ProposedStep,
 ): VotersAndUnconfirmedStops {
-  return { voters: voterStatesAfter(voters, action), unheld: unheldAfter(world, unheld, action) }
+  return { voters: voterRunModesAfter(voters, action), unheld: unheldAfter(world, unheld, action) }
 }
 
 /** The next steps of the rules, adapted so that the quorum survives and stopped brokers stay down. Empty if none is left. */
@@ -60,7 +60,7 @@ export function nextStepsWithSafeguards(
     return first.length > 0 ? first : guarded(asIfRestored)
   }
   if (lost === undefined) return guarded(world)
-  const node = stoppedVoterThatRestoresQuorum(world, voters)
+  const node = voterStoppedByStepThatRestoresQuorum(world, voters)
   const work = node === null ? [] : guarded(asIfRestored)
   if (work.length > 0 && work.every(({ action }) => worksOnNodeWithoutQuorum(node, action))) return work
   const onHosts = nodes === undefined ? [] : quorumRecoverySteps(world, nodes)
@@ -84,7 +84,7 @@ function isPlainStart({ action }: ProposedStep): boolean {
  * because later steps work on the broker's disks.
  */
 function isToHold(action: Action, reading: Reading): action is Action & { readonly kind: 'stop' } {
-  return isProtectiveStop(action) || (action.kind === 'stop' && reading.hostsVia !== undefined)
+  return mustKeepBrokerDown(action) || (action.kind === 'stop' && reading.hostsVia !== undefined)
 }
 
 /** What the incident state must track for these steps: brokers that must stay down, and nodes to run as controllers only. */

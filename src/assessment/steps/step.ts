@@ -9,7 +9,7 @@ import { ACKNOWLEDGED_CODES } from '../plan/plan.js'
 import type { RecoveryCost } from './cost.js'
 
 /** The codes of all risks that a step can ask the operator to acknowledge: those of elections, then those of other steps. */
-export const STEP_CODES = [
+export const STEP_RISK_CODES = [
   ...ACKNOWLEDGED_CODES,
   'readFailingBroker',
   'unsavedDisk',
@@ -24,7 +24,7 @@ export const STEP_CODES = [
   'destructiveStart',
   'staleMetadata',
 ] as const
-export type StepCode = (typeof STEP_CODES)[number]
+export type StepRiskCode = (typeof STEP_RISK_CODES)[number]
 
 /** The offsets to save of one partition, by the replica that holds them. */
 export interface RecordsToSave extends TopicPartition {
@@ -82,7 +82,7 @@ export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy' | 'unflushed'
  * - staleMajority: the voters that lack the best log already run as a majority.
  * - tooFewVoters: not enough voters can start to form a majority with the best log.
  */
-export type QuorumObstacle = 'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'tooFewVoters'
+export type QuorumRestoreBlocker = 'metadataLost' | 'betterCopy' | 'unreadVoter' | 'staleMajority' | 'tooFewVoters'
 
 /** What a step does, with all its parameters. Front ends display and perform an action, and decide nothing themselves. */
 export type Action =
@@ -99,7 +99,7 @@ export type Action =
       readonly start?: { readonly node: NodeOnHost; readonly stops: readonly number[] }
       /** Why no voter may start, judging by the hosts. `faults` lists the faults that keep a controller from starting. */
       readonly held?: {
-        readonly obstacle: QuorumObstacle
+        readonly obstacle: QuorumRestoreBlocker
         readonly nodes: readonly NodeOnHost[]
         readonly faults: readonly StartFault[]
       }
@@ -226,7 +226,7 @@ export type Action =
 export interface ProposedStep {
   readonly action: Action
   readonly partitions: readonly TopicPartition[]
-  readonly accept?: readonly StepCode[]
+  readonly accept?: readonly StepRiskCode[]
 }
 
 /** A step that is still to be done. Those after the first are a forecast: each answer and each start can change them. */
@@ -234,7 +234,7 @@ export interface Step extends StepSummary {
   readonly kind: Action['kind']
   readonly state: 'ready' | 'blocked'
   readonly action: Action
-  readonly accept: readonly StepCode[]
+  readonly accept: readonly StepRiskCode[]
   /** The arguments of the step's command, without connection options. Null if its `needs` trait is 'operator'. */
   readonly args: readonly string[] | null
   /** Whether the operator may skip this step and continue the recovery. */
@@ -276,7 +276,7 @@ export function brokerOfAction(action: Action): number | null {
 }
 
 /** Whether the step stops a broker that must stay down, because it could lead with a short log or disrupt a log copy. */
-export function isProtectiveStop(
+export function mustKeepBrokerDown(
   action: Action,
 ): action is Action & { readonly kind: 'stop'; readonly cause: Exclude<StopCause, 'repair' | 'unflushed'> } {
   return action.kind === 'stop' && action.cause !== 'repair' && action.cause !== 'unflushed'

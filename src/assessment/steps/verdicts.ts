@@ -8,10 +8,10 @@ import type { PartitionChoice } from './choices.js'
 import { electionRisksToAcknowledge, plannedElection } from './elect-rules.js'
 import { electionCandidateOf } from './outlook.js'
 import { type Partition, type Replica, replicaOnBroker } from './partition.js'
-import type { Step, StepCode } from './step.js'
+import type { Step, StepRiskCode } from './step.js'
 import type { LazyWorld } from './world.js'
 
-const DECISION_CODES: ReadonlySet<StepCode> = new Set(ACCEPTABLE_CODES)
+const DECISION_CODES: ReadonlySet<StepRiskCode> = new Set(ACCEPTABLE_CODES)
 
 /** What the steps do with one offline partition. The getters recompute on each call, so that a verdict needs little memory. */
 export class Verdict {
@@ -56,7 +56,7 @@ export class Verdict {
   }
 
   /** The risks of `step` that apply to this partition, and that the operator must acknowledge. */
-  get accept(): readonly StepCode[] {
+  get accept(): readonly StepRiskCode[] {
     const { accept = NONE, kind } = this.step ?? {}
     if (kind !== 'elect' || accept.length === 0) return accept
     const [{ world }, partition] = [this.#lazyWorld, this.#partition]

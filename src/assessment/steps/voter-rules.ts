@@ -11,7 +11,7 @@ import {
   type NodeOnHost,
 } from '../../kafka/cluster/nodes.js'
 import { inspectDisksOnHosts, knownStartFaults, manualFixBeforeStart, remedyFaults } from './host-rules.js'
-import { brokerOfAction, type ProposedStep, type QuorumObstacle, stepKey } from './step.js'
+import { brokerOfAction, type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** The faults of a metadata directory that also keep a controller from starting. Faults of partition logs do not. */
@@ -118,7 +118,7 @@ function nextVoter(
   world: World,
   nodes: readonly NodeOnHost[],
   counted: readonly NodeOnHost[],
-): NodeOnHost | QuorumObstacle {
+): NodeOnHost | QuorumRestoreBlocker {
   const needed = majorityOf(nodes)
   const voters = nodes.filter(({ isVoter }) => isVoter)
   const [best] = voters.filter(({ isCurrent }) => isCurrent)
@@ -165,7 +165,7 @@ function startOf(node: NodeOnHost, nodes: readonly NodeOnHost[], stops: readonly
   }
 }
 
-function blockedQuorumStep(world: World, nodes: readonly NodeOnHost[], obstacle: QuorumObstacle): ProposedStep {
+function blockedQuorumStep(world: World, nodes: readonly NodeOnHost[], obstacle: QuorumRestoreBlocker): ProposedStep {
   const faults = nodes.flatMap((node) => (node.isVoter ? obstaclesOf(world, node) : []))
   const survivors = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
   const held = { obstacle, nodes, faults }

@@ -56,7 +56,7 @@ export interface World {
 }
 
 /** Long loops yield after this many partitions, so that the caller can pause and keep the console responsive. */
-export const PARTITIONS_PER_SLICE = 128
+export const PARTITIONS_BETWEEN_YIELDS = 128
 
 /** A world whose list of partitions is still empty, with the functions that build each partition on demand. */
 export interface LazyWorld {
@@ -74,7 +74,7 @@ export interface LazyWorld {
 export function* buildWorldInSlices({ world, isAtRisk, describe }: LazyWorld): Generator<void, World> {
   const partitions: Partition[] = []
   for (const state of world.reading.snapshot.partitions) {
-    if (isAtRisk(state) && partitions.push(describe(state)) % PARTITIONS_PER_SLICE === 0) yield
+    if (isAtRisk(state) && partitions.push(describe(state)) % PARTITIONS_BETWEEN_YIELDS === 0) yield
   }
   return { ...world, partitions }
 }

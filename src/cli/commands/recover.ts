@@ -1,4 +1,4 @@
-import { STEP_CODES, type Step, type StepCode } from '../../assessment/steps/step.js'
+import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
 import { type IncidentTotals, totalsOf } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../lib/slices.js'
@@ -25,7 +25,7 @@ import { hasBroker, type Session, type SessionRead, withSession } from '../tasks
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly dryRun?: boolean
   readonly yes?: boolean
-  readonly accept?: readonly StepCode[]
+  readonly accept?: readonly StepRiskCode[]
   readonly step?: string
   readonly skip?: boolean
   readonly salvage?: string
@@ -156,7 +156,7 @@ type Ended = DriverResult<SessionRead>
 
 function dryRun({ output }: CommandContext, path: DryRunPreview, reading: SessionRead, all: boolean): Ended {
   const { steps } = path.dryRun
-  const codes = STEP_CODES.filter((code) =>
+  const codes = STEP_RISK_CODES.filter((code) =>
     [...steps, ...(path.ifKilled?.steps ?? [])].some(({ step }) => step.accept.includes(code)),
   )
   const unattended = codes.length === 0 ? '' : ` With --yes, these risks need --accept ${codes.join()}.`

@@ -1,4 +1,4 @@
-import type { RecoveryAdvice, Step, StepCode } from '../../assessment/steps/step.js'
+import type { RecoveryAdvice, Step, StepRiskCode } from '../../assessment/steps/step.js'
 import type { StepSummary } from '../../incident/record.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 
@@ -12,7 +12,7 @@ export interface StepJson {
   readonly broker: number | null
   readonly partitions: readonly TopicPartition[]
   readonly args: readonly string[] | null
-  readonly accept: readonly StepCode[]
+  readonly accept: readonly StepRiskCode[]
   readonly optional: boolean
   readonly question?: string
   readonly logDir?: string | null

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { Argument, type Command } from 'commander'
 import { COMMAND_TIME_LIMIT_MS } from '../../assessment/repair/repair-commands.js'
-import { STEP_CODES, type StepCode } from '../../assessment/steps/step.js'
+import { STEP_RISK_CODES, type StepRiskCode } from '../../assessment/steps/step.js'
 import { DISK_STATES } from '../../incident/detectors/declarations.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { maxBytesOption } from '../options/salvage.js'
@@ -36,8 +36,8 @@ since the copy. If the copy went to a broker's host, give the connection options
 that reach that host.`
 
 /** A script joins a step's `accept` with commas, and most steps have none. */
-function stepCodes(text: string, before: readonly StepCode[] | undefined): readonly StepCode[] {
-  return text === '' ? (before ?? []) : codesAmong(STEP_CODES)(text, before)
+function stepCodes(text: string, before: readonly StepRiskCode[] | undefined): readonly StepRiskCode[] {
+  return text === '' ? (before ?? []) : codesAmong(STEP_RISK_CODES)(text, before)
 }
 
 /** `recover`, `declare` and the commands that undo a step: the guided recovery. */
@@ -49,7 +49,9 @@ export function guideCommands(program: Command, run: Run): void {
         option('--dry-run', 'print every step, the new leaders and what is truncated; write nothing to the cluster'),
       )
       .addOption(option('--yes', 'do not ask for confirmation; stop at the first step that needs a decision'))
-      .addOption(option('--accept <code,...>', `accept these risks: ${STEP_CODES.join(', ')}`).argParser(stepCodes))
+      .addOption(
+        option('--accept <code,...>', `accept these risks: ${STEP_RISK_CODES.join(', ')}`).argParser(stepCodes),
+      )
       .addOption(option('--step <step-id>', 'do only this step, if it is ready'))
       .addOption(option('--skip', 'with --step: skip this optional step'))
       .addOption(

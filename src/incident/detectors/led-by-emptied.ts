@@ -29,13 +29,13 @@ import {
   seenEmptyLogLookup,
   surelyEmptiedLogsOfBroker,
 } from './seen-empty.js'
-import { hasCaughtUpAsFollower } from './wiped-partition.js'
+import { hasRejoinedIsrWithNoRecordsAtRisk } from './wiped-partition.js'
 
 /** The logs of online partitions that were read to detect emptied leaders. */
 export interface EmptiedLeaderEvidence {
   /** All logs of the partitions whose leader may have been emptied, or that were seen with an empty log before. */
   readonly suspects: readonly PartitionEvidence[]
-  /** The directories in which the leaders of those partitions hold other records. */
+  /** The directories in which the leaders of the `suspects` hold records of partitions that are not suspect. */
   readonly records: readonly DirectoryWithRecords[]
   /** Whether the cluster looks new: those leaders have no records on any disk, and no internal topic exists. */
   readonly nothingWritten: boolean
@@ -170,7 +170,7 @@ export function findEmptiedLeaders(
   }
 }
 
-/** Classifies a leader's log as `FirstRecordAge` describes. Records without leader epochs count as `older`. */
+/** Classifies a leader's log as `FirstRecordEpochKind` describes. Records without leader epochs count as `older`. */
 function logAgeOf(log: ReplicaLog, { leaderEpoch }: PartitionState): 'older' | 'begins' | 'late' {
   if (isEmptyLog(log)) return log.logEndOffset === 0 ? 'begins' : 'older'
   const [first] = log.epochs
@@ -204,7 +204,7 @@ function judgeLeader(
   // In-sync followers have the leader's log, so what is remembered about them is evidence about the leader too.
   const entries = [leader, ...state.isr].flatMap((id) => {
     const seen = known.logOf(id, state)
-    return seen === undefined || hasCaughtUpAsFollower(id, seen, state) ? [] : seen
+    return seen === undefined || hasRejoinedIsrWithNoRecordsAtRisk(id, seen, state) ? [] : seen
   })
   const remembered = entries.filter(isSurelyEmptied)
   if (remembered.length > 0) {

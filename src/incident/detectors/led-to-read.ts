@@ -88,18 +88,21 @@ export function seenEmptyPartitionsWithLeader(
  * - begins: the first record is of epoch 9, or the log has no record.
  * - unread: the leader did not report its log start.
  */
-export type FirstRecordAge = 'older' | 'begins' | 'late' | 'unread'
+export type FirstRecordEpochKind = 'older' | 'begins' | 'late' | 'unread'
 
 /** How many epochs before the current one are assumed to belong to the same outage. */
 const LATE_EPOCHS = 2
 
-export function firstRecordAgeOfLeader({ leaderEpoch }: PartitionState, start: LogStart | undefined): FirstRecordAge {
+export function firstRecordAgeOfLeader(
+  { leaderEpoch }: PartitionState,
+  start: LogStart | undefined,
+): FirstRecordEpochKind {
   if (start === undefined) return 'unread'
   if (start.offset > 0) return 'older'
   return start.epoch === null ? 'begins' : firstRecordAgeByEpoch(start.epoch, leaderEpoch)
 }
 
-/** Classifies a log that starts at offset 0 (see `FirstRecordAge`). A first record of epoch 0 or 1 is never `late`. */
+/** Classifies a log that starts at offset 0 (see `FirstRecordEpochKind`). A first record of epoch 0 or 1 is never `late`. */
 export function firstRecordAgeByEpoch(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
   if (firstEpoch >= leaderEpoch) return 'begins'
   return firstEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstEpoch >= leaderEpoch - LATE_EPOCHS ? 'late' : 'older'
@@ -109,11 +112,11 @@ export function firstRecordAgeByEpoch(firstEpoch: number, leaderEpoch: number): 
  * Whether all replica logs of the partition must be read, because its leader may have been emptied. If the leader's log
  * start is unknown and it has in-sync followers, a later reading asks for the log start again instead.
  */
-export function needsAllLogsRead(state: PartitionState, start: FirstRecordAge): boolean {
+export function needsAllLogsRead(state: PartitionState, start: FirstRecordEpochKind): boolean {
   return start === 'begins' || start === 'late' || (start === 'unread' && state.isr.length === 1)
 }
 
-export interface ReplicaLocation {
+export interface ReplicaDirAndSize {
   readonly logDir: string
   readonly sizeBytes: number
 }
@@ -156,8 +159,8 @@ export function isInSyncForOtherPartition(
 /** Maps each replica that a broker has reported to its log directory and size. Future replicas are skipped. */
 export function replicaLocationsByPartition(
   logDirs: readonly Pick<LogDir, 'path' | 'replicas'>[],
-): PartitionMap<ReplicaLocation> {
-  const index = new PartitionMap<ReplicaLocation>()
+): PartitionMap<ReplicaDirAndSize> {
+  const index = new PartitionMap<ReplicaDirAndSize>()
   for (const { path, replicas } of logDirs) {
     for (const replica of replicas ?? []) {
       if (!replica.isFuture) index.set(replica, { logDir: path, sizeBytes: replica.sizeBytes })

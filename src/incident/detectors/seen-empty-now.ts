@@ -32,7 +32,7 @@ import {
 } from './seen-partition.js'
 import {
   detectWipeSinceSeenEmpty,
-  hasCaughtUpAsFollower,
+  hasRejoinedIsrWithNoRecordsAtRisk,
   haveAllReplicasLostOldRecords,
   highestEndOfOtherReplicas,
   isLossAlreadyReported,
@@ -93,7 +93,7 @@ export function updateSeenEmptyLogs(
         ...(unsure === true && highestEndOfOtherReplicas({ held }) === 0 ? { unsure } : {}),
         ...((isUnelectableUntilCaughtUp(broker, state, snapshot) ?? followed) && { followsFirst: true }),
       }
-      if (hasCaughtUpAsFollower(broker, seen, state)) continue
+      if (hasRejoinedIsrWithNoRecordsAtRisk(broker, seen, state)) continue
       if (isOriginalDiskBack(broker, seen, state, evidence) || hasLedWithOriginalRecords(broker, seen, state, evidence))
         continue
       const log = logOfLeader(state, evidence)

@@ -189,7 +189,7 @@ export function withoutUnreadLogsOfElections(
   )
 }
 
-/** A log on a mounted disk whose records were saved, as far as one particular election would truncate them. */
+/** A partly saved log on a mounted disk. The save holds the records that the election of `leader` would truncate. */
 export interface SavedLog extends TopicPartition {
   readonly leader: number
   readonly leaderLog: { readonly leaderEpoch?: number }

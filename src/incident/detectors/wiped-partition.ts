@@ -44,7 +44,7 @@ export function detectWipeSinceSeenEmpty({
  * Whether an emptied replica rejoined the ISR without ever leading, and so cannot have truncated any other log. It is
  * false if another replica was seen with records, because the leader's log must then show whether they survived.
  */
-export function hasCaughtUpAsFollower(
+export function hasRejoinedIsrWithNoRecordsAtRisk(
   broker: number,
   seen: SeenEmptyPartition,
   { leader, isr }: PartitionState,

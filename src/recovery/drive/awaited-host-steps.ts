@@ -47,7 +47,7 @@ export class AwaitedHostSteps {
     if (!isStepOnHost(step) || this.has(step)) return false
     const key = startKey(step)
     const wasStarted = this.performed.some((done) => done.step.id !== step.id && startKey(done.step) === key)
-    // A voter that this run started has exited. It is not started again, so that `checkStart` can report the failure.
+    // A voter that this run started has exited. No second start is tried, because `checkStart` must report the failure.
     if (step.kind === 'restoreQuorum' && wasStarted && this.#starts.has(key)) return false
     const ran = pendingStopOrStartCommand(step, assessment)
     if (ran === null) return true

@@ -36,7 +36,11 @@ const HOW_TO_MOUNT =
 const HOST_PREFIX_OFFER = "With --host-prefix 'ssh {host}', the program reads the disks itself"
 
 /** Suggests --host-prefix where it would spare the operator the question about a broker that is down. Null elsewhere. */
-export function hostPrefixHint({ action }: Step, { reading }: Assessment, length: 'short' | 'long'): string | null {
+export function suggestHostPrefixOption(
+  { action }: Step,
+  { reading }: Assessment,
+  length: 'short' | 'long',
+): string | null {
   if (action.kind !== 'declare' || action.question !== 'down' || reading.hostsVia !== undefined) return null
   if (length === 'short') return `${HOST_PREFIX_OFFER}.`
   return `${HOST_PREFIX_OFFER} instead of asking you, and saves the records that a start would truncate.`
@@ -51,7 +55,7 @@ const ADVICE: Readonly<Record<Exclude<DiskStateQuestion, 'down'>, string>> = {
 function downAdvice(step: Step, broker: number, assessment: Assessment): string {
   const { faults = [] } = lookAt(assessment.incident.progress, broker, null) ?? {}
   if (faults.length > 0) return `Its disks show: ${faultCausesText(faults)}`
-  const hint = hostPrefixHint(step, assessment, 'short')
+  const hint = suggestHostPrefixOption(step, assessment, 'short')
   const instead = hint === null ? '' : ` ${hint}`
   return `${HOW_TO_CHECK} ${HOW_TO_MOUNT} If the host does not answer and you cannot wait, say gone.${instead}`
 }

@@ -134,8 +134,8 @@ function findingsBy(dir: LogDirFacts, facts: BrokerFacts, hasRemedies: boolean):
 }
 
 /**
- * Whether the fault means that the directory may belong to another broker, in which case its logs prove nothing. A
- * fault with an automatic remedy does not count.
+ * Whether the fault leaves it unproven that this is the broker's own directory, for example because it is missing, or
+ * has another node's id. Its logs then prove nothing. A fault with an automatic remedy does not count.
  */
 export function mayBeForeignDirectory({ code, isAutomatic }: Pick<StartFault, 'code' | 'isAutomatic'>): boolean {
   return !isAutomatic && ['otherCluster', 'otherNode', 'noMeta', 'unformatted', 'held', 'noDirectory'].includes(code)

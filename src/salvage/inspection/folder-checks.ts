@@ -256,9 +256,9 @@ function hasUnknownTopicId(log: LogFacts, facts: BrokerFacts): boolean {
 }
 
 /**
- * Whether this -stray, -future or -delete folder has records and the highest log end among such folders of a partition
- * that may be assigned to this broker. Suffixed folders with another topic's id do not count, and every folder of the
- * partition without a suffix must be empty.
+ * Whether this -stray, -future or -delete folder is the broker's best remaining copy of a partition that may be assigned
+ * to it. Every folder of the partition without a suffix must be empty. This folder must have records, and the highest
+ * log end among the suffixed folders. Those with another topic's id do not count.
  */
 function isOnlyCopy(log: LogFacts, facts: BrokerFacts): boolean {
   const isCandidate = (one: LogFacts): boolean =>

@@ -1,4 +1,4 @@
-import { type ReplicaLocation, replicaLocationsByPartition } from '../../../incident/detectors/led-to-read.js'
+import { type ReplicaDirAndSize, replicaLocationsByPartition } from '../../../incident/detectors/led-to-read.js'
 import type { BrokerConfig, Permissions } from '../../../kafka/cluster/answers.js'
 import { reportsReassignments } from '../../../kafka/cluster/capabilities.js'
 import type { Capabilities, Cluster, LogReadProgress } from '../../../kafka/cluster/cluster.js'
@@ -33,7 +33,7 @@ export interface ClusterReading {
   readonly brokerConfigs: ReadonlyMap<number, BrokerConfig>
   readonly evidences: readonly PartitionEvidence[]
   /** Where replicas lie whose logs were not read, as far as their brokers reported it; by broker id. */
-  readonly unreadPlaces: ReadonlyMap<number, PartitionMap<ReplicaLocation>>
+  readonly unreadPlaces: ReadonlyMap<number, PartitionMap<ReplicaDirAndSize>>
   /** By partitionName. */
   readonly reassigning: ReadonlySet<string>
 }
@@ -61,7 +61,7 @@ export async function readForCapture(cluster: Cluster, options: CaptureOptions):
         })
   const [evidences, unreadPlaces, permissions, topicConfigs, brokerConfigs, reassigning] = await Promise.all([
     only === undefined ? withElr(cluster, read, capabilities) : allOf(partitions, read),
-    only === undefined ? readUnreadPlaces(cluster, read, snapshot) : new Map<number, PartitionMap<ReplicaLocation>>(),
+    only === undefined ? readUnreadPlaces(cluster, read, snapshot) : new Map<number, PartitionMap<ReplicaDirAndSize>>(),
     cluster.permissions(names),
     cluster.topicConfigs(names).catch(() => new Map<string, TopicConfig>()),
     readBrokerConfigs(cluster, snapshot),
@@ -106,7 +106,7 @@ async function readUnreadPlaces(
   cluster: Cluster,
   evidences: readonly PartitionEvidence[],
   { logDirs }: ClusterSnapshot,
-): Promise<ReadonlyMap<number, PartitionMap<ReplicaLocation>>> {
+): Promise<ReadonlyMap<number, PartitionMap<ReplicaDirAndSize>>> {
   const reported = new Set(logDirs?.map(({ broker }) => broker))
   const wanted = new Set<number>()
   for (const { replicas } of evidences) {
@@ -115,7 +115,7 @@ async function readUnreadPlaces(
       if (reported.has(replica.broker)) wanted.add(replica.broker)
     }
   }
-  const places = new Map<number, PartitionMap<ReplicaLocation>>()
+  const places = new Map<number, PartitionMap<ReplicaDirAndSize>>()
   await Promise.all(
     [...wanted].map(async (broker) => {
       const read = await cluster.directories(broker).catch(() => null)
