@@ -28,7 +28,11 @@ const { listNamedScenarios, loadNamedScenario } = await load('simulator/scenario
 const { ACKNOWLEDGED_CODES, ACCEPTABLE_CODES } = await load('assessment/plan/plan.js', 'recovery/planning/plan.js')
 const codes: string = (ACKNOWLEDGED_CODES ?? ACCEPTABLE_CODES).join()
 // The first releases have no steps.
-const { STEP_RISK_CODES = [] } = await load('assessment/steps/step.js', 'recovery/advice/step.js').catch(() => ({}))
+// The releases export the risk codes as STEP_CODES.
+const { STEP_CODES = [], STEP_RISK_CODES = STEP_CODES } = await load(
+  'assessment/steps/step.js',
+  'recovery/advice/step.js',
+).catch(() => ({}))
 const commands = [kafkaRecovery, kafkaUncleanRecovery]
   .flatMap(commandsOf)
   .filter((command) => command.commands.length === 0 || command.options.length > 0)
