@@ -5,9 +5,13 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 
-/** Of one failure; a property's counterexample can fill pages. */
-const MAX_LINES = 40
-const MAX_CHARS = 4_000
+/**
+ * A long failure is shortened in the middle. Its start names the check, and its end has the cause: the transcript of a
+ * recovery ends with the step that failed.
+ */
+const FIRST_LINES = 5
+const LAST_LINES = 45
+const MAX_LINE_CHARS = 200
 
 const [folder, ...failedSteps] = process.argv.slice(2)
 let passed = 0
@@ -42,9 +46,10 @@ function tell(script, file, test, messages) {
       'Error: STACK_TRACE_ERROR',
       'Error: the test ran out of its time: something that it waits for without a limit of its own',
     )
-    .slice(0, MAX_CHARS)
     .split('\n')
-    .slice(0, MAX_LINES)
+    .filter((line) => !/^\s+at .*(node_modules|node:internal)/.test(line))
+  const omitted = lines.length - FIRST_LINES - LAST_LINES
+  if (omitted > 1) lines.splice(FIRST_LINES, omitted, `[${omitted} lines omitted]`)
   console.log(`FAILED: ${script}: ${relative(process.cwd(), file.name)}: ${test}`)
-  for (const line of lines) console.log(`    ${line}`)
+  for (const line of lines) console.log(`    ${line.slice(0, MAX_LINE_CHARS)}`)
 }
