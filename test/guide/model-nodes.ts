@@ -9,7 +9,7 @@ import type { World } from './world.js'
 /** The model's port after a blackout: while no broker runs, the voters' disks stand in for the controllers. */
 export function withModelNodes(world: World, brokers: Cluster): Cluster {
   const { cluster, clock } = world
-  const isAllDown = () => world.brokers.every(({ isUp }) => !isUp)
+  const isAllDown = () => world.brokers.every(({ id, isUp }) => !isUp || world.closedPorts.has(id))
   const imageNow = () => {
     const now = replayMetadata(cluster.decodedMetadataLog()!, false)
     return { ...(world.unfencedImage ?? now), topicConfigs: now.topicConfigs }
@@ -26,6 +26,7 @@ export function withModelNodes(world: World, brokers: Cluster): Cluster {
         const isDead = world.dead.has(id)
         const isVoter = cluster.quorum.voters.includes(id)
         const hasLog = !isDead && world.hasMetadata(id)
+        const process = cluster.quorum.running.has(id) ? 'controller' : 'stopped'
         return {
           id,
           host: `b${id}`,
@@ -33,7 +34,7 @@ export function withModelNodes(world: World, brokers: Cluster): Cluster {
           isBroker: true,
           isUnfenced: image.brokers.some((broker) => broker.id === id && !broker.fenced),
           isFencedSoon: image.fencesUnasked,
-          process: isDead ? null : cluster.quorum.running.has(id) ? 'controller' : 'stopped',
+          process: isDead ? null : world.closedPorts.has(id) ? 'starting' : process,
           log: hasLog ? { epoch: 1, offset: 100, isDamaged: false } : null,
           isCurrent: isVoter && hasLog,
           problem: isDead ? 'No route to host' : null,

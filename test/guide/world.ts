@@ -134,6 +134,8 @@ export class World {
   hasRecordedDirs = false
   /** The metadata after a blackout, until a quorum has had the time to fence the brokers. */
   unfencedImage: MetadataImage | null = null
+  /** The brokers that Kafka has unfenced after a blackout, and whose ports are still closed. */
+  readonly closedPorts = new Set<number>()
   hasFullStateFolder = false
   #keepsVoters = false
   #staleView: StaleView | null = null

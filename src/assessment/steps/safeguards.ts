@@ -13,7 +13,7 @@ import {
 } from './quorum-rules.js'
 import { nextStepsFromRules } from './rules.js'
 import { type Action, mustKeepBrokerDown, type ProposedStep, type Step } from './step.js'
-import { quorumRecoverySteps } from './voter-rules.js'
+import { awaitingStartingBroker, quorumRecoverySteps } from './voter-rules.js'
 import type { World } from './world.js'
 
 /**
@@ -57,7 +57,7 @@ export function nextStepsWithSafeguards(
   const asIfRestored = lost === undefined ? world : { ...world, reading: { ...world.reading, alarms } }
   if (nodes !== undefined && brokers.every(({ state }) => state !== 'up')) {
     const first = quorumRecoverySteps(world, nodes)
-    return first.length > 0 ? first : guarded(asIfRestored)
+    return first.length > 0 ? first : awaitingStartingBroker(world, nodes, guarded(asIfRestored))
   }
   if (lost === undefined) return guarded(world)
   const node = voterStoppedByStepThatRestoresQuorum(world, voters)

@@ -29,12 +29,14 @@ export class AwaitedHostSteps {
 
   /**
    * Stops waiting for `step`, because the driver has moved on to another step. If the operator was asked to start a
-   * broker by hand and that broker is still down, this warns the operator not to start it yet.
+   * broker by hand and that broker has not been started, this warns the operator not to start it yet.
    */
   stopAwaiting(step: Step, assessment: Assessment): void {
     if (!this.#stepIds.delete(step.id) || step.kind !== 'start') return
-    const isDown = assessment.reading.snapshot.brokers.some(({ id, state }) => id === step.broker && state === 'down')
-    if (!isDown || pendingStopOrStartCommand(step, assessment) !== null) return
+    const { brokers, nodes = [] } = assessment.reading.snapshot
+    const isDown = brokers.some(({ id, state }) => id === step.broker && state === 'down')
+    const isStarting = nodes.some(({ id, process }) => id === step.broker && process === 'starting')
+    if (!isDown || isStarting || pendingStopOrStartCommand(step, assessment) !== null) return
     this.operator.progress({ type: 'alert', text: `The cluster has changed: do not start broker ${step.broker} yet.` })
   }
 

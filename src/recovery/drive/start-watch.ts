@@ -1,4 +1,4 @@
-import { InputFileError } from '../../lib/input-file-error.js'
+import { nullIfUnreadable } from '../../salvage/files/files.js'
 import type { Disks } from '../../salvage/files/hosts.js'
 import type { LastBrokerStart } from '../../salvage/inspection/server-log.js'
 import { isInUse } from '../../salvage/log-dir/broker-lock.js'
@@ -71,9 +71,4 @@ export class BrokerStartWatch {
     const after = typeof this.#before?.log === 'object' ? this.#before.log.end : ''
     return { isRunning, log: (await readLastStartFromServerLog(disks, layout, after)) ?? NO_LOG }
   }
-}
-
-function nullIfUnreadable(error: unknown): null {
-  if (error instanceof InputFileError) return null
-  throw error
 }

@@ -6,7 +6,7 @@ import { ConfigError } from '../../kafka/config/config-error.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { throughHold } from '../../salvage/copy/held-dirs.js'
 import { ROLE_KEYS } from '../../salvage/files/controller-only.js'
-import { HostError, unusable } from '../../salvage/files/files.js'
+import { HostError, nullIfUnreadable, unusable } from '../../salvage/files/files.js'
 import { nodeIdIn } from '../../salvage/files/find-node.js'
 import { type Disks, type Hosts, UNNAMED_NODE } from '../../salvage/files/hosts.js'
 import { listOf, type NodeSettings } from '../../salvage/files/layout.js'
@@ -57,7 +57,7 @@ export class NodeReader {
     if (found.size === 0)
       return `no node was found on the hosts: ${[...new Set(problems.values())][0] ?? 'none is named'}`
     const unseen = await runsUnseen([...found.values()])
-    if (unseen === undefined) return clusterOf(await caughtUp([...found.values()]), problems)
+    if (unseen === undefined) return clusterOf(await withLateStarts(await caughtUp([...found.values()])), problems)
     return `node ${unseen.id} writes its metadata log, so it runs where the host prefix cannot see it; name the controllers with --bootstrap-controller`
   }
 
@@ -175,8 +175,22 @@ async function caughtUp(found: readonly Found[]): Promise<readonly Found[]> {
   if (!found.some(lags)) return found
   await new Promise((resolve) => setTimeout(resolve, FOLLOWED_MS))
   const again = found.map(async (node) => {
-    const log = lags(node) ? await readRecent(node).catch(unusable) : null
+    const log = lags(node) ? await readRecent(node).catch(nullIfUnreadable) : null
     return log === null || byLogEnd(log.end, end) < 0 ? node : { ...node, log: { ...log, end } }
+  })
+  return Promise.all(again)
+}
+
+/**
+ * Checks the processes of the stopped nodes again, so that none is older than the metadata logs. A node may have started
+ * between the two reads. It would then count as stopped, although the metadata shows its registration, or although it has
+ * the longest log. No metadata changes unless another node runs.
+ */
+async function withLateStarts(found: readonly Found[]): Promise<readonly Found[]> {
+  if (!found.some(isRunning)) return found
+  const again = found.map(async (node) => {
+    const process = isRunning(node) ? null : await node.disks.processOf(node.id).catch(nullIfUnreadable)
+    return process === null ? node : { ...node, process }
   })
   return Promise.all(again)
 }

@@ -64,6 +64,12 @@ export function unusable(error: unknown): null {
   return null
 }
 
+/** For `catch`: a file or its host cannot be read, and the caller can do without the result. */
+export function nullIfUnreadable(error: unknown): null {
+  if (error instanceof InputFileError) return null
+  throw error
+}
+
 /** A file that is needed cannot be read. */
 export function unreadable(path: string, code: string): InputFileError {
   const isDenied = code === 'EACCES' && parseHostPath(path) !== null
