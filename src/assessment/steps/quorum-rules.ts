@@ -11,7 +11,8 @@ const LAST_VOTE_MS = 10_000
 
 /**
  * Determines how each voter runs. A voter that the quorum reports as behind counts as stopped. One whose broker is down
- * or unreachable counts as running only if `known`, from the incident state, shows it voting without its broker.
+ * or unreachable counts as running only if `known`, from the incident state, shows it voting without its broker. A
+ * dedicated controller counts only while the quorum can be read, because nothing else shows whether it runs.
  */
 export function voterRunModesOf(
   { brokers, quorum, readAt }: ClusterSnapshot,
@@ -21,7 +22,7 @@ export function voterRunModesOf(
     (quorum?.voters ?? known).map(({ id }) => {
       const state = brokers.find((broker) => broker.id === id)?.state
       const votes = quorum?.voters.find((voter) => voter.id === id)?.caughtUp !== false
-      if (state === undefined) return [id, votes ? 'alone' : 'stopped']
+      if (state === undefined) return [id, quorum !== null && votes ? 'alone' : 'stopped']
       if (state === 'up' || state === 'fenced') return [id, votes ? 'combined' : 'stopped']
       const { aloneSince, isAsked = false } = known.find((voter) => voter.id === id) ?? {}
       const isAlone = aloneSince !== undefined && (isAsked || readAt.getTime() - aloneSince.getTime() >= LAST_VOTE_MS)

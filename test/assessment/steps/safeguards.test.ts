@@ -1,10 +1,12 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { assess } from '../../../src/assessment/assessment.js'
 import { chooseLeader, emptyDraft } from '../../../src/assessment/plan/draft.js'
+import { stopEndsQuorum, voterRunModesOf } from '../../../src/assessment/steps/quorum-rules.js'
 import type { StartFault } from '../../../src/incident/start-faults.js'
 import { blackoutOf, played } from '../../guide/incident.js'
 import { modelProgram } from '../../guide/model-program.js'
 import { fate, incidentOfCase, kill, replace, start, stop, write } from '../../guide/written-incident.js'
+import { snapshotOf } from '../../repair/night.js'
 import { assessed, pathOf, USUAL } from './assessed.js'
 
 // The robot cannot show that these safeguards are needed: it follows each step exactly, chooses no leader by hand, has
@@ -67,3 +69,17 @@ test('holdForMetadata: no voter starts while one has logs that are newer than th
   const [first] = assess(reading, { ...incident, progress: { ...incident.progress, looks } }).steps
   expect(first?.action).toMatchObject({ kind: 'fix', broker: 2, faults: [{ code: 'metadataLost' }] })
 })
+
+test.each([
+  { reported: [true, true], ends: false },
+  { reported: [true, false], ends: true },
+  { reported: null, ends: true },
+])(
+  'stopEndsQuorum: a dedicated controller counts only while the quorum reports it ($reported)',
+  ({ reported, ends }) => {
+    const known = [{ id: 1 }, { id: 100 }, { id: 101 }]
+    const voters = known.map(({ id }, place) => ({ id, logEndOffset: 9, caughtUp: [true, ...(reported ?? [])][place] }))
+    const quorum = reported && { leader: 1, highWatermark: 9, voters, observers: new Map() }
+    expect(stopEndsQuorum(voterRunModesOf(snapshotOf({ quorum }), known), 1)).toBe(ends)
+  },
+)
