@@ -20,9 +20,10 @@ export async function readOffsetCheckpoint(
 /** Kafka's LeaderEpochCheckpointFile. Empty if the file is missing or damaged. */
 export async function readEpochCheckpoint(files: Files, path: string, warn: Warn): Promise<readonly EpochStart[]> {
   const text = await readText(files, path, warn)
+  const parsed = entriesOf(text, EPOCH_ENTRY)
   // Kafka uses the entries of a file that was cut off, so they are returned here as well.
-  if (checkpointState(text, EPOCH_ENTRY) === 'odd') warn(`${path} ends early, so its last entry may be wrong`)
-  const entries = entriesOf(text, EPOCH_ENTRY) ?? ignored(path, 'is damaged', warn)
+  if (stateOfParsed(text, parsed) === 'odd') warn(`${path} ends early, so its last entry may be wrong`)
+  const entries = parsed ?? ignored(path, 'is damaged', warn)
   const epochs = entries.map(([epoch, offset]) => ({ epoch: Number(epoch), startOffset: Number(offset) }))
   const isAscending = epochs.every(({ epoch, startOffset }, index) => {
     const before = epochs[index - 1]
@@ -56,10 +57,14 @@ export type CheckpointState = 'sound' | 'empty' | 'refused' | 'odd'
 
 /** @param text undefined: the file cannot be read */
 export function checkpointState(text: string | null | undefined, entry: RegExp): CheckpointState {
+  return text == null ? 'odd' : stateOfParsed(text, entriesOf(text, entry))
+}
+
+function stateOfParsed(text: string, entries: readonly string[][] | null): CheckpointState {
   if (text === '') return 'empty'
   // Kafka takes a file that ends after its version for an empty one, and does not notice a last number that is cut off.
-  if (text == null || /^0\s*$/.test(text)) return 'odd'
-  if (entriesOf(text, entry) === null) return 'refused'
+  if (/^0\s*$/.test(text)) return 'odd'
+  if (entries === null) return 'refused'
   return text.endsWith('\n') ? 'sound' : 'odd'
 }
 
