@@ -18,7 +18,7 @@ export interface LogCopyOffer {
   readonly targets: readonly Replica[]
 }
 
-function isDeclined({ settled }: World): boolean {
+function isCopyDeclined({ settled }: World): boolean {
   return LOG_COPY_STEP_KEYS.some((key) => settled.has(key))
 }
 
@@ -44,7 +44,7 @@ export function logCopyOffers(world: World): readonly LogCopyOffer[] {
   const known = cache.get(world)
   if (known !== undefined) return known
   const hasSource = [...world.hosts.values()].some(({ disks }) => disks.mounts.length > 0)
-  const offers = !hasSource || isDeclined(world) ? [] : offersIn(world)
+  const offers = !hasSource || isCopyDeclined(world) ? [] : offersIn(world)
   cache.set(world, offers)
   return offers
 }

@@ -83,15 +83,15 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
       return { ...world, partitions, copies: copiesAfterTry(world.copies, action.broker, action.logs) }
     }
     case 'inspect': {
-      if (action.look === undefined) return withDiskHandled(world, action.broker)
+      if (action.look === undefined) return withNothingLeftToReadOnDisks(world, action.broker)
       const answered = `declare-${action.broker}-${action.look.logDir ?? 'down'}`
       const looked = { ...world, settled: new Set([...settled().settled, answered]) }
-      return action.look.logDir === null ? withDiskHandled(looked, action.broker) : looked
+      return action.look.logDir === null ? withNothingLeftToReadOnDisks(looked, action.broker) : looked
     }
     case 'remedy':
-      return withDiskHandled(settled(), action.broker)
+      return withNothingLeftToReadOnDisks(settled(), action.broker)
     case 'giveUp':
-      return withDiskHandled(world, action.broker)
+      return withNothingLeftToReadOnDisks(world, action.broker)
     case 'declare': {
       const { broker, question } = action
       if (question === 'copy') return settled()
@@ -119,7 +119,7 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
   }
 }
 
-function withDiskHandled(world: World, broker: number): World {
+function withNothingLeftToReadOnDisks(world: World, broker: number): World {
   return withHost(world, broker, (host) => ({ ...host, disks: { ...host.disks, unreadMounts: [], isGivenUp: true } }))
 }
 

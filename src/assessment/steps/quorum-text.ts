@@ -17,7 +17,7 @@ export function quorumStepTitleAndReason({ problem, controllerOnly, others, surv
     survivors.length === 0 ? '' : ` Do not restart ${brokerList(survivors)}: no broker starts without a quorum.`
   if (start !== undefined) return startWords(start)
   if (held !== undefined) {
-    const { title, reason } = heldWords(held)
+    const { title, reason } = blockedQuorumRestoreWords(held)
     return { title, reason: reason + keep }
   }
   if (controllerOnly.length === 0)
@@ -47,7 +47,7 @@ function startWords({ node, stops }: NonNullable<Restore['start']>): Words {
   }
 }
 
-function heldWords({ obstacle, nodes, faults }: NonNullable<Restore['held']>): Words {
+function blockedQuorumRestoreWords({ obstacle, nodes, faults }: NonNullable<Restore['held']>): Words {
   const voters = nodes.filter(({ isVoter }) => isVoter)
   const names = (some: readonly NodeOnHost[]): string => `node ${some.map(({ id }) => id).join(' and node ')}`
   const problems = voters.flatMap(({ id, problem, log }) => {

@@ -117,11 +117,11 @@ function restoreAssignments({ reading }: World): ProposedStep | null {
 }
 
 /** How long to wait for a silent broker. It exceeds the session timeout, after which the controller fences a dead one. */
-const SILENCE_MS = 30_000
+const MAX_WAIT_FOR_SILENT_BROKER_MS = 30_000
 
 function awaitAnswers({ incident, reading, partitions }: World): ProposedStep[] {
   return incident.progress.silent
-    .filter(({ since }) => reading.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS)
+    .filter(({ since }) => reading.snapshot.readAt.getTime() - since.getTime() < MAX_WAIT_FOR_SILENT_BROKER_MS)
     .map(({ broker }) => {
       const unread = partitions.filter(({ replicas }) =>
         replicas.some((replica) => replica.broker === broker && replica.access === 'silent'),

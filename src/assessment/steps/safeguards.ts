@@ -97,15 +97,15 @@ export function nodesToHoldOrRunAsController(steps: readonly Step[], reading: Re
 }
 
 /** How long a stopped broker must show no sign of life. A supervisor's restart reaches the controllers sooner. */
-const HOLD_MS = 30_000
-/** Replaces `HOLD_MS` in the simulator, where a broker needs no time to boot. */
-const SIMULATED_HOLD_MS = 3_000
+const STOP_CONFIRMATION_MS = 30_000
+/** Replaces `STOP_CONFIRMATION_MS` in the simulator, where a broker needs no time to boot. */
+const SIMULATED_STOP_CONFIRMATION_MS = 3_000
 
 /** The brokers that must stay down, and have not been quiet long enough to rule out a restart by a supervisor. */
 type UnconfirmedStops = ReadonlySet<number>
 
 function holdMsOf({ reading }: World): number {
-  return reading.holdMs ?? (reading.snapshot.simulated ? SIMULATED_HOLD_MS : HOLD_MS)
+  return reading.holdMs ?? (reading.snapshot.simulated ? SIMULATED_STOP_CONFIRMATION_MS : STOP_CONFIRMATION_MS)
 }
 
 export function stoppedBrokersThatMayRestart(world: World): UnconfirmedStops {

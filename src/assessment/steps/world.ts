@@ -1,6 +1,6 @@
 import { type BrokersByDeclaration, groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { hasRecordsBeforeEpoch } from '../../incident/detectors/held-logs.js'
-import { firstRecordAgeByEpoch, MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
+import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
 import { isSurelyEmptied, seenEmptyLogLookup } from '../../incident/detectors/seen-empty.js'
 import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
@@ -344,6 +344,6 @@ function showsRefill(
   // Otherwise the log is refilled if a broker of the partition is declared emptied, and the first record's epoch is at
   // most `LATE_EPOCHS` older than the last leader's. An emptied leader may then have written the whole log.
   const beginsLate =
-    first.epoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstRecordAgeByEpoch(first.epoch, state.leaderEpoch - 1) !== 'older'
+    first.epoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstRecordEpochKind(first.epoch, state.leaderEpoch - 1) !== 'older'
   return beginsLate && state.replicas.some((id) => emptied.has(id))
 }

@@ -36,7 +36,7 @@ since the copy. If the copy went to a broker's host, give the connection options
 that reach that host.`
 
 /** A script joins a step's `accept` with commas, and most steps have none. */
-function stepCodes(text: string, before: readonly StepRiskCode[] | undefined): readonly StepRiskCode[] {
+function parseStepRiskCodes(text: string, before: readonly StepRiskCode[] | undefined): readonly StepRiskCode[] {
   return text === '' ? (before ?? []) : codesAmong(STEP_RISK_CODES)(text, before)
 }
 
@@ -50,7 +50,9 @@ export function guideCommands(program: Command, run: Run): void {
       )
       .addOption(option('--yes', 'do not ask for confirmation; stop at the first step that needs a decision'))
       .addOption(
-        option('--accept <code,...>', `accept these risks: ${STEP_RISK_CODES.join(', ')}`).argParser(stepCodes),
+        option('--accept <code,...>', `accept these risks: ${STEP_RISK_CODES.join(', ')}`).argParser(
+          parseStepRiskCodes,
+        ),
       )
       .addOption(option('--step <step-id>', 'do only this step, if it is ready'))
       .addOption(option('--skip', 'with --step: skip this optional step'))

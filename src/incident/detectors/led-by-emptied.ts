@@ -16,7 +16,7 @@ import {
 import { hasRecordsBeforeEpoch, logOfLeader, logReadFromBroker } from './held-logs.js'
 import {
   type BrokerStates,
-  firstRecordAgeByEpoch,
+  firstRecordEpochKind,
   hasLeadershipStayedInIsr,
   mayHaveEmptiedLeaderAndUnavailableReplica,
   unavailableReplicasOf,
@@ -123,7 +123,7 @@ export function findEmptiedLeaders(
     ),
     controllers,
   }
-  const emptied = new Map<number, EmptiedLeaderParts>()
+  const emptied = new Map<number, EmptiedLeaderAccumulator>()
   const unsure = new Map<PossiblyEmptiedLeaders['why'], UnsureLeaderParts>()
   for (const evidence of suspects) {
     const { state } = evidence
@@ -174,7 +174,7 @@ export function findEmptiedLeaders(
 function logAgeOf(log: ReplicaLog, { leaderEpoch }: PartitionState): 'older' | 'begins' | 'late' {
   if (isEmptyLog(log)) return log.logEndOffset === 0 ? 'begins' : 'older'
   const [first] = log.epochs
-  return log.logStartOffset > 0 || first === undefined ? 'older' : firstRecordAgeByEpoch(first.epoch, leaderEpoch)
+  return log.logStartOffset > 0 || first === undefined ? 'older' : firstRecordEpochKind(first.epoch, leaderEpoch)
 }
 
 /** Returns the leader's id. A leader without an address on this listener is known only if it is alone in the ISR. */
@@ -260,7 +260,7 @@ function judgeByDeclarations(
   return signs.filter(Boolean).length >= 2 ? 'emptied' : 'maybeEmptied'
 }
 
-interface EmptiedLeaderParts {
+interface EmptiedLeaderAccumulator {
   readonly partitions: TopicPartition[]
   readonly directories: Set<string>
   readonly whole: Set<number>
@@ -274,7 +274,7 @@ interface UnsureLeaderParts {
   readonly away: Set<number>
 }
 
-function newLeaderParts(): EmptiedLeaderParts {
+function newLeaderParts(): EmptiedLeaderAccumulator {
   return { partitions: [], directories: new Set(), whole: new Set(), cut: new Set(), writtenSince: 0 }
 }
 
@@ -284,7 +284,7 @@ function sortedIds(ids: ReadonlySet<number>): number[] {
 
 function emptyLeader(
   broker: number,
-  { partitions, directories, whole, cut, writtenSince }: EmptiedLeaderParts,
+  { partitions, directories, whole, cut, writtenSince }: EmptiedLeaderAccumulator,
 ): EmptiedLeader {
   return {
     broker,

@@ -93,17 +93,17 @@ export type FirstRecordEpochKind = 'older' | 'begins' | 'late' | 'unread'
 /** How many epochs before the current one are assumed to belong to the same outage. */
 const LATE_EPOCHS = 2
 
-export function firstRecordAgeOfLeader(
+export function firstRecordEpochKindOfLeader(
   { leaderEpoch }: PartitionState,
   start: LogStart | undefined,
 ): FirstRecordEpochKind {
   if (start === undefined) return 'unread'
   if (start.offset > 0) return 'older'
-  return start.epoch === null ? 'begins' : firstRecordAgeByEpoch(start.epoch, leaderEpoch)
+  return start.epoch === null ? 'begins' : firstRecordEpochKind(start.epoch, leaderEpoch)
 }
 
 /** Classifies a log that starts at offset 0 (see `FirstRecordEpochKind`). A first record of epoch 0 or 1 is never `late`. */
-export function firstRecordAgeByEpoch(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
+export function firstRecordEpochKind(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
   if (firstEpoch >= leaderEpoch) return 'begins'
   return firstEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstEpoch >= leaderEpoch - LATE_EPOCHS ? 'late' : 'older'
 }
@@ -157,7 +157,7 @@ export function isInSyncForOtherPartition(
 }
 
 /** Maps each replica that a broker has reported to its log directory and size. Future replicas are skipped. */
-export function replicaLocationsByPartition(
+export function replicaDirsAndSizes(
   logDirs: readonly Pick<LogDir, 'path' | 'replicas'>[],
 ): PartitionMap<ReplicaDirAndSize> {
   const index = new PartitionMap<ReplicaDirAndSize>()

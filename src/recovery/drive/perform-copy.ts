@@ -24,7 +24,7 @@ import {
 } from './performing.js'
 
 /** The speed that a preview's time estimate assumes: that of a hard disk, or of a 1 Gbit/s network. */
-const BYTES_PER_SECOND = 100 * 1024 * 1024
+const ASSUMED_COPY_BYTES_PER_SECOND = 100 * 1024 * 1024
 /** The estimated overhead for each log: its small files, syncs and round trips. */
 const [LOCAL_LOG_MS, HOST_LOG_MS] = [100, 1_000]
 
@@ -82,8 +82,8 @@ export async function previewOfCopy(
     ({ path, neededBytes, freeBytes }) => `${bytesText(neededBytes)} of ${bytesText(freeBytes)} free at ${path}`,
   )
   const logMs = [...request.source.dirs, ...request.target.dirs].some(parseHostPath) ? HOST_LOG_MS : LOCAL_LOG_MS
-  const ms = (2 * writtenBytes * 1_000) / BYTES_PER_SECOND + (partitions.length - refused.length) * logMs
-  const basis = `${bytesText(writtenBytes)} are written and read back at ${bytesText(BYTES_PER_SECOND)}/s`
+  const ms = (2 * writtenBytes * 1_000) / ASSUMED_COPY_BYTES_PER_SECOND + (partitions.length - refused.length) * logMs
+  const basis = `${bytesText(writtenBytes)} are written and read back at ${bytesText(ASSUMED_COPY_BYTES_PER_SECOND)}/s`
   const estimate = `It takes about ${durationText(Math.max(1_000, ms))} if ${basis}, with ${logMs / 1_000} s for each log.`
   const parents = keptIn.map(dirname).join(' and ')
   return [

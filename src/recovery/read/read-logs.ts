@@ -6,7 +6,7 @@ import { hasRecordsBeforeEpoch, logOfLeader } from '../../incident/detectors/hel
 import { type EmptiedLeaderEvidence, NO_LEADER_LOGS } from '../../incident/detectors/led-by-emptied.js'
 import {
   directoriesWithRecords,
-  firstRecordAgeOfLeader,
+  firstRecordEpochKindOfLeader,
   type LogDirsOfBroker,
   needsAllLogsRead,
   partitionsToCheckForEmptiedLeader,
@@ -248,7 +248,7 @@ async function readLedLogs(
   const starts = unasked.length === 0 ? null : await cluster.leaderStarts(unasked, durationMs)
   const suspects = new Map<string, PartitionState>()
   for (const state of unasked) {
-    const start = firstRecordAgeOfLeader(state, starts?.get(state))
+    const start = firstRecordEpochKindOfLeader(state, starts?.get(state))
     if (start === 'older') well.add(state)
     else if (needsAllLogsRead(state, start)) suspects.set(partitionName(state), state)
   }

@@ -33,7 +33,7 @@ import type { LogDirFacts, LogFacts, UnexpectedLogFile } from './start-facts.js'
 const WRITE_EPOCHS = 'Write it again from the leader epochs of the batches.'
 const MAY_BE_TIERED =
   'It is not known whether the topic is tiered. If it is, the epochs of its remote segments are lost, and the leader deletes those segments.'
-const OTHER_EPOCHS =
+const FIX_EPOCH_CHECKPOINT_BY_HAND =
   'Copy the file from another replica that was in sync. Without one, move it out with the recovery-point checkpoint and .kafka_cleanshutdown, and Kafka rebuilds it from the segments on this disk.'
 /** Kafka ignores up to this many bytes at the end of a segment, since they are too few for a batch header. */
 const HEADER_BYTES = 17
@@ -70,7 +70,7 @@ export const SEGMENT_CHECKS = {
     is: 'is damaged',
     remedy: WRITE_EPOCHS,
     risk: MAY_BE_TIERED,
-    byHand: OTHER_EPOCHS,
+    byHand: FIX_EPOCH_CHECKPOINT_BY_HAND,
     find: findFaultsInEachLog((log, facts, dir) => {
       if ((log.epochsFile !== 'refused' && log.epochsFile !== 'odd') || !mayWriteEpochs(log, facts, dir)) return []
       const reaction = log.epochsFile === 'odd' ? 'unknown' : undefined

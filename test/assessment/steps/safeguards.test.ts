@@ -78,7 +78,7 @@ test.each([
   'stopEndsQuorum: a dedicated controller counts only while the quorum reports it ($reported)',
   ({ reported, ends }) => {
     const known = [{ id: 1 }, { id: 100 }, { id: 101 }]
-    const voters = known.map(({ id }, place) => ({ id, logEndOffset: 9, caughtUp: [true, ...(reported ?? [])][place] }))
+    const voters = known.map(({ id }, place) => ({ id, logEndOffset: 9, caughtUp: reported?.[place - 1] ?? true }))
     const quorum = reported && { leader: 1, highWatermark: 9, voters, observers: new Map() }
     expect(stopEndsQuorum(voterRunModesOf(snapshotOf({ quorum }), known), 1)).toBe(ends)
   },

@@ -3,7 +3,7 @@ import type { DirectoryWithRecords } from '../../../src/incident/detectors/empti
 import { findEmptiedLeaders } from '../../../src/incident/detectors/led-by-emptied.js'
 import {
   directoriesWithRecords,
-  firstRecordAgeOfLeader,
+  firstRecordEpochKindOfLeader,
   needsAllLogsRead,
   partitionsToCheckForEmptiedLeader,
 } from '../../../src/incident/detectors/led-to-read.js'
@@ -211,8 +211,8 @@ describe('which logs are read', () => {
   })
 
   it('reads on where a log begins with the present leadership, and where a leader that is alone was not read', () => {
-    const judged = (start: Parameters<typeof firstRecordAgeOfLeader>[1], of: PartitionState = state) =>
-      [firstRecordAgeOfLeader(of, start)].map((one) => [one, needsAllLogsRead(of, one)])[0]
+    const judged = (start: Parameters<typeof firstRecordEpochKindOfLeader>[1], of: PartitionState = state) =>
+      [firstRecordEpochKindOfLeader(of, start)].map((one) => [one, needsAllLogsRead(of, one)])[0]
     expect(judged({ offset: 0, epoch: 4 })).toEqual(['begins', true])
     expect(judged({ offset: 0, epoch: null })).toEqual(['begins', true])
     expect(judged({ offset: 0, epoch: 3 })).toEqual(['late', true])

@@ -1,4 +1,4 @@
-import { type ReplicaDirAndSize, replicaLocationsByPartition } from '../../../incident/detectors/led-to-read.js'
+import { type ReplicaDirAndSize, replicaDirsAndSizes } from '../../../incident/detectors/led-to-read.js'
 import type { BrokerConfig, Permissions } from '../../../kafka/cluster/answers.js'
 import { reportsReassignments } from '../../../kafka/cluster/capabilities.js'
 import type { Capabilities, Cluster, LogReadProgress } from '../../../kafka/cluster/cluster.js'
@@ -119,7 +119,7 @@ async function readUnreadPlaces(
   await Promise.all(
     [...wanted].map(async (broker) => {
       const read = await cluster.directories(broker).catch(() => null)
-      if (read?.kind === 'read') places.set(broker, replicaLocationsByPartition(read.logDirs))
+      if (read?.kind === 'read') places.set(broker, replicaDirsAndSizes(read.logDirs))
     }),
   )
   return places
