@@ -23,7 +23,7 @@ export interface Replica {
   readonly fate: ReplicaDataFate
   /** The log that this replica would serve if it became leader. Null if that is unknown. */
   readonly log: ReplicaLog | null
-  /** The log that the replica was last seen with. Null if it was never read, or those records are lost. */
+  /** The log that the replica was last seen with. Null if it was never read, or if the records of that log are lost. */
   readonly held: ReplicaLog | null
   /** Whether `held` was read from the disk without any damage, and so is exactly what the disk holds. */
   readonly isExact: boolean
@@ -74,7 +74,7 @@ export interface Partition {
   readonly evidence: PartitionEvidence | null
   /** Whether the incident state keeps the logs of this partition. */
   readonly isWatched: boolean
-  /** Whether the log of its leader, or of the replica that would lead, may have been emptied. */
+  /** Whether the log of the partition's leader, or of the replica that would lead, may have been emptied. */
   readonly isDoubtful: boolean
   readonly isInternal: boolean
   readonly choice: PartitionChoice | null
@@ -140,7 +140,7 @@ export function replicaStateKey({ state, replicas }: Pick<Partition, 'state' | '
   return key
 }
 
-/** Maximum offsets in a class key. Beyond that, computing the key takes longer than computing the findings. */
+/** The maximum number of offsets in a class key. A longer key would take more time to compute than the findings. */
 const MAX_KEY_OFFSETS = 100
 
 /**
@@ -215,7 +215,7 @@ interface Danger {
   readonly holders: readonly ReplicaWithoutLogs[]
 }
 
-/** What the rules can conclude from one partition, without looking at any other. */
+/** The findings of a partition: what the rules can conclude from it without looking at any other partition. */
 export interface PartitionRisks {
   /** The broker of the best live replica. Null if no replica is live, or the partition has a leader. */
   readonly live: number | null
@@ -223,7 +223,10 @@ export interface PartitionRisks {
   readonly touched: ReplicaWithoutLogs | null
   readonly dangers: readonly Danger[]
   readonly unsaved: readonly UnsavedOffsets[]
-  /** The brokers with the best live log, if an unread replica may lead instead. A save reads the newest records from one. */
+  /**
+   * The brokers with the best live log, from one of which the precautionary save reads the newest records. Empty unless
+   * the partition is watched, that log has records, and an unread replica may become leader.
+   */
   readonly exposed: readonly number[]
   readonly starts: readonly StartEffect[]
 }
@@ -241,7 +244,7 @@ export interface OffsetsToSaveRule {
 export interface PartitionClassRisks {
   /** Null if the findings depend on what is saved, in which case each partition computes its own. */
   readonly common: PartitionRisks | null
-  /** `common` lists no unsaved offsets. Each partition computes its own from these descriptions. */
+  /** The rules from which each partition computes its own unsaved offsets, since `common` lists none. */
   readonly exposures: readonly OffsetsToSaveRule[]
 }
 
@@ -294,8 +297,8 @@ type ReplicaWithLog = Replica & { readonly log: ReplicaLog }
  */
 export function replicasBestFirst(state: PartitionState, replicas: readonly Replica[]): Replica[] {
   const known = replicas.filter((replica): replica is ReplicaWithLog => replica.log !== null && replica.returns)
-  // A log that begins at offset 0, in an epoch after the last one of another log, is the result of a wipe. It is
-  // demoted like a refilled one, unless its high watermark has reached the end offset of that other log.
+  // Detects a wipe: the log begins at offset 0, in an epoch after the last epoch of another replica's log. Such a log
+  // ranks like a refilled one, unless its high watermark has reached the end offset of that other log.
   const beganAgain = (log: ReplicaLog): boolean =>
     log.logStartOffset === 0 &&
     known.some(({ log: other }) => {
@@ -311,7 +314,10 @@ export function replicasBestFirst(state: PartitionState, replicas: readonly Repl
   return known.toSorted((a, b) => tier(a) - tier(b) || order(a.log, b.log))
 }
 
-/** Like `replicasBestFirst`, but each readable old disk that `counts` accepts competes as if its broker could use it. */
+/**
+ * Like `replicasBestFirst`, but if a replica's old disk is readable and `counts` accepts the replica, it is ranked by
+ * the log on that disk, as if its broker could return with that log.
+ */
 export function replicasAndOldDisksBestFirst(
   { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
   counts: (disk: Replica) => boolean,

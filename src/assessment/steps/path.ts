@@ -16,7 +16,8 @@ export function runningBrokersWithFailedLogDirs({ hosts, settled }: World): Brok
 
 /**
  * The down or fenced brokers that the recovery needs: those with a replica, and those asked to run as controllers only.
- * All are needed if one of them will not return, if no broker answers, or if the nodes were read on their hosts.
+ * Every down or fenced broker is needed if one of them will not return, if no metadata can be read, or if the snapshot
+ * has `nodes`, which are read on the hosts while no broker answers or there is no quorum.
  */
 export function neededDownOrFencedBrokers({ hosts, reading, incident }: World): BrokerWithDisks[] {
   const missing = [...hosts.values()].filter(({ state }) => state === 'down' || state === 'fenced')
@@ -70,9 +71,9 @@ export class CheapestRecovery {
         if (log != null && partition.replicas.some((other) => lacksRecordsOf(log, other))) truncating.add(broker)
       }
     }
-    // This order breaks ties between equal costs: brokers with intact disks, brokers with changed disks, repairs of
-    // running brokers, and brokers that wait for a copy. Within each group, those in `truncatingFirst` come last, and
-    // otherwise those that bring more leaders come first.
+    // The search keeps this order if costs are equal. Brokers with intact disks come first, then those with changed
+    // disks, then running brokers that need a repair, then those in `awaitCopy`. Within each group, brokers in
+    // `truncatingFirst` come last. Among equals, a broker is earlier if its start may give more partitions a leader.
     const lateness = ({ id, state, disks }: BrokerWithDisks): number => {
       if (this.awaitCopy.has(id)) return 3
       if (state === 'up') return 2
@@ -243,7 +244,7 @@ function permutations(ids: readonly number[]): (readonly number[])[] {
 
 /**
  * Moves `broker` to its cheapest place in `order`, at index `earliest` or later. Moving it past another broker changes
- * only the cost of the groups that contain both, so one sweep over those differences prices every place.
+ * only the cost of the groups that contain both brokers. A running sum of these changes gives the cost of every place.
  */
 function withBestPlace(
   order: readonly number[],

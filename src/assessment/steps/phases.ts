@@ -5,8 +5,8 @@ import { STEP_PHASES, STEP_TRAITS, type StepPhase } from './traits.js'
 
 /** The phase of a step. It uses only the fields that the incident state stores, so a finished step keeps its phase. */
 export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhase {
-  // Only the stop of a broker that leads or may lead with a short log belongs to 'contain'. A stop for a repair names
-  // no partition, and the remaining kinds of stop have ids that do not begin with "stop-".
+  // A stop belongs to 'contain' only if its broker leads or may lead with a short log. The other stops are recognized
+  // as follows: a stop for a repair names no partition, and the rest have ids that do not begin with "stop-".
   if (kind === 'stop' && (partitions.length === 0 || !id.startsWith('stop-'))) return 'restore'
   if (kind === 'wait' && id.startsWith(`wait-${broker}`)) return 'ask'
   if (id.startsWith('wait-fenced')) return 'contain'
@@ -37,8 +37,8 @@ const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
 
 /**
  * The questions, disk inspections and remedies that can be dealt with now: those before the first step of the restore
- * or replay phase. Later ones depend on a forecast. The question about a log copy is included too, so that the first
- * dry run shows the copy. It is left out if a broker with one of the copy's partitions has to start first.
+ * or replay phase. Later ones depend on a forecast. The question that prepares a log copy is included even if it comes
+ * later, so that the first dry run shows the copy, unless an earlier start involves one of the copy's partitions.
  */
 export function diskStepsDueNow({ steps }: RecoveryAdvice): Step[] {
   const end = steps.findIndex((step) => phaseOf(step) === 'restore' || phaseOf(step) === 'replay')

@@ -10,9 +10,10 @@ export type VoterRunModes = ReadonlyMap<number, 'combined' | 'alone' | 'stopped'
 const LAST_VOTE_MS = 10_000
 
 /**
- * Determines how each voter runs. A voter that the quorum reports as behind counts as stopped. One whose broker is down
- * or unreachable counts as running only if `known`, from the incident state, shows it voting without its broker. A
- * dedicated controller counts only while the quorum can be read, because nothing else shows whether it runs.
+ * Determines how each voter runs. A voter that the quorum reports as behind counts as stopped. A voter whose broker is
+ * down or unreachable counts as running only if `known`, from the incident state, shows it voting without its broker.
+ * Unless a step asked it to run as a controller only, it must have voted like that for `LAST_VOTE_MS`. A dedicated
+ * controller counts as running only while the quorum can be read, because nothing else shows whether it runs.
  */
 export function voterRunModesOf(
   { brokers, quorum, readAt }: ClusterSnapshot,
@@ -70,7 +71,10 @@ function startable({ hosts, incident }: World, voters: VoterRunModes): number[] 
     .sort((a, b) => rank(a) - rank(b) || a - b)
 }
 
-/** Asks to start enough nodes as controllers only. That is always safe for the logs: no broker registers, so none can lead. */
+/**
+ * The step that asks to start enough nodes as controllers only to restore the quorum. Such a start is always safe for
+ * the partition logs: no broker registers, so none can become leader.
+ */
 export function restoreQuorumStep(world: World, voters: VoterRunModes, problem: string): ProposedStep {
   const { running, needed } = countVoters(voters)
   const lacking = Math.max(0, needed - running.filter((id) => voters.get(id) === 'combined').length)
@@ -90,9 +94,9 @@ export function restoreQuorumStep(world: World, voters: VoterRunModes, problem: 
 }
 
 /**
- * The voter that a step has stopped for a copy or a restart, if starting that voter alone restores the quorum.
- * Otherwise null. Work on this node can continue without a quorum only if no broker is unreachable, because the
- * metadata has then missed no stop.
+ * Returns the voter that a step has stopped for a copy or a restart, if it is the only vote that the quorum lacks.
+ * Otherwise null. The steps on that node can then continue without a quorum. It also returns null if any broker is
+ * unreachable, because the metadata may have missed the stop of that broker.
  */
 export function voterStoppedByStepThatRestoresQuorum(
   { reading, incident }: Pick<World, 'reading' | 'incident'>,
@@ -115,9 +119,9 @@ export function worksOnNodeWithoutQuorum(node: number | null, action: Action): b
 }
 
 /**
- * The wait for a lagging voter whose vote is needed to keep the quorum while `node` is down, or null. A voter whose
- * broker is up is behind only briefly, after its own restart or an election among the controllers. Example: node 3 has
- * just restarted, and node 2 is next. Restarting node 2 now could end the quorum, but a moment later it cannot.
+ * If stopping `node` would end the quorum, returns a step that waits for a lagging voter whose broker is up. Otherwise
+ * null. Such a voter is behind only briefly, after its own restart or an election among the controllers. Example: node
+ * 3 has just restarted, and node 2 is next. Restarting node 2 is safe for the quorum only once node 3 has caught up.
  */
 function waitForLaggingVoter({ hosts, settled }: World, voters: VoterRunModes, node: number): ProposedStep | null {
   if (!stopEndsQuorum(voters, node)) return null
@@ -139,7 +143,7 @@ export function adaptedToKeepQuorum(world: World, voters: VoterRunModes, propose
   const { broker } = action
   // In a cluster of one node, no other broker needs the quorum.
   if (action.kind === 'stop' && voters.size === 1 && world.hosts.size === 1) return proposed
-  // A protective stop never waits, because the broker could become leader in the meantime.
+  // The stop of a broker that must stay down never waits, because the broker could become leader in the meantime.
   const waitForVoter = mustKeepBrokerDown(action) ? null : waitForLaggingVoter(world, voters, broker)
   if (waitForVoter !== null) return waitForVoter
   const acknowledged: ProposedStep = { ...proposed, accept: [...accept, 'endQuorum'] }
@@ -154,7 +158,8 @@ export function adaptedToKeepQuorum(world: World, voters: VoterRunModes, propose
   const wait = { kind: 'wait', until: 'vote', broker } as const
   if (isUnsure && isLive && !world.settled.has(stepKey(wait))) return { action: wait, partitions: [] }
 
-  // While no broker answers, a node that was asked to run as a controller only cannot be seen, so assume that it does.
+  // While no broker answers, nothing shows whether a node runs as a controller only. If a step asked for that, assume
+  // that the node does.
   const isAlone = isUnsure || voters.get(broker) === 'alone'
   const { running, needed } = countVoters(voterRunModesAfter(voters, action))
   const others = startable(world, voters).filter((id) => id !== broker)

@@ -116,7 +116,7 @@ function restoreAssignments({ reading }: World): ProposedStep | null {
     : { action: { kind: 'restoreAssignments' }, partitions: ordersLeft }
 }
 
-/** How long to wait for a silent broker. It exceeds the session timeout, after which the controller fences a dead one. */
+/** How long to wait for a broker to report its logs. It exceeds the session timeout, so a dead broker gets fenced. */
 const MAX_WAIT_FOR_SILENT_BROKER_MS = 30_000
 
 function awaitAnswers({ incident, reading, partitions }: World): ProposedStep[] {
@@ -199,7 +199,10 @@ function awaitMinIsr({ reading, hosts, isForecast }: World): ProposedStep | null
   return behind.length === 0 ? null : { action: { kind: 'wait', until: 'minIsr', broker: null }, partitions: behind }
 }
 
-/** The truncated offsets saved outside the `missing` folders and not yet replayed. Internal topics have none. */
+/**
+ * The offsets that were truncated, are saved, and have not been replayed yet. Saves in the `missing` folders, which
+ * this machine cannot open, do not count. The result is empty for Kafka's internal topics.
+ */
 export function rangesToReplay(
   { topic, cut, saved, produced }: WatchedPartition,
   missing: ReadonlySet<string>,
@@ -209,7 +212,10 @@ export function rangesToReplay(
   return withoutRanges(commonRanges(cut, atHand), produced)
 }
 
-/** Whether the forecast leader of an offline partition lacks saved records. If it is unread, the best known log is used. */
+/**
+ * Whether the partition is offline and its future leader lacks some of the saved records. `leader` is the log of the
+ * leader in the forecast. If that log is unknown, the best known log is used. False for Kafka's internal topics.
+ */
 function willLackSaved({ topic, logs, saved }: WatchedPartition, state: PartitionState, leader?: ReplicaLog): boolean {
   if (state.leader !== null || saved.length === 0 || INTERNAL_TOPICS.has(topic)) return false
   const log = leader ?? logs.map(({ log }) => log).sort(rankOrder(state, 'rank'))[0]

@@ -17,8 +17,8 @@ import { awaitingStartingBroker, quorumRecoverySteps } from './voter-rules.js'
 import type { World } from './world.js'
 
 /**
- * Which voters run, and which stopped brokers may still come back by themselves. The rules choose stops and starts by
- * the logs alone. The safeguards then use this state to adapt those steps.
+ * Which voters run, and which stopped brokers a supervisor may still restart. The rules choose stops and starts by the
+ * logs alone. `nextStepsWithSafeguards` then uses this state to adapt those steps.
  */
 export interface VotersAndUnconfirmedStops {
   readonly voters: VoterRunModes
@@ -48,7 +48,7 @@ export function nextStepsWithSafeguards(
   const guarded = (of: World): ProposedStep[] => {
     const proposals = nextStepsFromRules(of)
     const safe = proposals.map((proposed) => adaptedToKeepQuorum(of, voters, keepingHolds(of, unheld, proposed)))
-    // Several starts are offered together only if none of them waits for a stop or changes a voter's roles.
+    // Several starts are offered together only if none of them has to wait or changes a voter's roles.
     return proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
   }
   const { nodes, brokers } = world.reading.snapshot
@@ -80,8 +80,8 @@ function isPlainStart({ action }: ProposedStep): boolean {
 }
 
 /**
- * Whether the step stops a broker that must then stay down. With access to the hosts, that holds for every stop,
- * because later steps work on the broker's disks.
+ * Whether the step stops a broker that must then stay down. If this program can reach the hosts, that is true of every
+ * stop, because later steps work on the broker's disks.
  */
 function isToHold(action: Action, reading: Reading): action is Action & { readonly kind: 'stop' } {
   return mustKeepBrokerDown(action) || (action.kind === 'stop' && reading.hostsVia !== undefined)
@@ -96,7 +96,10 @@ export function nodesToHoldOrRunAsController(steps: readonly Step[], reading: Re
   }
 }
 
-/** How long a stopped broker must show no sign of life. A supervisor's restart reaches the controllers sooner. */
+/**
+ * How long a stopped broker must show no sign of life before its stop counts as confirmed. If a supervisor restarts the
+ * broker, the controllers notice that within this time.
+ */
 const STOP_CONFIRMATION_MS = 30_000
 /** Replaces `STOP_CONFIRMATION_MS` in the simulator, where a broker needs no time to boot. */
 const SIMULATED_STOP_CONFIRMATION_MS = 3_000
@@ -141,7 +144,8 @@ export function brokerToConfirmDownBeforeStart(
 
 /**
  * Replaces a start by a wait until the stops that it relies on are confirmed. An election never waits: it ends the
- * danger, while a wait would give the stopped broker time to return and be elected.
+ * danger, while a wait would give the stopped broker time to return and be elected. If a broker must stay down and has
+ * come back by itself before, its stop gets `returns` and needs the acknowledgement 'supervised'.
  */
 function keepingHolds(world: World, unheld: UnconfirmedStops, proposed: ProposedStep): ProposedStep {
   const { action, accept = [] } = proposed

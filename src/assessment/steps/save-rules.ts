@@ -45,16 +45,16 @@ interface Wanted {
 type SaveExtent = 'urgent' | 'doubtful' | 'newest' | 'deep'
 
 /**
- * Returns the records of a partition that must be saved before a step. Except for `UNSAVED_FINDINGS`, such a function
- * is called only for offline partitions.
+ * Returns the records of a partition that must be saved before a step. `UNSAVED_FINDINGS` is called for every partition
+ * with something to save. Any other function of this type is called only for offline partitions.
  */
 type DueRecords = (partition: Partition) => readonly UnsavedOffsets[]
 
 const UNSAVED_FINDINGS: DueRecords = (partition) => risksOfPartition(partition).unsaved
 
 /**
- * Saves at-risk records from running brokers before any decision. While a host is still to be inspected, it saves only
- * the urgent ones, because reading the unknown logs there may make the precautionary save needless.
+ * Saves at-risk records from running brokers before any decision. While a look at a host is still due, the extent is
+ * only 'urgent', because reading the unknown logs on that host may make the precautionary save needless.
  */
 export function saveAtRiskRecordsFirst(world: World): ProposedStep | null {
   const isLookDue = inspectDisksOnHosts(world).some(({ action }) => !world.settled.has(stepKey(action)))
@@ -76,7 +76,7 @@ export function saveBeforeUnreadReplicaMayLead(world: World): ProposedStep | nul
 
 /**
  * The step that saves at-risk records from running brokers, or null if there are none. `toStop` limits it to a broker
- * that is about to be stopped. If that stop is urgent, because Kafka may elect the broker, precautions are left out.
+ * that is about to be stopped. If that stop is urgent, because Kafka may elect the broker, so is the default `extent`.
  */
 export function saveFromBrokers(
   world: World,
@@ -212,8 +212,9 @@ function firstSource(
 }
 
 /**
- * The unsaved records among the newest `bytes` of a log. A partition's share of the budget grows as others recover. To
- * avoid a new save each time, the result is empty if the newest record is saved (for 'deep', the newest quarter).
+ * The unsaved records among the newest `bytes` of a log, limited to `PRECAUTION_OFFSETS` unless `extent` is 'deep'.
+ * `bytes` is this partition's share of `PRECAUTION_BYTES`, and grows as other partitions recover. To avoid a new save
+ * each time it grows, the result is empty if the newest record is saved, or for 'deep' the newest quarter of the share.
  */
 function newestRecords(
   { secured }: Partition,

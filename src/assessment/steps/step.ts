@@ -53,7 +53,7 @@ export type DiskStateQuestion = 'down' | 'directory' | 'returned'
 /** Any question about disks. mount asks where this machine can read a disk, and copy where it can write a copied log. */
 export type DiskQuestion = DiskStateQuestion | 'mount' | 'copy'
 
-/** The brokers with readable disks, and those that could take their logs, the most useful one first. */
+/** `sources` are the brokers with readable disks. `targets` could receive their logs, and the most useful is first. */
 export interface LogCopyCandidates {
   readonly sources: readonly number[]
   readonly targets: readonly { readonly broker: number; readonly partitions: readonly TopicPartition[] }[]
@@ -122,11 +122,11 @@ export type Action =
       readonly broker: number
       readonly cause: StopCause
       /**
-       * The endangered brokers, the sum of their longest known log of each partition, and whether this broker's logs of
-       * those partitions are all emptied.
+       * `brokers` would lose records if this broker led. `offsets` is the length of their longest known log of each
+       * partition, summed over the step's partitions. `isEmpty` is true if this broker's log of each one is emptied.
        */
       readonly endangered: { readonly brokers: readonly number[]; readonly offsets: number; readonly isEmpty: boolean }
-      /** The number of partitions that lose their leader until it returns. */
+      /** The number of partitions that have no leader from this stop until the broker returns. */
       readonly goOffline: number
       /** The broker's own node, if the quorum needs it to start again as a controller only. */
       readonly controllerOnly?: readonly number[]
@@ -138,7 +138,10 @@ export type Action =
       readonly broker: number
       readonly changed: readonly LogDirChangedSinceLastRun[]
       readonly isFenced: boolean
-      /** How many partitions may get a leader by this start. `electable` counts those that only gain a replica to elect. */
+      /**
+       * `recovers` counts the offline partitions that may get a leader by this start. `electable` counts those that
+       * stay offline, but gain a running replica that a later step can elect.
+       */
       readonly recovers: number
       readonly electable: number
       /** The value of `recovers` if the broker was killed. Absent if the kind of its stop is known, or changes no leader. */
@@ -149,9 +152,9 @@ export type Action =
       readonly isAlone?: true
       /** Whether the broker returns as a follower with logs that no one has read, so that it may truncate unknown records. */
       readonly followsUnread: boolean
-      /** How many offsets of the best logs the leaders after this start are known to lack. */
+      /** How many offsets of the best logs are known to be missing from the leaders that this start brings. */
       readonly truncates: number
-      /** Whether a log that was not read may lead a partition of which records were saved. */
+      /** Whether a replica with an unread log may become leader of a partition that has saved or given-up records. */
       readonly mayCutSaved: boolean
       /** The known faults that keep the broker from starting or serving, and that no earlier step remedies. Absent if none. */
       readonly faults?: readonly StartFault[]
@@ -179,7 +182,7 @@ export type Action =
       /** The broker whose mounted directories are read. Null if the records are fetched from running brokers. */
       readonly disk: { readonly broker: number; readonly mounts: readonly string[] } | null
       readonly records: readonly RecordsToSave[]
-      /** How many offsets are known to be truncated. The rest of `records` is saved as a precaution. */
+      /** How many of the offsets a possible leader is known to lack. The rest of `records` is saved as a precaution. */
       readonly offsets: number
       /** Brokers that are read although one of their directories has failed. */
       readonly failingBrokers: readonly number[]
@@ -260,7 +263,7 @@ export function stepKey(action: Action): string {
     const [first] = action.faults
     return `remedy-${action.broker}${first?.accept === undefined ? '' : `-${first.code}`}`
   }
-  // A fix that was skipped for a lesser fault must not let a later start destroy records.
+  // The suffix keeps a skipped fix of a lesser fault from also hiding the fix of a fault that can destroy records.
   if (action.kind === 'fix') return `fix-${action.broker}${action.faults.some(canDestroyRecords) ? '-records' : ''}`
   if (action.kind === 'inspect' && action.look !== undefined) return `look-${action.broker}-${action.look.logDir}`
   if (action.kind === 'restoreQuorum' && action.start !== undefined) return `restoreQuorum-${action.start.node.id}`
@@ -292,7 +295,7 @@ export function needsShutdownAcknowledgement({ kind, accept }: Step): boolean {
   return (kind === 'stop' && accept.length > 0) || accept.includes('endQuorum')
 }
 
-/** Whether the step belongs to a copy. All of these are optional, and skipping one declines the copy. */
+/** Whether the step belongs to a log copy. All such steps are optional, and skipping one declines the copy. */
 export function isPartOfLogCopy(action: Action): boolean {
   return LOG_COPY_STEP_KEYS.includes(stepKey(action))
 }

@@ -216,7 +216,10 @@ function withNodeWords(action: ActionOf<'stop' | 'start'>, { title, reason }: Wo
 export const CONTROLLER_ONLY_INSTRUCTIONS =
   'To run a node as a controller only, back up its settings, set process.roles=controller and keep only the controller listener in listeners and advertised.listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
 
-/** Why the profile's commands cannot do this step, or null if they can. `setsRoles`: this program can change the roles. */
+/**
+ * Why the profile's commands cannot do this step, or null if they can. `setsRoles` is true if this program can change
+ * the node's process.roles itself.
+ */
 export function manualStepReason(action: Action, setsRoles: boolean): string | null {
   if (action.kind === 'stop' && (action.returns ?? 0) > 1)
     return "The profile's stop command has not kept the broker down"
@@ -452,7 +455,7 @@ export const DISK_STATE_ANSWERS: Readonly<Record<DiskStateQuestion, Partial<Reco
   },
 }
 
-/** Why a broker must not start, one clause for each kind of blocker. */
+/** Why a broker must not start: one part of a sentence for each kind of blocker, in lower case without a period. */
 export function blockersText(blockers: readonly Blocker[]): string[] {
   return [...new Set(blockers.map(({ code }) => code))].map((code) => {
     const same = blockers.filter((blocker) => blocker.code === code)

@@ -19,7 +19,7 @@ interface Traits {
   readonly writes: boolean
   /** Whether the kind alone makes a step need a typed phrase. `isRisky` in approval.ts adds the step's own risks. */
   readonly isRisky: boolean
-  /** Whether the operator may skip the step and go on. `stepOf` in advise.ts makes exceptions in both directions. */
+  /** Whether the operator may skip the step and go on. `stepOf` in advise.ts overrides this for some steps. */
   readonly isOptional: boolean
 }
 

@@ -134,7 +134,10 @@ export class Verdicts {
 interface Decision {
   readonly step: Step
   readonly leader: number | null
-  /** Whether the step is a start that only adds a replica to compare. A later start or chooseLeader step then replaces it. */
+  /**
+   * Whether the step is a start that gives the partition no leader, but only one more replica to compare. If the
+   * partition's next deciding step is a start or a chooseLeader step, that step replaces this decision.
+   */
   readonly isOpen: boolean
 }
 

@@ -22,8 +22,8 @@ const CONTROLLER_FAULTS: readonly string[] = [
 ]
 
 /**
- * The steps that restore the quorum, based on what the hosts show. If there are none, the caller applies its usual
- * rules. Those rules also start the node of a single-node cluster.
+ * The steps that restore the quorum, based on what the hosts show. If there are none, the caller uses the rules in
+ * rules.ts. Those rules also start the node of a single-node cluster.
  *
  * Every voter starts as a controller only. With both roles, a node could become leader whatever its logs hold. From
  * Kafka 4.0 on, it would lead the partitions in which it is the last replica to be fenced. In earlier versions, it
@@ -31,12 +31,14 @@ const CONTROLLER_FAULTS: readonly string[] = [
  * broker 2 is torn. If the new quorum fences brokers 1, 3 and 2 in that order, broker 2 is elected as it registers, and
  * the others truncate their logs to match it.
  *
- * Partition logs are remedied only afterwards, since a supervisor would start a remedied node with both roles.
+ * Faults of partition logs are remedied only after the quorum is back, because a supervisor would start a remedied node
+ * with both roles.
  */
 export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
   const nodes = found.map((node) => (world.settled.has(`restoreQuorum-${node.id}`) ? asStarted(node) : node))
   const asked = world.incident.progress.asked?.step
-  // Restarting a node as a broker interrupts its vote for a moment, so no other step deals with that node meanwhile.
+  // `atWork` is the node that a step is restarting as a broker. The restart interrupts its vote for a moment, so it
+  // still counts as a running voter, and no other step deals with it meanwhile.
   const isAtWork = ({ id, process }: NodeOnHost): boolean =>
     asked?.kind === 'start' && asked.broker === id && !(process === 'stopped' && awaitsFencing(nodes))
   const atWork = nodes.length === 1 ? nodes[0] : nodes.find(isAtWork)
@@ -71,8 +73,8 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
   }
   if (counted.length < majorityOf(nodes) || next === 'staleMajority') return [blockedQuorumStep(world, nodes, next)]
   const wait: ProposedStep = { action: { kind: 'wait', until: 'fenced', broker: null }, partitions: [] }
-  // A running broker still reports no quorum. Wait if a step has started a voter. Otherwise the hosts show no cause, so
-  // no step is proposed here.
+  // Enough voters run, but a running broker still reports no quorum. If a step has started a voter, wait for the quorum
+  // to form. Otherwise the hosts show no cause, so no step is proposed here.
   if (world.reading.snapshot.brokers.some(({ state }) => state === 'up'))
     return nodes.some((node) => lastStartOf(world, node) !== undefined) || world.isForecast ? [wait] : []
   const isElected = hasMajorityRunning(found) || atWork !== undefined
@@ -99,7 +101,7 @@ export function awaitingStartingBroker(
   const next = proposals[0]?.action
   // The start itself stays the next step, because the driver watches it on the host and reports its failure.
   if (next?.kind === 'start' && next.broker === starting?.id) return proposals
-  // These two steps protect records, whichever broker runs.
+  // These two steps protect records regardless of which brokers run, so they do not wait.
   if (next?.kind === 'fixRecord' || next?.kind === 'disableUnclean') return proposals
   return [wait]
 }
@@ -121,7 +123,10 @@ function lastStartOf({ incident }: World, { id }: NodeOnHost): StepResult | unde
     ?.result
 }
 
-/** Holds back a voter whose logs are newer than the best metadata, because Kafka would set them aside or delete them. */
+/**
+ * Returns the manual fix that must precede this voter's start if its partition logs are newer than the best metadata
+ * log, because Kafka would set those logs aside or delete them. Otherwise null.
+ */
 function holdForMetadata(world: World, id: number): ProposedStep | null {
   const host = world.hosts.get(id)
   if (host === undefined || !knownStartFaults(world, host).some(({ code }) => code === 'metadataLost')) return null
@@ -172,7 +177,7 @@ function nextVoter(
     return isFit && returns && node.problem === null && node.log?.isDamaged !== true && !counted.includes(node)
   }
   if (counted.length + voters.filter(canStart).length < needed) return 'tooFewVoters'
-  // Once a majority runs, a voter that has failed to start is not tried again here. The ordinary rules deal with it.
+  // Once a majority runs, a voter that has failed to start is not tried again here, but left to the rules in rules.ts.
   const hasFailed = (node: NodeOnHost): boolean => lastStartOf(world, node) === 'failed'
   const isWanted = (node: NodeOnHost): boolean =>
     counted.length < needed || (node.process === 'stopped' && !hasFailed(node))

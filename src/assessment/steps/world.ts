@@ -159,9 +159,9 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
 }
 
 /**
- * The id of each step that the operator has skipped, without a repetition suffix such as ".2". That equals the
- * `stepKey` only for some steps, such as waits, remedies and fixes (see `idWithoutNumber` in advise.ts). Saves are left
- * out: skipping one gives up only its own records, and later saves are still needed.
+ * The id of each step that the operator has skipped, without a repetition suffix such as ".2". Such an id equals the
+ * step's `stepKey` only for some steps, such as waits, remedies and fixes (see `idWithoutNumber` in advise.ts). Saves
+ * are left out: skipping a save gives up only the records of that save, and later saves are still needed.
  */
 export function skippedStepBaseIds({ progress }: Incident): ReadonlySet<string> {
   return new Set(
@@ -323,7 +323,7 @@ function showsRefill(
   // A log that was once seen empty counts as refilled until it shows records from before that time.
   if (seen !== undefined && isSurelyEmptied(seen)) return log === null || !hasRecordsBeforeEpoch(seen.leaderEpoch, log)
   const { emptied } = facts.declared
-  // The remaining signs all need a log that begins at offset 0, and a broker that is declared to have lost a disk.
+  // The remaining signs all need a log that begins at offset 0. Each also needs some broker to be declared emptied.
   if (log === null || log.logStartOffset > 0) return false
   const [first] = log.epochs
   // The partition was seen with records of an epoch that is older than anything in this log.
@@ -342,7 +342,8 @@ function showsRefill(
     emptied.has(other.broker) && other.epochs[0]?.epoch === first.epoch
   if (lacksHistory && watched.logs.some(isOfEmptied)) return true
   // Otherwise the log is refilled if a broker of the partition is declared emptied, and the first record's epoch is at
-  // most `LATE_EPOCHS` older than the last leader's. An emptied leader may then have written the whole log.
+  // least `MIN_EPOCH_OF_EMPTIED_LEADER` and at most `LATE_EPOCHS` older than the last leader's epoch. An emptied leader
+  // may then have written the whole log.
   const beginsLate =
     first.epoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstRecordEpochKind(first.epoch, state.leaderEpoch - 1) !== 'older'
   return beginsLate && state.replicas.some((id) => emptied.has(id))
