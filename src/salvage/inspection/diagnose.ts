@@ -31,7 +31,7 @@ export interface StartDiagnosis {
   /** Worst first. */
   readonly findings: readonly DiagnosedFault[]
   readonly start: NonNullable<Inspection['start']>
-  /** The real path, with symbolic links resolved, of each directory that a remedy can write to. */
+  /** Maps the path of each directory that is not mounted read-only to its real path, with symbolic links resolved. */
   readonly writable: ReadonlyMap<string, string>
   /** Whether the topic ids on disk were compared with a complete list of the cluster's partitions. */
   readonly isCompared: boolean
@@ -113,8 +113,8 @@ function noDirectory({ path, code }: UnusableDir): DiagnosedFault {
 function findingsIn(dir: LogDirFacts, facts: BrokerFacts): DiagnosedFault[] {
   const all = findingsBy(dir, facts, true)
   if (!all.some(mayBeForeignDirectory)) return all
-  // The disk may belong to another broker, so only the faults of its identity are reported. If one of them has a
-  // remedy, faults that would destroy records are reported too, without remedies, so that they block the start.
+  // The disk may belong to another broker, so only the faults that raise this doubt are reported. If one of them has a
+  // remedy, the faults that would destroy records are reported too, without remedies, so that they block the start.
   const destructive = all.some((one) => mayBeForeignDirectory(one) && isRemediable(one))
     ? findingsBy(dir, facts, false)
     : []
@@ -134,8 +134,9 @@ function findingsBy(dir: LogDirFacts, facts: BrokerFacts, hasRemedies: boolean):
 }
 
 /**
- * Whether the fault leaves it unproven that this is the broker's own directory, for example because it is missing, or
- * has another node's id. Its logs then prove nothing. A fault with an automatic remedy does not count.
+ * Whether the fault leaves it unproven that this is the broker's own directory, for example because the directory is
+ * missing, or has another node's id. Its logs then cannot be taken for this broker's replicas. A fault with an
+ * automatic remedy does not count.
  */
 export function mayBeForeignDirectory({ code, isAutomatic }: Pick<StartFault, 'code' | 'isAutomatic'>): boolean {
   return !isAutomatic && ['otherCluster', 'otherNode', 'noMeta', 'unformatted', 'held', 'noDirectory'].includes(code)
@@ -168,7 +169,7 @@ function reactionToFailure(
   dir: LogDirFacts,
   { layout, dirs, metadataDir, kafkaKind, role }: BrokerFacts,
 ): KafkaReaction {
-  // A broker halts if it loses the directory of its metadata log, or its only remaining log directory.
+  // A broker halts if it loses the directory of its metadata log, or its only log directory.
   const isOnlyDir = layout?.logDirs.length === dirs.filter(({ isScanned }) => !isScanned).length + 1
   if (isOnlyDir || (dir === metadataDir && kafkaKind !== 'zookeeper')) return 'exits'
   // In ZooKeeper mode, Kafka 3.9 runs on without the directory and 2.8 exits. The disks do not show the version.

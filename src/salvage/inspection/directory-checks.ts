@@ -33,7 +33,8 @@ export const LOG_DIR_CHECKS = {
     find: ({ path, space }) => faultIf(space.isReadOnly, path, null),
   },
   full: {
-    // The outcome is unknown: after a clean stop, Kafka may free space by deleting its files, start, and fail later.
+    // The outcome is unknown: after a clean stop, Kafka may delete some of its own files, start in the space that this
+    // frees, and fail later.
     reactions: sameReactionInAllKafkaVariants('unknown'),
     is: 'is on a full disk',
     byHand: waysToMakeRoom,
@@ -56,8 +57,9 @@ export const LOG_DIR_CHECKS = {
       `The files do not show which user the broker runs as. If it is not ${user.uid}, the broker cannot use them afterwards.`,
     isMetFirst: true,
     find({ path: dir, denied, isScanned }, { user: { uid, gid, isCertain } }) {
-      // Kafka uses a log directory, its lock and the segments at once, so only a denial of those is certain to fail the
-      // start. It opens other files when it needs them, and may never write to a metadata-only directory.
+      // Kafka opens a log directory, its .lock file and the segments during the start, so only a missing permission on
+      // one of those is certain to cause a failure. It opens other files when it needs them, and may never write to a
+      // metadata-only directory.
       const isMetAtOnce = denied.some(
         ({ path, name }) => (path === dir && isScanned) || /^(\.lock|\d{20}\.log)$/.test(name),
       )
@@ -130,7 +132,10 @@ export const LOG_DIR_CHECKS = {
   },
 } as const satisfies Record<string, StartCheck>
 
-/** Offers to move a foreign folder out. Only an empty folder and lost+found are certainly safe to move. */
+/**
+ * Builds the remedy that moves out a folder that is not named like a partition, or returns null if the operator has to
+ * decide. The remedy is automatic only for an empty folder and for lost+found.
+ */
 function moveForeign(
   { path, name, names, info }: LogDirFacts['foreign'][number],
   dir: LogDirFacts,
@@ -166,7 +171,8 @@ function checkpointHits(
   return checkpoints
     .filter(({ name, state }) => (name === LOG_START_CHECKPOINT) === isOfLogStart && isDamagedCheckpoint(state))
     .flatMap(({ path, name, state }) => {
-      // Kafka reads the high watermarks only for a directory with a replica, so elsewhere a failure is not certain.
+      // Kafka reads replication-offset-checkpoint only if the directory has a replica. In a directory without logs,
+      // damage to that file is therefore not certain to cause a failure.
       const isReadAtOnce = !name.startsWith('replication') || logs.length > 0
       return faultIf(
         true,

@@ -160,8 +160,9 @@ export const REPLICA_FOLDER_CHECKS = {
       dir.missingLogs.flatMap((name) => {
         const state = facts.partitions.get(name)
         if (!facts.missingLogs.includes(name) || state?.replicas.includes(facts.broker) !== true) return []
-        // A missing log is recreated empty. That can destroy records if this broker may lead, and either the topic is
-        // tiered or the log may be misplaced: a folder with the topic's id has records, but is no replica here.
+        // Kafka recreates a missing log empty. That can destroy records if this broker may lead, and either the topic
+        // is tiered or the log may be misplaced. It may be misplaced if a folder with records and the topic's id lies
+        // in a metadata-only directory, or is named after a partition that is not assigned to this broker.
         const mayLead = (state.leader ?? facts.broker) === facts.broker
         const isRenamed = facts.dirs.some(({ logs, isScanned }) =>
           logs.some(
@@ -256,9 +257,9 @@ function hasUnknownTopicId(log: LogFacts, facts: BrokerFacts): boolean {
 }
 
 /**
- * Whether this -stray, -future or -delete folder is the broker's best remaining copy of a partition that may be assigned
- * to it. Every folder of the partition without a suffix must be empty. This folder must have records, and the highest
- * log end among the suffixed folders. Those with another topic's id do not count.
+ * Whether this -stray, -future or -delete folder is the broker's best remaining copy of a partition that may be
+ * assigned to it. Every folder of the partition without a suffix must be empty. This folder must have records, and the
+ * highest log end among the suffixed folders. Suffixed folders with another topic's id do not count.
  */
 function isOnlyCopy(log: LogFacts, facts: BrokerFacts): boolean {
   const isCandidate = (one: LogFacts): boolean =>
@@ -281,7 +282,8 @@ function isOnlyCopy(log: LogFacts, facts: BrokerFacts): boolean {
 
 /**
  * Builds the remedy that renames a folder back to its partition's name. It is automatic only for a -stray folder with
- * the current topic id, in which no deleted records can reappear. The next inspection reports a missing topic id.
+ * the current topic id, in which no deleted records can reappear. It does not write partition.metadata: if that file is
+ * missing, the next inspection reports it.
  */
 function renameBack(log: LogFacts, facts: BrokerFacts, dir: LogDirFacts): Remedy {
   const back = { kind: 'rename', path: log.path, to: join(dir.path, partitionName(log)) } as const
@@ -293,13 +295,13 @@ function renameBack(log: LogFacts, facts: BrokerFacts, dir: LogDirFacts): Remedy
 }
 
 /**
- * Builds the remedy that restores partition.metadata. A broker that was in sync had a log of the current topic. This
- * folder must be that log if all directories were read, the partition has no other folder without a suffix, and no
- * epoch in it is higher than the partition's. For example, a log with epoch 12 cannot belong to a partition in epoch 3.
- * Without this proof, a folder with records may be left from a topic that was deleted while its directory was offline,
- * so the operator has to accept that risk. If the list of partitions is incomplete and lacks the id, it comes from the
- * topic's other logs on this broker, provided that they agree. Returns null without an id, or if another folder is the
- * real replica.
+ * Builds the remedy that writes the topic's id into partition.metadata. If the list of the cluster's partitions is
+ * incomplete and lacks the id, the id is taken from the topic's other logs on this broker, provided that they agree.
+ * Returns null if no id is found, or if another folder is the real replica.
+ * The remedy is automatic if the log is empty, or is proven to belong to the current topic. The proof requires that the
+ * broker was in sync or is the only replica, all directories were read, the partition has no other folder without a
+ * suffix, and the log has no epoch above the partition's leader epoch. Otherwise the folder may be left from a topic
+ * that was deleted while its directory was offline, so the operator has to accept that risk.
  */
 function writeTopicId(log: LogFacts, facts: BrokerFacts): Remedy | null {
   const state = partitionStateOfLog(log, facts)

@@ -62,9 +62,9 @@ export const IDENTITY_CHECKS = {
         !hasValidMeta(dir)
       )
         return []
-      // A wrong mount or setting may have brought another node's disk here. So a remedy is offered only if this broker
-      // registered the directory id, or if those ids are unknown, no broker has the node id in the file, and the disk
-      // holds a replica of this broker.
+      // A wrong mount or setting may have brought another node's disk here, so a remedy is offered in only two cases.
+      // Either this broker registered the directory id in the file. Or its registered directory ids are unknown, no
+      // broker has the node id in the file, and the disk holds a replica of this broker.
       const isRegistered = facts.directoryIds.includes(meta.directoryId ?? '')
       const mayBeOwn = facts.directoryIds.length === 0 && facts.brokers?.includes(meta.broker) === false
       const isOffered = isRegistered || (mayBeOwn && dir.logs.some((log) => isOwnReplica(log, facts)))
@@ -98,7 +98,8 @@ export const IDENTITY_CHECKS = {
       if (hasValidMeta(dir) || (dir.meta === null && isBlank(dir))) return []
       const owned = ownership(dir, facts)
       const hasId = facts.layout?.config?.hasNodeId === true || facts.dirs.some(hasValidMeta)
-      // In ZooKeeper mode, Kafka rewrites a missing file. That is no fault if it knows its id and the disk is its own.
+      // In ZooKeeper mode, Kafka rewrites a missing meta.properties. That is no fault if the settings or another
+      // directory give the broker id, and this directory is proven to belong to the broker.
       if (facts.kafkaKind === 'zookeeper' && dir.metaText === null && hasId && owned === 'proven') return []
       const isOffered = owned !== 'none' && expectedClusterIdOf(facts) !== null && facts.kafkaKind !== null
       const remedy = remedyAutomaticIfProven(owned === 'proven', writeMeta(dir, facts, directoryIdOf(dir, facts)))
@@ -165,9 +166,9 @@ function hasValidMeta({ meta, metaText }: LogDirFacts): boolean {
 }
 
 /**
- * Judges from its logs whether a directory without a usable meta.properties belongs to this broker.
- * - proven: the broker registered its directory id. Or its logs are assigned to the broker, are in no other directory,
- *   and include a replica that was in sync or is the only one.
+ * Judges whether a directory without a usable meta.properties belongs to this broker.
+ * - proven: the broker registered its directory id. Or all of its logs without a suffix may be assigned to the broker,
+ *   and those with the current topic id are in no other directory and include an in-sync or sole replica.
  * - none: nothing links it to this broker. Giving it this broker's ids would turn all of its logs into strays.
  * - possible: anything in between.
  */
@@ -193,8 +194,8 @@ function isOwnReplica(log: LogFacts, facts: BrokerFacts): boolean {
 }
 
 /**
- * Returns the id that the broker registered but that no directory has now. Returns null unless all directories were
- * read, there is exactly one such id, and exactly one log directory has no id of its own.
+ * Returns the directory id that the broker registered but that no directory has now. Returns null unless all
+ * directories were read, there is exactly one such id, and exactly one log directory has no id of its own.
  */
 function unclaimedId({ directoryIds, dirs, layout }: BrokerFacts): string | null {
   const scanned = dirs.filter(({ isScanned }) => isScanned)
@@ -204,7 +205,10 @@ function unclaimedId({ directoryIds, dirs, layout }: BrokerFacts): string | null
   return others.length === 0 && scanned.length - claimed.size === 1 && isAllRead ? only : null
 }
 
-/** Recovers a directory's id from its damaged meta.properties. Only a log directory falls back on `unclaimedId`. */
+/**
+ * Recovers a directory's id from its damaged meta.properties. If the file does not show it, the result is `unclaimedId`
+ * for a directory in log.dirs, and null for a metadata-only directory.
+ */
 function directoryIdOf({ metaText, isScanned }: LogDirFacts, facts: BrokerFacts): string | null {
   return /^directory\.id=([\w-]{22})$/m.exec(metaText ?? '')?.[1] ?? (isScanned ? unclaimedId(facts) : null)
 }

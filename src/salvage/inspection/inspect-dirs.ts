@@ -21,7 +21,9 @@ import {
   MAX_INSPECTED_LOGS,
 } from './inspection.js'
 
-/** How many bytes an inspection reads in addition to the ends of the logs. All logs get an equal share. */
+/**
+ * How many bytes an inspection may spend on checking whole segments, beyond reading log ends. Logs share it equally.
+ */
 const EXTRA_BYTES = 32 * 1024 * 1024
 
 /** The result for the metadata log, whose segments `readMetadataLog` checks instead. */

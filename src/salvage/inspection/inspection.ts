@@ -22,7 +22,9 @@ export const logOffsetsSchema = z
      * `loaded`, and this offset may come from a checkpoint and be too high.
      */
     logEndOffset: whole,
-    /** If this is above the log start, the older segments are in remote storage or missing. */
+    /**
+     * The first segment's base offset. If it is above the log start, older segments are in remote storage or missing.
+     */
     firstSegmentOffset: whole,
     /** The checkpointed high watermark, clamped to the log. Null without an entry, or if the folder has a suffix. */
     highWatermark: whole.nullable(),
@@ -71,8 +73,8 @@ const directory = z.strictObject({
   /** The `.kafka_cleanshutdown` marker, if any. `brokerEpoch` is null if the file is empty or damaged, or says -1. */
   cleanShutdown: z.strictObject({ brokerEpoch: whole.nullable() }).nullable(),
   /**
-   * The end offset of the metadata log, or null unless this directory holds it undamaged. Comparing it with the broker
-   * epoch that the controllers report shows, without a clock, whether the broker has run since the inspection.
+   * The end offset of the metadata log, or null unless this directory holds it undamaged. A broker epoch is an offset
+   * in that log, so comparing the two shows, without a clock, whether the broker has run since the inspection.
    */
   metadataEndOffset: whole.nullable(),
   /** Set if this is a metadata.log.dir outside log.dirs. A directory without this key counts as one of log.dirs. */

@@ -3,7 +3,7 @@ import { IDENTITY_CHECKS } from './identity-checks.js'
 /** Matches login errors. They are never quoted, since they can contain a part of a password. */
 export const LOGIN_ERROR_PATTERN = /jaas|LoginModule|LoginException/i
 
-/** The advice for errors about files. The message does not show which file is at fault, or whether it still is. */
+/** The advice for errors about files. Such an error does not show which file is at fault, or if it was fixed since. */
 const CHECK_DISKS = 'Run inspect or recover to check its disks and find the remedy.'
 
 /**

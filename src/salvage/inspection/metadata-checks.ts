@@ -123,14 +123,15 @@ function inMetadata(
 }
 
 /**
- * Whether this node may hold the only copy of the metadata. A node whose role is unknown is assumed to hold the only
- * copy, unless the cluster answers. An answer proves that other nodes have the metadata.
+ * Whether this node may hold the only copy of the metadata. That is true of the only voter. It is also assumed of a
+ * node whose role is unknown, unless the complete list of partitions was read, which proves that other nodes have the
+ * metadata.
  */
 function mayBeOnlyCopy({ role, hasAllPartitions }: BrokerFacts): boolean {
   return role === 'onlyVoter' || (role === null && !hasAllPartitions)
 }
 
-/** Half a batch or zeros at the end of the log do not count as damage, since any crash can leave them. */
+/** Whether the metadata log is damaged. Half a batch or zeros at its end do not count, as any crash can leave them. */
 function isDamaged(damage: MetadataFacts['damage']): damage is NonNullable<MetadataFacts['damage']> {
   return damage !== null && damage.of !== 'end'
 }

@@ -20,7 +20,7 @@ const SNAPSHOT = /^\d{20}-\d{10}\.checkpoint$/
 const SEGMENT = /^\d{20}\.log$/
 /** The types of KRaft's control records. */
 const [SNAPSHOT_FOOTER, VOTERS] = [4, 6]
-/** The number of bytes after which reading stops, if other nodes have the metadata log too. */
+/** If other nodes have the metadata log too, reading stops after this many bytes. The scope `recent` has no limit. */
 const COPY_BYTES = 4 * 1024 * 1024
 /** Maximum bytes read for one batch. It is twice KRaft's limit, and keeps a damaged length from filling the memory. */
 const MAX_BATCH_BYTES = 16 * 1024 * 1024
@@ -28,11 +28,15 @@ const MAX_BATCH_BYTES = 16 * 1024 * 1024
 /** A node's copy of the metadata log, as Kafka would load it. */
 export interface MetadataLog {
   /**
-   * The first damaged file, if any. `snapshot` is the newest snapshot, which Kafka loads. `segment` has damage or
-   * follows a gap. `end` is a last segment that ends with half a batch or with zeros, as after a crash.
+   * The first damaged file, if any. `of` is `snapshot` for the newest snapshot, which Kafka loads, and `segment` for a
+   * segment that has damage or follows a gap. It is `end` if the last segment ends with half a batch or with zeros, as
+   * after a crash.
    */
   readonly damage: { readonly path: string; readonly of: 'snapshot' | 'segment' | 'end' } | null
-  /** The cluster's metadata up to the damage. Null if the log was read as a `copy`, or has unknown records. */
+  /**
+   * The cluster's metadata up to the damage. Null if the `ReadScope` is `copy`, if reading stopped at `COPY_BYTES`, or
+   * if a record could not be replayed.
+   */
   readonly image: MetadataImage | null
   /** The latest voters in the log or in quorum-state, if any. Only a dynamic quorum records more than their ids. */
   readonly voters:
@@ -45,11 +49,13 @@ export interface MetadataLog {
 }
 
 /**
- * How much of a metadata log is read beside its newest snapshot.
- * - whole: every segment. Kafka recovers all of them at each start, and truncates the log at the first bad batch, even
- *   one that is older than the snapshot. If the log turns out to name other voters, it is read as a copy.
- * - copy: the first few megabytes, and without an image, since other nodes have the log too.
- * - recent: what follows the snapshot, which is enough for the image and the end.
+ * How much of a metadata log is read.
+ * - whole: the newest snapshot and every segment. Kafka recovers all segments at each start, and truncates the log at
+ *   the first bad batch, even one that is older than the snapshot. If the node turns out to know several voters,
+ *   reading stops after `COPY_BYTES`.
+ * - copy: the same files, but only up to `COPY_BYTES` and without building an image, since other nodes have the log
+ *   too.
+ * - recent: the newest snapshot and the batches after it, which is enough for `image` and `end` of `MetadataLog`.
  */
 type ReadScope = 'whole' | 'copy' | 'recent'
 
@@ -167,7 +173,10 @@ class LogReader {
     return offset <= base ? null : DiskFile.use(this.files, path, find, PAGE_BYTES).catch(unusable)
   }
 
-  /** Passes each consecutive batch from `start` to `use`. Returns what follows them, or null at the read limit. */
+  /**
+   * Passes each consecutive intact batch from `start` to `use`. Returns what follows the last of them in the file, or
+   * null if reading stopped at `COPY_BYTES`.
+   */
   async #read(path: string, start: BatchPosition, use: (batch: RecordBatch) => void): Promise<Tail | null> {
     const read = async (file: DiskFile): Promise<Tail | null> => {
       let { at, offset } = start
@@ -181,7 +190,8 @@ class LogReader {
           return null
         }
         from = at
-        // Kafka appends a small batch every half second, so many batches are read and parsed at once.
+        // The log has many small batches, as Kafka appends one every half second. Each read therefore takes at least
+        // `WINDOW_BYTES`, instead of one batch.
         const length = Math.min(Math.max(WINDOW_BYTES, ((await headerAt(file, at))?.end ?? 0) - at), MAX_BATCH_BYTES)
         for (const batch of leadingBatches(await file.bytes(at, length))) {
           if (batch.baseOffset !== offset) return 'damaged'

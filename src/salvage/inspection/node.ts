@@ -14,7 +14,7 @@ export type KafkaVariant = (typeof KAFKA_VARIANTS)[number]
 /** A node's role in the KRaft quorum. An `onlyVoter` holds the only authoritative copy of the metadata log. */
 export type QuorumRole = 'broker' | 'voter' | 'onlyVoter'
 
-/** The user that the broker runs as, with the mode of a new file. */
+/** The user that the broker runs as. `mode` holds the permissions that a remedy gives to a file that it writes. */
 export interface BrokerOsUser extends Ownership {
   /** False if the files suggest several users, of which this is the most likely. */
   readonly isCertain: boolean
@@ -41,8 +41,8 @@ export function detectKafkaVariant(
 
 /**
  * Detects the node's role in the quorum. The number of voters can come from its settings, its metadata log and the
- * cluster. A voter is the only voter if each of these sources that has a number says one. Returns null if it is unknown
- * whether the node is a voter, or how many voters there are.
+ * cluster. A voter is an `onlyVoter` if all of these sources that know the number agree that it is 1. Returns null if
+ * it is unknown whether the node is a voter, or if it is a voter and no source knows the number.
  * @param clusterVoters the voters that the cluster has reported, or null if it has not
  */
 export function detectQuorumRole(

@@ -111,7 +111,7 @@ export function partitionStateOfLog(log: LogFacts, { partitions }: BrokerFacts):
   return partitions.get(partitionName(log))
 }
 
-/** Lists the folders of this log's partition in all directories, except those with a -stray, -future or -delete suffix. */
+/** Lists the folders of this log's partition in all directories, except -stray, -future and -delete folders. */
 export function currentLogsOfPartition(log: LogFacts, { current }: BrokerFacts): readonly LogFacts[] {
   return current.get(partitionName(log)) ?? []
 }
@@ -128,7 +128,11 @@ export function isCurrentLogWithRecords(log: LogFacts): boolean {
   return log.role === 'current' && endOffsetOfLog(log) > 0
 }
 
-/** Whether the partition is assigned to this broker, or is absent from an incomplete list and has a segment here. */
+/**
+ * Whether the log's partition may be assigned to this broker. For a partition in `facts.partitions`, its replicas
+ * decide. If the partition is unknown and the list of the cluster's partitions is incomplete, any log with a segment
+ * counts.
+ */
 export function mayBeAssignedToBroker(log: LogFacts, facts: BrokerFacts): boolean {
   const state = partitionStateOfLog(log, facts)
   return state === undefined ? !facts.hasAllPartitions && log.hasSegment : state.replicas.includes(facts.broker)
@@ -188,11 +192,11 @@ export function isTiered({ topic }: Pick<LogFacts, 'topic'>, { layout, topicConf
 }
 
 /**
- * Whether the log may begin earlier without its entry in log-start-offset-checkpoint. Kafka then starts the log at its
- * first segment, and serves the records that DeleteRecords had removed from that segment. Example: the first segment
- * has base offset 100. If the first leader epoch also starts at 100, no record reappears. If that epoch starts at 140,
- * offsets 100 to 139 reappear. If the topic may be tiered, its first segment is assumed to be remote and to start at 0.
- * If the start of the first epoch is unknown, any log with records is at risk.
+ * Whether deleted records may reappear if the log loses its entry in log-start-offset-checkpoint. Kafka then starts the
+ * log at its first segment, and serves the records that DeleteRecords had removed from that segment. Example: the first
+ * segment has base offset 100. If the first leader epoch also starts at 100, no record reappears. If that epoch starts
+ * at 140, offsets 100 to 139 reappear. If the topic may be tiered, its first segment is assumed to be remote and to
+ * start at 0. If the start of the first epoch is unknown, any log with records is at risk.
  */
 export function mayRevealDeletedRecords(log: LogFacts, facts: BrokerFacts): boolean {
   if (log.offsets?.sizeBytes === 0 && isTiered(log, facts) === false) return false

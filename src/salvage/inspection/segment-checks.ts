@@ -282,9 +282,9 @@ function hasRemoteEpochs(log: LogFacts, facts: BrokerFacts): boolean | null {
 }
 
 /**
- * Whether the epoch checkpoint may be rebuilt now. It may not if `hasRemoteEpochs` is true. For a current log with
- * records, a damaged log start checkpoint must be fixed first. While it is damaged, only the first entry of the epoch
- * checkpoint shows where the log starts, and a rebuilt entry could show a wrong offset.
+ * Whether leader-epoch-checkpoint may be rebuilt now. It may not if `hasRemoteEpochs` is true. For a log with records
+ * whose folder has no suffix, a damaged log-start-offset-checkpoint must be fixed first. Until then, only the first
+ * entry of leader-epoch-checkpoint shows where the log starts, and a rebuilt entry could show a wrong offset.
  */
 function mayWriteEpochs(log: LogFacts, facts: BrokerFacts, { checkpoints }: LogDirFacts): boolean {
   const isStartLost = checkpoints.some(({ name, state }) => name === LOG_START_CHECKPOINT && isDamagedCheckpoint(state))

@@ -4,7 +4,7 @@ import { JVM_START_FAILURE_PATTERN, PROCESS_DEATH_PATTERN, parseServerLog, type 
 
 /** What the end of a broker's server.log shows about its last start. */
 export interface LastBrokerStart {
-  /** The last characters of the log, by which a later call recognises what it has already seen. */
+  /** The last characters of the log. Pass them to `lastStartInServerLog` as `after` to read only newer entries. */
   readonly end: string
   /** Whether the log shows that a process has started. Otherwise its entries may be those of an earlier process. */
   readonly hasBegun: boolean
@@ -42,7 +42,8 @@ export function lastStartInServerLog(log: string, after = ''): LastBrokerStart |
   const entries = parseServerLog(known < 0 ? log : log.slice(known + after.length))
   if (entries.length === 0 && known < 0 && !/^\s*(-- No entries --\s*)?$/.test(log)) return null
   const begun = entries.findLastIndex((entry) => has(STARTING)(entry) || has(JVM_START_FAILURE_PATTERN)(entry))
-  // Without INFO lines, nothing marks a start. The last attempt then begins after the exit of the previous one.
+  // Without INFO lines, nothing marks a start. The last attempt is then taken to begin after the second-to-last exit
+  // message, or at the first entry if there are fewer than two exit messages.
   const afterExits = entries.flatMap((entry, index) => (has(EXITED)(entry) ? index + 1 : []))
   const attempt = entries.slice(begun < 0 ? afterExits.at(-2) : begun)
   const hasExited = attempt.some((entry) => isFatal(entry) || has(STOPPED)(entry))
@@ -65,7 +66,7 @@ function isFatal({ isError, lines: [message = ''] }: ServerLogEntry): boolean {
 function causeIn(attempt: readonly ServerLogEntry[]): string | null {
   const failures = attempt.filter((entry) => isFatal(entry) || (entry.isError && has(NON_FATAL_FAILURE)(entry)))
   const fatal = failures.find(isFatal)
-  // If the fatal error has its own exception, an earlier directory failure is not its cause.
+  // If the fatal error has an exception other than a KafkaStorageException, no directory failure is its cause.
   const roots = fatal && has(EXCEPTION)(fatal) && !has(/KafkaStorageException/)(fatal) ? [fatal] : failures
   // A failed registration ends in a mere timeout. Kafka logs the real reason earlier, sometimes at INFO level.
   const isWaiting = !attempt.some(has(REGISTERED)) && roots.every(has(/(Cancellation|Timeout)Exception/))

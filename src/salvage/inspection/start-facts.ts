@@ -38,7 +38,10 @@ const METADATA_FILE = /^(\d{20}-\d{10}(\.checkpoint(\.deleted)?|\d*\.checkpoint\
 
 /** An entry of a log's folder that Kafka did not write. */
 export interface UnexpectedLogFile extends Entry {
-  /** The segment whose base offset starts the file's name, if any. `size` is null if its `.log` file is missing. */
+  /**
+   * The segment whose base offset starts this file's name, or null if the folder has no `.log` file, index or remedy's
+   * draft of such a segment. `size` is null if the segment's `.log` file is missing.
+   */
   readonly segment: { readonly path: string; readonly size: number | null } | null
 }
 
@@ -83,7 +86,7 @@ export interface LogDirFacts {
   /** The folders that are not named like a partition. `names` lists their contents, or is null if that failed. */
   readonly foreign: readonly (Entry & { readonly names: readonly string[] | null })[]
   readonly checkpoints: readonly (Entry & { readonly state: CheckpointState })[]
-  /** The entries that the broker's user may not use, each with the permissions that it needs. */
+  /** The entries that the broker's user may not use. `needs` holds the rwx bits that Kafka needs, such as 6 for rw. */
   readonly denied: readonly (Entry & { readonly needs: number })[]
   readonly metadata: MetadataFacts | null
   readonly isBootstrapDamaged: boolean
@@ -133,7 +136,7 @@ function neededPermissions({ name, info }: Entry): number {
 function deniedTo({ uid, gid }: Ownership, entries: readonly Entry[]): LogDirFacts['denied'] {
   return entries.flatMap((entry) => {
     const { info } = entry
-    // The user's supplementary groups are unknown, so it is assumed to be in every group except root's.
+    // The user's supplementary groups are unknown, so the user is assumed to be in every group except root's.
     const isInGroup = info.gid === gid || info.gid !== 0
     const nonOwnerShift = isInGroup ? 3 : 0
     const shift = info.uid === uid ? 6 : nonOwnerShift
@@ -182,7 +185,8 @@ async function readDir(
   const isLogStartLost = !checkpoints.some(({ name, state }) => name === LOG_START_CHECKPOINT && state === 'sound')
   const readLog = async (log: InspectedLog): Promise<LogFacts> => {
     // The inspection has already read partition.metadata and the epoch checkpoint. Its result is reused for a readable
-    // current log without warnings, unless the log start checkpoint is lost or remote storage is enabled.
+    // log without a suffix or warnings, if log-start-offset-checkpoint is sound and remote storage is not known to be
+    // enabled.
     const isPlain = log.role === 'current' && log.offsets !== null && log.warnings.length === 0
     const known = isPlain && !isLogStartLost && config?.hasRemoteStorage !== true ? log : null
     return { ...log, ...(await readFolder(files, join(path, log.folder), await inside(log.folder), known)) }
@@ -251,8 +255,9 @@ async function readFolder(
     if (info.kind !== 'file' || isLostSegment(name)) return false
     return LOG_FILE.test(name) || (path.endsWith(METADATA_FOLDER) && METADATA_FILE.test(name))
   }
-  // Kafka deletes `.deleted` and `.cleaned` files at its start, but always renames a segment together with its indexes.
-  // If the indexes still have their normal names, the segment was not renamed by Kafka.
+  // Whether this is a segment that something other than Kafka renamed to `.deleted` or `.cleaned`, so that Kafka would
+  // delete it at its start. Kafka always renames a segment together with its indexes, so the sign is that the indexes
+  // still have their normal names, while the segment has no `.log` or `.log.swap` file.
   const isLostSegment = (name: string): boolean => {
     const base = /^(\d{20})\.log\.(deleted|cleaned)$/.exec(name)?.[1]
     const has = (suffix: string): boolean => sizeOf(`${base}.${suffix}`) !== undefined
