@@ -37,7 +37,7 @@ export class AutoApproval {
     return answer
   }
 
-  /** Returns a clause that says how the step exceeds the approved dry run, or null if it does not or none is approved. */
+  /** Returns text that says how the step exceeds the approved dry run. Null if it does not, or nothing is approved. */
   exceededBy(forecast: ForecastStep): string | null {
     return this.#approval?.exceededBy(forecast) ?? null
   }

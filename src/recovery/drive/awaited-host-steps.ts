@@ -75,14 +75,17 @@ export class AwaitedHostSteps {
     this.#starts.delete(startKey(step))
   }
 
-  /** A node that was started as a broker may later start as a controller only again, which needs a new watch. */
+  /**
+   * Discards the watch of this node's controller-only start. Call it when the node is started as a broker, so that a
+   * later controller-only start gets a new watch.
+   */
   forgetControllerStart(step: Step): void {
     this.#starts.delete(startKey({ ...step, kind: 'restoreQuorum' }))
   }
 
   /**
-   * Reports what the host shows of a start, or returns null if it cannot be watched. A failure is recorded as a change
-   * on the host, so that the next steps read the disks again and offer a remedy.
+   * Checks a start on its host, reports its state to the operator and returns it. Null if the start cannot be watched.
+   * A failure is recorded as `hostChanged`, so that the next steps read the disks again and offer a remedy.
    */
   async checkStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<BrokerStartState['kind'] | null> {
     const { operator } = this
@@ -119,7 +122,10 @@ export class AwaitedHostSteps {
   }
 }
 
-/** Identifies one start. A voter that runs and then exits gets a step with a new id, so its key is the node instead. */
+/**
+ * The key of a start in `#starts`: the step's id, or the node for a `restoreQuorum` step. The id would not do for the
+ * latter, because a voter that runs and then exits gets a step with a new id.
+ */
 function startKey({ id, kind, broker }: Step): string {
   return kind === 'restoreQuorum' ? `${kind}-${broker}` : id
 }

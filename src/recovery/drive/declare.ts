@@ -19,7 +19,8 @@ import type { DiskDeclarationPorts, DiskStatement } from './statement.js'
 
 /**
  * Records what the operator states about a broker's disks in the incident state. It writes nothing to the cluster.
- * @param asked the question steps that the statement may answer. A form also asks those that are not due yet.
+ * @param asked the question steps that the statement may answer. The default is the ready steps, but a form also passes
+ * questions that are not due yet.
  * @throws InputFileError for an unknown broker or a wrong path; RefusedError if the cluster contradicts the statement
  */
 export async function recordDiskDeclaration(
@@ -85,7 +86,8 @@ export async function recordDiskDeclaration(
       ...(isOldDiskBack ? { isOldDiskBack } : {}),
     }
   })
-  // If the operator gives only mount paths, they are added to the earlier declarations. The declared disk state stays.
+  // If the statement only says where already declared disks are mounted, its paths are added to the earlier
+  // declarations, which keep their disk state.
   const isAboutPlace = isAsked('mount') || (mounts.length > 0 && named.length === 0 && open.length === 0)
   const isOnlyPlace =
     isAboutPlace &&
@@ -112,7 +114,10 @@ export async function recordDiskDeclaration(
   return { declarations: answered, text: `Recorded: ${declarationText(statement)}.` }
 }
 
-/** The failed directories that a statement without paths means: the undeclared ones, else those in the same state, else all. */
+/**
+ * Returns the failed directories that a statement without paths applies to: those without a declaration (`open`). If
+ * there are none, it applies to those already declared as `disks`, and failing that to all of them.
+ */
 function failedDirsMeant(
   open: readonly string[],
   { failedDirs, pending }: BrokerDisks,

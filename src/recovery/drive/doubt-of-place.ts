@@ -13,7 +13,7 @@ import { hasAnyFolder, replicaFoldersIn } from './loaded-logs.js'
 import { evidenceOfLogNewerThanInspection } from './outdated-inspection.js'
 
 /**
- * Returns a clause that says why the directories that were read on a host may not be the broker's real ones, or null.
+ * Returns the reason to suspect that the directories read on a host are not the broker's real ones, or null.
  * A broker that starts with `--override log.dirs` ignores the path in its server.properties. For example, the file names a
  * blank /data/a while the logs are in /data/b. Trusting /data/a would declare the broker emptied, and give up its records.
  * So a directory with logs is trusted until the cluster contradicts it. A blank one proves that logs are lost only if the

@@ -231,9 +231,10 @@ export class Driver<R extends AssessedCluster> {
   }
 
   /**
-   * Asks the operator to confirm a previewed step, unless Auto's approval covers it. If the step changes anything or
-   * the answer took time, the cluster is then read again, and the step must not exceed what its preview showed. Returns
-   * the step to perform, or a `StepAttemptResult` if the step must not run.
+   * Asks the operator to confirm a previewed step. If Auto's approval covers the step, it asks only if manual work must
+   * be confirmed. If `changes` is set or the operator is interactive (`takesTimeToAnswer`), the cluster is then read
+   * again, and the step must not exceed what its preview showed. Returns the step to perform, or a `StepAttemptResult`
+   * if the step must not run.
    */
   async #confirmAndRecheck(
     preview: StepPreview,
@@ -265,7 +266,7 @@ export class Driver<R extends AssessedCluster> {
     )
     if (
       still !== undefined &&
-      // A remedy is exempt here, because it compares its changes with its preview while it holds the broker down.
+      // A remedy skips this comparison: `performRemedy` checks its changes against the preview itself.
       (still.kind === 'remedy' ||
         new Approval([forecast]).exceededBy(await forecastOfStep(fresh.assessment, still)) === null)
     ) {

@@ -31,7 +31,10 @@ export interface HostCommandSettings {
   readonly readOnly: boolean
 }
 
-/** Returns the profile's command for a step, or the reason why it cannot be used. Null if there is none, or in read-only mode. */
+/**
+ * Returns the profile's command for a step, or a string that says why that command cannot be used. Returns null if the
+ * profile has no command for the step, or in read-only mode.
+ */
 export function hostCommandOf(
   { action, broker }: Step,
   { reading, incident: { progress } }: Assessment,
@@ -121,7 +124,7 @@ export function pendingStopOrStartCommand(
 
 /** A host command that runs outside the steps, with the details that its confirmation shows. */
 export interface HostCommandRequest extends Omit<ConfirmationRequest & { readonly kind: 'command' }, 'kind'> {
-  /** Called after the confirmation, to check again and to record the start. If it rejects, nothing is run. */
+  /** Called after the confirmation, to repeat the checks and record the run. If it rejects, nothing is run. */
   begin(): Promise<void>
 }
 
@@ -204,8 +207,8 @@ export const ROLE_CHANGE_TEXT = {
 } as const
 
 /**
- * Waits for the node's process to exit, since a stop command may return earlier, and then changes the node's roles.
- * Returns a problem, or null.
+ * Changes the node's roles if `command.roles` is set. If stop commands have run, it first waits for the node's process
+ * to exit, since they may return earlier. Returns the text of a problem, or null.
  */
 async function changeRoles({ step, assessment, command }: HostJob, ports: HostPorts): Promise<string | null> {
   const { broker } = step

@@ -69,7 +69,10 @@ export async function importInspectionIntoIncident(
   return joined
 }
 
-/** The event that records start faults found without host access, replacing earlier ones. Empty if there is nothing to change. */
+/**
+ * Returns the event that records start faults found without host access in place of the earlier ones. Returns no
+ * event if `faults` is empty, unless an earlier result that was also found without host access has to be cleared.
+ */
 export function startFaultEvents(
   { incident }: Assessment,
   broker: number,
@@ -110,7 +113,7 @@ function refuseForeignOrOutdated(assessment: Assessment, inspection: Inspection,
 /**
  * Compares the inspected logs of a broker's unavailable replicas with their leaders' logs. It records nothing.
  * A follower that starts truncates whatever its leader lacks. For example, the disk has offsets 0 to 14 and the elected leader
- * only 0 to 12, so the log `matters`: 13 and 14 must be saved first. Without a known leader's log, every log matters.
+ * only 0 to 12, so the log `matters`: 13 and 14 must be saved first. A log also matters if its leader's log is unknown.
  * @param mounts where the directories were read. Empty for an imported inspection.
  */
 export async function compareDiskWithLeaders(
@@ -155,7 +158,7 @@ export async function compareDiskWithLeaders(
     if (log === null) return unknown
     const leader = leaders.get(name) ?? null
     const matters = leader === null || missingFrom(leader, rangesOf(salvageable ?? log)).length > 0
-    // The entry without offsets makes the incident state track the partition, so the log itself must be kept too.
+    // If there is an `unknown` entry, the incident state tracks the partition, and must keep the log that was read too.
     return [{ ...read, matters: matters || unknown.length > 0 }, ...unknown]
   })
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)

@@ -5,7 +5,7 @@ import { type Inspection, inspectedLogDirsOf } from '../../salvage/inspection/in
 /**
  * What the `.kafka_cleanshutdown` markers in a stopped broker's log.dirs prove. A fact that they leave open is absent.
  *
- * Kafka skips log recovery wherever a marker exists, whatever it says, so that alone proves neither of these facts:
+ * Kafka skips log recovery wherever a marker exists, but a marker's existence alone proves neither of these facts:
  * - `isFlushed`: the last run ended in order, and lost no record. The markers then hold the epoch of its registration.
  *   A start that fails before it registers writes -1, also over logs that a kill has shortened.
  * - `stop`: the next start offers the epoch on which all markers agree. The controller counts the stop as clean only if
@@ -42,7 +42,8 @@ export function kindOfBrokerStop(
   const registered = controllers?.history?.brokers.get(inspection.broker)
   // Markers that disagree, or that are older than the last registration, make the controller treat the stop as unclean.
   if (others.length > 0 || epoch < (registered?.epoch ?? 0)) return { stop: 'unclean', ...flushed }
-  // Kafka ignores a -1 that precedes the epoch in log.dirs, but not one that follows it. So mixed markers leave the stop open.
+  // If only some markers hold the epoch and the rest -1, `stop` is left open. Kafka ignores a -1 only if its directory
+  // comes before those with the epoch in log.dirs.
   const isClean = flushed.isFlushed === true && epoch === registered?.epoch
   return isClean ? { stop: 'clean', ...flushed } : flushed
 }

@@ -40,7 +40,7 @@ export interface LogLoadedAtStart {
   readonly isRecreated?: true
   /** No directory that was read has any folder of this replica, not even one that Kafka ignores. */
   readonly isFolderMissing: boolean
-  /** Damage and ignored folders, one clause each. If there is any, the replica may have held more than `log`. */
+  /** Descriptions of damage and of ignored folders. If there are any, the replica may have held more than `log`. */
   readonly problems: readonly string[]
 }
 

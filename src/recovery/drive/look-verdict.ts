@@ -14,7 +14,7 @@ import { type DiskExamination, type DiskExaminationRequest, mayHaveRecords } fro
 export interface DiskVerdict {
   /** Null if the disks leave it open, so that the operator has to declare it. */
   readonly state: 'intact' | 'emptied' | null
-  /** A clause that says why the wrong directories may have been read, or null. */
+  /** The reason to suspect that the directories that were read are not the broker's real ones, or null. */
   readonly doubt: string | null
   /** The earlier declarations about these disks that still apply to the broker's next start. */
   readonly pending: readonly Declaration[]
@@ -58,7 +58,7 @@ function diskStateOf(
   if (examined.mounts.every((dir) => examined.lost?.includes(dir))) return 'emptied'
   // A disk that was declared readable has records, so it is not one of these empty ones.
   if (pending.some(({ disks }) => disks === 'readable')) return null
-  // Any other declaration stays as it is, and the empty logs are recorded as they were read.
+  // With any other declaration, 'intact' only lets the empty logs be recorded. The declared disk state does not change.
   if (pending.length > 0) return 'intact'
   // Only disks that were all read and have no log at all count as emptied. Empty logs leave the state open: they may be
   // on a new disk on which the broker has run once, or of topics that no one has written to.
@@ -69,7 +69,7 @@ function diskStateOf(
  * Whether a directory may be a new disk on which the broker has already run. Kafka creates missing logs empty, and
  * refills only those whose partition has a leader. For example, orders-0 is offline and empty here, and orders-1 has
  * offsets 0 to 500, all from leader epoch 4 on. That fits a replaced disk, and also a partition that was never written.
- * A log that is unreadable, starts above offset 0 or has records of the first epochs counts as a sign of an old disk.
+ * A log that is unreadable, starts above offset 0 or has records of leader epoch 0 or 1 is a sign of an old disk.
  */
 function mayBeReplaced({ reading }: Assessment, { inspection }: DiskExamination): boolean {
   const offline = new Map(

@@ -42,7 +42,8 @@ export class StepProgressMeter {
   /** Returns the progress after an event, or null if the event has none. `workedMs` is the time since the work began. */
   after(event: DriveEvent, workedMs: number): StepProgress | null {
     const phase = event.type === 'count' ? event.phase : undefined
-    // The main work is timed from the last event of the phase before it, because its own first event may come late.
+    // Events without a `phase` are timed from the last event of the preceding phase, because the first of them may come
+    // long after their work began.
     if (phase !== this.#phase) this.#sinceMs = phase === undefined ? this.#heardMs : workedMs
     this.#phase = phase
     this.#heardMs = workedMs

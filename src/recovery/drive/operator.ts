@@ -19,7 +19,7 @@ import type { PlanToSave } from '../../salvage/take/take.js'
 export interface Operator {
   /** Whether someone is there who can do a step on a broker's host, and wait as long as it takes. */
   readonly isPresent: boolean
-  /** Whether an answer takes time, so that the cluster has to be read again after it. */
+  /** Whether a person answers interactively. That can take long, so the cluster is read again after an answer. */
   readonly takesTimeToAnswer: boolean
   /** Aborted when the operator stops the work. Reading ends at once, and a write ends cleanly. */
   readonly stop: AbortSignal
@@ -84,7 +84,10 @@ export function commandLinesOf({ stops = [], argv }: HostCommand): readonly Host
 
 /** Something that the operator is asked to confirm. `phrase` is the text that a person must type to agree. */
 export type ConfirmationRequest =
-  /** One previewed step. `phrase` is null if it has no risk. `changes` is true if it writes or runs a command. */
+  /**
+   * One previewed step. `phrase` is null if the step has no risk, or Auto's approval covers it. `changes` is true if
+   * the step writes or runs a command, or if a person confirms a manual fix or a simulated stop or start.
+   */
   | { readonly kind: 'step'; readonly step: Step; readonly phrase: string | null; readonly changes: boolean }
   /** The dry run of all steps. `phrase` is null if none has a risk. `beyond` says why the last approval no longer suffices. */
   | (DryRunPreview & { readonly kind: 'dryRun'; readonly phrase: string | null; readonly beyond: string | null })
@@ -154,7 +157,10 @@ export type DriveEvent =
   /** One line that the running command has printed, not escaped. */
   | { readonly type: 'output'; readonly line: string }
   | { readonly type: 'performed'; readonly outcome: StepOutcome }
-  /** An attempt at a step ended without a write by this program: after an answer, skip, host command or cluster change. */
+  /**
+   * The result of an attempt that has no `performed` event: an answer, a skip, a stop or start command, a failed start,
+   * or a step that was not run because the cluster changed.
+   */
   | { readonly type: 'result'; readonly isDone: boolean; readonly text: string }
   /** The driver now waits until the cluster shows the effect of a step on a host. `by` says who performs the step. */
   | {
@@ -170,7 +176,7 @@ export type DriveEvent =
   | { readonly type: 'election'; readonly event: RecoveryEvent }
   | {
       readonly type: 'count'
-      /** A preparatory phase with its own total and rate. Absent for the step's main work. */
+      /** A preparatory phase with its own total and rate. Absent while the step copies, replays or changes things. */
       readonly phase?: 'read disk' | 'compare'
       readonly done: number
       readonly total: number

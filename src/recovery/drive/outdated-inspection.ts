@@ -8,10 +8,11 @@ import { kindOfBrokerStop } from './kind-of-stop.js'
 import type { ReplicaFolders } from './loaded-logs.js'
 
 /**
- * Returns a clause that says why an inspection no longer shows the broker's disks, or null if nothing shows that.
+ * Returns the reason why an inspection file no longer matches the broker's disks, or null if there is no sign of that.
  * A broker that has run since may have appended or truncated records. For example, the file shows orders-0 ending in leader
  * epoch 4, but the broker was seen with epoch 5: an election based on the file could truncate the newer records. Offsets and
- * epochs decide where they can. The clocks of two hosts may differ, so they are compared last, and can only refuse a file.
+ * epochs decide where they can. The clocks of two hosts may differ, so times are compared last, and can only show that
+ * a file is outdated, never that it is current.
  */
 export function whyInspectionIsOutdated(
   assessment: Assessment,
@@ -74,7 +75,10 @@ function ageByRegistration(
   return Math.max(...marks) < epoch ? 'older' : 'current'
 }
 
-/** Returns a clause if the broker has had a later log than an inspected one. Damaged logs are ignored: they may lack anything. */
+/**
+ * Returns the reason why the inspection is outdated if the broker has had a newer log than an inspected one, or null.
+ * Damaged logs are ignored, because the damage could explain their missing records.
+ */
 export function evidenceOfLogNewerThanInspection(
   { reading, incident }: Assessment,
   inspection: Inspection,

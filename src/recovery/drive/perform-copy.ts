@@ -135,7 +135,10 @@ export function copyProblemLines({ partitions }: CopyResult<string>): string[] {
   return partitions.flatMap((result) => ('reason' in result ? [`${partitionName(result)}: ${result.reason}`] : []))
 }
 
-/** Undoes the previewed part of a copy. The incident state forgets these logs first, so that no step relies on or copies them. */
+/**
+ * Undoes the copy whose journal is in `folder`. The incident state first forgets the logs that the preview lists
+ * (`partitions`), so that no step relies on them or copies them again.
+ */
 export async function undoLogCopyAndUpdateIncident(
   stores: IncidentStores,
   folder: string,

@@ -36,7 +36,10 @@ export async function planRemedy(
   return remedyPlanOf(await examineBrokerDisks(assessment, place, ports), action)
 }
 
-/** A remedy step applies either all automatic remedies, or the one remedy whose risk the operator has to accept. */
+/**
+ * Plans a remedy step: all automatic remedies, or, if the step's first fault has a risk to accept, only the remedy for
+ * that kind of fault.
+ */
 function remedyPlanOf(
   { findings: all, writable }: DiskExamination,
   { faults: [first] }: StepJob<'remedy'>['action'],

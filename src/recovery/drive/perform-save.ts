@@ -39,7 +39,7 @@ export async function performSave(
   const { snapshot } = assessment.reading
   const { clusterId } = snapshot
   const source = await unlessStopped(sourceOf({ assessment, action }, performer), stop)
-  // Throwing here would record a failed save, after which the next save may give these records up.
+  // The operator stopped the save. Throwing would record it as failed, and the next save could give these records up.
   if (source === null) return { isDone: false, text: 'Stopped before anything was saved.', notes: [] }
   const wanted = new Map(action.records.map((records) => [partitionName(records), records]))
   const partitions = source.partitions.flatMap((partition) => {

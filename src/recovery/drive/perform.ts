@@ -68,7 +68,10 @@ export async function skipStep({ reading }: Assessment, step: Step, stores: Inci
   await record(stores, clusterId, ...givenUp, skipped)
 }
 
-/** A save is not marked optional, because scripts may skip every optional step. An operator can still skip it explicitly. */
+/**
+ * Whether the operator may skip the step: it is optional, or a save. A save is not marked optional itself, because
+ * scripts may skip every optional step.
+ */
 export function canSkipStep({ isOptional, kind }: Step): boolean {
   return isOptional || kind === 'save'
 }

@@ -59,7 +59,8 @@ export async function confirmAndRunRepairCommand(
       if (repair.method !== shown.method) {
         throw new RefusedError('step', 'the method has changed: read the steps again; nothing was run')
       }
-      // Confirming a start also confirms the repair method. For other commands, only a method that was chosen is declared.
+      // A start or restart declares the disks by the method named in this request, which its confirmation covers. Any
+      // other command declares them only if a method is set in the repair's `choices`.
       const starts = name === 'start' || name === 'restart'
       await declareDisksFromRepairMethod(repair, starts ? order.method : repair.choices.method, stores).catch(failed)
       if (name !== 'checkDisk') await expectChange(repair, name === 'start' ? 'start' : 'stop', stores).catch(failed)
@@ -98,7 +99,7 @@ export async function declareDisksFromRepairMethod(
   if (disks === 'intact' && before === undefined && !failedDirs.includes(path)) return
   // Declaring "emptied" would give up the only copy of a partition. The operator has to declare that loss explicitly.
   if (disks === 'emptied' && gate.blockers.some(({ code }) => code === 'onlyCopy')) return
-  // The path is one on the broker's host. A directory with the same path on this machine must not be taken for its disk.
+  // `identify` always rejects, so that a local directory with the same path is not mistaken for the broker's disk.
   const identify = (): Promise<never> => Promise.reject(new Error(`${path}: was not seen to fail`))
   await recordDiskDeclaration(
     assessment,

@@ -6,7 +6,7 @@ export interface CommandResult {
   readonly argv: readonly string[]
   readonly startedAt: Date
   readonly durationMs: number
-  /** With `timedOut` and `stopped`, this program sent a signal. With `signal`, the command crashed or another process did. */
+  /** `timedOut` and `stopped`: this program ended the command. `signal`: it crashed, or another process killed it. */
   readonly end:
     | { readonly kind: 'exited'; readonly code: number }
     | { readonly kind: 'signal'; readonly signal: string }
