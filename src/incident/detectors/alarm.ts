@@ -71,7 +71,7 @@ export function anyStartMayLoseRecords(alarms: readonly Alarm[]): boolean {
   return alarms.some(({ code, partitions }) => code !== 'wiped' && partitions.length > 0)
 }
 
-/** Whether all starts are forbidden: a start may lose records, there is no quorum, or the incident state is unusable. */
+/** Whether all starts are forbidden: one may lose records, there is no quorum, or the incident state is unusable. */
 export function alarmsForbidStarts(alarms: readonly Alarm[]): boolean {
   return anyStartMayLoseRecords(alarms) || alarms.some(({ code }) => code === 'noQuorum' || code === 'memoryFails')
 }

@@ -35,7 +35,7 @@ export interface DetectorResults {
   /** The predicted election of each offline partition in which a running broker may become leader. */
   readonly touches: readonly PredictedElection[]
   readonly led: EmptiedLeaderFindings
-  /** The brokers whose logs are all empty, each with the partitions that were read on it. */
+  /** The brokers whose read logs are all empty, each with its offline partitions whose leader epoch is above 0. */
   readonly allEmpty: ReadonlyMap<number, readonly TopicPartition[]>
   readonly remembered: Pick<RememberedFacts, 'seenEmpty' | 'wiped' | 'trouble' | 'declarations'>
 }
@@ -155,7 +155,10 @@ function rememberedAlarms({ wiped, declarations }: Pick<RememberedFacts, 'wiped'
   return [...wipedAlarm(wiped), ...contradictedDeclarationAlarms(declarations)]
 }
 
-/** Refreshes the alarms after a reading is stored, since storing it may reveal a wipe or a wrong declaration. */
+/**
+ * Rebuilds the `wiped` and `declarationContradicted` alarms from the incident state. Call it after a reading has
+ * updated that state, since the update may reveal a wipe or a wrong declaration.
+ */
 export function withRememberedAlarms(alarms: readonly Alarm[], remembered: RememberedFacts): Alarm[] {
   const others = alarms.filter(({ code }) => code !== 'wiped' && code !== 'declarationContradicted')
   return [...others, ...rememberedAlarms(remembered)]
@@ -166,7 +169,7 @@ function uncleanRiskOf({ topic, partition, effect, unclean }: PredictedElection)
   return [{ topic, partition, leaders: effect.kind === 'leads' ? [effect.broker] : effect.among, risk: unclean }]
 }
 
-/** Corrects the predicted elections with what the incident state remembers about empty logs. */
+/** Corrects `harmful` in the predicted elections, using the remembered empty logs and the declarations. */
 function correctedByRememberedLogs(
   touches: readonly PredictedElection[],
   seen: readonly BrokerSeenEmpty[],

@@ -59,7 +59,7 @@ export function anyLogHasRecords(evidences: Iterable<PartitionEvidence>): boolea
   return false
 }
 
-/** A cluster without an internal topic may be new, since almost every used cluster has `__consumer_offsets`. */
+/** Whether an internal topic exists. If none does, the cluster may be new: most have `__consumer_offsets`. */
 export function hasInternalTopic({
   partitions,
   internalTopics,

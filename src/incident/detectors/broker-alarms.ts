@@ -165,7 +165,7 @@ export interface EmptyOrShortLogMayLeadAlarmDetails {
   readonly cost: StoppingCost | null
 }
 
-/** Describes the danger and the cost of a stop. It gives no instruction, since the steps decide about stops. */
+/** Describes the danger and the cost of a stop. It does not ask for a stop, since the recovery steps decide that. */
 export function emptyOrShortLogMayLeadAlarmText(
   alarm: EmptyOrShortLogMayLeadAlarm,
   { host, cost }: EmptyOrShortLogMayLeadAlarmDetails,

@@ -66,7 +66,7 @@ export function declaresAllDisksLost(fact: Declaration): boolean {
 export interface BrokersByDeclaration {
   /** Brokers that are down and will not return with any record, so no leader can truncate anything on them. */
   readonly withoutRecords: ReadonlySet<number>
-  /** Brokers that have lost a disk in this incident. */
+  /** Brokers that were declared emptied, or that have a single log directory declared as anything but intact. */
   readonly emptied: ReadonlySet<number>
   /** Running brokers whose current disks the operator has declared. */
   readonly explained: ReadonlySet<number>

@@ -9,9 +9,9 @@ import { isInSyncForOtherPartition } from './led-to-read.js'
 import { type BrokerSeenEmpty, isSurelyEmptied, seenEmptyLogLookup } from './seen-empty.js'
 
 /**
- * Selects the elections that are predicted as harmful but may be harmless. In these, the start of a missing broker
- * would elect an empty log, but the partition may never have had a record. An empty log that can be elected at any
- * moment is never selected: if its broker had the original disk, Kafka would have elected it as soon as it was up.
+ * Selects the elections that are predicted as harmful but may be harmless: the start of a missing broker would elect an
+ * empty log, but the partition may never have had a record. An election that needs no start (`wokenBy` is empty) is
+ * never selected. Its winner must have lost its disk, or Kafka would have elected that broker as soon as it was up.
  */
 export function electionsOfMaybeUnwrittenLogs(
   elections: readonly PredictedElection[],

@@ -10,21 +10,21 @@ export interface DirectoryWithRecords {
 }
 
 /**
- * Tests whether an empty log once had records and has lost them. Other records in the same directory are evidence that
- * it has not. If `anywhere` is true, records in any directory of the same broker count as such evidence.
+ * Tests whether an empty log once had records and has lost them. Records of other partitions in the same directory
+ * suggest that it never had any. If `anywhere` is true, records in any directory of the broker suggest that too.
  */
 export type EmptiedLogPredicate = (log: ReplicaLog, anywhere?: boolean) => boolean
 
 /**
  * Builds the test that distinguishes an emptied log from one that was never written to. The two look the same, even by
- * their epochs, because Kafka's LogLoader drops the epochs of an empty log at a restart. The rest of the directory
- * therefore decides: a replaced disk is empty as a whole.
+ * their epochs, because Kafka's LogLoader drops the epochs of an empty log at a restart. The test therefore looks at
+ * the other logs in the directory, since on a replaced disk they are all empty.
  *
- * Example: broker 1 has an empty log of orders-0 in /d1. If /d1 holds no other records, the log counts as emptied. If
- * /d1 also holds 500 records of payments-0, the log may still have been emptied: a replaced disk refills from other
- * brokers, and Kafka may recreate a lost replica in a healthy directory. The test then returns false, because a wrong
- * alarm would stop a healthy broker. It also returns false in a cluster that looks new (`nothingWritten`). For a
- * directory in which a log was certainly emptied earlier (`seen`), it always returns true.
+ * Example: broker 1 has an empty log of orders-0 in /d1. If /d1 holds no other records, the test returns true. If /d1
+ * also holds 500 records of payments-0, it returns false, because a wrong alarm would stop a healthy broker. That can
+ * miss an emptied log: a replaced disk refills from other brokers, and Kafka may recreate a lost replica in a healthy
+ * directory. The test also returns false in a cluster that looks new (`nothingWritten`). For a directory in which a log
+ * was certainly emptied earlier (`seen`), it always returns true.
  */
 export function buildEmptiedLogPredicate(
   records: readonly DirectoryWithRecords[],

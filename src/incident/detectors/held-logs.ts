@@ -23,7 +23,8 @@ export function logOfLeader({ leader }: PartitionState, evidence: PartitionEvide
 /**
  * Returns the log ends of the other replicas, which show what an emptied log on `broker` has lost. It skips in-sync
  * replicas of an online partition, which have the leader's log. It also skips logs that only have records of `epoch` or
- * later, since those may be copies of what was written after the log was emptied.
+ * later, since those records may have been written after the log on `broker` was emptied.
+ * @param epoch the first epoch whose records count as new, or null if none count as new
  */
 export function logEndsOfOtherReplicas(
   broker: number,

@@ -37,7 +37,7 @@ export interface EmptiedLeaderEvidence {
   readonly suspects: readonly PartitionEvidence[]
   /** The directories in which the leaders of the `suspects` hold records of partitions that are not suspect. */
   readonly records: readonly DirectoryWithRecords[]
-  /** Whether the cluster looks new: those leaders have no records on any disk, and no internal topic exists. */
+  /** Whether the cluster looks new: the leaders of `suspects` have no records at all, and no internal topic exists. */
   readonly nothingWritten: boolean
 }
 
@@ -53,7 +53,7 @@ export interface EmptiedLeader {
   readonly partitions: readonly TopicPartition[]
   /** The directories of the emptied logs, as far as they are known. */
   readonly directories: readonly string[]
-  /** The ids of the unavailable replicas that were not seen empty, and so may still hold the records. */
+  /** The ids of the unavailable replicas that may still hold the records and may return with them. */
   readonly whole: readonly number[]
   /** The ids of the in-sync followers, which have already truncated to the emptied log. */
   readonly cut: readonly number[]
@@ -85,8 +85,9 @@ export interface EmptiedLeaderFindings {
 export const NO_EMPTIED_LEADERS: EmptiedLeaderFindings = { emptied: [], unsure: [] }
 
 /**
- * Finds the leaders whose logs were emptied, or may have been, from their logs, the incident state and the operator's
- * declarations. Only partitions with an unavailable replica that may still hold the records count. It is pure.
+ * Finds the leaders whose logs were certainly or possibly emptied. The evidence is their logs, the incident state and
+ * the operator's declarations. A partition counts only if an unavailable replica may still hold its records. It is
+ * pure.
  */
 export function findEmptiedLeaders(
   { suspects, records, nothingWritten }: EmptiedLeaderEvidence,
@@ -211,7 +212,8 @@ function judgeLeader(
     if (log === null) return isSurelyEmptied(known.logOf(leader, state)) ? 'emptied' : 'unread'
     // The leader has records from before the log was seen empty, so the old records have survived.
     if (remembered.some((one) => hasRecordsBeforeEpoch(one.leaderEpoch, log))) return 'well'
-    // If the leader's log was already empty before it led, its lack of old records does not prove a wipe.
+    // If the leader was already read at end offset 0 when each of these logs was seen empty, it is not known to have
+    // lost any record, so the result is only `maybeEmptied`.
     const hadNothing = remembered.every(({ held }) =>
       held.some((one) => one.broker === leader && one.logEndOffset === 0),
     )
@@ -230,7 +232,8 @@ function judgeLeader(
     // in the leader's log from before the epoch of that suspicion clear it.
     return entries.every((one) => hasRecordsBeforeEpoch(one.leaderEpoch, log)) ? 'well' : 'maybeEmptied'
   }
-  // The log has recent records, and restoring the old ones would truncate them. A guess does not justify that alarm.
+  // The log has only recent records, so it may have been emptied. That is too uncertain for an alarm, because restoring
+  // the old records would truncate the recent ones.
   if (begins === 'late' || !isEmptyLog(log)) return 'maybeEmptied'
   // The alarm asks the operator to stop the whole ISR, which costs far more than stopping one broker. So if the leader
   // has in-sync followers, other records on any of its disks lower the result to `maybeEmptied`, which raises no alarm.

@@ -102,7 +102,7 @@ export function firstRecordEpochKindOfLeader(
   return start.epoch === null ? 'begins' : firstRecordEpochKind(start.epoch, leaderEpoch)
 }
 
-/** Classifies a log that starts at offset 0 (see `FirstRecordEpochKind`). A first record of epoch 0 or 1 is never `late`. */
+/** Classifies a log that starts at offset 0 (see `FirstRecordEpochKind`). A first epoch of 0 or 1 is never `late`. */
 export function firstRecordEpochKind(firstEpoch: number, leaderEpoch: number): 'older' | 'begins' | 'late' {
   if (firstEpoch >= leaderEpoch) return 'begins'
   return firstEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstEpoch >= leaderEpoch - LATE_EPOCHS ? 'late' : 'older'

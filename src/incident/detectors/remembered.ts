@@ -23,7 +23,9 @@ export interface RememberedFacts {
   readonly unreadDisks: readonly UnreadDisk[]
   /** What was declared about the brokers' disks, if anything. */
   readonly declarations?: readonly Declaration[]
-  /** Why the file cannot be read or written. This raises an alarm, since the facts then last only for this run. */
+  /**
+   * Why `seen-empty-*.json` cannot be read or written. It raises an alarm, as the facts then last only for this run.
+   */
   readonly trouble?: string
 }
 
@@ -42,8 +44,8 @@ export function withReplacedDisks(
 }
 
 /**
- * Adds the newly detected wipes (`shown`). It also drops an earlier wipe if the partition turned out never to have been
- * written to (`unwritten`), unless one of its replicas was seen with records.
+ * Adds the newly detected wipes (`shown`), and marks their losses as reported in `seenEmpty`. It also drops an earlier
+ * wipe if the partition turned out never to have been written to (`unwritten`), unless a replica was seen with records.
  */
 export function withWipedPartitions(
   remembered: RememberedFacts,

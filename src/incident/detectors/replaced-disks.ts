@@ -53,9 +53,10 @@ export function replacedDiskText(disk: ReplacedDisk): string {
 }
 
 /**
- * Finds the replicas that have lost their directory according to the controllers, and that were not seen empty yet.
- * They count as seen empty from then on, so the usual rules raise and clear their alarms. For example, the alarm clears
- * if the log turns out to have old records because someone copied its files to the new disk.
+ * Finds the replicas that have lost their directory according to the controllers, and that were not seen empty yet. It
+ * skips brokers whose original disks were declared to be back. The replicas found count as seen empty from then on, so
+ * their alarms are raised and cleared like those of any remembered empty log. For example, the alarm clears if the log
+ * turns out to have old records because someone copied its files to the new disk.
  */
 export function replicasEmptiedByDiskReplacement(
   {

@@ -46,14 +46,14 @@ export interface SeenEmptyLogsUpdate {
 }
 
 /**
- * Updates the remembered empty logs after a reading, and detects wipes. It adds the empty logs that the reading shows,
- * and forgets an earlier one when its danger has passed:
- * - the broker is in sync under a leader that has the old records, or every replica is in sync;
- * - its own log has records from before it was seen empty, and it cannot have copied them from a leader;
- * - another replica's log shows that it led with those records.
+ * Updates the remembered empty logs after a reading, and detects wipes. It adds the empty logs that the reading shows.
+ * It forgets a broker's empty log when the danger has passed, mainly in these cases:
+ * - The broker is in sync under a leader that has the old records, or every replica is in sync.
+ * - The broker's log has records from before it was seen empty, and they cannot have been copied from a leader.
+ * - Another replica's log shows that the broker has led with the old records.
  *
- * A place in the ISR, ELR or last known ELR of an offline partition proves nothing, because an empty log that led for a
- * moment is listed there too (test/kafka/emptied-leader.test.ts). Records written since prove nothing either.
+ * A place in the ISR, ELR or last known ELR of an offline partition does not end the danger, because an empty log that
+ * led for a moment is listed there too (test/kafka/emptied-leader.test.ts). Nor do newly written records.
  */
 export function updateSeenEmptyLogs(
   before: readonly BrokerSeenEmpty[],
@@ -100,16 +100,16 @@ export function updateSeenEmptyLogs(
       const lossKnownEpoch = knownLosses.get(partitionName(one))
       const settled = log !== null && isSettled(broker, seen, state, log)
       const leadsEmpty = !settled && log?.logEndOffset === 0 && log.broker !== broker && lossKnownEpoch === undefined
-      // `held` has the highest log end that was read on each other replica. A replica that had records and now ends at
-      // offset 0 still looks complete there, so it gets an entry of its own, which marks it as empty. This applies only
-      // if the partition is offline, or if another broker leads it with an empty log and the loss is neither settled
-      // nor reported (`leadsEmpty`).
+      // `held` keeps each other replica's highest log end, so it does not show that a replica has since dropped to
+      // offset 0. Such a replica is therefore remembered as an empty log of its own. This applies only if the partition
+      // is offline, or if another broker leads it with an empty log while the entry is not `settled` and no loss was
+      // reported (`leadsEmpty`).
       for (const { broker: cut, logDir } of state.leader === null || leadsEmpty ? emptiedSince(held, evidence) : []) {
         note(cut, now, { ...partitionAtEpoch(state), replicas: state.replicas, logDir, held: [] })
       }
-      // There are four cases. A loss that was already reported is not reported again. An entry whose old records are
-      // safe or lost for good (`settled`) is dropped, and any wipe is reported. If every copy is truncated, the wipe is
-      // reported and the entry is kept. Otherwise the danger remains, and the entry is kept too.
+      // An entry is dropped if its old records are safe or lost for good (`settled`), and is kept otherwise. Unless the
+      // loss was reported before, a wipe is reported in two cases: the entry is `settled` and the leader's log shows a
+      // wipe, or it is not `settled` but every replica has lost the old records.
       if (lossKnownEpoch !== undefined) {
         if (!settled) note(broker, seenAt, { ...seen, lossKnownEpoch })
       } else if (settled) {
@@ -186,8 +186,9 @@ interface EmptyLogsOfBroker {
 }
 
 /**
- * Updates what is known of the other replicas' log ends. A replica that was empty is dropped from the list once it is
- * in sync with a leader that has records, since it then has them too.
+ * Returns the updated `held`, the log ends of the other replicas. While the partition is offline, it adds the ends that
+ * were just read. Under a leader with records, it drops the in-sync replicas listed at offset 0, as they have caught
+ * up.
  */
 function updatedLogEnds(
   broker: number,
@@ -366,7 +367,7 @@ function sightingOf(
   }
 }
 
-/** The in-sync followers of an emptied leader have truncated to its log, so they count as emptied too. */
+/** Lists the in-sync followers of an emptied leader as emptied too, because they have truncated to its log. */
 function followersOf(leader: number, partition: TopicPartition, evidence: PartitionEvidence | undefined): Sighting[] {
   if (evidence === undefined) return []
   return evidence.replicas.flatMap((log) => {

@@ -13,8 +13,8 @@ export interface BrokerSeenEmpty {
   /** The partitions in danger: no other broker leads them, and this broker may become their leader when it starts. */
   readonly partitions: readonly SeenEmptyPartition[]
   /**
-   * The other partitions. For example, another broker leads them, Kafka would not elect this broker, or they may never
-   * have had a record.
+   * The partitions that were seen empty on this broker but are not in danger. For example, another broker leads them,
+   * Kafka would not elect this broker, or they may never have had a record.
    */
   readonly elected: readonly SeenEmptyPartition[]
 }
@@ -116,7 +116,7 @@ export function seenEmptyPartitionNames(seen: readonly BrokerSeenEmpty[]): Reado
   return new Set(seen.flatMap(({ partitions, elected }) => [...partitions, ...elected].map(partitionName)))
 }
 
-/** The brokers that are not `up` and may lead with an empty log if they start. Those that are up have an alarm. */
+/** The brokers that are not `up` and may lead with an empty log if they start. Alarms cover the running brokers. */
 export function emptiedBrokersUnsafeToStart(
   seen: readonly BrokerSeenEmpty[],
   { brokers }: Pick<ClusterSnapshot, 'brokers'>,

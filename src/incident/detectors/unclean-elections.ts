@@ -83,8 +83,8 @@ export function partitionsOpenToUncleanElection(
 }
 
 /**
- * Lists the topics in which an unclean election may follow if the operator starts a broker as advised, or stops a
- * leader that may have been emptied.
+ * Lists the topics in which an unclean election may follow if any broker starts, or if the operator stops the leaders
+ * in `unsure` and their in-sync followers. Leaders that are in `unsure` only because their log is unread do not count.
  */
 export function topicsOpenToUncleanElection(
   unsure: readonly PossiblyEmptiedLeaders[],

@@ -17,7 +17,7 @@ export function unreadLogsToSaveBeforeStart(
 /** Advice to save the disks that an election left unread, before their brokers start. */
 export interface UnreadDiskSaveAdvice {
   readonly brokers: readonly number[]
-  /** The advice as a clause, such as "before broker 3 starts again, ...". */
+  /** The advice as a lowercase phrase for use inside a sentence, such as "before broker 3 starts again, ...". */
   readonly why: string
   /** The advice as whole sentences that also name the partitions. */
   readonly text: string

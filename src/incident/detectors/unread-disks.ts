@@ -88,7 +88,7 @@ function unreadReplicasThatMayHoldMore({ state, replicas }: PartitionEvidence, l
   })
 }
 
-/** Adds the logs that a new election left unread. Its entry replaces an earlier entry for the same log. */
+/** Adds the unread logs in `newer`. Each replaces any entry in `before` for the same broker and partition. */
 export function withNewerUnreadDisks(before: readonly UnreadDisk[], newer: readonly UnreadDisk[]): UnreadDisk[] {
   const names = new Map(newer.map(({ broker, partitions }) => [broker, new Set(partitions.map(partitionName))]))
   return mergeUnreadLogsByBrokerAndElection([
@@ -137,7 +137,10 @@ function logKey(
   return `${broker} ${topic} ${partition} ${leaderEpoch} ${report}`
 }
 
-/** Keeps the logs that a start would truncate: the leader epoch has risen since, and the replica is still unavailable. */
+/**
+ * Returns the unread logs that their broker's start would truncate: the partition's leader epoch is higher than the
+ * stored one, and the replica is still unavailable.
+ */
 export function unreadLogsTruncatedByStart(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
   return withoutLogsWhere(disks, snapshot, ({ broker, state: brokerState }, one, state) => {
     if (state.leaderEpoch <= one.leaderEpoch) return true
@@ -176,7 +179,7 @@ export function mergeUnreadLogsByBrokerAndElection(disks: readonly UnreadDisk[])
     .sort((a, b) => a.broker - b.broker)
 }
 
-/** Removes the logs that were noted for these elections (same partition and epoch), if their report matches. */
+/** Removes the logs noted for these elections (same partition and epoch) whose report path passes `shouldRemove`. */
 export function withoutUnreadLogsOfElections(
   disks: readonly UnreadDisk[],
   elections: readonly ElectionWithEvidence[],
@@ -189,7 +192,7 @@ export function withoutUnreadLogsOfElections(
   )
 }
 
-/** A partly saved log on a mounted disk. The save holds the records that the election of `leader` would truncate. */
+/** A log on a mounted disk, of which the records that the election of `leader` would truncate have been saved. */
 export interface SavedLog extends TopicPartition {
   readonly leader: number
   readonly leaderLog: { readonly leaderEpoch?: number }

@@ -4,7 +4,7 @@ import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { hasRecordsBeforeEpoch, logOfLeader, logReadFromBroker } from './held-logs.js'
 import { partitionAtEpoch, type SeenEmptyPartition, type WipedPartition } from './seen-partition.js'
 
-/** A log that was seen empty, of a partition whose old records are now either safe or lost. `log` is the leader's log. */
+/** Describes a log that was seen empty, once its old records are either safe or lost. `log` is the leader's log. */
 export interface WipeCheckInput {
   readonly broker: number
   readonly seenAt: Date
@@ -72,8 +72,8 @@ export function haveAllReplicasLostOldRecords(
 ): boolean {
   if (evidence === undefined || highestEndOfOtherReplicas(seen) === 0 || showsOldRecords(seen, evidence)) return false
   const { state } = evidence
-  // A replica truncates its log only when it follows a leader. If the leader epoch has not risen since the log was seen
-  // empty, another empty log points to an unmounted disk and not to a wipe.
+  // A replica truncates its log only when it follows a leader. So if the leader epoch has not risen since `seen`, a
+  // replica that has become empty too has probably started without its disk, which is no wipe.
   if (state.leaderEpoch <= seen.leaderEpoch) return false
   return state.replicas.every((broker) => {
     const log =
@@ -82,7 +82,10 @@ export function haveAllReplicasLostOldRecords(
   })
 }
 
-/** Whether a loss was reported and still applies. Records that reappear in a later outage can be lost again. */
+/**
+ * Whether a loss was reported and must not be reported again. It is false if the partition is offline in or after the
+ * epoch of that report and a replica shows the old records again, since they can then be lost a second time.
+ */
 export function isLossAlreadyReported(seen: SeenEmptyPartition, evidence: PartitionEvidence | undefined): boolean {
   if (seen.lossKnownEpoch === undefined) return false
   if (evidence?.state.leader !== null || evidence.state.leaderEpoch < seen.lossKnownEpoch) return true
