@@ -138,7 +138,7 @@ export function startBlockersAssumingDisks(
   ]
 }
 
-/** An unused id such as `elect`, `elect.2` or `start-3`. A step keeps its id as the steps before it get done. */
+/** An id not in `used`, such as `elect` or `elect.2`. Done steps keep theirs in `used`, so later ids do not shift. */
 function freeId(action: Action, used: ReadonlySet<string>): string {
   const name = idWithoutNumber(action)
   let id = name

@@ -108,8 +108,9 @@ export function startBroker(world: World): ProposedStep | readonly ProposedStep[
 }
 
 /**
- * Stops a killed last leader again, if the start of `starting` could get it elected and the stop lowers the cost in
- * 'unflushed' or a worse harm. See `mayStopLastLeaderAfterUncleanReturn`.
+ * Returns the next step towards stopping a killed last leader that runs again, or null. The stop is proposed if the
+ * start of the unread ELR member `starting` could get that last leader elected, and if the stop reduces 'unflushed' or
+ * a worse harm (see `HARMS`). `mayStopLastLeaderAfterUncleanReturn` has further conditions and an example.
  */
 function stopAgain(world: World, starting: number): ProposedStep | null {
   const { reading, incident } = world
@@ -133,7 +134,7 @@ function stopAgain(world: World, starting: number): ProposedStep | null {
   return null
 }
 
-/** Keeps the start that the operator was last asked for first, because the incident state tracks only that step. */
+/** Puts first the start that the operator was last asked to do, because the incident state tracks only that step. */
 function withBegunStartFirst({ incident }: World, starts: readonly ProposedStep[]): readonly ProposedStep[] {
   const asked = incident.progress.asked?.step
   const isAsked = ({ action }: ProposedStep): boolean =>
@@ -141,7 +142,10 @@ function withBegunStartFirst({ incident }: World, starts: readonly ProposedStep[
   return starts.toSorted((a, b) => Number(isAsked(b)) - Number(isAsked(a)))
 }
 
-/** The other starts that can be done in any order. None while a partition is offline, as order then matters. */
+/**
+ * The starts of the brokers other than `first` that nothing blocks, which can be done in any order. There are none
+ * while no broker answers, or while a partition is offline, because the order then matters.
+ */
 function independentStarts(world: World, first: number): ProposedStep[] {
   const path = cheapestRecoveryOf(world)
   if (!world.reading.isLive || world.partitions.some(({ state }) => state.leader === null)) return []
@@ -156,7 +160,10 @@ function independentStarts(world: World, first: number): ProposedStep[] {
 
 const SOLVED_BY_SAVING: ReadonlySet<Blocker['code']> = new Set(['unsaved', 'unreadDisk', 'replaces'])
 
-/** Saves the readable records that a start would truncate, and then asks for the disk with the remaining records. */
+/**
+ * Returns the next step towards lifting the blockers of a start. It first saves the readable records that the start
+ * would truncate. It then saves the blocking logs from the disk of the first blocker's `holder`, or asks for that disk.
+ */
 function prepareStart(world: World, broker: number, blockers: readonly Blocker[]): ProposedStep | null {
   const unsaved = saveBeforeTruncation(world, (partition) =>
     unsavedOffsetsLostIfElected(partition, leadersAfter(partition, broker), broker),
@@ -287,8 +294,9 @@ function askForDiskOrGiveUp({ hosts }: World, broker: number, partitions: readon
 }
 
 /**
- * Asks where a disk is mounted, before any step depends on it. It asks about disks that were declared readable, and
- * about those of partitions that cost 'passedOver' or a worse harm (see `HARMS`) even in the cheapest order of starts.
+ * Asks where disks are mounted, before any step depends on them. It asks about a disk that was declared readable and
+ * still has to be read. It also asks about the disks of a partition's unavailable replicas, if that partition costs
+ * 'passedOver' or a worse harm (see `HARMS`) even in the cheapest order of starts.
  */
 export function askWhereDisksAreMounted(world: World): ProposedStep[] {
   const { hosts, incident } = world

@@ -29,7 +29,8 @@ export interface Blocker {
    * - unclean: unclean election is on, so Kafka may elect any replica.
    * - danger: `holder` could be elected with a shorter log, and has to be stopped first.
    * - doubt: it is unknown whether the log of `holder` was emptied.
-   * - wipes, waitsFor: another order keeps more records of `holder`, which runs (wipes) or is unavailable (waitsFor).
+   * - wipes: this start loses more records than the cheapest order of starts. `holder` is the replica to elect now.
+   * - waitsFor: fewer records are lost if the unavailable broker `holder` starts first.
    * - onlyCopy: a disk that is about to be emptied holds the only copy of an offline partition.
    * - unheld: `holder` was stopped so recently that a supervisor may still be restarting it.
    */
@@ -65,8 +66,8 @@ export function unsavedRangesOnBroker({ replicas, secured }: Partition, broker: 
 const stopsCache = new WeakMap<World, ReadonlyMap<number, readonly Partition[]>>()
 
 /**
- * The running brokers that have to be stopped, each with the partitions that it endangers. Followers precede their
- * leader, unless an earlier partition has already listed that leader.
+ * The running brokers that have to be stopped, each with the partitions that it endangers. A partition's followers come
+ * before its leader in the map, unless that leader was already added for an earlier partition.
  */
 export function brokersToStop(world: World): ReadonlyMap<number, readonly Partition[]> {
   const known = stopsCache.get(world)
@@ -86,9 +87,10 @@ export function brokersToStop(world: World): ReadonlyMap<number, readonly Partit
 }
 
 /**
- * A stop takes more partitions offline, so it is advised only if the broker already leads with a suspect log, or if the
- * stop makes the recovery cheaper. For an intact log, only committed records count towards that. For an emptied log,
- * uncommitted records count too.
+ * Whether to stop a broker that endangers `partitions`, although a stop takes more partitions offline. It is stopped if
+ * one of them already has a leader, whose log is then suspect, or if the stop makes the recovery cheaper. That
+ * comparison counts harms down to 'tailMoved' if one of the broker's logs is suspect or empty, and otherwise only down
+ * to 'mayMove', which leaves out uncommitted records (see `HARMS`).
  */
 function isWorthStopping(world: World, broker: number, partitions: readonly Partition[]): boolean {
   if (partitions.some(({ state }) => state.leader !== null)) return true
@@ -186,8 +188,8 @@ export function startBlockersOf(world: World, broker: number): Blocker[] {
     if (effect === undefined) continue
     for (const holder of possiblyEmptiedBrokers(world, partition))
       blockers.push({ code: 'doubt', holder, partition: state })
-    // If another order of starts is cheaper for this partition, this start is already blocked. Records that the cheaper
-    // order does not truncate need no save, so they add no further blockers.
+    // If another order of starts is cheaper for this partition, `costlier` already blocks this start. In that case, add
+    // no blockers for records that only this start would truncate, since the cheaper order needs no save of them.
     const isCheapestOrder = !costlier.has(state)
     const risks = effect.risks.filter(({ code }) => isCheapestOrder || code !== 'replaces')
     for (const { code, holder } of risks.concat(
@@ -206,9 +208,10 @@ export function startBlockersOf(world: World, broker: number): Blocker[] {
 }
 
 /**
- * The risks for unsaved records if a start gives an offline partition a leader. The running replicas and the started
- * one then truncate at once. The offsets in the partition's `unsaved` findings always count. If `countsAnyLeader` is
- * true, so do any other unsaved offsets that a possible leader after this start lacks.
+ * Returns one risk for each replica that may lose unsaved records if this start gives an offline partition a leader.
+ * Only the running replicas and the started one count, since they truncate at once. The offsets in
+ * `PartitionRisks.unsaved` always count. If `countsAnyLeader` is true, so do all other unsaved offsets that one of
+ * `leaders` lacks.
  */
 function unsavedRisks(partition: Partition, { broker, leaders }: StartEffect, countsAnyLeader: boolean): StartRisk[] {
   if (leaders.length === 0) return []
@@ -244,9 +247,10 @@ function costlierOrderBlockers(world: World, broker: number): Blocker[] {
 }
 
 /**
- * Blocks the start of an unread replica if the leader's log has no old records and some replica has lost its disk.
- * Either the partition had no earlier records, or an empty log was elected. That is too little evidence to stop the
- * leader. But the unread disk may hold the last copy, so it has to be read before its broker starts.
+ * Blocks the start of an unread replica if the leader's log may have been emptied (`isDoubtful`) and a broker of the
+ * partition is declared to have lost its records. Either the partition had no earlier records, or an empty log was
+ * elected. That is too little evidence to stop the leader. But the unread disk may hold the last copy, so it has to be
+ * read before its broker starts.
  */
 function possibleWipeRisks(
   { declared }: World,

@@ -83,7 +83,10 @@ function offersIn(world: World): LogCopyOffer[] {
   })
 }
 
-/** The replica on a mounted old disk, if its log is undamaged and best, and no known returning log has all of it. */
+/**
+ * Returns the replica to copy from, or null. Its log must be on a mounted old disk, be undamaged and rank first. It
+ * must also hold records that are missing from each known log whose broker runs or will return.
+ */
 function bestOnReadableDisk(state: PartitionState, replicas: readonly Replica[]): Replica | null {
   const [best] = replicasAndOldDisksBestFirst({ state, replicas }, ({ source }) => source === 'disk')
   if (best?.fate !== 'readable' || !best.isExact) return null

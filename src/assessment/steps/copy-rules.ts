@@ -39,7 +39,7 @@ function askForTarget({ hosts }: World, offers: readonly LogCopyOffer[]): Propos
   }
 }
 
-/** Saves the target's records that the copied log lacks. Its old log stays on disk, but a replay needs a save. */
+/** Saves the target's records that the copied log lacks. They stay on disk, but only saved records can be replayed. */
 function saveDisplaced(world: World, broker: number, offers: readonly LogCopyOffer[]): ProposedStep | null {
   const wanted = offers.flatMap(({ partition, source: { held }, targets: [target] }) => {
     if (held === null || target?.held == null || (target.source !== 'disk' && !world.isForecast)) return []

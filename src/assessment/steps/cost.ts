@@ -135,8 +135,8 @@ function comparedHarms(
   if (replicas.every((replica) => lackedOf(replica).length === 0)) return {}
   // Only the best log counts for moved offsets. Records that it lacks were superseded by an earlier election.
   const [best] = replicasAndOldDisksBestFirst({ state, replicas }, () => true)
-  // If the best log is an original one, unsaved writes to an emptied leader do not count as lost. Otherwise, wiping the
-  // original log could look cheaper.
+  // If the best log is not refilled, the unsaved records that producers wrote to a refilled log do not count as lost.
+  // Otherwise, electing the refilled log, which wipes the original one, could look cheaper.
   const isReplaced = ({ fate, isRefilled }: Replica): boolean =>
     fate === 'kept' && isRefilled && best?.isRefilled === false
   const saved = secured.concat(...replicas.filter(canBeSaved).map(lackedOf))
@@ -204,7 +204,7 @@ function presumedHarm(
   if (covered.length === 0 && (isTrusted(other) || !isKnownElsewhere || log === null)) {
     return [canBeSaved ? 'mayMove' : 'passedOver', weight]
   }
-  // A disk repair can take hours, so a replica that is not trusted adds no cost, and no partition waits for it.
+  // A disk repair can take hours, so an untrusted replica that awaits one adds no cost, and no partition waits for it.
   if (other.awaitsRepair && !isTrusted(other)) return ['remote', 0]
   if (canBeSaved) return ['remote', weight / 2]
   // The leader should have all committed records, unless a kill lost some that were not flushed yet.

@@ -46,7 +46,10 @@ export function plannedElection(
   )
 }
 
-/** Marks `leader` as chosen by hand if the operator named it or the planner ranks another replica first. Else undefined. */
+/**
+ * Returns a choice that makes `planPartition` elect `leader`, if the operator named it (`isChosen`) or the planner does
+ * not rank it first. Otherwise it returns undefined, because the planner picks `leader` by itself.
+ */
 export function leaderOverrideFor(
   evidence: PartitionEvidence,
   planning: PlanningContext,
@@ -59,7 +62,7 @@ export function leaderOverrideFor(
 /** Caches `codesOfCandidate`. The key is the array of replicas, because a save in the forecast keeps that array. */
 const candidateCodes = new WeakMap<Partition['replicas'], readonly StepRiskCode[] | null>()
 
-/** The risks that the operator must acknowledge to elect the partition's candidate. Null if it cannot be elected. */
+/** The risks to acknowledge before electing the replica from `electionCandidateOf`. Null if it cannot be elected. */
 function codesOfCandidate(world: World, partition: Partition): readonly StepRiskCode[] | null {
   const known = candidateCodes.get(partition.replicas)
   if (known !== undefined) return known
@@ -111,7 +114,10 @@ function isUnreadDisk({ fate, isExact }: Replica): boolean {
   return fate === 'readable' && !isExact
 }
 
-/** Elects the partitions that need no acknowledgement, for unattended runs. If there are none, elects all. */
+/**
+ * The step that elects those of `decided` that need no acknowledgement, so that an unattended run can perform it. If
+ * every partition needs one, the step elects them all.
+ */
 function electStep(world: World, decided: readonly Partition[]): ProposedStep {
   const all = decided.map((partition) => ({ partition, codes: codesOfCandidate(world, partition) ?? NONE }))
   const plain = all.filter(({ codes }) => codes.length === 0)
@@ -229,7 +235,8 @@ export function reassignReplicasOfGoneBrokers(world: World): ProposedStep | null
     const target = moveTargets.get(partitionName(state)) ?? state.replicas
     const staying = target.filter((id) => returns(world, id)).length
     const needed = neededInSync({ topic: state.topic, replicas: target }, snapshot.topicConfigs) ?? 1
-    // Leave out a partition that was read without a leader and keeps no replica, since the forecast has recreated it.
+    // Leave out a partition that is offline in the reading and keeps no replica. It is missing from `offline` only
+    // because an earlier step of the forecast has recreated it.
     return staying < needed && (state.leader !== null || staying > 0)
   }
   const moves = movesOf(world, snapshot.partitions.filter(isStuck))

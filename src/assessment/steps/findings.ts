@@ -50,7 +50,7 @@ function withUnsaved(
 /** The partitions of a world, grouped by what the rules look for, so that no rule has to scan all of them. */
 interface PartitionsByRisk {
   readonly offline: Partition[]
-  /** The partitions whose findings list unsaved offsets or exposed brokers. */
+  /** The partitions whose `PartitionRisks` have entries in `unsaved` or `exposed`. */
   readonly toSave: Partition[]
   readonly endangered: Partition[]
   readonly doubtful: Partition[]
@@ -237,7 +237,7 @@ function unsavedOf(
   return diverged.length + doubtful.length === 0 ? null : { replica, diverged, doubtful }
 }
 
-/** The first offset of the tail that has to be saved. Null if there is no tail, or the high watermark is unknown. */
+/** The offset from which `OffsetsToSaveRule.tail` saves. Null for 'none', or if it needs an unknown high watermark. */
 function tailStart(tail: OffsetsToSaveRule['tail'], { highWatermark }: ReplicaLog): number | null {
   if (tail === 'none') return null
   return tail === 'all' ? 0 : highWatermark
@@ -274,7 +274,8 @@ function exposureOf(replica: Replica, { state, replicas }: Partition, contest: C
   const { best, live, mayLead } = contest
   const isReplaced = !returns || fate === 'readable'
   const harmless = mayLead.filter((leader) => victimsOf(leader, contest).length === 0)
-  // An unavailable replica that returns with its disk is not compared with the best live one, which may never lead.
+  // List the possible leaders to compare this log with. If this replica is unavailable but returns with its disk, the
+  // best live replica is not added, because it may never lead.
   const leaders = distinct([best, access === 'away' && !isReplaced ? null : live, ...harmless])
     .filter(({ log }) => log !== null)
     .map((leader) => leader.broker)
@@ -286,7 +287,7 @@ function exposureOf(replica: Replica, { state, replicas }: Partition, contest: C
     const isOnlyCopy = leaders.length === 0 || !replicas.some(mayReturnWithRecords)
     return { broker, leaders: isOnlyCopy ? 'all' : leaders, tail: 'none' }
   }
-  // An unread leader may truncate further records. They are saved as a precaution only if they can be read now.
+  // An unread leader may truncate more than the known leaders do. That tail is saved only if it can be read now.
   if (source === null) return { broker, leaders, tail: 'none' }
   // A refilled log is truncated completely if an unread replica returns with the original records and leads.
   if (replica.isRefilled && unreadHoldersOf(contest).length > 0) return { broker, leaders, tail: 'all' }

@@ -23,9 +23,9 @@ import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import { type BrokerWithDisks, partitionClassOf, type World } from './world.js'
 
 /**
- * The world that is expected after a step. The forecast assumes that undeclared disks are intact, and that unread logs
- * hold what their roles promise. It gives the later steps, the dry run and the cost of a stop. No step is performed
- * from a forecast: each is decided again from a fresh reading.
+ * The world that is expected after a step. The forecast assumes that undeclared disks are intact, and that an unread
+ * replica in the ISR, ELR or last known ELR holds the committed records. The later steps, the dry run and the cost of a
+ * stop are computed from it. No step is performed from a forecast: each is decided again from a fresh reading.
  */
 export function worldAfter(before: World, { action, partitions: ofStep }: ProposedStep): World {
   const world: World = { ...before, isForecast: true }
@@ -299,7 +299,7 @@ function afterStart(world: World, broker: number): World {
       ...replica,
       access: 'live',
       fate: 'kept',
-      // A replica that returns either whole or empty is expected whole. The reading after the start decides.
+      // Assume that an 'unsure' replica returns intact. The reading after the real start shows whether it is empty.
       ...(replica.fate === 'unsure' && { isRefilled: false, isSuspect: false }),
       held: replica.log,
       source: replica.log === null ? null : 'broker',

@@ -33,15 +33,19 @@ export function inspectDisksOnHosts(world: World): ProposedStep[] {
   return [...stopped.map(({ id }) => look(id, null)), ...failed]
 }
 
-/** The last inspection on the broker's host. One that used other host settings is ignored, since they may have been wrong. */
+/**
+ * The last inspection on the broker's host. It is ignored if the settings for reaching hosts (`hostsVia`) have changed
+ * since, because the old ones may have been wrong.
+ */
 function lastLook({ incident, reading }: World, broker: number, logDir: string | null): HostRead | undefined {
   const last = lookAt(incident.progress, broker, logDir)
   return last?.via === reading.hostsVia ? last : undefined
 }
 
 /**
- * Whether to inspect a stopped broker's host. It is inspected again after each declaration, which may follow a repair,
- * and after the brokers are fenced if the last inspection came before that and so recorded only faults.
+ * Whether to inspect a stopped broker's host. An inspection is repeated after each declaration, which may follow a
+ * repair. One made before the controller had fenced the stopped brokers (`isProvisional`) recorded only faults, so it
+ * is repeated once they are fenced.
  */
 function isToLookAt(world: World, { id, disks }: BrokerWithDisks): boolean {
   const { progress } = world.incident
@@ -66,12 +70,15 @@ export function knownStartFaults({ incident }: World, { id, state, disks }: Brok
   return state === 'down' && disks.returns && isCurrent ? last.faults : []
 }
 
-/** The known faults, but only if the current host settings found them, so that a step can remedy or recheck them. */
+/** The `knownStartFaults`, if found with the current `hostsVia`, so that a step can remedy or recheck them. */
 function faultsOf(world: World, host: BrokerWithDisks): readonly StartFault[] {
   return lastLook(world, host.id, null) === undefined ? [] : knownStartFaults(world, host)
 }
 
-/** Whether one inspection found why the directory had failed, and a later one found no fault on the stopped broker. */
+/**
+ * Whether a failed directory counts as repaired: its inspection found a fault, and the inspection of the stopped broker
+ * found none. The broker's disks must also have a mount, and no declaration other than 'intact'.
+ */
 export function isFailedDirRemedied(world: World, host: BrokerWithDisks, logDir: string): boolean {
   const isIntact = host.disks.pending.every(({ disks }) => disks === 'intact')
   const [before, after] = [lastLook(world, host.id, logDir), lastLook(world, host.id, null)]

@@ -6,7 +6,7 @@ import type { Broker } from '../../kafka/cluster/snapshot.js'
 import type { Action, ProposedStep } from './step.js'
 import type { BrokerWithDisks, World } from './world.js'
 
-/** Reads a disk that is mounted here, or runs the profile's inspect command. Known logs spare later steps from guessing. */
+/** Reads a disk mounted here, or runs the profile's inspect command, so that later steps know the broker's logs. */
 export function inspectViaMountOrProfileCommand(world: World): ProposedStep | null {
   const hosts = [...world.hosts.values()]
   // While no broker answers, read only the target of a copy, which may have been the last running broker. Other disks

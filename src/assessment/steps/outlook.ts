@@ -32,9 +32,12 @@ const ONE_REMOTE_RISK = costFromHarms({ remote: 1 })
 export class ElectOrWaitCosts {
   /** The ids of the brokers whose start brings back a replica of this partition, in ascending order. */
   readonly brokers: readonly number[]
-  /** The cheapest election before any start, or the settled one (see `#isForced`). Null if no replica is live. */
+  /**
+   * The election to hold before any start: that of the leader that the operator or Kafka determines (see `#isForced`),
+   * or else the cheapest. Null if no replica is live.
+   */
   readonly election: PricedElection | null
-  /** Whether the leader is already settled: the operator chose it, or Kafka elects it whichever replica is requested. */
+  /** Whether the operator has chosen the leader, or Kafka will elect its own pick whichever replica is requested. */
   readonly #isForced: boolean
   readonly #running: readonly Replica[]
   readonly #waiting = new Map<string, RecoveryCost | null>()
@@ -63,7 +66,10 @@ export class ElectOrWaitCosts {
     return this.#waiting.get(key) ?? null
   }
 
-  /** Whether to elect a leader now: the leader is already settled, or waiting for the starts in `order` costs no less. */
+  /**
+   * Whether to elect a leader now. A replica must be live, and either the operator or Kafka determines the leader, or
+   * waiting for the starts in `order` costs no less.
+   */
   electsNow(order: readonly number[]): boolean {
     const waiting = this.#isForced ? null : this.costOfWaiting(order)
     return this.election !== null && (waiting === null || !isCheaper(waiting, this.election.cost))
@@ -74,7 +80,7 @@ export class ElectOrWaitCosts {
     return (this.electsNow(order) ? this.election?.cost : this.costOfWaiting(order)) ?? ZERO_COST
   }
 
-  /** The cheapest election among the running replicas, or the election of `only`. The ranking breaks a tie. */
+  /** The cheapest election among `running`, or that of `only` if it is given. `replicasBestFirst` breaks a tie. */
   #elect(state: PartitionState, running: readonly Replica[], only: Replica | null = null): PricedElection | null {
     let best: PricedElection | null = null
     for (const leader of only === null ? new Set([...replicasBestFirst(state, running), ...running]) : [only]) {
@@ -124,21 +130,22 @@ export class ElectOrWaitCosts {
         (least, other) => (other !== null && isCheaper(other, least) ? other : least),
         this.#elect(next, all)?.cost ?? ZERO_COST,
       )
-      // Add a remote risk, because an unplanned restart can empty the ELR, and Kafka then elects this suspect leader.
+      // A suspect last leader that runs without leading costs one 'remote' (see `HARMS`), because an unplanned restart
+      // of another broker can empty the ELR, and Kafka then elects the last leader.
       return started.isSuspect && started.broker === lastLeader(state) ? addCosts(cost, ONE_REMOTE_RISK) : cost
     })
     return costs.reduce((mean, cost) => addCosts(mean, cost, 1 / costs.length), ZERO_COST)
   }
 }
 
-/** Caches each class's outlook (its `ElectOrWaitCosts`). Null if costs depend on offsets, and so on the partition. */
+/** Caches each class's outlook (`ElectOrWaitCosts`). Null if each partition needs its own (see `costsOffsets`). */
 const outlooksByClass = new WeakMap<PartitionClass, ElectOrWaitCosts | null>()
 /** Caches per-partition outlooks by the array of replicas. A forecast save keeps that array, and does not change the costs. */
 const outlooksByReplicas = new WeakMap<Partition['replicas'], ElectOrWaitCosts>()
 /** Caches outlooks by `replicaStateKey`, so that classes which differ only in the order of their offsets share one. */
 const outlooksByRoles = new WeakMap<World['classes'], Map<string, ElectOrWaitCosts>>()
 
-/** The cached outlook of a partition, which must be offline. */
+/** The cached `ElectOrWaitCosts` of a partition, which must be offline. */
 export function electOrWaitCostsOf(world: World, partition: Partition): ElectOrWaitCosts {
   const { peers, replicas, choice } = partition
   const shared = choice?.kind === 'leader' ? null : outlooksByClass.get(peers)
@@ -186,7 +193,7 @@ function sharedOutlook(world: World, partition: Partition): ElectOrWaitCosts {
 }
 
 /**
- * The running replica to elect now: the one that Kafka or the operator has settled on, or else the cheapest. Null if no
+ * The running replica to elect now: the one that the operator or Kafka determines, or else the cheapest. Null if no
  * replica is live, or the partition has a leader.
  */
 export function electionCandidateOf(world: World, partition: Partition): Replica | null {
@@ -194,7 +201,10 @@ export function electionCandidateOf(world: World, partition: Partition): Replica
   return replicaOnBroker(partition.replicas, broker ?? null)
 }
 
-/** Whether the best live replica or a rival (`isRival`) may truncate known offsets. If not, roles set the costs. */
+/**
+ * Whether the partition's costs may depend on its offsets, because electing the best live replica or another possible
+ * leader (`isRival`) may truncate known records. If not, partitions with equal replica states can share their costs.
+ */
 function costsOffsets(partition: Partition): boolean {
   const { state, replicas } = partition
   const { live } = risksOfPartition(partition)
