@@ -99,7 +99,7 @@ export function startBroker(world: World): ProposedStep | readonly ProposedStep[
         stopAgain(world, id) ??
         startOrRepairStep(world, host)
       return proposed.action.kind === 'start'
-        ? withBegunStartFirst(world, [proposed, ...independentStarts(world, id)])
+        ? withRequestedStartFirst(world, [proposed, ...independentStarts(world, id)])
         : proposed
     }
     preparations.push(() => fix)
@@ -135,7 +135,7 @@ function stopAgain(world: World, starting: number): ProposedStep | null {
 }
 
 /** Puts first the start that the operator was last asked to do, because the incident state tracks only that step. */
-function withBegunStartFirst({ incident }: World, starts: readonly ProposedStep[]): readonly ProposedStep[] {
+function withRequestedStartFirst({ incident }: World, starts: readonly ProposedStep[]): readonly ProposedStep[] {
   const asked = incident.progress.asked?.step
   const isAsked = ({ action }: ProposedStep): boolean =>
     action.kind === 'start' && asked?.kind === 'start' && asked.broker === action.broker

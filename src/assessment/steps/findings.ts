@@ -56,15 +56,15 @@ interface PartitionsByRisk {
   readonly doubtful: Partition[]
 }
 
-const indexes = new WeakMap<World['partitions'], PartitionsByRisk>()
+const partitionsByRiskCache = new WeakMap<World['partitions'], PartitionsByRisk>()
 
 export function partitionsByRisk(world: World): PartitionsByRisk {
-  return indexes.get(world.partitions) ?? runAtOnce(groupPartitionsByRiskInSlices(world))
+  return partitionsByRiskCache.get(world.partitions) ?? runAtOnce(groupPartitionsByRiskInSlices(world))
 }
 
 /** Computes `partitionsByRisk`, and yields where the caller can pause. This is most of the work of an assessment. */
 export function* groupPartitionsByRiskInSlices({ partitions }: World): Generator<void, PartitionsByRisk> {
-  const known = indexes.get(partitions)
+  const known = partitionsByRiskCache.get(partitions)
   if (known !== undefined) return known
   const index: PartitionsByRisk = { offline: [], toSave: [], endangered: [], doubtful: [] }
   const add = (partition: Partition): void => {
@@ -78,7 +78,7 @@ export function* groupPartitionsByRiskInSlices({ partitions }: World): Generator
     partitions.slice(from, from + PARTITIONS_BETWEEN_YIELDS).forEach(add)
     yield
   }
-  indexes.set(partitions, index)
+  partitionsByRiskCache.set(partitions, index)
   return index
 }
 

@@ -236,7 +236,8 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
   const isSole = ({ leader, isr, replicas, offlineReplicas }: PartitionState): boolean =>
     leader !== null &&
     isr.includes(broker) &&
-    // A broker that the forecast has started is expected to be in sync by now.
+    // No other replica can take over. One can if its broker is up and it is in the ISR. A replica that was offline also
+    // counts if the forecast has started its broker, because it is expected to have caught up.
     !replicas.some(
       (id) =>
         id !== broker &&

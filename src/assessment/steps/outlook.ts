@@ -33,8 +33,8 @@ export class ElectOrWaitCosts {
   /** The ids of the brokers whose start brings back a replica of this partition, in ascending order. */
   readonly brokers: readonly number[]
   /**
-   * The election to hold before any start: that of the leader that the operator or Kafka determines (see `#isForced`),
-   * or else the cheapest. Null if no replica is live.
+   * The election that would be held if the partition did not wait for a start. Its leader is the one that the operator
+   * or Kafka determines (see `#isForced`), or else the cheapest live replica. Null if no replica is live.
    */
   readonly election: PricedElection | null
   /** Whether the operator has chosen the leader, or Kafka will elect its own pick whichever replica is requested. */
@@ -215,8 +215,8 @@ function costsOffsets(partition: Partition): boolean {
     const { broker, log, held, returns } = replica
     if (held !== null && held !== log) return true
     if (log === null || !returns || (broker !== live && !isRival(replica))) return false
-    // Records of other running replicas that the best live replica lacks cost nothing, because they are superseded and
-    // get saved.
+    // The best live replica is compared only with its rivals. The extra records of any other replica are superseded, so
+    // they are saved and add no cost.
     return replicas.some((other) => (broker !== live || isRival(other)) && lacksRecordsOf(log, other))
   })
 }

@@ -7,12 +7,12 @@ import type { World } from './world.js'
 export type VoterRunModes = ReadonlyMap<number, 'combined' | 'alone' | 'stopped'>
 
 /** How long the quorum may still report a voter as caught up after it has stopped. */
-const LAST_VOTE_MS = 10_000
+const STALE_CAUGHT_UP_MS = 10_000
 
 /**
  * Determines how each voter runs. A voter that the quorum reports as behind counts as stopped. A voter whose broker is
  * down or unreachable counts as running only if `known`, from the incident state, shows it voting without its broker.
- * Unless a step asked it to run as a controller only, it must have voted like that for `LAST_VOTE_MS`. A dedicated
+ * Unless a step asked it to run as a controller only, it must have voted like that for `STALE_CAUGHT_UP_MS`. A dedicated
  * controller counts as running only while the quorum can be read, because nothing else shows whether it runs.
  */
 export function voterRunModesOf(
@@ -26,7 +26,8 @@ export function voterRunModesOf(
       if (state === undefined) return [id, quorum !== null && votes ? 'alone' : 'stopped']
       if (state === 'up' || state === 'fenced') return [id, votes ? 'combined' : 'stopped']
       const { aloneSince, isAsked = false } = known.find((voter) => voter.id === id) ?? {}
-      const isAlone = aloneSince !== undefined && (isAsked || readAt.getTime() - aloneSince.getTime() >= LAST_VOTE_MS)
+      const isAlone =
+        aloneSince !== undefined && (isAsked || readAt.getTime() - aloneSince.getTime() >= STALE_CAUGHT_UP_MS)
       return [id, isAlone && votes ? 'alone' : 'stopped']
     }),
   )

@@ -124,8 +124,8 @@ function lastStartOf({ incident }: World, { id }: NodeOnHost): StepResult | unde
 }
 
 /**
- * Returns the manual fix that must precede this voter's start if its partition logs are newer than the best metadata
- * log, because Kafka would set those logs aside or delete them. Otherwise null.
+ * Returns the manual fix that must precede this voter's start if it has the fault `metadataLost`, or else null. For
+ * example, its partition logs are newer than the best metadata log, and Kafka would set them aside or delete them.
  */
 function holdForMetadata(world: World, id: number): ProposedStep | null {
   const host = world.hosts.get(id)

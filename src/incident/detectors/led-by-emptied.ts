@@ -72,7 +72,10 @@ export interface PossiblyEmptiedLeaders {
   /** The ids of the leaders. */
   readonly brokers: readonly number[]
   readonly partitions: readonly TopicPartition[]
-  /** The ids of the unavailable replicas. */
+  /**
+   * The brokers whose unavailable replicas may still hold the records. A replica that may itself have been emptied is
+   * listed only if its partition has no other such replica.
+   */
   readonly away: readonly number[]
 }
 

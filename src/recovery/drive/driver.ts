@@ -294,7 +294,8 @@ export class Driver<R extends AssessedCluster> {
     if (step.action.kind === 'stop' && step.action.goOffline > 0) {
       this.#note(`${counted(step.action.goOffline, 'more partition')} will be offline until it returns.`)
     }
-    const awaitsRepair = followsRepair(step) && this.performed.some(({ step: done }) => isRepairOf(step.broker, done))
+    const awaitsRepair =
+      followsRepair(step) && this.performed.some(({ step: done }) => isStopForRepair(step.broker, done))
     if (!operator.isPresent && (command === null || awaitsRepair)) return 'byHand'
     const changes = command !== null || (play !== undefined && operator.takesTimeToAnswer)
     let assessed = first
@@ -377,6 +378,6 @@ function followsRepair({ kind, accept }: Step): boolean {
   return kind === 'start' && accept.includes('repairDisk')
 }
 
-function isRepairOf(broker: number | null, { action }: Step): boolean {
+function isStopForRepair(broker: number | null, { action }: Step): boolean {
   return action.kind === 'stop' && action.cause === 'repair' && action.broker === broker
 }

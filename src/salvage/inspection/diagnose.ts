@@ -142,7 +142,7 @@ export function mayBeForeignDirectory({ code, isAutomatic }: Pick<StartFault, 'c
   return !isAutomatic && ['otherCluster', 'otherNode', 'noMeta', 'unformatted', 'held', 'noDirectory'].includes(code)
 }
 
-type JudgedFault = Required<FaultyPath>
+type FaultyPathWithReaction = Required<FaultyPath>
 
 /** Decides the reaction and remedy for this broker's kind of Kafka. Returns null if it is no fault for that kind. */
 function judgeForKafkaKind(
@@ -150,7 +150,7 @@ function judgeForKafkaKind(
   { reactions }: StartCheck,
   dir: LogDirFacts,
   facts: BrokerFacts,
-): JudgedFault | null {
+): FaultyPathWithReaction | null {
   const [usual = null, ...others] = new Set(
     (facts.kafkaKind === null ? KAFKA_VARIANTS : [facts.kafkaKind]).map((line) => reactions[line]),
   )
@@ -197,8 +197,8 @@ function isPermitted({ changes }: Remedy, dir: LogDirFacts, { layout, dirs }: Br
 
 function findingOf(
   code: StartCheckCode,
-  first: JudgedFault,
-  more: readonly JudgedFault[],
+  first: FaultyPathWithReaction,
+  more: readonly FaultyPathWithReaction[],
   dir: LogDirFacts,
   facts: BrokerFacts,
 ): DiagnosedFault {

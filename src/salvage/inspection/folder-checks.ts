@@ -72,7 +72,7 @@ export const REPLICA_FOLDER_CHECKS = {
     byHand: `${FIND_TOPIC_ID} If the topic was deleted, or the folder has a suffix, move the whole folder out.`,
     find: findFaultsInEachLog((log, facts) => {
       if (log.idText === null || hasParsableTopicId(log, facts)) return []
-      const remedy = log.role === 'current' ? writeTopicId(log, facts) : null
+      const remedy = log.role === 'current' ? topicIdRemedy(log, facts) : null
       return faultIf(true, join(log.path, TOPIC_ID_FILE), remedy, reactionToId(log.idText))
     }),
   },
@@ -90,7 +90,7 @@ export const REPLICA_FOLDER_CHECKS = {
         mayBeAssignedToBroker(log, facts) &&
         !isSuperseded(log, facts),
       TOPIC_ID_FILE,
-      writeTopicId,
+      topicIdRemedy,
     ),
   },
   otherTopicId: {
@@ -100,7 +100,7 @@ export const REPLICA_FOLDER_CHECKS = {
     risk: OLD_TOPIC,
     byHand: 'If the topic was deleted and created again, move the folder out.',
     find: faultInEachLogWhere(hasWrongTopicId, TOPIC_ID_FILE, (log, facts) =>
-      remedyAutomaticIfProven(false, writeTopicId(log, facts)?.changes ?? []),
+      remedyAutomaticIfProven(false, topicIdRemedy(log, facts)?.changes ?? []),
     ),
   },
   stray: {
@@ -303,7 +303,7 @@ function renameBack(log: LogFacts, facts: BrokerFacts, dir: LogDirFacts): Remedy
  * suffix, and the log has no epoch above the partition's leader epoch. Otherwise the folder may be left from a topic
  * that was deleted while its directory was offline, so the operator has to accept that risk.
  */
-function writeTopicId(log: LogFacts, facts: BrokerFacts): Remedy | null {
+function topicIdRemedy(log: LogFacts, facts: BrokerFacts): Remedy | null {
   const state = partitionStateOfLog(log, facts)
   const siblings = facts.hasAllPartitions
     ? []

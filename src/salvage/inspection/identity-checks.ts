@@ -90,7 +90,7 @@ export const IDENTITY_CHECKS = {
     is: 'is missing or damaged',
     remedy: 'Write it again. If you moved it to hold the broker down, this releases the broker.',
     risk: OTHER_DISK,
-    cost: (dir, facts) => (facts.kafkaKind === 'kraft' && directoryIdOf(dir, facts) === null ? NEW_ID : null),
+    cost: (dir, facts) => (facts.kafkaKind === 'kraft' && recoverDirectoryId(dir, facts) === null ? NEW_ID : null),
     byHand:
       "If these logs are this broker's, restore the file from a backup. Formatting would change the directory id.",
     isMetFirst: true,
@@ -102,7 +102,7 @@ export const IDENTITY_CHECKS = {
       // directory give the broker id, and this directory is proven to belong to the broker.
       if (facts.kafkaKind === 'zookeeper' && dir.metaText === null && hasId && owned === 'proven') return []
       const isOffered = owned !== 'none' && expectedClusterIdOf(facts) !== null && facts.kafkaKind !== null
-      const remedy = remedyAutomaticIfProven(owned === 'proven', writeMeta(dir, facts, directoryIdOf(dir, facts)))
+      const remedy = remedyAutomaticIfProven(owned === 'proven', writeMeta(dir, facts, recoverDirectoryId(dir, facts)))
       const path = join(dir.path, META_PROPERTIES)
       return faultIf(true, path, isOffered ? remedy : null, dir.metaText === null ? undefined : 'unknown')
     },
@@ -209,7 +209,7 @@ function unclaimedId({ directoryIds, dirs, layout }: BrokerFacts): string | null
  * Recovers a directory's id from its damaged meta.properties. If the file does not show it, the result is `unclaimedId`
  * for a directory in log.dirs, and null for a metadata-only directory.
  */
-function directoryIdOf({ metaText, isScanned }: LogDirFacts, facts: BrokerFacts): string | null {
+function recoverDirectoryId({ metaText, isScanned }: LogDirFacts, facts: BrokerFacts): string | null {
   return /^directory\.id=([\w-]{22})$/m.exec(metaText ?? '')?.[1] ?? (isScanned ? unclaimedId(facts) : null)
 }
 
