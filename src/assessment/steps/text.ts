@@ -347,7 +347,7 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       ...gains,
       ...(action.recoversIfKilled === undefined ? [] : [ifKilledText(action)]),
       ...(truncates === 0 ? [] : ['The leaders after this start lack records that other replicas have.']),
-      ...(mayCutSaved ? ['Other replicas may be truncated, but the saved records are kept.'] : []),
+      ...(mayCutSaved ? ['Other replicas may be truncated. Only their saved records are then kept.'] : []),
       ...(gains.length + emptied.length > 0 ? [] : [action.isAlone ? 'Its partitions return with it.' : follows]),
     ].join(' '),
   }
