@@ -1,10 +1,11 @@
-import { readdirSync, statSync, truncateSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { chunks } from '../../../src/lib/groups.js'
 import { unwrapped } from '../../cli/played.js'
 import { FLAWLESS } from '../harness/ledger.js'
 import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
+import { tear } from '../harness/torn-segment.js'
 import { saveProfile } from './host-commands.js'
 import type { Robot } from './robot.js'
 import { type Stage, sharedCluster } from './stage.js'
@@ -95,9 +96,7 @@ describe('under a producer and a consumer group', () => {
     const stage = current()
     const load = await twoKilledTogether(stage, 'power-loss')
     for (const { partition, lastKnownElr } of await stage.kafka.describe('power-loss')) {
-      const dir = stage.kafka.broker(lastKnownElr?.[0] ?? 0).logDirOf('power-loss', partition)
-      const segment = join(dir, `power-loss-${partition}`, '00000000000000000000.log')
-      truncateSync(segment, Math.floor(statSync(segment).size * 0.6))
+      tear(stage.kafka.broker(lastKnownElr?.[0] ?? 0), { topic: 'power-loss', partition, share: 0.6 })
     }
     const { robot, commands } = await operator(stage)
     for (const id of [1, 2]) await robot.succeed('declare', '--broker', `${id}`, '--disks', 'intact')

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { unwrapped } from '../../cli/played.js'
@@ -7,6 +7,7 @@ import { type Stage, sharedCluster } from '../guided/stage.js'
 import { expectTrueSummary } from '../guided/summary.js'
 import type { TestBroker } from '../harness/broker.js'
 import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
+import { tear } from '../harness/torn-segment.js'
 import { BROKER_USER, kindsDone, operatorsOverSsh } from './reached.js'
 
 const ALL = [1, 2, 3]
@@ -32,11 +33,6 @@ async function powerLoss(stage: Stage, name: string): Promise<LiveLoad> {
   return load
 }
 
-function tear(node: TestBroker, topic: string, partition: number, share: number): void {
-  const segment = join(node.logDirOf(topic, partition), `${topic}-${partition}`, '00000000000000000000.log')
-  truncateSync(segment, Math.floor(statSync(segment).size * share))
-}
-
 describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => {
   const config = { ...REPLICATED_OFFSETS, 'broker.session.timeout.ms': '5000' }
   const current = sharedCluster({ ...setup, brokers: 3, combined: true, uid: BROKER_USER, config })
@@ -54,7 +50,9 @@ describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => 
           writeFileSync(join(dir, `${kind}-offset-checkpoint`), Buffer.alloc(80))
         }
       }
-      for (const partition of [0, 1]) tear(node, 'torn', partition, id === 2 ? 0.7 : 0.5)
+      for (const partition of [0, 1]) {
+        tear(node, { topic: 'torn', partition, share: id === 2 ? 0.7 : 0.5, isIndexed: id === 3 && partition === 1 })
+      }
       execFileSync('chown', ['-R', `${BROKER_USER}:${BROKER_USER}`, homeOf(node)])
     }
     const robot = await operator(stage)
@@ -70,7 +68,8 @@ describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => 
     expect(unwrapped(await fresh.succeed('recover', '--yes', '--accept', RISKS))).toContain('Stop broker 1, and start')
     const verdict = await load.finish()
     expect(verdict).toMatchObject({ unprocessed: 0, moved: 0 })
-    await expectTrueSummary(fresh, verdict, true)
+    // Only the index of that one log shows that it has lost records, and nothing shows how many.
+    await expectTrueSummary(fresh, verdict, true, [{ topic: 'torn', partition: 1, unknownOn: [3] }])
     expect(await kindsDone(fresh)).not.toContain('declare')
     expect(propertiesOf(stage)).toEqual(before)
   })
@@ -84,7 +83,7 @@ describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => 
     for (const dir of emptied.logDirs) await emptied.emptyLogDir(dir)
     execFileSync('rm', ['-rf', join(homeOf(emptied), 'metadata')])
     await emptied.formatMissingDirs()
-    for (const partition of [0, 1]) tear(kafka.broker(partition + 1), 'emptied', partition, 0.6)
+    for (const partition of [0, 1]) tear(kafka.broker(partition + 1), { topic: 'emptied', partition, share: 0.6 })
 
     const robot = await operator(stage)
     await robot.succeed('recover', '--yes', '--accept', RISKS)

@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, statSync, truncateSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { unwrapped } from '../../cli/played.js'
 import { REMEDIED } from '../../hosts/faults.js'
 import { type Stage, sharedCluster } from '../guided/stage.js'
 import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
+import { tear } from '../harness/torn-segment.js'
 import { BROKER_USER, kindsDone, operatorsOverSsh } from './reached.js'
 import { stoppedWithRecords } from './stopped.js'
 
@@ -57,9 +58,12 @@ describe('with ssh to the hosts, no question about a disk is asked', () => {
     await site.kill(1, 2)
     await site.start(3)
     for (const { partition, lastKnownElr } of await kafka.describe('power-loss')) {
-      const dir = kafka.broker(lastKnownElr?.[0] ?? 0).logDirOf('power-loss', partition)
-      const segment = join(dir, `power-loss-${partition}`, '00000000000000000000.log')
-      truncateSync(segment, Math.floor(statSync(segment).size * 0.6))
+      tear(kafka.broker(lastKnownElr?.[0] ?? 0), {
+        topic: 'power-loss',
+        partition,
+        share: 0.6,
+        isIndexed: partition === 1,
+      })
     }
     const robot = await operator(stage)
     await robot.succeed('recover', '--yes', '--accept', RISKS)
