@@ -133,7 +133,13 @@ export function isUnwritten(
   // After a blackout no last leader is known yet, and any replica in sync has all that was committed.
   const inSync = state.leader === null && state.isr.length > 1 ? state.isr.flatMap((id) => onDiskOf(id) ?? []) : []
   const log = leadingLog(state, evidence, logs) ?? inSync.find((one) => isOriginal(one, state)) ?? null
-  if (log === null || log.logEndOffset > 0) return false
+  if (log === null) {
+    // A partition without a leader takes no writes, so a reading that its last leader misses changes nothing.
+    const hasStayedOffline =
+      state.leader === null && before?.leader === null && before.leaderEpoch === state.leaderEpoch
+    return was === true && hasStayedOffline && unknownOn.length === 0 && !logs.some((seen) => isInLostDir(seen.log))
+  }
+  if (log.logEndOffset > 0) return false
   const isOnDisk = logReadFromBroker(log.broker, evidence) === null
   // An inspection comes before the declaration that vouches for its disk, and is in doubt until then.
   if (unknownOn.some((id) => id !== log.broker || !isOnDisk || hasTruncated(id))) return false
