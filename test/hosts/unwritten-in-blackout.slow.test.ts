@@ -56,12 +56,12 @@ const STARTS: Record<string, Start> = {
  * Recovers three combined nodes with host access. Partition 0 has records, and two of its logs have lost their tails.
  * Partition 1 was never written to. The operator answers that the disks are intact.
  */
-async function afterBlackout(order: number[], startBroker: Start) {
+async function afterBlackout(order: number[], startBroker: Start, unwrittenDirOfBroker2 = '/a') {
   const tornTails = [2, 3].map((broker) => ({ loseTail: { broker, topic: 't', partition: 0, records: broker } }))
   const incident = incidentOfCase({
     partitions: [
       [1, 2, 3],
-      [3, 1, 2],
+      [3, 1, [2, unwrittenDirOfBroker2]],
     ],
     config: { 'min.insync.replicas': '2' },
     history: [{ keepsVoters: true }, write(5), { blackout: order }, ...tornTails, { keepsVoters: false }],
@@ -101,6 +101,13 @@ describe('a partition that was never written to, after a blackout in which every
       }
     },
   )
+
+  test('needs one question if it is alone in a directory, which then looks like a new disk', async () => {
+    for (const order of FENCING_ORDERS) {
+      const outcome = await afterBlackout(order, (world, broker) => world.play(start(broker)), '/b')
+      expect.soft(outcome, `fenced in the order ${order}`).toEqual({ questions: ['declare-2'], unknownOn: [] })
+    }
+  })
 
   // Broker 1 leads after the start of broker 3, and hands over to it before the next reading, while broker 2 is down.
   describe('if Kafka balances the leaders right after a start', () => {

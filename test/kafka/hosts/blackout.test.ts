@@ -25,7 +25,10 @@ const propertiesOf = ({ kafka }: Stage): string[] =>
 /** Ends all three nodes at once, while the clients write to a topic of which each has a replica. */
 async function powerLoss(stage: Stage, name: string): Promise<LiveLoad> {
   const topic = stage.topic(name, ALL, { 'min.insync.replicas': '2' })
-  await stage.kafka.createTopics([topic, stage.topic(`unwritten-${name}`, [3, 1, 2])])
+  // Kafka puts a new log into the directory with the fewest, so the written topic comes first and reaches each directory.
+  // A directory with only unwritten logs looks like a new disk, and the steps would ask about it (docs/hosts.md).
+  await stage.kafka.createTopics([topic])
+  await stage.kafka.createTopics([stage.topic(`unwritten-${name}`, [3, 1, 2])])
   const load = await startLoad(stage.kafka, [topic])
   await load.untilFlowing(200)
   for (const node of stage.kafka.brokers) node.freeze()
