@@ -1,10 +1,8 @@
 import { readFileSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
+import { batchesIn } from '../../../src/kafka/records/read-batches.js'
 import type { TestBroker } from './broker.js'
 
-/** A batch begins with its base offset (int64) and the length of its rest (int32). */
-const LENGTH_AT = 8
-const LENGTH_END = 12
 /** An entry of the offset index has a relative offset and a position, both int32. */
 const ENTRY_BYTES = 8
 
@@ -29,23 +27,14 @@ export function tear(node: TestBroker, { topic, partition, share, isIndexed = fa
   const segment = readFileSync(`${base}.log`)
   const indexed = indexedPositions(readFileSync(`${base}.index`))
   const distance = (middle: number): number => Math.abs(middle - segment.length * share)
-  const [nearest] = batchesOf(segment)
+  const [nearest] = [...batchesIn(segment)]
+    .map(({ bytes }) => ({ at: bytes.byteOffset - segment.byteOffset, size: bytes.length }))
     .filter(({ at }) => indexed.has(at) === isIndexed)
-    .map(({ at, bytes }) => at + Math.floor(bytes / 2))
+    .map(({ at, size }) => at + Math.floor(size / 2))
     .sort((a, b) => distance(a) - distance(b))
   if (nearest === undefined)
     throw new Error(`${base}.log has no batch ${isIndexed ? 'with' : 'without'} an index entry`)
   truncateSync(`${base}.log`, nearest)
-}
-
-function batchesOf(segment: Buffer): { at: number; bytes: number }[] {
-  const batches = []
-  for (let at = 0; at + LENGTH_END <= segment.length; ) {
-    const bytes = LENGTH_END + segment.readInt32BE(at + LENGTH_AT)
-    batches.push({ at, bytes })
-    at += bytes
-  }
-  return batches
 }
 
 /** The index of an active segment is padded with zeros. */
