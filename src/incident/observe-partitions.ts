@@ -23,9 +23,6 @@ import type { Incident, SeenLog, WatchedPartition } from './record.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
 import { emptiedLeaders, isUnwritten, type Knowledge, knowledgeOf, passedOver } from './unknown-losses.js'
 
-/** Maximum partitions whose logs the record keeps as a precaution: about 10 MB. Those that are saved come on top. */
-export const WATCH_LIMIT = 10_000
-
 export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
   return {
     topic,
@@ -189,10 +186,7 @@ function toWatch(watched: readonly WatchedPartition[], { alarms, logs }: Reading
     if (!all.has(name)) all.set(name, newlyWatched(partition))
   }
   for (const { broker, partitions } of alarms) if (broker !== null) partitions.forEach(add)
-  for (const { state } of logs.values()) {
-    if (all.size >= WATCH_LIMIT) break
-    add(state)
-  }
+  for (const { state } of logs.values()) add(state)
   return [...all.values()]
 }
 

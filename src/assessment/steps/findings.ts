@@ -106,10 +106,10 @@ interface Contest {
 
 /** The findings of an offline partition. They assume that `disableUnclean` has switched unclean election off. */
 function offlineFindings(partition: Partition): PartitionClassRisks {
-  const { state, replicas, isWatched } = partition
+  const { state, replicas } = partition
   const contest = contestOf(partition)
   const { live, touched, returning, mayLead } = contest
-  const isExposed = isWatched && live?.log != null && !isEmptyLog(live.log) && mayLeadUnread(state, contest)
+  const isExposed = live?.log != null && !isEmptyLog(live.log) && mayLeadUnread(state, contest)
   const exposed = isExposed ? [live, ...replicas.filter((other) => other !== live && isLiveEqual(other, live))] : []
   const common = {
     live: live?.broker ?? null,

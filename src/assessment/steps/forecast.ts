@@ -276,9 +276,8 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
         saves: 0,
         evidence: null,
         choice: null,
-        peers: partitionClassOf(world, { state: alone, replicas, isWatched: false }),
+        peers: partitionClassOf(world, { state: alone, replicas }),
         findings: null,
-        isWatched: false,
         isInternal: isInternal(state.topic, reading.planning.internalTopics),
         isDoubtful: false,
       }

@@ -72,8 +72,6 @@ export interface Partition {
   readonly saves: number
   /** The logs as the brokers reported them. Null if they were not read, or the forecast has changed the state since. */
   readonly evidence: PartitionEvidence | null
-  /** Whether the incident state keeps the logs of this partition. */
-  readonly isWatched: boolean
   /** Whether the log of the partition's leader, or of the replica that would lead, may have been emptied. */
   readonly isDoubtful: boolean
   readonly isInternal: boolean
@@ -107,7 +105,6 @@ export function partitionWith(before: Partition, change: Partial<Partition>): Pa
     choice: state.leader === null ? before.choice : null,
     peers: change.peers ?? before.peers,
     findings: null,
-    isWatched: before.isWatched,
     isInternal: before.isInternal,
     isDoubtful: change.isDoubtful ?? before.isDoubtful,
   }
@@ -148,7 +145,7 @@ const MAX_KEY_OFFSETS = 100
  * their order instead of their values: logs that end at 15, 13 and 10 can share a key with logs that end at 900, 40 and
  * 7. Returns null if the epoch histories are too long for a key to pay off.
  */
-export function partitionClassKey(partition: Pick<Partition, 'state' | 'replicas' | 'isWatched'>): string | null {
+export function partitionClassKey(partition: Pick<Partition, 'state' | 'replicas'>): string | null {
   const key = replicaStateKey(partition)
   const offsets = [0]
   const epochs = [partition.state.leaderEpoch]
@@ -167,7 +164,7 @@ export function partitionClassKey(partition: Pick<Partition, 'state' | 'replicas
   }
   if (offsets.length > MAX_KEY_OFFSETS) return null
   for (const values of [offsets, epochs]) for (const value of values) key.push(countBelow(values, value))
-  return String.fromCharCode(codeOf(partition.isWatched), ...key)
+  return String.fromCharCode(...key)
 }
 
 function countBelow(values: readonly number[], limit: number): number {

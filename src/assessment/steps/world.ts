@@ -188,7 +188,6 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
   const name = partitionName(state)
   const evidence = facts.reading.logs.get(name) ?? null
   const saved = watched?.saved.filter(({ folder }) => !facts.reading.missingFolders.has(folder)) ?? NONE
-  const isWatched = watched !== undefined
   const givenUp = watched?.givenUp ?? NONE
   const replicas = holdersOf(state, watched).map((broker) => replicaOf(broker, state, name, evidence, watched, facts))
   return {
@@ -201,9 +200,8 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
       state.leader === null
         ? revalidatedChoice(facts.choices.entries.get(name)?.choice, evidence, facts.reading.planning)
         : null,
-    peers: partitionClassOf(facts, { state, replicas, isWatched }),
+    peers: partitionClassOf(facts, { state, replicas }),
     findings: null,
-    isWatched,
     isInternal: isInternal(state.topic, facts.reading.planning.internalTopics),
     isDoubtful:
       facts.doubtful.has(name) || replicas.some(({ broker, log }) => isSoleIsrLeaderWithSuspectLog(broker, state, log)),

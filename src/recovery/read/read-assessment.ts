@@ -20,7 +20,6 @@ import {
   recordedLogs,
 } from '../../incident/incident-stores.js'
 import { hasNoQuorum } from '../../incident/observe-nodes.js'
-import { WATCH_LIMIT } from '../../incident/observe-partitions.js'
 import type { Reading } from '../../incident/reading.js'
 import { type Incident, NO_PROGRESS, type Progress, type WatchedPartition } from '../../incident/record.js'
 import { isOpen, observing, update } from '../../incident/update.js'
@@ -230,18 +229,16 @@ function withDiskLogs(reading: Reading, incident: Incident): Reading {
 function ledToRead(snapshot: ClusterSnapshot, { partitions }: Progress): PartitionState[] {
   const { brokers } = clusterContext(snapshot)
   const watched = new Map(partitions.map((partition) => [partitionName(partition), partition]))
-  let room = WATCH_LIMIT - watched.size
   return snapshot.partitions.filter((state) => {
     if (state.leader === null) return false
     const known = watched.size === 0 ? undefined : watched.get(partitionName(state))
     if (known !== undefined && (known.logs.length > 0 || known.state?.leaderEpoch !== state.leaderEpoch)) return true
-    if (room <= 0 || state.isr.length === state.replicas.length) return false
+    if (state.isr.length === state.replicas.length) return false
     const away = unavailableReplicasOf(state, brokers)
-    const isAtRisk =
+    return (
       (away.length > 0 && (state.isr.length === 1 || away.some((id) => brokers.get(id) === 'fenced'))) ||
       passedOverIn(snapshot, state).length > 0
-    if (isAtRisk) room -= 1
-    return isAtRisk
+    )
   })
 }
 

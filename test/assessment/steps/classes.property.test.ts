@@ -82,7 +82,6 @@ const partitions = fc
         secured,
         saves: 0,
         findings: null,
-        isWatched: true,
         isInternal: partition % 2 === 0,
       } as unknown as Partition
     }),
