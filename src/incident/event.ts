@@ -90,6 +90,7 @@ export type IncidentEvent = { readonly at: Date } & (
   /** `isOldDiskBack`: the operator overrules the logs that were seen empty. */
   | { readonly type: 'declared'; readonly declarations: readonly Declaration[]; readonly isOldDiskBack: boolean }
   | { readonly type: 'step'; readonly step: StepSummary; readonly result: StepResult; readonly text: string }
+  | { readonly type: 'damageFound'; readonly replicas: readonly (PartitionRanges & { readonly broker: number })[] }
   | { readonly type: 'saved'; readonly folder: string; readonly partitions: readonly PartitionRanges[] }
   | { readonly type: 'recordsGivenUp' | 'produced'; readonly partitions: readonly (PartitionRanges & Counted)[] }
   | {

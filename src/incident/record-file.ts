@@ -89,6 +89,7 @@ const watched = z.object({
   held: ranges,
   cut: ranges,
   saved: z.array(z.object({ folder: z.string(), leaderEpoch: z.int(), ranges })),
+  damaged: z.array(z.object({ broker: z.int(), ranges })).exactOptional(),
   givenUp: ranges,
   produced: ranges,
   producedRecords: z.int().min(0),

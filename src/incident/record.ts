@@ -201,6 +201,8 @@ export interface WatchedPartition extends TopicPartition {
     readonly leaderEpoch: number
     readonly ranges: readonly LostRange[]
   }[]
+  /** Offsets that a save has found damaged or deleted on a replica, so that no retry brings them. Absent: none. */
+  readonly damaged?: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
   /** Offsets that could not be saved, and that the operator has given up. */
   readonly givenUp: readonly LostRange[]
   /** Saved offsets that a finished run of produce has dealt with. */

@@ -62,6 +62,14 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
         ...(isOtherStart && { asked: { step: summaryOf(step), at } }),
       })
     }
+    case 'damageFound':
+      return withProgress({
+        partitions: changed(progress, event.replicas, ({ damaged = [], ...watched }, { broker, ranges }) => {
+          const before = damaged.find((replica) => replica.broker === broker)
+          const found = { broker, ranges: mergeRanges([...(before?.ranges ?? []), ...ranges]) }
+          return { ...watched, damaged: [...damaged.filter((replica) => replica !== before), found] }
+        }),
+      })
     case 'saved':
       return withProgress({
         partitions: changed(progress, event.partitions, (watched, { ranges }) => ({
