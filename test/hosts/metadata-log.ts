@@ -4,9 +4,9 @@ import { encodeMetadataRecord, metadataRecord } from '../../src/kafka/protocol/m
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
 import type { Disk } from './faults.js'
 
-function batchAt(offset: number, value: Buffer, controlType?: number): Buffer {
+export function batchAt(offset: number, value: Buffer, controlType?: number, timestamp = 1): Buffer {
   const key = controlType === undefined ? null : Buffer.from([0, 0, 0, controlType])
-  const records = [{ offset, timestamp: 1, key, value, headers: [] }]
+  const records = [{ offset, timestamp, key, value, headers: [] }]
   return encodeBatch({ records, leaderEpoch: 1, isControl: controlType !== undefined })
 }
 

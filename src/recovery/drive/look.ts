@@ -127,8 +127,10 @@ function describeVerdict(
   faults: readonly StartFault[],
 ): Pick<StepOutcome, 'text' | 'notes'> {
   const { broker, findings, joined } = examined
-  // No step handles a stray that may be of a deleted topic, or a file that Kafka does not know, so the notes name them.
-  const unusual = findings.filter(({ code, reaction }) => code === 'otherStray' || reaction === 'unrecognised')
+  // No step handles a folder that is or may be of a deleted topic, or a file that Kafka does not know, so the notes name them.
+  const unusual = findings.filter(
+    ({ code, reaction }) => code === 'otherStray' || code === 'deletedTopic' || reaction === 'unrecognised',
+  )
   // If the operator is asked about the disks next, the notes list the faults and their remedies. No step has shown them
   // yet, and a remedy may change the answer.
   const isAsked = state === null && pending.length === 0

@@ -265,7 +265,7 @@ export function orderedRemedyChanges(findings: readonly DiagnosedFault[]): Chang
 export function withDiagnosis(inspection: Inspection, { findings, start }: StartDiagnosis): Inspection {
   const unserved = new Set(
     findings.flatMap(({ code, reaction, paths }) => {
-      if (code === 'setAside') return paths
+      if (code === 'setAside' || code === 'deletedTopic') return paths
       return reaction === 'empty' ? paths.map((path) => dirname(path)) : []
     }),
   )

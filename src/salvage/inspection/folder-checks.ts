@@ -27,6 +27,7 @@ import {
   isCurrentLogWithRecords,
   isEmptyOnDisk,
   isLedByOtherBroker,
+  isOfDeletedTopic,
   isSavedToLogEnd,
   isTiered,
   mayBeAssignedToBroker,
@@ -148,7 +149,11 @@ export const REPLICA_FOLDER_CHECKS = {
     byHand: (_, facts) =>
       `If its topic was deleted, go on without this step. Otherwise move the folder out, or save its records with ${salvageCommandText(facts)}.`,
     find: faultInEachLogWhere(
-      (log, facts) => hasUnknownTopicId(log, facts) && !hasWrongTopicId(log, facts) && !isSavedToLogEnd(log, facts),
+      (log, facts) =>
+        hasUnknownTopicId(log, facts) &&
+        !hasWrongTopicId(log, facts) &&
+        !isSavedToLogEnd(log, facts) &&
+        !isLeftover(log, facts),
     ),
   },
   missingLog: {
@@ -197,15 +202,28 @@ export const REPLICA_FOLDER_CHECKS = {
       return !isReplaced && (partitionStateOfLog(log, facts) === undefined || hasOtherTopicId(log, facts))
     }),
   },
+  deletedTopic: {
+    reactions: sameReactionInAllKafkaVariants('starts'),
+    is: 'is left over from a deleted topic, and Kafka sets it aside or deletes it',
+    find: faultInEachLogWhere(isLeftover),
+  },
   setAside: {
     reactions: sameReactionInAllKafkaVariants('starts'),
     is: 'does not count as a replica of this broker, and Kafka does not serve it',
     find: (dir, facts) =>
       dir.logs
-        .filter((log) => log.role === 'current' && (!dir.isScanned || isRightlySetAside(log, facts)))
+        .filter(
+          (log) =>
+            log.role === 'current' && (!dir.isScanned || (isRightlySetAside(log, facts) && !isLeftover(log, facts))),
+        )
         .map(({ path }) => ({ path, remedy: null })),
   },
 } as const satisfies Record<string, StartCheck>
+
+/** Whether Kafka is right not to serve this log, and the metadata log proves that its topic was deleted. */
+function isLeftover(log: LogFacts, facts: BrokerFacts): boolean {
+  return log.role === 'current' && isOfDeletedTopic(log, facts) && isRightlySetAside(log, facts)
+}
 
 /** Whether Kafka is right not to serve this log, for example because it is no longer assigned to this broker. */
 function isRightlySetAside(log: LogFacts, facts: BrokerFacts): boolean {

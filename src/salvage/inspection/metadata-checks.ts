@@ -12,7 +12,7 @@ import {
   salvageCommandText,
 } from './check.js'
 import { METADATA_FOLDER, QUORUM_STATE_FILE } from './metadata-log.js'
-import { type BrokerFacts, isCurrentLogWithRecords, partitionStateOfLog } from './scene.js'
+import { type BrokerFacts, isCurrentLogWithRecords, isOfDeletedTopic, partitionStateOfLog } from './scene.js'
 import { BOOTSTRAP_CHECKPOINT_FILE, type LogDirFacts, type LogFacts, type MetadataFacts } from './start-facts.js'
 
 const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
@@ -151,6 +151,7 @@ function isMetadataLost(metadata: MetadataFacts | null, facts: BrokerFacts): boo
  */
 function hasNewerLog(facts: BrokerFacts): boolean {
   const isAhead = (log: LogFacts): boolean => {
+    if (isOfDeletedTopic(log, facts)) return false
     const state = partitionStateOfLog(log, facts)
     if (state === undefined)
       return log.offsets?.highWatermark != null || (log.topicId !== null && !facts.topicIds.has(log.topicId))

@@ -3,6 +3,7 @@ import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image
 import { MetadataReplay } from '../../kafka/cluster/controllers/replay/replay.js'
 import type { LogEnd } from '../../kafka/cluster/nodes.js'
 import { decodeMetadataRecord, decodeVoters } from '../../kafka/protocol/metadata-log/record-frame.js'
+import { RECORD_SCHEMAS } from '../../kafka/protocol/metadata-log/record-schemas.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
@@ -20,10 +21,13 @@ const SNAPSHOT = /^\d{20}-\d{10}\.checkpoint$/
 const SEGMENT = /^\d{20}\.log$/
 /** The types of KRaft's control records. */
 const [SNAPSHOT_FOOTER, VOTERS] = [4, 6]
-/** If other nodes have the metadata log too, reading stops after this many bytes. The scope `recent` has no limit. */
-const COPY_BYTES = 4 * 1024 * 1024
+/** The bytes of a batch's header and of a topic id. The no-op batches that fill an idle log are smaller. */
+const LEAST_TOPIC_BYTES = 61 + 16
+const TOPIC_RECORDS: ReadonlySet<unknown> = new Set([RECORD_SCHEMAS.Topic.apiKey, RECORD_SCHEMAS.RemoveTopic.apiKey])
 /** Maximum bytes read for one batch. It is twice KRaft's limit, and keeps a damaged length from filling the memory. */
 const MAX_BATCH_BYTES = 16 * 1024 * 1024
+
+type TopicFate = 'exists' | 'deleted'
 
 /** A node's copy of the metadata log, as Kafka would load it. */
 export interface MetadataLog {
@@ -33,10 +37,7 @@ export interface MetadataLog {
    * after a crash.
    */
   readonly damage: { readonly path: string; readonly of: 'snapshot' | 'segment' | 'end' } | null
-  /**
-   * The cluster's metadata up to the damage. Null if the `ReadScope` is `copy`, if reading stopped at `COPY_BYTES`, or
-   * if a record could not be replayed.
-   */
+  /** The cluster's metadata up to the damage. Null if the `ReadScope` is `copy`, or a record could not be replayed. */
   readonly image: MetadataImage | null
   /** The latest voters in the log or in quorum-state, if any. Only a dynamic quorum records more than their ids. */
   readonly voters:
@@ -46,15 +47,17 @@ export interface MetadataLog {
   readonly end: LogEnd | null
   /** When the last batch was written, in ms since 1970. It is 0 if no batch follows the snapshot. */
   readonly writtenAt: number
+  /** By topic id, what the files that were read say last of each topic. Null if such a record could not be decoded. */
+  readonly topics: ReadonlyMap<string, TopicFate> | null
+  /** When the first batch of the segments was written, in ms since 1970. Null if they begin at offset 0, or have none. */
+  readonly trimmedAt: number | null
 }
 
 /**
  * How much of a metadata log is read.
  * - whole: the newest snapshot and every segment. Kafka recovers all segments at each start, and truncates the log at
- *   the first bad batch, even one that is older than the snapshot. If the node turns out to know several voters,
- *   reading stops after `COPY_BYTES`.
- * - copy: the same files, but only up to `COPY_BYTES` and without building an image, since other nodes have the log
- *   too.
+ *   the first bad batch, even one that is older than the snapshot.
+ * - copy: the same files, but without building an image, since other nodes have the log too.
  * - recent: the newest snapshot and the batches after it, which is enough for `image` and `end` of `MetadataLog`.
  */
 type ReadScope = 'whole' | 'copy' | 'recent'
@@ -86,13 +89,11 @@ export async function readMetadataLog(
       segments.slice(Math.max(0, skipped)).map((name) => join(folder, name)),
       offset,
     ))
-  return { damage, image: reader.image(unclean), voters: reader.voters, end: reader.end, writtenAt: reader.writtenAt }
+  const { end, writtenAt, topics, trimmedAt } = reader
+  return { damage, image: reader.image(unclean), voters: reader.voters, end, writtenAt, topics, trimmedAt }
 }
 
-/**
- * Whether a file is a complete metadata snapshot. bootstrap.checkpoint has the same format. Reading stops after about
- * `COPY_BYTES`, so later damage in a larger file is not detected.
- */
+/** Whether a file is a complete metadata snapshot. bootstrap.checkpoint has the same format. */
 export async function isIntactMetadataSnapshot(files: Files, path: string): Promise<boolean> {
   return (await new LogReader(files, 'copy', null).snapshot(path)) === null
 }
@@ -109,6 +110,18 @@ function* leadingBatches(bytes: Buffer): Generator<RecordBatch> {
   }
 }
 
+/** The topics that a batch creates or deletes, by id. */
+function* topicFatesIn(batch: RecordBatch): Generator<readonly [string, TopicFate]> {
+  if (batch.isControl || batch.bytes.length < LEAST_TOPIC_BYTES) return
+  for (const { value } of recordsOf(batch)) {
+    // The second byte is the record's type, so other records need not be decoded.
+    if (value === null || !TOPIC_RECORDS.has(value[1])) continue
+    const record = decodeMetadataRecord(value)
+    if (record?.type === 'Topic') yield [record.data.topicId, 'exists']
+    if (record?.type === 'RemoveTopic') yield [record.data.topicId, 'deleted']
+  }
+}
+
 /** Where a batch begins in its file, and its first offset. */
 interface BatchPosition {
   readonly at: number
@@ -117,9 +130,10 @@ interface BatchPosition {
 
 class LogReader {
   #replay: MetadataReplay | null
-  #bytesRead = 0
   end: LogEnd | null = null
   writtenAt = 0
+  trimmedAt: number | null = null
+  topics: Map<string, TopicFate> | null = new Map()
 
   constructor(
     private readonly files: Files,
@@ -138,7 +152,7 @@ class LogReader {
     const tail = await this.#read(path, { at: 0, offset: 0 }, (batch) => {
       lastControl = this.#apply(batch, null)
     })
-    return tail === null || (tail === 'none' && lastControl === SNAPSHOT_FOOTER) ? null : { path, of: 'snapshot' }
+    return tail === 'none' && lastControl === SNAPSHOT_FOOTER ? null : { path, of: 'snapshot' }
   }
 
   /** @param appliedTo the offset at which the snapshot ends */
@@ -152,12 +166,12 @@ class LogReader {
       const start = (this.reach === 'recent' && (await this.#before(path, base, appliedTo))) || { at: 0, offset: base }
       const tail = await this.#read(path, start, (batch) => {
         next = batch.lastOffset + 1
+        if (path === paths[0] && base > 0) this.trimmedAt ??= batch.maxTimestamp
         if (next <= appliedTo) return
         this.end = { epoch: batch.leaderEpoch, offset: next }
         this.writtenAt = batch.maxTimestamp ?? 0
         this.#apply(batch, this.writtenAt)
       })
-      if (tail === null) return null
       if (tail !== 'none') return { path, of: tail !== 'damaged' && path === paths.at(-1) ? 'end' : 'segment' }
     }
     return null
@@ -173,22 +187,11 @@ class LogReader {
     return offset <= base ? null : DiskFile.use(this.files, path, find, PAGE_BYTES).catch(unusable)
   }
 
-  /**
-   * Passes each consecutive intact batch from `start` to `use`. Returns what follows the last of them in the file, or
-   * null if reading stopped at `COPY_BYTES`.
-   */
-  async #read(path: string, start: BatchPosition, use: (batch: RecordBatch) => void): Promise<Tail | null> {
-    const read = async (file: DiskFile): Promise<Tail | null> => {
+  /** Passes each consecutive intact batch from `start` to `use`, and returns what follows the last of them in the file. */
+  async #read(path: string, start: BatchPosition, use: (batch: RecordBatch) => void): Promise<Tail> {
+    const read = async (file: DiskFile): Promise<Tail> => {
       let { at, offset } = start
       for (let from = -1; from < at && at < file.size; ) {
-        if (
-          this.#bytesRead > COPY_BYTES &&
-          this.reach !== 'recent' &&
-          (this.reach === 'copy' || (this.voters?.length ?? 1) > 1)
-        ) {
-          this.#replay = null
-          return null
-        }
         from = at
         // The log has many small batches, as Kafka appends one every half second. Each read therefore takes at least
         // `WINDOW_BYTES`, instead of one batch.
@@ -196,18 +199,28 @@ class LogReader {
         for (const batch of leadingBatches(await file.bytes(at, length))) {
           if (batch.baseOffset !== offset) return 'damaged'
           use(batch)
+          this.#noteTopics(batch)
           at += batch.bytes.length
           offset = batch.lastOffset + 1
         }
-        this.#bytesRead += at - from
       }
       return tailFrom(file, at)
     }
     return DiskFile.use(this.files, path, read).catch((error: unknown) => unusable(error) ?? 'damaged')
   }
 
+  #noteTopics(batch: RecordBatch): void {
+    try {
+      for (const [id, fate] of topicFatesIn(batch)) this.topics?.set(id, fate)
+    } catch {
+      // A newer Kafka may have written the record, so the batch is not damaged.
+      this.topics = null
+    }
+  }
+
   /** Replays a batch, and returns the type of its last control record. `at` is its time, or null in a snapshot. */
   #apply(batch: RecordBatch, at: number | null): number | null {
+    if (this.#replay === null && !batch.isControl) return null
     let type: number | null = null
     for (const { key, value } of recordsOf(batch)) {
       if (value === null) continue

@@ -111,6 +111,28 @@ export function partitionStateOfLog(log: LogFacts, { partitions }: BrokerFacts):
   return partitions.get(partitionName(log))
 }
 
+/** How far a broker's clock may be behind the active controller's. ms */
+const CLOCK_SKEW_MS = 600_000
+
+/**
+ * Whether the log is left over from a deleted topic, as when its directory had failed at the time of the deletion.
+ *
+ * The metadata does not know such a topic, but neither does metadata that has lost its end. Two things tell them apart.
+ * The node's metadata log may still have the record of the deletion. If retention has removed that record, the folder
+ * is older than the log's first batch, while a topic that was lost with the log's end is newer than its last batch.
+ * Example: the log reaches from May 3 to May 10. An unknown topic of May 1 was deleted, and one of May 11 was lost.
+ */
+export function isOfDeletedTopic(log: LogFacts, facts: BrokerFacts): boolean {
+  const { topicId, createdAt } = log
+  const { topics = null, trimmedAt = null, damage = null } = facts.metadataDir?.metadata ?? {}
+  if (topics === null || topicId === null || facts.topicIds.has(topicId)) return false
+  if (topics.has(topicId)) return topics.get(topicId) === 'deleted'
+  if (!facts.hasAllPartitions || (damage !== null && damage.of !== 'end')) return false
+  // If the partition exists, an unknown id may be damage, and the folder's age proves nothing.
+  if (facts.partitions.has(partitionName(log))) return false
+  return createdAt !== null && trimmedAt !== null && createdAt + CLOCK_SKEW_MS < trimmedAt
+}
+
 /** Lists the folders of this log's partition in all directories, except -stray, -future and -delete folders. */
 export function currentLogsOfPartition(log: LogFacts, { current }: BrokerFacts): readonly LogFacts[] {
   return current.get(partitionName(log)) ?? []

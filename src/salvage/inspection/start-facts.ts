@@ -50,6 +50,8 @@ interface FolderFacts {
   readonly path: string
   /** The contents of partition.metadata: null if the file is missing, and undefined if it cannot be read. */
   readonly idText: string | null | undefined
+  /** When partition.metadata was written, which Kafka does once. In ms since 1970, or null if the file is missing. */
+  readonly createdAt: number | null
   readonly epochsFile: CheckpointState | 'missing'
   /**
    * The first offset in leader-epoch-checkpoint, which Kafka raises with the log start. Null if the file is not sound,
@@ -245,6 +247,7 @@ async function readFolder(
 ): Promise<FolderFacts> {
   const sizes = new Map(entries.map(({ name, info }) => [name, info.size]))
   const sizeOf = (name: string): number | undefined => sizes.get(name)
+  const idFile = entries.find(({ name }) => name === TOPIC_ID_FILE)
   const plainId = partitionMetadataText(known?.topicId ?? '')
   const isIdKnown = known?.topicId != null && sizeOf(TOPIC_ID_FILE) === plainId.length
   const areEpochsKnown = known !== null && (sizeOf(EPOCH_CHECKPOINT) ?? 0) > 0
@@ -275,6 +278,7 @@ async function readFolder(
   return {
     path,
     idText: isIdKnown ? plainId : await textIn(files, entries, TOPIC_ID_FILE),
+    createdAt: idFile === undefined ? null : idFile.info.modifiedAt * 1000,
     epochsFile,
     firstEpochStart: firstStart === undefined ? null : Number(firstStart),
     hasSegment: entries.some(({ name }) => name.endsWith('.log')),

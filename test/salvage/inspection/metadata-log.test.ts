@@ -1,0 +1,73 @@
+import { utimesSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { encodeMetadataRecord, metadataRecord } from '../../../src/kafka/protocol/metadata-log/record-frame.js'
+import { batchAt } from '../../hosts/metadata-log.js'
+import { type DiskFiles, fileAt } from '../log-dir/made-disk.js'
+import { type Case, judged, logFiles, OTHER_ID } from './judged-disk.js'
+
+const FOLDER = '__cluster_metadata-0'
+const SNAPSHOT = `${FOLDER}/${'100'.padStart(20, '0')}-0000000001.checkpoint`
+const SNAPSHOT_FOOTER = 4
+const DAY_MS = 86_400_000
+const NO_OP = Buffer.from([1, 20, 0, 0])
+const VOTER = { isController: true, voters: 3 }
+
+/** One batch for each record, all written on day 10. */
+const batches = (base: number, values: readonly Buffer[]): Buffer =>
+  Buffer.concat(values.map((value, index) => batchAt(base + index, value, undefined, 10 * DAY_MS)))
+const segment = (base: number, ...values: Buffer[]) => ({ [fileAt(base, '.log', FOLDER)]: batches(base, values) })
+const snapshot = (...values: Buffer[]): Buffer =>
+  Buffer.concat([batches(0, values), batchAt(values.length, Buffer.alloc(3), SNAPSHOT_FOOTER)])
+
+describe('a metadata file of 7 MB', () => {
+  const large = snapshot(...Array<Buffer>(14).fill(Buffer.concat([NO_OP, Buffer.alloc(500_000, 1)])))
+  const damaged = Buffer.from(large).fill(0, 6_900_000, 6_900_512)
+
+  test.each([
+    [SNAPSHOT, {}, 'metadataSnapshot'],
+    [SNAPSHOT, VOTER, 'metadataSnapshot'],
+    [fileAt(0, '.log', FOLDER), VOTER, 'metadataSnapshot'],
+    ['bootstrap.checkpoint', VOTER, 'metadataFile'],
+  ])('is checked to its end: %s, %j', async (file, config, code) => {
+    const judgedWith = (bytes: Buffer) => judged({ a: { ...segment(0, NO_OP), [file]: bytes }, config })
+    expect(await judgedWith(large)).toMatchObject({ start: 'starts', findings: [] })
+    expect(await judgedWith(damaged)).toMatchObject({ start: 'unknown', findings: [{ code }] })
+  })
+})
+
+describe('the folder of a topic that the voters do not know', () => {
+  const created = encodeMetadataRecord(metadataRecord('Topic', { name: 'old', topicId: OTHER_ID }))
+  const removed = encodeMetadataRecord(metadataRecord('RemoveTopic', { topicId: OTHER_ID }))
+  const trimmed = { [SNAPSHOT]: snapshot(), ...segment(100, NO_OP) }
+
+  async function codesOf(a: DiskFiles, createdOnDay: number, more: Case = {}): Promise<string[]> {
+    const at = new Date(createdOnDay * DAY_MS)
+    const prepare = (_: string, b: string) => utimesSync(join(b, 'old-0/partition.metadata'), at, at)
+    const b = logFiles('old-0', OTHER_ID)
+    const { findings, logs } = await judged({ a, b, prepare, config: VOTER, expected: { ranToTheEnd: true }, ...more })
+    expect(logs.find(({ topic }) => topic === 'old')?.served).not.toBe(true)
+    return findings.map(({ code }) => code)
+  }
+
+  test.each([
+    ['the log has its deletion', segment(0, created, removed), 10],
+    ['its deletion is before the snapshot', { [SNAPSHOT]: snapshot(), ...segment(99, removed, NO_OP) }, 10],
+    ['it is older than the trimmed log', trimmed, 9],
+  ])('is named as a leftover if %s', async (_, files, day) => {
+    for (const line of ['kraft', 'earlyKraft'] as const) {
+      expect(await codesOf(files, day, { line })).toEqual(['deletedTopic'])
+    }
+  })
+
+  test.each([
+    ['it is newer than the log', trimmed, 11],
+    ['only a wrong clock may make it older', trimmed, 9.999],
+    ['the metadata was formatted again', segment(0, NO_OP), 9],
+    ['the copy on this node still has the topic', { ...trimmed, [SNAPSHOT]: snapshot(created) }, 9],
+    ['the snapshot is damaged', { ...trimmed, [SNAPSHOT]: 'x' }, 9],
+    ['a topic record is of a newer Kafka', { ...trimmed, [SNAPSHOT]: snapshot(Buffer.from(created).fill(9, 2, 3)) }, 9],
+  ])('shows that metadata is lost if %s', async (_, files, day) => {
+    expect(await codesOf(files, day)).toContain('metadataLost')
+  })
+})
