@@ -31,6 +31,8 @@ export interface DiskLog {
   readonly matters: boolean
   /** `log` is what the disk still shows of a damaged log. */
   readonly isDamaged?: true
+  /** Its broker was killed, and a part of the log was not checked for damage, at which a start would truncate it. */
+  readonly isPartlyChecked?: true
   /** What can be saved from the disk, where the broker would load less. */
   readonly salvageable?: ReplicaLog
   /** The broker would find nothing to load, and create an empty log. */

@@ -79,6 +79,7 @@ const seenLog = z.object({
   isGrowing: flag,
   hasShrunk: flag,
   isDamaged: flag,
+  isPartlyChecked: flag,
   salvageable: log.exactOptional(),
 } satisfies Fields<SeenLog>)
 

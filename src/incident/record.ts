@@ -181,6 +181,8 @@ export interface SeenLog {
   readonly hasShrunk?: true
   /** Its disk shows damage: the log may have held more, and a broker that loads it may keep less. */
   readonly isDamaged?: true
+  /** Its broker was killed, and a part of the log was not checked for damage, at which a start would truncate it. */
+  readonly isPartlyChecked?: true
   /** What can be saved from its disk, where a starting broker loads less: a stray, or batches behind damage. */
   readonly salvageable?: ReplicaLog
 }

@@ -35,6 +35,7 @@ import { buildWorldInSlices, type LazyWorld, worldOf } from './world.js'
 /** A forecast may have this many steps per broker, plus `OTHER_STEPS`. A longer one is looping, and is stopped there. */
 const STEPS_PER_BROKER = 10
 const OTHER_STEPS = 30
+const FORECAST_CAP = 'The forecast has reached its limit here, so later steps and their losses are not shown.'
 
 /** The steps from the present state to a healthy cluster. Yields where a caller can pause. */
 export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvice> {
@@ -63,6 +64,8 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
     }
     if (proposals.some(({ action }) => endsForecast(world, action))) break
   }
+  const last = steps.length < most ? undefined : steps.pop()
+  if (last !== undefined) steps.push({ ...last, reason: `${last.reason} ${FORECAST_CAP}` })
   return { done, steps: withEarlyQuestions(steps, new Set([...lazyWorld.world.settled, ...usedIds])) }
 }
 
@@ -156,12 +159,14 @@ function idWithoutNumber(action: Action): string {
 function stepOf(proposed: ProposedStep, id: string, state: Step['state'], hasFailed: boolean): Step {
   const { action, accept = [] } = proposed
   const { kind } = action
+  const { title, reason } = stepTitleAndReason(proposed, state)
   const isRepair = kind === 'stop' && action.cause === 'repair'
   return {
     id,
     kind,
     state,
-    ...stepTitleAndReason(proposed, state),
+    title,
+    reason: proposed.reachedCap === undefined ? reason : `${reason} ${proposed.reachedCap}`,
     broker: brokerOfAction(action) ?? (kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : null),
     partitions: proposed.partitions,
     action,

@@ -230,6 +230,8 @@ export interface ProposedStep {
   readonly action: Action
   readonly partitions: readonly TopicPartition[]
   readonly accept?: readonly StepRiskCode[]
+  /** A sentence that ends the reason, if one of the program's caps has shaped this step. */
+  readonly reachedCap?: string | undefined
 }
 
 /** A step that is still to be done. Those after the first are a forecast: each answer and each start can change them. */
