@@ -94,7 +94,9 @@ const watched = z.object({
   givenUp: ranges,
   produced: ranges,
   producedRecords: z.int().min(0),
-  leftWrong: z.object({ withheld: z.int().min(0), overwritten: z.int().min(0) }).exactOptional(),
+  leftWrong: z
+    .object({ withheld: z.int().min(0), overwritten: z.int().min(0), maybeOverwritten: z.int().min(0).exactOptional() })
+    .exactOptional(),
   unknownOn: ids,
   lostOn: ids.exactOptional(),
   lost: z.object({ at: date, leaderEpoch: z.int(), brokers: ids }).exactOptional(),

@@ -97,7 +97,7 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
           event.partitions,
           ({ leftWrong: _, ...watched }, { ranges, records = 0, leftWrong }) => ({
             ...watched,
-            ...(leftWrong !== undefined && leftWrong.withheld + leftWrong.overwritten > 0 && { leftWrong }),
+            ...(leftWrong !== undefined && Object.values(leftWrong).some((offsets) => offsets > 0) && { leftWrong }),
             produced: mergeRanges([...watched.produced, ...ranges]),
             producedRecords: Math.max(watched.producedRecords, records),
           }),
