@@ -14,7 +14,7 @@ import { missingFrom, shapeOf, valueAt, withoutAdvice } from './shape.js'
 import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
 import { replayWrite } from './writes.js'
 
-const RELEASES = ['22750e41', 'a1a74a9f', '8fdefc8a', '456514c2']
+const RELEASES = ['22750e41', 'a1a74a9f', '8fdefc8a', '456514c2', '457d897e']
 const FOLDER = new URL('releases/', import.meta.url)
 
 /** `simulate` needs a process to send a signal to; everything else is quicker in this one. */
