@@ -1,14 +1,15 @@
 import { missingFrom, rangesOf } from '../incident/observe-partitions.js'
 import { hasHadLeaderSince } from '../incident/total-losses.js'
+import { mayBeAheadOfLeader } from '../incident/unknown-losses.js'
 import { PartitionMap } from '../kafka/cluster/partition-map.js'
-import { hasRole, INTERNAL_TOPICS, knownLeader, lastLeader, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { INTERNAL_TOPICS, knownLeader, lastLeader, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { distinctOffsets, lossOf } from '../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { NONE } from '../lib/shared-lists.js'
 import { type Assessment, assessing } from './assessment.js'
+import { recordsAtStakeOn } from './steps/at-stake.js'
 import { committedRanges, isInIsrOrElr } from './steps/cost.js'
-import { rangesTruncatedOnReturn } from './steps/findings.js'
 import { worldAfter } from './steps/forecast.js'
 import { type Partition, type Replica, replicaOnBroker, seemsUnwritten } from './steps/partition.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from './steps/step.js'
@@ -40,6 +41,8 @@ export interface PartitionEffect extends TopicPartition, Amounts {
   readonly unknownOn: readonly number[]
   /** Those of them whose data is lost, so that no reading can settle it. */
   readonly lostOn: readonly number[]
+  /** Those of them whose log was read, and has lost its end. */
+  readonly tornOn: readonly number[]
   /** It begins again without its records, and they are not all saved. */
   readonly isLostEntirely: boolean
 }
@@ -52,6 +55,10 @@ export interface Totals extends Amounts {
   readonly unknown: readonly TopicPartition[]
   readonly unknownOn: readonly number[]
   readonly lostOn: readonly number[]
+  readonly tornOn: readonly number[]
+  /** Further partitions that a start can truncate unread, although nothing shows that it will, and the brokers of those logs. */
+  readonly unread: readonly TopicPartition[]
+  readonly unreadOn: readonly number[]
 }
 
 export interface ForecastStep {
@@ -101,7 +108,7 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
       return isRepeated ? [] : effect
     })
     effects.sort(worstFirst)
-    const totals = totalsOf(effects)
+    const totals = totalsOf([{ step, effects }])
     const isImplied = (code: StepRiskCode): boolean => code === 'committedLoss' && totals.committed > 0
     const risks = STEP_RISK_CODES.filter((code) => step.accept.includes(code) || isImplied(code))
     steps.push({ step, effects, totals, risks, replays: step.kind === 'produce' ? ledgers.replays() : NONE })
@@ -109,7 +116,7 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
     world = next
     yield
   }
-  return { assessment, steps, totals: totalsOf(steps.flatMap(({ effects }) => effects)) }
+  return { assessment, steps, totals: totalsOf(steps) }
 }
 
 /**
@@ -185,8 +192,8 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
         const started = replicaOnBroker(before.replicas, action.broker)
         if (started?.access !== 'away' || typeof leader !== 'number') return null
         if (before.state.leader === null) return takeover(before, replicaOnBroker(before.replicas, leader))
-        const truncated = rangesTruncatedOnReturn(before, started)
-        const unknownOn = started.isOwed ? [started.broker] : NONE
+        const { known: truncated, unread } = recordsAtStakeOn(world, before, started)
+        const unknownOn = unread === 'mayHoldMore' ? [started.broker] : NONE
         return truncated.length + unknownOn.length === 0 ? null : { ...kept, truncated, unknownOn }
       }
       case 'recreate': {
@@ -228,21 +235,18 @@ function takeover(before: Partition, leader: Replica | null): Change {
   // A broker that was killed may have lost records that it had not flushed, whatever its role.
   const isFlushed = leader?.access === 'live' || leader?.isFlushed === true
   const hasCommitted = leader !== null && isInIsrOrElr(leader.broker, state) && isFlushed && !leader.isSuspect
-  // A leader with all committed records can lack only what the last leader took without acknowledging it.
-  const isRival = ({ broker }: Replica): boolean =>
-    !hasCommitted || (last === null ? hasRole(broker, state) : broker === last)
   const isUnread = (replica: Replica): boolean =>
     replica.held === null ||
     replica.mayHaveGrown ||
     replica.fate === 'unsure' ||
     (replica.broker === last && isEmptied(replica)) ||
-    (replica.source === 'disk' ? !replica.isExact : replica.isSuspect && replica.broker === last)
+    (replica.source !== 'disk' && replica.isSuspect && replica.broker === last)
   const isWhole = (replica: Replica): boolean =>
     replica.broker === last && !replica.isSuspect && (replica.log !== null || replica.isFlushed)
   const isUnknown = (replica: Replica): boolean =>
     replica === leader
       ? !isWhole(replica) && (replica.isSuspect || (replica.log === null && replicas.length > 1))
-      : (isRival(replica) && isUnread(replica)) ||
+      : (mayBeAheadOfLeader(replica.broker, state, hasCommitted) && isUnread(replica)) ||
         losses.some(({ broker, offsets }) => broker === replica.broker && offsets === null)
   const truncated = losses.flatMap(({ ranges }) => ranges)
   return {
@@ -250,7 +254,9 @@ function takeover(before: Partition, leader: Replica | null): Change {
     leader: leader?.broker ?? null,
     recovers: true,
     truncated,
-    unknownOn: replicas.filter(isUnknown).map(({ broker }) => broker),
+    unknownOn: replicas
+      .filter((replica) => (replica.tear === null ? isUnknown(replica) : replica.tear === 'unknownLoss'))
+      .map(({ broker }) => broker),
     beginsAgain:
       log !== null &&
       isEmptyLog(log) &&
@@ -284,6 +290,7 @@ function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
     lost,
     unknownOn,
     lostOn: unknownOn.filter((broker) => isEmptied(replicaOnBroker(replicas, broker))),
+    tornOn: unknownOn.filter((broker) => replicaOnBroker(replicas, broker)?.tear === 'unknownLoss'),
     isLostEntirely: change.beginsAgain && (all === 0 ? !isSameLoss : lost > 0),
   }
 }
@@ -301,7 +308,8 @@ export function worstFirst(a: PartitionEffect, b: PartitionEffect): number {
   )
 }
 
-function totalsOf(effects: readonly PartitionEffect[]): Totals {
+function totalsOf(steps: readonly Pick<ForecastStep, 'step' | 'effects'>[]): Totals {
+  const effects = steps.flatMap((forecast) => forecast.effects)
   const sum = (key: keyof Amounts): number => effects.reduce((total, effect) => total + effect[key], 0)
   const partitions = (has: (effect: PartitionEffect) => boolean): TopicPartition[] => {
     const seen = new PartitionMap<true>()
@@ -312,7 +320,7 @@ function totalsOf(effects: readonly PartitionEffect[]): Totals {
     })
   }
   const isUnknown = ({ unknownOn, isLostEntirely }: PartitionEffect): boolean => unknownOn.length > 0 && !isLostEntirely
-  const brokers = (key: 'unknownOn' | 'lostOn'): number[] =>
+  const brokers = (key: 'unknownOn' | 'lostOn' | 'tornOn'): number[] =>
     [...new Set(effects.filter(isUnknown).flatMap((effect) => effect[key]))].sort((a, b) => a - b)
   return {
     truncated: sum('truncated'),
@@ -327,5 +335,29 @@ function totalsOf(effects: readonly PartitionEffect[]): Totals {
     unknown: partitions(isUnknown),
     unknownOn: brokers('unknownOn'),
     lostOn: brokers('lostOn'),
+    tornOn: brokers('tornOn'),
+    ...unreadAtStarts(
+      steps.map(({ step }) => step),
+      partitions(isUnknown),
+    ),
   }
+}
+
+function unreadAtStarts(
+  steps: readonly Step[],
+  unknown: readonly TopicPartition[],
+): Pick<Totals, 'unread' | 'unreadOn'> {
+  const listedAs = new PartitionMap<'unknown' | 'unread'>()
+  for (const partition of unknown) listedAs.set(partition, 'unknown')
+  const unread: TopicPartition[] = []
+  const brokers = new Set<number>()
+  for (const { action } of steps) {
+    if (action.kind !== 'start') continue
+    for (const partition of action.unread.filter((one) => listedAs.get(one) !== 'unknown')) {
+      if (listedAs.get(partition) === undefined) unread.push(partition)
+      listedAs.set(partition, 'unread')
+      brokers.add(action.broker)
+    }
+  }
+  return { unread, unreadOn: [...brokers].sort((a, b) => a - b) }
 }

@@ -34,20 +34,33 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
     const isRefilled = seen !== undefined && isSurelyEmptied(seen) && !hasRecordsBeforeEpoch(seen.leaderEpoch, log)
     return !isRefilled && dirsOfTarget(progress, broker) === null
   }
-  const partitions = changed(progress, kept, (watched, { state, log, isDamaged, salvageable, isRecreated }) => {
-    // If a follower's folder of an offline partition is gone, that adds no unknown loss. Whatever it held, the last
-    // leader held too.
-    if (log === null && isRecreated && state.leader === null && (lastLeader(state) ?? broker) !== broker) return watched
-    if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
-    const others = watched.logs.filter((seen) => seen.log.broker !== broker)
-    const flags = { ...(isDamaged ? { isDamaged } : {}), ...(salvageable ? { salvageable } : {}) }
-    return {
-      ...(isOriginal(state, log) ? withoutUnknownLossOnBroker(watched, broker, progress) : watched),
-      state: watched.state ?? state,
-      logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk', ...flags }],
-      held: mergeRanges([...watched.held, ...rangesOf(salvageable ?? log)]),
-    }
-  })
+  const partitions = changed(
+    progress,
+    kept,
+    (watched, { state, log, isDamaged, salvageable, formerEnd, isRecreated }) => {
+      // If a follower's folder of an offline partition is gone, that adds no unknown loss. Whatever it held, the last
+      // leader held too.
+      if (log === null && isRecreated && state.leader === null && (lastLeader(state) ?? broker) !== broker)
+        return watched
+      if (log === null) return { ...watched, unknownOn: [...new Set([...watched.unknownOn, broker])] }
+      const others = watched.logs.filter((seen) => seen.log.broker !== broker)
+      // No other replica can vouch for the torn end of a log that an election has passed over.
+      const isPassedOver =
+        watched.unknownOn.includes(broker) &&
+        !watched.logs.some((seen) => seen.log.broker === broker && seen.formerEnd !== undefined)
+      const flags = {
+        ...(isDamaged ? { isDamaged } : {}),
+        ...(salvageable ? { salvageable } : {}),
+        ...(formerEnd === undefined || isPassedOver ? {} : { formerEnd }),
+      }
+      return {
+        ...(isOriginal(state, log) ? withoutUnknownLossOnBroker(watched, broker, progress) : watched),
+        state: watched.state ?? state,
+        logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk', ...flags }],
+        held: mergeRanges([...watched.held, ...rangesOf(salvageable ?? log)]),
+      }
+    },
+  )
   const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
   const remembered = { ...withLogsMarkedRead(incident, broker, whole), seenEmpty: seenEmptyAfter(incident, event) }
   const found = new Set(whole.map(partitionName))
@@ -68,9 +81,10 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
     progress: {
       ...progress,
       partitions,
-      disks: withDiskUpdated(progress, broker, ({ stop: _, isFlushed: __, absent: ___, ...disk }) => ({
+      disks: withDiskUpdated(progress, broker, ({ stop: _, isFlushed: __, absent: ___, compared = [], ...disk }) => ({
         ...disk,
         ...marks,
+        ...(!isAllRead && { compared: [...new Set([...compared, ...found])] }),
         readAt: event.at,
         read: [...new Set([...disk.read, ...mounts])],
       })),
@@ -123,7 +137,7 @@ function seenEmptyAfter(
 }
 
 /** Lets the steps ask for a mount again: an inspection may change the mind of an operator who gave no path. */
-function withMountUnasked(remembered: Incident['remembered'], broker: number): Incident['remembered'] {
+export function withMountUnasked(remembered: Incident['remembered'], broker: number): Incident['remembered'] {
   const declarations = remembered.declarations?.map((fact) => {
     const { mountAsked: _, ...unasked } = fact
     return fact.broker === broker ? unasked : fact

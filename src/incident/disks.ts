@@ -5,7 +5,7 @@ import { hostPath, parseHostPath } from '../lib/files/host-path.js'
 import { dirsOfTarget } from './copies.js'
 import { type Declaration, type DiskState, declarationAppliesToNextStart } from './detectors/declarations.js'
 import { isSurelyEmptied, seenEmptyLogLookup } from './detectors/seen-empty.js'
-import type { Incident, SeenLog } from './record.js'
+import { hasGivenUpLogs, type Incident, type SeenLog } from './record.js'
 
 /**
  * What becomes of the records of an unavailable replica.
@@ -38,8 +38,12 @@ export interface BrokerDisks {
   readonly failedDirs: readonly string[]
   readonly mounts: readonly string[]
   readonly unreadMounts: readonly string[]
-  /** Whether the operator has given up the records that only this broker's disks hold. */
-  readonly isGivenUp: boolean
+  /** Whether the operator has confirmed a step that gives up logs of this broker. */
+  readonly hasGivenUp: boolean
+  /** Whether the operator has given up what only this broker holds of the partition. */
+  isGivenUp(partition: TopicPartition): boolean
+  /** Whether the replica's log was not read since it became unavailable, and is not known to have followed its leader. */
+  isUnread(partition: TopicPartition): boolean
   /** Whether the replica was online until a step stopped the broker, and so had followed its leader. */
   wasOnline(partition: TopicPartition): boolean
   /** What becomes of a replica's records. `seen` is its log as last read, which shows its directory. */
@@ -109,6 +113,10 @@ function disksOf(
     const dir = seen?.log.logEndOffset === 0 ? null : hostDirOf(seen)
     return dir !== null && mounts.includes(hostPath(broker, dir)) && !absent.has(partitionName(partition))
   }
+  const [givenUp, compared] = [new Set(handled?.givenUp), new Set(handled?.compared)]
+  const isAnyUnread = progress.unreadBrokers.includes(broker)
+  const wasOnline = (partition: TopicPartition): boolean =>
+    whole?.by === 'stop' && ![...failed.values()].some((held) => isAmong(held, partition))
   return {
     pending,
     returns: whole === undefined || whole.disks === 'intact' || whole.disks === 'emptied',
@@ -119,9 +127,10 @@ function disksOf(
     failedDirs: [...failed.keys()],
     mounts,
     unreadMounts: mounts.filter((path) => handled?.read.includes(path) !== true),
-    isGivenUp: handled?.isGivenUp === true,
-    wasOnline: (partition) =>
-      whole?.by === 'stop' && ![...failed.values()].some((held) => held.has(partitionName(partition))),
+    hasGivenUp: handled !== undefined && hasGivenUpLogs(handled),
+    isGivenUp: (partition) => handled?.isGivenUp === true || isAmong(givenUp, partition),
+    isUnread: (partition) => isAnyUnread && !isAmong(compared, partition) && !wasOnline(partition),
+    wasOnline,
     fateOf(partition, seen) {
       const fate = isWhollyChanged ? FATES[whole.disks] : fateInDirectory(partition, seen)
       if (fate === 'lost' && isStillOnDisk(partition, seen)) return 'readable'
@@ -131,6 +140,10 @@ function disksOf(
       return fate === 'kept' && isDisputed ? 'unsure' : fate
     },
   }
+}
+
+function isAmong(names: ReadonlySet<string>, partition: TopicPartition): boolean {
+  return names.size > 0 && names.has(partitionName(partition))
 }
 
 /** The log directory of a log that was read on its broker's host, or null if it was read in another way. */

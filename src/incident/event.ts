@@ -35,6 +35,8 @@ export interface DiskLog {
   readonly isPartlyChecked?: true
   /** What can be saved from the disk, where the broker would load less. */
   readonly salvageable?: ReplicaLog
+  /** As in `SeenLog`. */
+  readonly formerEnd?: number
   /** The broker would find nothing to load, and create an empty log. */
   readonly isRecreated?: true
 }
@@ -103,14 +105,18 @@ export type IncidentEvent = { readonly at: Date } & (
       /** Some replica of the broker was not found, or could not be compared with the cluster. */
       readonly isPartial?: boolean
       /** How the broker stopped, and what later shows that it has run since. */
-      readonly marks?: Pick<HandledDisk, 'inspectedAt' | 'brokerEpoch' | 'stop' | 'isFlushed' | 'absent'>
+      readonly marks?: Pick<
+        HandledDisk,
+        'inspectedAt' | 'brokerEpoch' | 'stop' | 'isFlushed' | 'absent' | 'isProvisional'
+      >
     }
   /** The disk's share of these partitions was saved by `salvage take --log-dir`. */
   | { readonly type: 'diskSaved'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
   | ({ readonly type: 'hostRead' } & HostRead)
   /** The broker's disks were changed, so no look at its host holds. */
   | { readonly type: 'hostChanged'; readonly broker: number }
-  | { readonly type: 'diskGivenUp'; readonly broker: number }
+  | { readonly type: 'diskGivenUp'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
+  | { readonly type: 'givingUpTakenBack' }
   | { readonly type: 'copyNamed'; readonly target: Omit<CopyTarget, 'phase'> }
   /** Recorded before a copy, or its undo, changes these logs of a stopped broker. */
   | {

@@ -68,6 +68,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
         ...(readTime(theirs) > readTime(ours) ? theirs : ours),
         read: unite(ours.read, theirs.read),
         isGivenUp: ours.isGivenUp || theirs.isGivenUp,
+        ...((ours.givenUp ?? theirs.givenUp) && { givenUp: unite(ours.givenUp ?? [], theirs.givenUp ?? []) }),
       }),
     ),
     unreadBrokers: stillUnread(local.unreadBrokers, imported.unreadBrokers).sort((a, b) => a - b),
@@ -114,8 +115,8 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
   if (ourId !== null && theirId !== null && ourId !== theirId) return local
   const epochsAhead = (imported.state?.leaderEpoch ?? -1) - (local.state?.leaderEpoch ?? -1)
   const later = epochsAhead > 0 ? imported : local
-  const united = (key: 'held' | 'cut' | 'givenUp' | 'produced'): WatchedPartition['held'] =>
-    mergeRanges([...local[key], ...imported[key]])
+  const united = (key: 'held' | 'cut' | 'givenUp' | 'writtenOff' | 'produced'): WatchedPartition['held'] =>
+    mergeRanges([...(local[key] ?? []), ...(imported[key] ?? [])])
   const lost = later.lost ?? local.lost ?? imported.lost
   return {
     ...later,
@@ -129,6 +130,7 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
     held: united('held'),
     cut: united('cut'),
     givenUp: united('givenUp'),
+    ...((local.writtenOff ?? imported.writtenOff) && { writtenOff: united('writtenOff') }),
     saved: unionBy(
       local.saved,
       imported.saved,

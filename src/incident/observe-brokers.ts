@@ -14,7 +14,15 @@ import type { Declaration } from './detectors/declarations.js'
 import { groupBrokersByDeclaration } from './detectors/declarations.js'
 import { hasNoQuorum, observeNodes, startedVoters } from './observe-nodes.js'
 import type { Reading } from './reading.js'
-import { type FailedDir, type Incident, isSameDir, isUntruncated, type Progress, type TimelineEntry } from './record.js'
+import {
+  type FailedDir,
+  type HandledDisk,
+  type Incident,
+  isSameDir,
+  isUntruncated,
+  type Progress,
+  type TimelineEntry,
+} from './record.js'
 
 /** A broker that stops within this time after a step asked for it was stopped for that step. ms */
 const ASKED_FOR_MS = 3_600_000
@@ -62,7 +70,9 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
     .filter(({ broker, phase }) => phase === 'down' && states.get(broker) === 'up')
     .map(({ broker }) => broker)
   const isUnavailable = (broker: number): boolean => states.get(broker) !== 'up' || isFailed(broker, null)
-  const disks = progress.disks.filter(({ broker }) => isUnavailable(broker))
+  const disks = progress.disks
+    .filter(({ broker }) => isUnavailable(broker))
+    .map((disk) => (reading.isLive ? toReadAgain(disk) : disk))
   const newlyFailed = failedDirs.filter((dir) => !progress.failedDirs.some((known) => isSameDir(known, dir)))
   const entries: TimelineEntry[] = [
     ...(finished === null ? [] : [{ at, text: finished.title, step: { ...finished, result: 'done' as const } }]),
@@ -94,6 +104,10 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
       timeline: entries.length === 0 ? progress.timeline : [...progress.timeline, ...entries],
     },
   }
+}
+
+function toReadAgain({ isProvisional, ...disk }: HandledDisk): HandledDisk {
+  return isProvisional ? { ...disk, read: [] } : disk
 }
 
 /** The offline partitions that the broker led last; null while the metadata does not show them. */

@@ -20,6 +20,7 @@ import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partitio
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
 import type { Reading } from './reading.js'
 import type { Incident, SeenLog, WatchedPartition } from './record.js'
+import { brokersWithHarmlessTears } from './torn-logs.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
 import { emptiedLeaders, isUnwritten, type Knowledge, knowledgeOf, passedOver } from './unknown-losses.js'
 
@@ -92,10 +93,16 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
         ? kept
         : { ...kept, unknownOn: [...new Set(unknown)].sort((a, b) => a - b) }
     const { lost: _, isUnwritten: __, lostOn: ___, ...read } = withLogs(noted, state, evidence, knowledge)
-    const lostOn = read.unknownOn.filter((broker) => hasLostDisk(broker, kept, state, knowledge))
+    const harmless: readonly number[] =
+      read.unknownOn.length === 0 ? NONE : brokersWithHarmlessTears(read, state, reading.snapshot.controllers?.history)
+    const unknownOn = orNone(read.unknownOn.filter((broker) => !harmless.includes(broker)))
+    const writtenOff = writtenOffIn(kept, state, knowledge)
+    const lostOn = unknownOn.filter((broker) => hasLostDisk(broker, kept, state, knowledge))
     const lost = totalLossOf(kept, state, evidence, knowledge, reading.snapshot.readAt)
     const after: WatchedPartition = {
       ...read,
+      unknownOn,
+      ...(writtenOff.length > 0 && { writtenOff }),
       ...(lost && { lost }),
       ...(lostOn.length > 0 && { lostOn }),
       ...(unwritten && unknown.length === 0 && { isUnwritten: true }),
@@ -118,12 +125,32 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const seen = watched.get(partitionName(log))?.logs.find((known) => known.log.broker === broker)
     const fate = disks.fateOf(log, seen)
     // What a known log holds is tracked offset by offset, and needs no entry here.
-    return disks.isGivenUp || (fate !== 'unsure' && isExact(seen, log.leaderEpoch))
+    return disks.isGivenUp(log) || (fate !== 'unsure' && isExact(seen, log.leaderEpoch))
   })
   return {
     remembered: withWipedPartitions({ ...remembered, unreadDisks }, wiped, unused),
     progress: { ...progress, partitions: [...watched.values()].sort(byTopicPartition) },
   }
+}
+
+/** Whether the operator has given the log up, and its disk has not appeared since. */
+function isGivenUp(seen: SeenLog | undefined, state: PartitionState, { disks }: Knowledge): boolean {
+  if (seen === undefined) return false
+  const disk = disks(seen.log.broker)
+  return disk.isGivenUp(state) && !(seen.source === 'disk' && disk.mounts.length > 0)
+}
+
+/** Adds the offsets of the logs that are now given up or declared lost, because those decisions end with the outage. */
+function writtenOffIn(
+  { logs, writtenOff = NONE }: WatchedPartition,
+  state: PartitionState,
+  knowledge: Knowledge,
+): readonly LostRange[] {
+  const gone = logs.filter(
+    (seen) => isGivenUp(seen, state, knowledge) || knowledge.disks(seen.log.broker).fateOf(state, seen) === 'lost',
+  )
+  if (gone.length === 0) return writtenOff
+  return mergeRanges(writtenOff.concat(...gone.map(({ log, salvageable }) => rangesOf(salvageable ?? log))))
 }
 
 /** Whether the broker's log went with its disk. That stays known until the operator declares something else. */
@@ -148,6 +175,7 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
     sameLists(before.logs, after.logs, isSameSeen) &&
     sameLists(before.held, after.held, isSameRange) &&
     sameLists(before.cut, after.cut, isSameRange) &&
+    sameLists(before.writtenOff ?? NONE, after.writtenOff ?? NONE, isSameRange) &&
     sameLists(before.produced, after.produced, isSameRange) &&
     sameLists(before.unknownOn, after.unknownOn, Object.is) &&
     sameLists(before.lostOn ?? NONE, after.lostOn ?? NONE, Object.is) &&
@@ -205,7 +233,7 @@ function withLogs(
     const before = earlier(broker)
     const log = read.find((candidate) => candidate.broker === broker)
     // A log that is given up will be cut to its leader's, which is then no sign of a loss on that broker.
-    if (log === undefined) return state.leader !== null && knowledge.disks(broker).isGivenUp ? undefined : before
+    if (log === undefined) return state.leader !== null && isGivenUp(before, state, knowledge) ? undefined : before
 
     const grew = before?.leaderEpoch === state.leaderEpoch && log.logEndOffset > before.log.logEndOffset
     const isGrowing =

@@ -65,9 +65,8 @@ export function withoutOutdatedDiskReads(before: Incident, after: Incident, read
     progress: {
       ...progress,
       partitions,
-      disks: progress.disks
-        .filter(({ broker, isGivenUp }) => isGivenUp || !ran.has(broker))
-        .map((disk) => (ran.has(disk.broker) ? { broker: disk.broker, read: [], isGivenUp: true } : disk)),
+      // A broker that has run may hold other records than those that were given up.
+      disks: progress.disks.filter(({ broker }) => !ran.has(broker)),
       unreadBrokers: [...new Set([...progress.unreadBrokers, ...unseen.map(({ broker }) => broker)])].sort(
         (a, b) => a - b,
       ),

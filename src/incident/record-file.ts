@@ -81,6 +81,7 @@ const seenLog = z.object({
   isDamaged: flag,
   isPartlyChecked: flag,
   salvageable: log.exactOptional(),
+  formerEnd: z.int().exactOptional(),
 } satisfies Fields<SeenLog>)
 
 const watched = z.object({
@@ -92,6 +93,7 @@ const watched = z.object({
   saved: z.array(z.object({ folder: z.string(), leaderEpoch: z.int(), ranges })),
   damaged: z.array(z.object({ broker: z.int(), ranges })).exactOptional(),
   givenUp: ranges,
+  writtenOff: ranges.exactOptional(),
   produced: ranges,
   producedRecords: z.int().min(0),
   leftWrong: z
@@ -128,6 +130,9 @@ const disk = z.object({
   broker: z.int(),
   read: z.array(z.string()),
   isGivenUp: z.boolean(),
+  isProvisional: flag,
+  givenUp: z.array(z.string()).exactOptional(),
+  compared: z.array(z.string()).exactOptional(),
   readAt: date.exactOptional(),
   inspectedAt: date.exactOptional(),
   brokerEpoch: z.int().exactOptional(),

@@ -134,8 +134,14 @@ export interface HandledDisk {
   readonly broker: number
   /** Mounted paths whose logs were read. */
   readonly read: readonly string[]
-  /** The operator has given up what only this broker's disks hold. */
+  /** Every log counts as given up. Only releases that stored no `givenUp` have set this. */
   readonly isGivenUp: boolean
+  /** partitionName of the logs of which the operator has given up what only they hold. Absent: that step was not done. */
+  readonly givenUp?: readonly string[]
+  /** partitionName of the logs that were compared with their leaders. Absent unless the broker is in `unreadBrokers`. */
+  readonly compared?: readonly string[]
+  /** They were read while no broker answered, so they are read again once all partitions and leaders are known. */
+  readonly isProvisional?: true
   /** When its logs were last read, from a mount or an inspection. Absent: never, or the broker has run since. */
   readonly readAt?: Date
   /** When the inspection that was imported last was made, by the clock of the host that made it. */
@@ -148,6 +154,10 @@ export interface HandledDisk {
   readonly stop?: StopKind
   /** Its last run ended in order, and lost no record. Absent: unknown. */
   readonly isFlushed?: true
+}
+
+export function hasGivenUpLogs({ isGivenUp, givenUp }: HandledDisk): boolean {
+  return isGivenUp || givenUp !== undefined
 }
 
 /** Whether its logs were read, from a mount or an inspection. */
@@ -185,6 +195,8 @@ export interface SeenLog {
   readonly isPartlyChecked?: true
   /** What can be saved from its disk, where a starting broker loads less: a stray, or batches behind damage. */
   readonly salvageable?: ReplicaLog
+  /** The end offset that a torn log had at least reached, as its indexes and checkpoints show. */
+  readonly formerEnd?: number
 }
 
 /** A partition whose records may be cut in this incident. */
@@ -207,6 +219,8 @@ export interface WatchedPartition extends TopicPartition {
   readonly damaged?: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
   /** Offsets that could not be saved, and that the operator has given up. */
   readonly givenUp: readonly LostRange[]
+  /** Offsets of logs that were given up whole or lost with their disks. Other replicas' copies are still saved. */
+  readonly writtenOff?: readonly LostRange[]
   /** Saved offsets that a finished run of produce has dealt with. */
   readonly produced: readonly LostRange[]
   /** The number of records that were produced again. */

@@ -1,5 +1,6 @@
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../kafka/cluster/replica-log.js'
 import { hasRole, knownLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
+import { byEpoch } from '../kafka/replication/loss.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { withoutRanges } from '../kafka/replication/ranges.js'
 import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
@@ -105,9 +106,15 @@ export function unseenWipe(
   )
   if (lossKnownIn(state) || (wasSeenEmpty && before.state.leader === null)) return null
   const victims = before.state.replicas.filter((id) => state.replicas.includes(id) && !lost.brokers.includes(id))
-  const secured = [...after.givenUp, ...after.saved.flatMap(({ ranges }) => ranges)]
+  // A replica that is no longer assigned follows no leader, so its disk keeps its records.
+  const former = after.logs.filter(({ log }) => !state.replicas.includes(log.broker))
+  const secured = [
+    ...after.givenUp,
+    ...after.saved.flatMap(({ ranges }) => ranges),
+    ...former.flatMap(({ log }) => byEpoch(log, log.logStartOffset, log.logEndOffset)),
+  ]
   const unsaved = withoutRanges(olderThan(lost.leaderEpoch, after.cut), secured)
-  if (unsaved.length === 0 || victims.every((id) => disks(id).isGivenUp)) return null
+  if (unsaved.length === 0 || victims.every((id) => disks(id).isGivenUp(state))) return null
   const held = before.logs
     .filter(({ log }) => hasRecordsBeforeEpoch(lost.leaderEpoch, log))
     .map(({ log: { broker, logEndOffset } }) => ({ broker, logEndOffset }))

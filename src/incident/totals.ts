@@ -1,6 +1,7 @@
-import type { TopicPartition } from '../kafka/cluster/snapshot.js'
+import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { commonRanges, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
 import type { Progress } from './record.js'
+import { type RecordSafety, safetyOf } from './record-safety.js'
 import { isLostEntirely } from './total-losses.js'
 
 /** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
@@ -14,6 +15,8 @@ interface Totals {
 }
 
 export interface PartitionTotals extends TopicPartition, Totals {
+  /** What has become of the records that the leader lacks. */
+  readonly safety: RecordSafety['kind']
   /** Brokers that may have held more, and whose logs were not read. */
   readonly unknownOn: readonly number[]
   /** Of those, the brokers that lost their disk. Absent: none. */
@@ -65,6 +68,12 @@ function totalLossesOf(watched: Progress['partitions']): TotalLoss[] {
     )
 }
 
+/** The partitions that have lost records which no one gave up. A total loss has an acknowledgement of its own. */
+export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals): PartitionTotals[] {
+  const acknowledged = new Set(lostEntirely.map(partitionName))
+  return partitions.filter((entry) => entry.safety === 'unsaved' && !acknowledged.has(partitionName(entry)))
+}
+
 export function totalsOf({ partitions: watched, unreadBrokers, restartingBrokers = [] }: Progress): IncidentTotals {
   const partitions = watched
     .filter((entry) => entry.cut.length + entry.unknownOn.length + entry.producedRecords > 0 || isLostEntirely(entry))
@@ -74,11 +83,14 @@ export function totalsOf({ partitions: watched, unreadBrokers, restartingBrokers
         partition,
         cut,
         saved,
+        givenUp,
+        writtenOff = [],
         produced,
         producedRecords,
         leftWrong,
         unknownOn,
         lostOn = [],
+        lost: totalLoss,
       }): PartitionTotals => {
         const lost = lostOn.filter((broker) => unknownOn.includes(broker))
         const holding = saved.filter(({ ranges }) => commonRanges(cut, ranges).length > 0)
@@ -91,6 +103,12 @@ export function totalsOf({ partitions: watched, unreadBrokers, restartingBrokers
           cut: offsetsIn(cut),
           saved: offsetsIn(commonRanges(cut, savedRanges)),
           produced: producedRecords,
+          safety: safetyOf({
+            known: cut,
+            unread: unknownOn.length > 0 || (cut.length === 0 && totalLoss !== undefined) ? 'mayHoldMore' : null,
+            saved: savedRanges,
+            givenUp: [...givenUp, ...writtenOff],
+          }).kind,
           unknownOn,
           ...(lost.length > 0 && { lostOn: lost }),
           ...(unreplayed > 0 && { unreplayed }),

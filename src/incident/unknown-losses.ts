@@ -168,6 +168,15 @@ function isPassed({ broker }: ReplicaLog, state: PartitionState, evidence: Parti
 }
 
 /**
+ * Whether a replica of an offline partition may hold more than its next leader. If that leader has all committed
+ * records, only the last leader can: what it took without acknowledging it.
+ */
+export function mayBeAheadOfLeader(broker: number, outage: PartitionState, hasCommitted: boolean): boolean {
+  const last = lastLeader(outage)
+  return !hasCommitted || (last === null ? hasRole(broker, outage) : broker === last)
+}
+
+/**
  * The replicas that may hold more than the leader that an offline partition has got since it was last seen, whether an
  * operator, a broker's start or Kafka's timer elected it.
  */
@@ -190,9 +199,7 @@ export function passedOver(
   // A last leader that has left the ELR was killed, so a member of the ELR may have records that it had not flushed.
   const { elr } = before
   const mayBeUnflushed = (id: number): boolean => elr?.includes(id) === true && !elr.includes(leader)
-  const rivals = before.replicas.filter(
-    (id) => !hasCommitted || mayBeUnflushed(id) || (last === null ? hasRole(id, before) : id === last),
-  )
+  const rivals = before.replicas.filter((id) => mayBeUnflushed(id) || mayBeAheadOfLeader(id, before, hasCommitted))
   return rivals.filter((id) => {
     const seen = logs.find(({ log }) => log.broker === id)
     // A log that was read while it took writes may have taken more before its broker stopped.

@@ -16,8 +16,9 @@ import {
   withoutSavedLogs,
   withoutUnreadLogsOfElections,
 } from './detectors/unread-disks.js'
-import { applyDiskRead, withDiskUpdated, withLogsMarkedRead, withoutUnknownLossOnBroker } from './disk-reads.js'
+import { applyDiskRead, withLogsMarkedRead, withoutUnknownLossOnBroker } from './disk-reads.js'
 import type { FactEvent, IncidentEvent } from './event.js'
+import { withGivingUpTakenBack, withLogsGivenUp } from './giving-up.js'
 import { withHostRead } from './host-reads.js'
 import { mergeProgress, mergeRemembered } from './merge.js'
 import { isUneventful, observeBrokers } from './observe-brokers.js'
@@ -119,16 +120,9 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       }
     }
     case 'diskGivenUp':
-      return {
-        remembered: {
-          ...remembered,
-          unreadDisks: remembered.unreadDisks.filter(({ broker }) => broker !== event.broker),
-        },
-        progress: {
-          ...progress,
-          disks: withDiskUpdated(progress, event.broker, (disk) => ({ ...disk, isGivenUp: true })),
-        },
-      }
+      return withLogsGivenUp(incident, event.broker, event.partitions)
+    case 'givingUpTakenBack':
+      return withGivingUpTakenBack(incident, event.at)
     case 'copyNamed':
       return { remembered, progress: withCopyNamed(progress, event.target) }
     case 'logsReplaced':

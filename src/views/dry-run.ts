@@ -2,7 +2,7 @@ import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, wors
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
 import { type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
 import { STEP_RISK_CODES, type Step } from '../assessment/steps/step.js'
-import { DISK_STATE_ANSWERS, partitionsText } from '../assessment/steps/text.js'
+import { DISK_STATE_ANSWERS, notComparedText, partitionsText } from '../assessment/steps/text.js'
 import type { StepPhase } from '../assessment/steps/traits.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
@@ -208,13 +208,14 @@ const STEP_COLUMNS: readonly Column<Row>[] = [
 
 /** A step that changes no log has no figures. */
 function figure(cell: (totals: Totals) => Cell): (row: Row) => Cell {
-  return ({ steps: [{ totals, effects }] }) => (effects.length === 0 ? '' : cell(totals))
+  return ({ steps: [{ totals, effects }] }) => (effects.length + totals.unread.length === 0 ? '' : cell(totals))
 }
 
-function amountCell(offsets: number, { unknown, lostEntirely }: Totals, token: 'plain' | 'danger'): Cell {
+function amountCell(offsets: number, { unknown, unread, lostEntirely }: Totals, token: 'plain' | 'danger'): Cell {
   if (lostEntirely.length > 0) return span('danger', 'ALL')
-  if (offsets === 0) return unknown.length === 0 ? '0' : span('unknown', '?')
-  return span(token, `${count(offsets)}${unknown.length === 0 ? '' : ' + ?'}`)
+  const isExact = unknown.length + unread.length === 0
+  if (offsets === 0) return isExact ? '0' : span('unknown', '?')
+  return span(token, `${count(offsets)}${isExact ? '' : ' + ?'}`)
 }
 
 /** Titles end with their broker or partitions, which a narrow column would cut off. It gets a shorter title instead. */
@@ -269,8 +270,8 @@ interface TotalWords {
 
 /** Truncated means removed from a log. Lost means truncated and not saved, or on no disk any more. Total losses come first. */
 export function totalSentences(totals: Totals, { savedLater, noAmount = null }: TotalWords = {}): Document {
-  const { truncated, committed, countedBefore, savedBySteps, lost, lostEntirely, unknown } = totals
-  const isOpen = unknown.length + lostEntirely.length > 0
+  const { truncated, committed, countedBefore, savedBySteps, lost, lostEntirely, unknown, unread } = totals
+  const isOpen = unknown.length + unread.length + lostEntirely.length > 0
   const share = (offsets: number): string => (offsets === truncated ? 'all' : count(offsets))
   const ofThese = committed === 0 ? '' : ` (${share(committed)} committed)`
   const amount = `${isOpen ? 'At least ' : ''}${offsetsText(truncated)} ${truncated === 1 ? 'is' : 'are'} truncated${ofThese}`
@@ -293,16 +294,20 @@ export function totalSentences(totals: Totals, { savedLater, noAmount = null }: 
       'danger',
     ),
     ...sentences(
-      [unknown.length === 0 ? null : `The loss in ${partitionsText(unknown)} is unknown: ${unknownCause(totals)}.`],
+      [
+        unknown.length === 0 ? null : `The loss in ${partitionsText(unknown)} is unknown: ${unknownCause(totals)}.`,
+        unread.length === 0 ? null : notComparedText(totals.unreadOn, unread),
+      ],
       'unknown',
     ),
   ]
 }
 
-function unknownCause({ unknownOn, lostOn }: Totals): string {
-  const unread = unknownOn.filter((broker) => !lostOn.includes(broker))
+function unknownCause({ unknownOn, lostOn, tornOn }: Totals): string {
+  const unread = unknownOn.filter((broker) => !lostOn.includes(broker) && !tornOn.includes(broker))
   const causes = [
     lostOn.length > 0 && `the data of ${brokerList(lostOn)} is lost`,
+    tornOn.length > 0 && `logs of ${brokerList(tornOn)} are damaged`,
     unread.length > 0 && `the logs of ${brokerList(unread)} have not been read`,
   ]
   return causes.filter(Boolean).join(', and ')
@@ -330,12 +335,17 @@ export const EFFECT_COLUMNS: readonly Column<PartitionEffect>[] = [
   {
     title: 'LOST',
     align: 'right',
-    cell: (effect) => (effect.lost > 0 ? span('danger', count(effect.lost)) : part(0, effect)),
+    cell: (effect) => {
+      const { lost, isLostEntirely, unknownOn } = effect
+      if (isLostEntirely) return span('danger', 'ALL')
+      if (lost > 0) return span('danger', `${count(lost)}${unknownOn.length === 0 ? '' : ' + ?'}`)
+      return unknownOn.length === 0 ? part(0, effect) : span('unknown', '?')
+    },
   },
 ]
 
-function part(offsets: number, { truncated }: PartitionEffect): string {
-  return truncated === 0 ? '-' : offsets === truncated ? 'all' : count(offsets)
+function part(offsets: number, { truncated, unknownOn }: PartitionEffect): string {
+  return truncated === 0 ? '-' : offsets === truncated && unknownOn.length === 0 ? 'all' : count(offsets)
 }
 
 export function phaseName(phase: StepPhase): string {

@@ -1,7 +1,13 @@
 import { partitionsText } from '../assessment/steps/text.js'
 import type { Reading } from '../incident/reading.js'
 import type { Incident, StepResult } from '../incident/record.js'
-import { type IncidentTotals, type PartitionTotals, recentTotalLosses, type TotalLoss } from '../incident/totals.js'
+import {
+  type IncidentTotals,
+  lostWithoutConsent,
+  type PartitionTotals,
+  recentTotalLosses,
+  type TotalLoss,
+} from '../incident/totals.js'
 import { INTERNAL_TOPICS, partitionName, someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'
 import { groupBy } from '../lib/groups.js'
@@ -132,6 +138,7 @@ function costFacts(totals: IncidentTotals): Fact[] {
   return [
     ['Truncated', truncatedText(totals)],
     ['Replayed', replayedText(totals)],
+    ...notSavedFacts(totals),
     ...overwrittenTexts(totals).map((text): Fact => ['Overwritten', text, 'danger']),
     ...(left === null ? [] : [['Not replayed', left, 'warning'] as const]),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
@@ -139,12 +146,26 @@ function costFacts(totals: IncidentTotals): Fact[] {
   ]
 }
 
-function truncatedText({ cut, saved, unknown, lostEntirely, partitions }: IncidentTotals): string {
+function truncatedText({ cut, saved, unknown, lostEntirely, partitions, unreadBrokers }: IncidentTotals): string {
   const isExact = unknown + lostEntirely.length === 0
-  if (cut === 0) return isExact ? 'nothing' : 'unknown'
+  if (cut === 0 && !isExact) return 'unknown'
+  if (cut === 0) return unreadBrokers.length === 0 ? 'nothing' : 'nothing in the logs that were read'
   const where = counted(partitions.filter((entry) => entry.cut > 0).length, 'partition')
   const kept = saved === cut ? 'all' : saved === 0 ? 'none' : count(saved)
   return `${isExact ? '' : 'at least '}${offsetsText(cut)} in ${where}, ${kept} of them saved`
+}
+
+/** The truncated records that no salvage holds, by whether the operator has decided that. */
+function notSavedFacts(totals: IncidentTotals): Fact[] {
+  const fact = (some: readonly PartitionTotals[], [label, why, token]: Fact): Fact[] => {
+    const offsets = some.reduce((sum, { cut, saved }) => sum + cut - saved, 0)
+    return some.length === 0 ? [] : [[label, `${offsetsText(offsets)} of ${someNames(some)}${why}`, token ?? 'plain']]
+  }
+  const givenUp = totals.partitions.filter(({ safety }) => safety === 'givenUp')
+  return [
+    ...fact(lostWithoutConsent(totals), ['NOT SAVED', ', which no one has given up', 'danger']),
+    ...fact(givenUp, ['Given up', '', 'warning']),
+  ]
 }
 
 function replayedText({ produced, partitions }: IncidentTotals): string {

@@ -136,6 +136,8 @@ function withElections(
         ...(isEmptied && { lost: { at: endedAt, leaderEpoch: state.leaderEpoch, brokers: [] } }),
         ...watched,
         cut: mergeRanges([...watched.cut, ...cut]),
+        // The operator has confirmed that the election truncates the running replicas.
+        writtenOff: [...(watched.writtenOff ?? []), ...served],
         saved: [...watched.saved, ...saved],
         unknownOn: [...new Set([...watched.unknownOn, ...unknownOn])].sort((a, b) => a - b),
       })

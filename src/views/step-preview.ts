@@ -12,6 +12,7 @@ import { brokerList, count, counted } from '../lib/text/wording.js'
 import { ROLE_CHANGE_TEXT } from '../recovery/drive/host-command.js'
 import type { RemedyPlan, StepPreview } from '../recovery/drive/operator.js'
 import { skipWarningText } from '../recovery/drive/perform.js'
+import { offsetRangesText } from '../kafka/replication/ranges-text.js'
 import { type Document, section, sentences, table } from './document.js'
 import { type Confirmable, EFFECT_COLUMNS, totalSentences } from './dry-run.js'
 import { changesTable } from './inspection.js'
@@ -157,8 +158,15 @@ function changeTable({ action, partitions }: Step): Document {
         ],
         action.settings,
       )
+    case 'giveUp': {
+      const known = new Map(
+        action.known.map((entry) => [partitionName(entry), offsetRangesText(entry.ranges, entry.ranges.length)]),
+      )
+      const cell = (partition: TopicPartition): string =>
+        known.get(partitionName(partition)) ?? 'whatever the leader lacks (not read)'
+      return partitions.length === 0 ? [] : table([PARTITION, { title: 'GIVEN UP', cut: 'end', cell }], partitions)
+    }
     case 'restoreAssignments':
-    case 'giveUp':
     case 'acknowledgeWiped':
       return partitions.length > 2 ? section('Partitions', table([PARTITION], partitions)) : []
     default:

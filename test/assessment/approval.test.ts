@@ -35,7 +35,7 @@ describe('an approved election', () => {
   it('covers no risk that it did not name, and no giving up of a disk', () => {
     const approval = new Approval(gone.steps)
     expect(approval.exceededBy({ ...election, risks: [...election.risks, 'contested'] })).toBe('it has a new risk')
-    const action = { kind: 'giveUp', broker: 1 } as const
+    const action = { kind: 'giveUp', broker: 1, known: [] } as const
     const giveUp = { ...election, step: { ...election.step, kind: action.kind, broker: 1, action } }
     expect(approval.exceededBy(giveUp)).toMatch(/did not have this step/)
   })

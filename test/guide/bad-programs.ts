@@ -13,6 +13,7 @@ function advising(world: World, steps: () => RobotStep[], run: Program['run']): 
     produced: 0,
     unknownOn: [],
     folders: [],
+    safety: 'safe' as const,
   }))
   return {
     steps: async () => steps(),

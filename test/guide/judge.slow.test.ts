@@ -39,7 +39,16 @@ function withRows(change: (row: Row, replicas: readonly number[]) => Partial<Row
       const account = await totals()
       const partitions = world.partitions.map(({ topic: { name: topic }, index: partition, registration }) => {
         const told = account.partitions.find((one) => one.topic === topic && one.partition === partition)
-        const row = told ?? { topic, partition, cut: 0, saved: 0, produced: 0, unknownOn: [], folders: [] }
+        const row = told ?? {
+          topic,
+          partition,
+          cut: 0,
+          saved: 0,
+          produced: 0,
+          unknownOn: [],
+          folders: [],
+          safety: 'safe',
+        }
         return { ...row, ...change(row, registration.current.replicas) }
       })
       return { ...account, partitions }

@@ -1,24 +1,18 @@
 import { costOfStopping } from '../../incident/detectors/stopping-cost.js'
-import { hasInspection } from '../../incident/disk-reads.js'
 import { canDestroyRecords } from '../../incident/start-faults.js'
-import { lastLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { lastLeader } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { addTo } from '../../lib/groups.js'
-import {
-  type Blocker,
-  brokersToStop,
-  needsDiskRead,
-  partitionsWithRecordsOnlyOnDisk,
-  startBlockersOf,
-  unsavedRangesOnBroker,
-} from './check-start.js'
-import { isCheaper, truncatedOffsetsIn, ZERO_COST } from './cost.js'
+import { safetyOfWholeLog, unreadLogsOf } from './at-stake.js'
+import { type Blocker, brokersToStop, startBlockersOf } from './check-start.js'
+import { isCheaper, truncatedOffsetsIn } from './cost.js'
+import { askForDiskOrGiveUp } from './disk-rules.js'
 import { leaderAfterStart, risksOfPartition, unsavedOffsetsLostIfElected } from './findings.js'
 import { worldAfter, worldAfterStop } from './forecast.js'
 import { isFailedDirRemedied, knownStartFaults, manualFixBeforeStart } from './host-rules.js'
 import { mayStopLastLeaderAfterUncleanReturn } from './outlook.js'
-import { mayReturnWithRecords, type Partition, type Replica, replicaOnBroker } from './partition.js'
+import { type Partition, type Replica, replicaOnBroker } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
 import {
   saveBeforeTruncation,
@@ -176,7 +170,10 @@ function prepareStart(world: World, broker: number, blockers: readonly Blocker[]
       ({ state, replicas }) =>
         held.has(state) && replicas.some((one) => one.broker === holder && one.source === 'disk'),
     )
-    .map((partition) => ({ partition, ranges: unsavedRangesOnBroker(partition, holder) }))
+    .flatMap((partition) => {
+      const safety = safetyOfWholeLog(world, partition, holder)
+      return safety.kind === 'unsaved' ? { partition, ranges: safety.ranges } : []
+    })
   return whole.length > 0 ? saveRangesFromDisk(world, holder, whole) : askForDiskOrGiveUp(world, holder, [...held])
 }
 
@@ -221,7 +218,10 @@ function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
   const dependsOnStop = led.some((one) => leaderIf('clean', one) !== leaderIf('unclean', one))
   // If the hosts can be reached, earlier steps of the forecast have already remedied the faults.
   const faults = world.isForecast && world.reading.hostsVia !== undefined ? [] : knownStartFaults(world, host)
-  const isWiped = disks.pending.some((fact) => fact.logDir === null && fact.disks !== 'intact')
+  const unread = unreadLogsOf(world, broker).filter(
+    ({ state: { leader }, partition }) =>
+      leader !== null || (partition !== null && leadersAfter(partition, broker).some((id) => id !== broker)),
+  )
   return {
     action: {
       kind: 'start',
@@ -234,11 +234,7 @@ function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
       electable: electable.length,
       ...(dependsOnStop && { recoversIfKilled: led.filter((one) => leaderIf('unclean', one) !== null).length }),
       emptied: emptied.map((partition) => partition.state),
-      followsUnread:
-        !isWiped &&
-        !disks.isGivenUp &&
-        disks.mounts.length === 0 &&
-        world.incident.progress.unreadBrokers.includes(broker),
+      unread: unread.map((log) => log.state),
       truncates: led.reduce((sum, partition) => sum + truncatedOffsetsIn(path.costOf(partition)), 0),
       mayCutSaved: led.some((partition) => {
         const leaders = leadersAfter(partition, broker)
@@ -283,60 +279,4 @@ function catchUpFirst({ reading, hosts, settled, isForecast }: World, broker: nu
   return affected.length === 0
     ? null
     : { action: { kind: 'wait', until: 'caughtUp', broker: null }, partitions: affected }
-}
-
-/** Asks where an unread disk is mounted. If that was asked before, it proposes to give the disk up. */
-function askForDiskOrGiveUp({ hosts }: World, broker: number, partitions: readonly TopicPartition[]): ProposedStep {
-  const wasAsked = hosts.get(broker)?.disks.pending.some(({ mountAsked }) => mountAsked) === true
-  return wasAsked
-    ? { action: { kind: 'giveUp', broker }, partitions, accept: ['unsavedDisk'] }
-    : { action: { kind: 'declare', broker, question: 'mount', logDir: null }, partitions }
-}
-
-/**
- * Asks where disks are mounted, before any step depends on them. It asks about a disk that was declared readable and
- * still has to be read. It also asks about the disks of a partition's unavailable replicas, if that partition costs
- * 'passedOver' or a worse harm (see `HARMS`) even in the cheapest order of starts.
- */
-export function askWhereDisksAreMounted(world: World): ProposedStep[] {
-  const { hosts, incident } = world
-  const unsure = new Map<number, TopicPartition[]>()
-  for (const host of hosts.values()) {
-    if (!needsDiskRead(world, host)) continue
-    unsure.set(
-      host.id,
-      hasInspection(incident.progress, host.id) ? partitionsWithRecordsOnlyOnDisk(world, host.id) : [],
-    )
-  }
-  const path = cheapestRecoveryOf(world)
-  for (const partition of isCheaper(ZERO_COST, path.best.cost, 'passedOver') ? path.partitions : []) {
-    if (!isCheaper(ZERO_COST, path.costOf(partition), 'passedOver')) continue
-    const unread = partition.replicas.filter((replica) => replica.access === 'away' && mayReturnWithRecords(replica))
-    for (const { broker } of unread) addTo(unsure, broker, partition.state)
-  }
-  return [...unsure].flatMap(([broker, partitions]) => {
-    const { pending = [], mounts = [], isGivenUp = false } = hosts.get(broker)?.disks ?? {}
-    const isAnswered = isGivenUp || mounts.length > 0 || pending.some(({ mountAsked }) => mountAsked)
-    return isAnswered ? [] : [{ action: { kind: 'declare', broker, question: 'mount', logDir: null }, partitions }]
-  })
-}
-
-/** Asks for a disk that was declared readable and may still hold unsaved records, or proposes to give it up. */
-export function askToMountOrGiveUpDisk(world: World): ProposedStep | null {
-  for (const host of world.hosts.values()) {
-    const { id, disks } = host
-    if (disks.isGivenUp || !disks.pending.some((fact) => fact.disks === 'readable')) continue
-    const owed = world.partitions.filter(({ replicas }) =>
-      replicas.some(({ broker, isOwed }) => broker === id && isOwed),
-    )
-    if (disks.mounts.length === 0 && needsDiskRead(world, host))
-      return askForDiskOrGiveUp(world, id, partitionsWithRecordsOnlyOnDisk(world, id))
-    if (owed.length > 0)
-      return askForDiskOrGiveUp(
-        world,
-        id,
-        owed.map(({ state }) => state),
-      )
-  }
-  return null
 }

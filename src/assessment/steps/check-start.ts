@@ -1,9 +1,9 @@
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { hasInspection } from '../../incident/disk-reads.js'
-import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
+import { forbidsTruncation, safetyOf } from '../../incident/record-safety.js'
 import { hasRole, type PartitionState, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { addTo } from '../../lib/groups.js'
+import { logsAwaitingMount, recordsAtStakeOn, safetyOfWholeLog } from './at-stake.js'
 import { isCheaper } from './cost.js'
 import { partitionsByRisk, risksOfPartition, unsavedOffsetsLostIfElected } from './findings.js'
 import { worldAfterStop } from './forecast.js'
@@ -13,6 +13,7 @@ import {
   mayReturnWithRecords,
   type Partition,
   type Replica,
+  replicaOnBroker,
   type StartEffect,
   type StartRisk,
   type UnsavedOffsets,
@@ -50,17 +51,9 @@ export interface Blocker {
   readonly partition: TopicPartition | null
 }
 
-/** Whether a broker's disk is given up, or is readable here and its log of this partition is saved whole. */
-function isSavedOrGivenUp({ hosts }: World, partition: Partition, broker: number): boolean {
-  if (hosts.get(broker)?.disks.isGivenUp === true) return true
-  const replica = partition.replicas.find((candidate) => candidate.broker === broker)
-  return replica?.source === 'disk' && unsavedRangesOnBroker(partition, broker).length === 0
-}
-
-/** All unsaved offsets of a broker's replica. A step saves them from its mounted disk if they block a start. */
-export function unsavedRangesOnBroker({ replicas, secured }: Partition, broker: number): readonly LostRange[] {
-  const held = replicas.find((replica) => replica.broker === broker)?.held
-  return held == null ? [] : withoutRanges(rangesOf(held), secured)
+/** Whether an unavailable replica may lose its whole log, because that is saved or given up. */
+function mayLoseWholeLog(world: World, partition: Partition, broker: number): boolean {
+  return world.hosts.get(broker)?.isAssumedRead ?? !forbidsTruncation(safetyOfWholeLog(world, partition, broker))
 }
 
 const stopsCache = new WeakMap<World, ReadonlyMap<number, readonly Partition[]>>()
@@ -76,7 +69,7 @@ export function brokersToStop(world: World): ReadonlyMap<number, readonly Partit
   for (const partition of partitionsByRisk(world).endangered) {
     for (const { broker, holders } of risksOfPartition(partition).dangers) {
       const isOpen = holders.some(
-        (replica) => replica.access !== 'away' || !isSavedOrGivenUp(world, partition, replica.broker),
+        (replica) => replica.access !== 'away' || !mayLoseWholeLog(world, partition, replica.broker),
       )
       if (isOpen || partition.state.leader === null) addTo(found, broker, partition)
     }
@@ -122,28 +115,12 @@ export function possiblyEmptiedBrokers({ declared }: World, { state, replicas, i
 }
 
 /** Whether a disk that was declared readable still has to be read here, because it may hold the only copy of records. */
-export function needsDiskRead(world: World, { id, disks }: BrokerWithDisks): boolean {
-  const { pending, mounts, unreadMounts, isGivenUp } = disks
-  if (isGivenUp || !pending.some((fact) => fact.disks === 'readable')) return false
-  if (mounts.length > 0) return unreadMounts.length > 0
-  return !hasInspection(world.incident.progress, id) || partitionsWithRecordsOnlyOnDisk(world, id).length > 0
-}
-
-/** The partitions for which a broker's unmounted disk holds, or may hold, unsaved records that the other replicas lack. */
-export function partitionsWithRecordsOnlyOnDisk(world: World, broker: number): TopicPartition[] {
-  const holdsMore = (partition: Partition): boolean => {
-    const { state, replicas, secured } = partition
-    const replica = replicas.find((candidate) => candidate.broker === broker)
-    if (replica === undefined || replica.access !== 'away' || replica.fate === 'lost' || replica.source !== null)
-      return false
-    if (state.leader !== null)
-      return replica.isOwed || risksOfPartition(partition).unsaved.some((entry) => entry.replica === replica)
-    if (replica.held === null || !replica.isExact) return true
-    const own = withoutRanges(rangesOf(replica.held), secured)
-    const log = electionCandidateOf(world, partition)?.log
-    return (log == null ? own : missingFrom(log, own)).length > 0
-  }
-  return world.partitions.filter(holdsMore).map(({ state }) => state)
+export function needsDiskRead(world: World, { id, disks, isAssumedRead }: BrokerWithDisks): boolean {
+  const { pending, mounts, unreadMounts, hasGivenUp } = disks
+  if (isAssumedRead || !pending.some((fact) => fact.disks === 'readable')) return false
+  // A disk that no one has seen may also hold the logs of partitions that have been moved off its broker.
+  const isUnseen = mounts.length === 0 && !hasGivenUp && !hasInspection(world.incident.progress, id)
+  return isUnseen || unreadMounts.length > 0 || logsAwaitingMount(world, id).length > 0
 }
 
 export function findActiveAlarm({ reading }: World, code: Alarm['code']): Alarm | undefined {
@@ -193,18 +170,28 @@ export function startBlockersOf(world: World, broker: number): Blocker[] {
     const isCheapestOrder = !costlier.has(state)
     const risks = effect.risks.filter(({ code }) => isCheapestOrder || code !== 'replaces')
     for (const { code, holder } of risks.concat(
+      followerRisks(world, partition, effect),
       unsavedRisks(partition, effect, isCheapestOrder),
       possibleWipeRisks(world, partition, broker),
     )) {
       // A risk no longer blocks once the endangered disk is saved or given up, unless its code is 'silent' or
       // 'unsaved'. For 'emptiedLeader', the endangered disk is that of the starting broker.
       const owner = code === 'emptiedLeader' ? broker : holder
-      const isLifted = code !== 'silent' && code !== 'unsaved' && isSavedOrGivenUp(world, partition, owner)
+      const isLifted = code !== 'silent' && code !== 'unsaved' && mayLoseWholeLog(world, partition, owner)
       if (!isLifted) blockers.push({ code, holder, partition: state })
     }
   }
   // By skipping the chooseLeader step, the operator has decided to go on without the logs of a silent broker.
   return world.settled.has('chooseLeader') ? blockers.filter(({ code }) => code !== 'silent') : blockers
+}
+
+/** The risk that the started replica truncates its own records by following the present leader, unless it has a worse one. */
+function followerRisks(world: World, partition: Partition, { broker, risks }: StartEffect): StartRisk[] {
+  const replica = replicaOnBroker(partition.replicas, broker)
+  if (replica === null || partition.state.leader === null || risks.length > 0) return []
+  const safety = safetyOf(recordsAtStakeOn(world, partition, replica))
+  if (!forbidsTruncation(safety)) return []
+  return [{ code: safety.kind === 'unsaved' && replica.source !== null ? 'unsaved' : 'unreadDisk', holder: broker }]
 }
 
 /**

@@ -356,12 +356,8 @@ function findingsWithLeader({ state, replicas, secured, saves }: Partition): Par
     ...away.map((replica) => ({ replica, diverged: lostBy(replica), doubtful: [] })),
     ...(savesLeader ? [{ replica: leader, diverged: withoutRanges(rangesOf(leaderLog), secured), doubtful: [] }] : []),
   ].filter(({ diverged }) => diverged.length > 0)
-  const risksOf = (replica: Replica): StartRisk[] => {
-    if (leader !== undefined && holders.includes(replica)) return [{ code: 'emptiedLeader', holder: leader.broker }]
-    const hasUnsaved = unsaved.some((entry) => entry.replica === replica)
-    if (hasUnsaved && replica.source !== null) return [{ code: 'unsaved', holder: replica.broker }]
-    return hasUnsaved || replica.isOwed ? [{ code: 'unreadDisk', holder: replica.broker }] : []
-  }
+  const risksOf = (replica: Replica): StartRisk[] =>
+    leader !== undefined && holders.includes(replica) ? [{ code: 'emptiedLeader', holder: leader.broker }] : []
   // Followers in the ISR have copied the suspect log and would take the leader's place, so they are stopped first.
   const inSync = replicas.filter(({ broker, access }) => access !== 'away' && state.isr.includes(broker))
   const toStop =

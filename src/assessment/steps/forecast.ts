@@ -1,11 +1,12 @@
 import { copiesAfterTry } from '../../incident/copies.js'
+import { mayBeAheadOfLeader } from '../../incident/unknown-losses.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import {
   byTopicPartition,
   hasRole,
-  lastLeader,
   type PartitionState,
   partitionName,
+  type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
@@ -91,13 +92,13 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
     case 'remedy':
       return withNothingLeftToReadOnDisks(settled(), action.broker)
     case 'giveUp':
-      return withNothingLeftToReadOnDisks(world, action.broker)
+      return afterGivingUp(world, action.broker, ofStep)
     case 'declare': {
       const { broker, question } = action
       if (question === 'copy') return settled()
       const explained = new Set([...world.declared.explained, broker])
       if (question !== 'mount') return { ...settled(), declared: { ...world.declared, explained } }
-      return withHost(settled(), broker, (host) => ({ ...host, disks: { ...host.disks, isGivenUp: true } }))
+      return withHost(settled(), broker, (host) => ({ ...host, isAssumedRead: true }))
     }
     case 'disableUnclean':
       return { ...world, settings: [...world.settings, ...action.topics.map((topic) => ({ topic, before: null }))] }
@@ -120,7 +121,20 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
 }
 
 function withNothingLeftToReadOnDisks(world: World, broker: number): World {
-  return withHost(world, broker, (host) => ({ ...host, disks: { ...host.disks, unreadMounts: [], isGivenUp: true } }))
+  return withHost(world, broker, (host) => ({
+    ...host,
+    isAssumedRead: true,
+    disks: { ...host.disks, unreadMounts: [] },
+  }))
+}
+
+function afterGivingUp(world: World, broker: number, partitions: readonly TopicPartition[]): World {
+  const names = new Set(partitions.map(partitionName))
+  return withHost(world, broker, (host) => {
+    const isGivenUp = (partition: TopicPartition): boolean =>
+      names.has(partitionName(partition)) || host.disks.isGivenUp(partition)
+    return { ...host, disks: { ...host.disks, hasGivenUp: true, isGivenUp } }
+  })
 }
 
 function withHost(world: World, broker: number, change: (host: BrokerWithDisks) => BrokerWithDisks): World {
@@ -160,7 +174,6 @@ function withPassedOverMarked({ hosts }: World, { state, replicas, isDoubtful }:
   const hasCommitted = replicas.some(
     (one) => isTrusted(one) && (one === own || (log !== null && one.log !== null && !lacksRecordsOf(log, one))),
   )
-  const last = lastLeader(state)
   const isOwed = ({ broker, access, fate, source, held, mayHaveGrown }: Replica): boolean =>
     access === 'away' &&
     fate !== 'lost' &&
@@ -169,7 +182,7 @@ function withPassedOverMarked({ hosts }: World, { state, replicas, isDoubtful }:
     ((held === null && hosts.get(broker)?.disks.isAsLastRead !== true) ||
       fate === 'unsure' ||
       (mayHaveGrown && held?.logEndOffset !== 0)) &&
-    (!hasCommitted || (last === null ? hasRole(broker, state) : broker === last))
+    mayBeAheadOfLeader(broker, state, hasCommitted)
   if (!replicas.some(isOwed)) return { state, replicas, isDoubtful }
   return { state, replicas: replicas.map((one) => (isOwed(one) ? { ...one, isOwed: true } : one)), isDoubtful }
 }
@@ -256,6 +269,7 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
           log: null,
           held: null,
           isExact: false,
+          tear: null,
           source: null,
           isRefilled: false,
           isSuspect: false,
@@ -273,6 +287,7 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
         state: alone,
         replicas,
         secured: NONE,
+        givenUp: NONE,
         saves: 0,
         evidence: null,
         choice: null,
@@ -328,7 +343,7 @@ function afterStart(world: World, broker: number): World {
     ...host,
     state: 'up',
     failedDirs: [],
-    disks: { ...host.disks, pending: [] },
+    disks: { ...host.disks, pending: [], isUnread: () => false },
   }))
   const explained = new Set([...world.declared.explained, broker])
   return { ...up, declared: { ...world.declared, explained }, partitions: world.partitions.map(started) }

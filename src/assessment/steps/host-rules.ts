@@ -47,9 +47,9 @@ function lastLook({ incident, reading }: World, broker: number, logDir: string |
  * repair. One made before the controller had fenced the stopped brokers (`isProvisional`) recorded only faults, so it
  * is repeated once they are fenced.
  */
-function isToLookAt(world: World, { id, disks }: BrokerWithDisks): boolean {
+function isToLookAt(world: World, { id, disks, isAssumedRead }: BrokerWithDisks): boolean {
   const { progress } = world.incident
-  const { pending, mounts, isGivenUp } = disks
+  const { pending, mounts } = disks
   const isGone = pending.some((fact) => fact.logDir === null && fact.disks === 'gone')
   // Inspecting the host would overwrite the recorded paths of a readable old disk or of a copy's target, so such a
   // broker is skipped. A broker with any other mounted disk is still inspected, because a mount does not show the
@@ -57,7 +57,7 @@ function isToLookAt(world: World, { id, disks }: BrokerWithDisks): boolean {
   const isReadElsewhere =
     (pending.some((fact) => fact.disks === 'readable') || dirsOfTarget(progress, id) !== null) &&
     (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
-  if (isGivenUp || isGone || isReadElsewhere) return false
+  if (isAssumedRead || isGone || isReadElsewhere) return false
   const last = lastLook(world, id, null)
   const isSettled = !awaitsFencing(world.reading.snapshot.nodes)
   return last === undefined || (last.isProvisional === true && isSettled) || pending.some(({ at }) => at > last.at)

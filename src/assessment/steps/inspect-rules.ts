@@ -1,4 +1,3 @@
-import { dirsOfTarget } from '../../incident/copies.js'
 import { hasInspection } from '../../incident/disk-reads.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Progress } from '../../incident/record.js'
@@ -9,11 +8,7 @@ import type { BrokerWithDisks, World } from './world.js'
 /** Reads a disk mounted here, or runs the profile's inspect command, so that later steps know the broker's logs. */
 export function inspectViaMountOrProfileCommand(world: World): ProposedStep | null {
   const hosts = [...world.hosts.values()]
-  // While no broker answers, read only the target of a copy, which may have been the last running broker. Other disks
-  // wait, because the incident state alone does not list all partitions.
-  const mayRead = (broker: number): boolean =>
-    world.reading.isLive || dirsOfTarget(world.incident.progress, broker) !== null
-  const mounted = hosts.find((host) => host.disks.unreadMounts.length > 0 && mayRead(host.id) && !usesItsDisks(host))
+  const mounted = hosts.find((host) => host.disks.unreadMounts.length > 0 && !usesItsDisks(host))
   const host = mounted ?? hosts.find((candidate) => isToFetch(world, candidate))
   if (host === undefined) return null
   return { action: { kind: 'inspect', broker: host.id, mounts: host.disks.mounts }, partitions: [] }
@@ -25,9 +20,12 @@ export function runsInspectCommand(action: Action): boolean {
 }
 
 /** Whether to offer the profile's inspect command. After a failure, it is offered again only after a new declaration. */
-function isToFetch({ reading, incident, settled }: World, { id, state, disks }: BrokerWithDisks): boolean {
+function isToFetch(
+  { reading, incident, settled }: World,
+  { id, state, disks, isAssumedRead }: BrokerWithDisks,
+): boolean {
   if (reading.inspectable?.has(id) !== true || state !== 'down' || settled.has(`inspect-${id}`)) return false
-  if (disks.isGivenUp || disks.mounts.length > 0 || hasInspection(incident.progress, id)) return false
+  if (isAssumedRead || disks.mounts.length > 0 || hasInspection(incident.progress, id)) return false
   const declared = disks.pending.findLast(
     (fact) => fact.by === 'operator' && (fact.disks === 'intact' || fact.disks === 'readable'),
   )

@@ -27,6 +27,8 @@ export interface Replica {
   readonly held: ReplicaLog | null
   /** Whether `held` was read from the disk without any damage, and so is exactly what the disk holds. */
   readonly isExact: boolean
+  /** Null unless its disk shows that the log has lost records. That is 'harmless' if a whole in-sync replica has them. */
+  readonly tear: 'harmless' | 'unknownLoss' | null
   /** Where the replica's records can be read now in order to save them. Null if they are out of reach. */
   readonly source: 'broker' | 'disk' | null
   /**
@@ -68,6 +70,8 @@ export interface Partition {
   readonly replicas: readonly Replica[]
   /** The offsets that need no further saving, because they are saved or the operator has given them up. */
   readonly secured: readonly LostRange[]
+  /** Of `secured`, the offsets that the operator has given up. */
+  readonly givenUp: readonly LostRange[]
   /** How many times its records have been saved in the current leader epoch. */
   readonly saves: number
   /** The logs as the brokers reported them. Null if they were not read, or the forecast has changed the state since. */
@@ -100,6 +104,7 @@ export function partitionWith(before: Partition, change: Partial<Partition>): Pa
     state,
     replicas,
     secured: change.secured ?? before.secured,
+    givenUp: before.givenUp,
     saves: change.saves ?? before.saves,
     evidence: state === before.state ? before.evidence : null,
     choice: state.leader === null ? before.choice : null,

@@ -7,15 +7,12 @@ import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
 import { rankOrder } from '../../kafka/replication/rank.js'
 import { addTo } from '../../lib/groups.js'
-import {
-  askToMountOrGiveUpDisk,
-  askWhereDisksAreMounted,
-  startBroker,
-  stopBrokerThatEndangersRecords,
-} from './broker-rules.js'
+import { unreadLogsOf } from './at-stake.js'
+import { startBroker, stopBrokerThatEndangersRecords } from './broker-rules.js'
 import { brokersToStop, findActiveAlarm, possiblyEmptiedBrokers, uncleanElectionTopics } from './check-start.js'
 import { pendingLogCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
+import { askToMountOrGiveUpDisk, askWhereDisksAreMounted } from './disk-rules.js'
 import {
   askToUnblockElection,
   electWhereWaitingGainsNothing,
@@ -145,7 +142,13 @@ function declare(world: World): ProposedStep[] {
     logDir: string | null,
     partitions: ProposedStep['partitions'] = [],
   ): ProposedStep => ({
-    action: { kind: 'declare', broker, question, logDir },
+    action: {
+      kind: 'declare',
+      broker,
+      question,
+      logDir,
+      ...(question !== 'returned' && { unread: unreadLogsOf(world, broker).map(({ state }) => state) }),
+    },
     partitions,
   })
   const doubted = new Map<number, ProposedStep['partitions'][number][]>()

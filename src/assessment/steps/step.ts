@@ -1,4 +1,5 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
+import type { PartitionRanges } from '../../incident/event.js'
 import type { Progress, StepSummary } from '../../incident/record.js'
 import { canDestroyRecords, REMEDY_RISK_CODES, type StartFault } from '../../incident/start-faults.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
@@ -116,6 +117,8 @@ export type Action =
       readonly copy?: LogCopyCandidates
       /** Set if 'mount' is asked before the starts and elections. If skipped, it is asked again once the disk is needed. */
       readonly isEarly?: true
+      /** The logs that a question about the state of disks offers to read, because the broker's start can truncate them. */
+      readonly unread?: readonly TopicPartition[]
     }
   | {
       readonly kind: 'stop'
@@ -150,8 +153,8 @@ export type Action =
       readonly emptied: readonly TopicPartition[]
       /** Set if this is the only broker of the cluster. */
       readonly isAlone?: true
-      /** Whether the broker returns as a follower with logs that no one has read, so that it may truncate unknown records. */
-      readonly followsUnread: boolean
+      /** The partitions in which the broker may follow with a log that no one has read, and so truncate unknown records. */
+      readonly unread: readonly TopicPartition[]
       /** How many offsets of the best logs are known to be missing from the leaders that this start brings. */
       readonly truncates: number
       /** Whether a replica with an unread log may become leader of a partition that has saved or given-up records. */
@@ -187,7 +190,8 @@ export type Action =
       /** Brokers that are read although one of their directories has failed. */
       readonly failingBrokers: readonly number[]
     }
-  | { readonly kind: 'giveUp'; readonly broker: number }
+  /** `known` has the offsets that the logs of the step's partitions are known to lose. The other logs were not read. */
+  | { readonly kind: 'giveUp'; readonly broker: number; readonly known: readonly PartitionRanges[] }
   | {
       readonly kind: 'copy'
       /** The stopped broker whose logs are replaced, and its directories on this machine. */

@@ -246,7 +246,7 @@ function remedyWords({ broker, faults }: Action & { readonly kind: 'remedy' }): 
 }
 
 function declareWords(
-  { broker, question, logDir, copy, isEarly }: ActionOf<'declare'>,
+  { broker, question, logDir, copy, isEarly, unread = [] }: ActionOf<'declare'>,
   partitions: readonly TopicPartition[],
 ): Words {
   const names = partitionsText(partitions)
@@ -254,11 +254,13 @@ function declareWords(
     partitions.length === 0
       ? 'The answer decides whether the broker can start.'
       : `The answer decides how ${names} can be recovered.`
+  const offer =
+    unread.length === 0 ? '' : ` Add the disk's path to save what a start would truncate of ${partitionsText(unread)}.`
   switch (question) {
     case 'down':
-      return { title: `Declare the state of the disks of broker ${broker}.`, reason: decides }
+      return { title: `Declare the state of the disks of broker ${broker}.`, reason: decides + offer }
     case 'directory':
-      return { title: `Declare the state of ${logDir} on broker ${broker}.`, reason: decides }
+      return { title: `Declare the state of ${logDir} on broker ${broker}.`, reason: decides + offer }
     case 'returned':
       return {
         title: `Declare whether broker ${broker} still has its original disks.`,
@@ -316,7 +318,7 @@ function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: strin
 }
 
 function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
-  const { broker, changed, isFenced, recovers, electable, emptied, followsUnread, truncates, mayCutSaved } = action
+  const { broker, changed, isFenced, recovers, electable, emptied, unread, truncates, mayCutSaved } = action
   const change = ({ path, disks }: LogDirChangedSinceLastRun): string => {
     if (path === null) return 'with its empty disks'
     return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
@@ -329,11 +331,8 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       ? []
       : [`The broker's ${electable === 1 ? 'log' : 'logs'} of ${compared} can then be compared.`]),
   ]
-  const unread = followsUnread
-    ? ' It also truncates records that the leaders lack. After an unclean election, first read its disk with --host-prefix or declare --log-dir.'
-    : ''
   const safe = state === 'ready' ? 'This is safe now. The broker' : 'Once the earlier steps are done, the broker'
-  const follows = `${followsUnread ? 'The broker' : safe} returns as a follower and catches up.${unread}`
+  const follows = `${unread.length > 0 ? 'The broker' : safe} returns as a follower and catches up.`
   return {
     title:
       isFenced && changed.length === 0
@@ -349,8 +348,15 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       ...(truncates === 0 ? [] : ['The leaders after this start lack records that other replicas have.']),
       ...(mayCutSaved ? ['Other replicas may be truncated. Only their saved records are then kept.'] : []),
       ...(gains.length + emptied.length > 0 ? [] : [action.isAlone ? 'Its partitions return with it.' : follows]),
+      ...(unread.length === 0 ? [] : [notComparedText([broker], unread)]),
     ].join(' '),
   }
+}
+
+/** Says that a start follows leaders with logs that no one has read, and how to read them first. */
+export function notComparedText(brokers: readonly number[], partitions: readonly TopicPartition[]): string {
+  const [logs, were, them] = brokers.length + partitions.length > 2 ? ['logs', 'were', 'them'] : ['log', 'was', 'it']
+  return `The ${logs} of ${partitionsText(partitions)} on ${brokerList(brokers)} ${were} not read, and a start truncates what the leader lacks. To read ${them} first, use --host-prefix or declare --log-dir.`
 }
 
 function ifKilledText({ broker, recovers, recoversIfKilled = 0 }: ActionOf<'start'>): string {

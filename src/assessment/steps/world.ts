@@ -29,6 +29,8 @@ export interface BrokerWithDisks {
   readonly state: BrokerState
   readonly disks: BrokerDisks
   readonly failedDirs: readonly string[]
+  /** Set if an earlier step of the forecast reads the disks or asks for them. What that finds cannot be forecast. */
+  readonly isAssumedRead?: true
 }
 
 /** The input of every rule: the cluster as it was read, or as the forecast expects it to be after some steps. */
@@ -194,6 +196,7 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
     state,
     replicas,
     secured: saved.length === 0 ? givenUp : givenUp.concat(...saved.map(({ ranges }) => ranges)),
+    givenUp,
     saves: saved.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,
     evidence,
     choice:
@@ -259,6 +262,7 @@ function replicaOf(
     log,
     held,
     isExact: reported === null && seen?.source === 'disk' && seen.isDamaged !== true,
+    tear: reported === null ? tearOf(seen, watched) : null,
     source: reported === null ? diskSource : 'broker',
     isRefilled,
     isSuspect: isRefilled || seen?.hasShrunk === true,
@@ -275,6 +279,11 @@ function replicaOf(
     isFlushed: isAway && disks.isFlushed,
     awaitsRepair: isAway && disks.failedDirs.length > 0,
   }
+}
+
+function tearOf(seen: SeenLog | undefined, watched: WatchedPartition | undefined): Replica['tear'] {
+  if (seen?.source !== 'disk' || (!seen.isDamaged && seen.formerEnd === undefined)) return null
+  return watched?.unknownOn.includes(seen.log.broker) === false ? 'harmless' : 'unknownLoss'
 }
 
 function logToLeadWith(broker: number, fate: Replica['fate'], trusted: ReplicaLog | null): ReplicaLog | null {

@@ -1,10 +1,11 @@
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
-import { type IncidentTotals, totalsOf } from '../../incident/totals.js'
+import { type IncidentTotals, lostWithoutConsent, totalsOf } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { buildDryRunPreviewInSlices } from '../../recovery/drive/ceremony.js'
 import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
 import type { DryRunPreview, Operator } from '../../recovery/drive/operator.js'
+import { takeBackGivingUp } from '../../recovery/drive/perform.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { dryRunView } from '../../views/dry-run.js'
 import type { TextLine } from '../../views/lines.js'
@@ -28,6 +29,7 @@ export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption
   readonly accept?: readonly StepRiskCode[]
   readonly step?: string
   readonly skip?: boolean
+  readonly takeBack?: boolean
   readonly salvage?: string
   /** For each broker; 0: no limit. */
   readonly maxBytesPerSecond: number
@@ -42,6 +44,9 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   if (options.skip === true && options.step === undefined) throw new CliError(EXIT.usage, '--skip goes with --step ID')
   if (options.dryRun === true && options.step !== undefined) {
     throw new CliError(EXIT.usage, '--dry-run prints every step, and does not go with --step')
+  }
+  if (options.dryRun === true && options.takeBack === true) {
+    throw new CliError(EXIT.usage, '--take-back changes the incident state, and does not go with --dry-run')
   }
   return withSession(context, options, (session) =>
     withOperator(context, options, (operator) => drive(context, session, operator, options)),
@@ -59,6 +64,7 @@ async function drive(
   const limits = { ...options, pollMs: POLL_MS, folders: ownFolders(options.salvage) }
   const driven = driveSession(session, limits)
   const driver = new Driver(driven, operator)
+  if (options.takeBack === true) say(output, await takeBackGivingUp((await session.read()).assessment, session.ports))
   const first = await session.read()
   say(output, ...headingOf(first.assessment.reading.snapshot, session.target, width))
   if (first.assessment.steps.length > 0) say(output, ...lossLines(first.assessment, width))
@@ -75,12 +81,19 @@ async function drive(
     return operator.takesTimeToAnswer ? driver.runAuto(first) : driver.runStepByStep(first)
   }
   const ended = await driving().catch((error: unknown) => Promise.reject(midway(context, driver, error)))
-  const closing = await closingLines(context, ended, options)
+  const { assessment } = ended.lastAssessed
+  const [step] = assessment.steps
+  const summary = await readSummary(output, assessment.reading.snapshot.clusterId, assessment.incident.progress)
+  const closing =
+    step === undefined ? endLines(assessment, summary, width) : closingLines(context, ended, step, options)
   if (closing.length > 0) say(output, '', ...closing)
   if (output.json) output.document({ ...recoverToJson(driver, ended), ...(path && { dryRun: pathToJson(path) }) })
   // An election that another broker has won is failed, and no longer a step.
   const isFailedStep = options.step !== undefined && ended.turn === 'next' && hasFailed(driver)
-  return isFailedStep ? EXIT.failed : exitOf(ended, options)
+  // A loss fails the run that ends the incident. Later runs find nothing to do.
+  const hasEndedIncident = summary.finishedAt !== null && summary.finishedAt >= first.assessment.reading.snapshot.readAt
+  const hasLostRecords = hasEndedIncident && path === null && lostWithoutConsent(summary.totals).length > 0
+  return isFailedStep || hasLostRecords ? EXIT.failed : exitOf(ended, options)
 }
 
 /** "Nothing was sent", as other commands end, would be untrue of the steps before. */
@@ -93,20 +106,14 @@ function midway({ interruption }: CommandContext, { performed }: Driver<SessionR
   return new CliError(EXIT.refused, `${refusal}; nothing was sent for this step`)
 }
 
-async function closingLines(
+function closingLines(
   { output }: CommandContext,
   { lastAssessed: { assessment, connection }, turn }: Ended,
+  next: Step,
   { yes, salvage, accept = [], dryRun: isDry, step: id }: RecoverOptions,
-): Promise<TextLine[]> {
+): TextLine[] {
   const width = screenWidth(output.columns)
-  const step = assessment.steps.find((one) => one.id === id) ?? assessment.steps[0]
-  if (step === undefined) {
-    return endLines(
-      assessment,
-      await readSummary(output, assessment.reading.snapshot.clusterId, assessment.incident.progress),
-      width,
-    )
-  }
+  const step = assessment.steps.find((one) => one.id === id) ?? next
   if (turn === 'next') return isDry === true ? [] : nextStepLines(assessment, connection, output.columns)
   const kept = salvage === undefined ? [] : ['--salvage', salvage]
   const accepted = id === undefined ? accept : []

@@ -77,7 +77,12 @@ async function giveUp({ output }: CommandContext, session: Session, broker: numb
     [...unread, ...asked].flatMap(({ partitions }) => partitions.map((at) => [partitionName(at), at])),
   )
   const text = `acknowledged: what only the disk of broker ${broker} holds of ${someNames([...known.values()])} may be deleted`
-  await record(session.ports, reading.snapshot.clusterId, { type: 'diskGivenUp', broker, at: new Date() })
+  await record(session.ports, reading.snapshot.clusterId, {
+    type: 'diskGivenUp',
+    broker,
+    partitions: [...known.values()],
+    at: new Date(),
+  })
   output.note(text)
 }
 

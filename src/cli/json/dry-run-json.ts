@@ -3,7 +3,7 @@ import type { OfflineTime } from '../../assessment/offline-time.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { DryRunPreview } from '../../recovery/drive/operator.js'
 
-/** Offsets, apart from the lists. Each is a lower bound where `unknown` or `lostEntirely` has a partition. */
+/** Offsets, apart from the lists. Each is a lower bound where `unknown`, `unread` or `lostEntirely` has a partition. */
 interface ForecastTotalsJson {
   readonly truncated: number
   readonly committed: number
@@ -11,6 +11,8 @@ interface ForecastTotalsJson {
   readonly lost: number
   readonly lostEntirely: readonly TopicPartition[]
   readonly unknown: readonly TopicPartition[]
+  /** Further partitions that a start can truncate unread, although nothing shows that it will. */
+  readonly unread: readonly TopicPartition[]
 }
 
 interface DryRunJson extends ForecastTotalsJson {
@@ -45,7 +47,7 @@ function dryRunToJson({ totals, steps }: DryRun): DryRunJson {
   }
 }
 
-function totalsToJson({ truncated, committed, lost, lostEntirely, unknown }: Totals): ForecastTotalsJson {
+function totalsToJson({ truncated, committed, lost, lostEntirely, unknown, unread }: Totals): ForecastTotalsJson {
   const named = ({ topic, partition }: TopicPartition): TopicPartition => ({ topic, partition })
   return {
     truncated,
@@ -54,5 +56,6 @@ function totalsToJson({ truncated, committed, lost, lostEntirely, unknown }: Tot
     lost,
     lostEntirely: lostEntirely.map(named),
     unknown: unknown.map(named),
+    unread: unread.map(named),
   }
 }

@@ -14,6 +14,8 @@ export interface StepJson {
   readonly args: readonly string[] | null
   readonly accept: readonly StepRiskCode[]
   readonly optional: boolean
+  /** The logs that the broker's start can truncate, and that no one has read. */
+  readonly unread?: readonly TopicPartition[]
   readonly question?: string
   readonly logDir?: string | null
   readonly disks?: readonly { readonly path: string | null; readonly disks: string }[]
@@ -33,6 +35,7 @@ export function stepsToJson({ done, steps }: RecoveryAdvice): StepJson[] {
         optional: isOptional,
         ...(action.kind === 'declare' ? { question: action.question, logDir: action.logDir } : {}),
         ...(action.kind === 'start' ? { disks: action.changed } : {}),
+        ...('unread' in action ? { unread: namesOf(action.unread) } : {}),
         ...('controllerOnly' in action ? { controllerOnly: action.controllerOnly } : {}),
         ...('restoreRoles' in action ? { restoreRoles: action.restoreRoles } : {}),
       }),
@@ -47,6 +50,10 @@ function common({ id, kind, title, reason, broker, partitions }: StepSummary): S
     title,
     reason,
     broker,
-    partitions: partitions.map(({ topic, partition }) => ({ topic, partition })),
+    partitions: namesOf(partitions),
   }
+}
+
+function namesOf(partitions: readonly TopicPartition[]): TopicPartition[] {
+  return partitions.map(({ topic, partition }) => ({ topic, partition }))
 }

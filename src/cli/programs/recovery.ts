@@ -57,6 +57,9 @@ export function guideCommands(program: Command, run: Run): void {
       .addOption(option('--step <step-id>', 'do only this step, if it is ready'))
       .addOption(option('--skip', 'with --step: skip this optional step'))
       .addOption(
+        option('--take-back', 'first take back what was given up, so that the steps save what a log still holds'),
+      )
+      .addOption(
         option('--salvage <dir>', 'save records below this folder, not in the state folder', (dir) => resolve(dir)),
       )
       .addOption(maxBytesOption())

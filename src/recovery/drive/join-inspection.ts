@@ -172,6 +172,7 @@ export async function compareDiskWithLeaders(
     ...kindOfBrokerStop(snapshot, inspection, isPartial),
     ...(mounts.length === 0 ? { inspectedAt: new Date(inspection.inspectedAt) } : {}),
     ...(brokerEpoch === undefined ? {} : { brokerEpoch }),
+    ...(!isLive && isPartial && { isProvisional: true as const }),
     ...(isRestEmptied && {
       absent: own.flatMap((replica) => (hasAnyFolder(replica) ? [] : partitionName(replica.state))),
     }),

@@ -36,6 +36,8 @@ export interface LogLoadedAtStart {
   /** The log that can be saved from the disk, if it is longer than the one that the broker would load. */
   readonly salvageable?: ReplicaLog
   readonly isDamaged?: true
+  /** As in `SeenLog`. Absent if the replica has other problems than damage to its segments. */
+  readonly formerEnd?: number
   /** Kafka finds nothing to load, and creates an empty log. */
   readonly isRecreated?: true
   /** No directory that was read has any folder of this replica, not even one that Kafka ignores. */
@@ -108,14 +110,17 @@ export function logsLoadedAtStart(
     ]
     const isUnsound = ({ role, damage, loaded }: Folder): boolean =>
       role === 'stray' || (damage.length > 0 && loaded?.isIntact !== true)
+    const others = [...holes, ...ignoredFolderProblems(replica, isRecreated)]
+    const formerEnd = others.length === 0 ? first?.formerEndOffset : undefined
     return {
       state,
       log,
+      ...(formerEnd === undefined ? {} : { formerEnd }),
       isFolderMissing,
       ...(held !== null && log !== null && held.logEndOffset > log.logEndOffset ? { salvageable: held } : {}),
       ...(holes.length > 0 || (source !== undefined && isUnsound(source)) ? { isDamaged: true as const } : {}),
       ...(isRecreated ? { isRecreated } : {}),
-      problems: [...current.flatMap(damageOf), ...holes, ...ignoredFolderProblems(replica, isRecreated)],
+      problems: [...current.flatMap(damageOf), ...others],
     }
   })
 }

@@ -1,10 +1,12 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { isPartOfLogCopy, type Step } from '../../assessment/steps/step.js'
+import { partitionsText } from '../../assessment/steps/text.js'
 import { STEP_TRAITS } from '../../assessment/steps/traits.js'
 import { moveReplicas } from '../../election/apply/move-replicas.js'
 import { recreateEmpty } from '../../election/apply/recreate-empty.js'
 import { readUncleanOverrides, setUncleanOverrides } from '../../election/apply/unclean-setting.js'
 import type { IncidentEvent } from '../../incident/event.js'
+import { canTakeBack, TAKEN_BACK } from '../../incident/giving-up.js'
 import { acknowledgeWiped, type IncidentStores, record } from '../../incident/incident-stores.js'
 import { canDestroyRecords } from '../../incident/start-faults.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
@@ -97,7 +99,7 @@ export function canRunWhileNoBrokerAnswers({ action }: Step): boolean {
 async function run(assessment: Assessment, step: Step, local: StepPortsWithOptionalCluster): Promise<StepOutcome> {
   const { action } = step
   const job = { assessment, step }
-  if (action.kind === 'giveUp') return giveUp(action.broker, local.clock.now())
+  if (action.kind === 'giveUp') return giveUp(action.broker, step, local.clock.now())
   if (action.kind === 'inspect' && action.look !== undefined)
     return (await local.looked) ?? inspectAndDeclareHostDisks(assessment, action.broker, action.look.logDir, local)
   if (action.kind === 'remedy') return performRemedy({ ...job, action }, local)
@@ -131,9 +133,18 @@ async function run(assessment: Assessment, step: Step, local: StepPortsWithOptio
   }
 }
 
-function giveUp(broker: number, at: Date): StepOutcome {
-  const text = `Gave up what only the disk of broker ${broker} holds.`
-  return { isDone: true, text, notes: [], events: [{ type: 'diskGivenUp', broker, at }] }
+function giveUp(broker: number, { partitions }: Step, at: Date): StepOutcome {
+  const text = `Gave up what only the disk of broker ${broker} holds${partitions.length === 0 ? '' : ` of ${partitionsText(partitions)}`}.`
+  const notes = ['While the disk has these records, recover --take-back protects them again.']
+  return { isDone: true, text, notes, events: [{ type: 'diskGivenUp', broker, partitions, at }] }
+}
+
+/** Takes back what the operator has given up and a log may still hold. Returns a sentence that says what was done. */
+export async function takeBackGivingUp({ reading, incident }: Assessment, stores: IncidentStores): Promise<string> {
+  if (!canTakeBack(incident)) return 'There is nothing to take back: no log holds records that were given up.'
+  const { clusterId, readAt: at } = reading.snapshot
+  await record(stores, clusterId, { type: 'givingUpTakenBack', at })
+  return TAKEN_BACK
 }
 
 async function disableUnclean(

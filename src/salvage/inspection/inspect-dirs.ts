@@ -156,7 +156,7 @@ async function inspectLog(
       ...identity,
       offsets,
       damage,
-      ...(offsets === null || damage.length === 0 ? {} : { loaded }),
+      ...(offsets === null || damage.length === 0 ? {} : { loaded, formerEndOffset: stored.log.logEndOffset }),
       warnings,
       ...(flaws.length > 0 && { flaws: [...flaws] }),
       ...(unreadBytes > 0 && { unreadBytes }),

@@ -1,0 +1,119 @@
+import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
+import {
+  forbidsTruncation,
+  type RecordSafety,
+  type RecordsAtStake,
+  safetyOf,
+  type UnreadCause,
+} from '../../incident/record-safety.js'
+import { PartitionMap } from '../../kafka/cluster/partition-map.js'
+import { isCountedOn, type PartitionState } from '../../kafka/cluster/snapshot.js'
+import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
+import { NONE } from '../../lib/shared-lists.js'
+import { rangesTruncatedOnReturn } from './findings.js'
+import { electionCandidateOf } from './outlook.js'
+import { type Partition, type Replica, replicaOnBroker } from './partition.js'
+import type { World } from './world.js'
+
+/** What an unavailable replica loses by following the present leader, or the best running replica of an offline partition. */
+export function recordsAtStakeOn(world: World, partition: Partition, replica: Replica): RecordsAtStake {
+  const { state } = partition
+  const { broker, held, fate, isOwed } = replica
+  if (fate === 'lost') return stakeOf(world, partition, broker, NONE, null)
+  if (state.leader !== null) {
+    const unread = held === null && isNotCompared(world, broker, state) ? 'notCompared' : null
+    return stakeOf(
+      world,
+      partition,
+      broker,
+      rangesTruncatedOnReturn(partition, replica),
+      isOwed ? 'mayHoldMore' : unread,
+    )
+  }
+  const own = held === null ? NONE : rangesOf(held)
+  const log = own.length === 0 ? null : electionCandidateOf(world, partition)?.log
+  const isRead = replica.isExact || replica.source !== null
+  return stakeOf(world, partition, broker, log == null ? own : missingFrom(log, own), isRead ? null : 'mayHoldMore')
+}
+
+/** What becomes of an unavailable replica's whole log, which it loses if it follows an emptied leader. */
+export function safetyOfWholeLog(world: World, partition: Partition, broker: number): RecordSafety {
+  const replica = replicaOnBroker(partition.replicas, broker)
+  const known = replica?.held == null ? NONE : rangesOf(replica.held)
+  return safetyOf(stakeOf(world, partition, broker, known, replica?.source === 'disk' ? null : 'mayHoldMore'))
+}
+
+function stakeOf(
+  { hosts }: World,
+  { state, replicas, secured, givenUp }: Partition,
+  broker: number,
+  known: readonly LostRange[],
+  unread: UnreadCause | null,
+): RecordsAtStake {
+  // A log is given up because its disk cannot be read, so that decision ends as soon as the disk appears.
+  const isLogGivenUp =
+    replicaOnBroker(replicas, broker)?.source !== 'disk' && hosts.get(broker)?.disks.isGivenUp(state) === true
+  return { known, unread, saved: withoutRanges(secured, givenUp), givenUp: isLogGivenUp ? 'all' : givenUp }
+}
+
+/** Whether the replica may have diverged from its leader unseen. That takes another replica, and a change of leader. */
+function isNotCompared({ hosts }: World, broker: number, state: PartitionState): boolean {
+  return state.replicas.length > 1 && state.leaderEpoch > 0 && hosts.get(broker)?.disks.isUnread(state) === true
+}
+
+/** A log that cannot be read from here. */
+export interface LogOutOfReach extends Pick<Replica, 'fate'> {
+  readonly state: PartitionState
+  readonly safety: RecordSafety
+  /** Null if the partition is not at risk, so that nothing but its state is known. */
+  readonly partition: Partition | null
+}
+
+/** Every log of a broker that neither the broker serves nor a mounted disk shows, also those of healthy partitions. */
+export function logsOutOfReach(world: World, broker: number): LogOutOfReach[] {
+  const logs: LogOutOfReach[] = []
+  const atRisk = new PartitionMap<true>()
+  for (const partition of world.partitions) {
+    const replica = replicaOnBroker(partition.replicas, broker)
+    if (replica === null) continue
+    const { state } = partition
+    atRisk.set(state, true)
+    if (replica.access !== 'away' || replica.source !== null) continue
+    logs.push({ state, partition, fate: replica.fate, safety: safetyOf(recordsAtStakeOn(world, partition, replica)) })
+  }
+  const disks = world.hosts.get(broker)?.disks
+  if (disks === undefined) return logs
+  const isRunning = isCountedOn(world.reading.planning.brokers.get(broker))
+  for (const state of world.reading.snapshot.partitions) {
+    const isUnavailable = (isRunning ? state.offlineReplicas : state.replicas).includes(broker)
+    if (!isUnavailable || state.leader === null || atRisk.get(state) !== undefined) continue
+    const fate = disks.fateOf(state, undefined)
+    const unread = fate !== 'lost' && isNotCompared(world, broker, state) ? 'notCompared' : null
+    const safety = safetyOf({ known: NONE, unread, saved: NONE, givenUp: disks.isGivenUp(state) ? 'all' : NONE })
+    logs.push({ state, partition: null, fate, safety })
+  }
+  return logs
+}
+
+/** The broker's logs that its start can truncate, and that no one has read. */
+export function unreadLogsOf(world: World, broker: number): LogOutOfReach[] {
+  const { disks, isAssumedRead } = world.hosts.get(broker) ?? {}
+  if (isAssumedRead) return []
+  return logsOutOfReach(world, broker).filter(
+    ({ state, safety }) => safety.kind === 'notRead' && state.replicas.length > 1 && disks?.isUnread(state) === true,
+  )
+}
+
+/**
+ * The logs for which the operator still has to mount a disk that was declared readable, or which they have to give up.
+ * Example: only /data/a of broker 3 is mounted, and orders-1 is in /data/b. That log is listed until /data/b is read.
+ */
+export function logsAwaitingMount(world: World, broker: number): PartitionState[] {
+  const isPartlyMounted = world.hosts.get(broker)?.disks.mounts.length !== 0
+  const isAwaited = ({ state, fate, safety }: LogOutOfReach): boolean => {
+    if (fate === 'readable') return safety.kind === 'notRead' || forbidsTruncation(safety)
+    // An offline log in another directory returns with its broker, and is read then.
+    return forbidsTruncation(safety) && !(isPartlyMounted && state.leader === null)
+  }
+  return logsOutOfReach(world, broker).flatMap((log) => (isAwaited(log) ? log.state : []))
+}

@@ -1,0 +1,71 @@
+import { hasInspection } from '../../incident/disk-reads.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { addTo } from '../../lib/groups.js'
+import { logsAwaitingMount, logsOutOfReach } from './at-stake.js'
+import { needsDiskRead } from './check-start.js'
+import { isCheaper, ZERO_COST } from './cost.js'
+import { mayReturnWithRecords } from './partition.js'
+import { cheapestRecoveryOf } from './path.js'
+import type { ProposedStep } from './step.js'
+import type { World } from './world.js'
+
+function mountQuestion(broker: number, partitions: readonly TopicPartition[]): ProposedStep {
+  return { action: { kind: 'declare', broker, question: 'mount', logDir: null }, partitions }
+}
+
+function wasMountAsked({ hosts }: World, broker: number): boolean {
+  return hosts.get(broker)?.disks.pending.some(({ mountAsked }) => mountAsked) === true
+}
+
+/**
+ * Asks where a disk is mounted, because its logs of `blocking` hold a step back. If that was asked before, it proposes
+ * to give up these logs, and those that a disk which was declared readable is awaited for.
+ */
+export function askForDiskOrGiveUp(world: World, broker: number, blocking: readonly TopicPartition[]): ProposedStep {
+  const host = world.hosts.get(broker)
+  const awaited = host !== undefined && needsDiskRead(world, host) ? logsAwaitingMount(world, broker) : []
+  const byName = new Map([...blocking, ...awaited].map((partition) => [partitionName(partition), partition]))
+  const partitions = [...byName.values()]
+  if (!wasMountAsked(world, broker)) return mountQuestion(broker, partitions)
+  const known = logsOutOfReach(world, broker).flatMap(({ state: { topic, partition }, safety }) =>
+    safety.kind === 'unsaved' && byName.has(partitionName({ topic, partition }))
+      ? { topic, partition, ranges: safety.ranges }
+      : [],
+  )
+  return { action: { kind: 'giveUp', broker, known }, partitions, accept: ['unsavedDisk'] }
+}
+
+/**
+ * Asks where disks are mounted, before any step depends on them. It asks about a disk that was declared readable and
+ * still has to be read. It also asks about the disks of a partition's unavailable replicas, if that partition costs
+ * 'passedOver' or a worse harm (see `HARMS`) even in the cheapest order of starts.
+ */
+export function askWhereDisksAreMounted(world: World): ProposedStep[] {
+  const { hosts, incident } = world
+  const unsure = new Map<number, TopicPartition[]>()
+  for (const host of hosts.values()) {
+    const { id, disks } = host
+    if (disks.unreadMounts.length > 0 || !needsDiskRead(world, host)) continue
+    const isPartlyRead = disks.mounts.length > 0 || hasInspection(incident.progress, id)
+    unsure.set(id, isPartlyRead ? logsAwaitingMount(world, id) : [])
+  }
+  const path = cheapestRecoveryOf(world)
+  for (const partition of isCheaper(ZERO_COST, path.best.cost, 'passedOver') ? path.partitions : []) {
+    if (!isCheaper(ZERO_COST, path.costOf(partition), 'passedOver')) continue
+    for (const replica of partition.replicas) {
+      const { disks, isAssumedRead } = hosts.get(replica.broker) ?? {}
+      const isSettled = isAssumedRead || disks?.mounts.length !== 0 || disks.isGivenUp(partition.state)
+      if (replica.access === 'away' && mayReturnWithRecords(replica) && !isSettled)
+        addTo(unsure, replica.broker, partition.state)
+    }
+  }
+  return [...unsure].flatMap(([broker, partitions]) =>
+    wasMountAsked(world, broker) ? [] : mountQuestion(broker, [...new Set(partitions)]),
+  )
+}
+
+/** Asks for a disk that was declared readable and may still hold unsaved records, or proposes to give its logs up. */
+export function askToMountOrGiveUpDisk(world: World): ProposedStep | null {
+  const host = [...world.hosts.values()].find((one) => one.disks.unreadMounts.length === 0 && needsDiskRead(world, one))
+  return host === undefined ? null : askForDiskOrGiveUp(world, host.id, [])
+}

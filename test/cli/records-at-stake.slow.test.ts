@@ -1,0 +1,201 @@
+import { statSync, truncateSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import type { StepJson } from '../../src/cli/json/steps-json.js'
+import { partitionName } from '../../src/kafka/cluster/snapshot.js'
+import { played, unwrapped } from './played.js'
+
+const log = (logEndOffset: number, more: object = {}) => ({
+  logDir: '/a',
+  logStartOffset: 0,
+  logEndOffset,
+  epochs: [[0, 0]],
+  ...more,
+})
+
+/** Broker 3 led the partition last. */
+function offline(logs: Readonly<Record<number, object>>, elr = [3]) {
+  const assignment = Object.keys(logs).map(Number).reverse()
+  return { assignment, leader: -1, leaderEpoch: 6, isr: [], elr, lastKnownElr: [3], logs }
+}
+
+/** Three brokers with these partitions of topic t. */
+async function outage(partitions: readonly object[], down = [3]) {
+  const night = await played({
+    clusterId: 'SIMULATED-at-stake',
+    brokers: [1, 2, 3].map((id) => ({
+      id,
+      logDirs: ['/a', '/b'],
+      ...(down.includes(id) && { state: 'down', stopped: 'kill' }),
+    })),
+    topics: [
+      {
+        name: 't',
+        config: { 'retention.ms': '-1' },
+        partitions: partitions.map((one, partition) => ({ ...one, partition })),
+      },
+    ],
+  })
+  const { run, simulator, folder } = night
+  const json = async (...args: string[]) => JSON.parse((await run(...args, '--json')).stdout)
+  const next = async (): Promise<StepJson> =>
+    (await json('status')).steps.find(({ state }: StepJson) => state === 'ready')
+  return {
+    ...night,
+    json,
+    next,
+    text: async (...args: string[]) => unwrapped((await run(...args)).stdout),
+    declare: (disks: string, dirs: readonly string[] = [], broker = 3) =>
+      run('declare', '--broker', `${broker}`, '--disks', disks, ...dirs.flatMap((dir) => ['--log-dir', dir])),
+    async image(path: string, broker = 3) {
+      const image = join(folder, `disk-${broker}-${path.slice(1)}`)
+      await simulator.writeDisk(broker, path, image)
+      return image
+    },
+    /** Does the ready steps while they are of these kinds, and returns the next one. */
+    async doOnly(...kinds: string[]) {
+      let step = await next()
+      for (; kinds.includes(step?.kind); step = await next()) {
+        expect((await run('recover', '--step', step.id, '--yes', '--accept', step.accept.join())).exit).toBe(0)
+      }
+      return step
+    },
+  }
+}
+
+const about = ({ kind, question, partitions }: StepJson) => `${question ?? kind} ${partitions.map(partitionName)}`
+
+describe('a follower that an earlier election has left with an old tail', () => {
+  const elected = log(120, {
+    epochs: [
+      [0, 0],
+      [5, 100],
+    ],
+  })
+  const led = { assignment: [1, 2, 3], leader: 1, leaderEpoch: 5, isr: [1, 2] }
+  const diverged = { ...led, logs: { 1: elected, 2: elected, 3: log(300) } }
+  const neverMoved = { ...led, leaderEpoch: 0, logs: { 1: log(9), 2: log(9), 3: log(5) } }
+  const first = [{ topic: 't', partition: 0 }]
+
+  test('is named as unread by the question, the start, the dry run and the summary', async () => {
+    const night = await outage([diverged, neverMoved])
+    expect(await night.next()).toMatchObject({ question: 'down', unread: first })
+    await night.declare('intact')
+    expect(await night.next()).toMatchObject({ kind: 'start', unread: first })
+    expect((await night.json('recover', '--dry-run')).dryRun.unread).toEqual(first)
+    expect(await night.text('recover', '--dry-run')).not.toMatch(/Nothing is truncated\.|This is safe/)
+    await night.simulator.apply({ brokerUp: 3 })
+    expect(await night.text('recover', '--yes')).toContain('Truncated: nothing in the logs that were read')
+  })
+
+  test('stays unread until its own directory is mounted, and is then saved', async () => {
+    const night = await outage([diverged, { ...led, logs: { 1: elected, 2: elected, 3: log(50, { logDir: '/b' }) } }])
+    const other = await night.image('/b')
+    await night.declare('intact', [other])
+    expect(await night.doOnly('inspect')).toMatchObject({ kind: 'start', unread: first })
+    await night.declare('intact', [await night.image('/a'), other])
+    expect(await night.doOnly('inspect', 'save')).toMatchObject({ kind: 'start', unread: [] })
+    await night.simulator.apply({ brokerUp: 3 })
+    expect((await night.json('recover', '--yes')).totals).toMatchObject({ cut: 200, saved: 200, produced: 200 })
+  })
+
+  test.each([
+    ['fails the run if its broker starts before the save', false, 1, 'NOT SAVED: 200 offsets of t-0'],
+    ['does not fail the run once the operator has given it up', true, 0, 'Given up: 200 offsets of t-0'],
+  ])('%s', async (_, givesUp, exit, line) => {
+    const night = await outage([diverged])
+    await night.declare('intact', [await night.image('/a')])
+    const { id } = await night.doOnly('inspect')
+    if (givesUp) await night.run('recover', '--step', id, '--skip', '--accept', 'salvageIncomplete')
+    await night.simulator.apply({ brokerUp: 3 })
+    const ended = await night.run('recover', '--yes')
+    expect([ended.exit, unwrapped(ended.stdout)]).toEqual([exit, expect.stringContaining(line)])
+    expect((await night.run('recover', '--yes')).exit).toBe(0)
+  })
+
+  test('is saved after all if the operator takes a skipped save back', async () => {
+    const night = await outage([diverged])
+    await night.declare('intact', [await night.image('/a')])
+    await night.run('recover', '--step', (await night.doOnly('inspect')).id, '--skip', '--accept', 'salvageIncomplete')
+    expect((await night.next()).kind).toBe('start')
+    expect((await night.json('recover', '--yes', '--take-back')).totals).toMatchObject({ cut: 200, saved: 200 })
+    expect(await night.text('recover', '--yes', '--take-back')).toContain('nothing to take back')
+  })
+})
+
+describe.each([
+  ['with one replica', {}, 300],
+  ['with a stale second replica', { 1: log(50) }, 200],
+])('a dead broker of which one directory is mounted, %s', (_, others, records) => {
+  async function halfMounted() {
+    const night = await outage([
+      offline({ ...others, 3: log(100) }),
+      offline({ ...others, 3: log(200, { logDir: '/b' }) }),
+    ])
+    const [a, b] = [await night.image('/a'), await night.image('/b')]
+    await night.declare('readable', [a])
+    expect(about(await night.doOnly('inspect', 'save'))).toBe('mount t-1')
+    expect(night.writes).toEqual([])
+    await night.declare('readable')
+    const step = await night.doOnly('inspect', 'save', 'elect')
+    if (step.question === 'copy') await night.run('recover', '--step', step.id, '--skip')
+    expect(about(await night.doOnly('save', 'elect'))).toBe('giveUp t-1')
+    await night.doOnly('giveUp')
+    return { night, a, b }
+  }
+
+  test('is asked for the other again once the operator takes giving it up back', async () => {
+    const { night } = await halfMounted()
+    await night.run('recover', '--take-back')
+    expect(about(await night.next())).toBe('mount t-1')
+  })
+
+  test('has the other saved when it appears after the recovery', async () => {
+    const { night, a, b } = await halfMounted()
+    expect(await night.doOnly('save', 'recreate', 'reassign', 'wait', 'produce')).toBeUndefined()
+    expect((await night.declare('readable', [a, b])).exit).toBe(0)
+    const { totals } = await night.json('recover', '--yes')
+    expect(totals).toMatchObject({ saved: records, produced: records, lostEntirely: [] })
+  })
+})
+
+test('the dry run shows no loss as 0 while a replica is unknown', async () => {
+  const night = await outage([
+    offline({
+      1: log(30, {
+        epochs: [
+          [0, 0],
+          [2, 10],
+        ],
+      }),
+      2: log(30),
+      3: log(40, {
+        epochs: [
+          [0, 0],
+          [2, 10],
+        ],
+      }),
+    }),
+  ])
+  await night.declare('gone')
+  expect((await night.run('recover', '--dry-run')).stdout).toMatch(/t-0 .* 20 \+ \? .* 20 +\?$/m)
+})
+
+test.each([
+  ['is no loss beside a whole in-sync replica', 100, [2, 3], []],
+  ['is an unknown loss if it had reached further than the whole replica', 99, [2, 3], ['t-0']],
+  ['is an unknown loss if the whole replica was out of sync', 100, [3], ['t-0']],
+])('a log that a power loss has torn %s', async (_, wholeEnd, elr, unknown) => {
+  const night = await outage([offline({ 2: log(wholeEnd), 3: log(100, { highWatermark: 100 }) }, elr)], [2, 3])
+  const torn = await night.image('/a')
+  const segment = join(torn, 't-0', '00000000000000000000.log')
+  truncateSync(segment, Math.floor(statSync(segment).size * 0.7))
+  await night.declare('intact', [torn])
+  await night.declare('intact', [await night.image('/a', 2)], 2)
+  await night.doOnly('disableUnclean', 'inspect')
+  const { dryRun, totals } = await night.json('recover', '--dry-run')
+  const said = await night.text('recover', '--dry-run')
+  expect(dryRun.unknown.map(partitionName), said).toEqual(unknown)
+  expect(totals.unknown).toBe(unknown.length)
+  expect(said).not.toContain('have not been read')
+})
