@@ -5,7 +5,6 @@ import { partitionName } from '../kafka/cluster/snapshot.js'
 import { isTopicName } from '../kafka/cluster/topic-name.js'
 import { replaceFile } from '../lib/files/cluster-file.js'
 import { readRegularFile } from '../lib/files/input-file.js'
-import { syncFolder } from '../lib/files/sync-folder.js'
 import { type JsonDocument, readStrictJson } from '../lib/strict-json.js'
 import type { SalvagedFile, SalvageManifest } from './manifest.js'
 import { unsealed } from './sealed-file.js'
@@ -94,7 +93,6 @@ export async function readManifest(folder: string): Promise<SalvageManifest> {
 /** Replaces the manifest, whole or not at all, synced. The folder has to exist. @throws the system's error */
 export async function writeManifest(folder: string, written: SalvageManifest): Promise<void> {
   await replaceFile(join(folder, MANIFEST_NAME), manifestText(written))
-  await syncFolder(folder)
 }
 
 function checksumOf(value: object): string {

@@ -32,7 +32,6 @@ export async function readJournal<T>(file: string, schema: z.ZodType<T>, of: str
 
 export async function writeJournal(file: string, value: object): Promise<void> {
   await replaceFile(file, `${JSON.stringify({ ...value, checksum: checksumOf(value) }, null, 2)}\n`)
-  await syncFolder(dirname(file))
 }
 
 /** Writes the first journal of a folder that may be new. @throws RefusedError */

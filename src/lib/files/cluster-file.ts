@@ -1,5 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { open, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { syncFolder } from './sync-folder.js'
 
 /** Files of which there is one for each cluster: drafts, what was seen of a cluster before. */
 
@@ -16,7 +18,7 @@ export async function readIfThere(path: string): Promise<Buffer | null> {
   })
 }
 
-/** Replaces a file whole or not at all; for its owner alone. */
+/** Replaces a file whole or not at all, for its owner alone. Resolves once the new file would survive a power loss. */
 export async function replaceFile(path: string, text: string | Iterable<Uint8Array>): Promise<void> {
   const written = `${path}.${randomBytes(6).toString('hex')}`
   try {
@@ -28,6 +30,7 @@ export async function replaceFile(path: string, text: string | Iterable<Uint8Arr
       await file.close()
     }
     await rename(written, path)
+    await syncFolder(dirname(path))
   } catch (error) {
     await rm(written, { force: true })
     throw error
