@@ -273,7 +273,7 @@ export function totalSentences(totals: Totals, { savedLater, noAmount = null }: 
   const { truncated, committed, countedBefore, savedBySteps, lost, lostEntirely, unknown, unread } = totals
   const isOpen = unknown.length + unread.length + lostEntirely.length > 0
   const share = (offsets: number): string => (offsets === truncated ? 'all' : count(offsets))
-  const ofThese = committed === 0 ? '' : ` (${share(committed)} committed)`
+  const ofThese = committed === 0 ? '' : ` (${committed < truncated ? 'at least ' : ''}${share(committed)} committed)`
   const amount = `${isOpen ? 'At least ' : ''}${offsetsText(truncated)} ${truncated === 1 ? 'is' : 'are'} truncated${ofThese}`
   const saved =
     lost > 0 ? '' : savedBySteps === 0 ? ', and all are saved already' : savedLater ? '' : ', and all are saved'
@@ -330,7 +330,13 @@ export const EFFECT_COLUMNS: readonly Column<PartitionEffect>[] = [
       return span('unknown', truncated === 0 ? 'unknown' : `${count(truncated)} + ?`)
     },
   },
-  { title: 'COMMITTED', align: 'right', drop: 1, cell: (effect) => part(effect.committed, effect) },
+  {
+    title: 'COMMITTED',
+    align: 'right',
+    drop: 1,
+    // A high watermark lags, so the other truncated offsets may be committed too.
+    cell: (effect) => `${part(effect.committed, effect)}${effect.committed < effect.truncated ? ' + ?' : ''}`,
+  },
   { title: 'SAVED', align: 'right', cell: (effect) => part(effect.truncated - effect.lost, effect) },
   {
     title: 'LOST',

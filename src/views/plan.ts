@@ -77,7 +77,7 @@ function truncatedFact(partitions: Partitions): Fact {
   if (atLeast === 0)
     return known === null ? ['Truncates', 'nothing in the logs that were read'] : ['Truncates', 'nothing', 'ok']
   const committed = committedIn(partitions)
-  const ofThese = committed === 0 ? '' : `; ${count(committed)} committed`
+  const ofThese = committed === 0 ? '' : `; ${committed < atLeast ? 'at least ' : ''}${count(committed)} committed`
   const losing = counted(partitions.filter(({ loss }) => loss.atLeast > 0).length, 'partition')
   return [
     'Truncates',
@@ -268,14 +268,17 @@ function committedIn(partitions: Partitions): number {
   return partitions.reduce((sum, { committedAtLeast }) => sum + committedAtLeast, 0)
 }
 
-/** A partition that loses all its records loses all committed ones. */
+/**
+ * A high watermark lags, so the count is exact only if it covers all that is truncated. A partition that loses all its
+ * records loses all committed ones.
+ */
 function committedText(partitions: Partitions): string {
   const atLeast = committedIn(partitions)
   const lost = summedLoss(partitions)
   if (atLeast === 0 && lost.allIn !== undefined) {
     return lost.allIn === partitions.length ? 'ALL' : lossText({ ...lost, atLeast }, 'cell')
   }
-  return lossText({ known: lost.known === null ? null : atLeast, atLeast })
+  return lossText({ known: lost.known === atLeast ? atLeast : null, atLeast })
 }
 
 const KIP_TITLES: Readonly<Record<string, string>> = {

@@ -144,6 +144,16 @@ const OUTAGES: Record<string, Outage & { hasPaths: boolean; did: RegExp; truncat
     did: /^start b, elect b, start a$/,
     truncated: 100,
   },
+  "the records above a killed broker's checkpoint outweigh fewer committed ones": {
+    stops: ['kill', 'kill'],
+    partitions: [
+      { elr: ['a'], last: 'a', logs: { b: [70], a: [61] } },
+      { elr: ['b'], last: 'b', logs: { a: [424, 300], b: [300] } },
+    ],
+    hasPaths: true,
+    did: /^start a, elect a, start b$/,
+    truncated: 9,
+  },
   'an internal topic outweighs more committed records of another': {
     stops: ['clean', 'clean'],
     partitions: [
@@ -245,7 +255,7 @@ test('a start names the offsets that it costs, and an election its best alternat
       leaders: [],
       alternative: { brokers: [1], extra: JSON.parse(`[${alternative}]`) },
     }),
-  ).toBe('The best alternative is to start broker 1 first, but that truncates 9 more committed offsets.')
+  ).toMatch(/^The best alternative is to start broker 1 first, but that truncates 9 more .*committed offsets/)
   const fresh = worldOf(outage, 'abc')
   const program = await opened(fresh)
   for (const broker of [1, 2])

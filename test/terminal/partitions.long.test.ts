@@ -137,7 +137,7 @@ describe('Compare', () => {
     await screen.waitFor(/^> +3 \(chosen\) /m)
     screen.send('gc')
     await screen.waitFor('Broker 1 cannot be elected')
-    await says(screen, 'Chosen by hand: broker 3, which truncates 380 committed offsets.')
+    await says(screen, 'Chosen by hand: broker 3, which truncates at least 380 committed offsets.')
     screen.send('-')
     await screen.waitFor('This partition is taken out, and no plan includes it.')
     screen.send('=')

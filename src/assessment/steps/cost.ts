@@ -19,6 +19,8 @@ import {
  * breaks a tie. Example: truncating 1,000 committed offsets that are saved ('moved') is cheaper than truncating one
  * that is not ('lost'), because saved records can be replayed.
  *
+ * An offset counts as committed unless it is proven not to be (see `possiblyCommittedRanges`).
+ *
  * Where logs were compared, a harm counts offsets. Where a log was not read, the amount is unknown, so the harm counts
  * partitions. A partition counts as a fraction if the risk is smaller, or depends on the kind of a stop.
  */
@@ -122,8 +124,8 @@ export function costOfElecting(partition: Partition, takeover: Takeover): Recove
 
 /**
  * Counts the offsets that the known logs truncate under this leader. Committed ones count as 'moved', because a replay
- * gives them new offsets, and uncommitted ones as 'tailMoved'. Example: broker 1 holds offsets 0-14 with high watermark
- * 13, and broker 2 leads with 0-9. That costs 3 'moved' and 2 'tailMoved'. If the records of broker 1 cannot be saved,
+ * gives them new offsets, and uncommitted ones as 'tailMoved'. Example: broker 1 holds offsets 0-14, of which 13 and 14 are
+ * uncommitted, and broker 2 leads with 0-9. That costs 3 'moved' and 2 'tailMoved'. If the records of broker 1 cannot be saved,
  * it also costs 3 'lost' and 2 'tailLost'.
  */
 function comparedHarms(
@@ -143,7 +145,7 @@ function comparedHarms(
   const lost = withoutRanges(replicas.filter((replica) => !isReplaced(replica)).flatMap(lackedOf), saved)
   const moved = best === undefined ? [] : lackedOf(best)
   const [bestLeft] = replicasBestFirst(state, replicas)
-  const committed = committedRanges(state, replicas)
+  const committed = possiblyCommittedRanges(state, replicas)
   const [lostCommitted, movedCommitted] = [commonRanges(lost, committed), commonRanges(moved, committed)]
   return {
     lost: distinctOffsets(lostCommitted),
@@ -155,7 +157,7 @@ function comparedHarms(
 }
 
 /**
- * The offsets that count as committed: those below the high watermark of any replica, or its whole log if that
+ * A lower bound of the committed offsets: those below the high watermark of any replica, or its whole log if that
  * watermark is unknown. A checkpointed high watermark lags by seconds, so if several known logs have a role (ISR, ELR
  * or last known ELR), the offsets that they all hold count too. Example: with logs 0-14 and 0-12 in the ELR, 0-12 are
  * committed even if both checkpoints say 10.
@@ -168,6 +170,25 @@ export function committedRanges(state: PartitionState, replicas: readonly Replic
     held !== null && hasRole(broker, state) ? [rangesOf(held)] : [],
   )
   return first === undefined || others.length === 0 ? below : below.concat(others.reduce(commonRanges, first))
+}
+
+/**
+ * The offsets that may have been acknowledged. A killed broker's high watermark is that of its last checkpoint, also
+ * after a restart, so it proves nothing about the records above it. Only a witness does: a member of the ISR or ELR
+ * that was not killed. It has every committed record, and if it led last, its high watermark is exact.
+ *
+ * Example: the killed broker 1 holds 0-423 with checkpoint 300, and broker 2 of the ELR holds 0-299. If broker 2
+ * stopped cleanly, 300-423 are uncommitted. If it lost power too, it may have acknowledged them and then lost them.
+ */
+function possiblyCommittedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
+  let possible: readonly LostRange[] = replicas.flatMap(({ held }) => (held === null ? [] : rangesOf(held)))
+  for (const { broker, log, access, stop, isFlushed, isSuspect, mayHaveGrown } of replicas) {
+    const wasNotKilled = access === 'live' || stop === 'clean' || isFlushed
+    if (log === null || !wasNotKilled || isSuspect || mayHaveGrown || !isInIsrOrElr(broker, state)) continue
+    const end = (broker === lastLeader(state) ? log.highWatermark : null) ?? log.logEndOffset
+    possible = commonRanges(possible, byEpoch(log, log.logStartOffset, end))
+  }
+  return possible.concat(committedRanges(state, replicas))
 }
 
 /**

@@ -6,6 +6,7 @@ import type { DryRunPreview } from '../../recovery/drive/operator.js'
 /** Offsets, apart from the lists. Each is a lower bound where `unknown`, `unread` or `lostEntirely` has a partition. */
 interface ForecastTotalsJson {
   readonly truncated: number
+  /** Always a lower bound, since a high watermark lags. */
   readonly committed: number
   readonly saved: number
   readonly lost: number

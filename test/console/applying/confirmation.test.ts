@@ -59,7 +59,7 @@ describe('the confirmation of an election', () => {
     expect(text).toContain('Chosen by hand: 1 leader.')
     const committed = planned?.committedAtLeast ?? 0
     expect(committed).toBeGreaterThan(0)
-    expect(text).toContain(`; ${committed} committed`)
+    expect(text).toContain(` ${committed} committed`)
     await console.close()
   })
 })
@@ -86,7 +86,7 @@ describe('an election of many partitions', () => {
     for (const shown of [
       `Elect ${partitions.length} partitions on SIMULATED-large, and accept these 2 risks`,
       `Truncates at least ${truncated} offsets`,
-      `; ${count(committed.reduce((sum, { committedAtLeast }) => sum + committedAtLeast, 0))} committed`,
+      ` ${count(committed.reduce((sum, { committedAtLeast }) => sum + committedAtLeast, 0))} committed`,
       'Saves ',
       'broker 1 was not read',
       riskText('committedLoss', committed),

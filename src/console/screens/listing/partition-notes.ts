@@ -34,7 +34,7 @@ export function choiceNotes(partition: OfflinePartition, { draft }: ConsoleData)
   if (choice.kind === 'takenOut')
     return [...sentences(['This partition is taken out, and no plan includes it.'], 'marked'), ...outdated]
   const { designatedLeader, committedAtLeast } = choice.planned
-  const loss = committedAtLeast === 0 ? '' : `, which truncates ${count(committedAtLeast)} committed offsets`
+  const loss = committedAtLeast === 0 ? '' : `, which truncates at least ${count(committedAtLeast)} committed offsets`
   const how = choice.kind === 'leader' ? 'Chosen by hand' : 'Accepted'
   return [...sentences([`${how}: broker ${designatedLeader}${loss}.`], 'marked'), ...outdated]
 }
