@@ -5,6 +5,8 @@ import type { Stored } from '../lib/files/node-cluster-store.js'
 import { chunks } from '../lib/groups.js'
 import { brokerLists, orNone } from '../lib/shared-lists.js'
 import { runAtOnce } from '../lib/slices.js'
+import { isJsonObject } from '../lib/strict-json.js'
+import { MAX_PLAIN_PARTITIONS, packed, unpacked } from './packed-partitions.js'
 import {
   type CopyTarget,
   type FailedDir,
@@ -21,7 +23,9 @@ import {
 } from './record.js'
 import { startFaultSchema } from './start-faults.js'
 
-export const PROGRESS_FORMAT = 1
+/** Format 2 differs from format 1 only in that its partitions are packed. */
+export const PROGRESS_FORMAT = 2
+const PLAIN_FORMAT = 1
 
 /** A schema for every field of T. Zod drops unknown keys, so a forgotten optional field has to be a type error. */
 type Fields<T> = Record<keyof T, z.ZodType>
@@ -192,7 +196,11 @@ const progressFields = {
   timeline: z.array(entry),
 } satisfies Fields<Progress>
 
-const contents = z.object({ format: z.literal(PROGRESS_FORMAT), clusterId: z.string(), ...progressFields })
+const contents = z.object({
+  format: z.literal([PLAIN_FORMAT, PROGRESS_FORMAT]),
+  clusterId: z.string(),
+  ...progressFields,
+})
 
 /** A line is made, parsed and dropped as one: the text of a large record takes more memory than the record. */
 const PARTITIONS_IN_A_LINE = 50
@@ -200,19 +208,23 @@ const LAST_LINE = ']}'
 const NEWLINE = 0x0a
 
 /** One JSON object, whose partitions come last and on lines of their own. */
-export function* progressLines(clusterId: string, { partitions, ...rest }: Progress): Generator<string> {
-  const head = JSON.stringify({ format: PROGRESS_FORMAT, clusterId, ...rest, partitions: [] })
+export function* progressLines(
+  clusterId: string,
+  { partitions, ...rest }: Progress,
+  isPacked = partitions.length > MAX_PLAIN_PARTITIONS,
+): Generator<string> {
+  const head = JSON.stringify({ format: isPacked ? PROGRESS_FORMAT : PLAIN_FORMAT, clusterId, ...rest, partitions: [] })
   yield head.slice(0, -LAST_LINE.length)
   let separator = '\n'
   for (const some of chunks(partitions, PARTITIONS_IN_A_LINE)) {
-    yield separator + JSON.stringify(some).slice(1, -1)
+    yield separator + JSON.stringify(isPacked ? [packed(some)] : some).slice(1, -1)
     separator = ',\n'
   }
   yield `\n${LAST_LINE}\n`
 }
 
 export function progressText(clusterId: string, progress: Progress): string {
-  return [...progressLines(clusterId, progress)].join('')
+  return [...progressLines(clusterId, progress, false)].join('')
 }
 
 /** Null: some part of the file cannot be understood. The rest is not returned, since it would look complete. */
@@ -242,7 +254,7 @@ function* parsingLines(bytes: Uint8Array): Generator<void, Stored<Progress> | nu
   for (let goesOn = true; goesOn; ) {
     const line = nextLine()
     goesOn = line.endsWith(',')
-    const some = watchedList().safeParse(jsonOrNull(`[${goesOn ? line.slice(0, -1) : line}]`))
+    const some = watchedList().safeParse(unpacked(jsonOrNull(`[${goesOn ? line.slice(0, -1) : line}]`)))
     if (!some.success || some.data.length === 0) return null
     for (const partition of some.data) partitions.push(sharingParts(partition))
     yield
@@ -282,7 +294,7 @@ function sharingParts(parsed: z.infer<typeof watched>): WatchedPartition {
 }
 
 function storedOf(json: unknown): Stored<Progress> | null {
-  const parsed = contents.safeParse(json)
+  const parsed = contents.safeParse(isJsonObject(json) ? { ...json, partitions: unpacked(json.partitions) } : json)
   if (!parsed.success) return null
   const { format: _, clusterId, ...value } = parsed.data
   return { clusterId, value }

@@ -148,7 +148,7 @@ test.each<[string, (text: string) => string, string]>([
     'with a newer part',
     (text) => {
       const exported = parseExport(Buffer.from(text), '')
-      return exportText({ ...exported, incident: { ...exported.incident, format: 2 } })
+      return exportText({ ...exported, incident: { ...exported.incident, format: 3 } })
     },
     'a newer kafka-recovery',
   ],

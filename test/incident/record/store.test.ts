@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { NO_PROGRESS } from '../../../src/incident/record.js'
-import { progressOf, progressText } from '../../../src/incident/record-file.js'
+import { progressLines, progressOf, progressText } from '../../../src/incident/record-file.js'
 import { nodeProgressStore, progressAt } from '../../../src/incident/store.js'
 import { minutesIn, SAMPLE_PROGRESS } from './sample-progress.js'
 
@@ -34,11 +34,11 @@ test('a replaced incident stays under a dated name, and is no longer the current
 
 const GOOD = progressText('c', SAMPLE_PROGRESS)
 
-test('a record of many lines is plain JSON, reads the same in any layout, and is not taken for whole when cut', () => {
+test.each([false, true])('a record is JSON, reads the same in any layout, and not if cut (packed: %s)', (isPacked) => {
   const [first] = SAMPLE_PROGRESS.partitions
   const partitions = Array.from({ length: 120 }, (_, partition) => ({ ...first!, partition }))
   const value = { ...SAMPLE_PROGRESS, partitions }
-  const text = progressText('c', value)
+  const text = [...progressLines('c', value, isPacked)].join('')
   for (const layout of [text, JSON.stringify(JSON.parse(text)), JSON.stringify(JSON.parse(text), null, 2)]) {
     expect(progressOf(Buffer.from(layout))).toEqual({ clusterId: 'c', value })
   }
@@ -53,8 +53,13 @@ test('a record of many lines is plain JSON, reads the same in any layout, and is
 test.each([
   ['cut short', GOOD.slice(0, 200), 'is damaged'],
   ['with a wrong value', GOOD.replace('"to":19', '"to":"19"'), 'is damaged'],
+  [
+    'with damaged packing',
+    [...progressLines('c', SAMPLE_PROGRESS, true)].join('').replace(/(\n".{40}).{4}/, '$1AAAA'),
+    'is damaged',
+  ],
   ['of another cluster', progressText('d', SAMPLE_PROGRESS), 'is damaged'],
-  ['of a newer format', GOOD.replace('"format":1', '"format":2'), 'has format 2'],
+  ['of a newer format', GOOD.replace('"format":1', '"format":3'), 'has format 3'],
 ])('a file %s is reported and kept', async (_, text, problem) => {
   const path = join(folder, 'incident-c.json')
   await writeFile(path, text)

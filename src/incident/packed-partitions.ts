@@ -1,0 +1,26 @@
+import { constants, deflateSync, inflateSync } from 'node:zlib'
+
+// A watched partition takes more than 1 kB of JSON, most of it the same in each. A large incident state is written after
+// every step, so its list of partitions holds strings instead: each is a list of partitions, deflated and in base64.
+
+/** A state with more partitions is packed. A smaller one stays readable, also for earlier releases. */
+export const MAX_PLAIN_PARTITIONS = 10_000
+/** A damaged string must not fill the memory. */
+const MAX_UNPACKED_BYTES = 256 * 1024 * 1024
+
+export function packed(partitions: readonly object[]): string {
+  return deflateSync(JSON.stringify(partitions), { level: constants.Z_BEST_SPEED }).toString('base64')
+}
+
+/** A parsed list, with each packed string replaced by its partitions. Null if it is no list, or a string is damaged. */
+export function unpacked(list: unknown): unknown[] | null {
+  const partitionsIn = (text: string): unknown =>
+    JSON.parse(inflateSync(Buffer.from(text, 'base64'), { maxOutputLength: MAX_UNPACKED_BYTES }).toString())
+  try {
+    return Array.isArray(list)
+      ? list.flatMap((one: unknown) => (typeof one === 'string' ? partitionsIn(one) : [one]))
+      : null
+  } catch {
+    return null
+  }
+}
