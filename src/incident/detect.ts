@@ -21,8 +21,6 @@ import type { Sighted } from './event.js'
 
 /** Offline partitions between two points at which the caller may pause. */
 const STRIDE = 64
-/** More than the longest chain in which one emptied log shows another. */
-const MOST_ROUNDS = 4
 
 /** Runs the detectors that need no record. It yields where a caller can pause. */
 export function* examining(
@@ -56,12 +54,13 @@ export function detected(before: RememberedFacts, examined: ReadingWithAlarmFind
   const { snapshot } = examined
   const logs = logsOf(examined.offline, examined.led.suspects)
   let remembered = withReplacedDisks(before, snapshot)
-  for (let round = 0; round < MOST_ROUNDS; round += 1) {
+  const earlier: RememberedFacts[] = []
+  while (!earlier.some((facts) => sameRememberedFacts(facts, remembered))) {
     const last = remembered
+    earlier.push(last)
     const { alarms, unsure } = alarmsAndPossiblyEmptiedLeaders(examined, last)
     const doubtful = unsure.flatMap(({ why, partitions }) => (why === 'unread' ? [] : partitions))
     remembered = sighted(last, { shown: { alarms, doubtful }, snapshot, logs })
-    if (sameRememberedFacts(last, remembered)) break
   }
   return remembered
 }
