@@ -37,7 +37,7 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
   const partitions = changed(
     progress,
     kept,
-    (watched, { state, log, isDamaged, salvageable, formerEnd, isRecreated }) => {
+    (watched, { state, log, isDamaged, isPartlyChecked, salvageable, formerEnd, isRecreated }) => {
       // If a follower's folder of an offline partition is gone, that adds no unknown loss. Whatever it held, the last
       // leader held too.
       if (log === null && isRecreated && state.leader === null && (lastLeader(state) ?? broker) !== broker)
@@ -50,6 +50,7 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
         !watched.logs.some((seen) => seen.log.broker === broker && seen.formerEnd !== undefined)
       const flags = {
         ...(isDamaged ? { isDamaged } : {}),
+        ...(isPartlyChecked ? { isPartlyChecked } : {}),
         ...(salvageable ? { salvageable } : {}),
         ...(formerEnd === undefined || isPassedOver ? {} : { formerEnd }),
       }

@@ -177,10 +177,10 @@ function prepareStart(world: World, broker: number, blockers: readonly Blocker[]
   return whole.length > 0 ? saveRangesFromDisk(world, holder, whole) : askForDiskOrGiveUp(world, holder, [...held])
 }
 
-/** Whether the broker may lead with a log that was not read, and may have lost its unflushed tail. */
+/** Whether the broker may lead with a log that was not read whole, and may have lost its unflushed tail. */
 function mayLeadUnread(world: World, broker: number): boolean {
   const isUnread = (replica: Replica): boolean =>
-    replica.broker === broker && replica.log === null && !replica.isFlushed
+    replica.broker === broker && (replica.log === null || replica.isPartlyChecked) && !replica.isFlushed
   return cheapestRecoveryOf(world).partitions.some(
     (partition) => partition.replicas.some(isUnread) && leadersAfter(partition, broker).includes(broker),
   )
@@ -245,6 +245,7 @@ function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
       }),
     },
     partitions: [...led, ...electable, ...emptied].map((partition) => partition.state),
+    reachedCap: path.reachedCap,
     accept: [
       ...(failedDirs.some((dir) => !isFailedDirRemedied(world, host, dir)) ? (['repairDisk'] as const) : []),
       // The fix of a destructive fault was skipped or cannot be verified, so the start itself needs an acknowledgement.

@@ -151,6 +151,7 @@ function electStep(world: World, decided: readonly Partition[]): ProposedStep {
       ...(world.isForecast ? {} : { alternative: cheapestRecoveryOf(world).orderIfWaiting(partitions) }),
     },
     partitions: leaders,
+    reachedCap: world.isForecast ? undefined : cheapestRecoveryOf(world).reachedCap,
     accept: STEP_RISK_CODES.filter((code) => wanted.has(code)),
   }
 }

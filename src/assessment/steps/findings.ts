@@ -109,7 +109,9 @@ function offlineFindings(partition: Partition): PartitionClassRisks {
   const { state, replicas } = partition
   const contest = contestOf(partition)
   const { live, touched, returning, mayLead } = contest
-  const isExposed = live?.log != null && !isEmptyLog(live.log) && mayLeadUnread(state, contest)
+  const mayLeadShorter =
+    mayLeadUnread(state, contest) || mayLead.some((one) => one.access === 'away' && one.isPartlyChecked)
+  const isExposed = live?.log != null && !isEmptyLog(live.log) && mayLeadShorter
   const exposed = isExposed ? [live, ...replicas.filter((other) => other !== live && isLiveEqual(other, live))] : []
   const common = {
     live: live?.broker ?? null,
@@ -324,8 +326,7 @@ export function rangesTruncatedOnReturn(
 ): readonly LostRange[] {
   const leaderLog = replicas.find(({ broker }) => broker === state.leader)?.log ?? null
   if (leaderLog === null || held === null) return NONE
-  const older = rangesOf(held).filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
-  return missingFrom(leaderLog, older)
+  return missingFrom(leaderLog, rangesOf(held)).filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
 }
 
 /**

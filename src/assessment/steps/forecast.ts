@@ -278,6 +278,7 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
           mayHaveGrown: false,
           stop: null,
           isFlushed: false,
+          isPartlyChecked: false,
           awaitsRepair: false,
         }
         return { broker: id, access, returns, fate: 'kept', ...nothing }

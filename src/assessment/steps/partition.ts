@@ -60,6 +60,11 @@ export interface Replica {
   readonly stop: StopKind | null
   /** Whether its broker is known to have flushed every record when it stopped. */
   readonly isFlushed: boolean
+  /**
+   * Whether `log` is from a killed broker's disk, of which only a part was checked for damage. Example: the log ends at
+   * 900, and a power loss has zeroed a page at offset 700 that was not read. The broker then starts with 0-699.
+   */
+  readonly isPartlyChecked: boolean
   /** Whether the replica is unavailable and its broker has a failed log directory, which has to be repaired first. */
   readonly awaitsRepair: boolean
 }

@@ -94,6 +94,13 @@ export class CheapestRecovery {
     this.best = cheapestStartOrder(this.#outlooks, brokers, (outlook, order) => outlook.leastCost(order))
   }
 
+  /** What a start or an election says if the search was not exhaustive, and its best order costs records. */
+  get reachedCap(): string | undefined {
+    return !this.best.isExhaustive && isCheaper(ZERO_COST, this.best.cost, 'tailMoved')
+      ? 'Too many brokers are down to compare every order of starts, so another order may truncate less.'
+      : undefined
+  }
+
   /** Whether the cheapest plan elects a leader for this partition before the next start. */
   electsNow(partition: Partition): boolean {
     const outlook = electOrWaitCostsOf(this.world, partition)
@@ -167,6 +174,8 @@ const MAX_PASSES = 4
 interface StartOrder {
   readonly brokers: readonly number[]
   readonly cost: RecoveryCost
+  /** Whether every order was tried. */
+  readonly isExhaustive: boolean
 }
 
 /** The partitions that wait for the same brokers. Their cost depends only on the order among those brokers. */
@@ -209,7 +218,7 @@ export function cheapestStartOrder(
   const priced = (order: readonly number[]): StartOrder => {
     let cost = ZERO_COST
     for (const group of groups.values()) cost = addCosts(cost, costIn(group, orderRestrictedTo(order, group.brokers)))
-    return { brokers: order, cost }
+    return { brokers: order, cost, isExhaustive: true }
   }
   const shared = new Map<number, Group[]>()
   for (const group of groups.values()) {
@@ -229,7 +238,7 @@ export function cheapestStartOrder(
     for (const id of movable) order = withBestPlace(order, id, shared.get(id) ?? [], costIn, first === null ? 0 : 1)
     if (order === before) break
   }
-  return priced(order)
+  return { ...priced(order), isExhaustive: false }
 }
 
 /** Restricts `order` to the members of `brokers`: [3, 1, 2] among [2, 3] is [3, 2]. */

@@ -1,6 +1,6 @@
 import { rangesOf } from '../../incident/observe-partitions.js'
 import { lastLeader } from '../../kafka/cluster/snapshot.js'
-import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'
+import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE, orNone } from '../../lib/shared-lists.js'
 import { logCopyOffers } from './copy-offers.js'
@@ -13,26 +13,16 @@ import {
   replicaOnBroker,
   type UnsavedOffsets,
 } from './partition.js'
+import { exceedsShare, newestRecords, PRECAUTION_BYTES, PRECAUTION_CAP, precautionShareOf } from './precaution.js'
 import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import { isSoleIsrLeaderWithSuspectLog, type World } from './world.js'
-
-/**
- * Maximum bytes of the precautionary save, over all partitions. Saving this much takes seconds.
- *
- * A killed broker can lose records that it had not flushed, even committed ones, and still be elected. So the newest
- * records of the best live log are saved before an unread replica may lead. Example: broker 2 holds offsets 0-12, all
- * committed. The killed last leader, broker 1, returns with 0-9 and leads, and broker 2 truncates 10-12.
- */
-const PRECAUTION_BYTES = 64 * 1024 * 1024
-/** Maximum offsets per partition in the precautionary save. The limit is lifted when the unread replica is about to start. */
-const PRECAUTION_OFFSETS = 1_000
-/** The assumed size of a record in bytes, if the broker does not report the size of the log. */
-const ASSUMED_RECORD_BYTES = 10_000
 
 interface Wanted {
   readonly partition: Partition
   readonly replicas: RecordsToSave['replicas']
   readonly diverged: readonly LostRange[]
+  /** Whether `PRECAUTION_BYTES` leaves older records of the log unsaved. */
+  readonly isCapped?: boolean
 }
 
 /**
@@ -105,7 +95,7 @@ export function saveFromBrokers(
  * The records to save before a broker stops, because they cannot be read while it is down, and a replica that is
  * unavailable now could be elected meanwhile. Normally only the newest records are saved. If the broker leads alone
  * with a log that looks emptied and is not known to exceed `PRECAUTION_BYTES`, that log is saved whole, even before an
- * urgent stop. A partition with `MAX_SAVES_OF_EMPTIED_LEADER` saves in this leader epoch is left out.
+ * urgent stop. A leader's log, which producers keep extending, is left out after `MAX_SAVES_OF_EMPTIED_LEADER` saves.
  */
 function unreachableAfterStop(
   { partitions }: World,
@@ -121,19 +111,21 @@ function unreachableAfterStop(
     const hasRival = replicas.some(
       (replica) => replica.access === 'away' && !replica.hasFollowed && mayReturnWithRecords(replica),
     )
-    const isDue =
-      own !== undefined && isAlone && hasRival && saves < MAX_SAVES_OF_EMPTIED_LEADER && !covered.has(partition)
+    const maySave = state.leader === null || saves < MAX_SAVES_OF_EMPTIED_LEADER
+    const isDue = own !== undefined && isAlone && hasRival && maySave && !covered.has(partition)
     return isDue ? [{ partition, own }] : []
   })
+  const share = precautionShareOf(contested.map(({ own }) => own))
   return contested.flatMap(({ partition, own }) => {
     const { broker, log } = own
     const isWhole =
       log !== null &&
       isSoleIsrLeaderWithSuspectLog(broker, partition.state, log) &&
       (log.sizeBytes ?? 0) <= PRECAUTION_BYTES
-    const newest = extent === 'newest' ? newestRecords(partition, own, PRECAUTION_BYTES / contested.length, extent) : []
+    const newest = extent === 'newest' ? newestRecords(partition, own, share, false) : []
     const ranges = isWhole ? withoutRanges(rangesOf(log), partition.secured) : newest
-    return ranges.length === 0 ? [] : [{ partition, replicas: [{ broker, ranges }], diverged: [] }]
+    const isCapped = !isWhole && exceedsShare(own, share)
+    return ranges.length === 0 ? [] : [{ partition, replicas: [{ broker, ranges }], diverged: [], isCapped }]
   })
 }
 
@@ -173,14 +165,15 @@ function wantedFrom(
 ): Wanted[] {
   const hasPrecaution = extent === 'newest' || extent === 'deep'
   const { toSave, offline } = partitionsByRisk(world)
-  const exposedCount = hasPrecaution ? toSave.filter((one) => risksOfPartition(one).exposed.length > 0).length : 0
+  const exposedIn = (one: Partition): Replica | null =>
+    replicaOnBroker(one.replicas, risksOfPartition(one).exposed[0] ?? null)
+  const share = hasPrecaution ? precautionShareOf(toSave.map(exposedIn)) : 0
   const wanted: Wanted[] = []
   for (const partition of due === UNSAVED_FINDINGS ? toSave : offline) {
     const unsaved = due(partition)
     const exposed = hasPrecaution ? firstSource(partition, risksOfPartition(partition).exposed, isSource) : undefined
     if (unsaved.length === 0 && exposed === undefined) continue
-    const newest =
-      exposed === undefined ? [] : newestRecords(partition, exposed, PRECAUTION_BYTES / exposedCount, extent)
+    const newest = exposed === undefined ? [] : newestRecords(partition, exposed, share, extent === 'deep')
     const entries = unsaved.filter(({ replica }) => isSource(replica))
     if (entries.length + newest.length === 0) continue
     const replicas: RecordsToSave['replicas'][number][] = []
@@ -194,7 +187,8 @@ function wantedFrom(
       if (ranges.length > 0) replicas.push({ broker: replica.broker, ranges })
       if (own.length > 0) diverged = diverged.concat(own)
     }
-    if (replicas.length > 0) wanted.push({ partition, replicas: orNone(replicas), diverged })
+    const isCapped = exposed !== undefined && exceedsShare(exposed, share)
+    if (replicas.length > 0) wanted.push({ partition, replicas: orNone(replicas), diverged, isCapped })
   }
   return wanted
 }
@@ -211,26 +205,6 @@ function firstSource(
   return undefined
 }
 
-/**
- * The unsaved records among the newest `bytes` of a log, limited to `PRECAUTION_OFFSETS` unless `extent` is 'deep'.
- * `bytes` is this partition's share of `PRECAUTION_BYTES`, and grows as other partitions recover. To avoid a new save
- * each time it grows, the result is empty if the newest record is saved, or for 'deep' the newest quarter of the share.
- */
-function newestRecords(
-  { secured }: Partition,
-  { log }: Replica,
-  bytes: number,
-  extent: SaveExtent,
-): readonly LostRange[] {
-  if (log === null) return []
-  const { logStartOffset, logEndOffset, sizeBytes } = log
-  const unsavedOfLast = (offsets: number): readonly LostRange[] =>
-    withoutRanges(byEpoch(log, logEndOffset - Math.max(1, Math.floor(offsets)), logEndOffset), secured)
-  const share = bytes / (sizeBytes ? sizeBytes / (logEndOffset - logStartOffset) : ASSUMED_RECORD_BYTES)
-  if (unsavedOfLast(extent === 'deep' ? share / 4 : 1).length === 0) return []
-  return unsavedOfLast(extent === 'deep' ? share : Math.min(PRECAUTION_OFFSETS, share))
-}
-
 function saveStep(
   wanted: readonly Wanted[],
   disk: { readonly broker: number; readonly mounts: readonly string[] } | null,
@@ -242,5 +216,6 @@ function saveStep(
     replicas,
   }))
   const offsets = wanted.reduce((sum, { diverged }) => sum + distinctOffsets(diverged), 0)
-  return { action: { kind: 'save', disk, records, offsets, failingBrokers }, partitions: records }
+  const reachedCap = wanted.some(({ isCapped }) => isCapped) ? PRECAUTION_CAP : undefined
+  return { action: { kind: 'save', disk, records, offsets, failingBrokers }, partitions: records, reachedCap }
 }

@@ -164,6 +164,11 @@ export async function compareDiskWithLeaders(
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
   const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)
   if (absent.length > 0) notes.push(`No directory that was read holds ${partitionsText(absent)}: is one left out?`)
+  const unchecked = loaded.filter(({ isPartlyChecked }) => isPartlyChecked).map(({ state }) => state)
+  if (unchecked.length > 0)
+    notes.push(
+      `Only the newest part of ${partitionsText(unchecked)} was checked. The start can truncate at earlier damage.`,
+    )
   // While no broker answers, the incident state knows only some partitions, so some logs on the disk may not be compared.
   const isPartial =
     absent.length > 0 || (!isLive && replicas.filter(hasAnyFolder).length < inspectedLogsOf(inspection).length)

@@ -38,6 +38,8 @@ export interface LogLoadedAtStart {
   readonly isDamaged?: true
   /** As in `SeenLog`. Absent if the replica has other problems than damage to its segments. */
   readonly formerEnd?: number
+  /** The broker was killed, and the inspection's allowance did not cover the log. */
+  readonly isPartlyChecked?: true
   /** Kafka finds nothing to load, and creates an empty log. */
   readonly isRecreated?: true
   /** No directory that was read has any folder of this replica, not even one that Kafka ignores. */
@@ -119,6 +121,7 @@ export function logsLoadedAtStart(
       isFolderMissing,
       ...(held !== null && log !== null && held.logEndOffset > log.logEndOffset ? { salvageable: held } : {}),
       ...(holes.length > 0 || (source !== undefined && isUnsound(source)) ? { isDamaged: true as const } : {}),
+      ...(first?.directory.cleanShutdown === null && (first.unreadBytes ?? 0) > 0 && { isPartlyChecked: true }),
       ...(isRecreated ? { isRecreated } : {}),
       problems: [...current.flatMap(damageOf), ...others],
     }

@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest'
+import type { Assessment } from '../../../src/assessment/assessment.js'
+import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
+import { NO_PROGRESS } from '../../../src/incident/record.js'
+import { progressLines } from '../../../src/incident/record-file.js'
+import { totalsOf } from '../../../src/incident/totals.js'
+import { importInspectionIntoIncident } from '../../../src/recovery/drive/join-inspection.js'
+import { readAssessment } from '../../../src/recovery/read/read-assessment.js'
+import { checkScenario } from '../../../src/simulator/scenario.js'
+import { broker, log, offline } from '../../../src/simulator/scenarios/parts.js'
+import { modelCluster } from '../../guide/model-cluster.js'
+import { inspectionOf } from '../../guide/model-inspection.js'
+import { World } from '../../guide/world.js'
+import { memoryStore } from '../../memory-store.js'
+
+/** Broker 3 led last and was killed. Broker 1 has 100 records of zz-0, and one of each of the `others`. */
+function outage({ others = 0, recordBytes = 1_000, endOnKilled = 100 }) {
+  const logTo = (end: number) => ({ ...log(0, end, [[0, 0]]), highWatermark: end, sizeBytes: end * recordBytes })
+  const partition = (index: number, live: number, killed: number) =>
+    offline(index, [3, 1], 3, { 1: logTo(live), 3: logTo(killed) }, { elr: [3], lastKnownElr: [3] })
+  const topics = [
+    { name: 'a', partitions: Array.from({ length: others }, (_, index) => partition(index, 1, 1)) },
+    { name: 'zz', partitions: [partition(0, 100, endOnKilled)] },
+  ].filter(({ partitions }) => partitions.length > 0)
+  const brokers = [broker(1), broker(3, { state: 'down', stopped: 'kill' })]
+  const world = new World(checkScenario({ clusterId: 'SIMULATED-precaution', brokers, topics }, 'test'))
+  const ports = {
+    cluster: modelCluster(world, async () => {}, false),
+    clock: { monotonicMs: () => world.clock.now(), now: () => new Date(world.clock.now()), sleep: async () => {} },
+    requestTimeoutMs: 60_000,
+    memory: memoryStore(NOTHING_REMEMBERED),
+    progress: memoryStore(NO_PROGRESS),
+    servers: [],
+    leftByElections: async () => ({ ordersLeft: [], hasUnfinishedJournal: false }),
+    hasSalvage: async () => false,
+  }
+  return { world, ports, read: () => readAssessment(ports.cluster, ports, { durationMs: 60_000 }) }
+}
+
+function savedOfLastTopic({ steps }: Assessment): string[] {
+  return steps
+    .flatMap(({ action }) => (action.kind === 'save' ? action.records : []))
+    .filter(({ topic }) => topic === 'zz')
+    .flatMap(({ replicas }) => replicas.flatMap(({ ranges }) => ranges.map(({ from, to }) => `${from}-${to}`)))
+}
+
+test('a torn log behind 10,000 small ones is saved whole, and its truncation is counted', async () => {
+  const { world, read } = outage({ others: 10_000, endOnKilled: 60 })
+  const before = await read()
+  expect(savedOfLastTopic(before)).toEqual(['0-99'])
+  expect(before.steps[0]?.reason).not.toContain('limited')
+  expect([...progressLines('c', before.incident.progress)].join('').length).toBeLessThan(1_000_000)
+  await world.play({ brokerUp: 3 })
+  expect(totalsOf((await read()).incident.progress).cut).toBe(40)
+})
+
+test('a save that leaves older records out says so', async () => {
+  const assessment = await outage({ recordBytes: 2 ** 20 }).read()
+  expect(savedOfLastTopic(assessment)).toEqual(['36-99'])
+  expect(assessment.steps[0]?.reason).toContain('limited to 64 MiB')
+})
+
+test.each([
+  [0, []],
+  [50_000, ['0-99']],
+])('the disk of a killed broker with %i unchecked bytes leaves %j to save', async (unreadBytes, saved) => {
+  const { world, ports, read } = outage({})
+  const before = await read()
+  world.clock.advance(1_000)
+  const inspection = inspectionOf(world, 3, world.disksOf(3))
+  for (const { logs } of inspection.directories) for (const one of logs) one.unreadBytes = unreadBytes
+  await importInspectionIntoIncident(before, inspection, ports)
+  expect(savedOfLastTopic(await read())).toEqual(saved)
+})
