@@ -13,7 +13,7 @@ import {
 } from '../kafka/cluster/snapshot.js'
 import { byEpoch } from '../kafka/replication/loss.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
-import { mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
+import { commonRanges, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
 import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
@@ -45,8 +45,24 @@ export function rangesOf(log: ReplicaLog): LostRange[] {
   return byEpoch(log, log.logStartOffset, log.logEndOffset).filter(({ epoch }) => epoch !== null)
 }
 
-/** The parts of `ranges` that a log lacks. Offsets below its start do not count: retention has deleted them. */
+/**
+ * The parts of `ranges`, which all come from one other log, that `log` lacks. Two logs that have one offset in the same
+ * epoch are equal below it, even if their epoch histories differ there. A follower notes an epoch at the first record
+ * that it fetches, and the cleaner may have removed the earlier ones. Example: epoch 1 begins at offset 10, and 10-14
+ * are compacted away. A follower that catches up then counts 10-14 as epoch 0, and neither log lacks anything.
+ */
 export function missingFrom(log: ReplicaLog, ranges: readonly LostRange[]): readonly LostRange[] {
+  const unmatched = unmatchedIn(log, ranges)
+  if (unmatched.length === 0) return unmatched
+  const agreedEnd = commonRanges(ranges, rangesOf(log)).reduce((end, { to }) => Math.max(end, to + 1), 0)
+  return within(unmatched, agreedEnd, Number.POSITIVE_INFINITY)
+}
+
+/**
+ * The parts of `ranges`, which may come from diverged logs, that a log does not have in the same epoch. Offsets below
+ * its start do not count: retention has deleted them.
+ */
+export function unmatchedIn(log: ReplicaLog, ranges: readonly LostRange[]): readonly LostRange[] {
   const known = log.epochs[0]?.startOffset ?? log.logEndOffset
   return withoutRanges(within(ranges, Math.max(log.logStartOffset, known), Number.POSITIVE_INFINITY), rangesOf(log))
 }
@@ -254,7 +270,8 @@ function withLogs(
       ? within(rangesOf(log), 0, leaderLog?.highWatermark ?? log.highWatermark ?? log.logEndOffset)
       : rangesOf(log)
   const lastSeen = state.leader === null && watched.state?.leader !== null ? watched.logs.map(({ log }) => log) : []
-  const held = mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted)))
+  const everHeld = mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted)))
+  const held = leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, watched, read))
   // A follower that is read after its leader may be ahead of it in the present epoch.
   const older = held.filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
   const cut = leaderLog === undefined ? watched.cut : cutFrom(leaderLog, older, watched.cut)
@@ -280,9 +297,23 @@ function withLogs(
   }
 }
 
+/**
+ * The offsets that a replica and its leader count to different epochs only because of compaction (see `missingFrom`).
+ * Those that a diverged log really holds, or has truncated, are left out.
+ */
+function compactedGaps(
+  leader: ReplicaLog,
+  { logs, cut }: WatchedPartition,
+  read: readonly ReplicaLog[],
+): readonly LostRange[] {
+  const histories = [...logs.map(({ log, salvageable }) => salvageable ?? log), ...read].map(rangesOf)
+  const diverged = histories.flatMap((ranges) => missingFrom(leader, ranges))
+  return withoutRanges(unmatchedIn(leader, histories.flat()), [...cut, ...diverged])
+}
+
 /** What was cut stays cut when retention later passes it. */
 function cutFrom(leader: ReplicaLog, held: readonly LostRange[], before: readonly LostRange[]): LostRange[] {
-  return mergeRanges([...within(before, 0, leader.logStartOffset), ...missingFrom(leader, held)])
+  return mergeRanges([...within(before, 0, leader.logStartOffset), ...unmatchedIn(leader, held)])
 }
 
 /** Whether a replica that leads, or may, lacks committed records that it held earlier and that no salvage has. */

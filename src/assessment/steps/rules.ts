@@ -1,4 +1,4 @@
-import { missingFrom } from '../../incident/observe-partitions.js'
+import { unmatchedIn } from '../../incident/observe-partitions.js'
 import type { WatchedPartition } from '../../incident/record.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
@@ -222,7 +222,7 @@ export function rangesToReplay(
 function willLackSaved({ topic, logs, saved }: WatchedPartition, state: PartitionState, leader?: ReplicaLog): boolean {
   if (state.leader !== null || saved.length === 0 || INTERNAL_TOPICS.has(topic)) return false
   const log = leader ?? logs.map(({ log }) => log).sort(rankOrder(state, 'rank'))[0]
-  return log !== undefined && saved.some(({ ranges }) => missingFrom(log, ranges).length > 0)
+  return log !== undefined && saved.some(({ ranges }) => unmatchedIn(log, ranges).length > 0)
 }
 
 function produce({ incident, reading, partitions, expectedTruncation, isForecast }: World): ProposedStep | null {
