@@ -121,8 +121,7 @@ describe('a partition that was never written to, after a blackout in which every
       expect((await handedOver()).unknownOn).toEqual([])
     })
 
-    // Known failure, see docs/limits.md: the detector of emptied leaders does not use what was read from the disks.
-    test.fails('needs no question', async () => {
+    test('needs no question', async () => {
       expect((await handedOver()).questions).toEqual([])
     })
   })

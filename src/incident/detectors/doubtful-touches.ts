@@ -33,7 +33,7 @@ export function electionsOfMaybeUnwrittenLogs(
     (election) =>
       election.unwritten !== null &&
       !isSurelyEmptied(logSeen(election.unwritten.broker, election)) &&
-      !looksEmptied(election.unwritten),
+      !looksEmptied(election.unwritten, true),
   )
 }
 

@@ -5,26 +5,28 @@ import { type BrokerSeenEmpty, isSurelyEmptied } from './seen-empty.js'
 /** A log directory that holds records of partitions which are not suspected of having been emptied. */
 export interface DirectoryWithRecords {
   readonly broker: number
-  /** Null if the broker has records, but their directory is unknown. */
+  /** Null if any directory of the broker may have records. */
   readonly logDir: string | null
 }
 
 /**
- * Tests whether an empty log once had records and has lost them. Records of other partitions in the same directory
- * suggest that it never had any. If `anywhere` is true, records in any directory of the broker suggest that too.
+ * Tests whether there is evidence that the disk of an empty log has changed.
+ * @param isInOutage whether the log's own partition is offline, or has lost several replicas and is left with this one
  */
-export type EmptiedLogPredicate = (log: ReplicaLog, anywhere?: boolean) => boolean
+export type EmptiedLogPredicate = (log: ReplicaLog, isInOutage: boolean) => boolean
 
 /**
- * Builds the test that distinguishes an emptied log from one that was never written to. The two look the same, even by
- * their epochs, because Kafka's LogLoader drops the epochs of an empty log at a restart. The test therefore looks at
- * the other logs in the directory, since on a replaced disk they are all empty.
+ * Builds the test that distinguishes an emptied log from one that was never written to, for a partition that no one has
+ * seen with records. The two look the same, even by their epochs, because Kafka's LogLoader drops the epochs of an
+ * empty log at a restart. Nearly every cluster has unwritten partitions, and a wrong alarm would stop a healthy broker.
+ * So the log counts as emptied only with evidence that its disk has changed:
+ * - Another log in its directory was certainly emptied (`seen`).
+ * - There is an outage, and the disk holds no record although the cluster is not new (`nothingWritten`). Kafka elects
+ *   an emptied log only after all in-sync replicas have failed, so a blank disk alone is no evidence.
  *
- * Example: broker 1 has an empty log of orders-0 in /d1. If /d1 holds no other records, the test returns true. If /d1
- * also holds 500 records of payments-0, it returns false, because a wrong alarm would stop a healthy broker. That can
- * miss an emptied log: a replaced disk refills from other brokers, and Kafka may recreate a lost replica in a healthy
- * directory. The test also returns false in a cluster that looks new (`nothingWritten`). For a directory in which a log
- * was certainly emptied earlier (`seen`), it always returns true.
+ * Example: broker 1 leads orders-0 with an empty log, and /d1 holds no other records. If brokers 2 and 3 are down, the
+ * test returns true. If only broker 3 is down, as in every rolling restart, it returns false, unless another partition
+ * is offline and all directories of broker 1 are blank. False is no proof of the opposite: the log stays in doubt.
  */
 export function buildEmptiedLogPredicate(
   records: readonly DirectoryWithRecords[],
@@ -39,17 +41,20 @@ export function buildEmptiedLogPredicate(
   )
   const brokers = new Set(records.map(({ broker }) => broker))
   const directories = new Set(records.map(({ broker, logDir }) => `${broker} ${logDir}`))
+  let isAnyOffline = false
   for (const { state, replicas } of offline) {
+    isAnyOffline = true
     for (const log of replicas) {
       if (log.kind !== 'read' || !hasRecordsBeforeEpoch(state.leaderEpoch, log)) continue
       brokers.add(log.broker)
       directories.add(`${log.broker} ${log.logDir}`)
     }
   }
-  return ({ broker, logDir }, anywhere = false) => {
+  return ({ broker, logDir }, isInOutage) => {
     if (logDir !== null && emptied.has(`${broker} ${logDir}`)) return true
     if (nothingWritten) return false
-    if (anywhere || logDir === null) return !brokers.has(broker)
+    if (!isInOutage) return isAnyOffline && !brokers.has(broker)
+    if (logDir === null) return !brokers.has(broker)
     return !directories.has(`${broker} ${logDir}`) && !directories.has(`${broker} null`)
   }
 }

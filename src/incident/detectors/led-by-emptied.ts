@@ -39,6 +39,8 @@ export interface EmptiedLeaderEvidence {
   readonly records: readonly DirectoryWithRecords[]
   /** Whether the cluster looks new: the leaders of `suspects` have no records at all, and no internal topic exists. */
   readonly nothingWritten: boolean
+  /** Whether an unavailable replica's disk is known to have no record. Absent if no disk was read. */
+  readonly holdsNothing?: (broker: number, state: PartitionState) => boolean
 }
 
 export const NO_LEADER_LOGS: EmptiedLeaderEvidence = { suspects: [], records: [], nothingWritten: false }
@@ -93,7 +95,7 @@ export const NO_EMPTIED_LEADERS: EmptiedLeaderFindings = { emptied: [], unsure: 
  * pure.
  */
 export function findEmptiedLeaders(
-  { suspects, records, nothingWritten }: EmptiedLeaderEvidence,
+  { suspects, records, nothingWritten, holdsNothing }: EmptiedLeaderEvidence,
   offline: Iterable<PartitionEvidence>,
   brokers: BrokerStates,
   seen: readonly BrokerSeenEmpty[],
@@ -134,7 +136,9 @@ export function findEmptiedLeaders(
     const { topic, partition } = state
     const leader = leaderOf(state)
     const away = leader === null ? [] : unavailableReplicasOf(state, brokers)
-    const maybeWhole = away.filter((id) => !known.hasNothing(id, state) && !declared.withoutRecords.has(id))
+    const maybeWhole = away.filter(
+      (id) => !known.hasNothing(id, state) && !holdsNothing?.(id, state) && !declared.withoutRecords.has(id),
+    )
     // The alarm names the replicas to start first. A replica that may itself have been emptied is named only if there
     // is no other, because it could become leader and make the remaining replicas truncate their logs.
     const undoubted = maybeWhole.filter((id) => known.logOf(id, state) === undefined)
@@ -238,9 +242,8 @@ function judgeLeader(
   // The log has only recent records, so it may have been emptied. That is too uncertain for an alarm, because restoring
   // the old records would truncate the recent ones.
   if (begins === 'late' || !isEmptyLog(log)) return 'maybeEmptied'
-  // The alarm asks the operator to stop the whole ISR, which costs far more than stopping one broker. So if the leader
-  // has in-sync followers, other records on any of its disks lower the result to `maybeEmptied`, which raises no alarm.
-  return known.looksEmptied(log, !alone) ? 'emptied' : 'maybeEmptied'
+  const isLastReplica = alone && unavailableReplicasOf(state, brokers).length > 1
+  return known.looksEmptied(log, isLastReplica) ? 'emptied' : 'maybeEmptied'
 }
 
 /** Uses the declarations to decide, where possible, whether a `maybeEmptied` leader was really emptied. */

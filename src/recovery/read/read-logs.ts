@@ -262,7 +262,11 @@ async function readLedLogs(
   ])
   return {
     suspects: read,
-    records: directoriesWithRecords(disks, snapshot, suspects),
+    holdsNothing,
+    // Directories that were not read must not pass for blank ones.
+    records: doubtful
+      ? directoriesWithRecords(disks, snapshot, suspects)
+      : [...leaders].map((broker) => ({ broker, logDir: null })),
     nothingWritten: doubtful && !hasInternalTopic(snapshot) && disks.every(({ logDirs }) => isBlank(logDirs)),
   }
 }

@@ -70,8 +70,9 @@ function found(
   records: readonly DirectoryWithRecords[] = [],
   seen: readonly BrokerSeenEmpty[] = [],
   nothingWritten = false,
+  offline = [led(9, { leader: null, unread: true })],
 ) {
-  const { emptied, unsure } = findEmptiedLeaders({ suspects, records, nothingWritten }, [], brokers, seen)
+  const { emptied, unsure } = findEmptiedLeaders({ suspects, records, nothingWritten }, offline, brokers, seen)
   return {
     emptied: emptied.flatMap(({ partitions, cut }) => partitions.map(({ partition }) => [partition, ...cut])),
     unsure: unsure.flatMap(({ partitions, why }) => partitions.map(({ partition }) => `${partition} ${why}`)),
@@ -84,10 +85,25 @@ const WELL = { emptied: [], unsure: [] }
 const at = (logDir: string | null): DirectoryWithRecords => ({ broker: 1, logDir })
 
 describe('a leader whose log has nothing from before, while a replica is away', () => {
-  it('is taken for emptied where nothing shows that its directory is whole', () => {
+  it('is taken for emptied if another partition is offline and its broker has no record', () => {
     expect(found([led(0, {})])).toEqual(EMPTIED)
-    expect(found([led(0, {})], [at('/other')])).toEqual(EMPTIED)
+    expect(found([led(0, {})], [at('/other')])).toEqual(DOUBT)
     expect(found([led(0, {})], [{ broker: 2, logDir: '/d' }])).toEqual(EMPTIED)
+  })
+
+  it('is only in doubt if the cluster looks as in a rolling restart', () => {
+    for (const isr of [[1], [1, 2]]) expect(found([led(0, { isr })], [], [], false, [])).toEqual(DOUBT)
+  })
+
+  it('is taken for emptied in a blank directory if all others are down, unless their disks were read empty', () => {
+    const judged = (readEmpty: readonly number[]) => {
+      const holdsNothing = (id: number) => readEmpty.includes(id)
+      const reading = { suspects: [led(0, {})], records: [at('/other')], nothingWritten: false, holdsNothing }
+      return findEmptiedLeaders(reading, [], new Map(brokers).set(2, 'down'), [])
+    }
+    expect(judged([]).emptied).toMatchObject([{ whole: [2, 3] }])
+    expect(judged([2]).emptied).toMatchObject([{ whole: [3] }])
+    expect(judged([2, 3])).toEqual(WELL)
   })
 
   it('is so with others in sync, too: they have truncated their logs to its own', () => {
