@@ -2,6 +2,7 @@ import type { DiskState } from '../../incident/detectors/declarations.js'
 import { canDestroyRecords, faultCausesText, faultText } from '../../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
+import { offsetRangesText } from '../../kafka/replication/ranges-text.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/text/wording.js'
 import type { Blocker } from './check-start.js'
 import { type HarmKind, isCheaper, worstHarmOf, ZERO_COST } from './cost.js'
@@ -171,11 +172,11 @@ export function electionAlternativeText({ alternative }: ActionOf<'elect'>): str
   const same = 'preserves no additional records, and the partitions stay offline until then'
   const costs: Readonly<Record<HarmKind, string>> = {
     wiped: `can wipe unsaved logs of ${partitions}`,
-    lost: `loses ${offsets} more committed offsets for good`,
+    lost: `loses ${offsets} more possibly committed offsets for good`,
     replaced: `can make an emptied log the leader of ${partitions}`,
     passedOver: `can lose committed records of ${partitions} for good`,
-    internalMoved: `truncates ${offsets} more committed offsets of internal topics`,
-    moved: `truncates ${offsets} more committed offsets`,
+    internalMoved: `truncates ${offsets} more possibly committed offsets of internal topics`,
+    moved: `truncates ${offsets} more possibly committed offsets`,
     mayMove: `can truncate committed records of ${partitions}`,
     unflushed: `can lose the newest committed records of ${partitions}`,
     tailLost: `loses ${offsets} more uncommitted offsets for good`,
@@ -425,6 +426,13 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
           'The controllers elect a leader, and from Kafka 4.0 on they fence the stopped brokers. That takes about 10 s, and decides which broker Kafka would elect for each partition.',
       }
     case 'freshView':
+      if (broker !== null) {
+        return {
+          title: `Wait for broker ${broker} to catch up with the controller.`,
+          reason:
+            'Its metadata is stale, so it sends clients to former leaders. If that lasts, reconnect or restart it.',
+        }
+      }
       return {
         title: 'Wait for a broker that has caught up with the controller.',
         reason: 'The metadata that was read may be stale, and may show dead brokers as leaders.',
