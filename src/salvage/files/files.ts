@@ -49,6 +49,9 @@ export interface Files {
 /** A host cannot be reached, or its connection has ended. The message is one line. */
 export class HostError extends InputFileError {}
 
+/** One call hung, or failed for a reason that says nothing about its file, such as a network file system's timeout. */
+export class UnansweredError extends HostError {}
+
 /**
  * Such as EIO; the message for an error without a code.
  * @throws HostError, since a lost connection must never count as a damaged or missing file

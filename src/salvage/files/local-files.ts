@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import { access, readFile, statfs } from 'node:fs/promises'
+import { constants } from 'node:os'
 import { promisify } from 'node:util'
 import { realPathOf } from '../../lib/files/log-directories.js'
-import { errorCode, type Files, holderIn } from './files.js'
+import { errorCode, type Files, holderIn, UnansweredError } from './files.js'
 
 /** Linux opens a file with this flag without reading it, and without the permission to. */
 const O_PATH = 0o10000000
@@ -14,18 +15,18 @@ const [open, readdir, stat] = [promisify(fs.open), promisify(fs.readdir), promis
 
 export const localFiles: Files = {
   async stat(path) {
-    const found = await stat(path)
+    const found = await stat(path).catch(failure(path))
     const { size, mode, uid, gid, dev, mtimeMs } = found
     const kind = found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other'
     return { kind, size, mode: mode & 0o7777, uid, gid, device: dev, modifiedAt: Math.floor(mtimeMs / 1000) }
   },
-  list: (path) => readdir(path),
+  list: (path) => readdir(path).catch(failure(path)),
   async open(path) {
-    const descriptor = await open(path, 'r')
+    const descriptor = await open(path, 'r').catch(failure(path))
     try {
       return {
         size: fs.fstatSync(descriptor).size,
-        read: (at, length) => read(descriptor, at, length),
+        read: (at, length) => read(descriptor, at, length).catch(failure(path)),
         close: async () => fs.closeSync(descriptor),
       }
     } catch (error) {
@@ -48,6 +49,34 @@ export const localFiles: Files = {
     const { stdout } = spawnSync('lsof', ['-t', '--', path], { encoding: 'utf8', timeout: 10_000 })
     return stdout?.trim() ? `process ${Number.parseInt(stdout, 10)}` : null
   },
+}
+
+/** This machine is short of something, or has lost its connection to a disk. */
+const PASSING_ERRORS = [
+  'EMFILE',
+  'ENFILE',
+  'ENOMEM',
+  'EAGAIN',
+  'EINTR',
+  'EBUSY',
+  'ETIMEDOUT',
+  'ESTALE',
+  'ENOTCONN',
+  'ECONNRESET',
+  'ECONNABORTED',
+  'EHOSTUNREACH',
+  'ENETDOWN',
+  'ENETUNREACH',
+  'ENOLINK',
+  'ENODEV',
+] as const
+
+/** For `catch`. Errors are compared by number, because Node.js has no `code` for some, such as ESTALE. */
+function failure(path: string): (error: NodeJS.ErrnoException) => never {
+  return (error) => {
+    const code = PASSING_ERRORS.find((name) => -constants.errno[name] === error.errno)
+    throw code === undefined ? error : new UnansweredError(`${path}: cannot be read at present (${code}). Try again.`)
+  }
 }
 
 function read(descriptor: number, at: number, length: number): Promise<Buffer> {

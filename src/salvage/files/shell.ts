@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { Socket } from 'node:net'
 import { dirname } from 'node:path'
 import { pathOnHost } from '../../lib/files/host-path.js'
-import { HostError } from './files.js'
+import { HostError, UnansweredError } from './files.js'
 
 export interface ShellResult {
   readonly status: number
@@ -183,17 +183,19 @@ export class Shell {
     if (first === undefined) return
     this.#timer = setTimeout(() => {
       const words = this.#lastWords()
-      this.#lose(`no answer in ${first.silenceMs / 1000} s${words === null ? '' : ` after "${words}"`}`)
+      this.#lose(`no answer in ${first.silenceMs / 1000} s${words === null ? '' : ` after "${words}"`}`, first)
       this.#child.kill()
     }, first.silenceMs)
   }
 
-  #lose(why: string): void {
+  /** @param silent the script that hung. Those behind it have only lost their connection. */
+  #lose(why: string, silent?: Pending): void {
     this.#lost ??= new HostError(
       this.#isGreeted
         ? `The connection to ${this.subject} was lost: ${why}. Try again.`
         : `No shell on ${this.subject}: ${why}. The host prefix must work without a prompt.`,
     )
+    silent?.reject(new UnansweredError(this.#lost.message))
     for (const { reject } of this.#pending.splice(0)) reject(this.#lost)
     this.#watch()
     this.#child.stdin.end()
