@@ -26,3 +26,6 @@ export const LOOK_AGAIN: RetryPolicy = { retries: Number.POSITIVE_INFINITY, firs
 
 /** For writes outside a plan, which have no --recovery-election-attempts. */
 export const STEP_RETRIES: RetryPolicy = { retries: 3, firstDelayMs: 200, maxDelayMs: 2_000 }
+
+/** A save waits some 15 s for a broker or a host that it has lost. What it could not read then stays to be saved. */
+export const SAVE_RETRIES: RetryPolicy = { retries: 5, firstDelayMs: 500, maxDelayMs: 5_000 }

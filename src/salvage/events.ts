@@ -1,4 +1,5 @@
 import type { TopicPartition } from '../kafka/cluster/snapshot.js'
+import type { LostRange } from '../kafka/replication/ranges.js'
 
 /** What taking a salvage reports while it runs; front ends only render it. */
 export type SalvageEvent =
@@ -39,4 +40,18 @@ export interface SalvageReport {
   readonly failingBrokers: readonly number[]
   readonly partitions: readonly SalvagedPartition[]
   readonly durationMs: number
+}
+
+/** What a take wanted of one replica, and got from none. */
+export interface UnsavedReplica extends TopicPartition {
+  readonly broker: number
+  /** Offsets that the replica has lost, or holds in a form that cannot be saved. */
+  readonly damaged: readonly LostRange[]
+  /** All the others. The replica may hold them intact. */
+  readonly unread: readonly LostRange[]
+}
+
+/** The report of a take that has just run. Kept reports do not have `unsaved`. */
+export interface TakeReport extends SalvageReport {
+  readonly unsaved: readonly UnsavedReplica[]
 }

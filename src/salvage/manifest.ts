@@ -1,4 +1,6 @@
-import type { LostRange } from '../kafka/replication/ranges.js'
+import { partitionName, sameTopic } from '../kafka/cluster/snapshot.js'
+import { type LostRange, withoutRanges } from '../kafka/replication/ranges.js'
+import { groupBy } from '../lib/groups.js'
 
 /** manifest.json of a salvage folder: what was saved of which replica. */
 export interface SalvageManifest {
@@ -53,4 +55,17 @@ export interface SalvagedFile {
   readonly complete: boolean
   /** One line: why it is not complete; null: it is. */
   readonly reason: string | null
+}
+
+/** Leaves out the offsets that these files have supplied, from another replica or by another save. */
+export function notInFiles(earlier: readonly MissingRecords[], files: readonly SalvagedFile[]): MissingRecords[] {
+  const byPartition = groupBy(files, partitionName)
+  return earlier.flatMap((missing) => {
+    const saved = (byPartition.get(partitionName(missing)) ?? [])
+      .filter((file) => sameTopic(file, missing.topicId))
+      // Without a leader epoch, equal offsets on two replicas need not be the same records.
+      .flatMap(({ broker, ranges }) => ranges.filter(({ epoch }) => epoch !== null || broker === missing.broker))
+    const ranges = withoutRanges(missing.ranges, saved)
+    return ranges.length === 0 && missing.ranges.length > 0 ? [] : { ...missing, ranges }
+  })
 }

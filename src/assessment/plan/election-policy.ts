@@ -182,6 +182,22 @@ export function admittedPlan(plan: Plan, { refused, wanted }: ElectionTerms, isA
   }
 }
 
+/** Leaves out partitions whose save has met a failure that may pass. No acknowledgement gives up their records. */
+export function withoutUnfinishedSaves(plan: Plan, unfinished: ReadonlySet<string>): Plan {
+  const code = 'salvageIncomplete'
+  const next =
+    'these records are not known to be damaged: run it again to save them, or elect without saving to give them up'
+  const withheld = plan.partitions.filter((planned) => unfinished.has(partitionName(planned)))
+  return {
+    ...plan,
+    partitions: plan.partitions.filter((planned) => !unfinished.has(partitionName(planned))),
+    skipped: [
+      ...plan.skipped,
+      ...withheld.map((planned) => withhold(planned, code, acknowledgementReason(code, planned), next)),
+    ],
+  }
+}
+
 /** A runbook does not know the target of a pending reassignment, and its reordering would replace that. */
 export function withoutPendingMoves(plan: Plan): Plan {
   const reason = 'a reassignment of it is in progress'

@@ -31,14 +31,14 @@ import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { counted } from '../../lib/text/wording.js'
-import type { SalvageReport } from '../../salvage/events.js'
+import type { SalvageReport, TakeReport } from '../../salvage/events.js'
 import type { ClusterToSave, PlanToSave } from '../../salvage/take/take.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'
 import { withSalvage } from '../../salvage/with-salvage.js'
 import { keepRun, type SavedReport } from '../history/kept-run.js'
 import { type Operator, untilStopped } from './operator.js'
 import type { DrivePorts } from './performing.js'
-import { recordSalvage } from './record-salvage.js'
+import { recordingSavedPart, recordSalvage } from './record-salvage.js'
 
 /** Default number of attempts at an election that Kafka answers with a retriable error. */
 export const ELECTION_ATTEMPTS = 3
@@ -136,9 +136,10 @@ export async function runElection(
   // A partition that got a leader meanwhile is not saved: it will not be elected, and its replicas already follow that leader.
   const partitions = plan.partitions.filter((planned) => !hasLeader(planned, snapshot))
   if (saving !== null && partitions.length > 0) {
-    salvage = await saveRecordsToBeTruncated(ports, { ...plan, partitions }, { ...saving, timeLimitMs }, operator)
+    const taken = await saveRecordsToBeTruncated(ports, { ...plan, partitions }, { ...saving, timeLimitMs }, operator)
     operator.stop.throwIfAborted()
-    plan = withSalvage(plan, salvage)
+    salvage = taken
+    plan = withSalvage(plan, taken)
     plan = await decideAboutUnsaved(plan, terms.isAccepted, operator)
     ;({ capabilities } = await recheck(ports, { ...election, plan }, operator, 'while the salvage was taken'))
     timeLimitMs &&= Math.max(1, timeLimitMs - salvage.durationMs)
@@ -266,10 +267,10 @@ export async function saveRecordsToBeTruncated(
   plan: PlanToSave,
   { folder, readAnyway = [], timeLimitMs }: ElectionSalvageOptions,
   operator: ElectionOperator,
-): Promise<SalvageReport> {
+): Promise<TakeReport> {
   const { cluster, clock, journals, maxBytesPerSecond, requestTimeoutMs } = ports
   const limits = { maxBytesPerSecond, requestTimeoutMs, timeLimitMs: timeLimitMs ?? null, stop: operator.stop }
-  const take = async (brokers: readonly number[]): Promise<SalvageReport> => {
+  const take = async (brokers: readonly number[]): Promise<TakeReport> => {
     operator.progress({ type: 'saving', plan, folder })
     const options = { ...limits, acceptedBrokers: new Set(brokers) }
     const report = await takeSalvage(
@@ -279,7 +280,7 @@ export async function saveRecordsToBeTruncated(
       { clock, processes: journals.processes },
       options,
       (event) => operator.progress({ type: 'salvage', event }),
-    )
+    ).catch(recordingSavedPart(ports, folder))
     operator.progress({ type: 'saved', report })
     await recordSalvage(ports, report.folder).catch((error: unknown) => {
       const text = `the steps will not know of ${folder}, so replay it yourself: ${errorText(error)}`

@@ -3,6 +3,8 @@ import { InputFileError } from '../../lib/input-file-error.js'
 /** The folder of a salvage could not be written to. What is in it stays, and the next run goes on there. */
 export class SalvageFolderError extends Error {
   override readonly name = 'SalvageFolderError'
+  /** Whether the manifest lists what was saved up to the failure, and all of that is synced. */
+  isSavedPartKept = false
 }
 
 /** Why the system does not write, and what helps. */

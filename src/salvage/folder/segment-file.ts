@@ -38,9 +38,15 @@ export class SegmentFile {
   /** After a failure only `close` may follow. @throws the system's error */
   async append(parts: readonly Buffer[]): Promise<void> {
     const bytes = parts.reduce((sum, part) => sum + part.length, 0)
-    const { bytesWritten } = await this.handle.writev(parts)
-    // A disk that fills up takes a part, and refuses only the next write.
-    if (bytesWritten < bytes) await this.handle.appendFile(Buffer.concat(parts).subarray(bytesWritten))
+    try {
+      const { bytesWritten } = await this.handle.writev(parts)
+      // A disk that fills up takes a part, and refuses only the next write.
+      if (bytesWritten < bytes) await this.handle.appendFile(Buffer.concat(parts).subarray(bytesWritten))
+    } catch (error) {
+      // A replay refuses a file that is longer than the manifest says.
+      await this.handle.truncate(this.size)
+      throw error
+    }
     for (const part of parts) this.hash.update(part)
     this.size += bytes
   }

@@ -103,7 +103,9 @@ export async function findRecordsOnlyOnDisk(
     partitions.push(isResultKnown(elected) ? { ...lost, loss: before.withoutSaved(lost, lost.loss) } : lost)
   }
   const plan = { clusterId, planId: null, partitions }
-  return { plan, disk: diskCluster(clusterId, partitions, logsByName, readAtOnce(place)), replicas, notFound, warnings }
+  const hasUnread = (partition: TopicPartition): boolean => dirs.some((dir) => dir.hasUnread?.(partition))
+  const disk = diskCluster(clusterId, partitions, logsByName, readAtOnce(place), hasUnread)
+  return { plan, disk, replicas, notFound, warnings }
 }
 
 async function openReplica(
@@ -187,6 +189,7 @@ function diskCluster(
   partitions: readonly PartitionLoss[],
   logs: ReadonlyMap<string, readonly StoredLog[]>,
   atOnce: number,
+  hasUnread: (partition: TopicPartition) => boolean,
 ): ClusterToSave {
   return {
     readPartitions: async () => ({
@@ -211,7 +214,7 @@ function diskCluster(
             room -= end - at
             return true
           }
-          return answerFrom(copies, request, maxBytes, hasRoom)
+          return answerFrom(copies, request, maxBytes, hasRoom, hasUnread)
         })
         return (await Promise.all(answers)).filter((answer) => answer !== null)
       },
@@ -228,10 +231,12 @@ async function answerFrom(
   request: LogRequest,
   maxBytes: number,
   hasRoom: (run: Run) => boolean,
+  hasUnread: (partition: TopicPartition) => boolean,
 ): Promise<LogAnswer | null> {
   const { topic, partition, offset, range } = request
   const causes: Gap['damage'][] = []
   let end = range.to + 1
+  let hasFailedSinceScan = false
   for (const copy of copies) {
     const { epochs, logStartOffset, logEndOffset } = copy.log
     const index = epochs.findIndex(({ epoch }) => epoch === range.epoch)
@@ -244,11 +249,15 @@ async function answerFrom(
       if (found.kind === 'run' && !hasRoom(found.run)) return null
       const read = found.kind === 'gap' ? found.damage : await found.segment.read(found.run, offset, range.to, maxBytes)
       if (Buffer.isBuffer(read) && read.length > 0) return { topic, partition, kind: 'records', bytes: read }
+      // The scan found this whole run intact. Only a new scan can say how much of it a later error has cost.
+      hasFailedSinceScan ||= found.kind === 'run' && typeof read === 'string'
       causes.push(typeof read === 'string' ? read : null)
       end = Math.min(end, found.kind === 'gap' ? found.end : found.run.to + 1)
     }
   }
   const damage = causes.includes(null) ? null : (causes[0] ?? 'no log directory holds them')
+  if (damage !== null && (hasFailedSinceScan || hasUnread(request)))
+    return { topic, partition, kind: 'unread', end, reason: damage }
   return { topic, partition, kind: 'gap', end, damage }
 }
 

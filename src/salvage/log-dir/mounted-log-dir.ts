@@ -29,6 +29,8 @@ export interface MountedLogDir {
   readonly missingLogs: readonly string[]
   /** One line for each checkpoint file that cannot be used. */
   readonly warnings: readonly string[]
+  /** Whether a save has left out some of a partition's files or bytes, for another reason than damage. */
+  readonly hasUnread?: (partition: TopicPartition) => boolean
 }
 
 /** What a log directory records about the current log of a partition. Null: it has no such entry. */

@@ -147,7 +147,13 @@ export class StoredSegment {
         if (header.to < from) start = end
         this.resume = { offset: header.to + 1, at: end }
       }
-      return file.bytes(start, end - start)
+      const bytes = await file.bytes(start, end - start)
+      const error = errorWithin(file.errors, start, end)
+      if (error === undefined) return bytes
+      const isFirstWhole = ((await headerAt(file, start))?.end ?? end) <= error.at
+      return isFirstWhole
+        ? bytes.subarray(0, error.at - start)
+        : describeDamage(this.name.path, file.errors, null)(start)
     }
     const windowBytes = Math.min(WINDOW_BYTES, run.end - run.at)
     return DiskFile.use(this.name.files, this.name.path, read, windowBytes).catch((error: unknown) =>

@@ -15,7 +15,14 @@ export interface Gap {
   readonly damage: string | null
 }
 
-export type LogAnswer = FetchedRecords | (TopicPartition & Gap)
+/** A mounted log was not read from the requested offset up to `end` (exclusive). A later attempt may succeed. */
+export interface Unread {
+  readonly kind: 'unread'
+  readonly end: number
+  readonly reason: string
+}
+
+export type LogAnswer = FetchedRecords | (TopicPartition & (Gap | Unread))
 
 /** What a take reads from: brokers, or their mounted disks. */
 export interface LogSource {

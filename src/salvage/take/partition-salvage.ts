@@ -3,10 +3,10 @@ import type { PlannedPartition } from '../../assessment/plan/plan.js'
 import { mayHoldUnseen } from '../../kafka/cluster/replica-log.js'
 import type { ReplicaLoss } from '../../kafka/replication/loss.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
-import { ascendingPart, withoutRanges } from '../../kafka/replication/ranges.js'
+import { ascendingPart, commonRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { addTo, groupBy } from '../../lib/groups.js'
 import { brokerList, count, offsetsText } from '../../lib/text/wording.js'
-import type { SalvagedPartition } from '../events.js'
+import type { SalvagedPartition, UnsavedReplica } from '../events.js'
 import { type MissingRecords, NOT_READ_YET, type SalvagedFile } from '../manifest.js'
 import { NO_RECORDS, sumOf } from './counted-batches.js'
 import type { SavedRecords } from './log-saver.js'
@@ -83,6 +83,16 @@ export class PartitionSalvage {
       const reason = reasons.length === 0 ? NOT_READ_YET : [...new Set(reasons)].join('; ')
       return { topic, topicId, partition, broker, ranges, reason }
     })
+  }
+
+  get unsaved(): readonly UnsavedReplica[] {
+    const { topic, partition } = this.planned
+    return this.served
+      .flatMap((replica) => this.notSaved(NONE, [replica]))
+      .map(({ broker, ranges }) => {
+        const found = this.logs.flatMap(({ wanted, damaged }) => (wanted.broker === broker ? damaged : []))
+        return { topic, partition, broker, damaged: commonRanges(ranges, found), unread: withoutRanges(ranges, found) }
+      })
   }
 
   get files(): readonly SalvagedFile[] {

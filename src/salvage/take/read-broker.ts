@@ -3,6 +3,7 @@ import type { RecordBatch } from '../../kafka/records/batch.js'
 import type { Clock } from '../../lib/clock.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { HostError } from '../files/files.js'
 import type { LogAnswer, LogRequest, LogSource } from './log-source.js'
 import type { LogBounds, ReadingLog } from './reading-log.js'
 
@@ -35,7 +36,10 @@ export interface BrokerReadOptions {
 /** Reads logs of one broker, several in each request, and saves them. */
 export class BrokerReader {
   private active: ReadingLog[] = []
-  private begun = 0
+  /** The next one is last. */
+  private readonly waiting: ReadingLog[]
+  /** Logs of a request that failed. Each is asked for alone, so that one whose read hangs does not hold up the others. */
+  private readonly suspects = new Set<ReadingLog>()
   private readonly mostBytes: number
   private maxBytes: number
   /** Answers in a row that brought nothing. */
@@ -53,6 +57,7 @@ export class BrokerReader {
     const quarterSecond = (options.maxBytesPerSecond ?? Number.POSITIVE_INFINITY) / 4
     this.mostBytes = Math.max(LEAST_BYTES, Math.min(options.maxBytes, quarterSecond))
     this.maxBytes = this.mostBytes
+    this.waiting = logs.toReversed()
     this.unfinished = new Set(logs)
     this.pace = new Pace(options.clock, options.maxBytesPerSecond, () => options.stopReason() !== null)
   }
@@ -85,10 +90,11 @@ export class BrokerReader {
       for (const log of this.logs) if (log.request !== null) log.giveUp(stop)
     }
     this.active = this.active.filter((log) => log.request !== null)
-    while (this.active.length < (this.records.logsPerRequest ?? LOGS_PER_REQUEST) && this.begun < this.logs.length) {
-      const log = this.logs[this.begun]
-      this.begun += 1
-      if (log !== undefined && log.request !== null) this.active.push(log)
+    while (this.active.length < (this.records.logsPerRequest ?? LOGS_PER_REQUEST)) {
+      const [first, log] = [this.active[0], this.waiting.at(-1)]
+      if (log === undefined || (first !== undefined && this.suspects.has(log))) break
+      this.waiting.pop()
+      if (log.request !== null) this.active.push(log)
     }
     return this.active.length > 0
   }
@@ -103,7 +109,11 @@ export class BrokerReader {
     } catch (error) {
       this.failures += 1
       this.askForLess()
-      if (this.failures <= retry.retries) await this.pace.pause(delayBeforeRetry(retry, this.failures))
+      for (const log of this.active) this.suspects.add(log)
+      this.waiting.unshift(...this.active.splice(0).reverse())
+      // A disk has made its own attempts to reach its host.
+      if (this.failures <= retry.retries && !(error instanceof HostError))
+        await this.pace.pause(delayBeforeRetry(retry, this.failures))
       // Those behind the active ones would wait as long, each for nothing.
       else
         for (const log of this.logs) if (log.request !== null) log.giveUp(`broker ${this.broker}: ${errorText(error)}`)
@@ -155,12 +165,14 @@ export class BrokerReader {
   }
 
   private async save(taken: ReadonlyMap<ReadingLog, readonly RecordBatch[]>): Promise<void> {
-    await Promise.all(
+    // After a failure no write may still be under way, or the manifest would not match the files.
+    const results = await Promise.allSettled(
       [...taken].map(async ([log, batches]) => {
         await log.save(batches)
         if (log.request === null) await this.finish(log)
       }),
     )
+    for (const result of results) if (result.status === 'rejected') throw result.reason
     const batches = [...taken.values()].flat()
     await this.options.onSaved(batches.reduce((sum, { bytes }) => sum + bytes.length, 0))
   }

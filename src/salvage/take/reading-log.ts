@@ -5,7 +5,7 @@ import type { LostRange } from '../../kafka/replication/ranges.js'
 import { within } from '../../kafka/replication/ranges.js'
 import { count } from '../../lib/text/wording.js'
 import type { LogSaver, PartitionToSave, SavedRecords } from './log-saver.js'
-import type { Gap, LogAnswer, LogRequest } from './log-source.js'
+import type { Gap, LogAnswer, LogRequest, Unread } from './log-source.js'
 import type { WantedLog } from './wanted-logs.js'
 
 /** Answers in a row that bring a log no further, before it is given up. */
@@ -25,10 +25,17 @@ export interface Taken {
   readonly search: boolean
 }
 
+const UNEXPLAINED_GAP = 'the log skips offsets, and no broker answered whether the topic is compacted'
+
 const NOTHING: Taken = { batches: [], search: false }
 
 /** One replica's log while it is read: what an answer about it means. Sends and writes nothing. */
 export class ReadingLog {
+  /**
+   * Wanted offsets that the replica was seen not to have in a usable form. Whatever else is missing was merely not read,
+   * so a new kind of failure can never pass for damage.
+   */
+  readonly damaged: LostRange[] = []
   private readonly cursor: LogCursor
   private tries = 0
   private failure: string | null = null
@@ -42,8 +49,8 @@ export class ReadingLog {
     readonly partition: PartitionToSave,
     readonly wanted: WantedLog,
     private readonly saver: LogSaver,
-    /** Its topic is known not to be compacted: each offset belongs to a batch. */
-    private readonly isGapless = false,
+    /** Its topic is known not to be compacted: each offset belongs to a batch. Null: the request for that failed. */
+    private readonly isGapless: boolean | null = false,
   ) {
     this.cursor = new LogCursor(wanted.ranges)
   }
@@ -71,9 +78,9 @@ export class ReadingLog {
     return faults.length === 0 ? null : faults.join('; ')
   }
 
-  /** The replica itself has failed. A disk that is only damaged in places can still supply other offsets. */
+  /** The replica itself has failed. One that is only damaged in places can still supply other offsets. */
   get hasFailed(): boolean {
-    return this.failure !== null
+    return this.isGivenUp
   }
 
   /** The replica holds other records than the plan says: then no replica of this partition can be relied on. */
@@ -98,6 +105,7 @@ export class ReadingLog {
       case 'throttled':
         return NOTHING
       case 'gap':
+      case 'unread':
         return this.takeGap(answer)
       case 'outOfRange':
         return { batches: [], search: true }
@@ -119,15 +127,17 @@ export class ReadingLog {
     if (next === null || rangeEnd === null) return
     if (bounds === null) this.retry('has nothing at this offset, and does not report where its log begins')
     else if (bounds.logEndOffset <= rangeEnd) {
+      this.damaged.push(...within(this.wanted.ranges, Math.max(next, bounds.logEndOffset), Number.POSITIVE_INFINITY))
       this.giveUp(
         `the log of ${this.broker} ends at ${count(bounds.logEndOffset)}, and went beyond ${count(rangeEnd)} when the plan was made`,
       )
     } else if (bounds.logStartOffset > next) {
-      this.skipTo(
+      this.skipDamaged(
         bounds.logStartOffset,
         `${this.broker} has deleted its records up to offset ${count(bounds.logStartOffset)} since the plan was made`,
       )
-    } else if (this.isGapless) this.skipTo(rangeEnd + 1, `${this.broker} ${gapText(next, rangeEnd + 1)}`)
+    } else if (this.isGapless) this.skipDamaged(rangeEnd + 1, `${this.broker} ${gapText(next, rangeEnd + 1)}`)
+    else if (this.isGapless === null) this.giveUp(UNEXPLAINED_GAP)
     else this.cursor.passRange()
   }
 
@@ -151,7 +161,8 @@ export class ReadingLog {
     return `broker ${this.wanted.broker}`
   }
 
-  private takeGap({ end, damage }: Gap): Taken {
+  private takeGap(gap: Gap | Unread): Taken {
+    const [{ end }, damage] = [gap, gap.kind === 'gap' ? gap.damage : gap.reason]
     const { next } = this.cursor
     if (next === null) return NOTHING
     if (damage === null) this.cursor.readTo(end)
@@ -159,6 +170,7 @@ export class ReadingLog {
       const offsets = end - next === 1 ? `offset ${count(next)}` : `offsets ${count(next)} to ${count(end - 1)}`
       if (this.damage.length < NAMED_DAMAGE) this.damage.push(`${offsets} (${damage})`)
       else this.unnamedDamage += 1
+      if (gap.kind === 'gap') this.damaged.push(...within(this.wanted.ranges, next, end))
       this.cursor.skipTo(end)
     }
     return NOTHING
@@ -173,11 +185,15 @@ export class ReadingLog {
         const { next } = this.cursor
         if (next === null) break
         if (batch.lastOffset < next) continue
+        if (this.isGapless === null && batch.baseOffset > next) {
+          this.giveUp(UNEXPLAINED_GAP)
+          break
+        }
         const lacking = this.lackingBefore(batch, next)
         if (lacking !== null) {
           fault = lacking.text
           // It was asked for several times: what lies behind it can still be saved.
-          if (next === before && this.tries === TRIES - 1) this.skipTo(lacking.end, `${this.broker} ${fault}`)
+          if (next === before && this.tries === TRIES - 1) this.skipDamaged(lacking.end, `${this.broker} ${fault}`)
           break
         }
         if (this.cursor.accept(batch)) batches.push(batch)
@@ -187,7 +203,11 @@ export class ReadingLog {
         this.contradiction = true
         this.giveUp(`${this.broker} holds other records than planned: ${error.message}; make a new plan`)
       } else if (!(error instanceof MalformedBatchError)) throw error
-      else if (error.kind === 'oldFormat') this.giveUp(`${this.broker} holds ${error.message}, which are not supported`)
+      else if (error.kind === 'oldFormat')
+        this.skipDamaged(
+          (this.cursor.rangeEnd ?? 0) + 1,
+          `${this.broker} holds ${error.message}, which are not supported`,
+        )
       else fault = `sent no record batch: ${error.message}`
     }
     if (this.cursor.next !== before) this.tries = 0
@@ -202,6 +222,11 @@ export class ReadingLog {
     if (isIntact(batch)) return null
     const offsets = `offsets ${count(baseOffset)} to ${count(lastOffset)}`
     return { text: `holds a damaged batch (${offsets}, its checksum is wrong)`, end: lastOffset + 1 }
+  }
+
+  private skipDamaged(end: number, reason: string): void {
+    this.damaged.push(...within(this.wanted.ranges, this.cursor.next ?? end, end))
+    this.skipTo(end, reason)
   }
 
   private skipTo(offset: number, reason: string): void {

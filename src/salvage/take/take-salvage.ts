@@ -1,6 +1,6 @@
 import type { Clock } from '../../lib/clock.js'
 import type { ProcessTable } from '../../lib/files/process-table.js'
-import type { SalvageEvent, SalvageReport } from '../events.js'
+import type { SalvageEvent, TakeReport } from '../events.js'
 import { SalvageFolder } from '../folder/salvage-folder.js'
 import { type ClusterToSave, type PlanToSave, Take, type TakeOptions } from './take.js'
 
@@ -22,7 +22,7 @@ export async function takeSalvage(
   { clock, processes }: SalvagePorts,
   options: TakeOptions,
   emit: (event: SalvageEvent) => void,
-): Promise<SalvageReport> {
+): Promise<TakeReport> {
   const tell = (event: SalvageEvent) => {
     try {
       emit(event)

@@ -1,18 +1,17 @@
 import { readStatesAlone } from '../../election/apply/reading.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
-import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
+import { readingDanger } from '../../kafka/cluster/failed-directories.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import { withoutRanges } from '../../kafka/replication/ranges.js'
 import type { Clock } from '../../lib/clock.js'
 import { unlessStopped } from '../../lib/deadline.js'
-import { groupBy } from '../../lib/groups.js'
-import type { RetryPolicy } from '../../lib/retry.js'
+import { delayBeforeRetry, SAVE_RETRIES } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
-import type { SalvageEvent, SalvageReport } from '../events.js'
+import type { SalvageEvent, TakeReport } from '../events.js'
 import { SalvageFolderError } from '../folder/folder-error.js'
 import type { SalvageFolder } from '../folder/salvage-folder.js'
-import type { MissingRecords, SalvagedFile } from '../manifest.js'
+import { type MissingRecords, notInFiles, type SalvagedFile } from '../manifest.js'
 import { estimatedBytes } from './expected-salvage.js'
 import { LogSaver } from './log-saver.js'
 import type { LogSource } from './log-source.js'
@@ -49,8 +48,6 @@ export interface TakeOptions {
 const ANSWERS_BYTES = 64 * 1024 * 1024
 /** Of one answer, at most. */
 const ANSWER_BYTES = 8 * 1024 * 1024
-/** Some 15 s of a broker that does not answer; then another replica is read. */
-const RETRY: RetryPolicy = { retries: 5, firstDelayMs: 500, maxDelayMs: 5000 }
 /** What a killed take reads again, about. ms */
 const MANIFEST_EVERY_MS = 5000
 const PROGRESS_EVERY_MS = 200
@@ -63,7 +60,7 @@ export class Take {
   private readonly clusterId: string
   private readonly startedMs: number
   private readonly progress = { partitions: 0, bytes: 0 }
-  private failure: unknown = null
+  private failure: SalvageFolderError | null = null
   /** When the next one is due, ms of the clock. */
   private nextManifest: number
   private nextProgress = 0
@@ -96,7 +93,7 @@ export class Take {
   }
 
   /** @throws SalvageFolderError */
-  async run(): Promise<SalvageReport> {
+  async run(): Promise<TakeReport> {
     const toSave = this.partitions.filter(({ isSaved }) => !isSaved)
     const bytes = estimatedBytes(toSave)
     this.emit({ type: 'started', partitions: toSave.length, bytes })
@@ -105,8 +102,8 @@ export class Take {
     await this.stopOtherTopics(toSave)
     const topics = [...new Set(toSave.map(({ planned }) => planned.topic))]
     // Without permission to read it a gap is taken for what compaction leaves.
-    const configs = await this.unlessStopped(this.cluster.topicConfigs(topics)).catch(() => null)
-    const isGapless = (topic: string) => configs?.get(topic)?.cleanupPolicy === 'delete'
+    const configs = await this.retrying(() => this.cluster.topicConfigs(topics)).catch(() => null)
+    const isGapless = (topic: string) => configs && configs.get(topic)?.cleanupPolicy === 'delete'
     while (this.stopReason() === null) {
       const logs = this.logsToRead(isGapless)
       if (logs.size === 0) break
@@ -114,7 +111,10 @@ export class Take {
     }
     if (this.failure !== null) {
       // What was saved is kept, if there is room left to say so.
-      await this.writeManifest().catch(() => {})
+      this.failure.isSavedPartKept = await this.folder.finish(...this.manifest).then(
+        () => true,
+        () => false,
+      )
       throw this.failure
     }
     await this.folder.finish(...this.manifest)
@@ -127,6 +127,7 @@ export class Take {
         .flatMap(([broker, danger]) => (danger === null ? [] : broker))
         .sort((a, b) => a - b),
       partitions,
+      unsaved: this.partitions.flatMap(({ unsaved }) => unsaved),
       durationMs: Math.round(this.clock.monotonicMs() - this.startedMs),
     }
   }
@@ -135,7 +136,9 @@ export class Take {
   private async stopOtherTopics(partitions: readonly PartitionSalvage[]): Promise<void> {
     if (partitions.length === 0) return
     const named = partitions.map(({ planned: { topic, partition } }) => ({ topic, partition }))
-    const states = await this.unlessStopped(readStatesAlone(this.cluster, named, this.clusterId, this.clock, RETRY))
+    const states = await this.unlessStopped(
+      readStatesAlone(this.cluster, named, this.clusterId, this.clock, SAVE_RETRIES),
+    )
     if (states === null) return
     for (const partition of partitions) {
       const state = states.get(partitionName(partition.planned))
@@ -148,7 +151,7 @@ export class Take {
 
   /** What no replica has given yet, by the broker that is to give it. */
   private logsToRead(
-    isGapless: (topic: string) => boolean,
+    isGapless: (topic: string) => boolean | null,
   ): ReadonlyMap<number, ReadonlyMap<ReadingLog, PartitionSalvage>> {
     const logs = new Map<number, Map<ReadingLog, PartitionSalvage>>()
     for (const partition of this.partitions) {
@@ -171,7 +174,9 @@ export class Take {
     brokers: number,
   ): Promise<void> {
     // After a stop the reader asks for nothing, and gives that as the reason of each log.
-    const danger = await this.unlessStopped(this.dangerOf(broker))
+    const danger = await this.retrying(() => this.dangerOf(broker)).catch(
+      (error: unknown) => `broker ${broker}: ${errorText(error)}`,
+    )
     for (const [log, partition] of logs) {
       if (danger === null) partition.add(log)
       else partition.leaveOut(broker, danger)
@@ -179,7 +184,7 @@ export class Take {
     if (danger !== null) return
     const reader = new BrokerReader(this.cluster.records, broker, [...logs.keys()], {
       clock: this.clock,
-      retry: RETRY,
+      retry: SAVE_RETRIES,
       maxBytes: Math.min(ANSWER_BYTES, Math.floor(ANSWERS_BYTES / 2 / brokers)),
       timeoutMs: this.options.requestTimeoutMs,
       maxBytesPerSecond: this.options.maxBytesPerSecond,
@@ -194,14 +199,29 @@ export class Take {
     })
   }
 
-  /** Why a broker is not read, one line; null: it is. */
+  /** Why a broker is not read, one line; null: it is. Rejects if it does not answer, which is no sign of a failed disk. */
   private async dangerOf(broker: number): Promise<string | null> {
     if (this.options.acceptedBrokers.has(broker)) return null
     const known = this.dangers.get(broker)
     if (known !== undefined) return known
-    const danger = await readReadingDanger(this.cluster, broker)
+    const dirs = await this.cluster.directories(broker)
+    if (dirs.kind === 'error') throw new Error(`its log directories are not known: ${dirs.text}`)
+    const danger = readingDanger(broker, dirs)
     this.dangers.set(broker, danger)
     return danger
+  }
+
+  /** Null: the take was stopped. Rejects with the last error. */
+  private async retrying<T>(ask: () => Promise<T>): Promise<T | null> {
+    for (let failures = 1; this.stopReason() === null; failures += 1) {
+      try {
+        return await this.unlessStopped(ask())
+      } catch (error) {
+        if (failures > SAVE_RETRIES.retries) throw error
+        await this.unlessStopped(this.clock.sleep(delayBeforeRetry(SAVE_RETRIES, failures)))
+      }
+    }
+    return null
   }
 
   /** A broker or a host that hangs must not hold up a stop. Null: the take was stopped, and now ends in order. */
@@ -283,18 +303,5 @@ function notRetaken(
       ),
     )
     return replacesLogs || ranges.length === 0 ? [] : { ...missing, ranges }
-  })
-}
-
-/** Leaves out the offsets that another replica has supplied. */
-function notInFiles(earlier: readonly MissingRecords[], files: readonly SalvagedFile[]): MissingRecords[] {
-  const byPartition = groupBy(files, partitionName)
-  return earlier.flatMap((missing) => {
-    const saved = (byPartition.get(partitionName(missing)) ?? []).flatMap(({ ranges }) => ranges)
-    const ranges = withoutRanges(
-      missing.ranges,
-      saved.filter(({ epoch }) => epoch !== null),
-    )
-    return ranges.length === 0 && missing.ranges.length > 0 ? [] : { ...missing, ranges }
   })
 }
