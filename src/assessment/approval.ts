@@ -34,7 +34,10 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
     case 'disableUnclean':
       return [...action.topics]
     case 'save':
-      return action.failingBrokers.map(String)
+      return [
+        ...action.failingBrokers.map(String),
+        ...(action.isDamaged ? action.records.map((records) => JSON.stringify(records)) : []),
+      ]
     case 'giveUp':
       return [`${broker}`, ...partitions.map((partition) => `${broker} ${partitionName(partition)}`)]
     default:

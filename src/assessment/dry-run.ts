@@ -140,7 +140,7 @@ class Ledgers {
       this.#add(watched, { savedAlready: saved, replayed: watched.produced, cut: watched.cut, hasBegunAgain })
     }
     for (const { action } of steps) {
-      for (const records of action.kind === 'save' ? action.records : []) {
+      for (const records of action.kind === 'save' && !action.isDamaged ? action.records : []) {
         const ledger = this.of(records)
         ledger.savedBySteps = ledger.savedBySteps.concat(...records.replicas.map(({ ranges }) => ranges))
       }

@@ -15,7 +15,7 @@ const RISKS: Readonly<Record<StepRiskCode, string>> = {
   contested: "Most of one replica's log is truncated.",
   betterMissing: 'A replica that cannot lead now has more records, or probably has.',
   internalTopic: 'Consumers may repeat or skip messages; transactions may reopen.',
-  salvageIncomplete: 'The last save failed. What still cannot be read is given up.',
+  salvageIncomplete: 'The offsets that are named as damaged are given up.',
   readFailingBroker: 'Reading a failing broker can take its other directories offline.',
   unsavedDisk: 'Records that only an unread disk holds are lost for good.',
   repairDisk: 'You repair the disk yourself, after the stop and before the start.',

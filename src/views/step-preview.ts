@@ -6,6 +6,7 @@ import { costOfStopping } from '../incident/detectors/stopping-cost.js'
 import { brokerDisksLookup } from '../incident/disks.js'
 import { faultCausesByUrgency, MAX_CAUSES_SHOWN } from '../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import type { LostRange } from '../kafka/replication/ranges.js'
 import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count, counted } from '../lib/text/wording.js'
@@ -127,6 +128,12 @@ const MOVE_COLUMNS: readonly Column<AssignmentChange>[] = [
   { title: 'NEW REPLICAS', cell: ({ to }) => to.join() },
 ]
 
+const DAMAGE_COLUMNS: readonly Column<TopicPartition & LostRange & { readonly broker: number }>[] = [
+  PARTITION,
+  { title: 'BROKER', cell: ({ broker }) => String(broker) },
+  { title: 'DAMAGED OFFSETS', cell: ({ from, to }) => `${count(from)} to ${count(to)}` },
+]
+
 const COPY_COLUMNS: readonly Column<CopiedLog>[] = [
   PARTITION,
   { title: 'ENDS NOW', align: 'right', cell: ({ displaced }) => count(displaced.logEndOffset) },
@@ -143,6 +150,14 @@ function changeTable({ action, partitions }: Step): Document {
     case 'recreate':
     case 'reassign':
       return table(MOVE_COLUMNS, action.moves)
+    case 'save':
+      if (!action.isDamaged) return []
+      return table(
+        DAMAGE_COLUMNS,
+        action.records.flatMap(({ replicas, ...partition }) =>
+          replicas.flatMap(({ broker, ranges }) => ranges.map((range) => ({ ...partition, broker, ...range }))),
+        ),
+      )
     case 'copy':
       return table(COPY_COLUMNS, action.logs)
     case 'disableUnclean':

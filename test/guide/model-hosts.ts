@@ -115,6 +115,7 @@ export class ModelHosts extends Hosts {
       settingsOf: async () => ({ file: null, values: new Map(), overridden: [], isControllerOnly: false }),
       processOf: async (broker) => (world.broker(broker).isUp ? 'serving' : 'stopped'),
       shellOf,
+      liveShellOf: (broker) => shellOf(broker!),
       writerOf: shellOf,
     }
   }

@@ -1,7 +1,7 @@
 import type { Assessment } from '../../src/assessment/assessment.js'
 import { rangesToReplay } from '../../src/assessment/steps/rules.js'
 import type { Action, Step } from '../../src/assessment/steps/step.js'
-import type { DiskLog, IncidentEvent } from '../../src/incident/event.js'
+import type { DiskLog, IncidentEvent, PartitionRanges } from '../../src/incident/event.js'
 import { missingFrom, rangesOf } from '../../src/incident/observe-partitions.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
@@ -103,6 +103,7 @@ export class ModelSalvages {
       return world.disksOf(broker).flatMap((one) => (world.isLive(one) ? world.replicasOn(one) : []))
     }
     const ids: RecordId[] = []
+    const damaged: (PartitionRanges & { broker: number })[] = []
     const parts = records.flatMap(({ replicas, ...place }) =>
       replicas.map(({ broker, ranges }) => {
         const replica = readable(broker).find(({ partition }) => nameOf(partition) === partitionName(place))
@@ -114,6 +115,8 @@ export class ModelSalvages {
         for (const { epoch, from, to } of found) {
           for (let offset = from; offset <= to; offset++) ids.push(idAt(replica!.partition, epoch!, offset))
         }
+        const gone = replica === undefined ? [] : withoutRanges(ranges, found)
+        if (gone.length > 0) damaged.push({ ...place, broker, ranges: gone })
         return { ...place, wanted: ranges, ranges: found }
       }),
     )
@@ -128,6 +131,8 @@ export class ModelSalvages {
     this.#folders.set(folder, ids)
     const isGivenUp = lacking.length > 0 && accept.includes('salvageIncomplete')
     const events: IncidentEvent[] = [{ type: 'saved', folder, partitions: saved, at }]
+    // A replica that can be read, and no longer has the offsets, counts as damaged. One that is out of reach does not.
+    events.push({ type: 'damageFound', replicas: damaged, at })
     if (isGivenUp) events.push({ type: 'recordsGivenUp', partitions: lacking, at })
     const text = `Saved ${ids.length} records to ${folder}; ${offsetsIn(lacking.flatMap(({ ranges }) => ranges))} not read.`
     return { isDone: lacking.length === 0 || isGivenUp, text, events }

@@ -3,6 +3,7 @@ import type { Reading } from '../../incident/reading.js'
 import type { Incident, StepSummary } from '../../incident/record.js'
 import { update } from '../../incident/update.js'
 import { type Blocker, startBlockersOf } from './check-start.js'
+import { withDamageResolved } from './damaged-records.js'
 import { groupPartitionsByRiskInSlices } from './findings.js'
 import { worldAfter, worldAfterStop } from './forecast.js'
 import { runsInspectCommand } from './inspect-rules.js'
@@ -43,21 +44,20 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
   const results = incident.progress.timeline.flatMap(({ step }) => step ?? [])
   const done: StepSummary[] = results.filter(({ result }) => result === 'done')
   const usedIds = new Set(done.map(({ id }) => id))
-  const failed = new Set(results.filter(({ result }) => result === 'failed').map(({ id }) => id))
   const steps: Step[] = []
   let world = yield* buildWorldInSlices(lazyWorld)
   let nodes = votersAndUnconfirmedStopsOf(world)
   const most = OTHER_STEPS + STEPS_PER_BROKER * world.hosts.size
   while (steps.length < most) {
     yield* groupPartitionsByRiskInSlices(world)
-    const proposals = nextStepsWithSafeguards(world, nodes)
+    const proposals = nextStepsWithSafeguards(world, nodes).map((step) => withDamageResolved(world, step))
     if (proposals.length === 0) break
 
     const state = steps.length === 0 ? 'ready' : 'blocked'
     for (const proposed of proposals) {
       const id = freeId(proposed.action, usedIds)
       usedIds.add(id)
-      steps.push(stepOf(proposed, id, state, failed.has(id)))
+      steps.push(stepOf(proposed, id, state))
       yield
       nodes = votersAndUnconfirmedStopsAfter(world, nodes, proposed)
       world = worldAfter(world, proposed)
@@ -84,11 +84,11 @@ function withEarlyQuestions(steps: readonly Step[], asked: ReadonlySet<string>):
     // Do not move the question past another step about this broker: an earlier question also accepts the mount path,
     // and a start or a stop changes what the disk holds.
     if (asked.has(id) || steps.slice(0, index).some(({ broker }) => broker === action.broker)) continue
-    moved.set(step, stepOf(early, id, first === 0 ? 'ready' : 'blocked', false))
+    moved.set(step, stepOf(early, id, first === 0 ? 'ready' : 'blocked'))
   }
   if (moved.size === 0) return steps
   const later = steps.slice(first).filter((step) => !moved.has(step))
-  return [...steps.slice(0, first), ...moved.values(), ...later.map((step) => stepOf(step, step.id, 'blocked', false))]
+  return [...steps.slice(0, first), ...moved.values(), ...later.map((step) => stepOf(step, step.id, 'blocked'))]
 }
 
 /**
@@ -156,7 +156,7 @@ function idWithoutNumber(action: Action): string {
   return broker === null ? action.kind : `${action.kind}-${broker}`
 }
 
-function stepOf(proposed: ProposedStep, id: string, state: Step['state'], hasFailed: boolean): Step {
+function stepOf(proposed: ProposedStep, id: string, state: Step['state']): Step {
   const { action, accept = [] } = proposed
   const { kind } = action
   const { title, reason } = stepTitleAndReason(proposed, state)
@@ -170,9 +170,7 @@ function stepOf(proposed: ProposedStep, id: string, state: Step['state'], hasFai
     broker: brokerOfAction(action) ?? (kind === 'restoreQuorum' ? (action.controllerOnly[0] ?? null) : null),
     partitions: proposed.partitions,
     action,
-    // After a failed save, the next attempt gives up unreadable records. Otherwise one bad segment would block the
-    // recovery forever.
-    accept: kind === 'save' && hasFailed ? [...accept, 'salvageIncomplete'] : accept,
+    accept,
     args: STEP_TRAITS[kind].needs === 'operator' ? null : ['recover', '--step', id],
     isOptional:
       (STEP_TRAITS[kind].isOptional && stepKey(action) !== 'wait-fenced') ||

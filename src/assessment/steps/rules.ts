@@ -12,6 +12,7 @@ import { startBroker, stopBrokerThatEndangersRecords } from './broker-rules.js'
 import { brokersToStop, findActiveAlarm, possiblyEmptiedBrokers, uncleanElectionTopics } from './check-start.js'
 import { pendingLogCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
+import { isOnlyDamage } from './damaged-records.js'
 import { askToMountOrGiveUpDisk, askWhereDisksAreMounted } from './disk-rules.js'
 import {
   askToUnblockElection,
@@ -37,7 +38,7 @@ const RULES: readonly Rule[] = [
   // These rules have priority, because records can be lost at any moment until their steps are done.
   disableUnclean,
   stopBrokerThatEndangersRecords,
-  saveAtRiskRecordsFirst,
+  saveReadableRecordsFirst,
   acknowledgeWiped,
   // These establish the facts about brokers and disks on which the later rules decide.
   restoreAssignments,
@@ -47,6 +48,8 @@ const RULES: readonly Rule[] = [
   declare,
   askWhereDisksAreMounted,
   inspectViaMountOrProfileCommand,
+  // Damaged records are given up only now, because a disk that was just read may hold them intact.
+  saveAtRiskRecordsFirst,
   // These bring the partitions back online.
   electWhereWaitingGainsNothing,
   saveFromDisk,
@@ -70,6 +73,11 @@ export function nextStepsFromRules(world: World): readonly ProposedStep[] {
     if (proposed.length > 0) return proposed
   }
   return []
+}
+
+function saveReadableRecordsFirst(world: World): ProposedStep | null {
+  const step = saveAtRiskRecordsFirst(world)
+  return step?.action.kind === 'save' && isOnlyDamage(world, step.action.records) ? null : step
 }
 
 function fixRecord(world: World): ProposedStep | null {

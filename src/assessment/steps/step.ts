@@ -189,6 +189,8 @@ export type Action =
       readonly offsets: number
       /** Brokers that are read although one of their directories has failed. */
       readonly failingBrokers: readonly number[]
+      /** Earlier saves found all of `records` damaged. This one gives up those that it finds damaged again. */
+      readonly isDamaged?: true
     }
   /** `known` has the offsets that the logs of the step's partitions are known to lose. The other logs were not read. */
   | { readonly kind: 'giveUp'; readonly broker: number; readonly known: readonly PartitionRanges[] }

@@ -366,14 +366,32 @@ function ifKilledText({ broker, recovers, recoversIfKilled = 0 }: ActionOf<'star
   return `Broker ${broker} may have been killed; then ${effect}.`
 }
 
+/** Maximum partitions, and ranges of each, that a reason names. The preview has a row for every range. */
+const NAMED_DAMAGED = 3
+
 /** The title names the source first, because two saves may differ in nothing else and a narrow screen drops the end. */
-function saveWords({ disk, offsets, records, failingBrokers }: ActionOf<'save'>, names: string): Words {
+function saveWords({ disk, offsets, records, failingBrokers, isDamaged }: ActionOf<'save'>, names: string): Words {
   const failing = failingBrokers.length > 0 ? ` from ${brokerList(failingBrokers)}:` : ''
   const source = disk === null ? failing : ` from the disk of broker ${disk.broker}:`
   const wanted = records.reduce(
     (sum, { replicas }) => sum + distinctOffsets(replicas.flatMap(({ ranges }) => ranges)),
     0,
   )
+  if (isDamaged) {
+    const places = records.slice(0, NAMED_DAMAGED).map(
+      ({ topic, partition, replicas }) =>
+        `${offsetRangesText(
+          replicas.flatMap(({ ranges }) => ranges),
+          NAMED_DAMAGED,
+        )} of ${topic}-${partition}`,
+    )
+    const more =
+      records.length > places.length ? ` The step's preview lists all ${counted(records.length, 'partition')}.` : ''
+    return {
+      title: `Give up ${counted(wanted, 'damaged offset')} of ${names}.`,
+      reason: `The last save found these damaged or deleted: ${places.join('; ')}.${more} The step reads them again, and saves what it can.`,
+    }
+  }
   const precaution = 'A returning replica may lack the newest records. If it becomes leader, they are truncated.'
   const reasons = [
     offsets > 0 &&

@@ -18,6 +18,7 @@ import {
   type RecordsOnlyOnDisk,
 } from '../../salvage/log-dir/lost-on-disk.js'
 import { type MountedLogDir, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import { saveInPasses } from '../../salvage/log-dir/save-in-passes.js'
 import { type CheckedReplica, checkReplicas } from '../../salvage/log-dir/saved-replicas.js'
 import type { MissingRecords } from '../../salvage/manifest.js'
 import { readManifest } from '../../salvage/manifest-file.js'
@@ -51,12 +52,16 @@ export async function takeFromDisks(
   const report = parseReportFile(await readInputFile(reportPath), reportPath)
   const dirs = await openLogDirs(logDirs, { disks })
   const earlier = await interruption.whileReading(alreadySaved(context, dirs, report))
-  const lost = await interruption.whileReading(compareDisks(context, dirs, report, earlier.saved, all))
-  // No broker is asked: nothing is to be spared, and nothing times out.
-  const source = { cluster: lost.disk, requestTimeoutMs: 0, maxBytesPerSecond: null }
   const stores = localStores()
-  const ports = { ...stores, ...source, journals: journalsIn(), clock: systemClock }
-  const taken = await saveWithProgress(context, ports, lost.plan, options.output, options)
+  const reading = { ...options, clock: systemClock, stop: interruption.signal, notice: output.note }
+  const { lost, taken } = await saveInPasses(disks, dirs, reading, async (resuming, timeLimitMs) => {
+    const lost = await interruption.whileReading(compareDisks(context, resuming, report, earlier.saved, all))
+    // No broker is asked: nothing is to be spared, and no request times out.
+    const source = { cluster: lost.disk, requestTimeoutMs: 0, maxBytesPerSecond: null }
+    const ports = { ...stores, ...source, journals: journalsIn(), clock: systemClock }
+    const limits = timeLimitMs === undefined ? {} : { timeLimitMs }
+    return { lost, taken: await saveWithProgress(context, ports, lost.plan, options.output, limits) }
+  })
   await noteSalvage(output, report.clusterId, taken.folder)
   const { missing } = await readManifest(taken.folder)
 

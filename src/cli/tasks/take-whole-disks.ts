@@ -1,8 +1,10 @@
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
 import { systemProcesses } from '../../lib/files/process-table.js'
+import { recordWholeDisks } from '../../recovery/drive/record-salvage.js'
 import type { Disks } from '../../salvage/files/hosts.js'
-import { openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import { type MountedLogDir, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import { saveInPasses } from '../../salvage/log-dir/save-in-passes.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { salvageToJson } from '../../salvage/report.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'
@@ -13,22 +15,53 @@ import { wholeDisksReport } from '../../views/new-cluster.js'
 import { documentText } from '../../views/render.js'
 import { incompleteIn } from '../../views/taken-text.js'
 import type { CommandContext } from '../process/context.js'
-import { CliError, EXIT } from '../process/exit.js'
+import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { noteReported } from '../process/notes.js'
+import { localStores } from './journals.js'
 import { noteSalvage } from './known-salvages.js'
 import { withOperator } from './operator.js'
 import { type DiskOptions, notCompared, noteWarnings, withServers } from './take-from-disks.js'
+
+type WholeDiskOptions = DiskOptions & { readonly topic?: readonly string[] }
 
 /** Saves all records of mounted log directories, for a cluster whose metadata is lost. @returns the exit code */
 export async function takeWholeDisks(
   context: CommandContext,
   disks: Disks,
   logDirs: readonly string[],
-  options: DiskOptions & { readonly topic?: readonly string[] },
+  options: WholeDiskOptions,
 ): Promise<number> {
   const { output, interruption } = context
   const [all, stop] = [options.all === true, interruption.signal]
   const dirs = await openLogDirs(logDirs, { disks, ifRunning: 'stop the broker first' })
+  const reading = { ...options, clock: systemClock, stop, notice: output.note }
+  const { topics, whole, taken } = await saveInPasses(disks, dirs, reading, (resuming, timeLimitMs) =>
+    saveBestLogs(context, resuming, options, timeLimitMs),
+  )
+
+  const problems = [...incompleteIn(taken), ...notCompared(whole), ...topics.flatMap(namesakeRemarks)]
+  noteReported(output, problems, all)
+  if (output.json) {
+    const { notFound, diverged } = whole
+    const { missing } = await readManifest(taken.folder)
+    const found = topics.map(({ logs: _, namesakes: __, ...topic }) => topic)
+    output.document({ ...salvageToJson(taken), notFound, missing, problems, topics: found, diverged })
+  } else {
+    const tools = { servers: options.bootstrapServer ?? 'HOST:PORT', commandConfig: options.commandConfig ?? null }
+    const report = wholeDisksReport(taken, whole, topics, problems, { connection: withServers(options), tools, all })
+    output.text(documentText(report, { width: output.columns, all }))
+  }
+  return problems.length === 0 ? EXIT.done : EXIT.failed
+}
+
+async function saveBestLogs(
+  context: CommandContext,
+  dirs: readonly MountedLogDir[],
+  options: WholeDiskOptions,
+  timeLimitMs: number | undefined,
+) {
+  const { output, interruption } = context
+  const [all, stop] = [options.all === true, interruption.signal]
   const wanted = options.topic?.flatMap((list) => list.split(','))
   const { clusterId, topics } = await interruption.whileReading(topicsOn(dirs, wanted, { now: new Date(), stop }))
   const whole = await interruption.whileReading(wholeLogs(dirs, clusterId, topics))
@@ -44,9 +77,8 @@ export async function takeWholeDisks(
     throw new CliError(EXIT.usage, `${what}: name all disks in one command, and a new folder`)
   }
 
-  // The incident state gets no note of it: its steps would take these records for the loss of an election.
   const ports = { clock: systemClock, processes: systemProcesses }
-  const limits = { maxBytesPerSecond: null, requestTimeoutMs: 0, timeLimitMs: options.timeLimitMs ?? null, stop }
+  const limits = { maxBytesPerSecond: null, requestTimeoutMs: 0, timeLimitMs: timeLimitMs ?? null, stop }
   const taken = await withOperator(context, {}, async ({ progress }) => {
     const taking = { ...limits, acceptedBrokers: new Set<number>() }
     const report = await takeSalvage(whole.disk, whole.plan, options.output, ports, taking, (event) =>
@@ -56,22 +88,12 @@ export async function takeWholeDisks(
     progress({ type: 'saved', report })
     return report
   })
+  await recordWholeDisks(localStores(), taken.folder).catch((error: unknown) =>
+    output.note(`warning: the incident summary will not count ${taken.folder}: ${messageOf(error)}`),
+  )
   stop.throwIfAborted()
   await noteSalvage(output, clusterId, taken.folder)
-
-  const problems = [...incompleteIn(taken), ...notCompared(whole), ...topics.flatMap(namesakeRemarks)]
-  noteReported(output, problems, all)
-  if (output.json) {
-    const { notFound, diverged } = whole
-    const { missing } = await readManifest(taken.folder)
-    const found = topics.map(({ logs: _, namesakes: __, ...topic }) => topic)
-    output.document({ ...salvageToJson(taken), notFound, missing, problems, topics: found, diverged })
-  } else {
-    const tools = { servers: options.bootstrapServer ?? 'HOST:PORT', commandConfig: options.commandConfig ?? null }
-    const report = wholeDisksReport(taken, whole, topics, problems, { connection: withServers(options), tools, all })
-    output.text(documentText(report, { width: output.columns, all }))
-  }
-  return problems.length === 0 ? EXIT.done : EXIT.failed
+  return { topics, whole, taken }
 }
 
 /** A new cluster has internal topics of its own, and none of them is ever replayed. */

@@ -9,7 +9,7 @@ import { stateFolders } from './state-folder.js'
 
 const DEFAULT_CLIENT_ID = 'kafka-recovery'
 /** ms. Kafka's own default of 30 s is too long for someone who waits. */
-const DEFAULT_REQUEST_TIMEOUT_MS = 10_000
+export const DEFAULT_REQUEST_TIMEOUT_MS = 10_000
 
 /** The connection options of the command line, as parsed; absent ones are left out. */
 export interface ConnectionOptions {

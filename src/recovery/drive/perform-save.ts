@@ -1,24 +1,25 @@
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import type { RecordsToSave } from '../../assessment/steps/step.js'
-import { partitionsText } from '../../assessment/steps/text.js'
-import type { IncidentEvent, PartitionRanges } from '../../incident/event.js'
+import type { PartitionRanges } from '../../incident/event.js'
+import { record } from '../../incident/incident-stores.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type ClusterSnapshot, isCompacted, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Loss } from '../../kafka/replication/loss.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
-import { offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
+import { offsetsIn } from '../../kafka/replication/ranges.js'
 import { unlessStopped } from '../../lib/deadline.js'
 import { freeName } from '../../lib/files/free-name.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
-import { counted } from '../../lib/text/wording.js'
-import { stoppable } from '../../salvage/files/hosts.js'
+import type { SalvageEvent } from '../../salvage/events.js'
+import { HostError } from '../../salvage/files/files.js'
 import {
   type DiskReadOptions,
   findRecordsOnlyOnDisk,
   type RecordsOnlyOnDisk,
 } from '../../salvage/log-dir/lost-on-disk.js'
 import { type MountedLogDir, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
+import { saveInPasses } from '../../salvage/log-dir/save-in-passes.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { rememberSalvage } from '../../salvage/produce/history-folders.js'
 import type { PartitionLoss } from '../../salvage/take/partition-salvage.js'
@@ -28,26 +29,15 @@ import { withEmptyLeader } from '../../salvage/whole-disks/whole-logs.js'
 import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'
 import { brokerDiskAccess, type StepJob, type StepPortsWithOptionalCluster } from './performing.js'
-import { mergeRangesByPartition, salvageSavedEvent } from './record-salvage.js'
+import { mergeRangesByPartition, recordingSavedPart, salvageSavedEvent } from './record-salvage.js'
+import { saveOutcome } from './save-outcome.js'
 
-/** Saves the step's records into a new folder. Unreadable records fail the step, unless the operator accepted their loss. */
-export async function performSave(
-  { assessment, step, action }: StepJob<'save'>,
-  performer: StepPortsWithOptionalCluster,
-): Promise<StepOutcome> {
+/** Saves the step's records into a new folder. `saveOutcome` decides about those that are still missing afterwards. */
+export async function performSave(job: StepJob<'save'>, performer: StepPortsWithOptionalCluster): Promise<StepOutcome> {
   const { folders, clock, journals, stop, requestTimeoutMs } = performer
-  const { snapshot } = assessment.reading
-  const { clusterId } = snapshot
-  const source = await unlessStopped(sourceOf({ assessment, action }, performer), stop)
-  // The operator stopped the save. Throwing would record it as failed, and the next save could give these records up.
-  if (source === null) return { isDone: false, text: 'Stopped before anything was saved.', notes: [] }
+  const { action } = job
+  const { clusterId } = job.assessment.reading.snapshot
   const wanted = new Map(action.records.map((records) => [partitionName(records), records]))
-  const partitions = source.partitions.flatMap((partition) => {
-    const records = wanted.get(partitionName(partition))
-    return records === undefined ? [] : [{ ...partition, loss: lossOfWanted(records) }]
-  })
-  makeFolder(folders.salvages)
-  const folder = timestampedFolderPath(folders.salvages, 'salvage', clock.now())
   const options = {
     maxBytesPerSecond: action.disk === null ? performer.maxBytesPerSecond : null,
     requestTimeoutMs,
@@ -55,39 +45,30 @@ export async function performSave(
     stop,
     acceptedBrokers: new Set(action.failingBrokers),
   }
-  const plan = { clusterId, planId: action.disk === null ? randomUUID() : null, partitions }
-  const report = await takeSalvage(
-    source.cluster,
-    plan,
-    folder,
-    { clock, processes: journals.processes },
-    options,
-    (event) => performer.onEvent({ type: 'salvage', event }),
-  )
-  const manifest = await readManifest(folder)
-  await rememberSalvage(folders.salvageIndex, clusterId, folder)
-  const held = new Map(mergeRangesByPartition(manifest.files).map((saved) => [partitionName(saved), saved.ranges]))
-  const lacking = offsetRangesToSave(action)
-    .map((records) => ({ ...records, ranges: withoutRanges(records.ranges, held.get(partitionName(records)) ?? []) }))
-    .filter(({ ranges }) => ranges.length > 0)
-  const isGivenUp = lacking.length > 0 && step.accept.includes('salvageIncomplete') && !stop.aborted
-  const at = clock.now()
-  const events: IncidentEvent[] = [
-    salvageSavedEvent(folder, manifest, at),
-    ...(isGivenUp ? [{ type: 'recordsGivenUp' as const, partitions: lacking, at }] : []),
-  ]
-  const records = report.partitions.reduce((sum, partition) => sum + partition.records, 0)
-  const missing = counted(offsetsIn(lacking.flatMap(({ ranges }) => ranges)), 'offset')
-  const why = isGivenUp ? 'gave up' : stop.aborted ? 'stopped before' : 'could not read'
-  const rest = lacking.length === 0 ? '' : `; ${why} ${missing} of ${partitionsText(lacking)}`
-  return {
-    isDone: lacking.length === 0 || isGivenUp,
-    text: `Saved ${counted(records, 'record')} to ${folder}${rest}.`,
-    notes: report.partitions.flatMap((partition) =>
-      partition.incomplete === null ? [] : [`${partitionName(partition)}: ${partition.incomplete}`],
-    ),
-    events,
+  const emit = (event: SalvageEvent): void => performer.onEvent({ type: 'salvage', event })
+  let folder: string | undefined
+  const take: TakeFrom = async (source) => {
+    const partitions = source.partitions.flatMap((partition) => {
+      const records = wanted.get(partitionName(partition))
+      return records === undefined ? [] : [{ ...partition, loss: lossOfWanted(records) }]
+    })
+    makeFolder(folders.salvages)
+    folder ??= timestampedFolderPath(folders.salvages, 'salvage', clock.now())
+    const plan = { clusterId, planId: action.disk === null ? randomUUID() : null, partitions }
+    const ports = { clock, processes: journals.processes }
+    const report = await takeSalvage(source.cluster, plan, folder, ports, options, emit).catch(
+      recordingSavedPart(performer, folder),
+    )
+    await rememberSalvage(folders.salvageIndex, clusterId, folder)
+    // A second pass over a dying disk can take long, and may be stopped or fail.
+    await record(performer, clusterId, salvageSavedEvent(folder, await readManifest(folder), clock.now()))
+    return saveOutcome(job, { report, problems: source.problems, isStopped: stop.aborted, at: clock.now() })
   }
+  if (action.disk === null) return take(brokersAsSource(job, performer))
+  return saveFromDisk(job, action.disk, performer, take).catch((error: unknown) => {
+    if (!(error instanceof HostError)) throw error
+    return { isDone: false, text: `The save did not finish, and nothing is given up. ${error.message}`, notes: [] }
+  })
 }
 
 /** Returns an unused path below `parent`, such as `salvage-20260101T030000Z`. */
@@ -111,32 +92,50 @@ function lossOfWanted({ replicas }: RecordsToSave): Loss {
 interface Source {
   readonly cluster: ClusterToSave
   readonly partitions: readonly Omit<PartitionLoss, 'loss'>[]
+  /** One line for each log that could not be opened. */
+  readonly problems: readonly string[]
 }
 
-async function sourceOf(
-  { assessment, action }: Omit<StepJob<'save'>, 'step'>,
-  { cluster, hosts, stop, onEvent }: StepPortsWithOptionalCluster,
-): Promise<Source> {
-  const { snapshot, logs } = assessment.reading
-  if (action.disk !== null) {
-    const states = action.records.flatMap((records) => findPartition(snapshot.partitions, records) ?? [])
-    const dirs = await openLogDirs(action.disk.mounts, {
-      disks: stoppable(brokerDiskAccess(hosts, assessment), stop),
-      broker: action.disk.broker,
-    })
-    const { disk, plan } = await openDisk(dirs, snapshot, states, {
-      depth: 'tail',
-      stop,
-      onCount: partitionCountReporter(onEvent, 'read disk'),
-    })
-    return { cluster: disk, partitions: plan.partitions }
-  }
+type TakeFrom = (source: Source) => Promise<StepOutcome>
+
+async function saveFromDisk(
+  { assessment, action }: StepJob<'save'>,
+  { broker, mounts }: NonNullable<StepJob<'save'>['action']['disk']>,
+  { hosts, clock, stop, requestTimeoutMs, onEvent }: StepPortsWithOptionalCluster,
+  take: TakeFrom,
+): Promise<StepOutcome> {
+  const { snapshot } = assessment.reading
+  const states = action.records.flatMap((records) => findPartition(snapshot.partitions, records) ?? [])
+  const disks = brokerDiskAccess(hosts, assessment)
+  let outcome: StepOutcome = { isDone: false, text: 'Stopped before anything was saved.', notes: [] }
+  const opened = await unlessStopped(openLogDirs(mounts, { disks, broker }), stop)
+  if (opened === null) return outcome
+  const notice = (text: string): void => onEvent({ type: 'note', text })
+  return saveInPasses(disks, opened, { clock, stop, requestTimeoutMs, notice }, async (dirs) => {
+    const reading = { depth: 'tail', stop, onCount: partitionCountReporter(onEvent, 'read disk') } as const
+    const found = await unlessStopped(openDisk(dirs, snapshot, states, reading), stop)
+    if (found === null) return outcome
+    // An end that was not read is not damaged, and the step knows from the inspection where it is.
+    const partitions = found.plan.partitions.map((partition) =>
+      dirs.some((dir) => dir.hasUnread?.(partition)) ? { ...partition, unknownEnds: [] } : partition,
+    )
+    const problems = [
+      ...found.replicas.flatMap(({ unreadable }) => unreadable),
+      ...found.notFound.map((partition) => `${partitionName(partition)}: no folder of it is in ${mounts.join(', ')}`),
+    ]
+    outcome = await take({ cluster: found.disk, partitions, problems })
+    return outcome
+  })
+}
+
+function brokersAsSource({ assessment, action }: StepJob<'save'>, { cluster }: StepPortsWithOptionalCluster): Source {
+  const { logs } = assessment.reading
   if (cluster === null) throw new TypeError('a save from brokers needs a broker')
   const partitions = action.records.flatMap(({ topic, partition }) => {
     const evidence = logs.get(partitionName({ topic, partition }))
     return evidence === undefined ? [] : [{ topic, partition, topicId: evidence.state.topicId, evidence }]
   })
-  return { cluster, partitions }
+  return { cluster, partitions, problems: [] }
 }
 
 /** Opens these partitions' logs on a disk. Each is compared with an empty leader, so that all its records can be saved. */

@@ -50,7 +50,6 @@ export async function performStep(
     await record(performer, clusterId, { type: 'step', step, result: 'failed', text, at: clock.now() }).catch(() => {})
     throw error
   })
-  // An interrupted save is not recorded as failed, or the next attempt could give up records that this one had no time for.
   const ifUnfinished = performer.stop.aborted ? 'begun' : 'failed'
   const result = outcome.isDone ? 'done' : ifUnfinished
   const text = `${outcome.text}${accepted}`

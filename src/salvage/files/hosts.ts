@@ -24,9 +24,13 @@ export interface Disks extends Files {
   processOf(broker: number): Promise<NodeProcess>
   /** The shell on a broker's host, for scripts that only read. */
   shellOf(broker: number): Shell
-  /** The same for those that write. @throws RefusedError if nothing may be changed */
+  /** The same, connected again if it was lost. Reads that may hang use the spare one. `broker` null: this machine. */
+  liveShellOf(broker: number | null, line: ShellLine): Shell
+  /** The shell for scripts that write. @throws RefusedError if nothing may be changed */
   writerOf(broker: number): Shell
 }
+
+type ShellLine = 'main' | 'spare'
 
 /** Stands for the node at an address until its settings or its disks name it. No node has so high an id. */
 export const UNNAMED_NODE = 2 ** 31
@@ -65,7 +69,7 @@ export class Hosts {
     const nodes = new Map<number, Promise<NodeSettings>>()
     const accessTo = (broker: number): HostSettings => this.#filled(broker, addressOf(broker))
     const connectionTo = (broker: number): Connection => {
-      const connection = used.get(broker) ?? this.#connect(broker, accessTo(broker))
+      const connection = used.get(broker) ?? this.#connect(broker, accessTo(broker).hostPrefix, 'main')
       used.set(broker, connection)
       return connection
     }
@@ -110,6 +114,8 @@ export class Hosts {
       processOf: async (broker) =>
         processOf(disks, disks.shellOf(broker), await disks.settingsOf(broker), (await disks.layoutOf(broker)).logDirs),
       shellOf: (broker) => connectionTo(broker).shell,
+      liveShellOf: (broker, line) =>
+        this.#connect(broker, broker === null ? [] : accessTo(broker).hostPrefix, line).shell,
       writerOf: (broker) => {
         if (this.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
         return disks.shellOf(broker)
@@ -122,11 +128,15 @@ export class Hosts {
     for (const { shell } of this.#connections.values()) shell.close()
   }
 
-  #connect(broker: number, { hostPrefix }: HostSettings): Connection {
-    const key = JSON.stringify([broker, hostPrefix])
+  #connect(broker: number | null, hostPrefix: readonly string[], line: ShellLine): Connection {
+    const key = JSON.stringify([broker, hostPrefix, line])
     const known = this.#connections.get(key)
     if (known !== undefined && !known.shell.isLost) return known
-    const shell = new Shell(hostPrefix, `the host of broker ${broker}`, FILE_FUNCTIONS)
+    const shell = new Shell(
+      hostPrefix,
+      broker === null ? 'this machine' : `the host of broker ${broker}`,
+      FILE_FUNCTIONS,
+    )
     const connection = { shell, files: shellFiles(shell) }
     this.#connections.set(key, connection)
     return connection
@@ -146,19 +156,6 @@ export class Hosts {
     const entries = Object.entries(this.settings)
     const filled = entries.map(([key, value]) => [key, typeof value === 'string' ? fill(value) : value.map(fill)])
     return Object.fromEntries(filled)
-  }
-}
-
-/** The same disks, until the signal ends their connection: reading that was abandoned must not go on for gigabytes. */
-export function stoppable(disks: Disks, stop: AbortSignal): Disks {
-  const unlessStopped = <T>(read: () => Promise<T>): Promise<T> =>
-    stop.aborted ? Promise.reject(new HostError('stopped')) : read()
-  return {
-    ...disks,
-    async open(path) {
-      const file = await unlessStopped(() => disks.open(path))
-      return { ...file, read: (at, length) => unlessStopped(() => file.read(at, length)) }
-    },
   }
 }
 

@@ -1,8 +1,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { systemClock } from '../../../src/lib/clock.js'
 import { hostPath } from '../../../src/lib/files/host-path.js'
 import { HostError } from '../../../src/salvage/files/files.js'
-import { type Disks, localDisks, stoppable } from '../../../src/salvage/files/hosts.js'
+import { type Disks, localDisks } from '../../../src/salvage/files/hosts.js'
 import { Shell } from '../../../src/salvage/files/shell.js'
+import { ResumingDisks } from '../../../src/salvage/log-dir/resuming-disks.js'
 import { hostsBehind } from '../files/prefixes.js'
 import { batch, record } from '../made-salvage.js'
 import { checkpoint, type DiskFiles, electedAt, fileAt, madeDisk, offsets, takeDisks } from './made-disk.js'
@@ -87,7 +89,8 @@ it.each([
 
 it('after a stop no more is read, and that is no damage', async () => {
   const stop = new AbortController()
-  const file = await stoppable(localDisks, stop.signal).open(`${largeLog().disk}/${fileAt(0)}`)
+  const options = { clock: systemClock, stop: stop.signal, patienceMs: 10_000, skipGrowth: 2, notice: () => {} }
+  const file = await new ResumingDisks(localDisks, options).files.open(`${largeLog().disk}/${fileAt(0)}`)
   onTestFinished(() => file.close())
   expect(await file.read(0, 8)).toHaveLength(8)
   stop.abort()
