@@ -130,22 +130,22 @@ describe('unclean elections while the last leader is down', () => {
     const log = (logDir: string) => ({ logDir, logStartOffset: 0, logEndOffset: 5, epochs: [[0, 0]] })
     const partition = (logDir: string, more: object = {}) => ({
       partition: 0,
-      assignment: [1, 2],
+      assignment: [1, 2, 3],
       leader: 1,
       leaderEpoch: 0,
-      isr: [1, 2],
-      logs: { 1: log(logDir), 2: log(logDir) },
+      isr: [1, 2, 3],
+      logs: { 1: log(logDir), 2: log(logDir), 3: log(logDir) },
       ...more,
     })
     const night = new PlayedNight({
       elr: true,
-      brokers: [1, 2].map((id) => ({ id, logDirs: ['/d1', '/d2'] })),
+      brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/d1', '/d2'] })),
       topics: [
         { name: 'emptied', partitions: [partition('/d1')] },
         { name: 'whole', config: { 'unclean.leader.election.enable': 'true' }, partitions: [partition('/d2')] },
       ],
     })
-    await night.apply({ brokerDown: { broker: 2, kill: true } })
+    for (const broker of [2, 3]) await night.apply({ brokerDown: { broker, kill: true } })
     await night.apply({ appendRecords: { topic: 'whole', partition: 0, records: 10 } })
     await night.apply({ replaceLogDir: { broker: 1, path: '/d1', electedAtOnce: true } })
     const { alarms } = await night.situation(night.snapshot())
