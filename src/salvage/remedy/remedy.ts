@@ -199,7 +199,7 @@ export async function readRemedy(folder: string): Promise<RemedyJournal> {
 
 /**
  * The changes that the disk still shows, last first. It only reads.
- * @throws RefusedError if the broker runs, or has run since: its logs may have grown
+ * @throws RefusedError if the broker runs, or has run since, so that its logs may have grown; or if an original is missing
  */
 export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Promise<Change[]> {
   const disks = throughHold(onHost)
@@ -221,14 +221,35 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
     if (change.kind === 'aside') return isMovedOut(path)
     if (change.kind === 'rename') return !(await exists(disks, path)) && exists(disks, change.to)
     if (change.kind === 'write') return hasText(disks, path, change.text)
-    if (change.kind === 'cut') return (await isMovedOut(path)) && exists(disks, path)
+    if (change.kind === 'cut') return (await disks.stat(path).catch(unusable))?.size === change.bytes
     if (change.kind === 'release') return false
     // A file that was moved since gets its owner back after its return.
     const found = await disks.stat(path).catch(unusable)
     return (['uid', 'gid', 'mode'] as const).some((key) => found?.[key] !== change.before[key])
   }
   const made = await Promise.all(changes.map(isMade))
-  return changes.filter((_, index) => made[index]).reverse()
+  const inPlace = changes.filter((_, index) => made[index])
+  await refuseMissingOriginals(disks, journal, new Set(inPlace))
+  return inPlace.reverse()
+}
+
+/**
+ * An original that is not among the moved files must be in its own place, as after an interrupted remedy or undo. If
+ * that place is empty or has the replacement, the original is missing. Example: a log directory is the root of a volume,
+ * so the folder beside it belonged to a helper container that no longer exists.
+ */
+async function refuseMissingOriginals(disks: Disks, journal: RemedyJournal, made: ReadonlySet<Change>): Promise<void> {
+  const replaced = new Set(
+    [...made].flatMap((one) => (one.kind === 'rename' ? one.to : isNewFile(one) ? one.path : [])),
+  )
+  const unmoved = journal.changes.filter((change) => change.kind === 'aside' && !made.has(change))
+  const areKept = await Promise.all(unmoved.map(({ path }) => !replaced.has(path) && exists(disks, path)))
+  const missing = unmoved[areKept.indexOf(false)]?.path
+  if (missing === undefined) return
+  throw new RefusedError(
+    'step',
+    `The original of ${missing} is missing, so nothing was changed. Restore ${pathOnHost(asidePath(journal, missing))}, or run the undo in the container that made the remedy.`,
+  )
 }
 
 /** Whether an interrupted remedy or undo has left its hold, or a file that it was writing. It only reads. */
