@@ -138,7 +138,7 @@ async function bothApply(
       journals: { storage: storageFor(scheduler, one.disk), processes: one.process },
       clock: fake.clock,
     }
-    const options = { ...OPTIONS, context: { strategy, topicConfigs: new Map() } }
+    const options = { ...OPTIONS, context: { ...OPTIONS.context, strategy } }
     one.end = await runPlan(clusterFor(fake, scheduler, one, plan), plan, ports, options, () => {}).catch(
       (error: unknown) => {
         if (error instanceof RefusedError) return error

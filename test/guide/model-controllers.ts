@@ -40,6 +40,6 @@ export function withModelControllers(world: World, brokers: Cluster): Cluster {
       }
       return { ...(await snapshotOf(outage, options)), readAt: new Date(clock.now()) }
     },
-    topicConfigs: async (topics) => withOwnUnclean(await brokers.topicConfigs(topics), read().facts),
+    topicConfigs: async (topics) => withOwnUnclean(await brokers.topicConfigs(topics), read()),
   }
 }

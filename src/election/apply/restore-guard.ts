@@ -1,5 +1,11 @@
 import type { AssignmentOrder, PendingMove } from '../../kafka/cluster/cluster.js'
-import { type PartitionState, partitionName, sameTopic, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import {
+  mayElectUncleanly,
+  type PartitionState,
+  partitionName,
+  sameTopic,
+  type TopicPartition,
+} from '../../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { acceptableAsLeader, predictedWinner } from '../../kafka/replication/predicted-winner.js'
 import { brokerList } from '../../lib/text/wording.js'
@@ -53,7 +59,7 @@ export function judgeRestore(
     return { kind: 'left', reason, standing, byHand: members && leads }
   }
   if (leads) return { kind: 'ours' }
-  const unclean = context.topicConfigs.get(state.topic)?.uncleanLeaderElection === true
+  const unclean = mayElectUncleanly(context.topicConfigs.get(state.topic))
   const acceptable = acceptableAsLeader(state, context.brokers)
   const winner = predictedWinner(
     state,

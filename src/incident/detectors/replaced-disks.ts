@@ -2,6 +2,7 @@ import {
   type ClusterSnapshot,
   hasRole,
   isInSyncFollower,
+  mayElectUncleanly,
   type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
@@ -95,7 +96,7 @@ export function replicasEmptiedByDiskReplacement(
 
 /**
  * Whether an emptied replica has stayed out of the ISR since it was emptied, and must catch up before Kafka can elect
- * it. An unknown unclean election setting counts as off. Returns null if the replica is an in-sync follower, or if the
+ * it. An unknown unclean election setting counts as on. Returns null if the replica is an in-sync follower, or if the
  * controllers do not show it as emptied. They stop showing that once the replica has caught up.
  */
 export function isUnelectableUntilCaughtUp(
@@ -106,6 +107,6 @@ export function isUnelectableUntilCaughtUp(
   const replicas = controllers?.history?.partitions.get(partitionName(state))?.replicas
   const { emptied = null, leftIsrAt = null } = replicas?.find((replica) => replica.broker === broker) ?? {}
   if (emptied === null || isInSyncFollower(broker, state)) return null
-  const mayBeElected = hasRole(broker, state) || topicConfigs.get(state.topic)?.uncleanLeaderElection === true
+  const mayBeElected = hasRole(broker, state) || mayElectUncleanly(topicConfigs.get(state.topic))
   return !mayBeElected && emptied.at !== null && (leftIsrAt === null || leftIsrAt <= emptied.at)
 }

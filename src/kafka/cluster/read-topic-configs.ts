@@ -12,9 +12,8 @@ const KEYS = [
   // Confluent Server's own tiered storage. Brokers leave out keys that they do not know.
   'confluent.tier.enable',
 ] as const
-/** ConfigSource of KIP-226: in the broker's server.properties, or in no file. */
-const STATIC_BROKER_CONFIG = 4
-const DEFAULT_CONFIG = 5
+/** ConfigSource of KIP-226: set dynamically for this broker alone, in its server.properties, or in no file. */
+const SOURCES_OF_ONE_BROKER = [2, 4, 5]
 /** Topics asked for in one request: some 250 bytes each come back. */
 export const TOPICS_PER_REQUEST = 2000
 
@@ -61,7 +60,7 @@ export async function readTopicConfigs(
 /** For this topic, or dynamically for all brokers: then controllers go by it, too. A source that is not reported may be either. */
 function isSetForAll(configs: readonly { readonly name: string; readonly configSource: number }[]): boolean {
   const source = configs.find(({ name }) => name === 'unclean.leader.election.enable')?.configSource
-  return source !== STATIC_BROKER_CONFIG && source !== DEFAULT_CONFIG
+  return source === undefined || !SOURCES_OF_ONE_BROKER.includes(source)
 }
 
 const LIMIT_KEYS = [

@@ -102,6 +102,11 @@ export interface TopicConfig {
   readonly remoteStorage: boolean | null
 }
 
+/** True also if the topic's setting is unknown. */
+export function mayElectUncleanly(config: TopicConfig | undefined): boolean {
+  return config?.uncleanLeaderElection !== false
+}
+
 /** False also if the topic's settings are unknown. */
 export function isCompacted(config: TopicConfig | undefined): boolean {
   return config?.cleanupPolicy?.includes('compact') === true

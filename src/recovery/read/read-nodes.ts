@@ -1,4 +1,6 @@
 import { join } from 'node:path'
+import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
+import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
 import { byLogEnd, hasWholeLog, isRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { UNCLEAN_SETTING } from '../../kafka/cluster/override-requests.js'
 import type { Lead, NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
@@ -120,17 +122,13 @@ async function readNode(disks: Disks, id: number, host: string | null): Promise<
   const [process, metas, log] = await Promise.all([
     disks.processOf(id),
     Promise.all(dirs.map((dir) => metaIn(disks, dir).catch(unusable))),
-    readRecent({ disks, settings, metadataDir: dirs[0] ?? '' }),
+    readRecent({ disks, metadataDir: dirs[0] ?? '' }),
   ])
   return { id, host, disks, settings, metadataDir, process, log, meta: metas.find((one) => one !== null) ?? null }
 }
 
-function readRecent({ disks, settings, metadataDir }: Pick<Found, 'disks' | 'settings' | 'metadataDir'>) {
-  return readMetadataLog(disks, metadataDir ?? '', 'recent', uncleanIn(settings))
-}
-
-function uncleanIn({ file, values }: NodeSettings): boolean | null {
-  return file === null ? null : values.get(UNCLEAN_SETTING)?.trim().toLowerCase() === 'true'
+function readRecent({ disks, metadataDir }: Pick<Found, 'disks' | 'metadataDir'>) {
+  return readMetadataLog(disks, metadataDir ?? '', 'recent')
 }
 
 /** Those in its metadata log come first: a dynamic quorum ignores controller.quorum.voters. Empty: it names none. */
@@ -237,9 +235,29 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
     }
     return { ...seen, isCurrent: hasWholeLog(seen) && byLogEnd(end, best?.log.end ?? null) >= 0 }
   })
-  const unclean = voting.map(({ settings }) => uncleanIn(settings))
-  const uncleanLeaderElection = unclean.includes(true) || (unclean.includes(null) ? null : false)
-  return { clusterId, nodes: nodes.sort((a, b) => a.id - b.id), image, uncleanLeaderElection }
+  // A voter whose host cannot be read may run, and become the active controller.
+  const electing = nodes.filter((node) => node.isVoter && (node.process === null || node.problem === null))
+  return { clusterId, nodes: nodes.sort((a, b) => a.id - b.id), ...withStaticSettings(image, electing, found) }
+}
+
+/** Completes the metadata log's settings with the nodes' files. Without that log, a file's value may be overridden. */
+function withStaticSettings(
+  image: MetadataImage | null,
+  voters: readonly NodeOnHost[],
+  found: readonly Found[],
+): Pick<NodesRead, 'image' | 'uncleanLeaderElection'> {
+  if (image === null) return { image, uncleanLeaderElection: null }
+  const staticOf: StaticSetting = (node, key) => {
+    const settings = found.find(({ id }) => id === node)?.settings
+    if (settings?.file == null) return null
+    const value = settings.values.get(key)?.trim() ?? (key === UNCLEAN_SETTING ? 'false' : null)
+    // Only the node's own process can resolve the reference of a config provider.
+    return value?.includes('${') ? null : value
+  }
+  const [voterIds, brokerIds] = [voters.map(({ id }) => id), image.brokers.map(({ id }) => id)]
+  const unclean = image.configs.uncleanOf(voterIds, staticOf)
+  const topicConfigs = image.configs.topicConfigs([...image.topicConfigs.keys()], unclean, brokerIds, staticOf)
+  return { image: { ...image, topicConfigs }, uncleanLeaderElection: unclean }
 }
 
 function hasBrokerRole({ settings }: Found): boolean {

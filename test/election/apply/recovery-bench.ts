@@ -66,8 +66,12 @@ export async function planOf(
   })
 }
 
+const UNCLEAN_OFF = new Map([
+  ['t', { minInsyncReplicas: null, uncleanLeaderElection: false, cleanupPolicy: null, remoteStorage: null }],
+])
+
 export const OPTIONS: ApplyOptions = {
-  context: { strategy: 'rank', topicConfigs: new Map() },
+  context: { strategy: 'rank', topicConfigs: UNCLEAN_OFF },
   mode: 'kraft',
   readOnly: false,
   electionAttempts: 3,
@@ -83,7 +87,7 @@ export const RESTORE_OPTIONS: RestoreOptions = {
   attempts: 3,
   requestTimeoutMs: 10_000,
   visibleWithinMs: 10_000,
-  topicConfigs: new Map(),
+  topicConfigs: UNCLEAN_OFF,
 }
 
 export function portsFor(

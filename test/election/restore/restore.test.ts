@@ -252,9 +252,9 @@ describe('what is left, and said', () => {
     expect(await unfinished()).toEqual([])
   })
 
-  test('with unclean elections enabled any touch elects', async () => {
+  test.each([true, null])('with unclean elections set to %s any touch may elect', async (uncleanLeaderElection) => {
     const { restore } = await interrupted()
-    const config = { minInsyncReplicas: 1, uncleanLeaderElection: true, cleanupPolicy: null, remoteStorage: null }
+    const config = { minInsyncReplicas: 1, uncleanLeaderElection, cleanupPolicy: null, remoteStorage: null }
     const { left } = await restore({ topicConfigs: new Map([['t', config]]) })
     expect(left).toHaveLength(1)
   })

@@ -2,7 +2,6 @@ import type { AclOperation, AllowedOperations, Permissions, RefreshedSnapshot } 
 import type { Capabilities, Cluster, PartitionsRead, PendingMove, SnapshotOptions } from '../cluster.js'
 import { type ConnectedCluster, clusterOf, recordsOf } from '../connect.js'
 import { NoBrokerReachableError } from '../connections.js'
-import type { ControllerFacts } from '../controllers/facts.js'
 import type { Controllers, ControllersRead } from '../controllers/reader/controllers.js'
 import { pickPartitions } from '../read-partitions.js'
 import { operationsOf } from '../read-permissions.js'
@@ -114,7 +113,7 @@ function decorated(session: ClusterSession, sources: Sources, controllers: Contr
       ),
     topicConfigs: (topics) =>
       either(
-        async () => withOwnUnclean(await brokers.topicConfigs(topics), factsOf(await beside())),
+        async () => withOwnUnclean(await brokers.topicConfigs(topics), confirmed(await beside())),
         ({ image }) => only(image.topicConfigs, topics),
       ),
     uncleanOverrides: (topics) =>
@@ -191,30 +190,35 @@ function only<Value>(all: ReadonlyMap<string, Value>, keys: readonly string[]): 
 export function withFacts(snapshot: ClusterSnapshot, answer: ControllersAnswer | null): ClusterSnapshot {
   if (answer === null) return snapshot
   const { controllers: _earlier, ...rest } = snapshot
-  const controllers = factsOf(answer)
+  const read = confirmed(answer)
   return {
     ...rest,
-    ...(controllers === null ? {} : { controllers }),
-    topicConfigs: withOwnUnclean(snapshot.topicConfigs, controllers),
+    ...(read && { controllers: read.facts }),
+    topicConfigs: withOwnUnclean(snapshot.topicConfigs, read),
     problems: [...snapshot.problems.filter(({ code }) => code !== 'controllers'), ...problemsOf(troubleOf(answer))],
   }
 }
 
 /** Controllers whose cluster is unconfirmed give no facts: they may be those of another. */
-function factsOf(answer: ControllersAnswer | null): ControllerFacts | null {
-  return answer === null || typeof answer === 'string' || answer.clusterId === null ? null : answer.facts
+function confirmed(answer: ControllersAnswer | null): ControllersRead | null {
+  return answer === null || typeof answer === 'string' || answer.clusterId === null ? null : answer
 }
 
-/** Where a topic has only a broker's default, the controllers elect by their own. */
+/**
+ * Where a topic has only a broker's default, the controllers elect by their own. A dynamic value for one controller
+ * overrides even the cluster's default, and only the metadata log shows it.
+ */
 export function withOwnUnclean(
   configs: ReadonlyMap<string, TopicConfig>,
-  facts: ControllerFacts | null,
+  read: ControllersRead | null,
 ): ReadonlyMap<string, TopicConfig> {
-  const uncleanLeaderElection = facts?.uncleanLeaderElection ?? null
-  if (uncleanLeaderElection === null) return configs
-  const replaced = [...configs].flatMap(([topic, { uncleanLeaderElectionOfBroker, ...config }]) =>
-    uncleanLeaderElectionOfBroker === true ? [[topic, { ...config, uncleanLeaderElection }] as const] : [],
-  )
+  if (read === null) return configs
+  const replaced = [...configs].flatMap(([topic, { uncleanLeaderElectionOfBroker, ...config }]) => {
+    const inLog = read.image?.topicConfigs.get(topic)?.uncleanLeaderElection ?? null
+    const uncleanLeaderElection = uncleanLeaderElectionOfBroker ? read.facts.uncleanLeaderElection : inLog
+    const isSame = !uncleanLeaderElectionOfBroker && uncleanLeaderElection === config.uncleanLeaderElection
+    return uncleanLeaderElection === null || isSame ? [] : [[topic, { ...config, uncleanLeaderElection }] as const]
+  })
   return replaced.length === 0 ? configs : new Map<string, TopicConfig>([...configs, ...replaced])
 }
 

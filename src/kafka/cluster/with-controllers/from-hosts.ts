@@ -1,6 +1,7 @@
 import { brokerList } from '../../../lib/text/wording.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage } from '../controllers/replay/image.js'
+import { ReplayedConfigs } from '../controllers/replay/replayed-configs.js'
 import { brokersToFence, hasMajorityRunning, isRunning, majorityOf, type NodeOnHost } from '../nodes.js'
 import { type ReadProblem, withoutLeader } from '../snapshot.js'
 
@@ -11,7 +12,7 @@ export interface NodesRead {
   readonly nodes: readonly NodeOnHost[]
   /** From the best metadata log. Null: no voter has a whole one that this program can read. */
   readonly image: MetadataImage | null
-  /** The voters' own unclean.leader.election.enable. Null: unknown. */
+  /** The voters' default for unclean.leader.election.enable. Null: unknown. */
   readonly uncleanLeaderElection: boolean | null
 }
 
@@ -79,6 +80,7 @@ const NO_TOPICS: MetadataImage = {
   brokers: [],
   partitions: [],
   topicConfigs: new Map(),
+  configs: new ReplayedConfigs(),
   elr: false,
   fencesUnasked: false,
   pendingMoves: new Map(),

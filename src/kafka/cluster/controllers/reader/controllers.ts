@@ -18,6 +18,7 @@ import { requestFailure } from '../../write.js'
 import type { ControllerFacts } from '../facts.js'
 import type { MetadataImage } from '../replay/image.js'
 import type { MetadataReplay } from '../replay/replay.js'
+import { ReplayedConfigs } from '../replay/replayed-configs.js'
 import type { ControllerLink } from './controller-links.js'
 import { ControllerLinks, type ControllerSettings, type Probe } from './controller-links.js'
 import { LogFollower } from './log-follower.js'
@@ -152,17 +153,17 @@ class ControllerReader implements Controllers {
     }
   }
 
-  /** Any voter may become the active controller, so each one's value counts. A dynamic value overrides its file. */
   async #uncleanOf(
     ids: readonly number[],
     replay: MetadataReplay | null,
     problems: ReadProblem[],
   ): Promise<boolean | null> {
     const { values, isRefused } = await readOwnUnclean(this.#links.all, ids, this.#timeoutMs)
-    const known = ids.map((id) => replay?.configs.uncleanOf(id) ?? values.get(id) ?? null)
-    if (known.includes(true)) return true
-    const silent = ids.filter((_, index) => known[index] === null)
-    if (silent.length === 0) return ids.length === 0 ? null : false
+    const configs = replay?.configs ?? new ReplayedConfigs()
+    const reported = (id: number): string | null => values.get(id)?.toString() ?? null
+    const unclean = configs.uncleanOf(ids, reported)
+    if (unclean !== null || ids.length === 0) return unclean
+    const silent = ids.filter((id) => configs.uncleanOf([id], reported) === null)
     const who = `${silent.length === 1 ? 'controller' : 'controllers'} ${silent.join(', ')}`
     problems.push(
       isRefused

@@ -1,6 +1,7 @@
 import type { PendingMove } from '../../cluster.js'
 import type { PartitionState, TopicConfig } from '../../snapshot.js'
 import type { MetadataHistory } from '../facts.js'
+import type { ReplayedConfigs } from './replayed-configs.js'
 
 /** The cluster as the committed metadata log describes it. Immutable; unchanged partitions keep their objects. */
 export interface MetadataImage {
@@ -10,6 +11,8 @@ export interface MetadataImage {
   readonly partitions: readonly PartitionState[]
   /** Of every topic. A value that only the brokers' own files set is null. */
   readonly topicConfigs: ReadonlyMap<string, TopicConfig>
+  /** Gives the settings again for a reader that has the nodes' files. */
+  readonly configs: Pick<ReplayedConfigs, 'uncleanOf' | 'topicConfigs'>
   /** The feature eligible.leader.replicas.version is above 0. */
   readonly elr: boolean
   /** The features show Kafka 4.0 or later. Earlier controllers fence a dead broker only once another one has registered. */

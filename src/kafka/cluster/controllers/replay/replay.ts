@@ -2,7 +2,7 @@ import { SharedLists } from '../../../../lib/shared-lists.js'
 import type { MetadataRecord, RecordData } from '../../../protocol/metadata-log/record-schemas.js'
 import { MalformedMessageError } from '../../../protocol/schema/bytes.js'
 import type { PendingMove } from '../../cluster.js'
-import { type PartitionState, partitionName, type TopicConfig } from '../../snapshot.js'
+import { type PartitionState, partitionName } from '../../snapshot.js'
 import type { PartitionHistory } from '../facts.js'
 import type { MetadataImage } from './image.js'
 import { isRealDirectory, ReplayedBroker } from './replayed-broker.js'
@@ -90,11 +90,10 @@ export class MetadataReplay {
   *image(unclean: boolean | null): Generator<void, MetadataImage> {
     if (this.#last?.unclean === unclean) return this.#last.image
     const partitions: PartitionState[] = []
-    const topicConfigs = new Map<string, TopicConfig>()
     const pendingMoves = new Map<string, PendingMove>()
     const histories = new Map<string, PartitionHistory>()
-    for (const topic of [...this.#topics.values()].sort((a, b) => (a.name < b.name ? -1 : 1))) {
-      topicConfigs.set(topic.name, this.configs.topicConfig(topic.name, unclean))
+    const topics = [...this.#topics.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
+    for (const topic of topics) {
       for (const partition of [...topic.partitions.values()].sort((a, b) => a.state.partition - b.state.partition)) {
         const state = partition.stateFor(this.#brokers)
         const move = partition.pendingMove
@@ -107,7 +106,12 @@ export class MetadataReplay {
     const image: MetadataImage = {
       brokers: brokers.flatMap(([, { registration }]) => registration ?? []),
       partitions,
-      topicConfigs,
+      topicConfigs: this.configs.topicConfigs(
+        topics.map(({ name }) => name),
+        unclean,
+        brokers.map(([id]) => id),
+      ),
+      configs: new ReplayedConfigs(this.configs),
       elr: this.#elr,
       fencesUnasked: this.#elr || this.#metadataVersion >= KAFKA_4_LEVEL,
       pendingMoves,

@@ -13,7 +13,11 @@ const KEPT = [
   'remote.storage.enable',
   'confluent.tier.enable',
 ] as const
-type Settings = Partial<Record<(typeof KEPT)[number], string>>
+type Key = (typeof KEPT)[number]
+type Settings = Partial<Record<Key, string>>
+
+/** A node's static value of a setting. Null: unknown. */
+export type StaticSetting = (node: number, key: Key) => string | null
 
 /** The broker resource that holds the settings of the whole cluster. */
 const CLUSTER_WIDE = ''
@@ -22,10 +26,20 @@ export function isKeptConfig({ resourceType, name }: RecordData<'Config'>): bool
   return (resourceType === TOPIC_RESOURCE || resourceType === BROKER_RESOURCE) && KEPT.some((key) => key === name)
 }
 
-/** The dynamic settings that decide elections. */
+/**
+ * The dynamic settings that decide elections, with Kafka's order of precedence: the topic's value, the node's dynamic
+ * value, the cluster's dynamic default, and last the node's static value. Example: a dynamic default that switches
+ * unclean election on wins over `false` in every server.properties.
+ */
 export class ReplayedConfigs {
-  readonly #topics = new Map<string, Settings>()
-  readonly #nodes = new Map<string, Settings>()
+  readonly #topics: Map<string, Settings>
+  readonly #nodes: Map<string, Settings>
+
+  /** @param original is copied, and its later changes do not reach the copy */
+  constructor(original?: ReplayedConfigs) {
+    this.#topics = new Map(original === undefined ? [] : original.#topics)
+    this.#nodes = new Map(original === undefined ? [] : original.#nodes)
+  }
 
   /** @param record one for which isKeptConfig holds */
   set({ resourceType, resourceName, name, value }: RecordData<'Config'>): void {
@@ -37,23 +51,45 @@ export class ReplayedConfigs {
     this.#topics.delete(topic)
   }
 
-  /** The dynamic value that a controller elects by. Null: none is set, so its own file decides. */
-  uncleanOf(controller: number): boolean | null {
-    const own = this.#nodes.get(String(controller))?.[UNCLEAN_SETTING]
-    return booleanSetting(own ?? this.#nodes.get(CLUSTER_WIDE)?.[UNCLEAN_SETTING])
+  /** The default for unclean election. Any voter may become the active controller, so it must be off on all. */
+  uncleanOf(voters: readonly number[], staticOf: StaticSetting): boolean | null {
+    const values = this.#valuesOn(voters, UNCLEAN_SETTING, staticOf).map(booleanSetting)
+    return values.includes(true) || (values.includes(null) ? null : false)
   }
 
-  /** @param ofControllers ControllerFacts.uncleanLeaderElection */
-  topicConfig(topic: string, ofControllers: boolean | null): TopicConfig {
-    const own = this.#topics.get(topic) ?? {}
-    const all = this.#nodes.get(CLUSTER_WIDE) ?? {}
-    const minIsr = own['min.insync.replicas'] ?? all['min.insync.replicas']
-    return {
-      minInsyncReplicas: minIsr === undefined ? null : Number(minIsr),
-      uncleanLeaderElection:
-        booleanSetting(own[UNCLEAN_SETTING]) ?? ofControllers ?? booleanSetting(all[UNCLEAN_SETTING]),
-      cleanupPolicy: own['cleanup.policy'] ?? all['log.cleanup.policy'] ?? null,
-      remoteStorage: [own['remote.storage.enable'], own['confluent.tier.enable']].some(booleanSetting),
+  /**
+   * A default on which the brokers differ is unknown, except that one broker is enough to compact a log.
+   * @param unclean the result of `uncleanOf`
+   */
+  topicConfigs(
+    topics: readonly string[],
+    unclean: boolean | null,
+    brokers: readonly number[],
+    staticOf: StaticSetting = () => null,
+  ): Map<string, TopicConfig> {
+    const defaultMinIsr = agreed(this.#valuesOn(brokers, 'min.insync.replicas', staticOf))
+    const policies = this.#valuesOn(brokers, 'log.cleanup.policy', staticOf)
+    const defaultPolicy = policies.find((policy) => policy?.includes('compact')) ?? agreed(policies)
+    const configOf = (own: Settings = {}): TopicConfig => {
+      const minIsr = own['min.insync.replicas'] ?? defaultMinIsr
+      return {
+        minInsyncReplicas: minIsr === null ? null : Number(minIsr),
+        uncleanLeaderElection: booleanSetting(own[UNCLEAN_SETTING]) ?? unclean,
+        cleanupPolicy: own['cleanup.policy'] ?? defaultPolicy,
+        remoteStorage: [own['remote.storage.enable'], own['confluent.tier.enable']].some(booleanSetting),
+      }
     }
+    return new Map(topics.map((topic) => [topic, configOf(this.#topics.get(topic))]))
   }
+
+  /** The value on each node. If the nodes are unknown, only the cluster's default is left. */
+  #valuesOn(nodes: readonly number[], key: Key, staticOf: StaticSetting): (string | null)[] {
+    const shared = this.#nodes.get(CLUSTER_WIDE)?.[key] ?? null
+    if (nodes.length === 0) return [shared]
+    return nodes.map((id) => this.#nodes.get(String(id))?.[key] ?? shared ?? staticOf(id, key))
+  }
+}
+
+function agreed([first = null, ...others]: readonly (string | null)[]): string | null {
+  return others.every((value) => value === first) ? first : null
 }
