@@ -1,5 +1,6 @@
 import type { Alarm } from '../incident/detectors/alarm.js'
 import { isBlackout } from '../kafka/cluster/snapshot.js'
+import { staleBrokers } from '../kafka/cluster/snapshot.js'
 import { viewIsOld } from '../kafka/replication/reachability.js'
 import { count, counted } from '../lib/text/wording.js'
 import { clockText } from '../views/layout/amounts.js'
@@ -89,7 +90,8 @@ function unsure({ watched }: ConsoleData): string[] {
     .filter(({ code }) => code === 'hiddenTopics' || code === 'fromControllers')
     .map(({ text }) => text)
   const old = watched.snapshot === null ? null : viewIsOld(watched.snapshot)
-  return [...lostText(watched), ...(old === null ? [] : [`${old}.`]), ...stale]
+  const brokers = watched.snapshot === null ? [] : staleBrokers(watched.snapshot).map(({ text }) => text)
+  return [...lostText(watched), ...(old === null ? [] : [`${old}.`]), ...brokers, ...stale]
 }
 
 /** The connection is lost: since when, of when what is shown is, and why. */

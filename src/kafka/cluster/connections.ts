@@ -60,6 +60,8 @@ export class BrokerConnections {
   #closed = false
   #bootstrapLink: BrokerLink | null = null
   #greeting: MetadataRead | null = null
+  /** What each bootstrap server has reported, also those that did not answer first. */
+  readonly #greetings = new Map<string, MetadataRead>()
   #bootstrapping: Promise<BrokerLink> | null = null
   /** Which cluster each server that was named, or is advertised, belongs to. */
   readonly servers = new ServersByCluster()
@@ -147,6 +149,7 @@ export class BrokerConnections {
         const reading = greet(link, timeoutMs)
         void this.servers.asked(link.address, async () => (await reading).clusterId)
         const greeting = await reading
+        this.#greetings.set(formatAddress(link.address), greeting)
         await refuseTooOld(link, timeoutMs)
         return { link, greeting }
       } catch (error) {
@@ -223,6 +226,14 @@ export class BrokerConnections {
       const reuse = bootstrap !== null && endpoint === undefined && sameAddress(bootstrap.address, address)
       this.#links.set(id, reuse ? bootstrap : this.#newLink(address))
     }
+  }
+
+  /** The brokers with an address. A broker that the cluster has dropped may be listed only by its own greeting. */
+  knownBrokers(clusterId: string): number[] {
+    for (const greeting of this.#greetings.values()) {
+      if (greeting.clusterId === clusterId) this.learn(greeting.brokers.filter(({ id }) => !this.#links.has(id)))
+    }
+    return [...this.#links.keys()]
   }
 
   /** Another connection to where this one leads, for a question that may get stuck. The caller closes it, or it is closed with the rest. */

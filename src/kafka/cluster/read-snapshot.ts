@@ -8,6 +8,7 @@ import { EARLIEST_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import type { SnapshotOptions } from './cluster.js'
+import { chooseSourceInZookeeperMode, compareViews } from './compare-views.js'
 import { listOffsets } from './list-offsets.js'
 import { PartitionMap } from './partition-map.js'
 import { listedBrokers, PROBE_TIMEOUT_MS, readBrokers, unreachableBy } from './read-brokers.js'
@@ -41,9 +42,14 @@ const BROKERS_AT_ONCE = 8
  * @throws NoBrokerReachableError, TransportError (the one broker that was reached broke off), ClusterChangedError
  */
 export async function readSnapshot(session: ClusterSession, options: SnapshotOptions): Promise<ClusterSnapshot> {
-  const problems: ReadProblem[] = []
   // First: where a broker waits for a controller, nothing else that it is asked on that connection is answered.
-  await session.quorum()
+  if ((await session.quorum()).kind === 'notOffered') await chooseSourceInZookeeperMode(session)
+  return readFromSource(session, options, true)
+}
+
+/** `mayRepeat`: if the source's own view turns out to be stale, the cluster is read again from another broker. */
+async function readFromSource(session: ClusterSession, options: SnapshotOptions, mayRepeat: boolean): Promise<ClusterSnapshot> {
+  const problems: ReadProblem[] = []
   const [metadata, listed] = await Promise.all([session.metadata(null), listedBrokers(session)])
   // Known by now: metadata asked for it, and again through another broker if the first one fell silent.
   const known = await session.quorum()
@@ -66,6 +72,13 @@ export async function readSnapshot(session: ClusterSession, options: SnapshotOpt
   const offline = options.offlinePlacements === true && options.placements !== true ? offlineAmong(states) : null
   const placements = offline ?? options.placements === true
   const logDirs = options.logDirs ? await readAllLogDirs(session, answered, placements, problems, onDisk) : null
+  const source = session.brokerAt(view.link)
+  if (options.quorum) {
+    const found = await compareViews(session, { source, metadata, quorum: known }, [...answered.values()])
+    const isSourceSuspect = found.some(({ code, broker }) => code === 'staleView' && (source ?? broker) === broker)
+    if (isSourceSuspect && mayRepeat) return readFromSource(session, options, false)
+    problems.push(...found)
+  }
   const reported = { names: onDisk.names, complete: onDisk.brokers.size === answered.size }
   const [hidden, refused] = await Promise.all([
     hiddenTopicsProblem(view.link, metadata, reported, session.requestTimeoutMs),

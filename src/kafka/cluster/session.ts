@@ -28,6 +28,13 @@ const QUORUM_SECOND_OPINIONS = 8
 /** So long the first reading waits for servers that did not answer first, to hear of which cluster they are. ms */
 const SERVERS_HEARD_WITHIN_MS = 250
 
+/** What the last comparison of the brokers' views has shown. */
+interface ComparedViews {
+  /** The broker to read from. Null: any will do that the quorum does not show to be behind. */
+  source: number | null
+  stale: ReadonlySet<number>
+}
+
 /** What is kept between reads of one cluster. */
 interface SessionState {
   readonly connections: BrokerConnections
@@ -45,6 +52,7 @@ interface SessionState {
   /** Those that were tried at first have had their time to answer. */
   heard: boolean
   readonly quorum: ClusterQuorum
+  readonly views: ComparedViews
   /** Broker that a bootstrap connection leads to, where its address is an advertised one. */
   bootstrap: { readonly link: BrokerLink; readonly broker: number } | null
 }
@@ -69,6 +77,7 @@ export class ClusterSession {
       controller: null,
       allAsked: null,
       heard: false,
+      views: { source: null, stale: new Set() },
       bootstrap: null,
     }
   }
@@ -84,6 +93,17 @@ export class ClusterSession {
 
   get connections(): BrokerConnections {
     return this.#state.connections
+  }
+
+  get views(): ComparedViews {
+    return this.#state.views
+  }
+
+  /** The brokers with an address, once the other bootstrap servers have had a moment to answer. */
+  async knownBrokers(): Promise<number[]> {
+    const clusterId = await this.clusterId()
+    await this.mixture()
+    return this.connections.knownBrokers(clusterId)
   }
 
   /** What is left of the time for the whole read. ms; Infinity: no one set one. */
@@ -172,6 +192,7 @@ export class ClusterSession {
     } catch (error) {
       if (!(error instanceof TransportError) || error.failure === 'unsupported') throw error
       this.connections.leaveBootstrap()
+      this.views.source = null
       // Asked through a broker that does not answer, the quorum seems gone: to be asked again through another one.
       this.#state.quorum.forget()
       return this.#metadataFrom((await this.freshView(link)).link, topics)
@@ -235,24 +256,24 @@ export class ClusterSession {
   }
 
   /**
-   * A broker that has caught up with the controller, where DescribeQuorum shows it; else any, with `stale` saying so.
+   * A broker that has caught up with the controller, where DescribeQuorum or a comparison of views shows it; else any, with `stale` saying so.
    * @param not one that has just failed
    * @throws NoBrokerReachableError
    */
   async freshView(not: BrokerLink | null = null): Promise<{ link: BrokerLink; stale: string | null }> {
-    const bootstrap = await this.connections.bootstrap(this.requestTimeoutMs)
+    const preferred = (await this.#chosenSource()) ?? (await this.connections.bootstrap(this.requestTimeoutMs))
     const quorum = await this.quorum()
-    if (quorum.kind === 'notOffered') return { link: bootstrap, stale: null }
+    if (quorum.kind === 'notOffered') return { link: preferred, stale: null }
     if (quorum.kind === 'notAllowed') {
-      return { link: bootstrap, stale: 'view may be stale: DescribeQuorum needs DESCRIBE on the cluster' }
+      return { link: preferred, stale: 'view may be stale: DescribeQuorum needs DESCRIBE on the cluster' }
     }
-    if (quorum.kind === 'noQuorum') return { link: bootstrap, stale: `view may be stale: ${quorum.text}` }
-    const bootstrapBroker = this.brokerAt(bootstrap)
+    if (quorum.kind === 'noQuorum') return { link: preferred, stale: `view may be stale: ${quorum.text}` }
+    const preferredBroker = this.brokerAt(preferred)
     // One that the quorum has not heard of for minutes is in no list any more (OBSERVER_SESSION_TIMEOUT_MS of Kafka's LeaderState): that is not caught up.
     const caughtUp = [...quorum.quorum.observers.keys(), ...quorum.quorum.voters.map(({ id }) => id)].filter(
       (id) => !quorum.behind.has(id),
     )
-    if (bootstrapBroker !== null && caughtUp.includes(bootstrapBroker)) return { link: bootstrap, stale: null }
+    if (preferredBroker !== null && caughtUp.includes(preferredBroker)) return { link: preferred, stale: null }
     for (const id of caughtUp) {
       const link = this.connections.link(id)
       if (link === not) continue
@@ -262,8 +283,15 @@ export class ClusterSession {
       )
       if (link !== null && reached === true) return { link, stale: null }
     }
-    if (bootstrapBroker === null && quorum.behind.size === 0) return { link: bootstrap, stale: null }
-    return { link: bootstrap, stale: 'view may be stale: no broker that has caught up with the controller was reached' }
+    if (preferredBroker === null && quorum.behind.size === 0) return { link: preferred, stale: null }
+    return { link: preferred, stale: 'view may be stale: no broker that has caught up with the controller was reached' }
+  }
+
+  async #chosenSource(): Promise<BrokerLink | null> {
+    const link = this.views.source === null ? null : this.connections.link(this.views.source)
+    if (link === null || (await link.connection(this.requestTimeoutMs).catch(() => null)) !== null) return link
+    this.views.source = null
+    return null
   }
 
   /** Who is at the other end of a broker's connection; asked once for each connection. @throws TransportError */

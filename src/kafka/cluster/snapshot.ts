@@ -1,6 +1,6 @@
 import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
-import type { ControllerFacts } from './controllers/facts.js'
+import type { ControllerFacts, UncleanElection } from './controllers/facts.js'
 import type { NodeOnHost } from './nodes.js'
 
 /**
@@ -158,6 +158,11 @@ export interface ReadProblem {
   readonly text: string
 }
 
+/** The problems of brokers whose own view is stale. The snapshot itself is from another broker. */
+export function staleBrokers({ problems }: Pick<ClusterSnapshot, 'problems'>): ReadProblem[] {
+  return problems.filter(({ code, broker }) => code === 'staleView' && broker !== null)
+}
+
 /** The problems that a list of the brokers shows already. */
 export const SHOWN_WITH_BROKERS: ReadonlySet<ReadProblem['code']> = new Set([
   'brokerDown',
@@ -201,6 +206,8 @@ export interface ClusterSnapshot {
   readonly controllerHeardAt?: Date | null
   /** Absent: no controller was named, or none answered. */
   readonly controllers?: ControllerFacts
+  /** From the end of the metadata log, in no order. Absent: neither the controllers nor a host gave it. */
+  readonly uncleanElections?: readonly UncleanElection[]
   /** What the hosts show of the brokers and voters. They are read only while no broker answers, or there is no quorum. */
   readonly nodes?: readonly NodeOnHost[]
   readonly problems: readonly ReadProblem[]

@@ -86,7 +86,7 @@ export function viewIsOld({
   controllerHeardAt,
   readAt,
 }: Pick<Seen, 'brokers' | 'problems' | 'readAt' | 'controllerHeardAt'>): string | null {
-  const codes = new Set(problems.map(({ code }) => code))
+  const codes = new Set(problems.flatMap(({ code, broker }) => (broker === null ? code : [])))
   const silent = unreachableListed(brokers)
   const reasons = [
     ...(codes.has('noQuorum')
