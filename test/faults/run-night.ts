@@ -190,7 +190,7 @@ export async function runNight(night: BadNight, world: World): Promise<NightRun>
           attempts: 3,
           requestTimeoutMs: world.requestTimeoutMs,
           visibleWithinMs: world.visibleWithinMs,
-          topicConfigs: new Map(),
+          topicConfigs: await cluster.topicConfigs([...new Set(plan?.partitions.map(({ topic }) => topic))]),
         },
       )
     }

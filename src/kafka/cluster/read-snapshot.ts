@@ -59,11 +59,19 @@ async function readFromSource(session: ClusterSession, options: SnapshotOptions,
   for (const topic of metadata.topics) {
     if (topic.errorCode !== 0) problems.push(topicProblem(topic.name, topic.errorCode))
   }
+  const controller = activeController(known, metadata.controller)
+  const reached = readBrokers(session, metadata, listed, states)
+  // A broker reports its own defaults, and those of the active controller decide elections.
+  const configSource = async (): Promise<BrokerLink> => {
+    if (known.kind !== 'read' || !metadata.brokers.some(({ id }) => id === controller)) return view.link
+    const broker = (await reached).find(({ id, state, error }) => id === controller && state === 'up' && error === null)
+    return (broker && !session.connections.hasEndpoint(broker.id) && session.connections.link(broker.id)) || view.link
+  }
   const [brokers, elr, configs] = await Promise.all([
-    readBrokers(session, metadata, listed, states),
+    reached,
     options.elr ? readElr(view.link, metadata, session.requestTimeoutMs) : null,
     options.configs
-      ? readConfigs(view.link, metadata, session.requestTimeoutMs, problems)
+      ? configSource().then((link) => readConfigs(link, metadata, session.requestTimeoutMs, problems))
       : new Map<string, TopicConfig>(),
   ])
   if (elr !== null) problems.push(...elr.problems)
@@ -100,7 +108,7 @@ async function readFromSource(session: ClusterSession, options: SnapshotOptions,
   return {
     clusterId: metadata.clusterId,
     simulated: metadata.clusterId.startsWith('SIMULATED'),
-    controller: activeController(known, metadata.controller),
+    controller,
     readAt: new Date(),
     brokers: [...answered.values()].sort((a, b) => a.id - b.id),
     partitions: await keepSame(options.previous?.partitions ?? [], partitions),
