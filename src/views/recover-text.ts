@@ -1,3 +1,4 @@
+import { recentElectionsText } from '../assessment/recent-elections.js'
 import type { Assessment } from '../assessment/assessment.js'
 import { leftBrokersText } from '../assessment/left-brokers.js'
 import type { Action, Step } from '../assessment/steps/step.js'
@@ -43,6 +44,7 @@ export function endLines(assessment: Assessment, summary: IncidentSummary, width
     unservedText(reachability),
     silent,
     leftBrokersText(assessment),
+    recentElectionsText(assessment),
     ...cost,
   ]
   return lines.flatMap((line) => (line === null ? [] : labelled('', line, 0, width)))

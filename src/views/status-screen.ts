@@ -1,3 +1,4 @@
+import { recentElectionsText } from '../assessment/recent-elections.js'
 import type { Assessment } from '../assessment/assessment.js'
 import { leftBrokersText } from '../assessment/left-brokers.js'
 import type { ClusterStatus } from '../assessment/status.js'
@@ -99,7 +100,8 @@ function someBrokers(ids: readonly number[]): string {
 }
 
 /** What is wrong, one labelled row for each subject. `hint` follows the names of the offline partitions. */
-export function factLines(status: ClusterStatus, { incident, steps }: Assessment, width: number, hint = ''): string[] {
+export function factLines(status: ClusterStatus, assessment: Assessment, width: number, hint = ''): string[] {
+  const { incident, steps } = assessment
   const { snapshot, offline, underMinIsr, underReplicated, failedLogDirs, reachability, alarms } = status
   const total = snapshot.partitions.length
   const some = (partitions: readonly TopicPartition[], what: string): string[] =>
@@ -162,6 +164,7 @@ export function factLines(status: ClusterStatus, { incident, steps }: Assessment
       'Alarms',
       isAlarmShown ? '' : `${[...new Set(alarms.map(alarmSubject))].join(', ')} (status --all explains the danger)`,
     ],
+    ['Elections', steps.length > 0 ? '' : (recentElectionsText(assessment) ?? '')],
     ['Unsure', isAllDown ? '' : (reachability.viewIsOld ?? '')],
   ]
   return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))

@@ -1,3 +1,4 @@
+import { recentElectionsText } from '../assessment/recent-elections.js'
 import type { Assessment } from '../assessment/assessment.js'
 import type { ClusterStatus } from '../assessment/status.js'
 import { replacedDisks, replacedDiskText } from '../incident/detectors/replaced-disks.js'
@@ -43,6 +44,7 @@ export function statusText(
   { width, seen, ordersLeft = 0, lost = null }: StatusTextOptions,
 ): TextLine[] {
   const source = fromControllersText(status.snapshot)
+  const elections = recentElectionsText(assessment)
   return [
     heading,
     ...(lost === null ? [] : [lost]),
@@ -57,6 +59,7 @@ export function statusText(
     ...failedLogDirLines(status, width),
     ...seenFailureLines(seen),
     ...underReplicatedLines(status),
+    ...(elections === null ? [] : [elections]),
     ...summaryLines(status, seen.length, ordersLeft, lost !== null),
   ]
 }

@@ -1,3 +1,4 @@
+import { recentUncleanElections } from '../../assessment/recent-elections.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import { statusOf } from '../../assessment/status.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
@@ -68,6 +69,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
     electBeforeStart: electableBeforeStarts(assessment),
     uncleanElections: topicsOpenToUncleanElection(reading.doubts, snapshot, context),
     uncleanElectionsByController: [...new Set(byController.map(({ topic }) => topic))].sort(),
+    recentUncleanElections: recentUncleanElections(assessment),
     unsureLeaders: reading.doubts,
     wiped: remembered.wiped,
     fromControllers: fromControllersText(snapshot) !== null,

@@ -1,3 +1,4 @@
+import type { ReadNodes } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
 import { progressAt } from '../../incident/store.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
@@ -174,11 +175,15 @@ async function open(
   const named = controllers === undefined ? null : sessionOptions({ ...settings, ...controllers }, options)
   if (hosts.settings === null) return connectWithControllers(brokers, named)
   const reader = new (await import('../../recovery/read/read-nodes.js')).NodeReader(hosts)
-  return connectWithControllers(brokers, named, async (leads) => {
+  const readNodes: ReadNodes = async (leads) => {
     const seen = (await progressAt(recordFolder, servers)).flatMap(({ progress }) => progress.brokers)
     const ofControllers = controllers?.bootstrapServers.map(({ host }) => ({ id: null, host })) ?? []
     return reader.read([...leads, ...ofControllers, ...seen])
-  })
+  }
+  const { electionsOnHosts } = await import('../../recovery/read/elections-on-hosts.js')
+  // With --host-log-dirs the prefix often leads to a helper that exists only beside a stopped broker.
+  const readElections = hosts.settings.hostLogDirs === undefined ? electionsOnHosts(hosts.settings) : null
+  return connectWithControllers(brokers, named, readNodes, readElections)
 }
 
 async function connect(

@@ -6,6 +6,14 @@ export interface ControllerFacts {
   readonly history: MetadataHistory | null
 }
 
+/** An election of a replica that was neither in sync nor eligible. A last known leader that was killed is one, too. */
+export interface UncleanElection {
+  readonly topicId: string
+  readonly partition: number
+  readonly leader: number
+  readonly at: Date
+}
+
 /** What the metadata snapshot and the log after it show of the past. */
 export interface MetadataHistory {
   /** Earlier changes are trimmed from the log. Null: it goes back to the cluster's creation. */

@@ -18,7 +18,7 @@ import {
   type TopicPartition,
 } from '../snapshot.js'
 import { ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
-import { fromDisksText, type ReadNodes } from './from-hosts.js'
+import { fromDisksText, type ReadElections, type ReadNodes } from './from-hosts.js'
 import { type Outage, Sources } from './sources.js'
 
 /**
@@ -29,10 +29,11 @@ export async function connectWithControllers(
   brokers: SessionOptions,
   controllers: SessionOptions | null,
   readNodes: ReadNodes | null = null,
+  readElections: ReadElections | null = null,
 ): Promise<ConnectedCluster> {
   const session = new ClusterSession(brokers)
   const reads = controllers && new ControllerReads(controllers)
-  const sources = new Sources(reads, readNodes)
+  const sources = new Sources(reads, readNodes, readElections)
   const cluster = decorated(session, sources, reads?.controllers ?? null)
   // The metadata log is fetched while the brokers are being connected.
   void reads?.read()
@@ -67,7 +68,7 @@ function decorated(session: ClusterSession, sources: Sources, controllers: Contr
   const snapshot: Cluster['snapshot'] = (options) => {
     sources.renew()
     return either(
-      async () => withNodes(withFacts(await brokers.snapshot(options), await beside())),
+      async () => sources.withElections(await withNodes(withFacts(await brokers.snapshot(options), await beside()))),
       (outage) => snapshotOf(outage, options),
     )
   }
@@ -194,6 +195,7 @@ export function withFacts(snapshot: ClusterSnapshot, answer: ControllersAnswer |
   return {
     ...rest,
     ...(read && { controllers: read.facts }),
+    ...(read?.uncleanElections && { uncleanElections: read.uncleanElections }),
     topicConfigs: withOwnUnclean(snapshot.topicConfigs, read),
     problems: [...snapshot.problems.filter(({ code }) => code !== 'controllers'), ...problemsOf(troubleOf(answer))],
   }

@@ -1,9 +1,10 @@
 import { brokerList } from '../../../lib/text/wording.js'
+import type { UncleanElection } from '../controllers/facts.js'
 import type { ControllersRead } from '../controllers/reader/controllers.js'
 import type { MetadataImage } from '../controllers/replay/image.js'
 import { ReplayedConfigs } from '../controllers/replay/replayed-configs.js'
 import { brokersToFence, hasMajorityRunning, isRunning, majorityOf, type NodeOnHost } from '../nodes.js'
-import { type ReadProblem, withoutLeader } from '../snapshot.js'
+import { type ClusterSnapshot, type ReadProblem, withoutLeader } from '../snapshot.js'
 
 /** A cluster as the disks of its nodes show it. */
 export interface NodesRead {
@@ -24,6 +25,9 @@ export interface Lead {
 
 /** Reads a cluster on its hosts. A string: why none was found. */
 export type ReadNodes = (leads: readonly Lead[]) => Promise<NodesRead | string>
+
+/** Reads the unclean elections of a running cluster on a broker's host. Null: no host gave them. */
+export type ReadElections = (snapshot: ClusterSnapshot) => Promise<readonly UncleanElection[] | null>
 
 /** The controllers' answer as their disks give it. */
 export interface ReadOnDisks extends ControllersRead {

@@ -8,9 +8,9 @@ import type { NodeOnHost } from '../nodes.js'
 import { PROBE_TIMEOUT_MS } from '../read-brokers.js'
 import { MixedClustersError } from '../servers-by-cluster.js'
 import type { ClusterSession } from '../session.js'
-import type { Broker } from '../snapshot.js'
+import type { Broker, ClusterSnapshot } from '../snapshot.js'
 import { type ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
-import { type NodesRead, type ReadNodes, type ReadOnDisks, readOnDisks } from './from-hosts.js'
+import { type NodesRead, type ReadElections, type ReadNodes, type ReadOnDisks, readOnDisks } from './from-hosts.js'
 
 /** One reading makes several calls, and hosts without power would cost each a timeout. ms */
 const ASK_BROKERS_AGAIN_MS = 1_000
@@ -48,6 +48,7 @@ export class Sources {
   constructor(
     private readonly reads: ControllerReads | null,
     private readonly readNodes: ReadNodes | null,
+    private readonly readElections: ReadElections | null = null,
   ) {}
 
   /** Begins a reading, all of whose questions get the same answer from the hosts. Connecting is part of the first. */
@@ -64,6 +65,17 @@ export class Sources {
     const read = await this.#hosts(session)
     const isOwn = typeof read === 'object' && read?.clusterId === this.#brokersId
     return isOwn ? read?.nodes : undefined
+  }
+
+  /** Adds the elections that a host shows, if the controllers gave none and nothing else shows that there was trouble. */
+  async withElections(snapshot: ClusterSnapshot): Promise<ClusterSnapshot> {
+    const { uncleanElections, quorum, brokers, partitions } = snapshot
+    if (this.readElections === null || uncleanElections !== undefined || quorum === null) return snapshot
+    if (brokers.some(({ state }) => state !== 'up') || partitions.some(({ leader }) => leader === null)) return snapshot
+    const read = await this.readElections(snapshot)
+    if (read !== null) return { ...snapshot, uncleanElections: read }
+    const text = 'no host gave its metadata log in time, so recent unclean elections are unknown'
+    return { ...snapshot, problems: [...snapshot.problems, { code: 'controllers', broker: null, text }] }
   }
 
   async #hosts({ options, connections }: ClusterSession): Promise<ReadOnDisks | string | null> {

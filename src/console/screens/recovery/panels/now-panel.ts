@@ -1,3 +1,4 @@
+import { recentElectionsText } from '../../../../assessment/recent-elections.js'
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
@@ -175,6 +176,7 @@ function nextStep(data: ConsoleData): Explained {
         [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(outage)}`],
         ['offline', unservedText(reachability) ?? ''],
         ...(summary === null ? [] : verdictTexts(summary)).map((text): Text => ['plain', text]),
+        ['warning', recentElectionsText(assessment) ?? ''],
         ['plain', leftBrokersText(assessment) ?? ''],
       ],
     }

@@ -15,7 +15,7 @@ import { overridesAnswers, overridesRequest, readOverrides, UNCLEAN_SETTING } fr
 import { booleanSetting } from '../../read-topic-configs.js'
 import type { Quorum, ReadProblem } from '../../snapshot.js'
 import { requestFailure } from '../../write.js'
-import type { ControllerFacts } from '../facts.js'
+import type { ControllerFacts, UncleanElection } from '../facts.js'
 import type { MetadataImage } from '../replay/image.js'
 import type { MetadataReplay } from '../replay/replay.js'
 import { ReplayedConfigs } from '../replay/replayed-configs.js'
@@ -39,6 +39,8 @@ export interface ControllersRead {
   readonly authorizedOperations: number | null
   readonly image: MetadataImage | null
   readonly facts: ControllerFacts
+  /** As in ClusterSnapshot. */
+  readonly uncleanElections?: readonly UncleanElection[]
   readonly problems: readonly ReadProblem[]
 }
 
@@ -140,7 +142,7 @@ class ControllerReader implements Controllers {
     const image = replay === null ? null : await runInSlices(replay.image(unclean), sharedSlices)
     const facts = { uncleanLeaderElection: unclean, history: image?.history ?? null }
     const active = probe.isActive ? probe.controller.id : null
-    return { clusterId, active, quorum, authorizedOperations: probe.authorizedOperations, image, facts, problems }
+    return { clusterId, active, quorum, authorizedOperations: probe.authorizedOperations, image, facts, ...(replay && { uncleanElections: [...replay.uncleanElections] }), problems }
   }
 
   async #catchUp({ controller }: Probe, clusterId: string | null): Promise<MetadataReplay> {

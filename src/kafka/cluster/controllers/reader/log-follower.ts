@@ -7,12 +7,15 @@ import { batchesIn, isIntact } from '../../../records/read-batches.js'
 import { recordsOf } from '../../../records/read-records.js'
 import { MetadataReplay } from '../replay/replay.js'
 import type { ReplayedPartition } from '../replay/replayed-partition.js'
+import { uncleanElectionsIn } from '../replay/unclean-election.js'
 import { LOG_BEGINNING, type LogPosition, LogRefusedError, type LogRequests } from './log-requests.js'
 
 /** The log before the newest snapshot is read up to this length. An idle quorum writes 1.2 million records a week. */
 const MAX_EARLIER_OFFSETS = 2_000_000
 /** Time for that log; then the history starts at the newest snapshot. ms */
 const EARLIER_LOG_MS = 10_000
+/** The end of the log that is searched for unclean elections. An idle quorum writes this much in 14 hours. */
+const SEARCHED_OFFSETS = 100_000
 /** The oldest snapshot's epoch is not reported. It is looked for this far below the epoch of the log's first batch. */
 const EPOCHS_TRIED = 4
 /** Kafka's largest metadata batch has 8 MB. A length far above it is damage, and is not buffered. */
@@ -29,6 +32,8 @@ interface Cursor {
   position: LogPosition
   /** Where its snapshot ends; 0: it has none. */
   readonly start: number
+  /** The log before its snapshot has been searched for unclean elections. */
+  isSearched?: true
   /** The partitions that were not fully in sync in its snapshot: their history began earlier. */
   readonly degradedAtStart: Set<ReplayedPartition>
 }
@@ -53,6 +58,7 @@ export class LogFollower {
       })
       if (end.kind === 'current') {
         this.#cursor = (await withEarlierHistory(requests, cursor, end.logStartOffset)) ?? cursor
+        await addEarlierElections(requests, this.#cursor, end.logStartOffset)
         return this.#cursor.replay
       }
       this.#cursor = null
@@ -164,6 +170,26 @@ async function withEarlierHistory(requests: LogSource, cursor: Cursor, logStart:
   } catch {
     // The image is complete without it, and `since` says where the history starts.
     return null
+  }
+}
+
+/** A snapshot keeps no trace of an election, and the newest one may be only seconds old. Tried once for each cursor. */
+async function addEarlierElections(requests: LogSource, cursor: Cursor, logStart: number): Promise<void> {
+  if (cursor.isSearched) return
+  cursor.isSearched = true
+  let offset = Math.max(logStart + 1, cursor.position.offset - SEARCHED_OFFSETS)
+  try {
+    for (let before = -1; before < offset && offset < cursor.start; ) {
+      before = offset
+      for (const batch of batchesIn((await requests.fetch(offset, null)).records)) {
+        if (batch.baseOffset >= cursor.start) return
+        for (const election of uncleanElectionsIn(batch)) cursor.replay.uncleanElections.push(election)
+        offset = batch.lastOffset + 1
+        if (sharedSlices.due()) await sharedSlices.pause()
+      }
+    }
+  } catch {
+    // The image is complete without them, and no step depends on them.
   }
 }
 

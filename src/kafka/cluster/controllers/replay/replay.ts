@@ -3,11 +3,12 @@ import type { MetadataRecord, RecordData } from '../../../protocol/metadata-log/
 import { MalformedMessageError } from '../../../protocol/schema/bytes.js'
 import type { PendingMove } from '../../cluster.js'
 import { type PartitionState, partitionName } from '../../snapshot.js'
-import type { PartitionHistory } from '../facts.js'
+import type { PartitionHistory, UncleanElection } from '../facts.js'
 import type { MetadataImage } from './image.js'
 import { isRealDirectory, ReplayedBroker } from './replayed-broker.js'
 import { isKeptConfig, ReplayedConfigs } from './replayed-configs.js'
 import { ReplayedPartition } from './replayed-partition.js'
+import { uncleanElectionOf } from './unclean-election.js'
 
 const ELR_FEATURE = 'eligible.leader.replicas.version'
 /** A broker reports a replica's new directory within seconds of being unfenced. After this long it will not. ms */
@@ -25,6 +26,7 @@ interface ReplayedTopic {
 /** Turns metadata records into an image of the cluster. Pure: it reads no socket and no clock. */
 export class MetadataReplay {
   readonly configs = new ReplayedConfigs()
+  readonly uncleanElections: UncleanElection[] = []
   /** When the snapshot ends, ms since 1970. Null: the records go back to the cluster's creation. */
   since: number | null = null
   readonly #brokers = new Map<number, ReplayedBroker>()
@@ -223,6 +225,8 @@ export class MetadataReplay {
     const directories = record.directories === null ? null : this.#directoryLists.of(record.directories)
     if (this.#changedAt.getTime() !== at) this.#changedAt = new Date(at)
     partition.change(record, directories, this.#changedAt, this.#brokers)
+    const election = uncleanElectionOf(record, at)
+    if (election !== null) this.uncleanElections.push(election)
   }
 
   #broker(id: number): ReplayedBroker {

@@ -1,0 +1,42 @@
+import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { utcText } from '../lib/text/wording.js'
+import type { Assessment } from './assessment.js'
+import { partitionsText } from './steps/text.js'
+
+const RECENT_MS = 12 * 3_600_000
+
+interface RecentElection extends TopicPartition {
+  readonly leader: number
+  readonly at: Date
+}
+
+/**
+ * The last unclean election of each partition, if it is recent. It leaves out partitions with one replica, which has no
+ * other to truncate, and the elections of a guided recovery, whose summary has their cost. Null: they were not read.
+ */
+export function recentUncleanElections({ reading, incident, done }: Assessment): RecentElection[] | null {
+  const { uncleanElections, partitions, readAt } = reading.snapshot
+  if (uncleanElections === undefined) return null
+  const recent = uncleanElections.filter(({ at }) => readAt.getTime() - at.getTime() < RECENT_MS)
+  if (recent.length === 0) return []
+  recent.sort((a, b) => a.at.getTime() - b.at.getTime())
+  const last = new Map(recent.map((one) => [`${one.topicId} ${one.partition}`, one]))
+  const { id: began, finishedAt, partitions: watched } = incident.progress
+  const guided = new Set(done.length === 0 ? [] : watched.map(partitionName))
+  const isInIncident = (at: Date): boolean => began !== null && at >= new Date(began) && at <= (finishedAt ?? at)
+  return partitions.flatMap(({ topic, topicId, partition, replicas }) => {
+    const election = last.get(`${topicId} ${partition}`)
+    if (election === undefined || replicas.length < 2) return []
+    const { leader, at } = election
+    return guided.has(partitionName({ topic, partition })) && isInIncident(at) ? [] : { topic, partition, leader, at }
+  })
+}
+
+/** One line, however many there were. Null: none is known. */
+export function recentElectionsText(assessment: Assessment): string | null {
+  const elections = recentUncleanElections(assessment) ?? []
+  if (elections.length === 0) return null
+  const last = elections.reduce((a, b) => (b.at > a.at ? b : a))
+  const when = `${elections.length > 1 ? ', the last' : ''} at ${utcText(last.at)}`
+  return `An unclean election may have cost records of ${partitionsText(elections)}${when}.`
+}

@@ -1,0 +1,69 @@
+import { join } from 'node:path'
+import type { UncleanElection } from '../../kafka/cluster/controllers/facts.js'
+import { uncleanElectionsIn } from '../../kafka/cluster/controllers/replay/unclean-election.js'
+import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import type { HostSettings } from '../../kafka/config/host-settings.js'
+import { batchesIn } from '../../kafka/records/read-batches.js'
+import { answeredWithin } from '../../lib/deadline.js'
+import { sharedSlices } from '../../lib/slices.js'
+import { type Disks, Hosts } from '../../salvage/files/hosts.js'
+import { METADATA_FOLDER } from '../../salvage/inspection/metadata-log.js'
+import { DiskFile } from '../../salvage/log-dir/disk-file.js'
+import { fromLastEntry } from '../../salvage/log-dir/segment-index.js'
+
+/** The end of the metadata log that is searched. An idle quorum writes this much in 14 hours. */
+const SEARCHED_BYTES = 7 * 1024 * 1024
+/** For all hosts together. ms */
+const PATIENCE_MS = 5_000
+
+type Elections = readonly UncleanElection[] | null
+
+/**
+ * Reads the unclean elections of a running KRaft cluster from one broker's copy of the metadata log. Every election
+ * raises a leader epoch, so the hosts are asked again only after one has changed. Null: no host gave its log in time.
+ */
+export function electionsOnHosts(settings: HostSettings): (snapshot: ClusterSnapshot) => Promise<Elections> {
+  let last: { readonly epochs: number; readonly read: Promise<Elections> } = { epochs: 0, read: Promise.resolve([]) }
+  return (snapshot) => {
+    const epochs = snapshot.partitions.reduce((sum, one) => sum + (one.replicas.length > 1 ? one.leaderEpoch : 0), 0)
+    if (epochs !== last.epochs) last = { epochs, read: readOnAnyHost(settings, snapshot) }
+    return last.read
+  }
+}
+
+async function readOnAnyHost(settings: HostSettings, { brokers, clusterId }: ClusterSnapshot): Promise<Elections> {
+  const deadline = performance.now() + PATIENCE_MS
+  for (const broker of brokers) {
+    // A shell of its own can be closed in the middle of a read, and holds up no step.
+    const hosts = new Hosts(settings, true)
+    const disks = hosts.disks(() => broker.host, clusterId)
+    const found = await answeredWithin(deadline - performance.now(), readOnHost(disks, broker))
+    hosts.close()
+    if (found !== null || performance.now() >= deadline) return found
+  }
+  return null
+}
+
+async function readOnHost(disks: Disks, { id }: Broker): Promise<Elections> {
+  const dir = (await disks.layoutOf(id)).config?.metadataDir
+  if (dir == null) return null
+  const folder = join(dir, METADATA_FOLDER)
+  const segments = (await disks.list(folder)).filter((name) => name.endsWith('.log'))
+  const found: UncleanElection[] = []
+  let room = SEARCHED_BYTES
+  for (const name of segments.sort().reverse()) {
+    if (room <= 0) break
+    const path = join(folder, name)
+    const bytes = await DiskFile.use(disks, path, async (file) => {
+      const skipped = file.size - room
+      const from = (skipped > 0 && (await fromLastEntry(disks, path, skipped, async ({ position }) => position))) || 0
+      return file.bytes(from, file.size - from)
+    })
+    room -= bytes.length
+    for (const batch of batchesIn(bytes)) {
+      for (const election of uncleanElectionsIn(batch)) found.push(election)
+      if (sharedSlices.due()) await sharedSlices.pause()
+    }
+  }
+  return segments.length === 0 ? null : found
+}
