@@ -331,10 +331,6 @@ async function refusedTopics(link: BrokerLink, names: readonly string[], timeout
   }
 }
 
-/** Partitions that each leader is asked for. Storage fails by the directory, so a sample finds it, at a fixed cost. */
-const SAMPLE = 256
-/** The sample is of runs of neighbours: Kafka fills directories in turn, and a fixed stride could meet only one. */
-const RUN = 16
 /** A leader answers from memory. One that takes longer must not hold up the snapshot. ms */
 const ANSWER_MS = 3_000
 /** A healthy broker gives these while a partition is created, moved or deleted; one without the log, for ever. */
@@ -344,7 +340,7 @@ const ROUNDS = { ms: 500, quiet: 6, progress: 3 }
 
 /**
  * The partitions whose leaders answer with an error, which the metadata does not show. Only brokers that have reported
- * their directories are asked: first for a sample, then for all that they lead if any of it is refused.
+ * their directories are asked.
  */
 async function readRefusals(
   session: ClusterSession,
@@ -369,10 +365,7 @@ async function readRefusals(
       return refused
     }
     try {
-      const sample = dirs.every(({ state }) => state === 'online') ? sampleOf(all) : all
-      const refused = await refusedOf(sample)
-      const first = refused.length > 0 && sample.length < all.length ? await refusedOf(all) : refused
-      return await lasting(first, async (asked) => refusedOf(await stillLed(session, view, asked)))
+      return await lasting(await refusedOf(all), async (asked) => refusedOf(await stillLed(session, view, asked)))
     } catch (error) {
       if (!(error instanceof TransportError)) throw error
       const text = `whether broker ${leader} serves the partitions that it leads is unknown: ${error.message}`
@@ -407,9 +400,4 @@ async function stillLed(session: ClusterSession, view: BrokerLink, refused: read
   const now = new PartitionMap<PartitionState>()
   for (const state of topics.flatMap(({ partitions }) => partitions)) now.set(state, state)
   return refused.filter((refusal) => now.get(refusal)?.leader === refusal.leader)
-}
-
-function sampleOf<T>(all: readonly T[]): readonly T[] {
-  const stride = Math.ceil(all.length / SAMPLE) * RUN
-  return all.filter((_, index) => index % stride < RUN)
 }

@@ -133,6 +133,11 @@ class ControllerReader implements Controllers {
       }
       problems.push(logProblem(error))
     }
+    if (replay !== null && this.#follower.lacksHistory) {
+      const text =
+        'the metadata log before its newest snapshot was not read, so earlier unclean elections and replaced disks are unknown'
+      problems.push(problem('unreadable', text))
+    }
     const clusterId = probe.clusterId ?? (replay === null ? null : expected)
     this.#clusterId = clusterId ?? this.#clusterId
     this.#hasMetOtherCluster &&= clusterId === null

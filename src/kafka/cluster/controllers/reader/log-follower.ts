@@ -36,11 +36,18 @@ interface Cursor {
   isSearched?: true
   /** The partitions that were not fully in sync in its snapshot: their history began earlier. */
   readonly degradedAtStart: Set<ReplayedPartition>
+  /** Those of them whose earlier history is in the log, but was too long or too slow to read. */
+  withUnreadHistory?: readonly ReplayedPartition[]
 }
 
 /** Keeps a replay at the high watermark of the metadata log. It holds one response at a time, never the log. */
 export class LogFollower {
   #cursor: Cursor | null = null
+
+  /** Whether a partition that is still not in sync has history in a part of the log that was not read. */
+  get lacksHistory(): boolean {
+    return this.#cursor?.withUnreadHistory?.some((partition) => !partition.isInSync) === true
+  }
 
   /**
    * Reads what was committed since the last call. One call at a time.
@@ -156,9 +163,12 @@ function* applyBatch(replay: MetadataReplay, batch: RecordBatch, isLog: boolean)
  * @returns null: nothing is gained, or the earlier log could not be read
  */
 async function withEarlierHistory(requests: LogSource, cursor: Cursor, logStart: number): Promise<Cursor | null> {
-  const isNeeded = [...cursor.degradedAtStart].some((partition) => !partition.isInSync)
+  const degraded = [...cursor.degradedAtStart].filter((partition) => !partition.isInSync)
   cursor.degradedAtStart.clear()
-  if (!isNeeded || logStart >= cursor.start || cursor.start - logStart > MAX_EARLIER_OFFSETS) return null
+  if (degraded.length === 0 || logStart >= cursor.start) return null
+  // If the earlier log can be read, its cursor replaces this one.
+  cursor.withUnreadHistory = degraded
+  if (cursor.start - logStart > MAX_EARLIER_OFFSETS) return null
   const until = performance.now() + EARLIER_LOG_MS
   try {
     // Offset 0 always redirects to the snapshot. It holds the first leader's control record, so nothing is missed.
