@@ -1,6 +1,5 @@
 import type { Alarm } from '../incident/detectors/alarm.js'
 import { isBlackout } from '../kafka/cluster/snapshot.js'
-import { staleBrokers } from '../kafka/cluster/snapshot.js'
 import { viewIsOld } from '../kafka/replication/reachability.js'
 import { count, counted } from '../lib/text/wording.js'
 import { clockText } from '../views/layout/amounts.js'
@@ -87,11 +86,13 @@ export function headerCounts(data: Pick<ConsoleData, 'watched' | 'noted' | 'outa
  */
 function unsure({ watched }: ConsoleData): string[] {
   const stale = (watched.snapshot?.problems ?? [])
-    .filter(({ code }) => code === 'hiddenTopics' || code === 'fromControllers')
+    .filter(
+      ({ code, broker }) =>
+        code === 'hiddenTopics' || code === 'fromControllers' || (code === 'staleView' && broker !== null),
+    )
     .map(({ text }) => text)
   const old = watched.snapshot === null ? null : viewIsOld(watched.snapshot)
-  const brokers = watched.snapshot === null ? [] : staleBrokers(watched.snapshot).map(({ text }) => text)
-  return [...lostText(watched), ...(old === null ? [] : [`${old}.`]), ...brokers, ...stale]
+  return [...lostText(watched), ...(old === null ? [] : [`${old}.`]), ...stale]
 }
 
 /** The connection is lost: since when, of when what is shown is, and why. */

@@ -1,6 +1,6 @@
-import { recentElectionsText } from '../assessment/recent-elections.js'
 import type { Assessment } from '../assessment/assessment.js'
 import { leftBrokersText } from '../assessment/left-brokers.js'
+import { recentElectionsText } from '../assessment/recent-elections.js'
 import type { Action, Step } from '../assessment/steps/step.js'
 import { partitionsText } from '../assessment/steps/text.js'
 import { reachabilityOf, unservedText } from '../kafka/replication/reachability.js'

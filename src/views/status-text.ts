@@ -1,5 +1,5 @@
-import { recentElectionsText } from '../assessment/recent-elections.js'
 import type { Assessment } from '../assessment/assessment.js'
+import { recentElectionsText } from '../assessment/recent-elections.js'
 import type { ClusterStatus } from '../assessment/status.js'
 import { replacedDisks, replacedDiskText } from '../incident/detectors/replaced-disks.js'
 import type { SeenFailure } from '../incident/directories.js'

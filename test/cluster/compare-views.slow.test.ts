@@ -13,7 +13,12 @@ async function lagging(isZookeeper: boolean, metadataDelayMs: number, replicas: 
     clusterId: 'SIMULATED-views',
     ...(isZookeeper && { personality: 'zookeeper' }),
     brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/m', '/a'], ...(id === 1 && { metadataDelayMs }) })),
-    topics: [{ name: 't', partitions: [{ partition: 0, assignment: replicas, leader: replicas[0], leaderEpoch: 1, isr: replicas, logs }] }],
+    topics: [
+      {
+        name: 't',
+        partitions: [{ partition: 0, assignment: replicas, leader: replicas[0], leaderEpoch: 1, isr: replicas, logs }],
+      },
+    ],
   })
   const through = (ids: readonly number[], ...words: string[]) =>
     runInProcess([...words, '--bootstrap-server', ids.map((id) => `127.0.0.1:${simulator.ports.get(id)}`).join()])
@@ -30,14 +35,17 @@ test.each([true, false])('each command sees past a broker that was dropped unawa
     through([1], 'kafka-unclean-recovery', '--all-offline-partitions', '--show-replica-info'),
   ])
   expect(recover.stdout).toMatch(/Reconnect broker 1/)
-  for (const { stdout, stderr } of others) expect([stdout, stderr]).toEqual([expect.stringContaining('t-0'), expect.stringMatching(NAMED)])
+  for (const { stdout, stderr } of others)
+    expect([stdout, stderr]).toEqual([expect.stringContaining('t-0'), expect.stringMatching(NAMED)])
 })
 
 test.each([true, false])('a live broker that misses a new leader is named (ZooKeeper: %s)', async (mode) => {
   const { simulator, through } = await lagging(mode, NEVER, [2, 3])
   await simulator.apply({ brokerFenced: 2 })
   await simulator.apply({ brokerUp: 2 })
-  for (const { exit, stderr } of await Promise.all([1, 3].map((id) => through([id], 'kafka-recovery', 'status', '--exit-code')))) {
+  for (const { exit, stderr } of await Promise.all(
+    [1, 3].map((id) => through([id], 'kafka-recovery', 'status', '--exit-code')),
+  )) {
     expect([exit, stderr.match(/Broker \d gives/g)]).toEqual([1, ['Broker 1 gives']])
   }
 })

@@ -2,7 +2,16 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { type Disk, REMEDIED, repeatSegment } from './faults.js'
-import { onHosts } from './on-hosts.js'
+import { OUTAGE, onHosts } from './on-hosts.js'
+
+/** No other replica can be elected, so each fault is remedied. */
+const UNREPLICATED = {
+  ...OUTAGE,
+  topics: OUTAGE.topics.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map((one) => ({ ...one, assignment: [1], logs: { 1: one.logs[1] } })),
+  })),
+}
 
 const faults =
   (...names: string[]) =>
@@ -25,11 +34,10 @@ test.each([
   ['a log whose place a stray took', strayBesideEmptyLog],
   ['a folder beside a change that needs no original', faults('lost+found', 'no partition.metadata')],
 ])('an undo changes nothing until it has the original of %s', async (_, make) => {
-  const { disk, run, dirs, remedyFolder } = await onHosts()
+  const { disk, run, dirs, remedyFolder } = await onHosts(UNREPLICATED)
   make(disk)
   const damaged = dirs()
-  await run('declare', '--broker', '1', '--disks', 'intact')
-  await run('recover', '--yes', '--accept', 'unprovenRemedy,deletedRecords')
+  await run('recover', '--yes', '--accept', 'unprovenRemedy')
   const remedied = dirs()
   renameSync(`${disk.b}.aside`, `${disk.b}.elsewhere`)
   await expect(run('undo-remedy', remedyFolder(), '--yes')).rejects.toThrow(/original .* is missing.*b\.aside/)

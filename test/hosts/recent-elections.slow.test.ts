@@ -15,7 +15,9 @@ async function healed() {
   const staged = await onHosts({ ...OUTAGE, topics })
   const { simulator } = staged.night
   for (const event of [{ brokerFenced: 2 }, { brokerUp: 1 }, { brokerUp: 2 }]) await simulator.apply(event)
-  await expect.poll(() => topics.map(({ name }) => simulator.inspect().partition(name, 0)?.isr.length), { timeout: 20_000 }).toEqual([2, 2])
+  await expect
+    .poll(() => topics.map(({ name }) => simulator.inspect().partition(name, 0)?.isr.length), { timeout: 20_000 })
+    .toEqual([2, 2])
   await simulator.writeMetadataLog(staged.disk.a)
   return { ...staged, controllers: ['--bootstrap-controller', simulator.bootstrapControllers!] }
 }
@@ -23,7 +25,11 @@ async function healed() {
 test.each(['hosts', 'controllers'] as const)('the %s show an unclean election for 12 hours', async (source) => {
   const staged = await healed()
   const run = (...words: string[]) => staged.night.run(...words, ...staged[source])
-  for (const words of [['status', '--exit-code'], ['status', '--all'], ['recover', '--yes']]) {
+  for (const words of [
+    ['status', '--exit-code'],
+    ['status', '--all'],
+    ['recover', '--yes'],
+  ]) {
     const { exit, stdout } = await run(...words)
     expect([exit, unwrapped(stdout)]).toEqual([0, expect.stringMatching(/unclean election .* of orders-0 at/)])
   }
@@ -38,5 +44,8 @@ test('elections that no host gives are unknown, and the cluster stays healthy', 
   const { disk, run } = await healed()
   rmSync(join(disk.a, '__cluster_metadata-0'), { recursive: true })
   const { exit, stdout } = await run('status', '--exit-code', '--json')
-  expect([exit, JSON.parse(stdout)]).toMatchObject([0, { recentUncleanElections: null, problems: [{ code: 'controllers' }] }])
+  expect([exit, JSON.parse(stdout)]).toMatchObject([
+    0,
+    { recentUncleanElections: null, problems: [{ code: 'controllers' }] },
+  ])
 })

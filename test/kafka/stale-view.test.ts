@@ -41,7 +41,8 @@ test('a controller of 3.9.2 that loses ZooKeeper and keeps running is named, and
   await kafka.createTopics([topic])
   await startLoad(kafka, [topic])
   const [first, second] = [`127.0.0.1:${one.port}`, `127.0.0.1:${two.port}`]
-  const status = (servers: string) => runInProcess(['kafka-recovery', 'status', '--exit-code', '--bootstrap-server', servers])
+  const status = (servers: string) =>
+    runInProcess(['kafka-recovery', 'status', '--exit-code', '--bootstrap-server', servers])
   expect(await status(first)).toMatchObject({ exit: 0, stderr: '' })
 
   disconnect()

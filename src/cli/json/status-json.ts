@@ -1,5 +1,5 @@
-import { recentUncleanElections } from '../../assessment/recent-elections.js'
 import type { Assessment } from '../../assessment/assessment.js'
+import { recentUncleanElections } from '../../assessment/recent-elections.js'
 import { statusOf } from '../../assessment/status.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { replacedDisks } from '../../incident/detectors/replaced-disks.js'

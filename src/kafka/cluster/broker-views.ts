@@ -1,5 +1,5 @@
-import { partitionName } from './snapshot.js'
 import type { MetadataRead } from './read-metadata.js'
+import { partitionName } from './snapshot.js'
 
 /** What one broker believes, as far as brokers are compared. */
 export interface BrokerView {

@@ -40,7 +40,8 @@ export async function compareViews(
   const lagging = running.filter(({ id }) => quorum.kind === 'read' && quorum.behind.has(id))
   // An outage is read often, and the quorum vouches for the views meanwhile.
   const isOutage = metadata.topics.some(({ partitions }) => partitions.some(({ leader }) => leader === null))
-  if (quorum.kind === 'read' && isOutage && lagging.length + session.views.stale.size === 0) return []
+  const hasDoubt = lagging.length + session.views.stale.size > 0 || running.some(({ state }) => state === 'fenced')
+  if (quorum.kind === 'read' && isOutage && !hasDoubt) return []
 
   const topics = comparedTopics(metadata)
   const read = () => readViews(session, ids, topics, quorum.kind === 'notOffered', ANSWER_MS.comparison)

@@ -48,7 +48,11 @@ export async function readSnapshot(session: ClusterSession, options: SnapshotOpt
 }
 
 /** `mayRepeat`: if the source's own view turns out to be stale, the cluster is read again from another broker. */
-async function readFromSource(session: ClusterSession, options: SnapshotOptions, mayRepeat: boolean): Promise<ClusterSnapshot> {
+async function readFromSource(
+  session: ClusterSession,
+  options: SnapshotOptions,
+  mayRepeat: boolean,
+): Promise<ClusterSnapshot> {
   const problems: ReadProblem[] = []
   const [metadata, listed] = await Promise.all([session.metadata(null), listedBrokers(session)])
   // Known by now: metadata asked for it, and again through another broker if the first one fell silent.

@@ -145,6 +145,7 @@ export interface ReadProblem {
     | 'permission'
     | 'hiddenTopics'
     | 'noQuorum'
+    // With a broker, only that broker's view is stale, and the snapshot is from another.
     | 'staleView'
     | 'wrongBroker'
     | 'mixedClusters'
@@ -156,11 +157,6 @@ export interface ReadProblem {
   readonly broker: number | null
   /** One line: what, where, what to do. */
   readonly text: string
-}
-
-/** The problems of brokers whose own view is stale. The snapshot itself is from another broker. */
-export function staleBrokers({ problems }: Pick<ClusterSnapshot, 'problems'>): ReadProblem[] {
-  return problems.filter(({ code, broker }) => code === 'staleView' && broker !== null)
 }
 
 /** The problems that a list of the brokers shows already. */

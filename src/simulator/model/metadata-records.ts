@@ -96,7 +96,8 @@ export function partitionChange(of: SimulatedPartition, before: Placed, after: P
     key: 'isr' | 'replicas' | 'removing' | 'adding' | 'elr' | 'lastKnownElr',
   ): readonly number[] | null => (sameList(was[key], now[key]) ? null : now[key])
   // A replica that a reassignment adds may join the ISR and take over from a live leader in one change.
-  const isUnclean = now.leader >= 0 && ![...was.isr, ...was.elr, ...(was.leader < 0 ? [] : was.adding)].includes(now.leader)
+  const isUnclean =
+    now.leader >= 0 && ![...was.isr, ...was.elr, ...(was.leader < 0 ? [] : was.adding)].includes(now.leader)
   return metadataRecord('PartitionChange', {
     ...(isUnclean && { leaderRecoveryState: 1 }),
     partitionId: of.index,

@@ -1,5 +1,6 @@
 import { inspect } from 'node:util'
 import { describe, expect, test } from 'vitest'
+import { isUnelectableUntilCaughtUp } from '../../../src/incident/detectors/replaced-disks.js'
 import type { ReplicaHistory } from '../../../src/kafka/cluster/controllers/facts.js'
 import type { MetadataImage } from '../../../src/kafka/cluster/controllers/replay/image.js'
 import {
@@ -196,4 +197,15 @@ test('an unknown version or type is refused, unless the type is one that is skip
   expect(framed(1, 99, 0)).toThrow(UnknownRecordError)
   expect(framed(2, 5, 2)).toThrow(UnknownRecordError)
   expect(framed(1, 11, 9)()).toBeNull()
+})
+
+test.each([
+  ['false', true],
+  ['true', false],
+  [null, false],
+])('with unclean election set to %s, whether an emptied follower has to catch up first is %s', (value, expected) => {
+  const log = [config('unclean.leader.election.enable', value), change({ leader: 2, isr: [2] }), start([C, B])]
+  const { partitions, history, topicConfigs } = imageAfter(log)
+  const controllers = { uncleanLeaderElection: null, history }
+  expect(isUnelectableUntilCaughtUp(1, partitions[0]!, { controllers, topicConfigs })).toBe(expected)
 })

@@ -16,14 +16,26 @@ test("the cluster's dynamic default is read in a blackout, and its unclean elect
     vi.unstubAllEnvs()
     await kafka.dispose()
   })
-  const hosts = ['--host-prefix', 'env', '--server-properties', join(kafka.folder, 'broker{broker}', 'server.properties')]
+  const hosts = [
+    '--host-prefix',
+    'env',
+    '--server-properties',
+    join(kafka.folder, 'broker{broker}', 'server.properties'),
+  ]
   const properties = readFileSync(join(kafka.folder, 'broker1', 'server.properties'), 'utf8')
   const voters = /^controller\.quorum\.voters=(.*)/m.exec(properties)![1]!.replace(/\d+@/g, '')
   const sources = [hosts, ['--bootstrap-controller', voters]]
   let runs = 0
   const status = (...args: string[]) => {
     vi.stubEnv('KAFKA_RECOVERY_HOME', join(kafka.folder, `home-${runs++}`))
-    return runInProcess(['kafka-recovery', 'status', '--exit-code', '--bootstrap-server', kafka.bootstrapServers, ...args])
+    return runInProcess([
+      'kafka-recovery',
+      'status',
+      '--exit-code',
+      '--bootstrap-server',
+      kafka.bootstrapServers,
+      ...args,
+    ])
   }
   const json = async (source: string[]) => JSON.parse((await status('--json', ...source)).stdout)
   const configs = [{ name: UNCLEAN_SETTING, configOperation: 0, value: 'true' }]

@@ -1,5 +1,5 @@
-import { recentElectionsText } from '../../../../assessment/recent-elections.js'
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
+import { recentElectionsText } from '../../../../assessment/recent-elections.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'

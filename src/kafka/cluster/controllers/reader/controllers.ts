@@ -147,7 +147,16 @@ class ControllerReader implements Controllers {
     const image = replay === null ? null : await runInSlices(replay.image(unclean), sharedSlices)
     const facts = { uncleanLeaderElection: unclean, history: image?.history ?? null }
     const active = probe.isActive ? probe.controller.id : null
-    return { clusterId, active, quorum, authorizedOperations: probe.authorizedOperations, image, facts, ...(replay && { uncleanElections: [...replay.uncleanElections] }), problems }
+    return {
+      clusterId,
+      active,
+      quorum,
+      authorizedOperations: probe.authorizedOperations,
+      image,
+      facts,
+      ...(replay && { uncleanElections: [...replay.uncleanElections] }),
+      problems,
+    }
   }
 
   async #catchUp({ controller }: Probe, clusterId: string | null): Promise<MetadataReplay> {

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest'
+import { checkScenario } from '../../../src/simulator/scenario.js'
+import { logOn } from '../../hosts/on-hosts.js'
+import { DrawnConsole, dataOf } from './shown-scenario.js'
+
+/** The first screen after broker 2, the only replica in sync, was fenced and has returned. */
+async function screenWith(metadataDelayMs: number, unclean: string): Promise<string> {
+  const logs = { 1: logOn('/a', 5), 2: logOn('/a', 9) }
+  const partitions = [{ partition: 0, assignment: [2, 1], leader: 2, leaderEpoch: 1, isr: [2], logs }]
+  const scenario = {
+    clusterId: 'SIMULATED-healthy',
+    bootstrapController: true,
+    brokers: [
+      { id: 1, logDirs: ['/a'], state: 'down' },
+      { id: 2, logDirs: ['/a'] },
+      { id: 3, logDirs: ['/a'], metadataDelayMs },
+    ],
+    topics: [{ name: 't', config: { 'unclean.leader.election.enable': unclean }, partitions }],
+  }
+  const data = await dataOf(checkScenario(scenario, 'test'), [{ brokerFenced: 2 }, { brokerUp: 1 }, { brokerUp: 2 }])
+  return new DrawnConsole(data, { columns: 120, rows: 40 }).show('recovery').text
+}
+
+test('a broker with stale metadata is named', async () => {
+  const text = await screenWith(600_000, 'false')
+  expect(text).toContain('Broker 3 gives its clients stale metadata')
+  expect(text).not.toContain('Nothing to recover')
+})
+
+test('a recent unclean election has one line, and needs no recovery', async () => {
+  expect(await screenWith(0, 'true')).toMatch(/Nothing to recover.*An unclean election may have cost records of t-0/s)
+})
