@@ -2,16 +2,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { type Disk, REMEDIED, repeatSegment } from './faults.js'
-import { OUTAGE, onHosts } from './on-hosts.js'
-
-/** No other replica can be elected, so each fault is remedied. */
-const UNREPLICATED = {
-  ...OUTAGE,
-  topics: OUTAGE.topics.map(({ name, partitions }) => ({
-    name,
-    partitions: partitions.map((one) => ({ ...one, assignment: [1], logs: { 1: one.logs[1] } })),
-  })),
-}
+import { onHosts } from './on-hosts.js'
 
 const faults =
   (...names: string[]) =>
@@ -23,7 +14,9 @@ function strayBesideEmptyLog(disk: Disk): void {
   const topicId = readFileSync(join(disk.b, disk.log, 'partition.metadata'))
   faults('a stray')(disk)
   mkdirSync(join(disk.b, disk.log))
-  writeFileSync(join(disk.b, disk.log, `${'0'.repeat(20)}.log`), '')
+  for (const kind of ['replication', 'recovery-point']) {
+    writeFileSync(join(disk.b, `${kind}-offset-checkpoint`), '0\n0\n')
+  }
   writeFileSync(join(disk.b, disk.log, 'partition.metadata'), topicId)
 }
 
@@ -34,7 +27,7 @@ test.each([
   ['a log whose place a stray took', strayBesideEmptyLog],
   ['a folder beside a change that needs no original', faults('lost+found', 'no partition.metadata')],
 ])('an undo changes nothing until it has the original of %s', async (_, make) => {
-  const { disk, run, dirs, remedyFolder } = await onHosts(UNREPLICATED)
+  const { disk, run, dirs, remedyFolder } = await onHosts()
   make(disk)
   const damaged = dirs()
   await run('recover', '--yes', '--accept', 'unprovenRemedy')
