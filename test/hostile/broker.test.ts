@@ -92,6 +92,13 @@ test('pages that go back and forth end at the first that does not go on', async 
   expect(pages()).toBeLessThan(5)
 })
 
+test('more pages than the limit are an error, and not a shorter answer', async () => {
+  const { broker } = await endlessPages((page) => ({ topicName: 't', partitionIndex: page }), 0)
+  const cluster = await connectCluster(session(broker.port, 60_000))
+  onTestFinished(() => cluster.close())
+  await expect(cluster.readPartitions([{ topic: 't', partition: 0 }])).rejects.toThrow('more than 1000 pages')
+})
+
 test('pages that always go on, each just in time, do not outlast the deadline of the whole', async () => {
   const { broker } = await endlessPages((page) => ({ topicName: 't', partitionIndex: page }), 250)
   const cluster = await connectCluster(session(broker.port, 500))

@@ -72,7 +72,8 @@ async function describeTopicPartitions(
   const names = [...topics].sort().map((name) => ({ name }))
   const endsAt = performance.now() + DEADLINES_IN_ALL * timeoutMs
   let cursor: Cursor | null = null
-  for (let page = 0; page < MAX_PAGES; page++) {
+  for (let page = 0; ; page++) {
+    if (page === MAX_PAGES) throw new TransportError('malformed', `the answer has more than ${MAX_PAGES} pages`, true)
     const body: ResponseOf<typeof DescribeTopicPartitions> = (
       await link.request(
         DescribeTopicPartitions,
