@@ -1,0 +1,106 @@
+import { expect, test } from 'vitest'
+import { runs } from '../runs.js'
+import { compareCosts } from './cost.js'
+import { type Incident, incidentOf } from './incident.js'
+import { type Caps, cappedRobot } from './low-caps.js'
+import { selectedSeeds } from './survey.js'
+import { incidentOfCase, kill, LAGGING, replace, start, stop, write } from './written-incident.js'
+
+// A cap does not change the result of a recovery, or the run says that it was reached (docs/contributing/caps.md).
+
+const { robot, withCaps } = await cappedRobot()
+
+async function recovered(incident: Incident, caps: Caps = {}) {
+  const reasons = new Set<string>()
+  const outcome = await withCaps(caps, () =>
+    robot.runRobot(incident, (world, beforeRequest, readsControllers) =>
+      robot.modelProgram(world, beforeRequest, readsControllers, ({ steps }) => {
+        for (const { reason } of steps) reasons.add(reason)
+      }),
+    ),
+  )
+  return { ...outcome, kinds: outcome.failures.map(({ kind }) => kind), said: [...reasons].join('\n') }
+}
+
+/** The killed last leader has lost 8 of the 10 committed records that broker 2 holds. */
+const TORN = incidentOfCase({
+  partitions: [[1, 2]],
+  history: [write(10), stop(2), kill(1), { loseTail: { broker: 1, topic: 't', partition: 0, records: 8 } }, start(2)],
+})
+const EMPTIED = {
+  ...incidentOfCase({ partitions: [[1, 2, 3]], history: [...LAGGING, replace(1), start(1), write(4)] }),
+  hasProducers: true,
+}
+
+const incidents = [TORN, EMPTIED]
+for (const seed of selectedSeeds(runs(24))) incidents.push(await incidentOf(seed))
+const usual = new Map<Incident, Awaited<ReturnType<typeof recovered>>>()
+for (const incident of incidents) usual.set(incident, await recovered(incident))
+
+test('the caps on memory and on work at once change nothing', async () => {
+  const caps = {
+    'update NAMED_IN_TIMELINE': 0,
+    'partition MAX_KEY_OFFSETS': 0,
+    'world PARTITIONS_BETWEEN_YIELDS': 1,
+    'observe-partitions STRIDE': 1,
+    'detect STRIDE': 1,
+    'shared-parts MOST': 1,
+    'replica-log SHARED_EPOCHS': 0,
+    'measure MEASURED_AT_ONCE': 1,
+    'look HOSTS_AT_ONCE': 1,
+  }
+  for (const [incident, { steps, cost, kinds }] of usual) {
+    const low = await recovered(incident, caps)
+    expect.soft(low, `ROBOT_SEED=${incident.seed}\n${low.story}`).toMatchObject({ steps, cost, kinds })
+  }
+})
+
+interface Lowered {
+  readonly caps: Caps
+  /** What a step says if the recovery is worse for it. Absent: it is never worse. */
+  readonly says?: string
+  /** The failures that this sentence announces. A loss that the summary hides is never among them. */
+  readonly announces?: RegExp
+}
+
+const LOWERED: Record<string, Lowered> = {
+  'bytes of the precaution': {
+    caps: { 'precaution PRECAUTION_BYTES': 1 },
+    says: 'older records stay unsaved',
+    announces: /^(cut unsaved by|left unsaved during a question|left unreadable)/,
+  },
+  'offsets of the precaution': { caps: { 'precaution PRECAUTION_OFFSETS': 1 } },
+  'saves of an emptied leader': { caps: { 'findings MAX_SAVES_OF_EMPTIED_LEADER': 1 } },
+  'orders of starts': {
+    caps: { 'path MAX_BROKERS_TO_PERMUTE': 1, 'path MAX_PASSES': 1 },
+    says: 'every order of starts',
+  },
+  'steps of a forecast': { caps: { 'advise STEPS_PER_BROKER': 0, 'advise OTHER_STEPS': 1 }, says: 'reached its limit' },
+  'bytes of an inspection': { caps: { 'inspect-dirs EXTRA_BYTES': 0 } },
+  'readings and elections': { caps: { 'read-logs MAX_READS': 1, 'election ELECTION_ATTEMPTS': 1 } },
+  waits: { caps: { 'rules MAX_WAIT_FOR_SILENT_BROKER_MS': 1, 'observe-brokers ASKED_FOR_MS': 1 } },
+}
+
+test.each(Object.entries(LOWERED))('a low cap on the %s does no silent harm', async (_, { caps, says, announces }) => {
+  for (const [incident, before] of usual) {
+    const low = await recovered(incident, caps)
+    const isSaid = says !== undefined && low.said.includes(says)
+    const fresh = low.kinds.filter((kind) => !before.kinds.includes(kind) && !(isSaid && announces?.test(kind)))
+    // Mishaps strike at a step's number, so two recoveries with other steps do not meet the same ones.
+    const isDearer = !isSaid && incident.mishaps.length === 0 && compareCosts(low.cost, before.cost) > 0
+    if (fresh.length > 0 || isDearer)
+      expect
+        .soft([...fresh, ...(isDearer ? ['dearer'] : [])].join(), `ROBOT_SEED=${incident.seed}\n${low.story}`)
+        .toBe('')
+  }
+})
+
+test('records beyond the precaution are announced before the start, and counted after it', async () => {
+  expect(usual.get(TORN)).toMatchObject({ kinds: [], said: expect.not.stringContaining('stay unsaved') })
+  const { story } = await recovered(TORN, { 'precaution PRECAUTION_BYTES': 1 })
+  expect(story).toMatch(/stay unsaved.*Start broker 1.*totals .*"cut":8,"saved":1/s)
+})
+
+test('a cap that has been renamed fails the test', async () => {
+  await expect(recovered(TORN, { 'path NO_SUCH_CAP': 1 })).rejects.toThrow('NO_SUCH_CAP')
+})
