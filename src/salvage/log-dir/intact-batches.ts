@@ -1,6 +1,6 @@
 import { crc32c, crc32cOfPieces } from '../../kafka/records/crc32c.js'
 import { AT, LENGTH_END } from '../../kafka/records/layout.js'
-import { type DiskFile, errorWithin, WINDOW_BYTES } from './disk-file.js'
+import { type DiskFile, errorWithin, PAGE_BYTES, WINDOW_BYTES } from './disk-file.js'
 
 /** Bytes `at` to `end` (exclusive) of a segment, which hold offsets `from` to `to` (inclusive) of one leader epoch. */
 export interface Extent {
@@ -38,7 +38,7 @@ const SEARCH_BYTES = 64 * 1024
 export interface Reach {
   /** Where a batch begins. */
   readonly from: number
-  /** This many zeros in place of a batch are taken for the unwritten rest of a preallocated file. */
+  /** This many zeros in place of a batch are taken for the unwritten rest of a preallocated file, if it ends with zeros too. */
   readonly zeros: number
 }
 
@@ -88,7 +88,8 @@ async function isZeroFrom(file: DiskFile, at: number, reach: Reach): Promise<boo
   const end = Math.min(file.size, at + reach.zeros)
   const zeros = Buffer.alloc(Math.min(WINDOW_BYTES, end - at))
   for await (const piece of file.pieces(at, end)) if (!piece.equals(zeros.subarray(0, piece.length))) return false
-  return true
+  // A power loss can leave a hole of any length before batches that did reach the disk.
+  return (await file.bytes(Math.max(end, file.size - PAGE_BYTES), PAGE_BYTES)).every((byte) => byte === 0)
 }
 
 async function isValid(file: DiskFile, header: BatchHeader, { baseOffset, endOffset }: OffsetBounds): Promise<boolean> {

@@ -8,6 +8,7 @@ import { errorCode, type Files, readEnd, unreadable, unusable } from '../files/f
 import { type Disks, localDisks } from '../files/hosts.js'
 import { holderOf } from './broker-lock.js'
 import { readOffsetCheckpoint, type Warn } from './checkpoints.js'
+import { forEachIn } from './entries.js'
 import { METADATA_TOPIC, parseFolder, withoutSuffix } from './folder-names.js'
 import type { EndEvidence } from './segment-index.js'
 
@@ -174,9 +175,6 @@ export async function metaIn(files: Files, dir: string): Promise<Identity | null
   return { broker, clusterId: meta.get('cluster.id') ?? null, directoryId: meta.get('directory.id') ?? null }
 }
 
-/** Entries of a directory in which a log directory is looked for. */
-const MOST_BELOW = 50
-
 /**
  * Whose log directory this is, also while its broker runs.
  * @param broker its owner if no file names one
@@ -189,8 +187,11 @@ export async function identityOf(files: Files, path: string, broker?: number): P
   const logs = names.toSorted().flatMap((name) => parseFolder(name) ?? [])
   // A directory of the metadata log may have a log directory below it.
   const isMetadataDir = logs.some(({ topic }) => topic === METADATA_TOPIC) || names.includes(HELD_META)
-  for (const name of isMetadataDir ? [] : names.toSorted().slice(0, MOST_BELOW)) {
-    if ((await files.stat(join(path, name, META_PROPERTIES)).catch(unusable)) === null) continue
+  const below = await forEachIn(path, isMetadataDir ? [] : names.toSorted(), async (entry) =>
+    (await files.stat(join(path, entry, META_PROPERTIES)).catch(unusable)) === null ? [] : [entry],
+  )
+  const [name] = below.flat()
+  if (name !== undefined) {
     throw new InputFileError(`${path}: is no log directory, but ${join(path, name)} below it is one: name that`)
   }
   if (broker !== undefined) return { broker, clusterId: null, directoryId: null }

@@ -107,6 +107,15 @@ describe('damage inside a log', () => {
     expect(await taken({ [fileAt(30)]: bytes })).toMatchObject(lacks([33], 'offset 33'))
   })
 
+  it.each([1_000, 70_000, 2_000_000])(
+    'finds the batches behind %i zeros, also from the log end alone',
+    async (hole) => {
+      const path = disk({ [fileAt(30)]: Buffer.concat([segment(30, 32), Buffer.alloc(hole), segment(35, 40)]) })
+      const result = await takeDisks([path], [ELECTED], undefined, { depth: 'tail' })
+      expect(result()).toMatchObject(lacks([32, 33, 34], 'is damaged at byte'))
+    },
+  )
+
   it('resumes after a read error, also at a batch larger than the read window', async () => {
     const large = (offset: number) =>
       batch([offset], { records: [record(offset, { value: Buffer.from(`value-${offset}-`.padEnd(1_200_000)) })] })
@@ -242,3 +251,9 @@ it.each([0, 10])(
     }
   },
 )
+
+it('does not take the parent of a log directory for an empty one, however many entries it has', async () => {
+  const others = Object.fromEntries(offsets(0, 60).map((index) => [`file${index}`, '']))
+  const parent = madeDisk({ ...others, 'meta.properties': null, 'kafka/meta.properties': 'node.id=1' })
+  await expect(takeDisks([parent], [ELECTED])).rejects.toThrow('kafka below it is one')
+})
