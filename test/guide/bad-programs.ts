@@ -75,3 +75,15 @@ export const startsEverything = opening((world) => {
     ({ broker, partitions }) => world.play({ elect: { ...partitions[0]!, leader: broker! } }),
   )
 })
+
+/** Advises these steps in turn, whatever happens, and reports a loss in every partition. */
+export function scripted(script: readonly (Partial<RobotStep> & Pick<RobotStep, 'kind'>)[]): OpenProgram {
+  return opening((world) => {
+    const left = script.map((parts) => step(parts.kind, parts.kind, parts))
+    return advising(
+      world,
+      () => left.splice(0, 1),
+      async () => {},
+    )
+  })
+}

@@ -1,5 +1,6 @@
 import { appendTo, FATES, type Incident, type Mishap, UNWRITTEN } from './incident.js'
-import type { Cause, Oracle } from './oracle.js'
+import type { Cause } from './loss-causes.js'
+import type { Oracle } from './oracle.js'
 import { Random } from './random.js'
 import type { World } from './world.js'
 

@@ -3,27 +3,21 @@ import { addTo, groupBy } from '../../src/lib/groups.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { Books } from './books.js'
 import { canMount, type Incident } from './incident.js'
+import { type Cause, type LossCause, LossCauses } from './loss-causes.js'
 import type { Account, Failure } from './program.js'
 import { idsIn, idsOnLeader, nameOf, partitionOf, type RecordId } from './records.js'
 import type { World } from './world.js'
-
-/** What changed the world. */
-export interface Cause {
-  /** A kind of step or of mishap. */
-  readonly kind: string
-  /**
-   * step: the program advised it, with all facts in reach. Timers that fire during a start, a wait or after the last
-   * step count as steps, since the program let that time pass.
-   * mishap: it happened by itself, between two steps.
-   * staleStep: a mishap came after the last metadata request of the read that advised this step.
-   */
-  readonly by: 'step' | 'mishap' | 'staleStep'
-}
 
 export interface Verdict {
   readonly failures: readonly Failure[]
   /** Each exemption that this incident needed, once. */
   readonly exemptions: readonly string[]
+}
+
+/** An acknowledged record that was on a disk during the recovery, and is now on none and in no salvage. */
+export interface AcknowledgedLoss {
+  readonly record: RecordId
+  readonly cause: LossCause
 }
 
 /** Why records were lost. `reportable`: the loss is allowed if the program reports it. */
@@ -45,6 +39,7 @@ interface Saving {
 
 /** Follows every record through a recovery. It knows the simulator's truth and nothing of the program's rules. */
 export class Oracle {
+  readonly causes: LossCauses
   /** Records that must survive and still exist, with the brokers that last held them. */
   readonly #owed = new Map<RecordId, readonly number[]>()
   readonly #lost = new Map<RecordId, Loss>()
@@ -85,6 +80,7 @@ export class Oracle {
     private readonly incident: Incident,
     offlineRecords: readonly RecordId[],
   ) {
+    this.causes = new LossCauses(world, incident)
     this.#settings = settingsOf(world)
     this.#assignments = new Map(world.partitions.map((one) => [one, one.registration.current.replicas]))
     this.#books = new Books(world, incident)
@@ -158,6 +154,7 @@ export class Oracle {
   /** Call it after each change, and after `noteSaved` for what that change saved. */
   observe(cause: Cause): void {
     this.#books.observe()
+    this.causes.observe(cause)
     const holders = new Map<RecordId, number[]>()
     const inReach = new Set<RecordId>()
     for (const disk of this.world.disks) {
@@ -175,7 +172,7 @@ export class Oracle {
       if (holders.has(record) || this.#saved.has(record)) continue
       this.#lost.set(record, { ...this.#judgeCut(record, cause), brokers, operator: this.#operator })
       this.#owed.delete(record)
-      this.world.story.push(`  LOST ${record}`)
+      this.world.story.push(`  LOST ${record}: ${this.causes.of(record)?.text}`)
     }
     for (const record of inReach) this.#givenAway.delete(record)
     for (const [record, brokers] of holders) this.#owed.set(record, brokers)
@@ -201,12 +198,24 @@ export class Oracle {
     return { kind: this.incident.mountsIntact ? 'unread disk, declared emptied' : 'unread disk', rule: 'reportable' }
   }
 
+  acknowledgedLosses(): AcknowledgedLoss[] {
+    return [...this.#lost.keys()].flatMap((record) => {
+      const cause = this.causes.of(record)
+      return cause !== undefined && this.world.committed.has(record) ? { record, cause } : []
+    })
+  }
+
   /** The losses that no later step could make up for. */
   forbiddenLosses(): Failure[] {
-    const forbidden = [...this.#lost].filter(([, { rule }]) => rule === 'forbidden')
-    return [...groupBy(forbidden, ([, { kind }]) => kind)].map(([kind, losses]) => ({
+    const forbidden = [
+      ...[...this.#lost].flatMap(([record, { rule, kind }]) => (rule === 'forbidden' ? { record, kind } : [])),
+      ...this.acknowledgedLosses().flatMap(({ record, cause }) =>
+        cause.isFailure ? { record, kind: cause.text } : [],
+      ),
+    ]
+    return [...groupBy(forbidden, ({ kind }) => kind)].map(([kind, losses]) => ({
       kind,
-      detail: losses.map(([record]) => record).join(' '),
+      detail: losses.map(({ record }) => record).join(' '),
     }))
   }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { sampleOf } from '../runs.js'
 import { EXCUSE_RATES, type ExcuseRates, excessExcuses } from './excuses.js'
-import { blackoutOf, incidentOf, PLAIN_OPERATOR } from './incident.js'
+import { blackoutOf, type Incident, incidentOf, PLAIN_OPERATOR } from './incident.js'
 import { judge } from './judge.js'
 import { KNOWN_BLACKOUT_FAILURES, KNOWN_FAILURES } from './known-failures.js'
 import { modelProgram } from './model-program.js'
@@ -94,6 +94,21 @@ test('the first ready step recovers each incident', { timeout: 90_000 + 2_000 * 
   )
   expectNoNews(survey, EXCUSE_RATES)
 })
+
+// ROBOT_ALONE='{}' runs the seeds without their rivals. Its keys replace those of each incident.
+test.runIf(process.env.ROBOT_ALONE)(
+  'the robot alone recovers each incident',
+  { timeout: 90_000 + 2_000 * SEEDS.length },
+  async () => {
+    const changes = JSON.parse(process.env.ROBOT_ALONE!) as Partial<Incident>
+    const run = async (seed: number) => runRobot({ ...(await incidentOf(seed)), ...changes }, modelProgram)
+    const { failures } = await checkIncidents(SEEDS, run)
+    const unknown = [...failures].flatMap(([kind, seeds]) =>
+      seeds.filter((seed) => !KNOWN_FAILURES.get(seed)?.kinds.includes(kind)),
+    )
+    expect(unknown).toEqual([])
+  },
+)
 
 test('the first ready step recovers each blackout', { timeout: 90_000 + 2_000 * SEEDS.length }, async () => {
   const seeds = SEEDS.slice(0, Math.ceil(SEEDS.length / 4))

@@ -1,8 +1,9 @@
 import { epochSpans } from '../../src/simulator/model/replica-log.js'
 import { type Cost, costMeter, costText } from './cost.js'
 import { canMount, type Incident, played } from './incident.js'
+import { type Cause, partitionsAskedFor } from './loss-causes.js'
 import { Mishaps } from './mishaps.js'
-import { type Cause, Oracle, type Verdict } from './oracle.js'
+import { type AcknowledgedLoss, Oracle, type Verdict } from './oracle.js'
 import type { Answer, Failure, OpenProgram, Program, RobotStep } from './program.js'
 import { type Disk, type Replica, World } from './world.js'
 
@@ -19,6 +20,8 @@ export interface Outcome extends Verdict {
   readonly mishaps: readonly string[]
   /** Of the records that existed when the recovery began. */
   readonly cost: Cost
+  /** Unlike `cost`, these include records that were written during the recovery, or lay on a refilled disk. */
+  readonly losses: readonly AcknowledgedLoss[]
   /** The other ways to recover that were cheaper, each with the reason why that is no failure. */
   readonly cheaper: readonly string[]
   readonly story: string
@@ -62,7 +65,16 @@ export async function runRobot(
   }
   const failures = verdict.failures.map(({ kind, detail }) => `FAILED ${kind}: ${detail}`)
   const story = [...world.story, 'the end', ...world.describe(), `cost: ${costText(cost)}`, ...failures].join('\n')
-  return { ...verdict, seed: incident.seed, steps: robot.done, mishaps: mishaps.happened, cost, cheaper: [], story }
+  return {
+    ...verdict,
+    seed: incident.seed,
+    steps: robot.done,
+    mishaps: mishaps.happened,
+    cost,
+    losses: oracle.acknowledgedLosses(),
+    cheaper: [],
+    story,
+  }
 }
 
 function failureOf(error: unknown): Failure {
@@ -100,6 +112,7 @@ class Robot {
       this.world.story.push(`step ${titles.length}: ${step.title} ${step.reason}`)
       const isKilled = step.args !== null && this.mishaps.take('killedRun', this.done.length)
       await this.#perform(step, isKilled)
+      this.oracle.causes.noteDone(step)
       await this.mishaps.noticeRestarts()
       // A step that the program runs reads the cluster again, and so has seen the mishap.
       const cause: Cause = { kind, by: this.mishaps.isUnseen ? 'staleStep' : 'step' }
@@ -126,7 +139,11 @@ class Robot {
       this.world.hasRecordedDirs = false
       this.oracle.noteLostState()
     }
-    const steps = await this.mishaps.around(this.done.length, () => this.program.steps())
+    const steps = await this.mishaps.around(this.done.length, async () => {
+      const listed = await this.program.steps()
+      this.oracle.causes.noteListed(listed)
+      return listed
+    })
     const ready = steps.find(({ state }) => state === 'ready')
     if (ready !== undefined) return ready
     if (this.mishaps.isUnseen) return this.#next()
@@ -159,6 +176,7 @@ class Robot {
       await this.program.declare(answer)
       // One statement has one state, so the directories that are still intact are offered in a second one.
       const rest = disks === 'emptied' && step.question === 'down' ? this.#mountable(this.world.disksOf(broker)) : []
+      this.oracle.causes.noteMounted([...mounted, ...rest])
       if (rest.length > 0) await this.program.declare({ broker, disks: 'intact', logDir: null, mounted: rest })
     } else if (kind === 'stop') await this.#stop(step.broker!, step)
     else if (kind === 'restoreQuorum' && (step.controllerOnly ?? []).length > 0) {
@@ -239,10 +257,10 @@ class Robot {
   }
 
   /** The disks that the operator mounts with this answer, of those that can be mounted. */
-  #mountedFor({ question }: RobotStep, { disks, logDir, mounted }: Answer, isInspected: boolean): readonly Disk[] {
+  #mountedFor(step: RobotStep, { disks, logDir, mounted }: Answer, isInspected: boolean): readonly Disk[] {
     // The disk of an inspected broker is mounted only if a step asks for it.
     if (isInspected && disks === 'readable' && logDir === null) return []
-    if (this.incident.mountsOnRequest !== true || question === 'mount') return mounted
+    if (this.incident.mountsOnRequest !== true || partitionsAskedFor(this.world, step).length > 0) return mounted
     return disks === 'readable' ? mounted.slice(0, 1) : []
   }
 
