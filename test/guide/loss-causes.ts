@@ -24,6 +24,8 @@ export interface LossCause {
   readonly isFailure: boolean
 }
 
+export const GIVEN_UP: LossCause = { text: 'given up by name', isFailure: false }
+
 /** What the steps have done about a disk since its broker last served it. The sets hold names of partitions. */
 interface Dealings {
   readonly asked: Set<string>
@@ -43,7 +45,7 @@ interface Sight {
 
 /** The partitions for which a step asks where a disk can be read. A question for a path that names none is about all. */
 export function partitionsAskedFor(world: World, step: RobotStep): string[] {
-  const { question, partitions, unread = [] } = step as RobotStep & { unread?: RobotStep['partitions'] }
+  const { question, partitions, unread = [] } = step
   if (step.kind !== 'declare') return []
   if (question !== 'mount') return unread.map(partitionName)
   return partitions.length === 0 ? world.partitions.map(nameOf) : [...partitions, ...unread].map(partitionName)
@@ -122,7 +124,7 @@ export class LossCauses {
       return allowed(this.world.isLive(disk) ? `on a running broker, ${cut}` : 'destroyed while its broker ran')
     }
     const { asked, givenUp, hasPath } = this.#dealingsOf(disk)
-    if (givenUp.has(partition)) return allowed('given up by name')
+    if (givenUp.has(partition)) return GIVEN_UP
     const isDeclined = asked.has(partition) && !before.isMountable
     if (by === 'step' && givenUp.size > 0 && (!isDeclined || before.isInspected))
       return failure('given up with another partition')

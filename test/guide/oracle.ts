@@ -3,7 +3,7 @@ import { addTo, groupBy } from '../../src/lib/groups.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { Books } from './books.js'
 import { canMount, type Incident } from './incident.js'
-import { type Cause, type LossCause, LossCauses } from './loss-causes.js'
+import { type Cause, GIVEN_UP, type LossCause, LossCauses } from './loss-causes.js'
 import type { Account, Failure } from './program.js'
 import { idsIn, idsOnLeader, nameOf, partitionOf, type RecordId } from './records.js'
 import type { World } from './world.js'
@@ -247,6 +247,12 @@ export class Oracle {
         else if (hadMishaps) exemptions.add(`${kind}, reported, among mishaps`)
       } else if (operator < this.#operator) exemptions.add(`${kind}, account lost with the state folder`)
       else addTo(found, `loss not reported: ${kind}`, record)
+    }
+    // The state 'unsaved' makes `recover` exit with 1, so some record must really be lost that no one gave up.
+    const unconsented = [...this.#lost.keys()].filter((record) => this.causes.of(record) !== GIVEN_UP).map(partitionOf)
+    const explained = new Set([...unconsented, ...account.lostEntirely.map(partitionName)])
+    for (const name of partitions.filter(({ safety }) => safety === 'unsaved').map(partitionName)) {
+      if (!hadMishaps && !explained.has(name)) addTo(found, 'summary: a false loss without consent', name)
     }
     const onLeaders = new Set<RecordId>()
     for (const record of this.world.partitions.flatMap(idsOnLeader)) {
