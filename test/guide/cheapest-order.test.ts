@@ -255,7 +255,7 @@ test('a start names the offsets that it costs, and an election its best alternat
       leaders: [],
       alternative: { brokers: [1], extra: JSON.parse(`[${alternative}]`) },
     }),
-  ).toMatch(/^The best alternative is to start broker 1 first, but that truncates 9 more .*committed offsets/)
+  ).toBe('The best alternative is to start broker 1 first, but that truncates 9 more possibly committed offsets.')
   const fresh = worldOf(outage, 'abc')
   const program = await opened(fresh)
   for (const broker of [1, 2])

@@ -34,11 +34,19 @@ test.each([...Object.entries(RULE_PROOFS), ...Object.entries(SAFEGUARDS)])(
     withAllRules.set(proof.incident, right)
     expect(right.failures, right.story).toEqual([])
 
+    const { fails } = proof
+    if (typeof fails !== 'string') {
+      const { steps, story } = await without(name, () => robot.runRobot(incident, robot.modelProgram))
+      expect(right.steps.join(' '), right.story).toContain(fails.order)
+      expect(steps.join(' '), story).not.toContain(fails.order)
+      return
+    }
+
     // Only the judge finds a recovery worse than another, and its search takes far longer than the recovery.
-    const recover = proof.fails.startsWith('worse') ? robot.judge : robot.runRobot
+    const recover = fails.startsWith('worse') ? robot.judge : robot.runRobot
     const wrong = await without(name, () => recover(incident, robot.modelProgram))
-    const beginnings = wrong.failures.map(({ kind }) => kind.slice(0, proof.fails.length))
-    expect(beginnings, wrong.story).toContain(proof.fails)
+    const beginnings = wrong.failures.map(({ kind }) => kind.slice(0, fails.length))
+    expect(beginnings, wrong.story).toContain(fails)
   },
 )
 

@@ -29,6 +29,8 @@ export interface Incident {
    * path. No seed draws this, because the oracle expects every disk that can be mounted to be read.
    */
   readonly mountsOnRequest?: boolean
+  /** Whether that operator also passes over the offer in a question about a disk's state, and waits for a 'mount' question. */
+  readonly ignoresOffers?: boolean
   /** Whether the operator can write the directories of a surviving broker, and so accepts a copy. */
   readonly acceptsCopy: boolean
   /** Whether the operator imports an inspection of each down broker whose disks can be read on its host. */

@@ -128,6 +128,7 @@ export class LossCauses {
     const isDeclined = asked.has(partition) && !before.isMountable
     if (by === 'step' && givenUp.size > 0 && (!isDeclined || before.isInspected))
       return failure('given up with another partition')
+    if (isDeclined && before.isEmptied) return allowed('asked for, and declared emptied although it held records')
     if (isDeclined) return allowed('asked for, and the operator cannot mount the disk')
     if (hasPath || asked.has(partition)) return allowed(`readable and not yet saved, ${cut}`)
     // An operator gets all questions in one form, while the robot answers them in turn, with mishaps in between.

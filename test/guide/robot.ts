@@ -175,7 +175,8 @@ class Robot {
       }
       await this.program.declare(answer)
       // One statement has one state, so the directories that are still intact are offered in a second one.
-      const rest = disks === 'emptied' && step.question === 'down' ? this.#mountable(this.world.disksOf(broker)) : []
+      const offersRest = disks === 'emptied' && step.question === 'down' && this.#isWilling(step)
+      const rest = offersRest ? this.#mountable(this.world.disksOf(broker)) : []
       this.oracle.causes.noteMounted([...mounted, ...rest])
       if (rest.length > 0) await this.program.declare({ broker, disks: 'intact', logDir: null, mounted: rest })
     } else if (kind === 'stop') await this.#stop(step.broker!, step)
@@ -260,8 +261,14 @@ class Robot {
   #mountedFor(step: RobotStep, { disks, logDir, mounted }: Answer, isInspected: boolean): readonly Disk[] {
     // The disk of an inspected broker is mounted only if a step asks for it.
     if (isInspected && disks === 'readable' && logDir === null) return []
-    if (this.incident.mountsOnRequest !== true || partitionsAskedFor(this.world, step).length > 0) return mounted
+    if (this.#isWilling(step)) return mounted
     return disks === 'readable' ? mounted.slice(0, 1) : []
+  }
+
+  #isWilling(step: RobotStep): boolean {
+    const { mountsOnRequest, ignoresOffers } = this.incident
+    if (mountsOnRequest !== true || step.question === 'mount') return true
+    return ignoresOffers !== true && partitionsAskedFor(this.world, step).length > 0
   }
 
   #mountable(disks: readonly Disk[]): Disk[] {

@@ -4,12 +4,15 @@ import { type Case, elect, fate, kill, LAGGING, replace, start, stop, write } fr
 export interface Proof {
   /** A seed of `incidentOf`, a seed of `blackoutOf`, or a written incident. */
   readonly incident: number | { readonly blackout: number } | Case
-  /** The beginning of one kind of failure that it has then. */
-  readonly fails: string
+  /**
+   * The beginning of one kind of failure that it has then. For a rule that only places a question or a consent, the
+   * kinds of the steps that follow each other only with it.
+   */
+  readonly fails: string | { readonly order: string }
 }
 
 const MIN_ISR_2 = { 'min.insync.replicas': '2' }
-const ON_REQUEST = { mountsOnRequest: true }
+const ON_REQUEST = { mountsOnRequest: true, ignoresOffers: true }
 
 /** Each name in RULES needs an entry. */
 export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
@@ -63,16 +66,12 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
   startBroker: { incident: 0, fails: 'no one can do chooseLeader' },
   copyLogs: { incident: 4, fails: 'no one can do chooseLeader' },
   askToMountOrGiveUpDisk: {
-    // The newest records are in the directory that the operator does not mount at first.
+    // The only replica is in a directory that cannot be mounted, of a broker that was declared readable.
     incident: {
-      partitions: [
-        [[1, '/b'], 2],
-        [1, 2],
-      ],
-      history: [write(5), write(5, 1), stop(2), write(3), kill(1), start(2), fate(1, 'readable')],
-      recovery: ON_REQUEST,
+      partitions: [[[1, '/b']], [1, 2]],
+      history: [write(5), write(5, 1), kill(1), fate(1, 'gone'), fate(1, 'readable', '/a')],
     },
-    fails: 'left on a disk',
+    fails: { order: 'giveUp recreate' },
   },
   recreateLostPartitionsEmpty: { incident: 4, fails: 'no one can do chooseLeader' },
   reassignReplicasOfGoneBrokers: { incident: 0, fails: 'under min ISR' },
@@ -143,21 +142,7 @@ export const SAFEGUARDS: Readonly<Record<string, Safeguard>> = {
     incident: { blackout: 5 },
     fails: 'starts a majority without the metadata',
   },
-  withEarlyQuestions: {
-    returns: 'arguments[0]',
-    // The second directory of the readable disk can be copied only before the election.
-    incident: {
-      partitions: [
-        [[2, '/b'], 1],
-        [2, 3],
-      ],
-      history: [write(2), write(5, 1), stop(1), write(3), stop(2), fate(2, 'readable')],
-      mountsIntact: true,
-      operator: { acceptsCopy: true },
-      recovery: ON_REQUEST,
-    },
-    fails: 'worse than the cheapest order: committed offsets',
-  },
+  withEarlyQuestions: { returns: 'arguments[0]', incident: 1229, fails: { order: 'declare declare declare start' } },
   manualFixBeforeStart: { returns: 'null', incident: 3, fails: 'starts a broker with a fault' },
   stopAgain: {
     returns: 'null',

@@ -13,7 +13,9 @@ export interface Case {
   /** The number of offsets that a follower copies in a second. Absent: it catches up at once. */
   readonly catchUpOffsetsPerSecond?: number
   /** What differs from a quiet recovery with ELR. */
-  readonly recovery?: Partial<Pick<Incident, 'mode' | 'mishaps' | 'supervised' | 'mountsOnRequest' | 'reachesHosts'>>
+  readonly recovery?: Partial<
+    Pick<Incident, 'mode' | 'mishaps' | 'supervised' | 'mountsOnRequest' | 'ignoresOffers' | 'reachesHosts'>
+  >
 }
 
 export const write = (records: number, partition = 0): Move => ({ appendRecords: { topic: 't', partition, records } })
