@@ -62,13 +62,8 @@ export interface MetadataLog {
  */
 type ReadScope = 'whole' | 'copy' | 'recent'
 
-/** Reads a node's metadata log. `unclean` is the controllers' unclean.leader.election.enable, or null if unknown. */
-export async function readMetadataLog(
-  files: Files,
-  dir: string,
-  reach: ReadScope,
-  unclean: boolean | null = null,
-): Promise<MetadataLog> {
+/** Reads a node's metadata log. */
+export async function readMetadataLog(files: Files, dir: string, reach: ReadScope): Promise<MetadataLog> {
   const folder = join(dir, METADATA_FOLDER)
   const names = ((await files.list(folder).catch(unusable)) ?? []).sort()
   const state = String(await readEnd(files, join(folder, QUORUM_STATE_FILE)).catch(unusable))
@@ -90,7 +85,7 @@ export async function readMetadataLog(
       offset,
     ))
   const { end, writtenAt, topics, trimmedAt } = reader
-  return { damage, image: reader.image(unclean), voters: reader.voters, end, writtenAt, topics, trimmedAt }
+  return { damage, image: reader.image(), voters: reader.voters, end, writtenAt, topics, trimmedAt }
 }
 
 /** Whether a file is a complete metadata snapshot. bootstrap.checkpoint has the same format. */
@@ -143,8 +138,8 @@ class LogReader {
     this.#replay = reach === 'copy' ? null : new MetadataReplay()
   }
 
-  image(unclean: boolean | null): MetadataImage | null {
-    return this.#replay && runAtOnce(this.#replay.image(unclean))
+  image(): MetadataImage | null {
+    return this.#replay && runAtOnce(this.#replay.image(null))
   }
 
   async snapshot(path: string): Promise<MetadataLog['damage']> {
