@@ -137,8 +137,8 @@ function awaitAnswers({ incident, reading, partitions }: World): ProposedStep[] 
 
 /** Waits while the metadata lags behind the controller, because stale metadata cannot prove that the recovery is complete. */
 function awaitFreshView({ reading, isForecast }: World): ProposedStep | null {
-  const isStale = !isForecast && reading.snapshot.problems.some(({ code }) => code === 'staleView')
-  return isStale ? { action: { kind: 'wait', until: 'freshView', broker: null }, partitions: [] } : null
+  const stale = isForecast ? undefined : reading.snapshot.problems.find(({ code }) => code === 'staleView')
+  return stale ? { action: { kind: 'wait', until: 'freshView', broker: stale.broker }, partitions: [] } : null
 }
 
 /** Asks about the disks of brokers that are down or may have returned emptied, and about failed log directories. */
