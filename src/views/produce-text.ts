@@ -6,6 +6,7 @@ import { isUnresolved } from '../salvage/produce/findings.js'
 import type { PlannedRoute } from '../salvage/produce/plan-route.js'
 import { findingsIn, type ProduceReport } from '../salvage/produce/produce.js'
 import type { ProducePlan } from '../salvage/produce/produce-plan.js'
+import { PRODUCER_RETRY_MS } from '../salvage/produce/retries.js'
 import type { ConnectionOptions } from './command-line.js'
 import { type Document, sentences } from './document.js'
 import { namesText, type Remark } from './grouping.js'
@@ -29,6 +30,8 @@ const LEFT_OUT: Readonly<Record<keyof LeftOut, string>> = {
   unreadable: 'that cannot be decoded',
 }
 
+const RETRY_WAIT = `Producers get ${PRODUCER_RETRY_MS / 1000} s to retry unacknowledged records. A later retry can cause a duplicate.`
+
 /** Partitions that are listed for each kind of finding, unless --all is given. */
 const LISTED = 3
 
@@ -47,6 +50,7 @@ export function replayPreview(plan: ProducePlan, all: boolean): Document {
       `${amount} will be replayed to ${choice.to ?? (isNew ? 'the new topics of the same names' : 'their own topics')}: ${namesText(routes.map(savedOf), all)}`,
       named('Not counted, because nothing can be sent now', blocked.map(savedOf)),
       records === 0 ? null : 'The records keep their keys, values, headers and order, and are appended at new offsets.',
+      routes.some(({ mayBeRetried }) => mayBeRetried) ? RETRY_WAIT : null,
       isNew ? NOT_CARRIED_OVER : null,
       resumedText(routes.filter(({ saved }) => !cut.includes(saved))),
       named('Replayed before, and truncated by an election since', cut),
@@ -160,7 +164,7 @@ function topicNotes(routes: readonly PlannedRoute[]): string[] {
     if (limits.isCompacted && !isOwnTopic) notes.push(`${topic} is compacted: saved values replace those that it holds`)
     if (limits.isCompacted && isOwnTopic) {
       notes.push(
-        `${topic} is compacted: records whose key was written later are left out. If a producer writes such a key during this run, its value is written again afterwards, so consumers see the older one for a moment`,
+        `${topic} is compacted: records whose key was written later are left out, also during this run. If a producer writes a key just as its saved value is sent, the newer value is written again afterwards, so consumers see the older one for a moment`,
       )
     }
   }

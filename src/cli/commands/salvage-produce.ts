@@ -4,6 +4,7 @@ import { confirmedName } from '../../assessment/plan/election-policy.js'
 import { systemClock } from '../../lib/clock.js'
 import { systemProcesses } from '../../lib/files/process-table.js'
 import { count, counted, readOnlyText } from '../../lib/text/wording.js'
+import { costsNewerValues, leftWrong } from '../../salvage/produce/findings.js'
 import { findingsIn, type ProduceReport, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
@@ -152,5 +153,5 @@ function showProduced(
   const pending = documentText(pendingReplay(plan, options), { width: output.columns, all: true })
   if (output.json) output.document(produceReportToJson(plan, report))
   else output.text([...producedText(plan, report), ...pending])
-  return failures.length === 0 ? EXIT.done : EXIT.failed
+  return failures.length === 0 && !costsNewerValues(leftWrong(findingsIn(plan, report))) ? EXIT.done : EXIT.failed
 }

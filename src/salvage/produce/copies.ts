@@ -16,7 +16,11 @@ export class Copies {
     batches: readonly SentBatch[],
     private readonly unmarked: ReadonlySet<string> = new Set(),
   ) {
-    for (const batch of batches) if (!this.sent.has(sentKey(batch))) this.sent.set(sentKey(batch), batch)
+    for (const batch of batches) this.add(batch)
+  }
+
+  add(batch: SentBatch): void {
+    if (!this.sent.has(sentKey(batch))) this.sent.set(sentKey(batch), batch)
   }
 
   get batches(): readonly SentBatch[] {

@@ -29,7 +29,11 @@ const TEXTS = {
   notSaved: (offsets: string) =>
     `no folder at hand holds ${offsets}. If another salvage folder does, name it too. Otherwise save a disk that has them with salvage take --log-dir, before its broker starts`,
   overwritten: (offsets: string) =>
-    `older saved values have replaced the values that an application wrote at ${offsets}. A replay writes those values again, and must do so before the log is compacted`,
+    `older saved values have replaced the values that an application wrote at ${offsets}. A replay keeps those values in the salvage folder, and writes them again`,
+  maybeOverwritten: (offsets: string) =>
+    `older saved values may have replaced what an application wrote at ${offsets} during a replay: Kafka cleaned the log before that could be checked. Have the application write the keys of that moment again`,
+  retriedLate: (offsets: string) =>
+    `the records at ${offsets} are in the topic twice: their producer sent them again after the replay had stopped waiting for retries`,
   expired: (offsets: string) =>
     `the records at ${offsets} are older than the topic's retention.ms, so Kafka may delete them at once. To keep them, use --to with another topic`,
   unexplainedCopies: (offsets: string) =>
@@ -44,6 +48,7 @@ const UNRESOLVED: ReadonlySet<FindingCode> = new Set([
   'unknownOutcome',
   'keyMaybeDeleted',
   'overwritten',
+  'maybeOverwritten',
 ])
 
 /** Whether the partition may still lack committed records. */
@@ -53,11 +58,25 @@ export function isUnresolved({ code }: Finding): boolean {
 
 const WITHHELD: ReadonlySet<FindingCode> = new Set(['unknownOutcome', 'keyMaybeDeleted', 'belowLogStart'])
 
-/** The offsets that a run has left out although the topic may need them, and those that it has left overwritten. */
-export function leftWrong(findings: readonly Finding[]): { readonly withheld: number; readonly overwritten: number } {
+/** The offsets that a run has left out although the topic may need them, and those that it has or may have left overwritten. */
+export function leftWrong(findings: readonly Finding[]): {
+  readonly withheld: number
+  readonly overwritten: number
+  readonly maybeOverwritten?: number
+} {
   const offsetsOf = (has: (code: FindingCode) => boolean): number =>
     sizeOf(findings.flatMap(({ code, ranges }) => (has(code) ? ranges : [])))
-  return { withheld: offsetsOf((code) => WITHHELD.has(code)), overwritten: offsetsOf((code) => code === 'overwritten') }
+  const maybeOverwritten = offsetsOf((code) => code === 'maybeOverwritten')
+  return {
+    withheld: offsetsOf((code) => WITHHELD.has(code)),
+    overwritten: offsetsOf((code) => code === 'overwritten'),
+    ...(maybeOverwritten > 0 && { maybeOverwritten }),
+  }
+}
+
+/** Whether a replay has or may have cost a newer value. The command then exits with 1. */
+export function costsNewerValues(wrong: ReturnType<typeof leftWrong> | undefined): boolean {
+  return wrong !== undefined && wrong.overwritten + (wrong.maybeOverwritten ?? 0) > 0
 }
 
 /** No finding for empty ranges. */

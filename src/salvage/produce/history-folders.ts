@@ -8,7 +8,7 @@ import { errorText } from '../../lib/text/error-text.js'
 import { MANIFEST_NAME } from '../manifest-file.js'
 import { type OpenedSalvage, openSalvage } from '../reading/open-salvage.js'
 import { damageOf, type SavedPartition, type SavedSelection, savedPartitions } from '../reading/saved-partition.js'
-import { JOURNAL_NAME, ProducedBefore } from './produce-journal.js'
+import { JOURNAL_NAME, ProducedBefore, withoutRecords } from './produce-journal.js'
 
 /** A salvage folder with its journal. */
 export interface HistoryFolder {
@@ -105,7 +105,7 @@ export async function rememberSalvage(index: string, clusterId: string, folder: 
   const journal = String((await readIfThere(join(path, JOURNAL_NAME))) ?? '')
   // The first line tells this journal from that of an earlier folder at the same path.
   const name = digestOf(path + journal.slice(0, journal.indexOf('\n')))
-  if (journal !== '') await replaceFile(join(directory, `${name}.jsonl`), journal)
+  if (journal !== '') await replaceFile(join(directory, `${name}.jsonl`), withoutRecords(journal))
 }
 
 /** Never rejects: copies from a folder that is missed here are still detected in the topic. */

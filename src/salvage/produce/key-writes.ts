@@ -1,5 +1,8 @@
 import { createHash } from 'node:crypto'
+import type { RecordBatch } from '../../kafka/records/batch.js'
 import { byPlace, type Place } from '../reading/places.js'
+import type { Copies } from './copies.js'
+import { decodable } from './saved-history.js'
 
 /** Keys up to this many bytes are kept as they are; longer ones as a hash. */
 const LONGEST_OWN_NAME = 32
@@ -17,10 +20,6 @@ export type KeyWrite = readonly [key: string, origin: Place]
 export class KeyWrites {
   private readonly newest = new Map<string, Place>()
 
-  get writes(): Iterable<KeyWrite> {
-    return this.newest
-  }
-
   add(writes: Iterable<KeyWrite>): void {
     for (const [key, origin] of writes) if (!this.hasNewer(key, origin)) this.newest.set(key, origin)
   }
@@ -37,4 +36,26 @@ export class KeyWrites {
     const newest = this.newest.get(key)
     return newest !== undefined && byPlace(newest, than) > 0
   }
+}
+
+/**
+ * The writes of a batch to the tracked keys.
+ * @param mayBeProduced the batch itself may be produced again, so its keys are tracked from here on
+ */
+export function keyWrites(
+  batch: RecordBatch,
+  copies: Copies,
+  tracked: Set<string> | null,
+  mayBeProduced: boolean,
+): KeyWrite[] {
+  if (tracked === null || batch.isControl) return []
+  const originOf = copies.originsIn(batch)
+  const writes: KeyWrite[] = []
+  for (const { key, offset } of decodable(batch)) {
+    if (key === null) continue
+    const name = keyName(key)
+    if (mayBeProduced) tracked.add(name)
+    if (tracked.has(name)) writes.push([name, originOf(offset)])
+  }
+  return writes
 }

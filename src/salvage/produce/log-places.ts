@@ -41,3 +41,13 @@ export function writtenSince({ epochs, logStartOffset, logEndOffset }: EpochHist
   if (last === undefined || last.epoch < epoch) return end
   return Math.min(end, Math.max(last.startOffset, offset))
 }
+
+/** The next record of a log is written at this place or later. */
+export function endOf({ epochs, logEndOffset }: EpochHistory): Place {
+  return { epoch: epochs.at(-1)?.epoch ?? -1, offset: logEndOffset }
+}
+
+/** Whether an election has removed the record that was the last one of an earlier read. */
+export function isTruncated(log: EpochHistory, last: Place | null): boolean {
+  return last !== null && last.offset >= log.logStartOffset && !holds(log, last)
+}

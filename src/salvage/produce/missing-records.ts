@@ -1,9 +1,11 @@
 import { counted } from '../../lib/text/wording.js'
 import { PlaceSet } from '../reading/places.js'
+import type { ChosenRecord } from './chosen-record.js'
 import { rangesText } from './findings.js'
+import type { PartitionHistory } from './partition-history.js'
 import type { ProducedBefore } from './produce-journal.js'
-import { type PartitionHistory, type TargetState, wronglyAbortedBatches } from './read-target.js'
-import type { ChosenRecord, RecordChoice } from './record-choice.js'
+import { type TargetState, wronglyAbortedBatches } from './read-target.js'
+import type { RecordChoice } from './record-choice.js'
 import { savedHistory } from './saved-history.js'
 import type { Route } from './sent-batch.js'
 import { NeedsChangeError, type Target } from './target.js'
@@ -47,11 +49,20 @@ export async function* missingRecords(
     if (!isPartlyCut && obstacleOf(history, state, choice) === null) yield chosen
   }
   if (isPartlyCut) throw new PartlyCutError()
+  refuseObstacle(history, state, choice)
+}
+
+/** @throws NeedsChangeError */
+export function refuseObstacle(history: PartitionHistory, state: TargetState, choice: RecordChoice): void {
   const obstacle = obstacleOf(history, state, choice)
   if (obstacle !== null) throw new NeedsChangeError(obstacle)
 }
 
-function obstacleOf({ limits }: PartitionHistory, { leader }: TargetState, choice: RecordChoice): string | null {
+function obstacleOf(
+  { limits }: PartitionHistory,
+  { leader, follower }: TargetState,
+  choice: RecordChoice,
+): string | null {
   // The producer's next marker can still commit or abort these records, so a copy could become a duplicate.
   if (leader.hanging.spans.length > 0) {
     return `the transaction at ${rangesText(leader.hanging.spans)} was committed, but an election truncated its COMMIT marker, so it is still open. Abort it with kafka-transactions.sh, then run the same command again to produce its records with the others`
@@ -59,7 +70,8 @@ function obstacleOf({ limits }: PartitionHistory, { leader }: TargetState, choic
   if (choice.keyAgeUnknown > 0) {
     return `another salvage folder has written the keys of ${counted(choice.keyAgeUnknown, 'record')}, and only that folder shows which values are newer. Name both folders in one command, or produce to another topic with --to`
   }
-  const newer = choice.leftOut.keyPresent
-  if (limits !== null || newer === 0) return null
+  if (limits !== null) return null
+  const newer = choice.leftOut.keyPresent + (follower?.newer.covered.length ?? 0)
+  if (newer === 0) return null
   return `${counted(newer, 'saved key')} ${newer === 1 ? 'has' : 'have'} newer values in the topic, and whether it is compacted is not known: a saved value could replace them. Allow this user DescribeConfigs on it and ${OR_OTHER_TOPIC}`
 }

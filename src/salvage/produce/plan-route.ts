@@ -10,8 +10,10 @@ import { type LeftOut, nothingLeftOut } from './findings.js'
 import type { HistoryFolder } from './history-folders.js'
 import { migrateBatches, originResolver } from './migrate-batches.js'
 import { missingRecords, type RoutedHistory } from './missing-records.js'
+import type { PartitionHistory } from './partition-history.js'
 import type { ProducedBefore } from './produce-journal.js'
-import { type PartitionHistory, readTarget } from './read-target.js'
+import { RaceLedger } from './race-ledger.js'
+import { raceFindings, readTarget } from './read-target.js'
 import { readyBatches, TooLargeError } from './ready-batches.js'
 import { RecordChoice } from './record-choice.js'
 import { type Route, type SentBatch, sentKey } from './sent-batch.js'
@@ -19,7 +21,7 @@ import { NeedsChangeError, type Target } from './target.js'
 import { minIsrObstacle, OR_OTHER_TOPIC, retentionObstacle, timestampObstacle } from './topic-checks.js'
 
 /** One saved partition, and where it goes. */
-export interface WantedRoute extends Omit<PartitionHistory, 'sources' | 'copies' | 'savedCopies'> {
+export interface WantedRoute extends Omit<PartitionHistory, 'sources' | 'copies' | 'savedCopies' | 'races'> {
   readonly saved: SavedPartition
   readonly to: TopicPartition
   readonly route: Route
@@ -104,6 +106,9 @@ async function historyOf(
     sources,
     copies: copies.map(resolve),
     savedCopies: savedCopies.map(resolve),
+    races: new RaceLedger(
+      sources.map(({ journal, isNamed }) => ({ entries: journal.entriesOf(wanted.route), isNamed })),
+    ),
     journals: named.map(({ journal }) => journal),
   }
 }
@@ -114,7 +119,7 @@ async function preview(target: Target, history: RoutedHistory, nowMs: number): P
   const choice = new RecordChoice(history, state, nowMs)
   const times = { oldest: Number.POSITIVE_INFINITY, newest: Number.NEGATIVE_INFINITY }
   // The run also writes again what an earlier one has overwritten.
-  let records = history.isOwnTopic && limits !== null ? sizeOf(state.leader.overwritten) : 0
+  let records = limits === null ? 0 : sizeOf(state.follower?.newer.overwritten ?? [])
   let stop: NeedsChangeError | null = null
   try {
     const missing = missingRecords(target, history, state, choice)
@@ -140,7 +145,7 @@ async function preview(target: Target, history: RoutedHistory, nowMs: number): P
     records: blocker === null ? records : 0,
     stored: choice.restored,
     leftOut: choice.leftOut,
-    findings: blocker === null ? choice.findings : [],
+    findings: [...(blocker === null ? choice.findings : []), ...raceFindings(history, state)],
     pendingFolders: [...choice.pendingFolders],
     isCut:
       records > 0 && wasDone && history.copies.batches.some((batch) => batch.isStored && !state.scan.isPresent(batch)),

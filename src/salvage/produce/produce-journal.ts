@@ -10,6 +10,7 @@ import { errorText } from '../../lib/text/error-text.js'
 import { folderFault } from '../folder/folder-error.js'
 import type { Place, Span } from '../reading/places.js'
 import { Format1Journal, format1Entry } from './journal-format-1.js'
+import { comparisonSchema, raceFactsSchema } from './race-facts.js'
 import {
   COPY_EPOCH,
   placeSchema,
@@ -23,7 +24,8 @@ import {
 
 /**
  * produced.jsonl of a salvage folder: which saved record each copy in a topic stands for. A batch's line is synced
- * before the batch is sent, so the journal explains every copy, also after a kill.
+ * before the batch is sent, so the journal explains every copy, also after a kill. It also holds the newer
+ * records that copies have covered in a compacted topic.
  */
 export const JOURNAL_NAME = 'produced.jsonl'
 
@@ -38,7 +40,10 @@ const entry = z.discriminatedUnion('type', [
     /** Leader epoch, first offset and last offset of each run of records. */
     origins: z.array(z.tuple([z.int(), z.int(), z.int()])),
     since: placeSchema,
+    /** Absent: the log was not followed. */
+    compared: comparisonSchema.exactOptional(),
   }),
+  raceFactsSchema.extend({ type: z.literal('followed'), route: routeSchema }),
   /** The log that ends with `last` holds every batch announced so far, except the `missing` ones (by sentKey). */
   z.object({
     type: z.enum(['checked', 'done']),
@@ -48,6 +53,7 @@ const entry = z.discriminatedUnion('type', [
   }),
 ])
 export type Entry = z.output<typeof entry>
+export type SendingEntry = Extract<Entry, { type: 'sending' }>
 
 /** Lines are numbered from 0 without gaps: a write that was cut off uses up no number, and a lost line shows. */
 const seq = z.int().min(0)
@@ -66,6 +72,7 @@ interface JournalledBatch extends SentBatch {
 
 interface JournalledRoute {
   readonly batches: JournalledBatch[]
+  readonly entries: Entry[]
   isDone: boolean
 }
 
@@ -111,6 +118,11 @@ export class ProducedBefore {
     return this.routes.get(routeKey(route))?.batches.filter((batch) => sameTopic(batch, topicId)) ?? []
   }
 
+  /** The entries in their order, without those of format 1. */
+  entriesOf(route: Route): readonly Entry[] {
+    return this.routes.get(routeKey(route))?.entries ?? []
+  }
+
   /** Whether the last run on this route reached its end. */
   isDone(route: Route): boolean {
     return this.routes.get(routeKey(route))?.isDone ?? this.format1.isDone(route)
@@ -130,8 +142,10 @@ export class ProducedBefore {
   }
 
   private add(next: Entry): void {
-    const route = this.routes.get(routeKey(next.route)) ?? { batches: [], isDone: false }
+    const route = this.routes.get(routeKey(next.route)) ?? { batches: [], entries: [], isDone: false }
     this.routes.set(routeKey(next.route), route)
+    route.entries.push(next)
+    if (next.type === 'followed') return
     route.isDone = next.type === 'done'
     const { batches } = route
     if (next.type === 'sending') {
@@ -154,6 +168,18 @@ export class ProducedBefore {
       batch.witness = batch.isStored ? (batch.witness ?? next.last) : null
     }
   }
+}
+
+/** The text of a journal for a backup outside its folder, where no key or value may go. Torn lines are left out. */
+export function withoutRecords(journal: string): string {
+  const lines = journal.split('\n').flatMap((raw) => {
+    const text = intactText(Buffer.from(raw))
+    if (text === null) return []
+    const { data } = line.safeParse(JSON.parse(text))
+    if (data?.entry.type !== 'followed') return `${text}\n`
+    return Buffer.from(checkedLine({ ...data, entry: { ...data.entry, kept: [] } })).toString()
+  })
+  return lines.join('')
 }
 
 /** Writes what is about to be sent. Partitions that announce a batch at the same time share a sync of the disk. */

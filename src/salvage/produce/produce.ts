@@ -5,6 +5,7 @@ import { lockFolder } from '../../lib/files/folder-lock.js'
 import type { ProcessTable } from '../../lib/files/process-table.js'
 import { RefusedError } from '../../lib/refused.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../lib/retry.js'
+import { errorText } from '../../lib/text/error-text.js'
 import { cannotBegin } from '../folder/folder-error.js'
 import type { Finding } from './findings.js'
 import { addLeftOut, type LeftOut, nothingLeftOut } from './findings.js'
@@ -14,7 +15,7 @@ import { PartitionProducer, type ProducedPartition } from './produce-partition.j
 import type { ProducePlan } from './produce-plan.js'
 import { COPY_EPOCH, type ProducerId } from './sent-batch.js'
 import { lanes, savedBytesOf, sharedReads } from './side-by-side.js'
-import type { ClusterToProduce } from './target.js'
+import { type ClusterToProduce, ProduceError } from './target.js'
 
 export interface ProduceOptions {
   /** Of each request, ms. */
@@ -72,6 +73,14 @@ export async function produceSaved(
     const journal = async (entry: Entry): Promise<void> => {
       for (const [folder, writer] of writers) if (folder.partitions.has(entry.route.from)) await writer.append(entry)
     }
+    // The preview may hold the only copy of a value that a killed run has covered, so that does not wait for a lane.
+    await Promise.all(
+      routes.map(({ route, history }) =>
+        history?.races.journalTo((facts) => journal({ type: 'followed', route, ...facts })),
+      ),
+    ).catch((error: unknown) => {
+      throw new ProduceError(errorText(error))
+    })
     const options = { clock, startedMs, timeoutMs, sharedProducer, newProducer, journal, stop, onStored }
     const [reads, inLane] = [sharedReads(cluster, timeoutMs), lanes()]
     const producing = routes.map((route) => {

@@ -1,28 +1,15 @@
-import type { TopicLimits } from '../../kafka/cluster/records.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { PlaceSet, placeOf, spanOf, toSpans } from '../reading/places.js'
-import { type Copies, CopyScan, firstOffsetOf } from './copies.js'
-import { type KeyWrite, KeyWrites, keyName } from './key-writes.js'
+import { CopyScan, firstOffsetOf } from './copies.js'
+import { type Finding, finding } from './findings.js'
+import { KeyStates } from './key-states.js'
+import { type KeyWrite, KeyWrites, keyWrites } from './key-writes.js'
 import { firstTransactionOffset, LeaderTransactions } from './leader-transactions.js'
-import { spansFrom, writtenSince } from './log-places.js'
-import { decodable, type SavedSource } from './saved-history.js'
+import { LogFollower } from './log-follower.js'
+import { isTruncated, lastPlaceIn, spansFrom, writtenSince } from './log-places.js'
+import type { PartitionHistory } from './partition-history.js'
 import { type Survey, surveyHistory } from './survey.js'
-import type { LeaderLog, Target } from './target.js'
-
-/** All that is known of a saved partition before its target is read. */
-export interface PartitionHistory {
-  readonly sources: readonly SavedSource[]
-  /** Copies that were sent to the target. */
-  readonly copies: Copies
-  /** Copies that were sent to the saved partition itself: a later election may have cut and saved them. */
-  readonly savedCopies: Copies
-  /** Whether the target is the saved partition. Another topic holds nothing of it but copies. */
-  readonly isOwnTopic: boolean
-  /** Null: the topic's configuration may not be read. */
-  readonly limits: TopicLimits | null
-  readonly includeUncommitted: boolean
-  readonly includeDeleted: boolean
-}
+import { type LeaderLog, type Target, TruncatedError } from './target.js'
 
 /** What the target holds of a history. */
 export interface TargetState {
@@ -30,6 +17,9 @@ export interface TargetState {
   readonly survey: Survey
   readonly scan: CopyScan
   readonly leader: LeaderTransactions
+  readonly keys: KeyStates
+  /** Keeps `keys` current. Null: the topic is another one, or is known not to be compacted. */
+  readonly follower: LogFollower | null
   /** Copies that no journal at hand explains, and their keys. */
   readonly unexplained: PlaceSet
   readonly unexplainedKeys: KeyWrites
@@ -54,38 +44,58 @@ export async function readTarget(target: Target, history: PartitionHistory): Pro
 
   const scan = new CopyScan(copies, log, from)
   const leader = new LeaderTransactions(survey)
+  const keys = new KeyStates()
+  const follower = isOwnTopic && survey.keys !== null ? new LogFollower(target, history, survey, keys, log, from) : null
   const unexplained = new PlaceSet()
   const unexplainedKeys = new KeyWrites()
   const writesIn = (batch: RecordBatch): KeyWrite[] => keyWrites(batch, copies, survey.keys, leader.mayBeCut(batch))
-  const read = async (start: number, end: number): Promise<void> => {
-    for await (const batches of target.batches(log, start, end)) {
+  const keyReader = follower ?? keys
+  const read = async (current: LeaderLog, start: number): Promise<void> => {
+    for await (const batches of target.batches(current, start)) {
       for (const batch of batches) {
         scan.add(batch)
         if (isOwnTopic && copies.isUnexplained(batch)) {
           if (batch.lastOffset >= oldest) unexplained.addSpan(spanOf(batch))
           unexplainedKeys.add(writesIn(batch))
-        } else if (isOwnTopic || copies.includes(batch)) leader.add(batch, writesIn(batch))
+          follower?.add(batch, [])
+        } else if (isOwnTopic || copies.includes(batch)) {
+          leader.add(batch)
+          keyReader.add(batch, writesIn(batch))
+        }
       }
     }
   }
-  await read(from, log.logEndOffset)
+  await read(log, from)
   scan.finish()
 
   // The cleaner removes a key's older records before its tombstone, so an older record proves that there was none.
-  if (isOwnTopic && scan.lastGap !== null && [...(survey.keys ?? [])].some((key) => !leader.committedKeys.has(key))) {
+  if (isOwnTopic && scan.lastGap !== null && [...(survey.keys ?? [])].some((key) => !keys.committed.has(key))) {
     for await (const batches of target.batches(log, log.logStartOffset, from)) {
-      for (const batch of batches) leader.committedKeys.add(keyWrites(batch, copies, survey.keys, false))
+      for (const batch of batches) keys.committed.add(keyWrites(batch, copies, survey.keys, false))
     }
   }
 
   // Reading takes time, and a key that was written meanwhile must not be replaced.
-  if (survey.keys !== null) await read(log.logEndOffset, (await target.refresh()).logEndOffset)
+  if (survey.keys !== null) {
+    const grown = await target.refresh()
+    if (isTruncated(grown, lastPlaceIn(log))) throw new TruncatedError()
+    await read(grown, log.logEndOffset)
+    await follower?.takeOver(grown)
+  }
   leader.finish()
 
   const partialCommits = isOwnTopic
     ? leader.partialCommits(log, [from - 1, ...scan.emptied])
     : commitsWithoutBegin(survey)
-  return { log, survey, scan, leader, unexplained, unexplainedKeys, partialCommits }
+  return { log, survey, scan, leader, keys, follower, unexplained, unexplainedKeys, partialCommits }
+}
+
+/** The newer values that replays have covered, or may have. */
+export function raceFindings({ races }: PartitionHistory, { follower }: TargetState): Finding[] {
+  return [
+    ...finding('overwritten', follower?.newer.overwritten ?? []),
+    ...finding('maybeOverwritten', races.unverified.spans),
+  ]
 }
 
 /**
@@ -110,28 +120,6 @@ async function findFirstAttempts(
 function commitsWithoutBegin({ producers, transactions }: Survey): PlaceSet {
   const commits = [...producers.keys()].flatMap((id) => transactions.commitsOf(id))
   return new PlaceSet(toSpans(commits.filter(({ begin }) => begin === null).map(({ marker }) => marker)))
-}
-
-/**
- * The writes of a batch to the tracked keys.
- * @param mayBeProduced the batch itself may be produced again, so its keys are tracked from here on
- */
-export function keyWrites(
-  batch: RecordBatch,
-  copies: Copies,
-  tracked: Set<string> | null,
-  mayBeProduced: boolean,
-): KeyWrite[] {
-  if (tracked === null || batch.isControl) return []
-  const originOf = copies.originsIn(batch)
-  const writes: KeyWrite[] = []
-  for (const { key, offset } of decodable(batch)) {
-    if (key === null) continue
-    const name = keyName(key)
-    if (mayBeProduced) tracked.add(name)
-    if (tracked.has(name)) writes.push([name, originOf(offset)])
-  }
-  return writes
 }
 
 /** Fetches the committed batches that the leader has aborted. @throws ReplicaReadError */

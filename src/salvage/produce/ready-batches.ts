@@ -2,8 +2,8 @@ import type { Compression, KafkaRecord, RecordBatch } from '../../kafka/records/
 import { compressionFor } from '../../kafka/records/compress.js'
 import { encodeBatch } from '../../kafka/records/encode-batch.js'
 import { count } from '../../lib/text/wording.js'
-import { type Span, toSpans } from '../reading/places.js'
-import type { ChosenRecord } from './record-choice.js'
+import { type Span, toPlaces, toSpans } from '../reading/places.js'
+import type { ChosenRecord } from './chosen-record.js'
 import { NeedsChangeError } from './target.js'
 
 /** Records that are sent together. */
@@ -13,6 +13,8 @@ export interface ReadyBatch {
   /** Where each record was first written, in the order of `records`. */
   readonly origins: readonly Span[]
 }
+
+export type ChosenRecords = AsyncIterable<readonly ChosenRecord[]> | Iterable<readonly ChosenRecord[]>
 
 /** A record exceeds max.message.bytes. The records before it can be produced. */
 export class TooLargeError extends NeedsChangeError {}
@@ -32,7 +34,7 @@ const HEADER_OVERHEAD = 10
  * @throws TooLargeError: no record is left out for its size, and none overtakes it
  */
 export async function* readyBatches(
-  chosen: AsyncIterable<readonly ChosenRecord[]>,
+  chosen: ChosenRecords,
   limit: number | null,
 ): AsyncGenerator<ReadyBatch, void, undefined> {
   const maxMessageBytes = limit ?? MAX_MESSAGE_BYTES
@@ -70,6 +72,18 @@ export async function* readyBatches(
     }
   }
   if (packed.length > 0) yield ready()
+}
+
+/** The batch with only the records that pass a test. */
+export function filterReady(
+  { records, compression, origins }: ReadyBatch,
+  passes: (chosen: ChosenRecord) => boolean,
+): ReadyBatch {
+  const left = toPlaces(origins).flatMap((origin, index) => {
+    const record = records[index]
+    return record !== undefined && passes({ record, origin, compression }) ? { record, origin } : []
+  })
+  return { records: left.map(({ record }) => record), compression, origins: toSpans(left.map(({ origin }) => origin)) }
 }
 
 /** The batch as it is sent. Never larger than the topic takes. */

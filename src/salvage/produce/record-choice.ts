@@ -1,26 +1,21 @@
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import type { Compression, KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
+import type { KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { withoutRanges } from '../../kafka/replication/ranges.js'
 import type { EpochHistory } from '../../kafka/replication/truncation.js'
 import { byPlace, type Place, PlaceSet, type Span } from '../reading/places.js'
 import type { TransactionOutcome } from '../reading/transactions.js'
+import type { ChosenRecord } from './chosen-record.js'
 import { type Finding, type FindingCode, finding, type LeftOut, nothingLeftOut } from './findings.js'
+import type { KeyStates } from './key-states.js'
 import { KeyWrites, keyName } from './key-writes.js'
 import { holds, spansFrom, writtenSince } from './log-places.js'
-import type { PartitionHistory, TargetState } from './read-target.js'
+import type { PartitionHistory } from './partition-history.js'
+import type { TargetState } from './read-target.js'
 import type { Attempts } from './retries.js'
 import type { SavedSource } from './saved-history.js'
 import { decodable, type HistoryBatch, type Holder, holdersOf } from './saved-history.js'
 import { isExpired } from './topic-checks.js'
-
-/** A record to produce. */
-export interface ChosenRecord {
-  readonly record: KafkaRecord
-  /** Where it was first written. */
-  readonly origin: Place
-  readonly compression: Compression
-}
 
 /** What the verdicts on the records of a batch share. */
 interface BatchFacts {
@@ -47,6 +42,8 @@ export class RecordChoice {
   /** A saved copy comes late in the history, so its key may have a newer record among the chosen ones. */
   private readonly chosenKeys = new KeyWrites()
   private readonly noted = new Map<FindingCode, PlaceSet>()
+  /** The records counted as keyInTransaction, whose verdict depends on how that transaction ends. */
+  private readonly waiting: ChosenRecord[] = []
   private readonly firstTakenMs: number
 
   constructor(
@@ -65,7 +62,6 @@ export class RecordChoice {
     return [
       ...[...this.noted].flatMap(([code, { spans }]) => finding(code, spans)),
       ...finding('wronglyCommitted', leader.wronglyCommitted.spans),
-      ...finding('overwritten', leader.overwritten),
       ...finding('notSaved', isOwnTopic ? unsavedOffsets(sources, log, this.inTopic.spans) : []),
       ...finding('partialCommit', partialCommits.spans),
       ...finding('unexplainedCopies', unexplained.spans),
@@ -100,13 +96,33 @@ export class RecordChoice {
         continue
       }
       this.leftOut.savedTwice += Math.max(0, named - 1)
+      const candidate = { record, origin, compression: batch.compression }
       if (verdict === 'produce') {
         this.choose(record, origin, named > 0)
-        chosen.push({ record, origin, compression: batch.compression })
-      } else this.skip(verdict, origin, facts)
+        chosen.push(candidate)
+      } else this.skip(verdict, candidate, facts.outcome)
     }
     if (saved.holders.some(isNamed)) this.leftOut.unreadable += batch.records - decoded
     return chosen
+  }
+
+  /** Whether a chosen record is still to be sent, now that more of the log is read. If not, it counts as left out. */
+  confirm(chosen: ChosenRecord): boolean {
+    const verdict = newerWrite(this.state.keys, chosen)
+    if (verdict !== null) this.skip(verdict, chosen, null)
+    return verdict === null
+  }
+
+  /** Decides again on the records that wait for a transaction. @returns those that an abort has released */
+  released(): ChosenRecord[] {
+    this.leftOut.keyInTransaction = 0
+    const waiting = this.waiting.splice(0).sort((a, b) => byPlace(a.origin, b.origin))
+    return waiting.filter((chosen) => {
+      const verdict = this.verdictOnKey(chosen.record, chosen.origin)
+      if (verdict === 'produce') this.choose(chosen.record, chosen.origin, true)
+      else this.skip(verdict, chosen, null)
+      return verdict === 'produce'
+    })
   }
 
   private verdictOn(record: KafkaRecord, origin: Place, { batch, outcome, attempts }: BatchFacts): Verdict {
@@ -127,19 +143,19 @@ export class RecordChoice {
 
   private verdictOnKey(record: KafkaRecord, origin: Place): Verdict {
     if (record.key === null) return this.history.limits === null ? 'produce' : 'withoutKey'
-    const { leader, unexplainedKeys } = this.state
+    const { keys, unexplainedKeys } = this.state
     const key = keyName(record.key)
-    if (leader.committedKeys.hasNewer(key, origin)) return 'keyPresent'
+    if (keys.committed.hasNewer(key, origin)) return 'keyPresent'
     // The cleaner may have removed the copy of a saved tombstone.
     const tombstones = this.state.survey.tombstones.get(key)
     if (tombstones?.some((place) => byPlace(place, origin) > 0 && this.inTopic.has(place))) return 'keyPresent'
-    if (leader.openKeys.hasNewer(key, origin)) return 'keyInTransaction'
+    if (keys.hasNewerOpen(key, origin)) return 'keyInTransaction'
     if (unexplainedKeys.hasNewer(key, origin)) return 'keyAgeUnknown'
     if (this.chosenKeys.hasNewer(key, origin)) return 'keyPresent'
     // A later tombstone would have removed the key's older records, aborted ones included.
-    if (leader.abortedKeys.has(key) && !leader.abortedKeys.hasNewer(key, origin)) return 'produce'
+    if (keys.aborted.has(key) && !keys.aborted.hasNewer(key, origin)) return 'produce'
     // Tombstones wait, too: their copy would make a deleted key look present to the next run.
-    return !leader.committedKeys.has(key) && this.mayHideTombstone(record, origin) ? 'keyMaybeDeleted' : 'produce'
+    return !keys.committed.has(key) && this.mayHideTombstone(record, origin) ? 'keyMaybeDeleted' : 'produce'
   }
 
   /** Whether a tombstone that was written after this record can have left the log. */
@@ -164,7 +180,16 @@ export class RecordChoice {
     if (isExpired(this.history.limits, timestamp, this.nowMs)) this.note('expired', origin)
   }
 
-  private skip(verdict: Exclude<Verdict, 'produce'>, origin: Place, { outcome }: BatchFacts): void {
+  private skip(
+    verdict: Exclude<Verdict, 'produce'>,
+    candidate: ChosenRecord,
+    outcome: TransactionOutcome | null,
+  ): void {
+    const { origin } = candidate
+    if (verdict === 'keyInTransaction') {
+      this.handled.add(origin)
+      this.waiting.push(candidate)
+    }
     if (verdict === 'restored') {
       this.handled.add(origin)
       this.restored += 1
@@ -179,6 +204,17 @@ export class RecordChoice {
     this.noted.set(code, places)
     places.add(origin)
   }
+}
+
+/** The kind of write that a copy of the record would cover; null: there is none. */
+export function newerWrite(
+  keys: KeyStates,
+  { record, origin }: ChosenRecord,
+): 'keyPresent' | 'keyInTransaction' | null {
+  if (record.key === null) return null
+  const key = keyName(record.key)
+  if (keys.committed.hasNewer(key, origin)) return 'keyPresent'
+  return keys.hasNewerOpen(key, origin) ? 'keyInTransaction' : null
 }
 
 function isNamed({ source }: Holder): boolean {

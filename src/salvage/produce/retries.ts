@@ -2,8 +2,11 @@ import { createHash } from 'node:crypto'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { AT } from '../../kafka/records/layout.js'
 import { addTo } from '../../lib/groups.js'
-import { byPlace, type Place, placeOf } from '../reading/places.js'
-import { storedKey } from './sent-batch.js'
+import { byPlace, type Place, PlaceSet, placeOf } from '../reading/places.js'
+import { COPY_EPOCH, storedKey } from './sent-batch.js'
+
+/** The time that producers get to retry once a partition takes writes. A Java client backs off for a second at most. */
+export const PRODUCER_RETRY_MS = 5000
 
 /** The places at which one batch of a producer was written. */
 export interface Attempts {
@@ -23,6 +26,8 @@ interface Sending {
  * (KIP-98), unless the next leader refuses that (RaisedEpochs).
  */
 export class Retries {
+  /** The saved records that their producer has sent again after the comparison. */
+  readonly late = new PlaceSet()
   private readonly sendings = new Map<string, Sending[]>()
   private readonly raised = new RaisedEpochs<Sending>()
 
@@ -47,6 +52,14 @@ export class Retries {
   repeatedBy(batch: RecordBatch): Attempts | null {
     const [underLowerEpoch] = this.raised.sentBefore(batch)
     return (this.find(batch) ?? underLowerEpoch)?.attempts ?? null
+  }
+
+  /** Notes a batch that the leader has stored after the comparison. */
+  addLate(batch: RecordBatch): void {
+    if (batch.isTransactional || batch.producer?.epoch === COPY_EPOCH) return
+    for (const { epoch, offset } of this.repeatedBy(batch)?.saved ?? []) {
+      this.late.addSpan({ epoch, from: offset, to: offset + batch.lastOffset - batch.baseOffset })
+    }
   }
 
   /** Where else a saved batch was written. */

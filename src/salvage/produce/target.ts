@@ -6,7 +6,7 @@ import type { RecordBatch } from '../../kafka/records/batch.js'
 import { delayBeforeRetry, LOOK_AGAIN } from '../../lib/retry.js'
 import type { Place } from '../reading/places.js'
 import { type ReplicaReadOptions, replicaBatches } from '../reading/replica-batches.js'
-import { writtenSince } from './log-places.js'
+import { endOf, writtenSince } from './log-places.js'
 import type { ProducerId } from './sent-batch.js'
 
 /** What producing asks of a cluster. */
@@ -29,9 +29,18 @@ export class ProduceError extends Error {
 /** The same command would fail again until something else is changed: the message says what, and what to do next. */
 export class NeedsChangeError extends ProduceError {}
 
+/** The log on which the choice of records rests is no longer the leader's. */
+export class TruncatedError extends ProduceError {
+  constructor() {
+    super('another election has truncated the log during this run')
+  }
+}
+
 /** The leader's log, and the partition's state when the log was read. */
 export interface LeaderLog extends ReplicaLog {
   readonly state: PartitionState
+  /** Every record beyond the log's end was written after this time, ms since 1970. */
+  readonly askedAtMs: number
 }
 
 /** The partition that records are produced to, as its leader has it. */
@@ -68,7 +77,13 @@ export class Target {
     return log
   }
 
-  private async log(): Promise<LeaderLog> {
+  get nowMs(): number {
+    return this.options.clock.now().getTime()
+  }
+
+  /** Reads the leader's log. @throws ProduceError, TransportError */
+  async log(): Promise<LeaderLog> {
+    const askedAtMs = this.nowMs
     const name = partitionName(this.partition)
     const state = (await this.cluster.stateOf(this.partition)) ?? `${name} has no leader`
     if (typeof state === 'string') throw new ProduceError(state)
@@ -78,7 +93,7 @@ export class Target {
     if (log?.kind !== 'read')
       throw new ProduceError(log?.reason ?? `broker ${leader} did not report the log of ${name}`)
     this.leader = leader
-    return { ...log, state }
+    return { ...log, state, askedAtMs }
   }
 
   /**
@@ -120,15 +135,14 @@ export class Target {
     { broker, logEndOffset }: ReplicaLog,
     from: number,
     end: number = logEndOffset,
+    isStoppable = true,
   ): AsyncGenerator<readonly RecordBatch[], void, undefined> {
     if (from >= end) return
-    for await (const batches of replicaBatches(this.cluster.records, broker, this.partition, from, this.options)) {
+    const { signal: _, ...unstoppable } = this.options
+    const options = isStoppable ? this.options : unstoppable
+    for await (const batches of replicaBatches(this.cluster.records, broker, this.partition, from, options)) {
       yield batches.filter(({ baseOffset }) => baseOffset < end)
       if (batches.some(({ lastOffset }) => lastOffset + 1 >= end)) return
     }
   }
-}
-
-function endOf({ epochs, logEndOffset }: ReplicaLog): Place {
-  return { epoch: epochs.at(-1)?.epoch ?? -1, offset: logEndOffset }
 }

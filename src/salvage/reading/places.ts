@@ -21,6 +21,11 @@ export function spanOf(batch: Pick<RecordBatch, 'leaderEpoch' | 'baseOffset' | '
   return { epoch: batch.leaderEpoch, from: batch.baseOffset, to: batch.lastOffset }
 }
 
+/** A place as the key of a map. */
+export function placeName({ epoch, offset }: Place): string {
+  return `${epoch}/${offset}`
+}
+
 /** Orders places by the time of writing, across all replicas of a partition. */
 export function byPlace(a: Place, b: Place): number {
   return a.epoch - b.epoch || a.offset - b.offset

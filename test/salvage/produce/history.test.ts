@@ -7,7 +7,6 @@ import { encodeBatch } from '../../../src/kafka/records/encode-batch.js'
 import { batchesIn } from '../../../src/kafka/records/read-batches.js'
 import { recordsOf } from '../../../src/kafka/records/read-records.js'
 import { rememberedSalvages, rememberSalvage } from '../../../src/salvage/produce/history-folders.js'
-import { REWRITE_ROUNDS } from '../../../src/salvage/produce/overwritten-values.js'
 import type { ProduceReport } from '../../../src/salvage/produce/produce.js'
 import { JOURNAL_NAME } from '../../../src/salvage/produce/produce-journal.js'
 import { planProduce } from '../../../src/salvage/produce/produce-plan.js'
@@ -155,6 +154,14 @@ describe.each([true, false])('a transaction (each marker bumps the epoch: %s)', 
     expect(findingsOf(await incident.produce(found))).toEqual(['wronglyAborted 0-0'])
   })
 
+  it('is found when it began millions of offsets before the cut', async () => {
+    const incident = new Incident({ bumpsEpoch }).write('a=1', 1)
+    incident.topics.append('ledger-0', batch([0, 5_000_000]))
+    const found = await incident.save(incident.end(1, true).elect(2))
+    incident.abortAll()
+    expect(findingsOf(await incident.produce(found))).toEqual(['wronglyAborted 0-0'])
+  })
+
   it.each([true, false])('is not sent again once the next commit has exposed it (committed: %s)', async (commits) => {
     const incident = new Incident({ bumpsEpoch }).write('a=1', 1).end(1, commits)
     const found = await incident.save(incident.elect(1))
@@ -199,10 +206,12 @@ describe.each([true, false])('a transaction (each marker bumps the epoch: %s)', 
     expect(findingsOf(await incident.produce(found))).toEqual(['unknownOutcome 0-0', 'notSaved 1-2'])
   })
 
-  it('is committed by a marker on the new leader only if the epoch identifies it', async () => {
+  it.each([0, 12])('is committed by a new marker only if the epoch identifies it (%i aborts)', async (aborts) => {
     const incident = new Incident({ bumpsEpoch }).write('a=1', 1)
     const saved = await incident.save(incident.elect(0))
-    incident.end(1, true).write('b=1', 1).end(1, true)
+    incident.end(1, true)
+    for (let abort = 0; abort < aborts; abort++) incident.write('x=1', 1).end(1, false)
+    incident.write('b=1', 1).end(1, true)
     expect(findingsOf(await incident.produce(saved))).toEqual(bumpsEpoch ? [] : ['unknownOutcome 0-0'])
     expect(incident.consumed).toEqual(bumpsEpoch ? ['b=1', 'a=1'] : ['b=1'])
   })
@@ -317,6 +326,18 @@ describe("a producer's retry", () => {
     expect(incident.consumed).toEqual(['a=0', ...written, 'a=1'])
   })
 
+  it.each([true, false])('is named if it comes after the wait for it (compacted: %s)', async (isCompacted) => {
+    const incident = new Incident({ isCompacted }).write('a=0').write('b=1').write('c=1 d=1')
+    const truncated = incident.elect(1)
+    const saved = await incident.save(truncated)
+    const plan = await planProduce(incident.topics, 'made-cluster', [saved], CHOICE)
+    expect(plannedText(plan, { all: false })).toContainEqual(expect.stringContaining('Producers get 5 s'))
+    incident.topics.step = (request, isDone) => {
+      if (request === 'produce' && isDone) incident.topics.append('ledger-0', truncated[1]!)
+    }
+    expect(findingsOf(await incident.produce(saved))).toEqual(['retriedLate 2-3'])
+  })
+
   it('is produced once when the later folder comes first', async () => {
     const incident = new Incident().write('a=1')
     const first = incident.elect(0)
@@ -414,10 +435,11 @@ describe('an application that keeps writing', () => {
     const { incident, saved } = await twoFolders()
     racing(
       incident,
-      Array.from({ length: REWRITE_ROUNDS + 1 }, (_, round) => `a=${round + 10}`),
+      Array.from({ length: 1000 }, (_, round) => `a=${round + 10}`),
     )
     const report = await incident.produce(saved)
-    expect(failuresOf(report)).toEqual([expect.stringContaining('application wrote at offset')])
+    expect(failuresOf(report)).toEqual([expect.stringContaining('after 20 attempts')])
+    incident.topics.step = () => {}
     expect(findingsOf(report)).toEqual([expect.stringMatching(/^overwritten /)])
     expect((await planProduce(incident.topics, 'made-cluster', [saved], CHOICE)).records).toBe(1)
     const again = await incident.produce(saved)

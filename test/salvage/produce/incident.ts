@@ -117,6 +117,33 @@ export class Incident {
     this.remove(removed.map(({ offset }) => offset))
   }
 
+  /**
+   * One pass of Kafka's cleaner over segments of one batch each. It stops at the active segment and at an open
+   * transaction, and drops an empty batch unless that is its producer's last.
+   * @param expires also removes tombstones, and the markers of transactions without records
+   */
+  clean({ expires = false } = {}): void {
+    const { log, topics } = this
+    const later = (batch: RecordBatch) =>
+      log.filter(({ baseOffset, producer }) => baseOffset >= batch.baseOffset && producer?.id === batch.producer?.id)
+    const markerOf = (batch: RecordBatch) => later(batch).find(({ isControl }) => isControl)
+    const end = (log.find((batch) => batch.isTransactional && markerOf(batch) === undefined) ?? log.at(-1)!).baseOffset
+    const newest = new Map(this.visible().flatMap((one) => (one.offset < end ? [[String(one.key), one.offset]] : [])))
+    const needed = new Set<RecordBatch | undefined>()
+    const cleaned = log.flatMap((batch) => {
+      if (!topics.epochStarts.has(batch.leaderEpoch)) topics.epochStarts.set(batch.leaderEpoch, batch.baseOffset)
+      if (batch.baseOffset >= end) return batch.bytes
+      if (batch.isControl) return expires && !needed.has(batch) ? [] : batch.bytes
+      const records = [...recordsOf(batch)].filter(
+        ({ key, value, offset }) => newest.get(String(key)) === offset && !(expires && value === null),
+      )
+      if (records.length === 0 && (expires || later(batch).length > 1)) return []
+      needed.add(markerOf(batch))
+      return encodeBatch({ ...batch, records })
+    })
+    topics.logs.set(NAME, cleaned)
+  }
+
   remove(offsets: readonly number[]): void {
     const cleaned = this.log.map((batch) =>
       encodeBatch({ ...batch, records: [...recordsOf(batch)].filter(({ offset }) => !offsets.includes(offset)) }),

@@ -54,6 +54,8 @@ export class PlayedTopics implements ClusterToProduce {
   step: (request: string, isDone: boolean) => void = () => {}
   /** Called after each wait of a run, with the time since its start. */
   afterWaiting: (waitedMs: number) => void = () => {}
+  /** The first offset of each leader epoch, where the cleaner may have removed that batch. */
+  readonly epochStarts = new Map<number, number>()
   private producers = 0n
 
   constructor(partitions: readonly string[]) {
@@ -147,7 +149,8 @@ export class PlayedTopics implements ClusterToProduce {
       const [{ leaderEpoch: epoch, baseOffset: startOffset }] = [...batchesIn(bytes)] as [RecordBatch]
       if (epochs.at(-1)?.epoch !== epoch) epochs.push({ epoch, startOffset })
     }
-    return epochs
+    const remembered = [...this.epochStarts].map(([epoch, startOffset]) => ({ epoch, startOffset }))
+    return [...remembered, ...epochs.filter(({ epoch }) => !this.epochStarts.has(epoch))]
       .map(({ epoch, startOffset }) => ({ epoch, startOffset: Math.max(startOffset, this.logStartOffset) }))
       .filter(({ startOffset }, index, all) => startOffset !== all[index + 1]?.startOffset)
   }
@@ -182,7 +185,7 @@ export class PlayedTopics implements ClusterToProduce {
     if (last?.producer != null && isKnown) {
       const { epoch, baseSequence } = last.producer
       if (sent.epoch < epoch) return refused('INVALID_PRODUCER_EPOCH')
-      const next = sent.epoch === epoch ? baseSequence + last.records : 0
+      const next = sent.epoch === epoch ? baseSequence + last.lastOffset - last.baseOffset + 1 : 0
       const isSame = sent.epoch === epoch && sent.baseSequence === baseSequence && batch.records === last.records
       if (isSame) return { kind: 'stored', baseOffset: last.baseOffset }
       if (sent.baseSequence !== next) return refused('OUT_OF_ORDER_SEQUENCE_NUMBER')

@@ -1,0 +1,81 @@
+import { type Place, PlaceSet, placeName } from '../reading/places.js'
+import type { Entry, SendingEntry } from './produce-journal.js'
+import type { Comparison, KeptValue, RaceFacts } from './race-facts.js'
+import { COPY_EPOCH, sentKey } from './sent-batch.js'
+
+/** The offsets between the last read of the leader's log and a batch of copies. Only there can the batch cover a write. */
+export interface RaceWindow {
+  readonly id: string
+  /** The batch, by sentKey. */
+  readonly batch: string
+  readonly records: number
+  readonly start: Place
+  /** Null: a release that did not follow the log has sent the batch. */
+  readonly compared: Comparison | null
+}
+
+/** What is known of the races on one partition, from the journals of its folders and from this run. */
+export class RaceLedger {
+  /** By placeName. */
+  readonly kept = new Map<string, KeptValue>()
+  /** The kept records that may still have to be written again, by placeName. */
+  readonly unsettled = new Map<string, KeptValue>()
+  readonly unverified = new PlaceSet()
+  /** The windows that are not closed, by their batch. */
+  readonly windows = new Map<string, RaceWindow>()
+  private readonly settled = new PlaceSet()
+  private readonly unwritten: RaceFacts[] = []
+  private write: ((facts: RaceFacts) => Promise<void>) | null = null
+
+  constructor(journals: readonly { readonly entries: readonly Entry[]; readonly isNamed: boolean }[]) {
+    for (const { entries } of journals) {
+      const unfinished = entries.slice(entries.findLastIndex(({ type }) => type === 'done') + 1)
+      for (const entry of unfinished) if (entry.type === 'sending') this.open(entry)
+    }
+    for (const { entries, isNamed } of journals) {
+      // What the replay of another folder could not verify is the result of that replay.
+      for (const entry of entries)
+        if (entry.type === 'followed') this.apply(isNamed ? entry : { ...entry, unverified: [] })
+    }
+  }
+
+  open({ producerId, sequence, origins, since, compared }: SendingEntry): RaceWindow {
+    const batch = sentKey({ producer: { id: BigInt(producerId), epoch: COPY_EPOCH }, sequence })
+    const start = compared?.end ?? since
+    const records = origins.reduce((sum, [, from, to]) => sum + to - from + 1, 0)
+    const window = { id: `${batch}@${placeName(start)}`, batch, records, start, compared: compared ?? null }
+    this.windows.set(batch, window)
+    return window
+  }
+
+  /** A preview writes nothing, so what it has read waits in memory until the run calls this. */
+  async journalTo(write: (facts: RaceFacts) => Promise<void>): Promise<void> {
+    this.write = write
+    for (const facts of this.unwritten.splice(0)) await write(facts)
+  }
+
+  /** In a run, it resolves when the facts are on the disk. */
+  async record(some: Partial<RaceFacts>): Promise<void> {
+    const facts = { kept: [], settled: [], unverified: [], closed: [], ...some }
+    if (Object.values(facts).every(({ length }) => length === 0)) return
+    this.apply(facts)
+    if (this.write === null) this.unwritten.push(facts)
+    else await this.write(facts)
+  }
+
+  private apply({ kept, settled, unverified, closed }: RaceFacts): void {
+    for (const value of kept) {
+      const name = placeName(value.origin)
+      if (this.kept.get(name)?.open === null) continue
+      this.kept.set(name, value)
+      this.unsettled.set(name, value)
+    }
+    for (const span of settled) this.settled.addSpan(span)
+    for (const [name, { origin }] of this.unsettled) if (this.settled.has(origin)) this.unsettled.delete(name)
+    for (const span of unverified) this.unverified.addSpan(span)
+    for (const id of closed) {
+      const [batch = ''] = id.split('@')
+      if (this.windows.get(batch)?.id === id) this.windows.delete(batch)
+    }
+  }
+}

@@ -1,0 +1,108 @@
+import type { RecordBatch } from '../../kafka/records/batch.js'
+import { countBefore, type Span, spanOf } from '../reading/places.js'
+import type { KeyWrite, KeyWrites } from './key-writes.js'
+import { writtenSince } from './log-places.js'
+import type { RaceWindow } from './race-ledger.js'
+import { storedKey } from './sent-batch.js'
+import type { LeaderLog } from './target.js'
+
+/** Whether the cleaner can have removed a tombstone or a transaction marker that was written after this time. */
+export type MayHaveExpired = (sinceMs: number) => boolean
+
+/** A window whose batch the log has shown. */
+export interface Landing {
+  readonly window: RaceWindow
+  readonly batch: Span
+  /** The offsets of the window that were gone when they were first read, until they are judged. */
+  gaps: readonly Span[]
+  /** The keys of the records that are left of the batch. Empty without gaps. */
+  readonly keys: readonly string[]
+}
+
+/** Finds, while the leader's log is read, the offsets of each race window that could not be read. */
+export class WindowScan {
+  readonly landings = new Set<Landing>()
+  private readonly awaited = new Map<string, { readonly window: RaceWindow; readonly from: number }>()
+  private gaps: Span[] = []
+  /** The first offset of the awaited windows. */
+  from = Number.POSITIVE_INFINITY
+
+  expect(window: RaceWindow, log: LeaderLog): void {
+    const { start } = window
+    const from = start.offset < log.logStartOffset ? start.offset : writtenSince(log, start)
+    this.awaited.set(window.batch, { window, from })
+    this.from = Math.min(this.from, from)
+  }
+
+  /** Call it and `add` in the order of the log. */
+  addGap(gap: Span): void {
+    if (gap.to >= this.from) this.gaps.push(gap)
+  }
+
+  add(batch: RecordBatch, writes: readonly KeyWrite[]): void {
+    const awaited = this.awaited.get(storedKey(batch))
+    if (awaited === undefined) return
+    const gaps = this.gapsIn(awaited.from, batch.baseOffset)
+    this.land({
+      window: awaited.window,
+      batch: spanOf(batch),
+      gaps,
+      keys: gaps.length === 0 ? [] : writes.map(([key]) => key),
+    })
+  }
+
+  /**
+   * Called at the end of the log. A batch that is not there was never stored, or later writes have superseded all its
+   * records. Only a tombstone can cover a write and then vanish, so its batch is assumed in the last gap that fits it.
+   */
+  assumeCleaned({ logStartOffset, logEndOffset }: LeaderLog, mayHaveExpired: MayHaveExpired): void {
+    for (const { window, from } of this.awaited.values()) {
+      const { compared, records } = window
+      if (compared?.hasTombstones !== true || !mayHaveExpired(compared.atMs)) continue
+      const room = this.gapsIn(Math.max(from, logStartOffset), logEndOffset).findLast(
+        (gap) => gap.to - gap.from + 1 >= records,
+      )
+      if (room === undefined) continue
+      const batch = { ...room, from: room.to - records + 1 }
+      this.land({ window, batch, gaps: this.gapsIn(from, batch.from), keys: [] })
+    }
+  }
+
+  private land(landing: Landing): void {
+    this.landings.add(landing)
+    this.awaited.delete(landing.window.batch)
+    if (this.awaited.size > 0) return
+    this.gaps = []
+    this.from = Number.POSITIVE_INFINITY
+  }
+
+  private gapsIn(start: number, end: number): Span[] {
+    return this.gaps
+      .slice(countBefore(this.gaps, ({ to }) => to < start))
+      .map(({ epoch, from, to }) => ({ epoch, from: Math.max(from, start), to: Math.min(to, end - 1) }))
+      .filter(({ from, to }) => from <= to)
+  }
+}
+
+/**
+ * Whether the gaps of a window have provably cost no newer value. There are two proofs.
+ *
+ * The application has written every key of the batch again since, so whatever the batch covered is obsolete. Or the
+ * batch is still the last of its leader's log: it is then in the active segment, which the cleaner does not look at, so
+ * each removed record gave way to a later one of the window. Neither proof covers a tombstone that may have expired.
+ * @param log read after the gaps were seen
+ */
+export function isHarmless(
+  { window: { compared, records }, batch, gaps, keys }: Landing,
+  log: LeaderLog,
+  committed: KeyWrites,
+  mayHaveExpired: MayHaveExpired,
+): boolean {
+  if (compared === null) return false
+  const isLate = mayHaveExpired(compared.atMs)
+  const mayLackTombstones = isLate && compared.hasTombstones && keys.length < records
+  const last = { epoch: batch.epoch, offset: batch.to }
+  if (!mayLackTombstones && keys.every((key) => committed.hasNewer(key, last))) return true
+  const isActive = log.logEndOffset === batch.to + 1 && log.state.leaderEpoch === batch.epoch
+  return isActive && !isLate && gaps.every(({ from }) => from >= log.logStartOffset)
+}
