@@ -25,6 +25,8 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly unreplayed?: number
   /** The application's records that a replay has left under an older value. Absent: none. */
   readonly overwritten?: number
+  /** The offsets that Kafka cleaned before a replay could check that it had not overwritten them. Absent: none. */
+  readonly maybeOverwritten?: number
   /** The salvages that hold what was cut. */
   readonly folders: readonly string[]
 }
@@ -95,7 +97,7 @@ export function totalsOf({ partitions: watched, unreadBrokers, restartingBrokers
         const lost = lostOn.filter((broker) => unknownOn.includes(broker))
         const holding = saved.filter(({ ranges }) => commonRanges(cut, ranges).length > 0)
         const savedRanges = holding.flatMap(({ ranges }) => ranges)
-        const { withheld = 0, overwritten = 0 } = leftWrong ?? {}
+        const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
         const unreplayed = Math.max(withheld, offsetsIn(withoutRanges(commonRanges(cut, savedRanges), produced)))
         return {
           topic,
@@ -113,6 +115,7 @@ export function totalsOf({ partitions: watched, unreadBrokers, restartingBrokers
           ...(lost.length > 0 && { lostOn: lost }),
           ...(unreplayed > 0 && { unreplayed }),
           ...(overwritten > 0 && { overwritten }),
+          ...(maybeOverwritten > 0 && { maybeOverwritten }),
           folders: holding.map(({ folder }) => folder),
         }
       },

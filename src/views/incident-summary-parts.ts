@@ -177,14 +177,19 @@ function replayedText({ produced, partitions }: IncidentTotals): string {
   return `${counted(produced, 'record')}${needless === 0 ? '' : rest}`
 }
 
+const OVERWRITTEN = {
+  overwritten: (keys: number, names: string) =>
+    `the replay has left an older value on ${counted(keys, 'key')} of ${names}; run "salvage produce FOLDER", which writes the newest values again`,
+  maybeOverwritten: (keys: number, names: string) =>
+    `the replay may have replaced the newer values of up to ${counted(keys, 'key')} of ${names}, and Kafka cleaned the log before that could be checked; "salvage produce FOLDER --dry-run" lists the offsets`,
+}
+
 function overwrittenTexts({ partitions }: IncidentTotals): string[] {
-  const some = partitions.filter(({ overwritten = 0 }) => overwritten > 0)
-  const keys = counted(
-    some.reduce((sum, { overwritten = 0 }) => sum + overwritten, 0),
-    'key',
-  )
-  const how = 'run "salvage produce FOLDER" before the log is compacted, which writes the newest values again'
-  return some.length === 0 ? [] : [`the replay has left an older value on ${keys} of ${someNames(some)}; ${how}`]
+  return (['overwritten', 'maybeOverwritten'] as const).flatMap((kind) => {
+    const some = partitions.filter((partition) => (partition[kind] ?? 0) > 0)
+    const keys = some.reduce((sum, partition) => sum + (partition[kind] ?? 0), 0)
+    return some.length === 0 ? [] : OVERWRITTEN[kind](keys, someNames(some))
+  })
 }
 
 /** Null: no saved offset is still to be replayed. */

@@ -68,10 +68,12 @@ test('saved offsets that a finished replay had no need to send are not called un
 })
 
 test('what a replay has withheld or left overwritten stays in the summary', () => {
-  const leftWrong = { withheld: 2, overwritten: 4 }
+  const leftWrong = { withheld: 2, overwritten: 4, maybeOverwritten: 3 }
   const partitions = [watchedPartition('orders', { produced: CUT, cut: CUT, leftWrong })]
   const text = summaryLines(incidentSummaryOf({ ...OPEN, partitions })).join(' ')
-  expect(text).toMatch(/Overwritten: .* 4 keys of orders-0.* Not replayed: 2 saved offsets/)
+  expect(text).toMatch(
+    /Overwritten: .* 4 keys of orders-0.* may have .* 3 keys of orders-0.* Not replayed: 2 saved offsets/,
+  )
 })
 
 test('an election that the record has not seen counts, and one that it has seen counts once', async () => {

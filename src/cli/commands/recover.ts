@@ -6,6 +6,7 @@ import { buildDryRunPreviewInSlices } from '../../recovery/drive/ceremony.js'
 import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
 import type { DryRunPreview, Operator } from '../../recovery/drive/operator.js'
 import { takeBackGivingUp } from '../../recovery/drive/perform.js'
+import { costsNewerValues, leftWrong } from '../../salvage/produce/findings.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { dryRunView } from '../../views/dry-run.js'
 import type { TextLine } from '../../views/lines.js'
@@ -153,7 +154,7 @@ function exitOf({ lastAssessed, turn }: Ended, options: RecoverOptions): number 
   if (turn === 'next' && options.step !== undefined) return EXIT.done
   if (!hasBroker(lastAssessed)) return EXIT.unreachable
   if (turn === 'decision' && options.yes !== true && assessment.steps[0]?.kind !== 'declare') return EXIT.refused
-  const isOverwritten = assessment.incident.progress.partitions.some(({ leftWrong }) => leftWrong?.overwritten)
+  const isOverwritten = assessment.incident.progress.partitions.some((one) => costsNewerValues(one.leftWrong))
   return turn === 'next' && (options.dryRun === true || (isServed(assessment) && !isOverwritten))
     ? EXIT.done
     : EXIT.failed
@@ -209,5 +210,6 @@ async function oneStep(
 }
 
 function hasFailed({ performed }: Driver<SessionRead>): boolean {
-  return performed.at(-1)?.outcome.isDone === false
+  const outcome = performed.at(-1)?.outcome
+  return outcome?.isDone === false || costsNewerValues(leftWrong(outcome?.produced?.findings ?? []))
 }
