@@ -1,6 +1,7 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
 import { count, counted } from '../lib/text/wording.js'
+import { notInFiles } from '../salvage/manifest.js'
 import type { LeftOut } from '../salvage/produce/findings.js'
 import { isUnresolved } from '../salvage/produce/findings.js'
 import type { PlannedRoute } from '../salvage/produce/plan-route.js'
@@ -40,7 +41,10 @@ export function replayPreview(plan: ProducePlan, all: boolean): Document {
   const { routes, finished, internal, records, folders, choice, cut } = plan
   const named = (label: string, partitions: readonly TopicPartition[]): string | null =>
     partitions.length === 0 ? null : `${label}: ${namesText(partitions, all)}`
-  const missing = folders.flatMap(({ salvage, isNamed }) => (isNamed ? salvage.manifest.missing : [])).length
+  const missing = notInFiles(
+    folders.flatMap(({ salvage, isNamed }) => (isNamed ? salvage.manifest.missing : [])),
+    folders.flatMap(({ salvage }) => salvage.manifest.files),
+  ).length
   const blocked = routes.filter(({ history }) => history === null)
   const amount = `${counted(records, 'record')} of ${counted(routes.length, 'partition')}`
   const isNew = choice.newCluster === true && routes.some(({ isOwnTopic }) => !isOwnTopic)
