@@ -224,7 +224,7 @@ describe('an unclean election by someone else, before the first reading', () => 
     const program = await opened(await afterElection(3))
     await program.declare({ broker: 1, disks: 'intact', logDir: null, mounted: [] })
     const start = (await program.steps()).find(({ kind }) => kind === 'start')
-    expect(start?.reason).toMatch(/truncates .* unclean election, .* --log-dir/)
+    expect(start?.reason).toMatch(/not read, and a start truncates .* --log-dir/)
   })
 
   test('a clean change of leader raises no question', async () => {

@@ -24,6 +24,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
   const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
   expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
     'Truncated: at least 20 offsets in 2 partitions, 12 of them saved. Replayed: 8 records.',
+    'NOT SAVED: 8 offsets of orders-0 payments-0, which no one has given up.',
     'Not replayed: 4 saved offsets ("salvage produce FOLDER" replays them, or says why not).',
     'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read, or is damaged.',
     'Saved in /salvages/first',
@@ -80,7 +81,17 @@ test('an election that the record has not seen counts, and one that it has seen 
   const report = await reportAt(7)
   const { evidence } = report.run.plan.partitions[0]!
   expect(incidentSummaryOf(OPEN, { reports: [report] }).totals.partitions).toEqual([
-    { topic: 't', partition: 0, cut: 20, saved: 20, produced: 0, unknownOn: [1], unreplayed: 20, folders: ['/saved'] },
+    {
+      topic: 't',
+      partition: 0,
+      cut: 20,
+      saved: 20,
+      produced: 0,
+      safety: 'notRead',
+      unknownOn: [1],
+      unreplayed: 20,
+      folders: ['/saved'],
+    },
   ])
   const state = { ...evidence.state, leaderEpoch: evidence.state.leaderEpoch + 1 }
   const seen = watchedPartition('t', { state, cut: CUT, saved: [{ folder: '/saved', leaderEpoch: 1, ranges: CUT }] })
