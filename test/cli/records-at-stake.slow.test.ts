@@ -117,7 +117,10 @@ describe('a follower that an earlier election has left with an old tail', () => 
     const night = await outage([diverged])
     await night.declare('intact', [await night.image('/a')])
     await night.run('recover', '--step', (await night.doOnly('inspect')).id, '--skip', '--accept', 'salvageIncomplete')
-    expect((await night.next()).kind).toBe('start')
+    expect(await night.next()).toMatchObject({
+      kind: 'start',
+      reason: expect.stringMatching(/^The broker .* given-up records of t-0/),
+    })
     expect((await night.json('recover', '--yes', '--take-back')).totals).toMatchObject({ cut: 200, saved: 200 })
     expect(await night.text('recover', '--yes', '--take-back')).toContain('nothing to take back')
   })

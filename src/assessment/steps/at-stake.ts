@@ -61,25 +61,31 @@ function isNotCompared({ hosts }: World, broker: number, state: PartitionState):
   return state.replicas.length > 1 && state.leaderEpoch > 0 && hosts.get(broker)?.disks.isUnread(state) === true
 }
 
-/** A log that cannot be read from here. */
-export interface LogOutOfReach extends Pick<Replica, 'fate'> {
+/** The log of a replica that its broker does not serve. */
+export interface UnavailableLog extends Pick<Replica, 'fate' | 'source'> {
   readonly state: PartitionState
   readonly safety: RecordSafety
   /** Null if the partition is not at risk, so that nothing but its state is known. */
   readonly partition: Partition | null
 }
 
-/** Every log of a broker that neither the broker serves nor a mounted disk shows, also those of healthy partitions. */
-export function logsOutOfReach(world: World, broker: number): LogOutOfReach[] {
-  const logs: LogOutOfReach[] = []
+/** Every unavailable log of a broker, also those of healthy partitions. */
+export function unavailableLogsOf(world: World, broker: number): UnavailableLog[] {
+  const logs: UnavailableLog[] = []
   const atRisk = new PartitionMap<true>()
   for (const partition of world.partitions) {
     const replica = replicaOnBroker(partition.replicas, broker)
     if (replica === null) continue
     const { state } = partition
     atRisk.set(state, true)
-    if (replica.access !== 'away' || replica.source !== null) continue
-    logs.push({ state, partition, fate: replica.fate, safety: safetyOf(recordsAtStakeOn(world, partition, replica)) })
+    if (replica.access !== 'away') continue
+    logs.push({
+      state,
+      partition,
+      fate: replica.fate,
+      source: replica.source,
+      safety: safetyOf(recordsAtStakeOn(world, partition, replica)),
+    })
   }
   const disks = world.hosts.get(broker)?.disks
   if (disks === undefined) return logs
@@ -90,16 +96,16 @@ export function logsOutOfReach(world: World, broker: number): LogOutOfReach[] {
     const fate = disks.fateOf(state, undefined)
     const unread = fate !== 'lost' && isNotCompared(world, broker, state) ? 'notCompared' : null
     const safety = safetyOf({ known: NONE, unread, saved: NONE, givenUp: disks.isGivenUp(state) ? 'all' : NONE })
-    logs.push({ state, partition: null, fate, safety })
+    logs.push({ state, partition: null, fate, source: null, safety })
   }
   return logs
 }
 
 /** The broker's logs that its start can truncate, and that no one has read. */
-export function unreadLogsOf(world: World, broker: number): LogOutOfReach[] {
+export function unreadLogsOf(world: World, broker: number, logs = unavailableLogsOf(world, broker)): UnavailableLog[] {
   const { disks, isAssumedRead } = world.hosts.get(broker) ?? {}
   if (isAssumedRead) return []
-  return logsOutOfReach(world, broker).filter(
+  return logs.filter(
     ({ state, safety }) => safety.kind === 'notRead' && state.replicas.length > 1 && disks?.isUnread(state) === true,
   )
 }
@@ -110,10 +116,11 @@ export function unreadLogsOf(world: World, broker: number): LogOutOfReach[] {
  */
 export function logsAwaitingMount(world: World, broker: number): PartitionState[] {
   const isPartlyMounted = world.hosts.get(broker)?.disks.mounts.length !== 0
-  const isAwaited = ({ state, fate, safety }: LogOutOfReach): boolean => {
+  const isAwaited = ({ state, fate, source, safety }: UnavailableLog): boolean => {
+    if (source !== null) return false
     if (fate === 'readable') return safety.kind === 'notRead' || forbidsTruncation(safety)
     // An offline log in another directory returns with its broker, and is read then.
     return forbidsTruncation(safety) && !(isPartlyMounted && state.leader === null)
   }
-  return logsOutOfReach(world, broker).flatMap((log) => (isAwaited(log) ? log.state : []))
+  return unavailableLogsOf(world, broker).flatMap((log) => (isAwaited(log) ? log.state : []))
 }

@@ -1,10 +1,10 @@
 import { costOfStopping } from '../../incident/detectors/stopping-cost.js'
 import { canDestroyRecords } from '../../incident/start-faults.js'
-import { lastLeader } from '../../kafka/cluster/snapshot.js'
+import { lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { addTo } from '../../lib/groups.js'
-import { safetyOfWholeLog, unreadLogsOf } from './at-stake.js'
+import { safetyOfWholeLog, type UnavailableLog, unavailableLogsOf, unreadLogsOf } from './at-stake.js'
 import { type Blocker, brokersToStop, startBlockersOf } from './check-start.js'
 import { isCheaper, truncatedOffsetsIn } from './cost.js'
 import { askForDiskOrGiveUp } from './disk-rules.js'
@@ -218,10 +218,13 @@ function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
   const dependsOnStop = led.some((one) => leaderIf('clean', one) !== leaderIf('unclean', one))
   // If the hosts can be reached, earlier steps of the forecast have already remedied the faults.
   const faults = world.isForecast && world.reading.hostsVia !== undefined ? [] : knownStartFaults(world, host)
-  const unread = unreadLogsOf(world, broker).filter(
-    ({ state: { leader }, partition }) =>
-      leader !== null || (partition !== null && leadersAfter(partition, broker).some((id) => id !== broker)),
-  )
+  const following = (logs: readonly UnavailableLog[]): PartitionState[] =>
+    logs.flatMap(({ state: roles, partition }) =>
+      roles.leader !== null || (partition !== null && leadersAfter(partition, broker).some((id) => id !== broker))
+        ? roles
+        : [],
+    )
+  const logs = unavailableLogsOf(world, broker)
   return {
     action: {
       kind: 'start',
@@ -234,7 +237,8 @@ function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
       electable: electable.length,
       ...(dependsOnStop && { recoversIfKilled: led.filter((one) => leaderIf('unclean', one) !== null).length }),
       emptied: emptied.map((partition) => partition.state),
-      unread: unread.map((log) => log.state),
+      unread: following(unreadLogsOf(world, broker, logs)),
+      givenUp: following(logs.filter(({ safety }) => safety.kind === 'givenUp')),
       truncates: led.reduce((sum, partition) => sum + truncatedOffsetsIn(path.costOf(partition)), 0),
       mayCutSaved: led.some((partition) => {
         const leaders = leadersAfter(partition, broker)

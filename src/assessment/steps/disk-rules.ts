@@ -1,7 +1,7 @@
 import { hasInspection } from '../../incident/disk-reads.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
-import { logsAwaitingMount, logsOutOfReach } from './at-stake.js'
+import { logsAwaitingMount, unavailableLogsOf } from './at-stake.js'
 import { needsDiskRead } from './check-start.js'
 import { isCheaper, ZERO_COST } from './cost.js'
 import { mayReturnWithRecords } from './partition.js'
@@ -27,7 +27,7 @@ export function askForDiskOrGiveUp(world: World, broker: number, blocking: reado
   const byName = new Map([...blocking, ...awaited].map((partition) => [partitionName(partition), partition]))
   const partitions = [...byName.values()]
   if (!wasMountAsked(world, broker)) return mountQuestion(broker, partitions)
-  const known = logsOutOfReach(world, broker).flatMap(({ state: { topic, partition }, safety }) =>
+  const known = unavailableLogsOf(world, broker).flatMap(({ state: { topic, partition }, safety }) =>
     safety.kind === 'unsaved' && byName.has(partitionName({ topic, partition }))
       ? { topic, partition, ranges: safety.ranges }
       : [],

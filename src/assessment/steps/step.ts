@@ -155,6 +155,8 @@ export type Action =
       readonly isAlone?: true
       /** The partitions in which the broker may follow with a log that no one has read, and so truncate unknown records. */
       readonly unread: readonly TopicPartition[]
+      /** The partitions in which the broker may follow, and so delete records that the operator has given up. */
+      readonly givenUp: readonly TopicPartition[]
       /** How many offsets of the best logs are known to be missing from the leaders that this start brings. */
       readonly truncates: number
       /** Whether a replica with an unread log may become leader of a partition that has saved or given-up records. */

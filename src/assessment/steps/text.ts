@@ -319,7 +319,7 @@ function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: strin
 }
 
 function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
-  const { broker, changed, isFenced, recovers, electable, emptied, unread, truncates, mayCutSaved } = action
+  const { broker, changed, isFenced, recovers, electable, emptied, unread, givenUp, truncates, mayCutSaved } = action
   const change = ({ path, disks }: LogDirChangedSinceLastRun): string => {
     if (path === null) return 'with its empty disks'
     return disks === 'intact' ? `with ${path} repaired, not formatted` : `with an empty disk at ${path}`
@@ -333,7 +333,7 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       : [`The broker's ${electable === 1 ? 'log' : 'logs'} of ${compared} can then be compared.`]),
   ]
   const safe = state === 'ready' ? 'This is safe now. The broker' : 'Once the earlier steps are done, the broker'
-  const follows = `${unread.length > 0 ? 'The broker' : safe} returns as a follower and catches up.`
+  const follows = `${unread.length + givenUp.length > 0 ? 'The broker' : safe} returns as a follower and catches up.`
   return {
     title:
       isFenced && changed.length === 0
@@ -349,6 +349,9 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       ...(truncates === 0 ? [] : ['The leaders after this start lack records that other replicas have.']),
       ...(mayCutSaved ? ['Other replicas may be truncated. Only their saved records are then kept.'] : []),
       ...(gains.length + emptied.length > 0 ? [] : [action.isAlone ? 'Its partitions return with it.' : follows]),
+      ...(givenUp.length === 0
+        ? []
+        : [`The start deletes the given-up records of ${partitionsText(givenUp)} for good.`]),
       ...(unread.length === 0 ? [] : [notComparedText([broker], unread)]),
     ].join(' '),
   }
