@@ -53,9 +53,12 @@ export function rangesOf(log: ReplicaLog): LostRange[] {
  */
 export function missingFrom(log: ReplicaLog, ranges: readonly LostRange[]): readonly LostRange[] {
   const unmatched = unmatchedIn(log, ranges)
-  if (unmatched.length === 0) return unmatched
-  const agreedEnd = commonRanges(ranges, rangesOf(log)).reduce((end, { to }) => Math.max(end, to + 1), 0)
-  return within(unmatched, agreedEnd, Number.POSITIVE_INFINITY)
+  return unmatched.length === 0 ? unmatched : within(unmatched, agreedEnd(log, ranges), Number.POSITIVE_INFINITY)
+}
+
+/** The offset after the last one that a log has in the same epoch as `ranges`, or 0 if there is none. */
+function agreedEnd(log: ReplicaLog, ranges: readonly LostRange[]): number {
+  return commonRanges(ranges, rangesOf(log)).reduce((end, { to }) => Math.max(end, to + 1), 0)
 }
 
 /**
@@ -270,11 +273,13 @@ function withLogs(
       ? within(rangesOf(log), 0, leaderLog?.highWatermark ?? log.highWatermark ?? log.logEndOffset)
       : rangesOf(log)
   const lastSeen = state.leader === null && watched.state?.leader !== null ? watched.logs.map(({ log }) => log) : []
+  const known = [...watched.logs.map(({ log, salvageable }) => salvageable ?? log), ...read]
   const everHeld = mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted)))
-  const held = leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, watched, read))
+  const held =
+    leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, known, watched.cut))
   // A follower that is read after its leader may be ahead of it in the present epoch.
   const older = held.filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
-  const cut = leaderLog === undefined ? watched.cut : cutFrom(leaderLog, older, watched.cut)
+  const cut = leaderLog === undefined ? watched.cut : cutFrom(leaderLog, known, older, watched.cut)
   const isFirstWholeRead = (broker: number): boolean =>
     (state.leader === null || state.leader === broker) &&
     watched.state?.leader === null &&
@@ -303,17 +308,27 @@ function withLogs(
  */
 function compactedGaps(
   leader: ReplicaLog,
-  { logs, cut }: WatchedPartition,
-  read: readonly ReplicaLog[],
+  known: readonly ReplicaLog[],
+  cut: readonly LostRange[],
 ): readonly LostRange[] {
-  const histories = [...logs.map(({ log, salvageable }) => salvageable ?? log), ...read].map(rangesOf)
+  const histories = known.map(rangesOf)
   const diverged = histories.flatMap((ranges) => missingFrom(leader, ranges))
   return withoutRanges(unmatchedIn(leader, histories.flat()), [...cut, ...diverged])
 }
 
-/** What was cut stays cut when retention later passes it. */
-function cutFrom(leader: ReplicaLog, held: readonly LostRange[], before: readonly LostRange[]): LostRange[] {
-  return mergeRanges([...within(before, 0, leader.logStartOffset), ...unmatchedIn(leader, held)])
+/**
+ * What was cut stays cut when retention later passes it. It also stays cut if a log that equals the leader's lacks it:
+ * the leader then has only a compacted gap there, which it counts to the epoch of the truncated records.
+ */
+function cutFrom(
+  leader: ReplicaLog,
+  known: readonly ReplicaLog[],
+  held: readonly LostRange[],
+  before: readonly LostRange[],
+): LostRange[] {
+  const lacked = (log: ReplicaLog) => within(unmatchedIn(log, before), 0, agreedEnd(leader, rangesOf(log)))
+  const inGaps = before.length === 0 ? NONE : known.flatMap(lacked)
+  return mergeRanges([...within(before, 0, leader.logStartOffset), ...inGaps, ...unmatchedIn(leader, held)])
 }
 
 /** Whether a replica that leads, or may, lacks committed records that it held earlier and that no salvage has. */

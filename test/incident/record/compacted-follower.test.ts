@@ -3,7 +3,7 @@ import { dryRunning } from '../../../src/assessment/dry-run.js'
 import { totalsOf } from '../../../src/incident/totals.js'
 import { runAtOnce } from '../../../src/lib/slices.js'
 import { modelProgram } from '../../guide/model-program.js'
-import { World } from '../../guide/world.js'
+import { type Move, World } from '../../guide/world.js'
 import { start, stop } from '../../guide/written-incident.js'
 import { scenarioOf } from '../../simulator/client.js'
 
@@ -21,7 +21,11 @@ const COPIES = {
 }
 
 /** Broker 1 has the first log and leads, and the others are down. Returns the offsets forecast and reported as truncated. */
-async function truncatedOf(logs: readonly ReturnType<typeof logOf>[], hasOutage: boolean): Promise<number[]> {
+async function truncatedOf(
+  logs: readonly ReturnType<typeof logOf>[],
+  hasOutage: boolean,
+  later: readonly Move[] = [],
+): Promise<number[]> {
   const assignment = logs.map((_, index) => index + 1)
   const followers = assignment.slice(1)
   const placed = Object.fromEntries(assignment.map((id) => [id, logs[id - 1]]))
@@ -40,7 +44,7 @@ async function truncatedOf(logs: readonly ReturnType<typeof logOf>[], hasOutage:
     await program.inspect(broker, world.disksOf(broker))
   }
   const forecast = runAtOnce(dryRunning(await program.read())).totals.truncated
-  for (const broker of assignment) await world.play(start(broker))
+  for (const move of [...assignment.map(start), ...later]) await world.play(move)
   return [forecast, totalsOf((await program.read()).incident.progress).cut]
 }
 
@@ -50,4 +54,9 @@ test.each(Object.entries(COPIES))('a copy of a compacted log has not diverged if
     expect.soft(await truncatedOf([copy, ORIGINAL], hasOutage)).toEqual([0, 0])
     expect.soft(await truncatedOf([ORIGINAL, copy, logOf({ 0: 0 }, 13)], hasOutage), 'a real tail').toEqual([3, 3])
   }
+})
+
+test('a truncated tail stays truncated when a copy that counts its offsets to the same epoch leads', async () => {
+  const logs = [ORIGINAL, COPIES['an old epoch begins later'], logOf({ 0: 0 }, 13)]
+  expect(await truncatedOf(logs, false, [stop(1)])).toEqual([3, 3])
 })
