@@ -4,6 +4,7 @@ import {
   hasRole,
   isInSyncFollower,
   lastLeader,
+  mayElectUncleanly,
   type PartitionState,
   partitionName,
   sameTopic,
@@ -149,7 +150,7 @@ export function updateSeenEmptyLogs(
     // If every replica is empty, no start can lose a record.
     if (seen.replicas.length > 0 && seen.replicas.every((id) => hasNothing(id, seen))) return false
     const state = states.get(partitionName(seen))
-    const unclean = snapshot.topicConfigs.get(seen.topic)?.uncleanLeaderElection === true
+    const unclean = mayElectUncleanly(snapshot.topicConfigs.get(seen.topic))
     return state !== undefined && seen.unsure !== true && mayLeadOnStart(broker, state, unclean)
   }
   return {
@@ -272,7 +273,7 @@ function allInSync({ replicas, isr }: PartitionState): boolean {
 
 /**
  * Whether Kafka may elect the broker when it starts: it is in the ISR, ELR or last known ELR, those lists are unknown,
- * or the topic allows unclean elections. If the partition has a leader, the result is true only for that leader, which
+ * or the topic may allow unclean elections. If the partition has a leader, the result is true only for that leader, which
  * stays in one of those lists when it stops.
  */
 function mayLeadOnStart(broker: number, state: PartitionState, unclean: boolean): boolean {

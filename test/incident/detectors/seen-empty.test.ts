@@ -85,7 +85,9 @@ const READING = {
   readAt: NOW,
 }
 const NOTHING_SHOWN = { alarms: [], doubtful: [] }
-const CONFIGS: ReadonlyMap<string, TopicConfig> = new Map()
+const CONFIGS: ReadonlyMap<string, TopicConfig> = new Map([
+  ['ledger', { minInsyncReplicas: 1, uncleanLeaderElection: false, cleanupPolicy: null, remoteStorage: null }],
+])
 function now(
   before: BrokerSeenEmpty[],
   partition: PartitionState,
@@ -200,9 +202,9 @@ describe('a broker that was seen with an empty log', () => {
     }
   })
 
-  it('is a danger without a role where the topic elects by order', () => {
+  it.each([true, null])('is a danger without a role where unclean election is %s', (uncleanLeaderElection) => {
     const partition = state({ leaderEpoch: 7, elr: [2], lastKnownElr: [2] })
-    const unclean = { minInsyncReplicas: 1, uncleanLeaderElection: true, cleanupPolicy: null, remoteStorage: null }
+    const unclean = { minInsyncReplicas: 1, uncleanLeaderElection, cleanupPolicy: null, remoteStorage: null }
     const topicConfigs = new Map([['ledger', unclean]])
     const { seenEmpty } = updateSeenEmptyLogs(
       [SEEN],
