@@ -83,7 +83,10 @@ test('replicas, plan and the tool of KIP-1275 show the dead replica, and an exac
   // The high watermark on the disk is 100, and the leader's log ends at 80.
   expect(more.committedAtLeast).toBe(20)
   expect(same.warnings).toEqual([])
-  expect((await run('plan', ALL)).stdout).not.toContain('?')
+  // Only the committed count is a lower bound, because a killed broker's checkpoint lags.
+  expect((await run('plan', ALL)).stdout.match(/.*\?.*/g)).toEqual([
+    expect.stringMatching(/^t-0 .* 25 +20 \+ \? [^?]+$/),
+  ])
   expect((await json('replicas', 't-0')).partitions[0].replicas[0]).toMatchObject({
     eligible: false,
     logEndOffset: null,
