@@ -56,8 +56,13 @@ export interface IncidentTotals extends Totals {
 const SHOWN_MS = 12 * 3_600_000
 
 /** The total losses that the state of the cluster at this time is shown with. */
-export function recentTotalLosses({ finishedAt, partitions }: Progress, now: Date): TotalLoss[] {
-  return finishedAt !== null && now.getTime() - finishedAt.getTime() > SHOWN_MS ? [] : totalLossesOf(partitions)
+export function recentTotalLosses(progress: Progress, now: Date): TotalLoss[] {
+  return isRecent(progress, now) ? totalLossesOf(progress.partitions) : []
+}
+
+/** Whether the incident is open, or has ended so recently that its losses are still reported. */
+export function isRecent({ finishedAt }: Progress, now: Date): boolean {
+  return finishedAt === null || now.getTime() - finishedAt.getTime() <= SHOWN_MS
 }
 
 function totalLossesOf(watched: Progress['partitions']): TotalLoss[] {

@@ -1,6 +1,6 @@
 import { readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { checkedLine } from '../../src/election/journal/line.js'
 import { JOURNAL_NAME } from '../../src/salvage/produce/produce-journal.js'
 import { openSalvage } from '../../src/salvage/reading/open-salvage.js'
@@ -26,4 +26,8 @@ test('offsets that a killed replay could not check reach the summary and every e
   expect(await night.run('salvage', 'produce', folder, '--yes')).toMatchObject(reported)
   const { exit, stdout } = await night.run('recover', '--yes')
   expect([exit, unwrapped(stdout)]).toEqual([1, expect.stringMatching(/No step is left.* up to 2 keys of orders-0/)])
+
+  vi.useFakeTimers({ now: Date.now() + 13 * 3_600_000, toFake: ['Date'], shouldAdvanceTime: true })
+  onTestFinished(() => void vi.useRealTimers())
+  expect((await night.run('recover', '--yes')).exit).toBe(0)
 })

@@ -1,5 +1,5 @@
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
-import { type IncidentTotals, lostWithoutConsent, totalsOf } from '../../incident/totals.js'
+import { type IncidentTotals, isRecent, lostWithoutConsent } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { buildDryRunPreviewInSlices } from '../../recovery/drive/ceremony.js'
@@ -88,7 +88,8 @@ async function drive(
   const closing =
     step === undefined ? endLines(assessment, summary, width) : closingLines(context, ended, step, options)
   if (closing.length > 0) say(output, '', ...closing)
-  if (output.json) output.document({ ...recoverToJson(driver, ended), ...(path && { dryRun: pathToJson(path) }) })
+  if (output.json)
+    output.document({ ...recoverToJson(driver, ended, summary.totals), ...(path && { dryRun: pathToJson(path) }) })
   // An election that another broker has won is failed, and no longer a step.
   const isFailedStep = options.step !== undefined && ended.turn === 'next' && hasFailed(driver)
   // A loss fails the run that ends the incident. Later runs find nothing to do.
@@ -134,7 +135,11 @@ interface RecoverJson {
   readonly totals: IncidentTotals
 }
 
-function recoverToJson({ performed }: Driver<SessionRead>, { lastAssessed: { assessment }, turn }: Ended): RecoverJson {
+function recoverToJson(
+  { performed }: Driver<SessionRead>,
+  { lastAssessed: { assessment }, turn }: Ended,
+  totals: IncidentTotals,
+): RecoverJson {
   return {
     performed: performed.map(({ step: { id }, outcome: { isDone, text, notes, undo } }) => ({
       id,
@@ -145,7 +150,7 @@ function recoverToJson({ performed }: Driver<SessionRead>, { lastAssessed: { ass
     })),
     stopped: turn === 'next' ? null : turn,
     steps: stepsToJson(assessment),
-    totals: totalsOf(assessment.incident.progress),
+    totals,
   }
 }
 
@@ -154,7 +159,12 @@ function exitOf({ lastAssessed, turn }: Ended, options: RecoverOptions): number 
   if (turn === 'next' && options.step !== undefined) return EXIT.done
   if (!hasBroker(lastAssessed)) return EXIT.unreachable
   if (turn === 'decision' && options.yes !== true && assessment.steps[0]?.kind !== 'declare') return EXIT.refused
-  const isOverwritten = assessment.incident.progress.partitions.some((one) => costsNewerValues(one.leftWrong))
+  const { progress } = assessment.incident
+  // No run can clear offsets that were cleaned unread, so they must not fail every later run.
+  const isReported = isRecent(progress, assessment.reading.snapshot.readAt)
+  const isOverwritten = progress.partitions.some(({ leftWrong }) =>
+    isReported ? costsNewerValues(leftWrong) : leftWrong?.overwritten,
+  )
   return turn === 'next' && (options.dryRun === true || (isServed(assessment) && !isOverwritten))
     ? EXIT.done
     : EXIT.failed
