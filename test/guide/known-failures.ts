@@ -51,8 +51,12 @@ export const KNOWN_FAILURES: ReadonlyMap<number, KnownFailure> = new Map([
   [
     725,
     failing(
-      ['worse than the cheapest order: uncommitted offsets'],
+      [
+        'worse than the cheapest order: uncommitted offsets',
+        'worse than the robot without controllers: uncommitted offsets',
+      ],
       'The steps stop an emptied leader at once, before its follower can return and copy its 3 uncommitted records.',
+      'No emptied log proves them uncommitted, so the steps keep them, and truncate 5 uncommitted ones of another partition.',
       'The cheapest order starts that follower first. The records are saved and replayed.',
     ),
   ],
@@ -82,23 +86,7 @@ export const KNOWN_FAILURES: ReadonlyMap<number, KnownFailure> = new Map([
       'Only the journal in that folder knew the original order.',
     ),
   ],
-  [
-    1422,
-    failing(
-      ['worse than the cheapest order: uncommitted offsets'],
-      'The cheapest order stops a running broker, so that a replica with 4 more uncommitted records can be elected.',
-      'The steps do not stop it for uncommitted records, but save and replay them.',
-    ),
-  ],
   [1441, OTHER_DIRECTORY_UNREAD],
-  [
-    1702,
-    failing(
-      ['summary: a read disk is unread'],
-      'A step stops the only running broker, and mounted disks are not read while no broker answers.',
-      'So broker 3 starts before its mounted disk is read, and the summary lists it as unread. No record is lost.',
-    ),
-  ],
   [
     1752,
     failing(
