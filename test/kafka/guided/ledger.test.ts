@@ -15,3 +15,15 @@ test.for([
   const ledger = { acknowledged: inOrder(SENT), processed: inOrder(processed), log: inOrder(log) }
   expect(judge([ledger])).toEqual({ ...FLAWLESS, ...faults })
 })
+
+test.for([
+  ['compaction', [2, 3, 4, 5, 6], 0],
+  ['compaction', [1, 2, 3, 4, 5], 1],
+  ['retention', [4, 5, 6], 0],
+  ['retention', [4, 6], 1],
+  ['retention', [], 7],
+] as const)('under %s, a log of %j misses %i records', ([cleanup, kept, missing]) => {
+  const log = kept.map((value) => ({ offset: value, value }))
+  const ledger = { acknowledged: inOrder(SENT), processed: inOrder(SENT), log, cleanup }
+  expect(judge([ledger])).toEqual({ ...FLAWLESS, missing })
+})

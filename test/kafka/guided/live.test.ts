@@ -3,8 +3,9 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { chunks } from '../../../src/lib/groups.js'
 import { unwrapped } from '../../cli/played.js'
+import { BUSY_LOGS } from '../harness/busy-logs.js'
 import { FLAWLESS } from '../harness/ledger.js'
-import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
+import type { LiveLoad } from '../harness/live-load.js'
 import { tear } from '../harness/torn-segment.js'
 import { saveProfile } from './host-commands.js'
 import type { Robot } from './robot.js'
@@ -18,10 +19,8 @@ const ALL = [1, 2, 3]
 const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic,unsavedDisk'
 
 /** Broker 1 leads partition 0, and broker 2 partition 1. */
-async function loaded(stage: Stage, name: string, minIsr: number): Promise<LiveLoad> {
-  const topic = { ...stage.topic(name, ALL, { 'min.insync.replicas': String(minIsr) }), assignment: [ALL, [2, 1, 3]] }
-  await stage.kafka.createTopics([topic])
-  return startLoad(stage.kafka, [topic])
+function loaded(stage: Stage, name: string, minIsr: number): Promise<LiveLoad> {
+  return stage.load(name, [ALL, [2, 1, 3]], minIsr)
 }
 
 /** Broker 3 stops and falls behind, brokers 1 and 2 are killed together, and broker 3 returns. */
@@ -78,7 +77,7 @@ function pathsOf(stage: Stage, id: number): string[] {
 }
 
 describe('under a producer and a consumer group', () => {
-  const current = sharedCluster({ brokers: 3, config: { ...REPLICATED_OFFSETS, 'broker.session.timeout.ms': '5000' } })
+  const current = sharedCluster({ brokers: 3, config: BUSY_LOGS })
 
   test('two brokers are killed together and their disks can be read: every record keeps its offset', async () => {
     const stage = current()
@@ -192,7 +191,9 @@ describe('under a producer and a consumer group', () => {
     for (let key = keys.length - 1; !isReplayed && key > 0; key--) await write([key], 'newer')
     await replay
     const log = (await kafka.consume('table', 0)).map(({ value }) => value)
-    expect(log.length - new Set(log).size, 'values that were written again').toBeGreaterThan(0)
+    const isSaved = (value: string): boolean => value.endsWith('=saved')
+    const duringReplay = log.slice(log.findIndex(isSaved), log.findLastIndex(isSaved))
+    expect(duringReplay.every(isSaved), 'the producer wrote nothing during the replay').toBe(false)
     const table = new Map(log.map((value) => [value.split('=')[0], value]))
     expect([...newest].filter(([key, value]) => table.get(key) !== value)).toEqual([])
   })
@@ -222,10 +223,10 @@ describe('under a producer and a consumer group', () => {
     const salvages = join(robot.home, 'salvages')
     const folders = readdirSync(salvages).map((name) => join(salvages, name))
     const preview = await robot.succeed('salvage', 'produce', ...folders, '--dry-run')
-    const records = Number(/(\d+) records of 2 partitions will be replayed/.exec(preview)?.[1])
+    const records = Number(/(\d+) records of \d partitions will be replayed/.exec(preview)?.[1])
     const said = unwrapped(await robot.succeed('recover', '--yes'))
     expect(said).toMatch(
-      new RegExp(`${records} records of 2 partitions will be replayed .* Done: Replayed ${records} records`),
+      new RegExp(`${records} records of \\d partitions will be replayed .* Done: Replayed ${records} records`),
     )
     expect(said).not.toMatch(/Wait for|Not done|has changed/)
 

@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from 'vitest'
-import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
+import { BUSY_LOGS } from '../harness/busy-logs.js'
+import type { LiveLoad } from '../harness/live-load.js'
 import { until } from '../harness/until.js'
 import { saveProfile } from './host-commands.js'
 import { followUpTo, untilNext } from './robot.js'
@@ -8,15 +9,13 @@ import { type Stage, sharedCluster } from './stage.js'
 // In both incidents broker 3 is down with all acknowledged records, and broker 1, the last leader, has lost its disks.
 // Broker 3 stays in the ELR until it registers, so Kafka elects the emptied broker exactly if that runs when 3 starts.
 
-const CONFIG = { ...REPLICATED_OFFSETS, 'broker.session.timeout.ms': '5000' }
 /** A consumer that cannot commit for a while may process records twice. */
 const NOTHING_LOST = { missing: 0, moved: 0, duplicated: 0, outOfOrder: 0, unprocessed: 0 }
 
 async function bothKilled(stage: Stage, name: string): Promise<LiveLoad> {
   const { kafka, site } = stage
-  const topic = stage.topic(name, [1, 3], { 'min.insync.replicas': '2' })
-  await kafka.createTopics([topic])
-  const load = await startLoad(kafka, [topic])
+  const replicas = [1, 3]
+  const load = await stage.load(name, [replicas, replicas], 2)
   await site.kill(3)
   await kafka.broker(1).kill()
   await site.empty(1, kafka.broker(1).logDirs)
@@ -31,7 +30,7 @@ async function returnsEmptied({ kafka, site }: Stage, topic: string): Promise<vo
 }
 
 describe('three combined nodes', () => {
-  const current = sharedCluster({ brokers: 3, combined: true, config: CONFIG })
+  const current = sharedCluster({ brokers: 3, combined: true, config: BUSY_LOGS })
 
   test('the quorum is brought back, and kept through a protective stop', async () => {
     const stage = current()
@@ -83,7 +82,7 @@ describe('three combined nodes', () => {
 })
 
 describe('brokers under a supervisor', () => {
-  const current = sharedCluster({ brokers: 3, config: CONFIG })
+  const current = sharedCluster({ brokers: 3, config: BUSY_LOGS })
 
   test('no broker is started while the emptied one boots again', async () => {
     const stage = current()

@@ -3,6 +3,7 @@ import { mkdtemp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest'
 import type { IncidentTotals } from '../../../src/incident/totals.js'
+import { startBusyLoad } from '../harness/busy-logs.js'
 import { type ClusterOptions, startCluster, type TestCluster, type TopicToCreate } from '../harness/cluster.js'
 import { type JavaClients, startJavaClients } from '../harness/java-clients.js'
 import type { Settings } from '../harness/server-properties.js'
@@ -50,6 +51,17 @@ export class Stage extends Operated {
     const topic = { name, assignment: [replicas, replicas], config }
     this.#topics.push(topic)
     return topic
+  }
+
+  /** Starts the clients on a new topic and its busy neighbours (busy-logs.ts). All are deleted at the end. */
+  async load(name: string, assignment: TopicToCreate['assignment'], minIsr: number): ReturnType<typeof startBusyLoad> {
+    const load = await startBusyLoad(this.kafka, {
+      name,
+      assignment,
+      config: { 'min.insync.replicas': String(minIsr) },
+    })
+    this.#topics.push(...load.topics)
+    return load
   }
 
   /** The records are back, the topics are set as they were created, and the account of the incident is right. */

@@ -2,29 +2,17 @@ import { expect } from 'vitest'
 import type { Verdict } from '../harness/ledger.js'
 import type { Robot } from './robot.js'
 
-interface UnknownLoss {
-  readonly topic: string
-  readonly partition: number
-  readonly unknownOn: readonly number[]
-}
-
 /**
  * The ledger judges the summary of a recovery in which it misses nothing. With `isAllRead`, every disk was read, and the
- * summary must report an unknown loss for exactly the `damaged` logs.
+ * summary must report no unknown loss.
  */
-export async function expectTrueSummary(
-  robot: Robot,
-  verdict: Verdict,
-  isAllRead: boolean,
-  damaged: readonly UnknownLoss[] = [],
-): Promise<void> {
+export async function expectTrueSummary(robot: Robot, verdict: Verdict, isAllRead: boolean): Promise<void> {
   const { totals, partitions } = JSON.parse(await robot.succeed('incident', 'show', '--json'))
   expect(verdict).toMatchObject({ missing: 0, duplicated: 0 })
-  if (isAllRead) expect(partitions.filter(({ unknownOn }: UnknownLoss) => unknownOn.length > 0)).toMatchObject(damaged)
   expect(totals).toMatchObject({
     lostEntirely: [],
     saved: totals.cut,
-    ...(isAllRead && { unknown: damaged.length, unreadBrokers: [] }),
+    ...(isAllRead && { unknown: 0, unreadBrokers: [] }),
   })
   const ofClients = partitions.filter(({ topic }: { topic: string }) => !topic.startsWith('__'))
   expect(ofClients.filter((one: object) => 'unreplayed' in one || 'overwritten' in one)).toEqual([])

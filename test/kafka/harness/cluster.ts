@@ -68,6 +68,7 @@ const CONTROLLER_ID = 100
 const ELR_FEATURE = 'eligible.leader.replicas.version'
 // Answers that a moment later may be others: leadership is known to the controller before the brokers have heard of it.
 const NOT_YET = new Set([3, 5, 6, 7, 74, 75, 76, 100])
+const OFFSET_OUT_OF_RANGE = 1
 const FETCH_BYTES = 10_000_000
 
 /** Starts a controller and brokers on loopback, and returns when all brokers are unfenced. Dispose it, whatever happens. */
@@ -321,7 +322,7 @@ export class TestCluster {
     const end = await this.#leaderOffset(topic, partition, LATEST_TIMESTAMP)
     const found: StoredRecord[] = []
     while (at < end) {
-      const fetched = await this.#onLeader(
+      const fetched = await this.#onLeader<Buffer | null | 'expired'>(
         `consuming ${topic}-${partition} at ${at}`,
         topic,
         partition,
@@ -332,9 +333,12 @@ export class TestCluster {
             topics: [{ topic, partitions: [{ partition, fetchOffset: at, partitionMaxBytes: FETCH_BYTES }] }],
           })
           const answer = only(only(responses).partitions)
+          if (answer.errorCode === OFFSET_OUT_OF_RANGE) return { errorCode: 0, value: 'expired' }
           return { errorCode: answer.errorCode, value: answer.records }
         },
       )
+      // Retention has moved the log start since it was read.
+      if (fetched === 'expired') return this.consume(topic, partition)
       const records = fetched === null ? [] : await storedRecords(fetched)
       const last = records.at(-1)
       if (last === undefined) throw new Error(`${topic}-${partition} told no records between ${at} and ${end}`)

@@ -41,16 +41,26 @@ export interface Ledger {
 export interface FinishedLedger extends Ledger {
   /** The leader's log at the end. */
   readonly log: readonly Entry[]
+  /** What removes records from this log by design. Absent: it keeps them all. */
+  readonly cleanup?: 'compaction' | 'retention'
+}
+
+/** The acknowledged records that neither the cleaner nor retention may have removed. */
+function owedRecords({ acknowledged, log, cleanup }: FinishedLedger): readonly Entry[] {
+  if (cleanup === undefined) return acknowledged
+  if (cleanup === 'compaction') return [...new Map(acknowledged.map((entry) => [entry.value % KEYS, entry])).values()]
+  return acknowledged.slice(acknowledged.findLastIndex(({ offset }) => offset < (log[0]?.offset ?? 0)) + 1)
 }
 
 /** Compares what the clients were told with what the logs hold, summed over the partitions. */
 export function judge(ledgers: readonly FinishedLedger[]): Verdict {
   const verdict = { ...FLAWLESS }
-  for (const { acknowledged, processed, log } of ledgers) {
+  for (const ledger of ledgers) {
+    const { processed, log } = ledger
     const stored = new Set(log.map(({ value }) => value))
     const storedAt = new Map(log.map(({ offset, value }) => [offset, value]))
     const delivered = new Set(processed.map(({ value }) => value))
-    for (const { offset, value } of acknowledged) {
+    for (const { offset, value } of owedRecords(ledger)) {
       if (!stored.has(value)) verdict.missing++
       else if (storedAt.get(offset) !== value) verdict.moved++
       if (!delivered.has(value)) verdict.unprocessed++

@@ -13,9 +13,6 @@ const SOURCE = fileURLToPath(new URL('java/LiveLoad.java', import.meta.url))
 const CLIENT_VERSION = '4.4.0'
 const JVM_OPTIONS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
 
-/** For a cluster of three brokers or more: the group's offsets are replicated like the topics, and share their incident. */
-export const REPLICATED_OFFSETS: Settings = { 'offsets.topic.replication.factor': '3' }
-
 /** A Java producer (acks=all, keyed, 50 records a second for each partition) and a consumer group, with their ledger. */
 export interface LiveLoad {
   /** By partition name, as in `orders-0`. They grow while the clients run. */
@@ -28,7 +25,9 @@ export interface LiveLoad {
 
 /** Starts the clients on topics that exist, and returns when records flow. They end with the test. */
 export async function startLoad(kafka: TestCluster, topics: readonly TopicToCreate[]): Promise<LiveLoad> {
-  const partitions = topics.flatMap(({ name, assignment }) => assignment.map((_, index) => ({ name, index })))
+  const partitions = topics.flatMap(({ name, assignment, config }) =>
+    assignment.map((_, index) => ({ name, index, config })),
+  )
   const ledgers = new Map<string, Ledger>(
     partitions.map(({ name, index }) => [`${name}-${index}`, { acknowledged: [], processed: [] }]),
   )
@@ -80,16 +79,21 @@ export async function startLoad(kafka: TestCluster, topics: readonly TopicToCrea
     )
     await end()
     const finished: FinishedLedger[] = []
-    for (const { name, index } of partitions) {
+    for (const { name, index, config } of partitions) {
       const { acknowledged = [], processed = [] } = ledgers.get(`${name}-${index}`) ?? {}
       const log = (await kafka.consume(name, index)).flatMap(({ offset, value }) => entryOf(offset, value))
-      finished.push({ acknowledged, processed, log })
+      finished.push({ acknowledged, processed, log, ...cleanupOf(config) })
     }
     return judge(finished)
   }
 
   await untilFlowing()
   return { ledgers, untilFlowing, finish }
+}
+
+function cleanupOf(config: Settings = {}): Pick<FinishedLedger, 'cleanup'> {
+  if (config['cleanup.policy'] === 'compact') return { cleanup: 'compaction' }
+  return 'retention.bytes' in config ? { cleanup: 'retention' } : {}
 }
 
 /** None for a record of another writer, whose value must not be a number. */

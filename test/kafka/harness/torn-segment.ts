@@ -1,40 +1,48 @@
-import { readFileSync, truncateSync } from 'node:fs'
-import { join } from 'node:path'
+import { readdirSync, readFileSync, rmSync, truncateSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { batchesIn } from '../../../src/kafka/records/read-batches.js'
 import type { TestBroker } from './broker.js'
 
 /** An entry of the offset index has a relative offset and a position, both int32. */
 const ENTRY_BYTES = 8
+/** How many of a log's newest offsets count as not flushed: what the clients write in a second. */
+const UNFLUSHED_OFFSETS = 50
 
 export interface Tear {
   readonly topic: string
   readonly partition: number
-  /** About this share of the segment stays. */
+  /** About this share of the unflushed offsets stays. */
   readonly share: number
   /** Whether the torn batch has an entry in the offset index. */
   readonly isIndexed?: boolean
 }
 
 /**
- * Cuts a killed broker's first segment in the middle of a batch, as a power loss does.
+ * Cuts a killed broker's log in the middle of a batch, as a power loss does. Any later segment is lost whole.
  *
  * Half a batch is the normal end of a log after a crash. But Kafka writes an index entry only after its batch, about once
- * in 4 KiB, so an entry for the torn batch proves that the log has lost records. The program then reports an unknown
- * loss. A cut at a fixed share of the file would hit either kind of batch by chance, so the caller chooses the kind.
+ * in index.interval.bytes, so an entry for the torn batch proves that the log has lost records. So does the time index of
+ * a rolled segment. A cut at a fixed offset would hit either kind of batch by chance, so the caller chooses the kind.
  */
 export function tear(node: TestBroker, { topic, partition, share, isIndexed = false }: Tear): void {
-  const base = join(node.logDirOf(topic, partition), `${topic}-${partition}`, '00000000000000000000')
-  const segment = readFileSync(`${base}.log`)
-  const indexed = indexedPositions(readFileSync(`${base}.index`))
-  const distance = (middle: number): number => Math.abs(middle - segment.length * share)
-  const [nearest] = [...batchesIn(segment)]
-    .map(({ bytes }) => ({ at: bytes.byteOffset - segment.byteOffset, size: bytes.length }))
-    .filter(({ at }) => indexed.has(at) === isIndexed)
-    .map(({ at, size }) => at + Math.floor(size / 2))
-    .sort((a, b) => distance(a) - distance(b))
-  if (nearest === undefined)
-    throw new Error(`${base}.log has no batch ${isIndexed ? 'with' : 'without'} an index entry`)
-  truncateSync(`${base}.log`, nearest)
+  const folder = join(node.logDirOf(topic, partition), `${topic}-${partition}`)
+  const files = readdirSync(folder).sort()
+  const batches = files
+    .filter((name) => name.endsWith('.log'))
+    .flatMap((name) => {
+      const segment = readFileSync(join(folder, name))
+      const indexed = indexedPositions(readFileSync(join(folder, `${basename(name, '.log')}.index`)))
+      return [...batchesIn(segment)].map(({ bytes }) => {
+        const at = bytes.byteOffset - segment.byteOffset
+        const offset = Number(segment.readBigInt64BE(at))
+        return { name, offset, middle: at + Math.floor(bytes.length / 2), hasEntry: indexed.has(at) }
+      })
+    })
+  const wanted = (batches.at(-1)?.offset ?? 0) - UNFLUSHED_OFFSETS * (1 - share)
+  const torn = batches.findLast(({ offset, hasEntry }) => hasEntry === isIndexed && offset <= wanted)
+  if (torn === undefined) throw new Error(`${folder} has no batch ${isIndexed ? 'with' : 'without'} an index entry`)
+  for (const name of files) if (Number.parseInt(name, 10) > Number.parseInt(torn.name, 10)) rmSync(join(folder, name))
+  truncateSync(join(folder, torn.name), torn.middle)
 }
 
 /** The index of an active segment is padded with zeros. */

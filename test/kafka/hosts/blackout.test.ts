@@ -6,7 +6,8 @@ import { unwrapped } from '../../cli/played.js'
 import { type Stage, sharedCluster } from '../guided/stage.js'
 import { expectTrueSummary } from '../guided/summary.js'
 import type { TestBroker } from '../harness/broker.js'
-import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
+import { BUSY_LOGS } from '../harness/busy-logs.js'
+import type { LiveLoad } from '../harness/live-load.js'
 import { tear } from '../harness/torn-segment.js'
 import { BROKER_USER, kindsDone, operatorsOverSsh } from './reached.js'
 
@@ -24,21 +25,16 @@ const propertiesOf = ({ kafka }: Stage): string[] =>
 
 /** Ends all three nodes at once, while the clients write to a topic of which each has a replica. */
 async function powerLoss(stage: Stage, name: string): Promise<LiveLoad> {
-  const topic = stage.topic(name, ALL, { 'min.insync.replicas': '2' })
-  // Kafka puts a new log into the directory with the fewest, so the written topic comes first and reaches each directory.
-  // A directory with only unwritten logs looks like a new disk, and the steps would ask about it (docs/hosts.md).
-  await stage.kafka.createTopics([topic])
+  const load = await stage.load(name, [ALL, ALL], 2)
   await stage.kafka.createTopics([stage.topic(`unwritten-${name}`, [3, 1, 2])])
-  const load = await startLoad(stage.kafka, [topic])
-  await load.untilFlowing(200)
+  await load.untilFlowing(100)
   for (const node of stage.kafka.brokers) node.freeze()
   await Promise.all(stage.kafka.brokers.map((node) => node.kill()))
   return load
 }
 
 describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => {
-  const config = { ...REPLICATED_OFFSETS, 'broker.session.timeout.ms': '5000' }
-  const current = sharedCluster({ ...setup, brokers: 3, combined: true, uid: BROKER_USER, config })
+  const current = sharedCluster({ ...setup, brokers: 3, combined: true, uid: BROKER_USER, config: BUSY_LOGS })
   const operator = operatorsOverSsh()
 
   test('two have zeroed checkpoints and torn logs, and one waits for a quorum', async () => {
@@ -71,8 +67,8 @@ describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => 
     expect(unwrapped(await fresh.succeed('recover', '--yes', '--accept', RISKS))).toContain('Stop broker 1, and start')
     const verdict = await load.finish()
     expect(verdict).toMatchObject({ unprocessed: 0, moved: 0 })
-    // Only the index of that one log shows that it has lost records, and nothing shows how many.
-    await expectTrueSummary(fresh, verdict, true, [{ topic: 'torn', partition: 1, unknownOn: [3] }])
+    // An index shows that a log has lost records, but broker 1 was in sync and has them all.
+    await expectTrueSummary(fresh, verdict, true)
     expect(await kindsDone(fresh)).not.toContain('declare')
     expect(propertiesOf(stage)).toEqual(before)
   })

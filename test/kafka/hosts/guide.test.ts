@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { unwrapped } from '../../cli/played.js'
 import { REMEDIED } from '../../hosts/faults.js'
-import { type Stage, sharedCluster } from '../guided/stage.js'
-import { type LiveLoad, REPLICATED_OFFSETS, startLoad } from '../harness/live-load.js'
+import { sharedCluster } from '../guided/stage.js'
+import { BUSY_LOGS } from '../harness/busy-logs.js'
 import { tear } from '../harness/torn-segment.js'
 import { BROKER_USER, kindsDone, operatorsOverSsh } from './reached.js'
 import { stoppedWithRecords } from './stopped.js'
@@ -14,15 +14,8 @@ const ALL = [1, 2, 3]
 /** Without unsavedDisk: no disk may be given up. */
 const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic'
 
-async function loaded(stage: Stage, name: string, minIsr: number): Promise<LiveLoad> {
-  const topic = stage.topic(name, ALL, { 'min.insync.replicas': String(minIsr) })
-  await stage.kafka.createTopics([topic])
-  return startLoad(stage.kafka, [topic])
-}
-
 describe('with ssh to the hosts, no question about a disk is asked', () => {
-  const config = { ...REPLICATED_OFFSETS, 'broker.session.timeout.ms': '5000' }
-  const current = sharedCluster({ brokers: 3, uid: BROKER_USER, config })
+  const current = sharedCluster({ brokers: 3, uid: BROKER_USER, config: BUSY_LOGS })
   const operator = operatorsOverSsh()
 
   test('a start that exits gives its cause, and the next run remedies every fault', async () => {
@@ -52,7 +45,7 @@ describe('with ssh to the hosts, no question about a disk is asked', () => {
   test('the last leader has lost its tail: every acknowledged record keeps its offset', async () => {
     const stage = current()
     const { kafka, site } = stage
-    const load = await loaded(stage, 'power-loss', 2)
+    const load = await stage.load('power-loss', [ALL, ALL], 2)
     await kafka.broker(3).stop()
     await load.untilFlowing(200)
     await site.kill(1, 2)
@@ -74,12 +67,13 @@ describe('with ssh to the hosts, no question about a disk is asked', () => {
   test("after someone else's unclean election, what the old leader's start truncates is saved and replayed", async () => {
     const stage = current()
     const { kafka, site } = stage
-    const load = await loaded(stage, 'passed-over', 1)
+    const load = await stage.load('passed-over', [ALL, ALL], 1)
     await Promise.all([2, 3].map((id) => kafka.broker(id).stop()))
     await load.untilFlowing(100)
     await site.kill(1)
     await kafka.start(2, 3)
-    for (const partition of [0, 1]) await kafka.elect('unclean', 'passed-over', partition)
+    for (const { name, assignment } of load.topics)
+      for (const partition of assignment.keys()) await kafka.elect('unclean', name, partition)
     await kafka.elect('unclean', '__consumer_offsets', 0)
     await kafka.untilDescribed('passed-over', 'to have leaders', (all) => all.every(({ leader }) => leader > 1))
     await load.untilFlowing(50)
