@@ -253,7 +253,7 @@ function undecidedText({ steps, totals }: DryRun): string | null {
   const difference = differing === 0 ? '' : `; the logs that were read differ by ${offsetsText(differing)}`
   if (actions.some((action) => action.kind === 'declare' && action.question in DISK_STATE_ANSWERS))
     return `not known until the disks are declared${difference}`
-  if (actions.some(isLook)) return `not known until the disks are read${difference}`
+  if (actions.some(({ kind }) => kind === 'inspect')) return `not known until the disks are read${difference}`
   const hasUnreadLeader = ({ recovers, leader, unknownOn }: PartitionEffect): boolean =>
     recovers && (leader === null || unknownOn.includes(leader))
   const isOpen =

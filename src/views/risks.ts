@@ -17,7 +17,7 @@ const RISKS: Readonly<Record<StepRiskCode, string>> = {
   internalTopic: 'Consumers may repeat or skip messages; transactions may reopen.',
   salvageIncomplete: 'The offsets that are named as damaged are given up.',
   readFailingBroker: 'Reading a failing broker can take its other directories offline.',
-  unsavedDisk: 'Records that only an unread disk holds are lost for good.',
+  unsavedDisk: 'Records that only an unread disk holds are lost, unless it is read before its broker starts.',
   repairDisk: 'You repair the disk yourself, after the stop and before the start.',
   recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
   fewerReplicas: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',

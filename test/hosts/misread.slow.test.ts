@@ -205,7 +205,7 @@ describe('the kind of stop', () => {
     const host = await onHost(outage({ hasControllers: true }))
     const file = await inspected(host.night, [host.a, addMetadataDir(host)])
     expect(textOf(await host.night.run('incident', 'import', file))).toContain(
-      'No directory that was read holds orders-1',
+      'The directories that were read lack orders-1',
     )
   })
 

@@ -35,7 +35,8 @@ export function totalLossLines(partitions: readonly PlannedPartition[]): string[
   const holders = [...new Set([...unseenHolders(lost), ...onDisk])].sort((a, b) => a - b)
   const keep =
     holders.length === 0 ? '' : ` Keep the original disks of ${brokerList(holders)}: they may hold the only copy.`
-  return [`ALL records of ${namesOf(lost)} are lost: the new leader's log is EMPTY.${keep}`]
+  const ifAny = lost.every(({ loss }) => loss.atLeast === 0) ? ', if there were any' : ''
+  return [`ALL records of ${namesOf(lost)} are lost${ifAny}: the new leader's log is EMPTY.${keep}`]
 }
 
 function namesOf(partitions: readonly PlannedPartition[]): string {

@@ -87,7 +87,8 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
     case 'giveUp':
       return {
         title: `Give up what only the disk of broker ${action.broker} holds${partitions.length === 0 ? '' : ` of ${names}`}.`,
-        reason: 'The disk cannot be read from here, and the broker deletes these records when it starts.',
+        reason:
+          'These logs cannot be read from here. To keep them, give their path with declare --log-dir before the broker starts.',
       }
     case 'copy':
       return {

@@ -163,7 +163,7 @@ export async function compareDiskWithLeaders(
   })
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
   const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)
-  if (absent.length > 0) notes.push(`No directory that was read holds ${partitionsText(absent)}: is one left out?`)
+  if (absent.length > 0) notes.push(`The directories that were read lack ${partitionsText(absent)}: is one left out?`)
   const unchecked = loaded.filter(({ isPartlyChecked }) => isPartlyChecked).map(({ state }) => state)
   if (unchecked.length > 0)
     notes.push(

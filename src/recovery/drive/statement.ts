@@ -6,6 +6,7 @@ import { brokerDisksLookup } from '../../incident/disks.js'
 import { lookAt } from '../../incident/host-reads.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import { faultCausesText } from '../../incident/start-faults.js'
+import { someNames } from '../../kafka/cluster/snapshot.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { QuestionReply, StepQuestion } from './operator.js'
 
@@ -78,8 +79,15 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
         advice: copyTargetAdvice(step, assessment),
       }
     }
-    case 'mount':
-      return { ...asked, subject: `Disk of broker ${broker}`, choices: {}, paths: here, advice: HOW_TO_MOUNT }
+    case 'mount': {
+      const { mounts } = brokerDisksLookup(assessment.incident)(broker)
+      const advice =
+        mounts.length === 0 || step.partitions.length === 0
+          ? HOW_TO_MOUNT
+          : `The logs of ${someNames(step.partitions)} are not in ${mounts.join(', ')}. Mount or copy the broker's other log directories here, read-only.`
+      const paths = `${here}. If it cannot, leave the path empty`
+      return { ...asked, subject: `Disk of broker ${broker}`, choices: {}, paths, advice }
+    }
     default: {
       // A starting broker truncates its logs before they can be read over the network, so even an intact disk is worth
       // mounting.
