@@ -1,4 +1,4 @@
-import { missingFrom, rangesOf } from '../incident/observe-partitions.js'
+import { missingFrom, rangesOf } from '../incident/log-ranges.js'
 import { hasHadLeaderSince } from '../incident/total-losses.js'
 import { mayBeAheadOfLeader } from '../incident/unknown-losses.js'
 import { PartitionMap } from '../kafka/cluster/partition-map.js'

@@ -10,7 +10,7 @@ import { withoutUnreadLogsWhere } from './detectors/unread-disks.js'
 import { highestEndOfOtherReplicas } from './detectors/wiped-partition.js'
 import { brokerDisksLookup } from './disks.js'
 import type { IncidentEvent } from './event.js'
-import { rangesOf } from './observe-partitions.js'
+import { rangesOf } from './log-ranges.js'
 import { type HandledDisk, type Incident, isUntruncated, type Progress, type WatchedPartition } from './record.js'
 
 /** Whether the incident state holds an inspection of the broker's disks, and the broker has not run since. */

@@ -1,10 +1,10 @@
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../kafka/cluster/replica-log.js'
 import { hasRole, knownLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
-import { byEpoch } from '../kafka/replication/loss.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { withoutRanges } from '../kafka/replication/ranges.js'
 import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
+import { rangesOf } from './log-ranges.js'
 import type { WatchedPartition } from './record.js'
 import type { Knowledge } from './unknown-losses.js'
 
@@ -111,7 +111,7 @@ export function unseenWipe(
   const secured = [
     ...after.givenUp,
     ...after.saved.flatMap(({ ranges }) => ranges),
-    ...former.flatMap(({ log }) => byEpoch(log, log.logStartOffset, log.logEndOffset)),
+    ...former.flatMap(({ log }) => rangesOf(log)),
   ]
   const unsaved = withoutRanges(olderThan(lost.leaderEpoch, after.cut), secured)
   if (unsaved.length === 0 || victims.every((id) => disks(id).isGivenUp(state))) return null

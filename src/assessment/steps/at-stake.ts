@@ -1,4 +1,4 @@
-import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
+import { missingFrom, rangesOf } from '../../incident/log-ranges.js'
 import {
   forbidsTruncation,
   type RecordSafety,

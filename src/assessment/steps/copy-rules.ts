@@ -1,4 +1,4 @@
-import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
+import { missingFrom, rangesOf } from '../../incident/log-ranges.js'
 import type { CopyTarget } from '../../incident/record.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'

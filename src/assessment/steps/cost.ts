@@ -1,4 +1,4 @@
-import { rangesOf } from '../../incident/observe-partitions.js'
+import { rangesOf } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'

@@ -1,4 +1,4 @@
-import { rangesOf } from '../../incident/observe-partitions.js'
+import { rangesOf } from '../../incident/log-ranges.js'
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, mergeRanges, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'

@@ -1,4 +1,4 @@
-import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
+import { missingFrom, rangesOf } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { byEpoch, lossOf } from '../../kafka/replication/loss.js'

@@ -1,5 +1,5 @@
 import type { ReplicaDataFate } from '../../incident/disks.js'
-import { missingFrom, rangesOf } from '../../incident/observe-partitions.js'
+import { missingFrom, rangesOf } from '../../incident/log-ranges.js'
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { sameEpochs } from '../../kafka/cluster/same-reads.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'

@@ -1,4 +1,4 @@
-import { unmatchedIn } from '../../incident/observe-partitions.js'
+import { unmatchedIn } from '../../incident/log-ranges.js'
 import type { WatchedPartition } from '../../incident/record.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'

@@ -1,4 +1,4 @@
-import { rangesOf } from '../../incident/observe-partitions.js'
+import { rangesOf } from '../../incident/log-ranges.js'
 import { lastLeader } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'

@@ -1,0 +1,63 @@
+import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
+import { byEpoch } from '../kafka/replication/loss.js'
+import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
+import { NONE } from '../lib/shared-lists.js'
+
+/** The offsets of a log whose leader epochs are known. */
+export function rangesOf(log: ReplicaLog): LostRange[] {
+  return byEpoch(log, log.logStartOffset, log.logEndOffset).filter(({ epoch }) => epoch !== null)
+}
+
+/**
+ * The parts of `ranges`, which all come from one other log, that `log` lacks. Two logs that have one offset in the same
+ * epoch are equal below it, even if their epoch histories differ there. A follower notes an epoch at the first record
+ * that it fetches, and the cleaner may have removed the earlier ones. Example: epoch 1 begins at offset 10, and 10-14
+ * are compacted away. A follower that catches up then counts 10-14 as epoch 0, and neither log lacks anything.
+ */
+export function missingFrom(log: ReplicaLog, ranges: readonly LostRange[]): readonly LostRange[] {
+  const unmatched = unmatchedIn(log, ranges)
+  return unmatched.length === 0 ? unmatched : within(unmatched, agreedEnd(log, ranges), Number.POSITIVE_INFINITY)
+}
+
+/** The offset after the last one that a log has in the same epoch as `ranges`, or 0 if there is none. */
+function agreedEnd(log: ReplicaLog, ranges: readonly LostRange[]): number {
+  return commonRanges(ranges, rangesOf(log)).reduce((end, { to }) => Math.max(end, to + 1), 0)
+}
+
+/**
+ * The parts of `ranges`, which may come from diverged logs, that a log does not have in the same epoch. Offsets below
+ * its start do not count: retention has deleted them.
+ */
+export function unmatchedIn(log: ReplicaLog, ranges: readonly LostRange[]): readonly LostRange[] {
+  const known = log.epochs[0]?.startOffset ?? log.logEndOffset
+  return withoutRanges(within(ranges, Math.max(log.logStartOffset, known), Number.POSITIVE_INFINITY), rangesOf(log))
+}
+
+/**
+ * The offsets that a replica and its leader count to different epochs only because of compaction (see `missingFrom`).
+ * Those that a diverged log really holds, or has truncated, are left out.
+ */
+export function compactedGaps(
+  leader: ReplicaLog,
+  known: readonly ReplicaLog[],
+  cut: readonly LostRange[],
+): readonly LostRange[] {
+  const histories = known.map(rangesOf)
+  const diverged = histories.flatMap((ranges) => missingFrom(leader, ranges))
+  return withoutRanges(unmatchedIn(leader, histories.flat()), [...cut, ...diverged])
+}
+
+/**
+ * What was cut stays cut when retention later passes it. It also stays cut if a log that equals the leader's lacks it:
+ * the leader then has only a compacted gap there, which it counts to the epoch of the truncated records.
+ */
+export function cutFrom(
+  leader: ReplicaLog,
+  known: readonly ReplicaLog[],
+  held: readonly LostRange[],
+  before: readonly LostRange[],
+): LostRange[] {
+  const lacked = (log: ReplicaLog) => within(unmatchedIn(log, before), 0, agreedEnd(leader, rangesOf(log)))
+  const inGaps = before.length === 0 ? NONE : known.flatMap(lacked)
+  return mergeRanges([...within(before, 0, leader.logStartOffset), ...inGaps, ...unmatchedIn(leader, held)])
+}
