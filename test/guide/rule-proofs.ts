@@ -22,7 +22,7 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
   },
   disableUnclean: { incident: 14, fails: 'no one can do chooseLeader' },
   stopBrokerThatEndangersRecords: { incident: 18, fails: 'worse than the cheapest order: committed offsets' },
-  saveAtRiskRecordsFirst: {
+  saveReadableRecordsFirst: {
     // The emptied last leader returns by itself while the operator answers the first question.
     incident: {
       partitions: [[1, 2]],

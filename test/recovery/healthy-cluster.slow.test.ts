@@ -80,7 +80,7 @@ async function expectQuiet(seed: number, { hosts, controllers }: Access): Promis
         if (random.chance(0.2)) await write('late')
         await (random.chance(0.7) ? followUpToStart(operation.broker) : nextStep())
         await world.play({ brokerUp: operation.broker })
-      } else if (operation.kind === 'reassign') await admin.reorder([{ ...operation, partition: 0 }])
+      } else if (operation.kind === 'reassign') await admin.reorder([{ ...operation, partition: 0 }], 1_000)
       else await world.play(operation.kind === 'recreate' ? { recreateTopic: operation.topic } : { timer: 'balance' })
       // The program does not see every state: the next broker may be down before it reads again.
       if (random.chance(0.6)) expect(await nextStep(), story()).toBeUndefined()

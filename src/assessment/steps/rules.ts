@@ -48,8 +48,6 @@ const RULES: readonly Rule[] = [
   declare,
   askWhereDisksAreMounted,
   inspectViaMountOrProfileCommand,
-  // Damaged records are given up only now, because a disk that was just read may hold them intact.
-  saveAtRiskRecordsFirst,
   // These bring the partitions back online.
   electWhereWaitingGainsNothing,
   saveFromDisk,
@@ -68,16 +66,30 @@ const RULES: readonly Rule[] = [
 
 /** The steps that can be done next, from the first rule that has any. Empty if the recovery is complete. */
 export function nextStepsFromRules(world: World): readonly ProposedStep[] {
-  for (const rule of RULES) {
+  return stepsOfFirstRule(world, RULES)
+}
+
+function stepsOfFirstRule(world: World, rules: readonly Rule[]): readonly ProposedStep[] {
+  for (const rule of rules) {
     const proposed = [rule(world) ?? []].flat().filter(({ action }) => !world.settled.has(stepKey(action)))
     if (proposed.length > 0) return proposed
   }
   return []
 }
 
+/** Saves at-risk records at once. Damaged ones wait until the disks are declared and read, since one of those may have them. */
 function saveReadableRecordsFirst(world: World): ProposedStep | null {
   const step = saveAtRiskRecordsFirst(world)
-  return step?.action.kind === 'save' && isOnlyDamage(world, step.action.records) ? null : step
+  if (step?.action.kind !== 'save' || !isOnlyDamage(world, step.action.records)) return step
+  const inquiries = [
+    awaitAnswers,
+    inspectDisksOnHosts,
+    remedyFaults,
+    declare,
+    askWhereDisksAreMounted,
+    inspectViaMountOrProfileCommand,
+  ]
+  return stepsOfFirstRule(world, inquiries).length > 0 ? null : step
 }
 
 function fixRecord(world: World): ProposedStep | null {
