@@ -113,6 +113,21 @@ describe('a follower that an earlier election has left with an old tail', () => 
     expect((await night.run('recover', '--yes')).exit).toBe(0)
   })
 
+  test.each([200, 400])(
+    "is saved whole although the leader's retention has reached offset %i since",
+    async (offset) => {
+      const night = await outage([diverged])
+      await night.declare('intact', [await night.image('/a')])
+      await night.doOnly('inspect')
+      await night.simulator.apply({ appendRecords: { topic: 't', partition: 0, records: 300 } })
+      await night.simulator.apply({ deleteRecords: { topic: 't', partition: 0, offset } })
+      await night.doOnly('save')
+      await night.simulator.apply({ brokerUp: 3 })
+      const { exit, stdout } = await night.run('recover', '--yes', '--json')
+      expect([exit, JSON.parse(stdout).totals]).toMatchObject([0, { cut: 200, saved: 200 }])
+    },
+  )
+
   test('is saved after all if the operator takes a skipped save back', async () => {
     const night = await outage([diverged])
     await night.declare('intact', [await night.image('/a')])

@@ -322,11 +322,14 @@ export const MAX_SAVES_OF_EMPTIED_LEADER = 3
 /** The offsets that an unavailable replica is known to truncate when it returns and follows the current leader. */
 export function rangesTruncatedOnReturn(
   { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
-  { held }: Replica,
+  { held, passedByRetention }: Replica,
 ): readonly LostRange[] {
   const leaderLog = replicas.find(({ broker }) => broker === state.leader)?.log ?? null
   if (leaderLog === null || held === null) return NONE
-  return missingFrom(leaderLog, rangesOf(held)).filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
+  const lacked = missingFrom(leaderLog, rangesOf(held)).filter(
+    ({ epoch }) => epoch !== null && epoch < state.leaderEpoch,
+  )
+  return passedByRetention === null ? lacked : mergeRanges(lacked.concat(passedByRetention))
 }
 
 /**

@@ -270,6 +270,7 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
           held: null,
           isExact: false,
           tear: null,
+          passedByRetention: null,
           source: null,
           isRefilled: false,
           isSuspect: false,

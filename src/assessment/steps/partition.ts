@@ -29,6 +29,11 @@ export interface Replica {
   readonly isExact: boolean
   /** Null unless its disk shows that the log has lost records. That is 'harmless' if a whole in-sync replica has them. */
   readonly tear: 'harmless' | 'unknownLoss' | null
+  /**
+   * The offsets of `held` that the leader lacked before its retention passed them, or null if there are none. The logs
+   * no longer show that, and they are still to be saved. Example: broker 2 was elected without 13-14, and now starts at 20.
+   */
+  readonly passedByRetention: readonly LostRange[] | null
   /** Where the replica's records can be read now in order to save them. Null if they are out of reach. */
   readonly source: 'broker' | 'disk' | null
   /**

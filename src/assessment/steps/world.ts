@@ -1,9 +1,10 @@
 import { type BrokersByDeclaration, groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
-import { hasRecordsBeforeEpoch } from '../../incident/detectors/held-logs.js'
+import { hasRecordsBeforeEpoch, logOfLeader } from '../../incident/detectors/held-logs.js'
 import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
 import { isSurelyEmptied, seenEmptyLogLookup } from '../../incident/detectors/seen-empty.js'
 import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
+import { rangesOf } from '../../incident/log-ranges.js'
 import type { Reading } from '../../incident/reading.js'
 import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
@@ -16,6 +17,7 @@ import {
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
+import { commonRanges, within } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
@@ -262,6 +264,7 @@ function replicaOf(
     log,
     held,
     isExact: reported === null && seen?.source === 'disk' && seen.isDamaged !== true,
+    passedByRetention: isAway ? rangesPassedByRetention(held, watched, evidence) : null,
     tear: reported === null ? tearOf(seen, watched) : null,
     source: reported === null ? diskSource : 'broker',
     isRefilled,
@@ -280,6 +283,17 @@ function replicaOf(
     isPartlyChecked: reported === null && fate === 'kept' && stored?.isPartlyChecked === true,
     awaitsRepair: isAway && disks.failedDirs.length > 0,
   }
+}
+
+function rangesPassedByRetention(
+  held: ReplicaLog | null,
+  watched: WatchedPartition | undefined,
+  evidence: PartitionEvidence | null,
+): Replica['passedByRetention'] {
+  if (held === null || evidence === null || watched === undefined || watched.cut.length === 0) return null
+  const start = logOfLeader(evidence.state, evidence)?.logStartOffset ?? 0
+  const ranges = commonRanges(within(watched.cut, 0, start), rangesOf(held))
+  return ranges.length === 0 ? null : ranges
 }
 
 function tearOf(seen: SeenLog | undefined, watched: WatchedPartition | undefined): Replica['tear'] {

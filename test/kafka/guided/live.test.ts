@@ -222,7 +222,10 @@ describe('under a producer and a consumer group', () => {
     await load.untilFlowing()
     const salvages = join(robot.home, 'salvages')
     const folders = readdirSync(salvages).map((name) => join(salvages, name))
-    const preview = await robot.succeed('salvage', 'produce', ...folders, '--dry-run')
+    const previewed = () => robot.succeed('salvage', 'produce', ...folders, '--dry-run')
+    // The count stays the same only once retention has passed all saved offsets of the expiring topic.
+    await expect.poll(previewed, { timeout: 120_000 }).not.toMatch(/will be replayed .*replayed-expiring/)
+    const preview = await previewed()
     const records = Number(/(\d+) records of \d partitions will be replayed/.exec(preview)?.[1])
     const said = unwrapped(await robot.succeed('recover', '--yes'))
     expect(said).toMatch(

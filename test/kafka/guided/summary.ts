@@ -15,7 +15,9 @@ export async function expectTrueSummary(robot: Robot, verdict: Verdict, isAllRea
     ...(isAllRead && { unknown: 0, unreadBrokers: [] }),
   })
   const ofClients = partitions.filter(({ topic }: { topic: string }) => !topic.startsWith('__'))
-  expect(ofClients.filter((one: object) => 'unreplayed' in one || 'overwritten' in one)).toEqual([])
+  // A replay leaves out what retention has passed, and the summary says so. The ledger has checked the rest of that topic.
+  const isLeftOut = (one: { topic: string }) => 'unreplayed' in one && !one.topic.endsWith('-expiring')
+  expect(ofClients.filter((one: { topic: string }) => isLeftOut(one) || 'overwritten' in one)).toEqual([])
   // A replay that comes before the producer has resumed puts records back at their old offsets.
   expect(verdict.moved).toBeLessThanOrEqual(totals.produced)
   expect(totals.produced).toBeLessThanOrEqual(totals.cut)
