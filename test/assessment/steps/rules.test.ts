@@ -14,6 +14,13 @@ const FAILED_DIRECTORY: Outage = {
 }
 const READABLE: Outage = { ...USUAL, history: [...USUAL.history, fate(1, 'readable')], declared: { 1: 'readable' } }
 const EMPTIED_LEADS = { partitions: [[1, 2, 3]], history: [...LAGGING, replace(1), start(1), write(4)] }
+const ONE_DIRECTORY_REPLACED: Outage = {
+  partitions: [
+    [1, 2],
+    [[1, '/b'], 2],
+  ],
+  history: [write(5), write(5, 1), stop(2), write(3, 1), kill(1), replace(1), start(1)],
+}
 const UNCLEAN = {
   ...USUAL,
   partitions: [[1, 2], [3]],
@@ -140,14 +147,14 @@ const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined
     /^Stop broker 1\./,
     undefined,
   ],
+  'an empty log that may be unwritten is asked about before any start': [
+    ONE_DIRECTORY_REPLACED,
+    'declare-1 declare-2 start-2',
+    /^Declare whether broker 1 still has its original disks/,
+    undefined,
+  ],
   'an emptied replica that Kafka may elect is stopped': [
-    {
-      partitions: [
-        [1, 2],
-        [[1, '/b'], 2],
-      ],
-      history: [write(5), write(5, 1), stop(2), write(3, 1), kill(1), replace(1), start(1)],
-    },
+    { ...ONE_DIRECTORY_REPLACED, declared: { 1: 'emptied' } },
     'disableUnclean save stop-1 declare-2 hold-1 start-2 elect(betterMissing) start-1 restoreUnclean',
     /^Stop broker 1\./,
     undefined,
