@@ -95,6 +95,14 @@ export const KNOWN_FAILURES: ReadonlyMap<number, KnownFailure> = new Map([
       'The steps elect the older history, and the judge prefers the longer one. The 2 records are saved, but not replayed.',
     ),
   ],
+  [
+    1516,
+    failing(
+      ['refilled disk not asked for, cut by start'],
+      'An emptied leader takes its first 3 records between the last reading and its stop. Its log was never seen to grow,',
+      'so no step asks for its disk. The summary reports an unknown loss.',
+    ),
+  ],
   [1941, TAKEN_FOR_ROLLING_RESTART],
 ])
 

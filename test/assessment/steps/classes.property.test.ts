@@ -57,6 +57,7 @@ const partitions = fc
           source,
           stop,
           isSuspect,
+          passedByRetention: null,
         } as Replica
       })
       const offlineReplicas = replicas.filter(({ access }) => access === 'away').map(({ broker }) => broker)

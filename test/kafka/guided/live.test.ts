@@ -222,10 +222,19 @@ describe('under a producer and a consumer group', () => {
     await load.untilFlowing()
     const salvages = join(robot.home, 'salvages')
     const folders = readdirSync(salvages).map((name) => join(salvages, name))
-    const previewed = () => robot.succeed('salvage', 'produce', ...folders, '--dry-run')
     // The count stays the same only once retention has passed all saved offsets of the expiring topic.
-    await expect.poll(previewed, { timeout: 120_000 }).not.toMatch(/will be replayed .*replayed-expiring/)
-    const preview = await previewed()
+    const { partitions } = JSON.parse(await robot.succeed('incident', 'show', '--json'))
+    const truncated = partitions.find(({ topic }: { topic: string }) => topic === 'replayed-expiring')?.cut ?? 0
+    const offsets = async () => (await kafka.consume('replayed-expiring', 0)).map(({ offset }) => offset)
+    let savedEnd: number | undefined
+    const isPassed = async () => {
+      const kept = await offsets()
+      if (kept.length === 0) return false
+      savedEnd ??= Math.max(...kept) + Number(truncated)
+      return Math.min(...kept) > savedEnd
+    }
+    await expect.poll(isPassed, { timeout: 120_000, interval: 500 }).toBe(true)
+    const preview = await robot.succeed('salvage', 'produce', ...folders, '--dry-run')
     const records = Number(/(\d+) records of \d partitions will be replayed/.exec(preview)?.[1])
     const said = unwrapped(await robot.succeed('recover', '--yes'))
     expect(said).toMatch(

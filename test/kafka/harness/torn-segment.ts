@@ -31,7 +31,9 @@ export function tear(node: TestBroker, { topic, partition, share, isIndexed = fa
     .filter((name) => name.endsWith('.log'))
     .flatMap((name) => {
       const segment = readFileSync(join(folder, name))
-      const indexed = indexedPositions(readFileSync(join(folder, `${basename(name, '.log')}.index`)))
+      // Kafka creates the index of a new segment only when it first needs it.
+      const index = `${basename(name, '.log')}.index`
+      const indexed = indexedPositions(files.includes(index) ? readFileSync(join(folder, index)) : Buffer.alloc(0))
       return [...batchesIn(segment)].map(({ bytes }) => {
         const at = bytes.byteOffset - segment.byteOffset
         const offset = Number(segment.readBigInt64BE(at))
