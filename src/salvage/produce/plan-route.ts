@@ -41,6 +41,8 @@ interface Preview {
   readonly isCut: boolean
   /** Whether the original producers may still send some of the records again. */
   readonly mayBeRetried: boolean
+  /** Whether a record to produce was written in a transaction. */
+  readonly isTransactional: boolean
   /** Why the run cannot reach the end, one line; null: it can. */
   readonly obstacle: string | null
   /** Whether the same command may pass the obstacle later, with nothing changed. */
@@ -65,7 +67,8 @@ export async function planRoute(
     if (error instanceof InputFileError) throw error
     const { failure, canGoOn } = failureOf(error)
     const nothing = { records: 0, stored: 0, leftOut: nothingLeftOut(), findings: [], pendingFolders: [] }
-    return { ...wanted, ...nothing, isCut: false, mayBeRetried: false, obstacle: failure, canGoOn, history: null }
+    const traits = { isCut: false, mayBeRetried: false, isTransactional: false }
+    return { ...wanted, ...nothing, ...traits, obstacle: failure, canGoOn, history: null }
   }
 }
 
@@ -150,6 +153,7 @@ async function preview(target: Target, history: RoutedHistory, nowMs: number): P
     isCut:
       records > 0 && wasDone && history.copies.batches.some((batch) => batch.isStored && !state.scan.isPresent(batch)),
     mayBeRetried: records > 0 && history.isOwnTopic && state.survey.retries.mayFollow,
+    isTransactional: blocker === null && choice.isTransactional,
     obstacle: blocker ?? stop?.message ?? minIsr?.text ?? null,
     canGoOn: false,
     history: blocker === null ? history : null,

@@ -51,6 +51,8 @@ export interface ProducePlan {
   readonly pendingFolders: readonly string[]
   /** What producing does to the applications that own the topics; one line each. */
   readonly warnings: readonly string[]
+  /** The saved topics of which records of transactions are sent. */
+  readonly transactionalTopics: readonly string[]
   readonly clusterId: string
   readonly choice: ProduceChoice
   /** Without the `finished` ones. */
@@ -134,6 +136,9 @@ export async function planProduce(
     problems: related.problems,
     pendingFolders: [...new Set(planned.flatMap(({ pendingFolders }) => pendingFolders))],
     warnings: [...new Set(routes.flatMap(({ to }) => systemTopic(to.topic)?.produceWarning ?? []))],
+    transactionalTopics: [
+      ...new Set(routes.flatMap(({ saved, isTransactional }) => (isTransactional ? saved.topic : []))),
+    ],
     clusterId,
     choice,
     routes,

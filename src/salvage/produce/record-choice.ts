@@ -36,6 +36,8 @@ export class RecordChoice {
   keyAgeUnknown = 0
   /** Folders that were not named and hold records that the target lacks. */
   readonly pendingFolders = new Set<string>()
+  /** Whether a chosen record was written in a transaction. */
+  isTransactional = false
   private readonly inTopic: PlaceSet
   /** Records of this pass that are restored or chosen. */
   private readonly handled = new PlaceSet()
@@ -102,6 +104,7 @@ export class RecordChoice {
         chosen.push(candidate)
       } else this.skip(verdict, candidate, facts.outcome)
     }
+    this.isTransactional ||= batch.isTransactional && chosen.length > 0
     if (saved.holders.some(isNamed)) this.leftOut.unreadable += batch.records - decoded
     return chosen
   }
