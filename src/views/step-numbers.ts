@@ -5,7 +5,16 @@ import { byTopicPartition } from '../kafka/cluster/snapshot.js'
 /** The numbers that an operator has seen since a dry run was approved. `incident`: the id of its progress. */
 export interface KeptNumbers {
   readonly incident: string | null
-  readonly steps: readonly { readonly step: StepSummary; readonly number: string }[]
+  readonly steps: readonly NumberedStep[]
+  /** The step that was next in the last reading. */
+  readonly current: NumberedStep | undefined
+}
+
+interface NumberedStep {
+  readonly step: StepSummary
+  readonly number: string
+  /** It was added after the approval and has not been next yet, so a step that runs before it takes its letter. */
+  readonly isProvisional: boolean
 }
 
 /** The number of one of an assessment's steps, which may be done. */
@@ -13,7 +22,8 @@ export type StepNumber = (step: StepSummary) => string
 
 /**
  * Steps count from the first of the incident. Each reading can add or drop steps, so after an approval they keep their
- * numbers: a step that is dropped leaves a gap, and one that is added after step 14 is 14a.
+ * numbers: a step that is dropped leaves a gap, and one that is added after step 14 is 14a. Letters follow the order
+ * in which the steps run.
  */
 export function stepNumbers(assessment: Assessment, kept: KeptNumbers | null): StepNumber {
   const { steps } = keptNumbers(assessment, kept)
@@ -28,17 +38,23 @@ export function keptNumbers(assessment: Assessment, from: KeptNumbers | null): K
   if (last !== undefined && last.from === from) return last.numbers
   const incident = assessment.incident.progress.id
   const isKept = from !== null && (from.incident ?? incident) === incident
-  const unclaimed = isKept ? [...from.steps] : []
+  const unclaimed = isKept ? from.steps.filter(({ isProvisional }) => !isProvisional) : []
   const taken = new Set(unclaimed.map(({ number }) => number))
+  const next = assessment.done.length
+  const previous = isKept ? from.current : undefined
   let before = '0'
-  const steps = [...assessment.done, ...assessment.steps].map((step, index) => {
-    const at = unclaimed.findIndex((one) => isSame(one.step, step))
+  const steps = [...assessment.done, ...assessment.steps].map((step, index): NumberedStep => {
+    // A wait is never among the done steps, and what follows it still counts on from it.
+    if (index === next && previous?.step.kind === 'wait') before = previous.number
+    const mayClaim = (one: NumberedStep): boolean =>
+      index < next || !hasLetter(one.number) || (index === next && one === previous)
+    const at = unclaimed.findIndex((one) => isSame(one.step, step) && mayClaim(one))
     const [claimed] = at < 0 ? [] : unclaimed.splice(at, 1)
     before = claimed?.number ?? (isKept ? numberAfter(before, taken) : String(index + 1))
     taken.add(before)
-    return { step, number: before }
+    return { step, number: before, isProvisional: index > next && hasLetter(before) }
   })
-  const numbers = { incident, steps: [...steps, ...unclaimed] }
+  const numbers = { incident, steps: [...steps, ...unclaimed], current: steps[next] }
   known.set(assessment, { from, numbers })
   return numbers
 }
@@ -49,6 +65,10 @@ function isSame(a: StepSummary, b: StepSummary): boolean {
     first === undefined || partitions.some((partition) => byTopicPartition(partition, first) === 0)
   if (a.kind !== b.kind || a.broker !== b.broker) return false
   return !['save', 'elect'].includes(a.kind) || hasFirstOf(a, b) || hasFirstOf(b, a)
+}
+
+function hasLetter(number: string): boolean {
+  return Number.isNaN(Number(number))
 }
 
 function numberAfter(before: string, taken: ReadonlySet<string>): string {

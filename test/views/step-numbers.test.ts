@@ -39,18 +39,41 @@ it('steps count by their place before an approval, and again in the next inciden
   expect(numbered(reading(['start 1', 'elect b'], 0, 'next night'), APPROVED)).toEqual(['1', '2'])
 })
 
-it('whatever later readings add, drop or reorder, a number always means one step, and a step has one number', () => {
-  const names = fc.shuffledSubarray(['elect a', 'elect b', 'elect c', 'start 1', 'start 2', 'save 1', 'stop 1'])
+const NAMES = ['elect a', 'elect b', 'elect c', 'start 1', 'start 2', 'save 1', 'stop 1']
+
+it('whatever later readings add, drop or reorder, an approved step keeps its number, and no other step gets it', () => {
   fc.assert(
-    fc.property(fc.array(names, { maxLength: 6 }), (readings) => {
-      let kept: KeptNumbers | null = null
-      const pairs = new Set<string>()
+    fc.property(fc.array(fc.shuffledSubarray(NAMES), { maxLength: 6 }), (readings) => {
+      let kept = APPROVED
       for (const titles of readings) {
         const assessment = reading(titles)
-        for (const [index, number] of numbered(assessment, kept).entries()) pairs.add(`${number}=${titles[index]}`)
+        const numbers = numbered(assessment, kept)
+        const approved = (title: string) => APPROVED.steps.find(({ step }) => step.title === title)?.number
+        expect(numbers).toEqual(titles.map((title) => approved(title) ?? expect.stringMatching(/[a-z]$/)))
+        expect(new Set(numbers).size).toBe(titles.length)
         kept = keptNumbers(assessment, kept)
       }
-      for (const side of [0, 1]) expect(new Set([...pairs].map((pair) => pair.split('=')[side])).size).toBe(pairs.size)
+    }),
+  )
+})
+
+it('added steps run in the order of their letters, in whichever order they were forecast', () => {
+  const added = ['elect c', 'save 1', 'stop 1', 'wait 1', 'save 2']
+  fc.assert(
+    fc.property(fc.array(fc.shuffledSubarray(added), { maxLength: 8 }), (forecasts) => {
+      const ran = new Map<string, string>()
+      let kept = APPROVED
+      for (const forecast of forecasts) {
+        const left = forecast.filter((title) => !ran.has(title))
+        if (left.length === 0) continue
+        const done = ['elect a', ...ran.keys()].filter((title) => title !== 'wait 1')
+        const assessment = reading([...done, ...left, 'start 2'], done.length)
+        const numbers = numbered(assessment, kept)
+        expect(numbers.slice(1, done.length)).toEqual(done.slice(1).map((title) => ran.get(title)))
+        ran.set(left[0]!, numbers[done.length]!)
+        kept = keptNumbers(assessment, kept)
+      }
+      expect([...ran.values()]).toEqual(['1a', '1b', '1c', '1d', '1e'].slice(0, ran.size))
     }),
   )
 })
