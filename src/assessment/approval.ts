@@ -1,6 +1,6 @@
 import { PartitionMap } from '../kafka/cluster/partition-map.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { count } from '../lib/text/wording.js'
+import { count, counted } from '../lib/text/wording.js'
 import type { ForecastStep, PartitionEffect } from './dry-run.js'
 import type { Step, StepRiskCode } from './steps/step.js'
 import { STEP_TRAITS } from './steps/traits.js'
@@ -50,6 +50,8 @@ interface Allowance {
   truncated: number
   lost: number
   replayed: number
+  /** It had no leader at the approval, so producers cannot explain a larger amount. */
+  wasOffline: boolean
   isUnknown: boolean
   isLostEntirely: boolean
   /** The leaders that it was shown to get, and the unread replicas that may turn out better. Null: the best, once it is read. */
@@ -83,6 +85,7 @@ export class Approval {
           add(effect, 'truncated', effect.truncated)
           add(effect, 'lost', effect.lost)
           const allowance = this.#allowanceOf(effect)
+          allowance.wasOffline ||= effect.isOfflineNow
           allowance.isUnknown ||= effect.unknownOn.length > 0
           allowance.isLostEntirely ||= effect.isLostEntirely
           const unread = effect.unknownOn.filter((broker) => !effect.lostOn.includes(broker))
@@ -96,7 +99,7 @@ export class Approval {
 
   /** In what the step goes beyond the dry run, as a clause. Null: it does not. */
   exceededBy(fresh: ForecastStep): string | null {
-    const { step, risks, effects, replays } = fresh
+    const { step, risks, effects } = fresh
     const { action } = step
     const isFree = ['wait', 'inspect', 'save'].includes(step.kind) && risks.length === 0
     if (isFree) return null
@@ -116,20 +119,24 @@ export class Approval {
     const isAsExpected =
       action.kind === 'elect' && action.leaders.every((at) => this.#allowanceOf(at).unaided.has(at.leader))
     if (!isAsExpected && !risks.every(isShown)) return 'it has a new risk'
-    const goOffline = ({ step: { action: shown } }: ForecastStep): number =>
-      shown.kind === 'stop' && shown.broker === step.broker ? shown.goOffline : 0
-    if (action.kind === 'stop' && !step.isUrgent && action.goOffline > Math.max(...alike.map(goOffline))) {
-      return `it takes ${count(action.goOffline)} more offline`
+    for (const cost of action.kind === 'stop' && !step.isUrgent ? (['offline', 'unwritable'] as const) : []) {
+      const shown = new Set(
+        alike.flatMap((approved) => (approved.step.broker === step.broker ? outageNames(approved.step, cost) : [])),
+      )
+      const more = outageNames(step, cost).filter((name) => !shown.has(name))
+      if (more.length > 0) return `it leaves ${counted(more.length, 'more partition')} ${cost}`
     }
     for (const effect of effects) {
       const beyond = this.#beyond(effect)
       if (beyond !== null) return beyond
     }
-    const more = replays.find((replay) => {
-      const { replayed, isUnknown } = this.#allowanceOf(replay)
-      return replay.offsets > replayed && !isUnknown
-    })
-    return more === undefined ? null : `it replays more records of ${partitionName(more)}`
+    return null
+  }
+
+  /** Whether a replay may send so many records to the partition. Only its preview knows them: a forecast counts offsets. */
+  allowsReplay(partition: TopicPartition, records: number): boolean {
+    const allowance = this.#allowanceOf(partition)
+    return records <= allowance.replayed || mayGrow(allowance)
   }
 
   /** Takes a step that is being done out of the approval. */
@@ -142,7 +149,7 @@ export class Approval {
 
   #covers(alike: readonly ForecastStep[], step: Step): boolean {
     const { action } = step
-    // What a replay sends is known only once all logs are read and have leaders, and the amounts limit it.
+    // What a replay sends is known only once all logs are read and have leaders, and `allowsReplay` limits it.
     if (action.kind === 'produce') return true
     if (action.kind === 'elect')
       return action.leaders.every((at) => [at.leader, null].some((one) => this.#allowanceOf(at).leaders.has(one)))
@@ -151,15 +158,15 @@ export class Approval {
     return alike.length > 0 && scopeOf(step).every((key) => shown.has(key))
   }
 
-  /** An amount that was shown as unknown may turn out to be anything, as long as all of it is saved. */
   #beyond(effect: PartitionEffect): string | null {
-    const { truncated, lost, isUnknown, isLostEntirely } = this.#allowanceOf(effect)
+    const allowance = this.#allowanceOf(effect)
+    const { truncated, lost, isUnknown, isLostEntirely } = allowance
     const name = partitionName(effect)
     if (effect.isLostEntirely && !isLostEntirely) return `${name} loses ALL its records`
     if (effect.lost > lost) return `${name} loses ${count(effect.lost)} unsaved offsets, not ${count(lost)}`
     if (isUnknown || isLostEntirely) return null
     if (effect.unknownOn.length > 0) return `the loss of ${name} is no longer known`
-    return effect.truncated > truncated
+    return effect.truncated > truncated && !mayGrow(allowance)
       ? `it truncates ${count(effect.truncated)} offsets of ${name}, not ${count(truncated)}`
       : null
   }
@@ -169,11 +176,29 @@ export class Approval {
   }
 }
 
+/**
+ * Whether more offsets than the dry run showed may be truncated and replayed, provided that all of them are saved.
+ *
+ * That holds for an amount that was shown as unknown, and for a partition that producers could write to. Example: a
+ * leader appends one more record just before its stop, and truncates it at its start. No dry run can show that record.
+ */
+function mayGrow({ isUnknown, wasOffline }: Allowance): boolean {
+  return isUnknown || !wasOffline
+}
+
+/** The partitions to which a stop does at least this. An offline partition is unwritable, too. */
+function outageNames({ action }: Step, cost: 'offline' | 'unwritable'): string[] {
+  if (action.kind !== 'stop') return []
+  const { offline, unwritable } = action.outage
+  return (cost === 'offline' ? offline : [...offline, ...unwritable]).map(partitionName)
+}
+
 function allowanceIn(allowances: PartitionMap<Allowance>, partition: TopicPartition): Allowance {
   const allowance = allowances.get(partition) ?? {
     truncated: 0,
     lost: 0,
     replayed: 0,
+    wasOffline: false,
     isUnknown: false,
     isLostEntirely: false,
     leaders: new Set(),

@@ -1,11 +1,19 @@
 import { missingFrom, rangesOf } from '../incident/log-ranges.js'
+import { isLeftOutOfReplay } from '../incident/recovery-options.js'
 import { hasHadLeaderSince } from '../incident/total-losses.js'
 import { mayBeAheadOfLeader } from '../incident/unknown-losses.js'
-import { PartitionMap } from '../kafka/cluster/partition-map.js'
-import { INTERNAL_TOPICS, knownLeader, lastLeader, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { findPartition, PartitionMap } from '../kafka/cluster/partition-map.js'
+import {
+  INTERNAL_TOPICS,
+  knownLeader,
+  lastLeader,
+  partitionName,
+  type TopicPartition,
+} from '../kafka/cluster/snapshot.js'
 import { distinctOffsets, lossOf } from '../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
+import { countUp } from '../lib/groups.js'
 import { NONE } from '../lib/shared-lists.js'
 import { type Assessment, assessing } from './assessment.js'
 import { recordsAtStakeOn } from './steps/at-stake.js'
@@ -37,6 +45,8 @@ export interface PartitionEffect extends TopicPartition, Amounts {
   readonly leader: number | null
   /** Whether it comes online. */
   readonly recovers: boolean
+  /** Whether it has no leader in the reading, before any step. */
+  readonly isOfflineNow: boolean
   /** The brokers whose logs are unread or gone, so that more may be truncated. */
   readonly unknownOn: readonly number[]
   /** Those of them whose data is lost, so that no reading can settle it. */
@@ -72,11 +82,22 @@ export interface ForecastStep {
   readonly replays: readonly (TopicPartition & { readonly offsets: number })[]
 }
 
+/** A topic that has, or may get, saved records that its leaders lack. */
+export interface TopicToReplay {
+  readonly topic: string
+  /** Null: the logs that were read show none, and others are still unread. */
+  readonly offsets: number | null
+  /** False if the operator has left it out of the replay. */
+  readonly isSelected: boolean
+}
+
 /** The whole path, with what each step truncates, saves and loses. */
 export interface DryRun {
   readonly assessment: Assessment
   readonly steps: readonly ForecastStep[]
+  /** Here, `recovers` counts only partitions that are offline now, and none that a stop takes offline first. */
   readonly totals: Totals
+  readonly topicsToReplay: readonly TopicToReplay[]
 }
 
 /** What is known of a partition's offsets along the path. */
@@ -101,7 +122,9 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
   for (const step of assessment.steps) {
     const next = worldAfter(world, step)
     const effects = changesOf(step, world, next).flatMap((change) => {
-      const effect = effectOf(step, change, ledgers.of(change.before.state))
+      const { state } = change.before
+      const isOfflineNow = findPartition(reading.snapshot.partitions, state)?.leader === null
+      const effect = effectOf(step, change, ledgers.of(state), isOfflineNow)
       // A follower that loses only what an earlier step has counted must not read as losing nothing.
       const isRepeated =
         !effect.recovers && change.truncated.length > 0 && effect.truncated + effect.unknownOn.length === 0
@@ -111,12 +134,36 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
     const totals = totalsOf([{ step, effects }])
     const isImplied = (code: StepRiskCode): boolean => code === 'committedLoss' && totals.committed > 0
     const risks = STEP_RISK_CODES.filter((code) => step.accept.includes(code) || isImplied(code))
-    steps.push({ step, effects, totals, risks, replays: step.kind === 'produce' ? ledgers.replays() : NONE })
+    const replays =
+      step.kind === 'produce'
+        ? ledgers.replays().filter(({ topic }) => !isLeftOutOfReplay(incident.progress, topic))
+        : NONE
+    steps.push({ step, effects, totals, risks, replays })
     if (step.id === last?.id) break
     world = next
     yield
   }
-  return { assessment, steps, totals: totalsOf(steps) }
+  const effects = steps.flatMap((forecast) => forecast.effects)
+  const recovers = new Set(effects.filter((effect) => effect.recovers && effect.isOfflineNow).map(partitionName)).size
+  const topicsToReplay = topicsToReplayOf(assessment, ledgers.replays(), effects)
+  return { assessment, steps, totals: { ...totalsOf(steps), recovers }, topicsToReplay }
+}
+
+function topicsToReplayOf(
+  { incident }: Assessment,
+  replays: ForecastStep['replays'],
+  effects: readonly PartitionEffect[],
+): TopicToReplay[] {
+  const offsets = new Map<string, number>()
+  for (const replay of replays) countUp(offsets, replay.topic, replay.offsets)
+  const unread = effects.flatMap(({ topic, unknownOn, lostOn }) =>
+    unknownOn.length > lostOn.length && !INTERNAL_TOPICS.has(topic) ? topic : [],
+  )
+  return [...new Set([...offsets.keys(), ...unread])].sort().map((topic) => ({
+    topic,
+    offsets: offsets.get(topic) ?? null,
+    isSelected: !isLeftOutOfReplay(incident.progress, topic),
+  }))
 }
 
 /**
@@ -264,7 +311,7 @@ function takeover(before: Partition, leader: Replica | null): Change {
   }
 }
 
-function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
+function effectOf(step: Step, change: Change, ledger: Ledger, isOfflineNow: boolean): PartitionEffect {
   const { before, leader, recovers } = change
   const { state, replicas } = before
   const truncated = withoutRanges(mergeRanges(change.truncated), ledger.counted)
@@ -282,6 +329,7 @@ function effectOf(step: Step, change: Change, ledger: Ledger): PartitionEffect {
     step,
     leader,
     recovers,
+    isOfflineNow,
     truncated: all,
     committed: all === 0 ? 0 : distinctOffsets(commonRanges(truncated, committedRanges(state, replicas))),
     countedBefore: distinctOffsets(commonRanges(truncated, ledger.cut)),

@@ -1,9 +1,6 @@
-import { PartitionMap } from '../kafka/cluster/partition-map.js'
-import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
-import { offsetsIn } from '../kafka/replication/ranges.js'
-import { countUp } from '../lib/groups.js'
 import { counted, durationText } from '../lib/text/wording.js'
 import type { DryRun } from './dry-run.js'
+import { sizeOfSave } from './save-size.js'
 import type { Step } from './steps/step.js'
 
 /** How long the steps take until the last partition that they bring online has a leader. It is rough. */
@@ -34,8 +31,6 @@ export function offlineTime(
   const path = steps.slice(0, steps.findLastIndex(({ totals }) => totals.recovers > 0) + 1).map(({ step }) => step)
   if (path.length === 0) return null
   const { partitions } = assessment.reading.snapshot
-  const seen = new PartitionMap<readonly { readonly log: ReplicaLog }[]>()
-  for (const watched of assessment.incident.progress.partitions) seen.set(watched, watched.logs)
   const readingMs = STEP_MS + PARTITION_MS.reading * partitions.filter(({ leader }) => leader === null).length
   const workMs = ({ action, partitions: own }: Step): number => {
     if (action.kind === 'elect') return PARTITION_MS.elect * own.length
@@ -47,19 +42,14 @@ export function offlineTime(
         0,
       )
     if (action.kind !== 'save') return 0
-    const bytes = new Map<number, number>()
-    for (const records of action.records) {
-      for (const { broker, ranges } of records.replicas) {
-        const log = seen.get(records)?.find((one) => one.log.broker === broker)?.log
-        countUp(bytes, broker, offsetsIn(ranges) * recordBytes(log))
-      }
-    }
+    const { bytesByBroker, unsizedOffsets } = sizeOfSave(assessment, action.records)
     const [eachMs, rate] =
       action.disk === null
         ? [PARTITION_MS.save, maxBytesPerSecond ?? BYTES_PER_SECOND]
         : [PARTITION_MS.saveFromDisk, DISK_BYTES_PER_SECOND]
     // Brokers are read side by side, so the one with the most to give decides.
-    return eachMs * action.records.length + (1_000 * Math.max(0, ...bytes.values())) / rate
+    const bytes = Math.max(0, ...bytesByBroker.values()) + unsizedOffsets * RECORD_BYTES
+    return eachMs * action.records.length + (1_000 * bytes) / rate
   }
   const secondsOf = (some: readonly Step[]): number =>
     Math.ceil(some.reduce((sum, step) => sum + readingMs + workMs(step), 0) / 1_000)
@@ -68,10 +58,6 @@ export function offlineTime(
     savingSeconds: secondsOf(path.filter(({ kind }) => kind === 'save')),
     starts: path.filter(({ kind }) => kind === 'start' || kind === 'restoreQuorum').length,
   }
-}
-
-function recordBytes(log: ReplicaLog | undefined): number {
-  return log?.sizeBytes ? log.sizeBytes / Math.max(1, log.logEndOffset - log.logStartOffset) : RECORD_BYTES
 }
 
 /** From this long on, the operator may prefer a shorter outage to the records. s */

@@ -14,6 +14,7 @@ import type {
   HostRead,
   Incident,
   Progress,
+  RecoveryOptions,
   StepResult,
   StepSummary,
   WatchedPartition,
@@ -117,6 +118,7 @@ export type IncidentEvent = { readonly at: Date } & (
   | { readonly type: 'hostChanged'; readonly broker: number }
   | { readonly type: 'diskGivenUp'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
   | { readonly type: 'givingUpTakenBack' }
+  | { readonly type: 'optionsChosen'; readonly options: RecoveryOptions }
   | { readonly type: 'copyNamed'; readonly target: Omit<CopyTarget, 'phase'> }
   /** Recorded before a copy, or its undo, changes these logs of a stopped broker. */
   | {

@@ -16,6 +16,7 @@ import {
   type WatchedPartition,
   wasRead,
 } from './record.js'
+import { withAddedOptions } from './recovery-options.js'
 
 /** Whether the first incident had finished before the second began. */
 export function isEarlier({ finishedAt }: Progress, { id }: Progress): boolean {
@@ -28,7 +29,7 @@ export function isEarlier({ finishedAt }: Progress, { id }: Progress): boolean {
  */
 export function mergeProgress(local: Progress, imported: Progress): Progress {
   if (imported.id === null || isEarlier(imported, local)) return local
-  if (isEarlier(local, imported)) return withoutCopies(imported)
+  if (isEarlier(local, imported)) return withoutLocalPaths(imported)
 
   const timeline = unionBy(local.timeline, imported.timeline, entryKey).sort((a, b) => a.at.getTime() - b.at.getTime())
   const isImportLater = local.id === null || lastActivity(imported) > lastActivity(local)
@@ -45,8 +46,11 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
       theirs.filter((broker) => !isReadBy(local, broker)),
     )
   return {
-    ...withoutRoutine(withoutCopies({ ...earlier, ...later })),
+    ...withoutRoutine(withoutLocalPaths({ ...earlier, ...later })),
     ...(local.copies === undefined ? {} : { copies: local.copies }),
+    ...((local.options ?? imported.options) && {
+      options: withAddedOptions(withoutLocalPaths(imported).options, local.options),
+    }),
     id: local.id === null || imported.id < local.id ? imported.id : local.id,
     servers: unite(local.servers, imported.servers).sort(),
     brokers: unionBy(later.brokers, earlier.brokers, ({ id }) => id).sort((a, b) => a.id - b.id),
@@ -79,9 +83,10 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
   }
 }
 
-/** The directories of a copy are paths of the machine that named them. */
-function withoutCopies({ copies: _, ...progress }: Progress): Progress {
-  return progress
+/** The directories of a copy and the folder for saves are paths of the machine that named them. */
+function withoutLocalPaths({ copies: _, options, ...progress }: Progress): Progress {
+  const topicsNotReplayed = options?.topicsNotReplayed
+  return { ...progress, ...(topicsNotReplayed && { options: { topicsNotReplayed } }) }
 }
 
 /** An incident that two operators share is no routine restart. */

@@ -14,6 +14,7 @@ import {
   type Hold,
   type HostRead,
   type Progress,
+  type RecoveryOptions,
   type SeenLog,
   STEP_RESULTS,
   type StepSummary,
@@ -171,6 +172,11 @@ const look = z.object({
   at: date,
 } satisfies Fields<HostRead>)
 
+const options = z.object({
+  salvageFolder: z.string().exactOptional(),
+  topicsNotReplayed: z.array(z.string()).exactOptional(),
+} satisfies Fields<RecoveryOptions>)
+
 const progressFields = {
   id: z.iso.datetime().nullable(),
   finishedAt: date.nullable(),
@@ -192,6 +198,7 @@ const progressFields = {
   voters: z.array(voter).exactOptional(),
   holds: z.array(hold).exactOptional(),
   looks: z.array(look).exactOptional(),
+  options: options.exactOptional(),
   asked: z.object({ step, at: date }).nullable(),
   timeline: z.array(entry),
 } satisfies Fields<Progress>

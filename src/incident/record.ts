@@ -59,10 +59,22 @@ export interface Progress {
   readonly holds?: readonly Hold[]
   /** The last look at each broker's host, and at each failed directory. Absent: none. */
   readonly looks?: readonly HostRead[]
+  readonly options?: RecoveryOptions
   /** The step that the operator was last asked to do on a broker's host. */
   readonly asked: { readonly step: StepSummary; readonly at: Date } | null
   /** Oldest first. */
   readonly timeline: readonly TimelineEntry[]
+}
+
+/**
+ * What the operator has chosen for a whole incident. A recovery takes many runs, in the console and on the command
+ * line, so the incident state keeps these options: a run without the flag must not replay a topic that was left out.
+ */
+export interface RecoveryOptions {
+  /** The folder on this machine below which records are saved. Absent: the state folder. */
+  readonly salvageFolder?: string
+  /** The topics whose saved records no step replays. Absent: none. */
+  readonly topicsNotReplayed?: readonly string[]
 }
 
 export const NO_PROGRESS: Progress = {

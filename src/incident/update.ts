@@ -123,6 +123,9 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return withLogsGivenUp(incident, event.broker, event.partitions)
     case 'givingUpTakenBack':
       return withGivingUpTakenBack(incident, event.at)
+    case 'optionsChosen':
+      // Without an incident, the options would pass to the next one, perhaps months later.
+      return progress.id === null ? incident : withProgress({ options: event.options })
     case 'copyNamed':
       return { remembered, progress: withCopyNamed(progress, event.target) }
     case 'logsReplaced':

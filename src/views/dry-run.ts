@@ -11,6 +11,7 @@ import { commandLinesOf, type DryRunPreview } from '../recovery/drive/operator.j
 import { type Document, type ExplainedTable, facts, section, sentences, table, tableOf } from './document.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
+import { outageSection, outageSentences, replayChoiceSentences, replaySection, saveRoomText } from './recovery-costs.js'
 import { RISK_WORDS, riskSentences, stepRiskText } from './risks.js'
 import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 
@@ -67,8 +68,18 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const isOpen = steps.some(({ step: { action } }) => action.kind === 'declare' && action.question !== 'copy')
   const last = steps.at(-1)?.step
   const isCutShort = last?.kind === 'restoreQuorum' || last?.id.startsWith('wait-fenced') === true
-  const amounts = totalSentences(totals, { noAmount: isCutShort ? 'not known yet' : undecidedText(dryRun) })
+  const obstacles = path.preflight?.obstacles ?? []
+  const noAmount = isCutShort ? 'not known yet' : undecidedText(dryRun)
+  const amounts = [
+    ...obstacles.flatMap(({ text, blocks }) => sentences([text], blocks ? 'danger' : 'warning')),
+    ...totalSentences(totals, {
+      noAmount,
+      ...(obstacles.some(({ blocks }) => blocks) && { savedLater: 'only if you fix that' }),
+    }),
+    ...outageSentences(steps),
+  ]
   const head = [...amounts, ...sentences([path.offline && offlineTimeText(path.offline)])]
+  const room = sentences([saveRoomText(path)])
   const afterKill = otherOutcome(path, risksOf)
   const risks = [
     ...sentences(
@@ -81,26 +92,37 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ),
     ...sentences([mayReplayMore(dryRun) ? UNSHOWN_REPLAY : null], 'unknown'),
     ...risksOf(steps),
+    ...replayChoiceSentences(path),
     ...steps.flatMap(commandsOf),
     ...afterKill.summary,
   ]
   const details = [
     ...afterKill.details,
     ...section('Partitions, worst first', table([stepColumn, ...EFFECT_COLUMNS], effects)),
+    ...outageSection(steps),
+    ...replaySection(path),
     ...section('Reasons', steps.flatMap(reasonOf)),
   ]
   const explanations = rows.map(({ number, steps: own }, row) => {
-    const [{ totals: ofStep, effects: ofPartitions }] = own
+    const [{ step, totals: ofStep, effects: ofPartitions }] = own
     const brief = [
       ...own.flatMap(reasonOf),
       ...(ofPartitions.length === 0 ? [] : totalSentences(ofStep)),
+      ...outageSentences(own),
+      ...(step.kind === 'save' ? room : []),
+      ...(step.kind === 'produce' ? replayChoiceSentences(path) : []),
       ...risksOf(own),
       ...own.flatMap(commandsOf),
     ]
     const title = `${own.length === 1 ? 'Step' : 'Steps'} ${number}`
-    return { row, title, brief, whole: [...brief, ...section('Partitions', table(EFFECT_COLUMNS, ofPartitions))] }
+    const tables = [
+      ...section('Partitions', table(EFFECT_COLUMNS, ofPartitions)),
+      ...outageSection(own),
+      ...(step.kind === 'produce' ? replaySection(path) : []),
+    ]
+    return { row, title, brief, whole: [...brief, ...tables] }
   })
-  const brief = risks.length > 0 ? risks : sentences(['No step has a risk that you must accept.'])
+  const brief = [...(risks.length > 0 ? risks : sentences(['No step has a risk that you must accept.'])), ...room]
   const [one, stepTable] = [steps.length === 1, tableOf(STEP_COLUMNS, rows)]
   const online = `${one ? 'brings' : 'bring'} ${counted(totals.recovers, 'partition')} online`
   return {
@@ -143,15 +165,17 @@ function otherOutcome(
     action.kind === 'start' && action.recoversIfKilled !== undefined ? action.broker : [],
   )
   const shown = new Set(dryRun.steps.flatMap(({ risks }) => risks))
+  const isShown = (step: Step): boolean =>
+    dryRun.steps.some((one) => one.step.kind === step.kind && one.step.broker === step.broker)
   const commands = ifKilled.steps.flatMap(({ step }) => {
     const by = onHosts.get(step.id) ?? 'demo'
-    const isShown = dryRun.steps.some((one) => one.step.kind === step.kind && one.step.broker === step.broker)
-    return typeof by === 'string' || isShown ? [] : commandLinesOf(by).map((command) => ({ command }))
+    return typeof by === 'string' || isShown(step) ? [] : commandLinesOf(by).map((command) => ({ command }))
   })
   const who = brokerList(brokers.toSorted((a, b) => a - b))
   const summary = [
     ...sentences([`Approving also covers the steps in case ${who} did not stop cleanly.`], 'unknown'),
     ...(isWorse(ifKilled.totals, dryRun.totals) ? totalSentences(ifKilled.totals) : []),
+    ...outageSentences(ifKilled.steps.filter(({ step }) => !isShown(step))),
     ...risksOf(ifKilled.steps.map((one) => ({ ...one, risks: one.risks.filter((code) => !shown.has(code)) }))),
     ...(commands.length === 0 ? [] : [{ sentence: 'For those steps, your profile also runs:' }, ...commands]),
   ]
@@ -189,7 +213,7 @@ const UNREAD_DISKS = 'This forecast assumes that the disks have no fault. The lo
 const STEP_COLUMNS: readonly Column<Row>[] = [
   { title: '', align: 'right', cell: ({ number }) => number },
   { title: 'STEP', cut: 'end', min: 20, cell: titleCell },
-  { title: 'ONLINE', align: 'right', drop: 1, cell: figure(({ recovers }) => (recovers === 0 ? '' : count(recovers))) },
+  { title: 'ONLINE', align: 'right', drop: 1, cell: onlineCell },
   { title: 'TRUNCATED', align: 'right', cell: figure((totals) => amountCell(totals.truncated, totals, 'plain')) },
   { title: 'LOST', align: 'right', cell: figure((totals) => amountCell(totals.lost, totals, 'danger')) },
   {
@@ -205,6 +229,13 @@ const STEP_COLUMNS: readonly Column<Row>[] = [
     },
   },
 ]
+
+/** How many partitions a step brings online. The number of a stop is negative. */
+function onlineCell({ steps: [{ step, totals }] }: Row): Cell {
+  const offline = step.action.kind === 'stop' ? step.action.outage.offline.length : 0
+  if (offline > 0) return span('warning', `-${count(offline)}`)
+  return totals.recovers === 0 ? '' : count(totals.recovers)
+}
 
 /** A step that changes no log has no figures. */
 function figure(cell: (totals: Totals) => Cell): (row: Row) => Cell {

@@ -14,6 +14,7 @@ import { namesText, type Remark } from './grouping.js'
 import { plainText } from './lines.js'
 import { NOT_CARRIED_OVER } from './new-cluster.js'
 import { nextCommand, programOn } from './program.js'
+import { duplicateOutputText } from './recovery-costs.js'
 import { documentText } from './render.js'
 
 /** What follows "3 records". */
@@ -78,7 +79,9 @@ export function replayPreview(plan: ProducePlan, all: boolean): Document {
 }
 
 export function plannedText(plan: ProducePlan, { all }: { readonly all: boolean }): string[] {
-  return documentText(replayPreview(plan, all), { width: null, all }).map(plainText)
+  const transactional = plan.choice.to === null ? plan.transactionalTopics : []
+  const warning = sentences([duplicateOutputText(transactional, 'name only the other topics with --topic')], 'warning')
+  return documentText([...replayPreview(plan, all), ...warning], { width: null, all }).map(plainText)
 }
 
 function savedOf({ saved }: { readonly saved: TopicPartition }): TopicPartition {

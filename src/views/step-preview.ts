@@ -2,7 +2,6 @@ import { basename } from 'node:path'
 import type { Assessment } from '../assessment/assessment.js'
 import type { AssignmentChange, CopiedLog, Step } from '../assessment/steps/step.js'
 import { electionAlternativeText } from '../assessment/steps/text.js'
-import { costOfStopping } from '../incident/detectors/stopping-cost.js'
 import { brokerDisksLookup } from '../incident/disks.js'
 import { faultCausesByUrgency, MAX_CAUSES_SHOWN } from '../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
@@ -19,6 +18,7 @@ import { type Confirmable, EFFECT_COLUMNS, totalSentences } from './dry-run.js'
 import { changesTable } from './inspection.js'
 import type { Column } from './layout/columns.js'
 import { replayPreview } from './produce-text.js'
+import { duplicateOutputText } from './recovery-costs.js'
 import { riskSentences, stepRiskText } from './risks.js'
 import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 import { nodeAdvice } from './steps-text.js'
@@ -34,6 +34,7 @@ export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers |
       ...(hasTotals ? totalSentences(totals, { savedLater: savedLaterText(step, assessment, kept) }) : []),
       ...riskSentences(step.accept.map((code) => stepRiskText(code, [step], assessment))),
       ...(remedy === undefined ? [] : remedySummary(remedy)),
+      ...sentences([duplicateOutputText(replay?.transactionalTopics ?? [])], 'warning'),
       ...(replay === undefined ? [] : replayPreview(replay, all)),
       ...sentences([
         ...changeTexts(step, assessment),
@@ -108,7 +109,7 @@ function changeTexts({ action }: Step, assessment: Assessment): (string | null)[
         ? ['This step replaces the pending reassignments of these partitions.']
         : []
     case 'stop':
-      return [action.cause === 'copy' ? stopCostText(action.broker, assessment) : null, ...nodeAdvice(action, reading)]
+      return nodeAdvice(action, reading)
     case 'copy':
       return [`This step replaces these logs in ${action.dirs.join(', ')}. The old ones are kept for an undo.`]
     case 'fix':
@@ -187,13 +188,4 @@ function changeTable({ action, partitions }: Step): Document {
     default:
       return []
   }
-}
-
-/** What the other partitions of a running broker lose while it is stopped. */
-function stopCostText(broker: number, { reading: { snapshot } }: Assessment): string {
-  const { partitions, topicConfigs } = snapshot
-  const { offline, underMinIsr, minIsrUnknown } = costOfStopping(new Set([broker]), partitions, topicConfigs)
-  const moved = partitions.filter(({ leader }) => leader === broker).length - offline
-  const rejecting = `${minIsrUnknown ? 'at least ' : ''}${counted(underMinIsr, 'more partition')} will be under min ISR`
-  return `${offline === 0 ? 'No other partition goes offline. ' : ''}${counted(moved, 'partition')} will change leader, and ${rejecting}.`
 }

@@ -28,8 +28,11 @@ export function labelled(label: string, text: string, indent: number, width: num
 function gainText({ action, partitions }: Step): string {
   if (action.kind === 'start')
     return action.recovers === 0 ? '' : `recovers up to ${counted(action.recovers, 'partition')}`
-  if (action.kind === 'stop')
-    return action.goOffline === 0 ? '' : `takes ${counted(action.goOffline, 'partition')} offline`
+  if (action.kind === 'stop') {
+    const { offline, unwritable } = action.outage
+    if (offline.length > 0) return `takes ${counted(offline.length, 'partition')} offline`
+    return unwritable.length === 0 ? '' : `stops writes to ${counted(unwritable.length, 'partition')}`
+  }
   return action.kind === 'elect' || action.kind === 'recreate'
     ? `recovers ${counted(partitions.length, 'partition')}`
     : ''

@@ -16,11 +16,14 @@ function withEffect(change: Partial<PartitionEffect>): ForecastStep {
 describe('an approved election', () => {
   const known = { truncated: 10, lost: 2, unknownOn: [] }
   const unknown = { ...known, unknownOn: [1] }
+  const online = { ...known, isOfflineNow: false }
 
   it.each([
     ['the same', known, known, null],
     ['less', known, { ...known, truncated: 5, lost: 0 }, null],
     ['more truncated', known, { ...known, truncated: 11 }, /truncates 11 offsets of \S+, not 10/],
+    ['more truncated and saved where producers write', online, { ...online, truncated: 11 }, null],
+    ['more lost where producers write', online, { ...online, truncated: 11, lost: 3 }, /loses 3 unsaved/],
     ['more lost', known, { ...known, lost: 3 }, /loses 3 unsaved offsets, not 2/],
     ['a known loss that became unknown', known, unknown, /no longer known/],
     ['an unknown loss that is saved', unknown, { ...known, truncated: 5_000 }, null],

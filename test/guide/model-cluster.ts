@@ -190,6 +190,7 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
     lastRecordTimes: unused,
     groupOffsets: unused,
     transactions: unused,
+    transactionalTopics: unused,
     permissions: unused,
     writingTarget: unused,
   }

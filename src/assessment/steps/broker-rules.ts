@@ -1,4 +1,3 @@
-import { costOfStopping } from '../../incident/detectors/stopping-cost.js'
 import { canDestroyRecords } from '../../incident/start-faults.js'
 import { lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
@@ -21,6 +20,7 @@ import {
   saveRangesFromDisk,
 } from './save-rules.js'
 import type { LogDirChangedSinceLastRun, ProposedStep, StepRiskCode, StopCause } from './step.js'
+import { outageOfStop, waitForFollowers } from './stop-outage.js'
 import type { BrokerWithDisks, World } from './world.js'
 
 /** Stops a broker that leads, or may be elected, with an emptied or shorter log. Its own records are saved first. */
@@ -54,10 +54,9 @@ function stopStep(world: World, broker: number, cause: StopCause, affected: read
       ),
     ),
   }
-  const offline = ({ partitions: all }: World): number => all.filter(({ state }) => state.leader === null).length
-  const goOffline = offline(worldAfterStop(world, broker)) - offline(world)
+  const outage = outageOfStop(world, broker, cause === 'leads' || cause === 'mayLead')
   return {
-    action: { kind: 'stop', broker, cause, endangered, goOffline },
+    action: { kind: 'stop', broker, cause, endangered, outage },
     partitions: affected.map(({ state }) => state),
     accept: codesOfStop(cause),
   }
@@ -266,22 +265,8 @@ export function nextStepTowardsStop(
   affected: readonly Partition[],
 ): ProposedStep {
   return (
-    catchUpFirst(world, broker) ??
+    waitForFollowers(world, broker) ??
     saveFromBrokers(world, { broker, isUrgent: false }) ??
     stopStep(world, broker, cause, affected)
   )
-}
-
-/** Waits for followers that are catching up, if stopping the broker now would take their partitions offline. */
-function catchUpFirst({ reading, hosts, settled, isForecast }: World, broker: number): ProposedStep | null {
-  if (isForecast || settled.has('wait-caughtUp')) return null
-  const { partitions, topicConfigs } = reading.snapshot
-  const catchingUp = partitions.filter(({ replicas, isr, offlineReplicas }) =>
-    replicas.some((id) => hosts.get(id)?.state === 'up' && !isr.includes(id) && !offlineReplicas.includes(id)),
-  )
-  const stopped = new Set([broker])
-  const affected = catchingUp.filter((state) => costOfStopping(stopped, [state], topicConfigs).offline > 0)
-  return affected.length === 0
-    ? null
-    : { action: { kind: 'wait', until: 'caughtUp', broker: null }, partitions: affected }
 }

@@ -9,7 +9,6 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
-import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { stateAfterReturn, winnerOfReturn } from '../../kafka/replication/return-effect.js'
 import { brokerLists, NONE } from '../../lib/shared-lists.js'
 import {
@@ -45,7 +44,7 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
           ? partition
           : partitionWith(partition, { secured: partition.secured.concat(...saved.map(({ ranges }) => ranges)) })
       })
-      return { ...world, partitions, expectedTruncation: world.expectedTruncation + action.offsets }
+      return withSavedTruncation({ ...world, partitions }, action.offsets > 0 ? action.records : [])
     }
     case 'elect': {
       const leaders = new PartitionMap<number | null>()
@@ -63,8 +62,10 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
     case 'recreate': {
       const names = new Set(ofStep.map(partitionName))
       const partitions = world.partitions.filter(({ state }) => !names.has(partitionName(state)))
-      const saved = world.partitions.flatMap(({ state, secured }) => (names.has(partitionName(state)) ? secured : []))
-      return { ...settled(), partitions, expectedTruncation: world.expectedTruncation + distinctOffsets(saved) }
+      const saved = world.partitions.flatMap(({ state, secured }) =>
+        names.has(partitionName(state)) && secured.length > 0 ? state : [],
+      )
+      return withSavedTruncation({ ...settled(), partitions }, saved)
     }
     case 'copy': {
       const copied = new Map(action.logs.map((log) => [partitionName(log), { ...log.source, broker: action.broker }]))
@@ -118,6 +119,11 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
     case 'produce':
       return settled()
   }
+}
+
+function withSavedTruncation(world: World, partitions: readonly TopicPartition[]): World {
+  const topics = partitions.map(({ topic }) => topic)
+  return { ...world, topicsWithSavedTruncation: new Set([...world.topicsWithSavedTruncation, ...topics]) }
 }
 
 function withNothingLeftToReadOnDisks(world: World, broker: number): World {

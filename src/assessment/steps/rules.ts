@@ -1,11 +1,5 @@
-import { unmatchedIn } from '../../incident/log-ranges.js'
-import type { WatchedPartition } from '../../incident/record.js'
-import { findPartition } from '../../kafka/cluster/partition-map.js'
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { INTERNAL_TOPICS, knownLeader, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
-import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
-import { rankOrder } from '../../kafka/replication/rank.js'
 import { addTo } from '../../lib/groups.js'
 import { unreadLogsOf } from './at-stake.js'
 import { startBroker, stopBrokerThatEndangersRecords } from './broker-rules.js'
@@ -23,8 +17,8 @@ import {
 import { partitionsByRisk } from './findings.js'
 import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { inspectViaMountOrProfileCommand } from './inspect-rules.js'
-import { replicaOnBroker } from './partition.js'
 import { neededDownOrFencedBrokers, runningBrokersWithFailedLogDirs } from './path.js'
+import { produce } from './replay-rules.js'
 import { saveAtRiskRecordsFirst, saveFromDisk } from './save-rules.js'
 import { type DiskQuestion, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
@@ -220,60 +214,4 @@ function awaitMinIsr({ reading, hosts, isForecast }: World): ProposedStep | null
     )
   })
   return behind.length === 0 ? null : { action: { kind: 'wait', until: 'minIsr', broker: null }, partitions: behind }
-}
-
-/**
- * The offsets that were truncated, are saved, and have not been replayed yet. Saves in the `missing` folders, which
- * this machine cannot open, do not count. The result is empty for Kafka's internal topics.
- */
-export function rangesToReplay(
-  { topic, cut, saved, produced }: WatchedPartition,
-  missing: ReadonlySet<string>,
-): readonly LostRange[] {
-  if (INTERNAL_TOPICS.has(topic) || cut.length === 0) return []
-  const atHand = saved.filter(({ folder }) => !missing.has(folder)).flatMap(({ ranges }) => ranges)
-  return withoutRanges(commonRanges(cut, atHand), produced)
-}
-
-/**
- * Whether the partition is offline and its future leader lacks some of the saved records. `leader` is the log of the
- * leader in the forecast. If that log is unknown, the best known log is used. False for Kafka's internal topics.
- */
-function willLackSaved({ topic, logs, saved }: WatchedPartition, state: PartitionState, leader?: ReplicaLog): boolean {
-  if (state.leader !== null || saved.length === 0 || INTERNAL_TOPICS.has(topic)) return false
-  const log = leader ?? logs.map(({ log }) => log).sort(rankOrder(state, 'rank'))[0]
-  return log !== undefined && saved.some(({ ranges }) => unmatchedIn(log, ranges).length > 0)
-}
-
-function produce({ incident, reading, partitions, expectedTruncation, isForecast }: World): ProposedStep | null {
-  const offline = new Set(
-    partitions.filter(({ state }) => state.leader === null).map(({ state }) => partitionName(state)),
-  )
-  // Skip deleted topics, since their records cannot be replayed.
-  const existing = incident.progress.partitions.flatMap((watched) => {
-    const state = findPartition(reading.snapshot.partitions, watched)
-    return state === undefined ? [] : [{ watched, state }]
-  })
-  const due = existing
-    .filter(({ watched }) => !offline.has(partitionName(watched)))
-    .map(({ watched }) => ({ watched, ranges: rangesToReplay(watched, reading.missingFolders) }))
-    .filter(({ ranges }) => ranges.length > 0)
-  const leaders = new Map<string, ReplicaLog>()
-  for (const { state, replicas } of isForecast ? partitions : []) {
-    const log = replicaOnBroker(replicas, knownLeader(state.leader))?.log
-    if (log != null) leaders.set(partitionName(state), log)
-  }
-  const isExpected =
-    expectedTruncation > 0 ||
-    (isForecast &&
-      existing.some(({ watched, state }) => willLackSaved(watched, state, leaders.get(partitionName(state)))))
-  if (!(reading.isLive || isForecast) || (due.length === 0 && !isExpected)) return null
-  const folders = due
-    .flatMap(({ watched }) => watched.saved.map(({ folder }) => folder))
-    .filter((folder) => !reading.missingFolders.has(folder))
-  const offsets = due.reduce((sum, { ranges }) => sum + offsetsIn(ranges), 0)
-  return {
-    action: { kind: 'produce', folders: [...new Set(folders)], offsets },
-    partitions: due.map(({ watched }) => watched),
-  }
 }

@@ -75,6 +75,15 @@ export interface CopiedLog extends TopicPartition {
  */
 export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy' | 'unflushed'
 
+/** The partitions that serve their clients before a stop, and do not until the broker returns. */
+export interface StopOutage {
+  readonly offline: readonly TopicPartition[]
+  /** These keep a leader, but fall below min.insync.replicas. */
+  readonly unwritable: readonly TopicPartition[]
+  /** These lose an in-sync replica, and their topic's min.insync.replicas was not read. */
+  readonly minIsrUnknown: readonly TopicPartition[]
+}
+
 /**
  * Why no voter may be started.
  * - metadataLost: no voter has a whole metadata log.
@@ -129,8 +138,7 @@ export type Action =
        * partition, summed over the step's partitions. `isEmpty` is true if this broker's log of each one is emptied.
        */
       readonly endangered: { readonly brokers: readonly number[]; readonly offsets: number; readonly isEmpty: boolean }
-      /** The number of partitions that have no leader from this stop until the broker returns. */
-      readonly goOffline: number
+      readonly outage: StopOutage
       /** The broker's own node, if the quorum needs it to start again as a controller only. */
       readonly controllerOnly?: readonly number[]
       /** How often the broker has come back after this stop although no step started it. Absent if it never has. */

@@ -462,7 +462,7 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
     case 'caughtUp':
       return {
         title: `Wait for the followers of ${names} to catch up.`,
-        reason: 'An earlier restart would take these partitions offline.',
+        reason: 'An earlier stop would take these partitions offline, or make them refuse writes.',
       }
     case 'minIsr':
       return {

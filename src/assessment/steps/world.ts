@@ -50,8 +50,8 @@ export interface World {
   readonly choicesProblem: string | null
   readonly settings: Progress['settings']
   readonly copies: readonly CopyTarget[]
-  /** The number of offsets that the forecast has saved and expects to be truncated, so that they need a replay. */
-  readonly expectedTruncation: number
+  /** The topics of the saves that the forecast expects to be truncated, so that they need a replay. */
+  readonly topicsWithSavedTruncation: ReadonlySet<string>
   readonly isForecast: boolean
   /** The kind of stop that the forecast assumes for a broker if it is unknown whether that broker was killed. */
   readonly assumedStop: StopKind
@@ -149,8 +149,7 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
     choicesProblem: choices.problem ?? null,
     settings: progress.settings,
     copies: progress.copies ?? NONE,
-
-    expectedTruncation: 0,
+    topicsWithSavedTruncation: new Set(),
     isForecast: false,
     assumedStop: choices.assumesKills ? 'unclean' : 'clean',
   }

@@ -1,8 +1,7 @@
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
 import { type IncidentTotals, isRecent, lostWithoutConsent } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
-import { runAtOnce } from '../../lib/slices.js'
-import { buildDryRunPreviewInSlices } from '../../recovery/drive/ceremony.js'
+import { previewDryRun } from '../../recovery/drive/ceremony.js'
 import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
 import type { DryRunPreview, Operator } from '../../recovery/drive/operator.js'
 import { takeBackGivingUp } from '../../recovery/drive/perform.js'
@@ -20,6 +19,7 @@ import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
+import { readWithOptions } from '../tasks/incident-options.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
 import { readSummary } from '../tasks/read-summary.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
@@ -32,6 +32,7 @@ export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption
   readonly skip?: boolean
   readonly takeBack?: boolean
   readonly salvage?: string
+  readonly skipReplay?: readonly string[]
   /** For each broker; 0: no limit. */
   readonly maxBytesPerSecond: number
   /** ms */
@@ -66,16 +67,15 @@ async function drive(
   const driven = driveSession(session, limits)
   const driver = new Driver(driven, operator)
   if (options.takeBack === true) say(output, await takeBackGivingUp((await session.read()).assessment, session.ports))
-  const first = await session.read()
+  const first = await readWithOptions(session, options)
   say(output, ...headingOf(first.assessment.reading.snapshot, session.target, width))
   if (first.assessment.steps.length > 0) say(output, ...lossLines(first.assessment, width))
   if (first.connected === null) say(output, 'No broker answers. These steps come from the incident state.')
   const source = fromControllersText(first.assessment.reading.snapshot)
   if (source !== null) say(output, ...labelled('', source, 0, width))
   say(output, ...voterLines(first.assessment.reading.snapshot, width))
-  const previewing = () =>
-    buildDryRunPreviewInSlices(first.assessment, driven, false, driven.portsAt(first).maxBytesPerSecond)
-  const path = options.dryRun === true ? runAtOnce(previewing()) : null
+  const path =
+    options.dryRun === true ? await previewDryRun(first.assessment, driven, driven.portsAt(first), false) : null
   const driving = async (): Promise<Ended> => {
     if (path !== null) return dryRun(context, path, first, options.all === true)
     if (options.step !== undefined) return oneStep(context, driver, session, first, options.step, options)

@@ -1,7 +1,8 @@
 import type { DryRun, Totals } from '../../assessment/dry-run.js'
 import type { OfflineTime } from '../../assessment/offline-time.js'
+import type { StopOutage } from '../../assessment/steps/step.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { DryRunPreview } from '../../recovery/drive/operator.js'
+import type { DryRunPreview, Obstacle, SaveRoom } from '../../recovery/drive/operator.js'
 
 /** Offsets, apart from the lists. Each is a lower bound where `unknown`, `unread` or `lostEntirely` has a partition. */
 interface ForecastTotalsJson {
@@ -19,6 +20,8 @@ interface ForecastTotalsJson {
 interface DryRunJson extends ForecastTotalsJson {
   readonly steps: readonly (ForecastTotalsJson & {
     readonly id: string
+    /** Only of a stop: the partitions that serve no clients, or refuse writes with acks=all, until the broker returns. */
+    readonly outage?: StopOutage
     /** `leader` null: the best replica is known only once it has been read. */
     readonly leaders: readonly (TopicPartition & { readonly leader: number | null })[]
   })[]
@@ -29,10 +32,33 @@ export interface PathJson extends DryRunJson {
   readonly ifKilled?: DryRunJson
   /** An estimate. Absent: the steps bring no partition online. */
   readonly offline?: OfflineTime
+  /** Absent: no step saves anything. */
+  readonly saves?: SaveRoom
+  readonly obstacles: readonly Obstacle[]
+  readonly replays: readonly {
+    readonly topic: string
+    /** Null: not known until more logs are read. */
+    readonly offsets: number | null
+    readonly selected: boolean
+    /** Whether a running replica knows a transactional producer. Null: none was read. */
+    readonly transactional: boolean | null
+  }[]
 }
 
-export function pathToJson({ dryRun, ifKilled, offline }: DryRunPreview): PathJson {
-  return { ...dryRunToJson(dryRun), ...(offline && { offline }), ...(ifKilled && { ifKilled: dryRunToJson(ifKilled) }) }
+export function pathToJson({ dryRun, ifKilled, offline, preflight }: DryRunPreview): PathJson {
+  return {
+    ...dryRunToJson(dryRun),
+    ...(offline && { offline }),
+    ...(ifKilled && { ifKilled: dryRunToJson(ifKilled) }),
+    ...(preflight?.room && { saves: preflight.room }),
+    obstacles: preflight?.obstacles ?? [],
+    replays: dryRun.topicsToReplay.map(({ topic, offsets, isSelected }) => ({
+      topic,
+      offsets,
+      selected: isSelected,
+      transactional: preflight?.transactional.get(topic) ?? null,
+    })),
+  }
 }
 
 function dryRunToJson({ totals, steps }: DryRun): DryRunJson {
@@ -40,6 +66,7 @@ function dryRunToJson({ totals, steps }: DryRun): DryRunJson {
     ...totalsToJson(totals),
     steps: steps.map(({ step, totals: own, effects }) => ({
       id: step.id,
+      ...(step.action.kind === 'stop' && { outage: outageToJson(step.action.outage) }),
       ...totalsToJson(own),
       leaders: effects.flatMap(({ topic, partition, leader, recovers }) =>
         recovers ? { topic, partition, leader } : [],
@@ -48,8 +75,15 @@ function dryRunToJson({ totals, steps }: DryRun): DryRunJson {
   }
 }
 
+function named({ topic, partition }: TopicPartition): TopicPartition {
+  return { topic, partition }
+}
+
+function outageToJson({ offline, unwritable, minIsrUnknown }: StopOutage): StopOutage {
+  return { offline: offline.map(named), unwritable: unwritable.map(named), minIsrUnknown: minIsrUnknown.map(named) }
+}
+
 function totalsToJson({ truncated, committed, lost, lostEntirely, unknown, unread }: Totals): ForecastTotalsJson {
-  const named = ({ topic, partition }: TopicPartition): TopicPartition => ({ topic, partition })
   return {
     truncated,
     committed,

@@ -5,7 +5,7 @@ import { STEP_RISK_CODES, type StepRiskCode } from '../../assessment/steps/step.
 import { DISK_STATES } from '../../incident/detectors/declarations.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { maxBytesOption } from '../options/salvage.js'
-import { codesAmong, integer, milliseconds, option, repeatable } from '../options/values.js'
+import { codesAmong, integer, milliseconds, option, repeatable, topicName } from '../options/values.js'
 import type { Run } from '../process/context.js'
 
 const RECOVER_HELP = `
@@ -40,6 +40,10 @@ function parseStepRiskCodes(text: string, before: readonly StepRiskCode[] | unde
   return text === '' ? (before ?? []) : codesAmong(STEP_RISK_CODES)(text, before)
 }
 
+function parseTopics(text: string, before: readonly string[] | undefined): readonly string[] {
+  return [...(before ?? []), ...text.split(',').map((name) => topicName(name.trim()))]
+}
+
 /** `recover`, `declare` and the commands that undo a step: the guided recovery. */
 export function guideCommands(program: Command, run: Run): void {
   run(
@@ -60,7 +64,15 @@ export function guideCommands(program: Command, run: Run): void {
         option('--take-back', 'first take back what was given up, so that the steps save what a log still holds'),
       )
       .addOption(
-        option('--salvage <dir>', 'save records below this folder, not in the state folder', (dir) => resolve(dir)),
+        option('--salvage <dir>', "save this incident's records below this folder, not in the state folder", (dir) =>
+          resolve(dir),
+        ),
+      )
+      .addOption(
+        option(
+          '--skip-replay <topic,...>',
+          'leave these topics out of the replay in this incident; their records stay saved',
+        ).argParser(parseTopics),
       )
       .addOption(maxBytesOption())
       .addOption(

@@ -25,6 +25,7 @@ import { ask, confirm } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import type { Output } from '../process/output.js'
 import { askForm } from './form.js'
+import { askOptions } from './options-form.js'
 import { type Progress, startProgress } from './progress.js'
 
 /** What the command line has decided in advance, and how much is printed. */
@@ -56,6 +57,7 @@ export async function withOperator<T>(
       takesTimeToAnswer: isAsked,
       stop: context.interruption.signal,
       ask: async (questions) => (isAsked ? askForm(context, questions) : null),
+      ...(isAsked && { askOptions: (question) => askOptions(context, question) }),
       async confirm(request) {
         const answer = await decide(context, request, options, isAsked, printer.numbers)
         // A compact dry run shows no steps, so their numbers would mean nothing.
@@ -117,8 +119,10 @@ async function decide(
       : dryRunLines(view, output, all, 'first')
     say(output, '', ...(request.beyond === null ? [] : labelled('', request.beyond, 0, width)), ...lines)
     await output.flushed()
-    if (isAsked) output.note('To stop here, press Enter. To confirm or skip each step by itself, type "steps".')
-    return isAsked ? typed(context, request.phrase, 'run it', 'steps') : yes ? 'yes' : 'no'
+    if (!isAsked) return yes ? 'yes' : 'no'
+    output.note('To choose the topics to replay or the folder for saves, type "options".')
+    output.note('To stop here, press Enter. To confirm or skip each step by itself, type "steps".')
+    return typed(context, request.phrase, 'run it', 'steps')
   }
   if (request.kind !== 'step') return 'no'
   await output.flushed()
@@ -143,6 +147,7 @@ async function typed(
     const line = (await ask(context, prompt)).trim()
     if (phrase === null ? /^y(es)?$/i.test(line) : isTyped(line, phrase)) return 'yes'
     if (line === other) return 'skip'
+    if (line === 'options' && other === 'steps') return 'options'
     if (line === '' || /^no?$/i.test(line)) return 'no'
     context.output.note('The text did not match. Try again, or press Enter to stop here.')
   }

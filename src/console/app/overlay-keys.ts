@@ -118,9 +118,10 @@ function scrolled<Open extends OpenQuestion | OpenForm>(open: Open, by: number):
 
 function questionStep<Data>(open: OpenQuestion, event: InputEvent, show: Show<Data>): OverlayStep<Data> {
   const { edit, armed } = open
-  const { expected, table } = open.question
+  const { expected, table, shortcut } = open.question
   // To cancel is safe at any time.
   if (event.type === 'key' && CANCEL.has(event.key)) return CANCELLED
+  if (event.type === 'key' && event.key === shortcut?.key) return { kind: 'answer', answers: { text: shortcut.answer } }
   const by = event.type === 'key' ? linesBy(event.key, open.window) : null
   const { at, isWhole } = open.selected ?? { at: 0, isWhole: false }
   if (table !== undefined && event.type === 'key' && event.key.endsWith('tab'))

@@ -35,7 +35,7 @@ const LEAST_SCROLLED = 3
 export const QUESTION_SHOWS = 7
 
 function questionDialog({ question, edit, note, window, selected }: OpenQuestion, width: number, look: Look): Dialog {
-  const { expected, label, table, otherwise = 'cancel' } = question
+  const { expected, label, table, shortcut, otherwise = 'cancel' } = question
   const columns = panelColumns(width)
   const whole = selected?.isWhole === true ? table?.explanations[selected.at]?.whole : undefined
   const explained = table === undefined || whole !== undefined ? null : explainedLines(table, columns, look.glyphs)
@@ -57,6 +57,7 @@ function questionDialog({ question, edit, note, window, selected }: OpenQuestion
     ...(explained === null ? [] : [[look.glyphs.above + look.glyphs.below, 'step'] as const]),
     ...(table === undefined ? [] : [['tab', explained === null ? 'steps' : 'partitions'] as const]),
     [expected === null || expected === 'y' || table !== undefined ? 'esc' : 'esc or any other text', otherwise],
+    ...(shortcut === undefined ? [] : [[shortcut.key.replace('+', '-'), shortcut.answer] as const]),
   )
   const least = frame + (rest.length === 0 ? QUESTION_SHOWS + 1 : fixed + LEAST_SCROLLED)
   return {

@@ -11,6 +11,8 @@ import {
   type DriveEvent,
   type HostCommand,
   type Operator,
+  type OptionsQuestion,
+  type OptionsReply,
   type QuestionReply,
   type StepPreview,
   type StepQuestion,
@@ -32,6 +34,7 @@ import { OFFLINE_LIST, RECOVERY_SCREEN } from '../screens/listing/open-recovery.
 import { newList } from '../state/list-state.js'
 import { type Question as Asked, topView } from '../state/ui-state.js'
 import { askForm } from './form.js'
+import { askOptions, OPTIONS_KEY } from './options-form.js'
 import { inShift, type Shift } from './shift.js'
 
 type Control = ConsoleControl<ConsoleData>
@@ -71,6 +74,7 @@ export function drive(
       takesTimeToAnswer: true,
       stop: shift.stop,
       ask: (questions) => dialogs.ask(questions),
+      askOptions: (question) => dialogs.askOptions(question),
       confirm: (request) => dialogs.confirm(request),
       progress: (event) => dialogs.progress(event),
       ...(demo && { onHost: demo.onHost }),
@@ -131,6 +135,11 @@ class Dialogs {
     return untilStopped(Promise.all(mounted), this.shift.stop)
   }
 
+  askOptions(question: OptionsQuestion): Promise<OptionsReply | null> {
+    this.#pause()
+    return askOptions(this.control, question)
+  }
+
   async confirm(request: ConfirmationRequest): Promise<ConfirmationAnswer> {
     if (request.kind === 'step' && request.phrase === null && !request.changes) return 'yes'
     this.#pause()
@@ -145,7 +154,8 @@ class Dialogs {
         one.row === null ? { ...one, whole: [...beyond, ...one.whole] } : one,
       )
       const table = { ...view, head: [...beyond, ...view.head], explanations }
-      const answer = await this.#asked({ title: `Dry run: ${view.title}`, table }, request.phrase)
+      const shortcut = { key: OPTIONS_KEY, answer: 'options' }
+      const answer = await this.#asked({ title: `Dry run: ${view.title}`, table, shortcut }, request.phrase)
       if (answer === 'yes') this.#keepNumbers(request.dryRun.assessment)
       return answer
     }
@@ -322,6 +332,7 @@ class Dialogs {
     const { stop } = this.shift
     const question = { ...shown, label: phrase === null ? 'Go on?' : `Type: ${phrase}`, expected: phrase ?? 'y' }
     const answer = stop.aborted ? null : await untilStopped(this.control.ask(question), stop).catch(() => null)
+    if (answer === shown.shortcut?.answer) return 'options'
     return answer === null ? 'no' : 'yes'
   }
 

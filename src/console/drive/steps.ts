@@ -1,11 +1,13 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { COMMAND_TIME_LIMIT_MS } from '../../assessment/repair/repair-commands.js'
 import type { Step } from '../../assessment/steps/step.js'
-import { canDemoPerform, isStepOnHost } from '../../recovery/drive/ceremony.js'
+import { canDemoPerform, isStepOnHost, previewDryRun } from '../../recovery/drive/ceremony.js'
+import { chooseOptions } from '../../recovery/drive/choose-options.js'
 import { type AssessedCluster, Driver, type DriveSession, type StepAttemptResult } from '../../recovery/drive/driver.js'
 import { hostCommandOf } from '../../recovery/drive/host-command.js'
 import { untilStopped } from '../../recovery/drive/operator.js'
 import { skipWarningText, writesToClusterOrBrokerDisk } from '../../recovery/drive/perform.js'
+import { readPreflight } from '../../recovery/drive/preflight.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
@@ -84,6 +86,31 @@ export function startAuto(control: Control, services: ConsoleServices): Promise<
       ? null
       : { isDone: turn === 'next', isPaused: turn === 'byHand', text: AUTO_ENDS[turn], notes }
   })
+}
+
+/** Opens the form of the topics to replay and the folder for saves. */
+export function changeOptions(control: Control, services: ConsoleServices, assessment: Assessment): Promise<void> {
+  return drive(control, services, { title: 'Options of the recovery.' }, async (operator) => {
+    const session = sessionOf(control.data, services, {})
+    const ports = session.portsAt({ assessment })
+    await chooseOptions(
+      operator,
+      await previewDryRun(assessment, session, ports, services.stepTools.demo !== null),
+      ports,
+    )
+    await session.read()
+    return null
+  })
+}
+
+/** Reads the facts that the dry run's screens show beside the forecast. */
+export async function refreshPreflight(
+  control: Control,
+  services: ConsoleServices,
+  assessment: Assessment,
+): Promise<void> {
+  const preflight = await readPreflight(assessment, sessionOf(control.data, services, {}).portsAt({ assessment }))
+  control.update((data) => ({ ...data, preflight }))
 }
 
 /** What `doStep` will do first, for the key's hint. Empty: the step needs no key. */

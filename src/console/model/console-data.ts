@@ -10,6 +10,7 @@ import type { Alarm } from '../../incident/detectors/alarm.js'
 import type { SeenCluster } from '../../incident/seen-placements.js'
 import type { WatchedCluster } from '../../kafka/cluster/watcher.js'
 import type { ProfileColour, RepairCommands } from '../../kafka/config/profile-schema.js'
+import type { Preflight } from '../../recovery/drive/operator.js'
 import type { History } from '../../recovery/history/read-history.js'
 import type { RecordTimeRead } from '../../recovery/read/last-record-time.js'
 import type { Notice } from '../../recovery/watch/notices.js'
@@ -109,6 +110,8 @@ export interface ConsoleData {
   readonly steps: AdvisedSteps
   /** The step that this console is doing, or did last. Null: none. */
   readonly stepRun: StepRun | null
+  /** What was last read for the dry run's screens. Absent until one of them is opened. */
+  readonly preflight?: Preflight
   /** What the Saved records and Account screens show. */
   readonly saved: SavedState
   /** The alarm from which the steps were last opened, with its partitions that are still offline. Null: none. */

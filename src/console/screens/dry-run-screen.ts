@@ -1,15 +1,17 @@
-import { createElement } from 'react'
+import { createElement, Fragment, useEffect } from 'react'
 import type { Assessment } from '../../assessment/assessment.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { buildDryRunPreviewInSlices } from '../../recovery/drive/ceremony.js'
+import type { DryRunPreview } from '../../recovery/drive/operator.js'
 import type { Explanation } from '../../views/document.js'
 import { type DryRunView, dryRunView } from '../../views/dry-run.js'
 import { documentScreen } from '../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../app/screen.js'
 import { explainedLines } from '../components/explained-table.js'
 import { Panels, panelColumns, panelRows } from '../components/panel.js'
-import { startAuto } from '../drive/steps.js'
+import { OPTIONS_KEY } from '../drive/options-form.js'
+import { changeOptions, refreshPreflight, startAuto } from '../drive/steps.js'
 import type { Action } from '../engine/keys/registry.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
@@ -24,13 +26,16 @@ const [DRY_RUN_SCREEN, DETAILS_SCREEN] = ['dry-run', 'dry-run-details']
 
 /** The path of the newest assessment as the approval shows it, and the whole explanation of one of its rows. */
 export function dryRunScreens(services: ConsoleServices): Screen<ConsoleData>[] {
-  const views = new WeakMap<Assessment, DryRunView>()
-  const viewOf = ({ steps: { assessment }, place, numbers }: ConsoleData): DryRunView | null => {
+  const views = new WeakMap<Assessment, { readonly preview: DryRunPreview; readonly view: DryRunView }>()
+  const viewOf = ({ steps: { assessment }, place, numbers, preflight }: ConsoleData): DryRunView | null => {
     if (assessment === null || assessment.steps.length === 0) return null
+    const known = views.get(assessment)
+    if (known?.preview.preflight === (preflight ?? null)) return known.view
     const isDemo = services.stepTools.demo !== null
-    const view =
-      views.get(assessment) ?? dryRunView(runAtOnce(buildDryRunPreviewInSlices(assessment, place, isDemo)), numbers)
-    views.set(assessment, view)
+    const forecast = known?.preview ?? runAtOnce(buildDryRunPreviewInSlices(assessment, place, isDemo))
+    const preview = { ...forecast, preflight: preflight ?? null }
+    const view = dryRunView(preview, numbers)
+    views.set(assessment, { preview, view })
     return view
   }
   const words = ({ brief }: Explanation): string =>
@@ -58,7 +63,8 @@ export function dryRunScreens(services: ConsoleServices): Screen<ConsoleData>[] 
         width,
         height,
       } as const
-      return createElement(Panels, { rows: [[panel]] })
+      const follower = createElement(FollowPreflight, { assessment: view.data.steps.assessment, services })
+      return createElement(Fragment, null, follower, createElement(Panels, { rows: [[panel]] }))
     },
     actions: [{ ...open, keys: ['tab', ...open.keys] }, auto(DRY_RUN_SCREEN)],
   }
@@ -66,7 +72,7 @@ export function dryRunScreens(services: ConsoleServices): Screen<ConsoleData>[] 
     id: DETAILS_SCREEN,
     title: 'Details of the dry run',
     heading: ({ view }) => `Dry run: ${view.params.title}`,
-    parts: ({ data, view }) => [data.steps.assessment, view.params.title],
+    parts: ({ data, view }) => [data.steps.assessment, data.preflight, view.params.title],
     document: ({ data, view }) =>
       viewOf(data)?.explanations.find(({ title }) => title === view.params.title)?.whole ?? [],
     empty: 'This step is done, or is no longer needed.',
@@ -84,6 +90,14 @@ export function dryRunScreens(services: ConsoleServices): Screen<ConsoleData>[] 
     ],
   })
   return [table, details]
+}
+
+/** Draws nothing, and reads the room and the other facts of a dry run again for each new assessment. */
+function FollowPreflight({ assessment, services }: { assessment: Assessment | null; services: ConsoleServices }): null {
+  useEffect(() => {
+    if (assessment !== null) services.inBackground((control) => refreshPreflight(control, services, assessment))
+  }, [assessment, services])
+  return null
 }
 
 function hasSteps({ data: { steps } }: Context): true | string {
@@ -120,7 +134,19 @@ export function pathActions(services: ConsoleServices): Action<Context>[] {
     enabled: hasSteps,
     run: ({ control, screen }) => (screen.id === DRY_RUN_SCREEN ? undefined : control.open(DRY_RUN_SCREEN)),
   }
+  const options: Action<Context> = {
+    id: 'options',
+    keys: [OPTIONS_KEY],
+    label: 'options: topics to replay, folder for saves',
+    aliases: ['options'],
+    hint: ({ screen }) => (screen.id.startsWith(DRY_RUN_SCREEN) ? 'options' : ''),
+    hintOrder: 36,
+    scope: 'global',
+    enabled: ({ data }) => data.steps.assessment?.incident.progress.id != null || 'no incident is recorded',
+    run: ({ control, data: { steps } }) =>
+      steps.assessment === null ? undefined : changeOptions(control, services, steps.assessment),
+  }
   const auto = autoAction(services)
   const onRecovery = { id: 'recovery.auto', keys: ['u'], keysOnly: true, scope: RECOVERY_SCREEN }
-  return [{ ...auto, hint: '' }, { ...auto, ...onRecovery }, dryRun]
+  return [{ ...auto, hint: '' }, { ...auto, ...onRecovery }, dryRun, options]
 }

@@ -31,6 +31,8 @@ export interface Question {
    * confirms, without Enter. Null: any text, pasting allowed.
    */
   readonly expected: string | null
+  /** A key that gives another answer than yes or no. */
+  readonly shortcut?: { readonly key: string; readonly answer: string }
   /** What esc and any other text do, where that is not to cancel; for `expected`. */
   readonly otherwise?: string
   /** What stands in the line at first; for free text. */

@@ -1,5 +1,6 @@
 import type { PartitionState, TopicConfig } from '../../kafka/cluster/snapshot.js'
 import { neededInSync } from '../../kafka/replication/in-sync.js'
+import { groupBy } from '../../lib/groups.js'
 
 /** How stopping some brokers would affect the partitions that are online now. */
 export interface StoppingCost {
@@ -17,18 +18,27 @@ export function costOfStopping(
   partitions: readonly PartitionState[],
   topicConfigs: ReadonlyMap<string, TopicConfig>,
 ): StoppingCost {
-  let offline = 0
-  let underMinIsr = 0
-  let minIsrUnknown = false
-  for (const state of partitions) {
-    const { leader, isr } = state
-    if (leader === null) continue
-    const remaining = isr.reduce((count, id) => (brokers.has(id) ? count : count + 1), 0)
-    if (remaining === isr.length) continue
-    const minimum = neededInSync(state, topicConfigs)
-    if (remaining === 0) offline += 1
-    else if (minimum === null) minIsrUnknown = true
-    else if (remaining < minimum && isr.length >= minimum) underMinIsr += 1
+  const byEffect = groupBy(partitions, (state) => effectOfStopping(brokers, state, topicConfigs))
+  return {
+    offline: byEffect.get('offline')?.length ?? 0,
+    underMinIsr: byEffect.get('underMinIsr')?.length ?? 0,
+    minIsrUnknown: byEffect.has('minIsrUnknown'),
   }
-  return { offline, underMinIsr, minIsrUnknown }
+}
+
+/** What a stop does to one partition. Null: it serves its clients as well, or as badly, as before. */
+export type StopEffect = keyof StoppingCost | null
+
+export function effectOfStopping(
+  brokers: ReadonlySet<number>,
+  state: PartitionState,
+  topicConfigs: ReadonlyMap<string, TopicConfig>,
+): StopEffect {
+  const { leader, isr } = state
+  const remaining = isr.reduce((count, id) => (brokers.has(id) ? count : count + 1), 0)
+  if (leader === null || remaining === isr.length) return null
+  if (remaining === 0) return 'offline'
+  const minimum = neededInSync(state, topicConfigs)
+  if (minimum === null) return 'minIsrUnknown'
+  return remaining < minimum && isr.length >= minimum ? 'underMinIsr' : null
 }

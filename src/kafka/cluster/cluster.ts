@@ -32,6 +32,11 @@ export interface Cluster {
   lastRecordTimes(broker: number, partitions: readonly TopicPartition[]): Promise<LastRecordTime[]>
   /** What consumer groups have committed for these partitions. Never fails as a whole. @param durationMs for all of it. ms */
   groupOffsets(partitions: readonly TopicPartition[], durationMs: number): Promise<GroupOffsetsRead>
+  /** Whether these replicas know a transactional producer, by topic. A topic is absent if none of its replicas has answered. */
+  transactionalTopics(
+    replicas: readonly (TopicPartition & { readonly broker: number })[],
+    durationMs: number,
+  ): Promise<ReadonlyMap<string, boolean>>
   /**
    * Unfinished transactions on these partitions, by their coordinators and in the log of the replica on `broker`. Never fails as a whole.
    * @param durationMs for all of it. ms

@@ -13,7 +13,7 @@ import { readPermissions } from './read-permissions.js'
 import { readLastRecordTimes } from './read-record-time.js'
 import { readSnapshot } from './read-snapshot.js'
 import { readTopicConfigs, readTopicLimits } from './read-topic-configs.js'
-import { readTransactions } from './read-transactions.js'
+import { readProducersInLogs, readTransactions } from './read-transactions.js'
 import type { ClusterRecords } from './records.js'
 import { refreshSnapshot } from './refresh-snapshot.js'
 import { ClusterSession, type SessionOptions } from './session.js'
@@ -67,6 +67,8 @@ export function clusterOf(session: ClusterSession): Cluster {
     leaderStarts: (partitions, durationMs) => readLeaderStarts(session, partitions, durationMs),
     lastRecordTimes: (broker, partitions) => readLastRecordTimes(session, broker, partitions),
     groupOffsets: (partitions, durationMs) => readGroupOffsets(session, partitions, durationMs),
+    transactionalTopics: async (replicas, durationMs) =>
+      (await readProducersInLogs(session, replicas, durationMs)).transactionalTopics,
     transactions: (replicas, durationMs) => readTransactions(session, replicas, durationMs),
     reassignments: async (partitions) => new Set((await pendingMoves(session, partitions)).keys()),
     pendingMoves: (partitions) => pendingMoves(session, partitions),

@@ -49,7 +49,7 @@ export async function readTransactions(
         if (partitions.length > 0) coordinated.push({ ...one, partitions })
       }
     }),
-    readOpenInLogs(session, replicas, durationMs),
+    readProducersInLogs(session, replicas, durationMs),
   ])
   coordinated.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
   const hidden = mayHide
@@ -100,13 +100,22 @@ async function unfinishedAt({ link, timeLeft, notRead }: CoordinatorReading): Pr
   return found
 }
 
-async function readOpenInLogs(
+/** What the producer state of some replicas shows. Brokers answer from memory, and read no disk for it. */
+interface ProducersInLogs {
+  readonly open: OpenInLog[]
+  /** Whether a known producer has used transactions, for each topic of which a replica has answered. */
+  readonly transactionalTopics: ReadonlyMap<string, boolean>
+  readonly notRead: readonly string[]
+}
+
+export async function readProducersInLogs(
   session: ClusterSession,
   replicas: readonly ReplicaOfPartition[],
   durationMs: number,
-): Promise<{ readonly open: OpenInLog[]; readonly notRead: readonly string[] }> {
+): Promise<ProducersInLogs> {
   const timeLeft = session.countdown(durationMs)
   const open: OpenInLog[] = []
+  const transactionalTopics = new Map<string, boolean>()
   const notRead = new Set<string>()
   const byBroker = new Map<number, ReplicaOfPartition[]>()
   for (const replica of replicas) addTo(byBroker, replica.broker, replica)
@@ -127,6 +136,16 @@ async function readOpenInLogs(
           for (const { name, partitions } of body.topics) {
             for (const { partitionIndex, errorCode, activeProducers } of partitions) {
               if (errorCode !== 0) notRead.add(`producers of ${name} on broker ${broker}: ${errorName(errorCode)}`)
+              else if (transactionalTopics.get(name) !== true) {
+                // A producer has a coordinator epoch once the log holds one of its transaction markers.
+                transactionalTopics.set(
+                  name,
+                  activeProducers.some(
+                    ({ coordinatorEpoch, currentTxnStartOffset }) =>
+                      coordinatorEpoch >= 0 || currentTxnStartOffset >= 0n,
+                  ),
+                )
+              }
               for (const { producerId, currentTxnStartOffset: start } of activeProducers) {
                 if (start < 0n) continue
                 const startOffset = offsetFromWire(start)
@@ -144,6 +163,7 @@ async function readOpenInLogs(
   )
   return {
     open: open.sort((a, b) => byTopicPartition(a, b) || a.startOffset - b.startOffset),
+    transactionalTopics,
     notRead: [...notRead].sort(),
   }
 }

@@ -1,17 +1,22 @@
 import { isDeepStrictEqual } from 'node:util'
-import { Approval } from '../../assessment/approval.js'
+import { Approval, isRisky } from '../../assessment/approval.js'
 import type { Assessment } from '../../assessment/assessment.js'
-import type { ForecastStep } from '../../assessment/dry-run.js'
 import type { Step } from '../../assessment/steps/step.js'
-import { runInSlices, sharedSlices } from '../../lib/slices.js'
-import { buildDryRunPreviewInSlices, dryRunConfirmationPhrase } from './ceremony.js'
+import type { IncidentStores } from '../../incident/incident-stores.js'
+import { type DryRunPorts, dryRunConfirmationPhrase, forecastOfStep, previewDryRun } from './ceremony.js'
+import { chooseOptions } from './choose-options.js'
 import type { HostCommandSettings } from './host-command.js'
-import type { ConfirmationAnswer, HostCommand, Operator, StepPreview } from './operator.js'
+import type { ConfirmationAnswer, HostCommand, Obstacle, Operator, StepPreview } from './operator.js'
+import { findObstacles, type PreflightPorts, transactionalTopicsToReplay } from './preflight.js'
+
+const STEPS_THAT_RELY_ON_SAVES: ReadonlySet<Step['kind']> = new Set(['stop', 'start', 'elect', 'recreate', 'reassign'])
 
 /** What Auto may do without asking: the dry run that the operator confirmed last, and the host commands that it showed. */
 export class AutoApproval {
   #approval: Approval | null = null
   #commands: readonly HostCommand[] = []
+  #obstacles: readonly Obstacle[] = []
+  #warnedTopics: readonly string[] = []
 
   get isGiven(): boolean {
     return this.#approval !== null
@@ -22,29 +27,47 @@ export class AutoApproval {
     operator: Operator,
     assessment: Assessment,
     access: HostCommandSettings & { readonly savedAs: string | null },
-    maxBytesPerSecond: number | null,
+    ports: DryRunPorts & IncidentStores,
     beyond: string | null,
   ): Promise<ConfirmationAnswer> {
-    const isDemo = operator.onHost !== undefined
-    const path = await runInSlices(
-      buildDryRunPreviewInSlices(assessment, access, isDemo, maxBytesPerSecond),
-      sharedSlices,
-    )
+    const path = await previewDryRun(assessment, access, ports, operator.onHost !== undefined)
     const phrase = dryRunConfirmationPhrase(path, access.savedAs)
     const answer = await operator.confirm({ kind: 'dryRun', ...path, phrase, beyond })
     this.#approval = answer === 'yes' ? new Approval(path.dryRun.steps, path.ifKilled?.steps) : null
     this.#commands = [...path.onHosts.values()].filter((by) => typeof by !== 'string')
+    this.#obstacles = answer === 'yes' ? (path.preflight?.obstacles ?? []) : []
+    this.#warnedTopics = transactionalTopicsToReplay(path)
+    if (answer === 'options') await chooseOptions(operator, path, ports)
     return answer
   }
 
   /** Returns text that says how the step exceeds the approved dry run. Null if it does not, or nothing is approved. */
-  exceededBy(forecast: ForecastStep): string | null {
-    return this.#approval?.exceededBy(forecast) ?? null
+  async exceededBy(step: Step, assessment: Assessment, ports: PreflightPorts): Promise<string | null> {
+    if (this.#approval === null) return null
+    if ((await this.unapprovedObstaclesBefore(step, assessment, ports)).length > 0) return 'a save would fail'
+    return this.#approval.exceededBy(await forecastOfStep(assessment, step))
+  }
+
+  /**
+   * The obstacles that the operator has to see before this step, and that no approved dry run has shown.
+   *
+   * An election can come before the save from a stopped broker's disk, and cannot be undone if that save then finds no
+   * room. An urgent step is never held up, because records can be lost at any moment until it is done.
+   */
+  async unapprovedObstaclesBefore(step: Step, assessment: Assessment, ports: PreflightPorts): Promise<Obstacle[]> {
+    if (step.isUrgent || !STEPS_THAT_RELY_ON_SAVES.has(step.kind)) return []
+    const shown = new Set(this.#obstacles.flatMap(({ code, blocks }) => (blocks ? code : [])))
+    const obstacles = (await findObstacles(assessment, ports)).filter(({ code, blocks }) => blocks && !shown.has(code))
+    return obstacles.length > 0 && isRisky(await forecastOfStep(assessment, step)) ? obstacles : []
   }
 
   /** Whether the approved dry run showed this step, and exactly the host command that performs it. */
-  covers({ forecast, command }: StepPreview): boolean {
-    if (!this.isGiven || this.exceededBy(forecast) !== null) return false
+  covers({ forecast, command, replay }: StepPreview): boolean {
+    const approval = this.#approval
+    if (approval === null || approval.exceededBy(forecast) !== null) return false
+    if (replay?.routes.some(({ to, records }) => !approval.allowsReplay(to, records))) return false
+    // Only the saved records prove transactions, so the dry run may not have warned of duplicated output.
+    if (replay?.transactionalTopics.some((topic) => !this.#warnedTopics.includes(topic))) return false
     return command === null || this.#commands.some((shown) => isDeepStrictEqual(shown, command))
   }
 

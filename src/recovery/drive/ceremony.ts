@@ -10,6 +10,8 @@ import { counted } from '../../lib/text/wording.js'
 import { type HostCommandSettings, hostCommandOf, pendingStopOrStartCommand } from './host-command.js'
 import type { DryRunPreview, HostCommand, StepPreview } from './operator.js'
 import { writesToClusterOrBrokerDisk } from './perform.js'
+import type { DrivePorts } from './performing.js'
+import { type PreflightPorts, readPreflight } from './preflight.js'
 
 /** Whether the step happens on a broker's host, and not in this program. */
 export function isStepOnHost({ action, args, kind }: Step): boolean {
@@ -31,6 +33,20 @@ export async function forecastOfStep(assessment: Assessment, step: Step): Promis
   return forecast
 }
 
+export type DryRunPorts = PreflightPorts & Pick<DrivePorts, 'maxBytesPerSecond'>
+
+/** The whole dry run, as the operator approves it. */
+export async function previewDryRun(
+  assessment: Assessment,
+  access: HostCommandSettings,
+  ports: DryRunPorts,
+  isDemo: boolean,
+): Promise<DryRunPreview> {
+  const preflight = await readPreflight(assessment, ports)
+  const forecasting = buildDryRunPreviewInSlices(assessment, access, isDemo, ports.maxBytesPerSecond)
+  return { ...(await runInSlices(forecasting, sharedSlices)), preflight }
+}
+
 /** Builds the dry run of all steps, and says who would perform each step on a host. Yields where the caller can pause. */
 export function* buildDryRunPreviewInSlices(
   assessment: Assessment,
@@ -47,6 +63,7 @@ export function* buildDryRunPreviewInSlices(
   const dryRun = yield* dryRunning(assessment)
   return {
     dryRun,
+    preflight: null,
     ifKilled,
     offline: offlineTime(dryRun, maxBytesPerSecond),
     onHosts: new Map<string, HostCommand | 'hand' | 'demo'>(onHosts),

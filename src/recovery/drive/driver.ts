@@ -3,10 +3,11 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { diskStepsDueNow } from '../../assessment/steps/phases.js'
 import { needsShutdownAcknowledgement, type Step } from '../../assessment/steps/step.js'
+import { stopOutageText } from '../../assessment/steps/stop-outage.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
-import { counted, readOnlyText } from '../../lib/text/wording.js'
+import { readOnlyText } from '../../lib/text/wording.js'
 import { askQuestions } from './ask-questions.js'
 import { AutoApproval } from './auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'
@@ -19,7 +20,12 @@ import { canRunWhileNoBrokerAnswers, performStep, skipStep, writesToClusterOrBro
 import { previewOfCopy } from './perform-copy.js'
 import { previewOfReplay } from './perform-produce.js'
 import { planRemedy } from './perform-remedy.js'
-import type { DrivePorts, StepPortsWithOptionalCluster, WithOptionalCluster } from './performing.js'
+import {
+  type DrivePorts,
+  type StepPortsWithOptionalCluster,
+  salvageFolderOf,
+  type WithOptionalCluster,
+} from './performing.js'
 import type { DiskDeclarationPorts } from './statement.js'
 
 /** The result of reading the cluster. If no broker answers, `error` says why, and the steps come from the incident state. */
@@ -121,17 +127,16 @@ export class Driver<R extends AssessedCluster> {
     const first = assessment.steps.find(({ kind }) => kind !== 'save')
     const cannotWait = first?.isUrgent === true || first?.kind === 'restoreQuorum'
     if (cannotWait || step.kind === 'wait' || this.#awaited.has(step)) return this.takeStep(step, assessed, false)
-    const isFirstDryRun = !this.#approval.isGiven
-    const beyond = isFirstDryRun ? null : this.#approval.exceededBy(await forecastOfStep(assessment, step))
-    if (!isFirstDryRun && beyond === null) return this.takeStep(step, assessed, false)
+    const ports = this.session.portsAt(assessed)
+    const beyond = await this.#approval.exceededBy(step, assessment, ports)
+    if (this.#approval.isGiven && beyond === null) return this.takeStep(step, assessed, false)
     // Questions and disk readings come before a dry run, because its forecast depends on their results.
     const inquiries = diskStepsDueNow(assessment)
     const [inquiry] = inquiries
     if (inquiry?.kind === 'declare') return this.#ask(inquiry, inquiries, assessed)
     if (inquiry !== undefined) return this.takeStep(inquiry, assessed, false)
     const why = beyond === null ? null : `${step.title} That needs your approval: ${beyond}.`
-    const { maxBytesPerSecond } = this.session.portsAt(assessed)
-    const answer = await this.#approval.request(this.operator, assessment, this.session, maxBytesPerSecond, why)
+    const answer = await this.#approval.request(this.operator, assessment, this.session, ports, why)
     this.#isAuto = answer !== 'skip'
     return answer === 'no' ? 'decision' : 'next'
   }
@@ -147,6 +152,11 @@ export class Driver<R extends AssessedCluster> {
     if (action.kind === 'declare' && action.isEarly && !operator.isPresent && !isNamed) return this.skip(step, assessed)
     if (action.kind === 'declare') return this.#ask(step, [], assessed)
     if (runsInspectCommand(action)) return this.#beginOnHost(step, assessed)
+    if (!this.#awaited.has(step)) {
+      const obstacles = await this.#approval.unapprovedObstaclesBefore(step, assessment, session.portsAt(assessed))
+      for (const { text } of obstacles) this.#note(text)
+      if (obstacles.length > 0 && !isNamed && !operator.takesTimeToAnswer) return 'decision'
+    }
     if (step.args !== null) return this.#perform(step, assessed, isNamed)
     if (this.#awaited.shouldBegin(step, assessment, isNamed, session.timeLimitMs))
       return this.#beginOnHost(step, assessed)
@@ -181,7 +191,7 @@ export class Driver<R extends AssessedCluster> {
       operator.progress({ type: 'reading', text: 'Comparing the saved records with the leaders. Nothing is sent yet.' })
     }
     const replay = await untilStopped(previewOfReplay(assessment, step, ports), operator.stop)
-    const copying = await previewOfCopy(assessment, step, ports.folders.salvages, ports.hosts)
+    const copying = await previewOfCopy(assessment, step, salvageFolderOf(assessment, ports), ports.hosts)
     const remedy = await untilStopped(planRemedy(assessment, step, ports), operator.stop)
     const forecast = await forecastOfStep(assessment, step)
     const preview = { step, assessment, forecast, replay, remedy, copying, command }
@@ -256,7 +266,7 @@ export class Driver<R extends AssessedCluster> {
             phrase: isApproved ? null : stepConfirmationPhrase(preview, session.savedAs),
             changes,
           })
-    if (answer !== 'yes') return answer === 'no' ? 'decision' : this.skip(step, assessed)
+    if (answer !== 'yes') return answer === 'skip' ? this.skip(step, assessed) : 'decision'
     if (!changes && !operator.takesTimeToAnswer) return { step, assessed }
     const fresh = await this.#read()
     // The step must still be ready. Reading or remedying a stopped broker's disk affects no other step, so it may run out of
@@ -291,9 +301,8 @@ export class Driver<R extends AssessedCluster> {
     const found = play === undefined ? hostCommandOf(step, assessment, session) : null
     if (typeof found === 'string') this.#note(found)
     const command = typeof found === 'string' ? null : found
-    if (step.action.kind === 'stop' && step.action.goOffline > 0) {
-      this.#note(`${counted(step.action.goOffline, 'more partition')} will be offline until it returns.`)
-    }
+    const outage = step.action.kind === 'stop' ? stopOutageText(step.action.broker, step.action.outage) : null
+    if (outage !== null) this.#note(outage)
     const awaitsRepair =
       followsRepair(step) && this.performed.some(({ step: done }) => isStopForRepair(step.broker, done))
     if (!operator.isPresent && (command === null || awaitsRepair)) return 'byHand'

@@ -8,6 +8,7 @@ import type { Action, Step } from '../../assessment/steps/step.js'
 import type { RecoveryEvent, RecoveryReport } from '../../election/apply/outcome.js'
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
+import type { RecoveryOptions } from '../../incident/record.js'
 import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
 import type { DiagnosedFault } from '../../salvage/inspection/diagnose.js'
 import type { findingsIn } from '../../salvage/produce/produce.js'
@@ -26,13 +27,27 @@ export interface Operator {
   /** Asks all questions in one form. Resolves to a reply for each, or to null, which stops the recovery. */
   ask(questions: readonly StepQuestion[]): Promise<readonly QuestionReply[] | null>
   confirm(request: ConfirmationRequest): Promise<ConfirmationAnswer>
+  /** Resolves to null if the operator cancels. Absent where no person answers. */
+  readonly askOptions?: (question: OptionsQuestion) => Promise<OptionsReply | null>
   progress(event: DriveEvent): void
   /** Stops or starts a simulated node at once. Only the demo has it; elsewhere a person or a profile's command does that. */
   readonly onHost?: (step: Step) => Promise<void>
 }
 
-/** `skip` continues without what was asked about: the step, the risky partitions, or the dry run (then step by step). */
-export type ConfirmationAnswer = 'yes' | 'skip' | 'no'
+/**
+ * `skip` continues without what was asked about: the step, the risky partitions, or the dry run (then step by step).
+ * `options` answers only a dry run: the operator changes the recovery's options, and then gets a new one.
+ */
+export type ConfirmationAnswer = 'yes' | 'skip' | 'no' | 'options'
+
+export type OptionsReply = Required<RecoveryOptions>
+
+export interface OptionsQuestion {
+  readonly preview: DryRunPreview
+  readonly current: OptionsReply
+  /** Why the last reply, which is `current`, was refused. Null at first. */
+  readonly problem: string | null
+}
 
 /** What a `declare` step needs to know: the state of a disk, paths, or both. */
 export interface StepQuestion {
@@ -119,9 +134,40 @@ export interface StepPreview {
   readonly command: HostCommand | null
 }
 
+/** A reason for which a remaining step would fail. */
+export interface Obstacle {
+  readonly code: 'noRoom'
+  /** What is wrong, and what to do. */
+  readonly text: string
+  /** Whether records could not be saved. No risky step then runs, unless the operator has seen this or names the step. */
+  readonly blocks: boolean
+}
+
+/** What the remaining saves write, and whether it fits. */
+export interface SaveRoom {
+  readonly folder: string
+  /** An estimate, without `unsizedOffsets`, whose logs have no known size. */
+  readonly bytes: number
+  readonly unsizedOffsets: number
+  /** Null if the folder cannot be written to. `problem` then says why. */
+  readonly freeBytes: number | null
+  readonly problem: string | null
+}
+
+/** The facts of a dry run that no assessment has, because they need the file system or further requests. */
+export interface Preflight {
+  /** Null if no step saves anything. */
+  readonly room: SaveRoom | null
+  readonly obstacles: readonly Obstacle[]
+  /** Whether a running replica knows a transactional producer, by topic. A topic that could not be read is absent. */
+  readonly transactional: ReadonlyMap<string, boolean>
+}
+
 /** A dry run, and how its steps on hosts would be done. */
 export interface DryRunPreview {
   readonly dryRun: DryRun
+  /** Null while the console is still reading it. */
+  readonly preflight: Preflight | null
   /** A second dry run that assumes the brokers were killed. Null unless their kind of stop is unknown and changes the steps. */
   readonly ifKilled: DryRun | null
   /** An estimate of how long partitions stay offline. Null if the steps bring no partition online. */

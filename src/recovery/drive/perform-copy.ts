@@ -20,6 +20,7 @@ import {
   brokerDiskAccess,
   type StepJob,
   type StepPortsWithOptionalCluster,
+  salvageFolderOf,
   suggestedCommandLine,
 } from './performing.js'
 
@@ -35,7 +36,7 @@ export async function performCopy(
 ): Promise<StepOutcome> {
   const { clock, stop, onEvent } = performer
   const { broker, dirs, logs } = action
-  const request = requestOf(assessment, action, performer.folders.salvages, clock.now(), performer.hosts)
+  const request = requestOf(assessment, action, salvageFolderOf(assessment, performer), clock.now(), performer.hosts)
   const { clusterId, folder } = request
   const onChecked = (): Promise<unknown> =>
     record(performer, clusterId, { type: 'logsReplaced', broker, partitions: logs, folder, at: clock.now() })

@@ -28,7 +28,7 @@ import { takeSalvage } from '../../salvage/take/take-salvage.js'
 import { withEmptyLeader } from '../../salvage/whole-disks/whole-logs.js'
 import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'
-import { brokerDiskAccess, type StepJob, type StepPortsWithOptionalCluster } from './performing.js'
+import { brokerDiskAccess, type StepJob, type StepPortsWithOptionalCluster, salvageFolderOf } from './performing.js'
 import { mergeRangesByPartition, recordingSavedPart, salvageSavedEvent } from './record-salvage.js'
 import { saveOutcome } from './save-outcome.js'
 
@@ -52,8 +52,9 @@ export async function performSave(job: StepJob<'save'>, performer: StepPortsWith
       const records = wanted.get(partitionName(partition))
       return records === undefined ? [] : [{ ...partition, loss: lossOfWanted(records) }]
     })
-    makeFolder(folders.salvages)
-    folder ??= timestampedFolderPath(folders.salvages, 'salvage', clock.now())
+    const parent = salvageFolderOf(job.assessment, performer)
+    makeFolder(parent)
+    folder ??= timestampedFolderPath(parent, 'salvage', clock.now())
     const plan = { clusterId, planId: action.disk === null ? randomUUID() : null, partitions }
     const ports = { clock, processes: journals.processes }
     const report = await takeSalvage(source.cluster, plan, folder, ports, options, emit).catch(

@@ -30,6 +30,11 @@ export interface DrivePorts extends IncidentStores {
   readonly maxBytesPerSecond: number | null
 }
 
+/** The folder below which this incident's records are saved: the one that the operator chose, or else the default. */
+export function salvageFolderOf({ incident }: Assessment, { folders }: Pick<DrivePorts, 'folders'>): string {
+  return incident.progress.options?.salvageFolder ?? folders.salvages
+}
+
 /** A command line to show to the operator, with the options that reach the same cluster and hosts. */
 export function suggestedCommandLine(
   { commandOf }: Pick<DrivePorts, 'commandOf'>,

@@ -15,6 +15,7 @@ import { errorText } from '../../lib/text/error-text.js'
 import type { MissingRecords, SalvagedFile, SalvageManifest } from '../manifest.js'
 import { MANIFEST_NAME, readManifest, writeManifest } from '../manifest-file.js'
 import { cannotBegin, folderFault, SalvageFolderError } from './folder-error.js'
+import { RESERVED_BYTES } from './room.js'
 
 /** What of this machine saving into a folder depends on. */
 export interface FolderPorts {
@@ -27,9 +28,6 @@ export interface FolderPorts {
 interface Purpose extends Pick<SalvageManifest, 'clusterId' | 'planId'> {
   readonly partitions: readonly (TopicPartition & { readonly topicId: string | null })[]
 }
-
-/** Left free on the disk: the journal of the election that follows may need it, and it shares the disk with others. Bytes. */
-const RESERVE = 16 * 1024 * 1024
 
 const SYNCED_AT_ONCE = 64
 
@@ -109,10 +107,10 @@ export class SalvageFolder {
   async checkRoom(needed: number): Promise<void> {
     const { bavail, bsize } = await statfs(this.path)
     const free = bavail * bsize
-    if (needed + RESERVE <= free) return
+    if (needed + RESERVED_BYTES <= free) return
     const wanted = needed === 0 ? '' : `about ${bytesText(needed)} are needed, and `
     throw new SalvageFolderError(
-      `${this.path}: no room: ${wanted}${bytesText(RESERVE)} have to stay free for the journal of an election; ${bytesText(free)} are free: free space and save the same plan again (it goes on where it stopped), or name another folder`,
+      `${this.path}: no room: ${wanted}${bytesText(RESERVED_BYTES)} have to stay free for the journal of an election; ${bytesText(free)} are free: free space and save the same plan again (it goes on where it stopped), or name another folder`,
     )
   }
 

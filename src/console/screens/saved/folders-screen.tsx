@@ -128,6 +128,9 @@ export function replayAction(scope: string, services: ConsoleServices): Action<A
       if (data.steps.assessment === null) return
       const assessment = await reassessAsIfNoReplayWasSkipped(data.steps.assessment)
       const step = assessment.steps.find(({ kind }) => kind === 'produce')
+      const leftOut = assessment.incident.progress.options?.topicsNotReplayed ?? []
+      if (step === undefined && leftOut.length > 0)
+        return control.notice(`Press ctrl-o to replay the topics that you left out: ${leftOut.join(', ')}.`, 'warning')
       if (step === undefined) return control.notice('The leaders lack no saved record of this incident.', 'ok')
       if (step.state !== 'ready') {
         return control.notice('Finish the earlier steps first: they decide which records are truncated.', 'warning')

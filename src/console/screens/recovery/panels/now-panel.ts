@@ -1,5 +1,6 @@
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { recentElectionsText } from '../../../../assessment/recent-elections.js'
+import { stopOutageText } from '../../../../assessment/steps/stop-outage.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
@@ -182,13 +183,13 @@ function nextStep(data: ConsoleData): Explained {
     }
   }
   const stopped = keptStopped(steps)
-  const offline = next.action.kind === 'stop' ? next.action.goOffline : 0
+  const stopCost = next.action.kind === 'stop' ? stopOutageText(next.action.broker, next.action.outage) : null
   const cautions = [
     ...(next.kind === 'stop' && next.isUrgent
       ? [`Keep systemd or Kubernetes from restarting broker ${next.broker}.`]
       : []),
     ...(stopped.length === 0 ? [] : [`Do NOT start ${brokerList(stopped)} yet.`]),
-    ...(offline === 0 ? [] : [`The stop takes ${counted(offline, 'more partition')} offline.`]),
+    ...(stopCost === null ? [] : [stopCost]),
   ]
   return {
     heading: `Step ${stepNumber(data, next)}: ${headline(next.title)}`,

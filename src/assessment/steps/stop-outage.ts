@@ -1,0 +1,75 @@
+import { effectOfStopping, type StopEffect } from '../../incident/detectors/stopping-cost.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { isCountedOn, type PartitionState, someNames } from '../../kafka/cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
+import { counted } from '../../lib/text/wording.js'
+import type { ProposedStep, StopOutage } from './step.js'
+import { skippedStepBaseIds, type World } from './world.js'
+
+const WAIT_KEY = 'wait-caughtUp'
+
+/** What a stop costs clients until the broker returns. A stop that is not urgent comes after `waitForFollowers`. */
+export function outageOfStop(world: World, broker: number, isUrgent: boolean): StopOutage {
+  const followsWait = !isUrgent && !skippedStepBaseIds(world.incident).has(WAIT_KEY)
+  const byEffect = groupBy(onlinePartitionsOf(world, broker), (state) =>
+    effectOn(world, state, broker, followsWait ? catchingUpIn(world, state) : []),
+  )
+  return {
+    offline: byEffect.get('offline') ?? [],
+    unwritable: byEffect.get('underMinIsr') ?? [],
+    minIsrUnknown: byEffect.get('minIsrUnknown') ?? [],
+  }
+}
+
+/**
+ * Waits for the followers whose return to the ISR makes the stop of `broker` cheaper.
+ *
+ * Example: the ISR is [21, 22], min.insync.replicas is 2, and 23 is catching up. Without 22, every write with acks=all
+ * fails. Once 23 is in sync, the same stop costs nothing.
+ */
+export function waitForFollowers(world: World, broker: number): ProposedStep | null {
+  if (world.settled.has(WAIT_KEY)) return null
+  const spared = onlinePartitionsOf(world, broker).filter((state) => {
+    const now = effectOn(world, state, broker, [])
+    return now !== null && now !== effectOn(world, state, broker, catchingUpIn(world, state))
+  })
+  return spared.length === 0 ? null : { action: { kind: 'wait', until: 'caughtUp', broker: null }, partitions: spared }
+}
+
+/** The cost of a stop in one sentence, or null if clients notice only a change of leaders. */
+export function stopOutageText(broker: number, { offline, unwritable, minIsrUnknown }: StopOutage): string | null {
+  const clause = (partitions: StopOutage['offline'], one: string, many: string): string[] =>
+    partitions.length === 0 ? [] : [`${counted(partitions.length, one, many)} (${someNames(partitions)})`]
+  const costs = [
+    ...clause(offline, 'more partition is offline', 'more partitions are offline'),
+    ...clause(unwritable, 'partition refuses acks=all writes', 'partitions refuse acks=all writes'),
+    ...clause(minIsrUnknown, 'partition may be under min ISR', 'partitions may be under min ISR'),
+  ]
+  return costs.length === 0 ? null : `While broker ${broker} is stopped, ${costs.join(', and ')}.`
+}
+
+/** The broker's partitions that have a leader. A world holds only those at risk, so the others come from the reading. */
+function onlinePartitionsOf({ reading, partitions }: World, broker: number): PartitionState[] {
+  const forecast = partitions.map(({ state }) => state)
+  return reading.snapshot.partitions
+    .filter(({ replicas }) => replicas.includes(broker))
+    .map((state) => findPartition(forecast, state) ?? state)
+    .filter(({ leader }) => leader !== null)
+}
+
+function effectOn(world: World, state: PartitionState, broker: number, joining: readonly number[]): StopEffect {
+  const inSync = state.isr.filter((id) => isCountedOn(world.hosts.get(id)?.state))
+  const isr = [...inSync, ...joining.filter((id) => id !== broker)]
+  return effectOfStopping(new Set([broker]), { ...state, isr }, world.reading.snapshot.topicConfigs)
+}
+
+/** The running replicas outside the ISR. An offline replica counts once the forecast has started its broker again. */
+function catchingUpIn({ hosts, reading }: World, { replicas, isr, offlineReplicas }: PartitionState): number[] {
+  return replicas.filter((id) => {
+    const host = hosts.get(id)
+    if (host?.state !== 'up' || isr.includes(id)) return false
+    const isRestarted =
+      reading.planning.brokers.get(id) !== 'up' || host.failedDirs.length < host.disks.failedDirs.length
+    return isRestarted || !offlineReplicas.includes(id)
+  })
+}

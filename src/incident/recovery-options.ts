@@ -1,0 +1,11 @@
+import type { Progress, RecoveryOptions } from './record.js'
+
+export function isLeftOutOfReplay({ options }: Progress, topic: string): boolean {
+  return options?.topicsNotReplayed?.includes(topic) === true
+}
+
+/** Adds `added` to `options`. A topic that either leaves out stays left out, because a replay cannot be undone. */
+export function withAddedOptions(options: RecoveryOptions = {}, added: RecoveryOptions = {}): RecoveryOptions {
+  const topics = new Set([...(options.topicsNotReplayed ?? []), ...(added.topicsNotReplayed ?? [])])
+  return { ...options, ...added, ...(topics.size > 0 && { topicsNotReplayed: [...topics].sort() }) }
+}

@@ -1,0 +1,85 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { sizeOfSave } from '../../assessment/save-size.js'
+import type { RecordsToSave } from '../../assessment/steps/step.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { bytesText } from '../../lib/text/bytes.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { freeBytesFor, RESERVED_BYTES } from '../../salvage/folder/room.js'
+import type { DryRunPreview, Obstacle, Preflight, SaveRoom } from './operator.js'
+import { type DrivePorts, salvageFolderOf, type WithOptionalCluster } from './performing.js'
+
+export type PreflightPorts = Pick<WithOptionalCluster<DrivePorts>, 'cluster' | 'folders'>
+
+/** Partitions are offline meanwhile, so a broker that takes longer leaves its topics unknown. */
+const PRODUCERS_TIMEOUT_MS = 2_000
+
+/** Reads what a dry run shows beside its forecast. It writes nothing. */
+export async function readPreflight(assessment: Assessment, ports: PreflightPorts): Promise<Preflight> {
+  const [room, obstacles, transactional] = await Promise.all([
+    readSaveRoom(assessment, ports),
+    findObstacles(assessment, ports),
+    readTransactionalTopics(assessment, ports),
+  ])
+  return { room, obstacles, transactional }
+}
+
+/** Finds the reasons for which a remaining step would fail. It runs for each dry run, and before each risky step. */
+export async function findObstacles(assessment: Assessment, ports: PreflightPorts): Promise<Obstacle[]> {
+  return obstaclesOfRoom(await readSaveRoom(assessment, ports))
+}
+
+/** The topics for which a dry run warns that their replay can duplicate an application's output. */
+export function transactionalTopicsToReplay({ dryRun, preflight }: DryRunPreview): string[] {
+  return dryRun.topicsToReplay.flatMap(({ topic, isSelected }) =>
+    isSelected && preflight?.transactional.get(topic) === true ? topic : [],
+  )
+}
+
+function recordsToSave({ steps }: Assessment): RecordsToSave[] {
+  return steps.flatMap(({ action }) => (action.kind === 'save' && !action.isDamaged ? action.records : []))
+}
+
+async function readSaveRoom(assessment: Assessment, ports: PreflightPorts): Promise<SaveRoom | null> {
+  const records = recordsToSave(assessment)
+  if (records.length === 0) return null
+  const { bytesByBroker, unsizedOffsets } = sizeOfSave(assessment, records)
+  const bytes = Math.ceil([...bytesByBroker.values()].reduce((sum, some) => sum + some, 0))
+  const folder = salvageFolderOf(assessment, ports)
+  const free = await freeBytesFor(folder).then(
+    (freeBytes) => ({ freeBytes, problem: null }),
+    (error: unknown) => ({ freeBytes: null, problem: errorText(error) }),
+  )
+  return { folder, bytes, unsizedOffsets, ...free }
+}
+
+function obstaclesOfRoom(room: SaveRoom | null): Obstacle[] {
+  if (room === null) return []
+  const { folder, bytes, freeBytes, problem } = room
+  const needed = bytes + RESERVED_BYTES
+  if (freeBytes !== null && needed <= freeBytes) return []
+  const text =
+    freeBytes === null
+      ? `Records cannot be saved in ${folder} (${problem}). Choose another folder with recover --salvage DIR.`
+      : `The saves need about ${bytesText(needed)} in ${folder}, and only ${bytesText(freeBytes)} are free. Free some space, or choose another folder with recover --salvage DIR.`
+  return [{ code: 'noRoom', text, blocks: true }]
+}
+
+/** Asks the running replicas of each partition that has saved records, or will have. */
+async function readTransactionalTopics(
+  assessment: Assessment,
+  { cluster }: PreflightPorts,
+): Promise<ReadonlyMap<string, boolean>> {
+  const { snapshot, planning } = assessment.reading
+  const saved = assessment.incident.progress.partitions.filter((watched) => watched.saved.length > 0)
+  const states = new Set(
+    [...saved, ...recordsToSave(assessment)].flatMap(
+      (partition) => findPartition(snapshot.partitions, partition) ?? [],
+    ),
+  )
+  const running = [...states].flatMap(({ topic, partition, replicas, offlineReplicas }) =>
+    replicas
+      .filter((broker) => planning.brokers.get(broker) === 'up' && !offlineReplicas.includes(broker))
+      .map((broker) => ({ topic, partition, broker })),
+  )
+  return cluster?.transactionalTopics(running, PRODUCERS_TIMEOUT_MS) ?? new Map()
+}
