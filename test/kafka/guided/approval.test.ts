@@ -1,0 +1,142 @@
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { driveSession, ownFolders } from '../../../src/cli/tasks/driving.js'
+import { withOperator } from '../../../src/cli/tasks/operator.js'
+import { withSession } from '../../../src/cli/tasks/session.js'
+import { Driver } from '../../../src/recovery/drive/driver.js'
+import type { ConfirmationRequest, Operator } from '../../../src/recovery/drive/operator.js'
+import { contextOf } from '../../cli/in-process.js'
+import { unwrapped } from '../../cli/played.js'
+import { BUSY_LOGS } from '../harness/busy-logs.js'
+import { startJavaClients } from '../harness/java-clients.js'
+import { saveProfile } from './host-commands.js'
+import { type Stage, sharedCluster } from './stage.js'
+
+/** Runs Auto for a person who answers truthfully and confirms everything. Returns what that person had to confirm. */
+async function auto(stage: Stage, profile: object = {}, declaration: readonly string[] = []) {
+  const { kafka, site } = stage
+  const robot = await stage.robot()
+  const { home } = robot
+  if (declaration.length > 0) await robot.succeed('declare', ...declaration)
+  const handlers = { stop: (id: number) => kafka.broker(id).stop(), start: (id: number) => kafka.broker(id).launch() }
+  await saveProfile(home, 'site', kafka.bootstrapServers, handlers, profile)
+  vi.stubEnv('KAFKA_RECOVERY_HOME', home)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const context = contextOf('kafka-recovery', false, stage.transcript, stage.transcript)
+  const asked: ConfirmationRequest[] = []
+  const { turn } = await withSession(context, { profile: 'site' }, (session) =>
+    withOperator(context, { yes: true }, async (printing) => {
+      const person: Operator = {
+        ...printing,
+        isPresent: true,
+        takesTimeToAnswer: true,
+        ask: async (questions) =>
+          questions.map(({ action: { broker, question, logDir }, choices }) => {
+            const { disks, logDirs } = site.answer(broker, question, logDir)
+            return { disks: disks in choices ? disks : null, paths: question === 'mount' ? [] : logDirs }
+          }),
+        async confirm(request) {
+          if (request.kind !== 'step' || request.changes || request.phrase !== null) asked.push(request)
+          await printing.confirm(request)
+          return 'yes'
+        },
+      }
+      const limits = { timeLimitMs: 120_000, pollMs: 500, maxBytesPerSecond: 0, folders: ownFolders() }
+      return new Driver(driveSession(session, limits), person).runAuto(await session.read())
+    }),
+  )
+  expect(turn).toBe('next')
+  const confirmed = asked.map((request) => {
+    if (request.kind === 'dryRun') return request.beyond ?? 'dry run'
+    return request.kind === 'step' ? request.step.kind : request.kind
+  })
+  return { confirmed, said: unwrapped(stage.transcript.join('\n')) }
+}
+
+describe('what a person confirms in Auto', () => {
+  const config = {
+    ...BUSY_LOGS,
+    'transaction.state.log.num.partitions': '1',
+    'transaction.state.log.replication.factor': '3',
+    'transaction.state.log.min.isr': '1',
+  }
+  const current = sharedCluster({ brokers: 3, config })
+
+  test('one dry run covers two killed brokers whose disks cannot be read', async () => {
+    const stage = current()
+    const load = await stage.load(
+      'killed',
+      [
+        [1, 2, 3],
+        [2, 1, 3],
+      ],
+      2,
+    )
+    await stage.kafka.broker(3).stop()
+    await load.untilFlowing(200)
+    await stage.site.kill(1, 2)
+    await stage.site.start(3)
+    expect((await auto(stage)).confirmed).toEqual(['dry run'])
+    expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0 })
+  })
+
+  test('one dry run covers a copy under producers, and names the partitions that its stop takes offline', async () => {
+    const stage = current()
+    const { kafka, site } = stage
+    await kafka.createTopics([stage.topic('copied', [1, 2])])
+    await kafka.produce('copied', 0, ['shared'], { acks: -1 })
+    await kafka.broker(2).stop()
+    await kafka.produce('copied', 0, ['only on broker 1'])
+    await kafka.produce('copied', 1, ['only on broker 1'])
+    await site.kill(1)
+    await site.condemn(1, 'readable')
+    await site.start(2)
+    const load = await stage.load(
+      'written',
+      [
+        [2, 3],
+        [2, 1],
+        [2, 3],
+      ],
+      1,
+    )
+    site.acceptsCopy = true
+    const serverProperties = join(kafka.folder, 'broker{broker}', 'server.properties')
+    const { confirmed, said } = await auto(stage, { hostPrefix: ['env'], serverProperties }, [
+      '--broker',
+      '1',
+      '--disks',
+      'readable',
+      ...kafka.broker(1).logDirs.flatMap((path) => ['--log-dir', path]),
+    ])
+    expect(confirmed).toEqual(['dry run'])
+    expect(said).toMatch(
+      /bring 2 partitions online.*While broker 2 is stopped, 2 more partitions are offline.*Copied 2 logs/,
+    )
+    expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0 })
+  })
+
+  test('the replay of transactions that only a dead disk holds is confirmed with its warning', async () => {
+    const stage = current()
+    const { kafka, site } = stage
+    const java = await startJavaClients('4.4.0', 'MixedWorkload')
+    onTestFinished(() => java.stop())
+    const commit = async (topics: string) =>
+      expect(await java.ask(`${kafka.bootstrapServers} ${topics} write lz4 commit output 5`)).toMatch(/^ok/)
+    await kafka.createTopics([stage.topic('early', [1, 2]), stage.topic('late', [1, 2])])
+    for (const partition of [0, 1]) await kafka.produce('late', partition, ['plain'], { acks: -1 })
+    await commit('early')
+    await kafka.broker(2).stop()
+    await commit('early,late')
+    await expect
+      .poll(async () => (await java.ask(`${kafka.bootstrapServers} late read`)).match(/output/g)?.length)
+      .toBe(10)
+    await site.kill(1)
+    await site.condemn(1, 'readable')
+    await site.start(2)
+    site.acceptsCopy = false
+    const { confirmed, said } = await auto(stage)
+    expect(confirmed).toEqual(['dry run', 'produce'])
+    expect(said).toMatch(/transactional output in early, also .*transactional output in early, late, also/)
+  })
+})
