@@ -1,6 +1,7 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
-import { count, counted } from '../lib/text/wording.js'
+import { bytesText } from '../lib/text/bytes.js'
+import { count, counted, durationText } from '../lib/text/wording.js'
 import { notInFiles } from '../salvage/manifest.js'
 import type { LeftOut } from '../salvage/produce/findings.js'
 import { isUnresolved } from '../salvage/produce/findings.js'
@@ -37,6 +38,9 @@ const RETRY_WAIT = `Producers get ${PRODUCER_RETRY_MS / 1000} s to retry unackno
 /** Partitions that are listed for each kind of finding, unless --all is given. */
 const LISTED = 3
 
+/** From this size on, the preview mentions --replay-rate. */
+const LARGE_BYTES = 100 * 1024 * 1024
+
 /** What would be replayed, and what the operator should know before. */
 export function replayPreview(plan: ProducePlan, all: boolean): Document {
   const { routes, finished, internal, records, folders, choice, cut } = plan
@@ -47,14 +51,18 @@ export function replayPreview(plan: ProducePlan, all: boolean): Document {
     folders.flatMap(({ salvage }) => salvage.manifest.files),
   ).length
   const blocked = routes.filter(({ history }) => history === null)
-  const amount = `${counted(records, 'record')} of ${counted(routes.length, 'partition')}`
+  const sending = routes.filter((route) => route.records > 0)
+  const amount = `${counted(records, 'record')} of ${counted(sending.length, 'partition')}`
   const isNew = choice.newCluster === true && routes.some(({ isOwnTopic }) => !isOwnTopic)
   const order = 'holds more records of these partitions. Name that folder too, to replay all in their original order.'
   return [
     ...sentences([
-      `${amount} will be replayed to ${choice.to ?? (isNew ? 'the new topics of the same names' : 'their own topics')}: ${namesText(routes.map(savedOf), all)}`,
+      sending.length === 0
+        ? 'No records will be replayed.'
+        : `${amount} will be replayed to ${choice.to ?? (isNew ? 'the new topics of the same names' : 'their own topics')}: ${namesText(sending.map(savedOf), all)}`,
       named('Not counted, because nothing can be sent now', blocked.map(savedOf)),
       records === 0 ? null : 'The records keep their keys, values, headers and order, and are appended at new offsets.',
+      rateText(plan),
       routes.some(({ mayBeRetried }) => mayBeRetried) ? RETRY_WAIT : null,
       isNew ? NOT_CARRIED_OVER : null,
       resumedText(routes.filter(({ saved }) => !cut.includes(saved))),
@@ -76,6 +84,17 @@ export function replayPreview(plan: ProducePlan, all: boolean): Document {
       named('Internal topics, never replayed', internal),
     ]),
   ]
+}
+
+function rateText({ routes, choice: { replayRate } }: ProducePlan): string | null {
+  const bytes = routes.reduce((sum, route) => sum + route.bytes, 0)
+  const sends = `The replay sends about ${bytesText(bytes)}`
+  if (replayRate && bytes > 0) {
+    return `${sends}. At ${bytesText(replayRate)}/s (--replay-rate), that takes about ${durationText(Math.max(1, bytes / replayRate) * 1000)}.`
+  }
+  return bytes < LARGE_BYTES
+    ? null
+    : `${sends}, as fast as the brokers accept it. To limit that, start the program with --replay-rate, such as --replay-rate 20MiB.`
 }
 
 export function plannedText(plan: ProducePlan, { all }: { readonly all: boolean }): string[] {
@@ -130,6 +149,7 @@ export function pendingReplay({ pendingFolders, choice }: ProducePlan, connectio
     ...(choice.partition ?? []).flatMap((partition) => ['--partition', String(partition)]),
     ...(choice.to === null ? [] : ['--to', choice.to]),
     ...(choice.newCluster === true ? ['--new-cluster'] : []),
+    ...(choice.replayRate ? ['--replay-rate', String(choice.replayRate)] : []),
   ]
   return nextCommand('replay the other saved records of these partitions', programOn(connection)(words))
 }
@@ -158,7 +178,8 @@ function leftOutText(leftOut: Readonly<LeftOut>): string[] {
 
 /** What follows from the configuration of topics, each said once. */
 function topicNotes(routes: readonly PlannedRoute[]): string[] {
-  const topics = new Map(routes.map((route) => [route.to.topic, route]))
+  const sending = routes.filter(({ records }) => records > 0)
+  const topics = new Map(sending.map((route) => [route.to.topic, route]))
   const notes: string[] = []
   for (const [topic, { limits, isOwnTopic }] of topics) {
     if (limits === null) {

@@ -21,6 +21,7 @@ export interface ScreenOptions {
 
 export interface ConsoleOptions extends ConnectionOptions, ScreenOptions {
   readonly electionMethod?: ElectionMethodOption
+  readonly replayRate?: number
 }
 
 /** Where a console keeps what outlives it. */
@@ -59,7 +60,7 @@ export const openConsoleCommand: CommandHandler<ConsoleOptions> = async (context
 export async function consoleOn(
   { output, interruption }: CommandContext,
   connected: Connected,
-  options: ScreenOptions & Pick<ConsoleOptions, 'electionMethod'>,
+  options: ScreenOptions & Pick<ConsoleOptions, 'electionMethod' | 'replayRate'>,
   place: Place,
   folders: ConsoleFolders = ownFolders(),
   demo: DemoHands | null = null,
@@ -69,6 +70,7 @@ export async function consoleOn(
   const [terminal, { openConsole }] = await Promise.all([terminalOf(options), import('../../console/open-console.js')])
   // From here on signals are the console's: it gives the terminal back first.
   interruption.dispose()
+  const salvageIndex = place.filesKept ? inStateFolder('salvage-index') : join(folders.seen, 'salvage-index')
   const end = await openConsole({
     terminal,
     cluster,
@@ -79,14 +81,7 @@ export async function consoleOn(
     salvagesFolder: folders.salvages,
     memory,
     recordPorts: { ...recordPortsOf(connected), ...(demo === null ? {} : DEMO_PORTS) },
-    stepTools: stepToolsFor(
-      connected,
-      {
-        ...folders,
-        salvageIndex: place.filesKept ? inStateFolder('salvage-index') : join(folders.seen, 'salvage-index'),
-      },
-      demo,
-    ),
+    stepTools: { ...stepToolsFor(connected, { ...folders, salvageIndex }, demo), replayRate: options.replayRate },
     method: options.electionMethod ?? RECOVERY_DEFAULTS.electionMethod,
     refreshMs: options.refreshMs ?? REFRESH_MS,
     requestTimeoutMs,

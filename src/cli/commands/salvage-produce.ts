@@ -3,7 +3,7 @@ import { openTransactionLines } from '../../assessment/consumers/impact-lines.js
 import { confirmedName } from '../../assessment/plan/election-policy.js'
 import { systemClock } from '../../lib/clock.js'
 import { systemProcesses } from '../../lib/files/process-table.js'
-import { count, counted, readOnlyText } from '../../lib/text/wording.js'
+import { readOnlyText } from '../../lib/text/wording.js'
 import { costsNewerValues, leftWrong } from '../../salvage/produce/findings.js'
 import { findingsIn, type ProduceReport, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
@@ -21,6 +21,7 @@ import type { Output } from '../process/output.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
 import { knownSalvages, noteSalvage } from '../tasks/known-salvages.js'
 import { savedSelectionOf } from '../tasks/named-partitions.js'
+import { startProgress } from '../tasks/progress.js'
 
 export interface SalvageProduceOptions extends ConnectionOptions, JsonOption, AllOption {
   readonly topic?: readonly string[]
@@ -29,6 +30,7 @@ export interface SalvageProduceOptions extends ConnectionOptions, JsonOption, Al
   readonly newCluster?: boolean
   readonly includeUncommitted?: boolean
   readonly includeDeleted?: boolean
+  readonly replayRate?: number
   readonly dryRun?: boolean
   readonly yes?: boolean
 }
@@ -130,16 +132,18 @@ function produceWithProgress(
   plan: ProducePlan,
 ): Promise<ProduceReport> {
   let stored = 0
-  interruption.deferTo(() => output.note('the batches that are being sent are finished; please wait'))
+  const progress = startProgress(output)
+  interruption.deferTo(() => progress.note('the batches that are being sent are finished; please wait'))
   const ports = { clock: systemClock, processes: systemProcesses }
   const producing = produceSaved(cluster, plan, ports, {
     requestTimeoutMs,
     stop: interruption.signal,
     onStored: (records) => {
       stored += records
+      progress.count('replay', stored, plan.records)
     },
   })
-  return saying(output, () => `Replayed ${count(stored)} of ${counted(plan.records, 'record')}.`, producing)
+  return producing.finally(progress.stop)
 }
 
 function showProduced(

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import type { Command, Option } from 'commander'
+import { type Command, InvalidArgumentError, type Option } from 'commander'
 import { DEFAULT_MAX_BYTES_PER_SECOND } from '../../salvage/default-limits.js'
 import { integer, option } from './values.js'
 
@@ -23,6 +23,23 @@ export function maxBytesOption(): Option {
   )
     .argParser(integer(0, 999_999_999_999))
     .default(DEFAULT_MAX_BYTES_PER_SECOND)
+}
+
+/** Parses "20MiB", "1.5M/s" or "65536" as bytes per second. A tiny number was probably meant in another unit. */
+function byteRate(text: string): number {
+  const [, digits, unit = ''] = /^(\d{1,12}(?:\.\d+)?) ?(?:([KkMG])(?:iB)?)?(?:\/s)?$/.exec(text) ?? []
+  const rate = Number(digits) * 1024 ** ['', 'K', 'M', 'G'].indexOf(unit.toUpperCase())
+  if (rate === 0 || (rate >= 1024 && rate <= 1024 ** 4)) return Math.round(rate)
+  throw new InvalidArgumentError(
+    'Bytes per second from 1KiB to 1024GiB are expected, such as 20MiB, or 0 for no limit.',
+  )
+}
+
+export function replayRateOption(): Option {
+  return option(
+    '--replay-rate <bytes>',
+    'replay at most so many bytes per second in total, such as 20MiB (default: no limit)',
+  ).argParser(byteRate)
 }
 
 /** How much a salvage may ask of the brokers. */

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { withAll, withConnection, withJson } from '../options/connection.js'
-import { withSalvageLimits } from '../options/salvage.js'
+import { replayRateOption, withSalvageLimits } from '../options/salvage.js'
 import { integer, milliseconds, option, partitionNumbers, repeatable, topicName } from '../options/values.js'
 import type { Run } from '../process/context.js'
 
@@ -59,6 +59,7 @@ export function salvageCommands(group: Command, run: Run): void {
       .addOption(
         option('--include-deleted', 'include records that retention, DeleteRecords or a tombstone may have deleted'),
       )
+      .addOption(replayRateOption())
       .addOption(option('--dry-run', 'show what would be done; write nothing to the cluster'))
       .addOption(option('--yes', 'do not ask for confirmation')),
     async () => (await import('../commands/salvage-produce.js')).salvageProduce,

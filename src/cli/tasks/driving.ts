@@ -21,6 +21,7 @@ export interface DriveOptions extends Pick<DriveSession<SessionRead>, 'timeLimit
   readonly folders: DrivePorts['folders']
   /** For each broker; 0: no limit. */
   readonly maxBytesPerSecond: number
+  readonly replayRate?: DrivePorts['replayRate']
 }
 
 /** The driver's view of a command's session. */
@@ -42,6 +43,7 @@ export function driveSession(session: Session, options: DriveOptions): DriveSess
       clusterName: connected?.reportName ?? null,
       requestTimeoutMs: connected?.requestTimeoutMs ?? 0,
       maxBytesPerSecond: maxBytesPerSecond || null,
+      replayRate: options.replayRate,
     }),
   }
 }

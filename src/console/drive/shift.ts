@@ -97,5 +97,6 @@ export function drivePortsIn({ place }: ConsoleData, services: ConsoleServices):
     clusterName: place.name,
     commandOf: (...words) => [...place.program, ...words, ...place.connectionOptions],
     maxBytesPerSecond: DEFAULT_MAX_BYTES_PER_SECOND,
+    replayRate: stepTools.replayRate,
   }
 }

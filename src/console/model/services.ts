@@ -45,9 +45,10 @@ export interface ConsoleServices {
   readonly recoveryDurationMs: number
 }
 
-/** This machine's folders, and the demo's hosts. */
+/** This machine's folders, the limit for replays, and the demo's hosts. */
 export interface StepTools {
   readonly folders: ConfirmedStepPorts['folders']
+  readonly replayRate?: ConfirmedStepPorts['replayRate']
   /** Null: the cluster is not a demo's. */
   readonly demo: DemoHands | null
   /** The summary of an incident, with this machine's reports. */

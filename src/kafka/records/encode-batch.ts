@@ -22,7 +22,21 @@ export interface NewBatch {
 
 /** One batch as it lies in a log and as Produce takes it, with its checksum. */
 export function encodeBatch(batch: NewBatch): Buffer {
-  const { records, compression = 'none', producer = null } = batch
+  return sealBatch(draftBatch(batch), batch.producer ?? null)
+}
+
+/** Writes the producer and the checksum into a draft, in place. */
+export function sealBatch(draft: Buffer, producer: RecordBatch['producer']): Buffer {
+  draft.writeBigInt64BE(producer?.id ?? -1n, AT.producerId)
+  draft.writeInt16BE(producer?.epoch ?? -1, AT.producerEpoch)
+  draft.writeInt32BE(producer?.baseSequence ?? -1, AT.baseSequence)
+  draft.writeUInt32BE(crc32c(draft.subarray(AT.attributes)), AT.crc)
+  return draft
+}
+
+/** A batch that still lacks its producer and its checksum. */
+export function draftBatch(batch: Omit<NewBatch, 'producer'>): Buffer {
+  const { records, compression = 'none' } = batch
   const baseOffset = batch.baseOffset ?? records[0]?.offset ?? 0
   const lastOffset = batch.lastOffset ?? records.at(-1)?.offset ?? baseOffset
   const times = records.map(({ timestamp }) => timestamp ?? -1)
@@ -37,12 +51,8 @@ export function encodeBatch(batch: NewBatch): Buffer {
   bytes.writeInt32BE(lastOffset - baseOffset, AT.lastOffsetDelta)
   bytes.writeBigInt64BE(BigInt(baseTimestamp), AT.baseTimestamp)
   bytes.writeBigInt64BE(BigInt(times.reduce((a, b) => Math.max(a, b), -1)), AT.maxTimestamp)
-  bytes.writeBigInt64BE(producer?.id ?? -1n, AT.producerId)
-  bytes.writeInt16BE(producer?.epoch ?? -1, AT.producerEpoch)
-  bytes.writeInt32BE(producer?.baseSequence ?? -1, AT.baseSequence)
   bytes.writeInt32BE(records.length, AT.recordCount)
   body.copy(bytes, AT.records)
-  bytes.writeUInt32BE(crc32c(bytes.subarray(AT.attributes)), AT.crc)
   return bytes
 }
 

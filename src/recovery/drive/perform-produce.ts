@@ -26,7 +26,7 @@ export async function reassessAsIfNoReplayWasSkipped(assessment: Assessment): Pr
   return { ...offered, incident: assessment.incident }
 }
 
-type ComparePorts = Pick<ConfirmedStepPorts, 'clock' | 'folders'> &
+type ComparePorts = Pick<ConfirmedStepPorts, 'clock' | 'folders' | 'replayRate'> &
   Partial<Pick<ConfirmedStepPorts, 'stop' | 'onEvent'>>
 
 /** Returns what a replay step would send. Undefined if the step is of another kind, or no broker answers. */
@@ -43,7 +43,7 @@ export async function previewOfReplay(
 /** Compares the step's salvages with the leaders' logs. Sends nothing that writes. */
 function replayPlanOf(
   { assessment, step, action }: StepJob<'produce'>,
-  { cluster, clock, folders, stop, onEvent }: Pick<ConfirmedStepPorts, 'cluster'> & ComparePorts,
+  { cluster, clock, folders, replayRate, stop, onEvent }: Pick<ConfirmedStepPorts, 'cluster'> & ComparePorts,
 ): Promise<ProducePlan> {
   const choice = {
     topic: [...new Set(step.partitions.map(({ topic }) => topic))],
@@ -51,6 +51,7 @@ function replayPlanOf(
     to: null,
     includeUncommitted: false,
     includeDeleted: false,
+    replayRate,
   }
   const knownSalvages = (clusterId: string): ReturnType<typeof rememberedSalvages> =>
     rememberedSalvages(folders.salvageIndex, clusterId)

@@ -28,6 +28,8 @@ export interface DrivePorts extends IncidentStores {
   readonly requestTimeoutMs: number
   /** Limits how fast records are read from each broker. Null means no limit. */
   readonly maxBytesPerSecond: number | null
+  /** Limits the bytes per second that a replay sends. Absent or 0 means no limit. */
+  readonly replayRate?: number | undefined
 }
 
 /** The folder below which this incident's records are saved: the one that the operator chose, or else the default. */

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ProduceAnswer } from '../../kafka/cluster/records.js'
+import { sealBatch } from '../../kafka/records/encode-batch.js'
 import type { Clock } from '../../lib/clock.js'
 import { untilStopped } from '../../lib/deadline.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../lib/retry.js'
@@ -14,7 +15,7 @@ import type { PlannedRoute } from './plan-route.js'
 import type { Entry, SendingEntry } from './produce-journal.js'
 import type { Comparison } from './race-facts.js'
 import type { TargetState } from './read-target.js'
-import { encodeReady, type ReadyBatch } from './ready-batches.js'
+import type { ReadyBatch } from './ready-batches.js'
 import { type ProducerId, type SentBatch, sentKey } from './sent-batch.js'
 import { type LeaderLog, NeedsChangeError, ProduceError, type Target, TruncatedError } from './target.js'
 import { OR_OTHER_TOPIC } from './topic-checks.js'
@@ -109,9 +110,15 @@ export class BatchSender {
     return log
   }
 
+  /** The size of an earlier run's batch that the topic lacks, if this run has yet to send its first one. */
+  recordsToRepeat(history: RoutedHistory): number | undefined {
+    const unanswered = lastBatches(history).find((batch) => !batch.isStored && this.missing.has(sentKey(batch)))
+    return unanswered === undefined || this.sent.length > 0 ? undefined : sizeOf(unanswered.origins)
+  }
+
   /** The last batch of a killed run may still reach the broker. Sent under the same number, it is stored only once. */
-  private async numberingOf({ origins }: ReadyBatch, { journals, route }: RoutedHistory): Promise<Numbering> {
-    const earlier = journals.flatMap((journal) => journal.batches(route, null).slice(-1))
+  private async numberingOf({ origins }: ReadyBatch, history: RoutedHistory): Promise<Numbering> {
+    const earlier = lastBatches(history)
     const previous = this.sent.at(-1)
     if (previous === undefined) {
       const unanswered = earlier.find((batch) => !batch.isStored && isDeepStrictEqual(batch.origins, origins))
@@ -131,10 +138,10 @@ export class BatchSender {
     follower: LogFollower | null,
     compared: Comparison | undefined,
   ): Promise<boolean> {
-    const { route, saved, limits } = this.planned
+    const { route, saved } = this.planned
     const { origins } = batch
     const since = this.target.nextPlace
-    const bytes = encodeReady(batch, { ...producer, baseSequence: sequence }, limits?.maxMessageBytes ?? null)
+    const bytes = sealBatch(batch.draft(), { ...producer, baseSequence: sequence })
     const entry: SendingEntry = {
       type: 'sending',
       route,
@@ -181,6 +188,10 @@ export class BatchSender {
       await this.unlessStopped(this.options.clock.sleep(delayBeforeRetry(RETRY, attempt)))
     }
   }
+}
+
+function lastBatches({ journals, route }: RoutedHistory): SentBatch[] {
+  return journals.flatMap((journal) => journal.batches(route, null).slice(-1))
 }
 
 function recordsIn(batches: readonly SentBatch[]): number {

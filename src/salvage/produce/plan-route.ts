@@ -31,6 +31,8 @@ export interface WantedRoute extends Omit<PartitionHistory, 'sources' | 'copies'
 interface Preview {
   /** The number of records to produce. */
   readonly records: number
+  /** Their estimated size, compressed. */
+  readonly bytes: number
   /** The number of records that earlier runs have produced. */
   readonly stored: number
   readonly leftOut: LeftOut
@@ -66,7 +68,7 @@ export async function planRoute(
   } catch (error) {
     if (error instanceof InputFileError) throw error
     const { failure, canGoOn } = failureOf(error)
-    const nothing = { records: 0, stored: 0, leftOut: nothingLeftOut(), findings: [], pendingFolders: [] }
+    const nothing = { records: 0, bytes: 0, stored: 0, leftOut: nothingLeftOut(), findings: [], pendingFolders: [] }
     const traits = { isCut: false, mayBeRetried: false, isTransactional: false }
     return { ...wanted, ...nothing, ...traits, obstacle: failure, canGoOn, history: null }
   }
@@ -146,6 +148,7 @@ async function preview(target: Target, history: RoutedHistory, nowMs: number): P
   const wasDone = history.journals.some((journal) => journal.isDone(history.route))
   return {
     records: blocker === null ? records : 0,
+    bytes: blocker === null ? Math.round(choice.bytes) : 0,
     stored: choice.restored,
     leftOut: choice.leftOut,
     findings: [...(blocker === null ? choice.findings : []), ...raceFindings(history, state)],

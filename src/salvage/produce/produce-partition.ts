@@ -1,4 +1,5 @@
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { Pace } from '../../lib/pace.js'
 import { delayBeforeRetry } from '../../lib/retry.js'
 import { counted } from '../../lib/text/wording.js'
 import { PlaceSet, toPlaces, toSpans } from '../reading/places.js'
@@ -7,7 +8,7 @@ import { type Finding, finding, type LeftOut } from './findings.js'
 import { missingRecords, type RoutedHistory, refuseObstacle } from './missing-records.js'
 import { failureOf, type PlannedRoute } from './plan-route.js'
 import { raceFindings, readTarget, type TargetState } from './read-target.js'
-import { type ChosenRecords, filterReady, readyBatches } from './ready-batches.js'
+import { type ChosenRecords, readyBatches } from './ready-batches.js'
 import { newerWrite, RecordChoice } from './record-choice.js'
 import { PRODUCER_RETRY_MS } from './retries.js'
 import { sentKey } from './sent-batch.js'
@@ -19,6 +20,8 @@ export interface PartitionOptions extends SenderOptions {
   readonly startedMs: number
   /** Of each request, ms. */
   readonly timeoutMs: number
+  /** Shared by all partitions. */
+  readonly pace: Pace
   /** So many records more are stored. */
   readonly onStored: (records: number) => void
 }
@@ -107,6 +110,7 @@ export class PartitionProducer {
     this.state = state
     try {
       await this.restoreNewer(history, state)
+      if (this.planned.records > 0) this.options.onStored(0)
       await this.sendSaved(missingRecords(target, history, state, choice), history, state, choice)
       await this.awaitTransactions(history, state, choice)
     } catch (error) {
@@ -130,10 +134,14 @@ export class PartitionProducer {
     choice: RecordChoice,
   ): Promise<void> {
     const { follower } = state
-    for await (const ready of readyBatches(chosen, history.limits?.maxMessageBytes ?? null)) {
+    const { pace } = this.options
+    const packing = { bytesPerSecond: pace.bytesPerSecond, firstRecords: this.sender.recordsToRepeat(history) }
+    for await (const ready of readyBatches(chosen, history.limits?.maxMessageBytes ?? null, packing)) {
+      // The wait comes before the last comparison, so that a low rate does not widen the race window.
+      await pace.admit(ready.draft().length)
       this.sender.refuseStopped()
       await follower?.follow()
-      const batch = follower === null ? ready : filterReady(ready, (record) => choice.confirm(record))
+      const batch = follower === null ? ready : ready.filter((record) => choice.confirm(record))
       refuseObstacle(history, state, choice)
       const { length } = batch.records
       if (length === 0) continue
@@ -150,7 +158,7 @@ export class PartitionProducer {
     }
   }
 
-  /** Writes the covered values again. A stop waits for that, as it does for a write. */
+  /** Writes the covered values again, whatever the rate limit. A stop waits for that, as it does for a write. */
   private async restoreNewer(history: RoutedHistory, state: TargetState): Promise<void> {
     const { follower, keys } = state
     // If the topic is not compacted after all, a record that is written again is a duplicate.
@@ -158,7 +166,7 @@ export class PartitionProducer {
     for (let round = 1; round <= REWRITE_ROUNDS && follower.newer.restorable.length > 0; round += 1) {
       for await (const ready of readyBatches([follower.newer.restorable], history.limits.maxMessageBytes)) {
         await follower.follow()
-        const batch = filterReady(ready, (record) => newerWrite(keys, record) === null)
+        const batch = ready.filter((record) => newerWrite(keys, record) === null)
         if (batch.records.length === 0) continue
         await this.sender.deliver(batch, history, state)
         await follower.closeWindow()

@@ -30,6 +30,8 @@ export interface ProduceChoice extends SavedSelection {
   readonly includeUncommitted: boolean
   /** Also records that Kafka or an application has deleted, or may have. */
   readonly includeDeleted: boolean
+  /** The most bytes per second that are sent, compressed and of all partitions together. Absent or 0: no limit. */
+  readonly replayRate?: number | undefined
 }
 
 export interface PlanPorts {

@@ -3,6 +3,7 @@ import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
 import { lockFolder } from '../../lib/files/folder-lock.js'
 import type { ProcessTable } from '../../lib/files/process-table.js'
+import { Pace } from '../../lib/pace.js'
 import { RefusedError } from '../../lib/refused.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -21,6 +22,7 @@ export interface ProduceOptions {
   /** Of each request, ms. */
   readonly requestTimeoutMs: number
   readonly stop: AbortSignal
+  /** Gets the number of records of each stored batch, and 0 when a partition begins to send. */
   readonly onStored: (records: number) => void
 }
 
@@ -41,7 +43,7 @@ export interface ProduceReport {
  */
 export async function produceSaved(
   cluster: ClusterToProduce,
-  { folders, routes }: ProducePlan,
+  { folders, routes, choice }: ProducePlan,
   { clock, processes }: { readonly clock: Clock; readonly processes: ProcessTable },
   { requestTimeoutMs: timeoutMs, stop, onStored }: ProduceOptions,
 ): Promise<ProduceReport> {
@@ -81,7 +83,8 @@ export async function produceSaved(
     ).catch((error: unknown) => {
       throw new ProduceError(errorText(error))
     })
-    const options = { clock, startedMs, timeoutMs, sharedProducer, newProducer, journal, stop, onStored }
+    const pace = new Pace(clock, choice.replayRate || null, () => stop.aborted)
+    const options = { clock, pace, startedMs, timeoutMs, sharedProducer, newProducer, journal, stop, onStored }
     const [reads, inLane] = [sharedReads(cluster, timeoutMs), lanes()]
     const producing = routes.map((route) => {
       // The fewer partitions a key's check waits with, the less time an application has to write it before its old value is sent.

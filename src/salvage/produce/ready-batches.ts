@@ -1,17 +1,55 @@
-import type { Compression, KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
+import type { Compression, KafkaRecord } from '../../kafka/records/batch.js'
 import { compressionFor } from '../../kafka/records/compress.js'
-import { encodeBatch } from '../../kafka/records/encode-batch.js'
+import { draftBatch } from '../../kafka/records/encode-batch.js'
 import { count } from '../../lib/text/wording.js'
-import { type Span, toPlaces, toSpans } from '../reading/places.js'
+import { type Span, toSpans } from '../reading/places.js'
 import type { ChosenRecord } from './chosen-record.js'
 import { NeedsChangeError } from './target.js'
 
 /** Records that are sent together. */
-export interface ReadyBatch {
+export class ReadyBatch {
   readonly records: readonly KafkaRecord[]
-  readonly compression: Compression
   /** Where each record was first written, in the order of `records`. */
   readonly origins: readonly Span[]
+  private encoded: Buffer | null = null
+
+  constructor(
+    private readonly chosen: readonly ChosenRecord[],
+    private readonly compression: Compression,
+    private readonly maxMessageBytes: number,
+  ) {
+    this.records = chosen.map(({ record }) => record)
+    this.origins = toSpans(chosen.map(({ origin }) => origin))
+  }
+
+  /** The batch with only the records that pass a test. */
+  filter(passes: (chosen: ChosenRecord) => boolean): ReadyBatch {
+    const left = this.chosen.filter(passes)
+    return left.length === this.chosen.length ? this : new ReadyBatch(left, this.compression, this.maxMessageBytes)
+  }
+
+  /** The bytes to seal and send, encoded at the first call. Never larger than the topic takes. */
+  draft(): Buffer {
+    if (this.encoded !== null) return this.encoded
+    const records = this.records.map(({ timestamp, key, value, headers }, offset) => ({
+      offset,
+      timestamp,
+      key,
+      value,
+      headers,
+    }))
+    const bytes = draftBatch({ records, compression: this.compression })
+    // What does not compress gets larger by it.
+    this.encoded = this.compression === 'none' || bytes.length <= this.maxMessageBytes ? bytes : draftBatch({ records })
+    return this.encoded
+  }
+}
+
+interface Packing {
+  /** A batch holds no more than a second's worth of this rate, unless one record is larger. */
+  readonly bytesPerSecond?: number | null
+  /** The size of the first batch, whatever the rate. It repeats one that an earlier run got no answer for. */
+  readonly firstRecords?: number | undefined
 }
 
 export type ChosenRecords = AsyncIterable<readonly ChosenRecord[]> | Iterable<readonly ChosenRecord[]>
@@ -36,17 +74,17 @@ const HEADER_OVERHEAD = 10
 export async function* readyBatches(
   chosen: ChosenRecords,
   limit: number | null,
+  { bytesPerSecond, firstRecords }: Packing = {},
 ): AsyncGenerator<ReadyBatch, void, undefined> {
   const maxMessageBytes = limit ?? MAX_MESSAGE_BYTES
   const room = Math.min(BATCH_BYTES, maxMessageBytes)
   let packed: ChosenRecord[] = []
   let size = BATCH_OVERHEAD
   let compression: Compression = 'none'
-  const ready = (): ReadyBatch => ({
-    records: packed.map(({ record }) => record),
-    compression,
-    origins: toSpans(packed.map(({ origin }) => origin)),
-  })
+  let wanted = firstRecords
+  const isFull = (bytes: number): boolean =>
+    bytes > room || (wanted === undefined ? bytes > (bytesPerSecond ?? room) : packed.length >= wanted)
+  const ready = (): ReadyBatch => new ReadyBatch(packed, compression, maxMessageBytes)
   for await (const records of chosen) {
     for (const next of records) {
       const { record } = next
@@ -61,9 +99,10 @@ export async function* readyBatches(
           `offset ${count(record.offset)} takes ${count(needed)} bytes, and the topic's max.message.bytes is ${count(maxMessageBytes)}: raise it and run the same command again, or produce to another topic with --to`,
         )
       }
-      if (packed.length > 0 && (size + bytes > room || codec !== compression)) {
+      if (packed.length > 0 && (isFull(size + bytes) || codec !== compression)) {
         yield ready()
         packed = []
+        wanted = undefined
         size = BATCH_OVERHEAD
       }
       packed.push(next)
@@ -72,31 +111,6 @@ export async function* readyBatches(
     }
   }
   if (packed.length > 0) yield ready()
-}
-
-/** The batch with only the records that pass a test. */
-export function filterReady(
-  { records, compression, origins }: ReadyBatch,
-  passes: (chosen: ChosenRecord) => boolean,
-): ReadyBatch {
-  const left = toPlaces(origins).flatMap((origin, index) => {
-    const record = records[index]
-    return record !== undefined && passes({ record, origin, compression }) ? { record, origin } : []
-  })
-  return { records: left.map(({ record }) => record), compression, origins: toSpans(left.map(({ origin }) => origin)) }
-}
-
-/** The batch as it is sent. Never larger than the topic takes. */
-export function encodeReady(
-  { records, compression }: Pick<ReadyBatch, 'records' | 'compression'>,
-  producer: RecordBatch['producer'],
-  maxMessageBytes: number | null,
-): Buffer {
-  const renumbered = records.map((record, offset) => ({ ...record, offset }))
-  const bytes = encodeBatch({ records: renumbered, compression, producer })
-  // What does not compress gets larger by it.
-  if (compression === 'none' || bytes.length <= (maxMessageBytes ?? MAX_MESSAGE_BYTES)) return bytes
-  return encodeBatch({ records: renumbered, producer })
 }
 
 /** At most what the record takes in an uncompressed batch. */
@@ -110,6 +124,6 @@ function recordBytes({ key, value, headers }: KafkaRecord): number {
 
 /** At least: in a batch of its own, compressed where that helps. */
 function bytesAlone(record: KafkaRecord, codec: Compression): number {
-  const compressed = encodeBatch({ records: [record], compression: codec === 'none' ? 'gzip' : codec })
-  return Math.min(compressed.length, encodeBatch({ records: [record] }).length)
+  const compressed = draftBatch({ records: [record], compression: codec === 'none' ? 'gzip' : codec })
+  return Math.min(compressed.length, draftBatch({ records: [record] }).length)
 }

@@ -36,6 +36,8 @@ export class RecordChoice {
   keyAgeUnknown = 0
   /** Folders that were not named and hold records that the target lacks. */
   readonly pendingFolders = new Set<string>()
+  /** The chosen records' share of the saved bytes. */
+  bytes = 0
   /** Whether a chosen record was written in a transaction. */
   isTransactional = false
   private readonly inTopic: PlaceSet
@@ -104,6 +106,7 @@ export class RecordChoice {
         chosen.push(candidate)
       } else this.skip(verdict, candidate, facts.outcome)
     }
+    if (chosen.length > 0) this.bytes += (batch.bytes.length * chosen.length) / batch.records
     this.isTransactional ||= batch.isTransactional && chosen.length > 0
     if (saved.holders.some(isNamed)) this.leftOut.unreadable += batch.records - decoded
     return chosen

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { KafkaRecord } from '../../../src/kafka/records/batch.js'
 import { planProduce } from '../../../src/salvage/produce/produce-plan.js'
-import { producedText } from '../../../src/views/produce-text.js'
+import { plannedText, producedText } from '../../../src/views/produce-text.js'
 import { batch, type MadeLog, madeSalvage, marker, record } from '../made-salvage.js'
 import { LIMITS, PlayedTopics } from './played-topic.js'
 import { ALL, CHOICE, failuresOf, killAndContinue, produce, TWO_LOGS, valuesIn } from './producing.js'
@@ -301,6 +301,16 @@ describe('a producer that was interrupted', () => {
     expect(failuresOf(await produce(topics, folder))).toEqual([null, null])
     expect([valuesIn(topics), valuesIn(topics, 'ledger-1')]).toEqual([ALL, ALL])
   })
+})
+
+it('the preview lists only the partitions that get records', async () => {
+  const { folder } = await madeSalvage([0, 1].map((partition) => ({ partition, batches: [batch([0, 1])] })))
+  const topics = new PlayedTopics(['ledger-0', 'ledger-1'])
+  const preview = async () => plannedText(await planProduce(topics, 'made-cluster', [folder], CHOICE), { all: true })[0]
+  topics.append('ledger-0', batch([0, 1]), 5)
+  expect(await preview()).toBe('2 records of 1 partition will be replayed to their own topics: ledger-1')
+  topics.append('ledger-1', batch([0, 1]), 5)
+  expect(await preview()).toBe('No records will be replayed.')
 })
 
 describe('a broker that refuses the records for good', () => {
