@@ -22,7 +22,7 @@ it('names the permission that producing needs: it is none of those that an elect
   })
   onTestFinished(() => cluster.close())
   await expect(cluster.records.producerId(5_000)).rejects.toMatchObject({
-    message: 'producing needs Write on the topics, and this user has it on none',
+    message: 'this user lacks the permission Write on the topics (before Kafka 2.8: IdempotentWrite on the cluster)',
     retriable: false,
   })
 })

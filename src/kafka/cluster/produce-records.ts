@@ -26,7 +26,8 @@ export async function newProducerId(
   }))
   if (body.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
     // Write on any one topic is enough for an id (KIP-679).
-    const needed = 'producing needs Write on the topics, and this user has it on none'
+    const needed =
+      'this user lacks the permission Write on the topics (before Kafka 2.8: IdempotentWrite on the cluster)'
     throw new RequestFailedError(needed, true, 'errorCode', false, errorName(body.errorCode))
   }
   refuseTopLevelError(`InitProducerId ${version}`, body.errorCode, null)

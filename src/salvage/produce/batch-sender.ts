@@ -16,9 +16,9 @@ import type { Entry, SendingEntry } from './produce-journal.js'
 import type { Comparison } from './race-facts.js'
 import type { TargetState } from './read-target.js'
 import type { ReadyBatch } from './ready-batches.js'
+import { isMinIsrOutOfReach, refusalText, TOO_FEW_REPLICAS, tooFewReplicasText } from './refusals.js'
 import { type ProducerId, type SentBatch, sentKey } from './sent-batch.js'
 import { type LeaderLog, NeedsChangeError, ProduceError, type Target, TruncatedError } from './target.js'
-import { OR_OTHER_TOPIC } from './topic-checks.js'
 
 export interface SenderOptions {
   readonly clock: Clock
@@ -170,6 +170,8 @@ export class BatchSender {
     follower: LogFollower | null,
   ): Promise<boolean> {
     const { target } = this
+    const { limits } = this.planned
+    let hopeless = 0
     const send = async (isAgain: boolean): Promise<ProduceAnswer> =>
       isAgain && (await target.holds(producer, sequence)) ? { kind: 'duplicate' } : target.append(bytes, records.length)
     for (let attempt = 1; ; attempt += 1) {
@@ -180,7 +182,13 @@ export class BatchSender {
       if (answer.kind === 'stored' || answer.kind === 'duplicate') return true
       if (answer.kind === 'refused' && LOST_PRODUCER.has(answer.name)) return false
       if (answer.kind === 'refused' && !answer.retriable) {
-        throw new NeedsChangeError(`broker refused the records: ${answer.text}; fix that and ${OR_OTHER_TOPIC}`)
+        throw new NeedsChangeError(refusalText(answer, target.partition.topic))
+      }
+      if (answer.kind === 'refused' && TOO_FEW_REPLICAS.has(answer.name)) {
+        const state = (await target.log().catch(() => null))?.state ?? null
+        // A follower may have joined just after the refusal, so it takes a second one to be sure.
+        if (state !== null && isMinIsrOutOfReach(limits, state)) hopeless += 1
+        if (hopeless > 1 || attempt > RETRY.retries) throw new NeedsChangeError(tooFewReplicasText(limits, state))
       }
       if (attempt > RETRY.retries || this.options.stop.aborted) throw new ProduceError(answer.text)
       // The batch may be stored, and the cleaner does not wait. A read that fails here is repeated after the next attempt.

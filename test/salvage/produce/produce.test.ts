@@ -314,6 +314,25 @@ it('the preview lists only the partitions that get records', async () => {
 })
 
 describe('a broker that refuses the records for good', () => {
+  it.each([
+    ['TOPIC_AUTHORIZATION_FAILED', 1, [1], 1, 'permission Write on topic ledger'],
+    ['CLUSTER_AUTHORIZATION_FAILED', 1, [1], 1, 'permission IdempotentWrite'],
+    ['NOT_ENOUGH_REPLICAS', 2, [1], 2, 'partition has 1 replica and min.insync.replicas is 2'],
+    ['NOT_ENOUGH_REPLICAS', null, [1], 11, 'smaller than min.insync.replicas'],
+    ['NOT_ENOUGH_REPLICAS_AFTER_APPEND', 2, [1, 2], 11, 'ISR has 1 replica and min.insync.replicas is 2'],
+  ])('with %s at min ISR %s gets its cause named', async (name, minInsyncReplicas, replicas, attempts, cause) => {
+    const { folder } = await madeSalvage([{ batches: [batch([0])] }])
+    const topics = Object.assign(new PlayedTopics(['ledger-0']), { limits: { ...LIMITS, minInsyncReplicas } })
+    let sent = 0
+    topics.records.produce = async () => {
+      sent += 1
+      topics.states.set('ledger-0', { replicas })
+      return { kind: 'refused', code: 1, name, text: name, retriable: name.startsWith('NOT_ENOUGH') }
+    }
+    const { partitions } = await produce(topics, folder)
+    expect([sent, partitions]).toMatchObject([attempts, [{ canGoOn: false, failure: expect.stringContaining(cause) }]])
+  })
+
   it('is named, with what to do; it goes on once that was changed', async () => {
     const { folder } = await madeSalvage([{ batches: [batch([0])] }])
     const topics = new PlayedTopics(['ledger-0'])
