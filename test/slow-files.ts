@@ -53,7 +53,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/repair/both-front-ends.test.ts',
   'test/repair/observe-directories.test.ts',
   'test/repair/use-cases/run-repair-command.test.ts',
-  'test/salvage/log-dir/damaged-disk.test.ts',
+  'test/disks/log-dir/damaged-disk.test.ts',
   'test/salvage/produce/elections.property.test.ts',
   'test/salvage/produce/history.property.test.ts',
   'test/salvage/produce/history.test.ts',

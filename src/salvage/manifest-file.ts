@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { z } from 'zod'
+import { unsealed } from '../disks/sealed-file.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { isTopicName } from '../kafka/cluster/topic-name.js'
 import { replaceFile } from '../lib/files/cluster-file.js'
 import { readRegularFile } from '../lib/files/input-file.js'
 import { type JsonDocument, readStrictJson } from '../lib/strict-json.js'
 import type { SalvagedFile, SalvageManifest } from './manifest.js'
-import { unsealed } from './sealed-file.js'
 
 /**
  * manifest.json of a salvage folder. Its last key, `checksum`, is the SHA-256 of all that stands before it: what was edited or damaged is refused,

@@ -1,4 +1,11 @@
 import { basename, dirname } from 'node:path'
+import {
+  type InspectedDirectory,
+  type InspectedLog,
+  type Inspection,
+  inspectedLogsOf,
+} from '../disks/inspection/inspection.js'
+import { type Change, changeWords } from '../disks/remedy/changes.js'
 import { canDestroyRecords, isRemediable, needsRemedyBeforeStart, type StartFault } from '../incident/start-faults.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { parseHostPath, pathOnHost } from '../lib/files/host-path.js'
@@ -6,13 +13,6 @@ import { bytesText } from '../lib/text/bytes.js'
 import { cutMiddle } from '../lib/text/cut-middle.js'
 import { displayWidth, tailWithin } from '../lib/text/display-width.js'
 import { count, counted, utcText } from '../lib/text/wording.js'
-import {
-  type InspectedDirectory,
-  type InspectedLog,
-  type Inspection,
-  inspectedLogsOf,
-} from '../salvage/inspection/inspection.js'
-import { type Change, changeWords } from '../salvage/remedy/changes.js'
 import type { ConnectionOptions } from './command-line.js'
 import { type Document, facts, section, sentences, table } from './document.js'
 import { EXAMPLES, listsEach } from './grouping.js'

@@ -11,6 +11,8 @@ const LAYERS = [
   'incident',
   'assessment',
   'election',
+  'hosts',
+  'disks',
   'salvage',
   'recovery',
   'views',
@@ -22,7 +24,10 @@ const LAYERS = [
 const ONLY: readonly (readonly [RegExp, RegExp])[] = [
   // The simulator implements Kafka's rules independently, so that tests can compare the two.
   [/^src\/simulator\//, /^src\/(simulator|lib|kafka\/(protocol|records))\//],
-  [/^src\/(incident|assessment|election|salvage|views|console)\/|^src\/recovery\/(?!rehearsal)/, /^src\/(?!simulator)/],
+  [
+    /^src\/(incident|assessment|election|hosts|disks|salvage|views|console)\/|^src\/recovery\/(?!rehearsal)/,
+    /^src\/(?!simulator)/,
+  ],
 ]
 
 /** The one folder that may import each of these packages. */

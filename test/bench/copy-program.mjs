@@ -1,7 +1,7 @@
 // One copy in a process of its own, for copy.bench.ts. It prints the seconds. BENCH_DIST names another build.
 const dist = process.env.BENCH_DIST ?? '../../dist'
-const { copyLogs } = await import(`${dist}/salvage/copy/copy-logs.js`)
-const { Hosts } = await import(`${dist}/salvage/files/hosts.js`)
+const { copyLogs } = await import(`${dist}/disks/copy/copy-logs.js`)
+const { Hosts } = await import(`${dist}/hosts/hosts.js`)
 
 const { request, hostPrefix } = JSON.parse(process.argv[2])
 const start = performance.now()

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { knownNodes, knownNodesFile } from '../../src/salvage/files/known-nodes.js'
+import { knownNodes, knownNodesFile } from '../../src/hosts/known-nodes.js'
 
 // No story has a running Kafka process, so the release's own `rememberNodes` wrote this folder.
 const FOLDER = fileURLToPath(new URL('releases/457d897e-known-nodes', import.meta.url))

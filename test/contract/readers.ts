@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { readEntries, readHeader } from '../../src/disks/copy/journal.js'
+import { parseInspection } from '../../src/disks/inspection/inspection.js'
+import { readRemedy } from '../../src/disks/remedy/remedy.js'
 import { parseRememberedFacts, serializeRememberedFacts } from '../../src/incident/detectors/seen-empty-file.js'
 import { parseExport } from '../../src/incident/export-file.js'
 import { progressOf, progressText } from '../../src/incident/record-file.js'
 import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
-import { readEntries, readHeader } from '../../src/salvage/copy/journal.js'
-import { parseInspection } from '../../src/salvage/inspection/inspection.js'
-import { readRemedy } from '../../src/salvage/remedy/remedy.js'
 
 // No command prints all of these files. What the program keeps of one, written again, shows that nothing was dropped.
 

@@ -1,4 +1,4 @@
-import type { Inspection } from '../../src/salvage/inspection/inspection.js'
+import type { Inspection } from '../../src/disks/inspection/inspection.js'
 import { epochSpans } from '../../src/simulator/model/replica-log.js'
 import { nameOf } from './records.js'
 import type { Disk, World } from './world.js'

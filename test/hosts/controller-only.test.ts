@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
+import { asControllerOnly, setRoles } from '../../src/hosts/controller-only.js'
+import { Hosts } from '../../src/hosts/hosts.js'
+import { withOwnRoles } from '../../src/hosts/layout.js'
 import { readJavaProperties } from '../../src/kafka/config/java-properties.js'
-import { asControllerOnly, setRoles } from '../../src/salvage/files/controller-only.js'
-import { Hosts } from '../../src/salvage/files/hosts.js'
-import { withOwnRoles } from '../../src/salvage/files/layout.js'
 
 const valuesOf = (text: string) =>
   new Map([...readJavaProperties(Buffer.from(text), 'test').entries].map(([key, { value }]) => [key, value]))

@@ -3,12 +3,12 @@ import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { detectBrokerOsUser } from '../../src/disks/inspection/node.js'
+import { Hosts, UNNAMED_NODE } from '../../src/hosts/hosts.js'
 import type { HostSettings } from '../../src/kafka/config/host-settings.js'
 import { pathOnHost } from '../../src/lib/files/host-path.js'
-import { Hosts, UNNAMED_NODE } from '../../src/salvage/files/hosts.js'
-import { detectBrokerOsUser } from '../../src/salvage/inspection/node.js'
-import { PREFIXES } from '../salvage/files/prefixes.js'
 import { fakeHost } from './fake-nodes.js'
+import { PREFIXES } from './prefixes.js'
 
 const { uid, gid } = userInfo()
 

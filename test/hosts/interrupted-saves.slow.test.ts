@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { systemClock } from '../../src/lib/clock.js'
 import { type Played, played, unwrapped } from '../cli/played.js'
-import { fileAt } from '../salvage/log-dir/made-disk.js'
+import { fileAt } from '../disks/log-dir/made-disk.js'
 import { failingHost } from './failing-host.js'
 import { logOn } from './on-hosts.js'
 

@@ -4,11 +4,11 @@ import { open as openFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { systemCalls } from '../../src/salvage/copy/system-calls.js'
+import { systemCalls } from '../../src/disks/copy/system-calls.js'
 import { unwrapped } from '../cli/played.js'
-import { PREFIXES } from '../salvage/files/prefixes.js'
 import { salvageFolder } from '../salvage/take/salvage-bench.js'
 import { logOn, OUTAGE, onHosts } from './on-hosts.js'
+import { PREFIXES } from './prefixes.js'
 
 const IS_ROOT = process.getuid?.() === 0
 const DISTANT_SHELL = fileURLToPath(new URL('../bench/distant-shell.mjs', import.meta.url))

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { inspectionFileJson, parseInspection } from '../../src/salvage/inspection/inspection.js'
+import { inspectionFileJson, parseInspection } from '../../src/disks/inspection/inspection.js'
 import { runInProcess } from '../cli/in-process.js'
 import { type Played, played, unwrapped } from '../cli/played.js'
 import { setProperty } from './faults.js'

@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { HostError } from '../../src/hosts/files.js'
+import { Hosts } from '../../src/hosts/hosts.js'
 import type { NodeProcess } from '../../src/kafka/cluster/nodes.js'
 import { NodeReader } from '../../src/recovery/read/read-nodes.js'
-import { HostError } from '../../src/salvage/files/files.js'
-import { Hosts } from '../../src/salvage/files/hosts.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { played } from '../cli/played.js'
 

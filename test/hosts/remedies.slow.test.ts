@@ -16,15 +16,15 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { HOLDING_META } from '../../src/disks/log-dir/mounted-log-dir.js'
 import type { Operator } from '../../src/recovery/drive/operator.js'
-import { HOLDING_META } from '../../src/salvage/log-dir/mounted-log-dir.js'
 import { runInProcess } from '../cli/in-process.js'
 import { played, unwrapped } from '../cli/played.js'
-import { PREFIXES } from '../salvage/files/prefixes.js'
 import { salvageFolder } from '../salvage/take/salvage-bench.js'
 import { type Disk, makeHarmless, makeOtherCluster, REMEDIED, setProperty } from './faults.js'
 import { writeMetadataLog } from './metadata-log.js'
 import { contentsOf, logOn, OUTAGE, onHosts } from './on-hosts.js'
+import { PREFIXES } from './prefixes.js'
 
 describe.each(PREFIXES)('with %s on the host', (_, prefix) => {
   test.each(Object.entries(REMEDIED))('%s is diagnosed, remedied without a deletion, and undone', async (__, fault) => {

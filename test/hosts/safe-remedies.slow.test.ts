@@ -11,12 +11,12 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { writeJournal } from '../../src/salvage/sealed-file.js'
+import { writeJournal } from '../../src/disks/sealed-file.js'
 import { runInProcess } from '../cli/in-process.js'
 import { unwrapped } from '../cli/played.js'
-import { PREFIXES } from '../salvage/files/prefixes.js'
 import { type Disk, REMEDIED, repeatSegment } from './faults.js'
 import { contentsOf, OUTAGE, onHosts } from './on-hosts.js'
+import { PREFIXES } from './prefixes.js'
 
 const IS_ROOT = process.getuid?.() === 0
 const ACCEPT = ['--accept', 'unprovenRemedy']

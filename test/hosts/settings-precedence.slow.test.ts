@@ -1,12 +1,12 @@
 import { appendFileSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { Hosts } from '../../src/hosts/hosts.js'
 import type { TopicConfig } from '../../src/kafka/cluster/snapshot.js'
 import { encodeMetadataRecord, metadataRecord } from '../../src/kafka/protocol/metadata-log/record-frame.js'
 import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../../src/kafka/protocol/rpc/describe-configs.js'
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
 import { NodeReader } from '../../src/recovery/read/read-nodes.js'
-import { Hosts } from '../../src/salvage/files/hosts.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { played } from '../cli/played.js'
 

@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { localFiles } from '../../src/hosts/local-files.js'
 import { readLastStartFromServerLog } from '../../src/recovery/drive/read-last-start.js'
-import { localFiles } from '../../src/salvage/files/local-files.js'
 
-const PORT = fileURLToPath(new URL('../salvage/inspection/logs/4.4.0/port.txt', import.meta.url))
+const PORT = fileURLToPath(new URL('../disks/inspection/logs/4.4.0/port.txt', import.meta.url))
 const read = (...logCommand: string[]) => readLastStartFromServerLog(localFiles, { serverLog: null, logCommand })
 
 test.each([

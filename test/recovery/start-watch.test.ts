@@ -2,11 +2,11 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import type { Disks } from '../../src/hosts/hosts.js'
+import { localFiles } from '../../src/hosts/local-files.js'
 import { BrokerStartWatch } from '../../src/recovery/drive/start-watch.js'
-import type { Disks } from '../../src/salvage/files/hosts.js'
-import { localFiles } from '../../src/salvage/files/local-files.js'
 
-const FAILED_START = readFileSync(new URL('../salvage/inspection/logs/4.4.0/folder.txt', import.meta.url), 'utf8')
+const FAILED_START = readFileSync(new URL('../disks/inspection/logs/4.4.0/folder.txt', import.meta.url), 'utf8')
 const OLD_ENTRY =
   '[2026-01-01 09:00:00,000] INFO [BrokerServer id=1] Endpoint is now READY (kafka.server.BrokerServer)\n'
 const SHUTDOWN = '[2026-01-01 10:00:00,000] INFO App info kafka.server for 1 unregistered (o.a.k.AppInfoParser)\n'

@@ -10,7 +10,7 @@ import {
   OUTPUT_LINES_KEPT,
   type RunCommandOptions,
   runCommand,
-} from '../../src/recovery/drive/run-command.js'
+} from '../../src/hosts/run-command.js'
 
 let folder = ''
 beforeAll(async () => {

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { copyLogs } from '../../src/salvage/copy/copy-logs.js'
-import { contents, largeSegment, outcomes, segmentName, writeDisks, writeFiles } from '../salvage/copy/disks.js'
-import { betweenHosts, place } from '../salvage/copy/places.js'
-import { hostsBehind } from '../salvage/files/prefixes.js'
+import { copyLogs } from '../../src/disks/copy/copy-logs.js'
+import { contents, largeSegment, outcomes, segmentName, writeDisks, writeFiles } from '../disks/copy/disks.js'
+import { betweenHosts, place } from '../disks/copy/places.js'
+import { hostsBehind } from '../hosts/prefixes.js'
 import { startSshServer } from './ssh-server.js'
 
 it.each([

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Change } from '../../src/salvage/remedy/changes.js'
+import type { Change } from '../../src/disks/remedy/changes.js'
 import { changesTable, undoWords } from '../../src/views/inspection.js'
 import { plainText } from '../../src/views/lines.js'
 import { documentText } from '../../src/views/render.js'

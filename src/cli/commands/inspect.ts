@@ -1,4 +1,16 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import {
+  diagnoseStart,
+  orderedRemedyChanges,
+  startCheckContextWithoutCluster,
+  withDiagnosis,
+} from '../../disks/inspection/diagnose.js'
+import { inspectDirs } from '../../disks/inspection/inspect-dirs.js'
+import { type Inspection, inspectionFileJson } from '../../disks/inspection/inspection.js'
+import { InUseError, openLogDirs, pathsOf, sortOutUnusable } from '../../disks/log-dir/mounted-log-dir.js'
+import type { Change } from '../../disks/remedy/changes.js'
+import { nodeIdIn } from '../../hosts/find-node.js'
+import { type Disks, UNNAMED_NODE } from '../../hosts/hosts.js'
 import { parseRepairCommand } from '../../kafka/config/repair-command.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
@@ -6,18 +18,6 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { startCheckContextFromAssessment } from '../../recovery/drive/examine.js'
 import { readLastStartFromServerLog } from '../../recovery/drive/read-last-start.js'
-import { nodeIdIn } from '../../salvage/files/find-node.js'
-import { type Disks, UNNAMED_NODE } from '../../salvage/files/hosts.js'
-import {
-  diagnoseStart,
-  orderedRemedyChanges,
-  startCheckContextWithoutCluster,
-  withDiagnosis,
-} from '../../salvage/inspection/diagnose.js'
-import { inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
-import { type Inspection, inspectionFileJson } from '../../salvage/inspection/inspection.js'
-import { InUseError, openLogDirs, pathsOf, sortOutUnusable } from '../../salvage/log-dir/mounted-log-dir.js'
-import type { Change } from '../../salvage/remedy/changes.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { inspectionHeadline, inspectionReport } from '../../views/inspection.js'
 import { documentText } from '../../views/render.js'

@@ -3,8 +3,8 @@ import type { Gate } from '../../assessment/repair/gate.js'
 import { type ReturnProgress, writtenOffIn } from '../../assessment/repair/progress.js'
 import type { Repair } from '../../assessment/repair/repair.js'
 import { gateFor } from '../../assessment/repair/run-refusal.js'
+import type { CommandResult } from '../../hosts/run-command.js'
 import { knownLeader, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import type { CommandResult } from '../../recovery/drive/run-command.js'
 import { repairChecklist } from './repair-checklist.js'
 
 /** One directory's repair as a document. Offsets are numbers; what is not known is null with a reason beside it. */

@@ -1,9 +1,9 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import type { Hosts } from '../../hosts/hosts.js'
+import { assumedText } from '../../hosts/layout.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { groupBy } from '../../lib/groups.js'
 import { brokerDiskAccess } from '../../recovery/drive/performing.js'
-import type { Hosts } from '../../salvage/files/hosts.js'
-import { assumedText } from '../../salvage/files/layout.js'
 import type { CommandContext } from '../process/context.js'
 
 /** For a host that does not answer. ms */

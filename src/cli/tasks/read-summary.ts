@@ -1,7 +1,7 @@
+import { commandExitText } from '../../hosts/run-command.js'
 import type { Progress } from '../../incident/record.js'
 import { repairRunsOf } from '../../incident/repair-runs.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
-import { commandExitText } from '../../recovery/drive/run-command.js'
 import { reportsOf } from '../../recovery/history/list-runs.js'
 import { type IncidentSummary, incidentSummaryOf, isDuring } from '../../views/incident-summary.js'
 import type { Output } from '../process/output.js'

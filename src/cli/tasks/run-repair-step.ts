@@ -4,6 +4,7 @@ import { repairWords } from '../../assessment/repair/repair.js'
 import { fillCommand } from '../../assessment/repair/repair-commands.js'
 import { electRefusal } from '../../assessment/repair/run-refusal.js'
 import { planToJson } from '../../election/files/plan-json.js'
+import { commandExitText, commandSucceeded } from '../../hosts/run-command.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { commandLines } from '../../lib/text/command-text.js'
@@ -14,7 +15,6 @@ import {
   declareDisksFromRepairMethod,
   type RepairCommandRequest,
 } from '../../recovery/drive/repair-command.js'
-import { commandExitText, commandSucceeded } from '../../recovery/drive/run-command.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import { nextLines } from '../../views/command-line.js'
 import { leftOf, skipRemark } from '../../views/plan.js'

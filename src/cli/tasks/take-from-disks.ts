@@ -1,5 +1,8 @@
 import { resolve } from 'node:path'
+import { foldersOf } from '../../disks/log-dir/folder-names.js'
+import { type MountedLogDir, openLogDirs } from '../../disks/log-dir/mounted-log-dir.js'
 import { type ElectedPartition, type ElectionReport, parseReportFile } from '../../election/files/report-file.js'
+import type { Disks } from '../../hosts/hosts.js'
 import type { UnreadDisk } from '../../incident/detectors/unread-disks.js'
 import { type IncidentStores, keepFacts, record } from '../../incident/incident-stores.js'
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
@@ -9,17 +12,14 @@ import { groupBy } from '../../lib/groups.js'
 import { commandText, shellWord } from '../../lib/text/command-text.js'
 import { brokerList, count, counted } from '../../lib/text/wording.js'
 import type { SalvageReport } from '../../salvage/events.js'
-import type { Disks } from '../../salvage/files/hosts.js'
-import { foldersOf } from '../../salvage/log-dir/folder-names.js'
 import {
   AlreadySavedOffsets,
   findRecordsOnlyOnDisk,
   intactSalvageFiles,
   type RecordsOnlyOnDisk,
-} from '../../salvage/log-dir/lost-on-disk.js'
-import { type MountedLogDir, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
-import { saveInPasses } from '../../salvage/log-dir/save-in-passes.js'
-import { type CheckedReplica, checkReplicas } from '../../salvage/log-dir/saved-replicas.js'
+} from '../../salvage/from-disk/lost-on-disk.js'
+import { saveInPasses } from '../../salvage/from-disk/save-in-passes.js'
+import { type CheckedReplica, checkReplicas } from '../../salvage/from-disk/saved-replicas.js'
 import type { MissingRecords } from '../../salvage/manifest.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { salvageToJson } from '../../salvage/report.js'

@@ -1,23 +1,14 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { brokerDisksLookup } from '../../incident/disks.js'
-import { needsRemedyBeforeStart } from '../../incident/start-faults.js'
-import { hasRole, isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
-import { untilStopped } from '../../lib/deadline.js'
-import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
-import { InputFileError } from '../../lib/input-file-error.js'
-import { unusable } from '../../salvage/files/files.js'
-import type { Disks } from '../../salvage/files/hosts.js'
-import type { Layout } from '../../salvage/files/layout.js'
 import {
   type DiagnosedFault,
   diagnoseStart,
   type StartDiagnosis,
   toStartFault,
-} from '../../salvage/inspection/diagnose.js'
-import { type InspectOptions, inspectDirs } from '../../salvage/inspection/inspect-dirs.js'
-import type { InspectedLog, Inspection } from '../../salvage/inspection/inspection.js'
-import type { StartCheckContext } from '../../salvage/inspection/scene.js'
-import { awaitRelease } from '../../salvage/log-dir/broker-lock.js'
+} from '../../disks/inspection/diagnose.js'
+import { type InspectOptions, inspectDirs } from '../../disks/inspection/inspect-dirs.js'
+import type { InspectedLog, Inspection } from '../../disks/inspection/inspection.js'
+import type { StartCheckContext } from '../../disks/inspection/scene.js'
+import { awaitRelease } from '../../disks/log-dir/broker-lock.js'
 import {
   type MountedLogDir,
   metaIn,
@@ -25,7 +16,16 @@ import {
   pathsOf,
   sortOutUnusable,
   type UnusableDir,
-} from '../../salvage/log-dir/mounted-log-dir.js'
+} from '../../disks/log-dir/mounted-log-dir.js'
+import { unusable } from '../../hosts/files.js'
+import type { Disks } from '../../hosts/hosts.js'
+import type { Layout } from '../../hosts/layout.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
+import { needsRemedyBeforeStart } from '../../incident/start-faults.js'
+import { hasRole, isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
+import { untilStopped } from '../../lib/deadline.js'
+import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
+import { InputFileError } from '../../lib/input-file-error.js'
 import { compareDiskWithLeaders, type DiskReadResult, startFaultEvents } from './join-inspection.js'
 import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'

@@ -3,6 +3,16 @@ import { type FilledCommand, fillCommand } from '../../assessment/repair/repair-
 import { lastKnownHostname, runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../../assessment/steps/step.js'
 import { manualStepReason } from '../../assessment/steps/text.js'
+import { MAX_INSPECTION_FILE_BYTES, parseInspection } from '../../disks/inspection/inspection.js'
+import { EXIT_MS, POLL_MS } from '../../disks/log-dir/broker-lock.js'
+import { setRoles } from '../../hosts/controller-only.js'
+import {
+  type CommandResult,
+  commandExitText,
+  commandSucceeded,
+  type RunCommandOptions,
+  runCommand,
+} from '../../hosts/run-command.js'
 import { record } from '../../incident/incident-stores.js'
 import type { Progress } from '../../incident/record.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
@@ -10,19 +20,9 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { utcText } from '../../lib/text/wording.js'
-import { setRoles } from '../../salvage/files/controller-only.js'
-import { MAX_INSPECTION_FILE_BYTES, parseInspection } from '../../salvage/inspection/inspection.js'
-import { EXIT_MS, POLL_MS } from '../../salvage/log-dir/broker-lock.js'
 import { type InspectionImportPorts, importInspectionIntoIncident } from './join-inspection.js'
 import type { ConfirmationRequest, HostCommand, Operator, StepOutcome } from './operator.js'
 import { brokerDiskAccess, type DrivePorts } from './performing.js'
-import {
-  type CommandResult,
-  commandExitText,
-  commandSucceeded,
-  type RunCommandOptions,
-  runCommand,
-} from './run-command.js'
 
 /** What the profile allows on the brokers' hosts. */
 export interface HostCommandSettings {

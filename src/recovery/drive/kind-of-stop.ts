@@ -1,6 +1,6 @@
+import { type Inspection, inspectedLogDirsOf } from '../../disks/inspection/inspection.js'
 import type { HandledDisk } from '../../incident/record.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import { type Inspection, inspectedLogDirsOf } from '../../salvage/inspection/inspection.js'
 
 /**
  * What the `.kafka_cleanshutdown` markers in a stopped broker's log.dirs prove. A fact that they leave open is absent.

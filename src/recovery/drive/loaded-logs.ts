@@ -1,18 +1,18 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import {
+  type InspectedDirectory,
+  type InspectedLog,
+  type Inspection,
+  inspectedLogDirsOf,
+} from '../../disks/inspection/inspection.js'
+import { CHECK_AFTER_RENAME, foldersOf, withoutSuffix } from '../../disks/log-dir/folder-names.js'
+import { logTruncatedTo, replicaLogFromDisk } from '../../disks/log-dir/stored-log.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import { emptyLog } from '../../kafka/replication/return-effect.js'
 import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
-import {
-  type InspectedDirectory,
-  type InspectedLog,
-  type Inspection,
-  inspectedLogDirsOf,
-} from '../../salvage/inspection/inspection.js'
-import { CHECK_AFTER_RENAME, foldersOf, withoutSuffix } from '../../salvage/log-dir/folder-names.js'
-import { logTruncatedTo, replicaLogFromDisk } from '../../salvage/log-dir/stored-log.js'
 
 /** A partition's folder from an inspection, with the log directory that holds it. */
 type Folder = InspectedLog & { readonly directory: InspectedDirectory; readonly path: string }

@@ -5,15 +5,15 @@ import type { WantedAcknowledgement } from '../../assessment/plan/election-polic
 import type { Plan } from '../../assessment/plan/plan.js'
 import type { RepairCommandName } from '../../assessment/repair/repair-commands.js'
 import type { Action, Step } from '../../assessment/steps/step.js'
+import type { DiagnosedFault } from '../../disks/inspection/diagnose.js'
+import type { Change } from '../../disks/remedy/changes.js'
 import type { RecoveryEvent, RecoveryReport } from '../../election/apply/outcome.js'
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import type { RecoveryOptions } from '../../incident/record.js'
 import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
-import type { DiagnosedFault } from '../../salvage/inspection/diagnose.js'
 import type { findingsIn } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
-import type { Change } from '../../salvage/remedy/changes.js'
 import type { PlanToSave } from '../../salvage/take/take.js'
 
 /** The party that answers the driver and sees its progress: a person at a terminal or the console, a script's options, or the demo. */

@@ -1,9 +1,9 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import type { Inspection } from '../../disks/inspection/inspection.js'
 import type { SeenLog } from '../../incident/record.js'
 import { type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { isCountedOn, lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { utcText } from '../../lib/text/wording.js'
-import type { Inspection } from '../../salvage/inspection/inspection.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
 import type { ReplicaFolders } from './loaded-logs.js'
 

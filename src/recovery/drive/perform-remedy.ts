@@ -2,12 +2,12 @@ import { basename, dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
+import { releaseHold, throughHold, withHold } from '../../disks/copy/held-dirs.js'
+import { orderedRemedyChanges, toStartFault } from '../../disks/inspection/diagnose.js'
+import { applyRemedy, asideOf } from '../../disks/remedy/remedy.js'
 import { isRemediable } from '../../incident/start-faults.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { counted } from '../../lib/text/wording.js'
-import { releaseHold, throughHold, withHold } from '../../salvage/copy/held-dirs.js'
-import { orderedRemedyChanges, toStartFault } from '../../salvage/inspection/diagnose.js'
-import { applyRemedy, asideOf } from '../../salvage/remedy/remedy.js'
 import {
   type DiskExamination,
   type DiskExaminationPorts,

@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import type { RecordsToSave } from '../../assessment/steps/step.js'
+import { type MountedLogDir, openLogDirs } from '../../disks/log-dir/mounted-log-dir.js'
+import { HostError } from '../../hosts/files.js'
 import type { PartitionRanges } from '../../incident/event.js'
 import { record } from '../../incident/incident-stores.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
@@ -12,14 +14,12 @@ import { unlessStopped } from '../../lib/deadline.js'
 import { freeName } from '../../lib/files/free-name.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import type { SalvageEvent } from '../../salvage/events.js'
-import { HostError } from '../../salvage/files/files.js'
 import {
   type DiskReadOptions,
   findRecordsOnlyOnDisk,
   type RecordsOnlyOnDisk,
-} from '../../salvage/log-dir/lost-on-disk.js'
-import { type MountedLogDir, openLogDirs } from '../../salvage/log-dir/mounted-log-dir.js'
-import { saveInPasses } from '../../salvage/log-dir/save-in-passes.js'
+} from '../../salvage/from-disk/lost-on-disk.js'
+import { saveInPasses } from '../../salvage/from-disk/save-in-passes.js'
 import { readManifest } from '../../salvage/manifest-file.js'
 import { rememberSalvage } from '../../salvage/produce/history-folders.js'
 import type { PartitionLoss } from '../../salvage/take/partition-salvage.js'

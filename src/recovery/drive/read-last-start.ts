@@ -1,7 +1,7 @@
-import { errorCode, type Files, readEnd } from '../../salvage/files/files.js'
-import type { Layout } from '../../salvage/files/layout.js'
-import { type LastBrokerStart, lastStartInServerLog, quotableLogLine } from '../../salvage/inspection/server-log.js'
-import { commandExitText, commandSucceeded, runCommand } from './run-command.js'
+import { type LastBrokerStart, lastStartInServerLog, quotableLogLine } from '../../disks/inspection/server-log.js'
+import { errorCode, type Files, readEnd } from '../../hosts/files.js'
+import type { Layout } from '../../hosts/layout.js'
+import { commandExitText, commandSucceeded, runCommand } from '../../hosts/run-command.js'
 
 /** How much of the end of a server log is read: about 5,000 lines. */
 const END_BYTES = 1024 * 1024

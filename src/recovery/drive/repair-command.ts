@@ -3,6 +3,7 @@ import { hasLostAllDisks } from '../../assessment/repair/gate.js'
 import type { RepairMethod } from '../../assessment/repair/method.js'
 import type { Repair } from '../../assessment/repair/repair.js'
 import { type RunAsked, runCondition, runConfirmation, runRefusal } from '../../assessment/repair/run-refusal.js'
+import type { CommandExit, CommandResult } from '../../hosts/run-command.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { RefusedError } from '../../lib/refused.js'
@@ -11,7 +12,6 @@ import { capitalized } from '../../lib/text/wording.js'
 import { recordDiskDeclaration } from './declare.js'
 import { confirmAndRunHostCommand } from './host-command.js'
 import type { HostCommand, Operator } from './operator.js'
-import type { CommandExit, CommandResult } from './run-command.js'
 
 export interface RepairCommandRequest extends RunAsked {
   readonly command: HostCommand

@@ -1,7 +1,7 @@
-import { nullIfUnreadable } from '../../salvage/files/files.js'
-import type { Disks } from '../../salvage/files/hosts.js'
-import type { LastBrokerStart } from '../../salvage/inspection/server-log.js'
-import { isInUse } from '../../salvage/log-dir/broker-lock.js'
+import type { LastBrokerStart } from '../../disks/inspection/server-log.js'
+import { isInUse } from '../../disks/log-dir/broker-lock.js'
+import { nullIfUnreadable } from '../../hosts/files.js'
+import type { Disks } from '../../hosts/hosts.js'
 import { readLastStartFromServerLog } from './read-last-start.js'
 
 export interface BrokerStartState {

@@ -1,16 +1,16 @@
 import { access, constants } from 'node:fs/promises'
 import { delimiter, resolve } from 'node:path'
 import { fillCommand } from '../../assessment/repair/repair-commands.js'
+import { isInUse } from '../../disks/log-dir/broker-lock.js'
+import { metaIn } from '../../disks/log-dir/mounted-log-dir.js'
+import { readEnd } from '../../hosts/files.js'
+import type { Disks } from '../../hosts/hosts.js'
+import { assumedText } from '../../hosts/layout.js'
+import { pathWord } from '../../hosts/shell.js'
 import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { readEnd } from '../../salvage/files/files.js'
-import type { Disks } from '../../salvage/files/hosts.js'
-import { assumedText } from '../../salvage/files/layout.js'
-import { pathWord } from '../../salvage/files/shell.js'
-import { isInUse } from '../../salvage/log-dir/broker-lock.js'
-import { metaIn } from '../../salvage/log-dir/mounted-log-dir.js'
 
 export interface HostCheck {
   readonly broker: number

@@ -1,4 +1,8 @@
 import { join } from 'node:path'
+import { METADATA_FOLDER } from '../../disks/inspection/metadata-log.js'
+import { DiskFile } from '../../disks/log-dir/disk-file.js'
+import { fromLastEntry } from '../../disks/log-dir/segment-index.js'
+import { type Disks, Hosts } from '../../hosts/hosts.js'
 import type { UncleanElection } from '../../kafka/cluster/controllers/facts.js'
 import { uncleanElectionsIn } from '../../kafka/cluster/controllers/replay/unclean-election.js'
 import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
@@ -6,10 +10,6 @@ import type { HostSettings } from '../../kafka/config/host-settings.js'
 import { batchesIn } from '../../kafka/records/read-batches.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { sharedSlices } from '../../lib/slices.js'
-import { type Disks, Hosts } from '../../salvage/files/hosts.js'
-import { METADATA_FOLDER } from '../../salvage/inspection/metadata-log.js'
-import { DiskFile } from '../../salvage/log-dir/disk-file.js'
-import { fromLastEntry } from '../../salvage/log-dir/segment-index.js'
 
 /** The end of the metadata log that is searched. An idle quorum writes this much in 14 hours. */
 const SEARCHED_BYTES = 7 * 1024 * 1024

@@ -5,6 +5,7 @@ import { areChoicesFromEarlierIncident, NO_CHOICES, type OperatorChoices } from 
 import { withInspectableBrokers } from '../../assessment/steps/inspect-rules.js'
 import { nodesToHoldOrRunAsController } from '../../assessment/steps/safeguards.js'
 import { readMoveTargets } from '../../election/apply/move-replicas.js'
+import type { Hosts } from '../../hosts/hosts.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { alarmsAndPossiblyEmptiedLeaders, withRememberedAlarms } from '../../incident/detectors/alarms.js'
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
@@ -36,7 +37,6 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
-import type { Hosts } from '../../salvage/files/hosts.js'
 import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
 import { brokersReturned, type Facts, type LogOptions, type LogsCluster, readLogs } from './read-logs.js'
 

@@ -1,3 +1,4 @@
+import type { Gap } from '../../disks/log-dir/stored-log.js'
 import type { FetchedRecords, FetchLimits, WantedRecords } from '../../kafka/cluster/records.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
@@ -5,14 +6,6 @@ import type { LostRange } from '../../kafka/replication/ranges.js'
 export interface LogRequest extends WantedRecords {
   /** The wanted range that contains `offset`. A disk can hold several copies of a log, with different epochs. */
   readonly range: LostRange
-}
-
-/** A mounted log has no batch from the requested offset up to `end` (exclusive). */
-export interface Gap {
-  readonly kind: 'gap'
-  readonly end: number
-  /** One line that names the file; null: compaction removed these offsets. */
-  readonly damage: string | null
 }
 
 /** A mounted log was not read from the requested offset up to `end` (exclusive). A later attempt may succeed. */

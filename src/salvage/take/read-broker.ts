@@ -1,10 +1,10 @@
+import { HostError } from '../../hosts/files.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import type { Clock } from '../../lib/clock.js'
 import { Pace } from '../../lib/pace.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { HostError } from '../files/files.js'
 import type { LogAnswer, LogRequest, LogSource } from './log-source.js'
 import type { LogBounds, ReadingLog } from './reading-log.js'
 

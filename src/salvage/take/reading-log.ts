@@ -1,3 +1,4 @@
+import type { Gap } from '../../disks/log-dir/stored-log.js'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
 import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
@@ -5,7 +6,7 @@ import type { LostRange } from '../../kafka/replication/ranges.js'
 import { within } from '../../kafka/replication/ranges.js'
 import { count } from '../../lib/text/wording.js'
 import type { LogSaver, PartitionToSave, SavedRecords } from './log-saver.js'
-import type { Gap, LogAnswer, LogRequest, Unread } from './log-source.js'
+import type { LogAnswer, LogRequest, Unread } from './log-source.js'
 import type { WantedLog } from './wanted-logs.js'
 
 /** Answers in a row that bring a log no further, before it is given up. */

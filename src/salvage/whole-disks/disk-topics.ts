@@ -1,9 +1,9 @@
+import { type InspectOptions, inspectDirs } from '../../disks/inspection/inspect-dirs.js'
+import { type InspectedLog, inspectedLogsOf } from '../../disks/inspection/inspection.js'
+import type { MountedLogDir } from '../../disks/log-dir/mounted-log-dir.js'
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import { type InspectOptions, inspectDirs } from '../inspection/inspect-dirs.js'
-import { type InspectedLog, inspectedLogsOf } from '../inspection/inspection.js'
-import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 
 export interface DiskLog extends InspectedLog {
   readonly dir: MountedLogDir

@@ -2,12 +2,12 @@ import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { copyLogs } from '../../../src/disks/copy/copy-logs.js'
 import { LATEST_TIMESTAMP } from '../../../src/kafka/protocol/rpc/list-offsets.js'
 import { encodeBatch } from '../../../src/kafka/records/encode-batch.js'
-import { copyLogs } from '../../../src/salvage/copy/copy-logs.js'
+import { outcomes, seenLog, segmentName } from '../../disks/copy/disks.js'
 import { startCluster } from '../../kafka/harness/cluster.js'
 import { listOffset } from '../../kafka/harness/raw-reads.js'
-import { outcomes, seenLog, segmentName } from '../../salvage/copy/disks.js'
 
 // How long a copy of one gigabyte takes, and what the recovery of its segments adds to the broker's start.
 

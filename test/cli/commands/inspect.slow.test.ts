@@ -16,19 +16,19 @@ import type { StepJson } from '../../../src/cli/json/steps-json.js'
 import { joinPortsOf } from '../../../src/cli/tasks/import-inspection.js'
 import { seenFolder } from '../../../src/cli/tasks/journals.js'
 import { withSession } from '../../../src/cli/tasks/session.js'
-import { nodeProgressStore } from '../../../src/incident/store.js'
-import type { BrokerHistory } from '../../../src/kafka/cluster/controllers/facts.js'
-import { performInspect } from '../../../src/recovery/drive/examine.js'
-import { importInspectionIntoIncident } from '../../../src/recovery/drive/join-inspection.js'
-import type { StepPortsWithOptionalCluster } from '../../../src/recovery/drive/performing.js'
-import { observeAndAssess } from '../../../src/recovery/read/read-assessment.js'
 import {
   type InspectedLog,
   type Inspection,
   inspectedLogsOf,
   inspectionFileJson,
   parseInspection,
-} from '../../../src/salvage/inspection/inspection.js'
+} from '../../../src/disks/inspection/inspection.js'
+import { nodeProgressStore } from '../../../src/incident/store.js'
+import type { BrokerHistory } from '../../../src/kafka/cluster/controllers/facts.js'
+import { performInspect } from '../../../src/recovery/drive/examine.js'
+import { importInspectionIntoIncident } from '../../../src/recovery/drive/join-inspection.js'
+import type { StepPortsWithOptionalCluster } from '../../../src/recovery/drive/performing.js'
+import { observeAndAssess } from '../../../src/recovery/read/read-assessment.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { writeMetadataLog } from '../../hosts/metadata-log.js'
 import { bin } from '../harness.js'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { NO_TERMINAL_HINT } from '../../../src/recovery/drive/run-command.js'
+import { NO_TERMINAL_HINT } from '../../../src/hosts/run-command.js'
 import { played, unwrapped } from '../played.js'
 import { runMain } from '../run-main.js'
 

@@ -1,18 +1,18 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { checkCopy, copyLogs } from '../../../src/disks/copy/copy-logs.js'
+import { withHeldDirs } from '../../../src/disks/copy/held-dirs.js'
+import { readEntry } from '../../../src/disks/copy/journal.js'
+import { lowerOf, writeOffsets } from '../../../src/disks/copy/offsets.js'
+import type { CopyRequest, PartitionToCopy } from '../../../src/disks/copy/request.js'
+import { undoCopy } from '../../../src/disks/copy/undo-copy.js'
+import { localDisks } from '../../../src/hosts/hosts.js'
 import type { ConnectedCluster } from '../../../src/kafka/cluster/connect.js'
 import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
 import { LATEST_TIMESTAMP } from '../../../src/kafka/protocol/rpc/list-offsets.js'
 import type { RecordBatch } from '../../../src/kafka/records/batch.js'
-import { checkCopy, copyLogs } from '../../../src/salvage/copy/copy-logs.js'
-import { withHeldDirs } from '../../../src/salvage/copy/held-dirs.js'
-import { readEntry } from '../../../src/salvage/copy/journal.js'
-import { lowerOf, writeOffsets } from '../../../src/salvage/copy/offsets.js'
-import type { CopyRequest, PartitionToCopy } from '../../../src/salvage/copy/request.js'
-import { undoCopy } from '../../../src/salvage/copy/undo-copy.js'
-import { localDisks } from '../../../src/salvage/files/hosts.js'
-import { outcomes, segmentName, tree } from '../../salvage/copy/disks.js'
+import { outcomes, segmentName, tree } from '../../disks/copy/disks.js'
 import { startCluster, type TestCluster } from '../harness/cluster.js'
 import { type JavaClients, startJavaClients } from '../harness/java-clients.js'
 import { listOffset } from '../harness/raw-reads.js'
@@ -225,7 +225,7 @@ describe('before the election', () => {
   })
 })
 
-/** The state around the exchange, as test/salvage/copy/killed.slow.test.ts finds it: lowered checkpoints and a staging folder. */
+/** The state around the exchange, as test/disks/copy/killed.slow.test.ts finds it: lowered checkpoints and a staging folder. */
 async function leaveAsKilled(topic: string, folder: string): Promise<void> {
   const { dir, displaced, copied } = (await readEntry(kept(folder), { topic, partition: 0 }))!
   const scratch = await withHeldDirs(localDisks, { broker: TARGET, dirs: [dir] }, async ({ scratchOf }) =>

@@ -1,7 +1,7 @@
 import { appendFileSync, cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { batchesIn } from '../../../src/kafka/records/read-batches.js'
-import { segmentName } from '../../salvage/copy/disks.js'
+import { segmentName } from '../../disks/copy/disks.js'
 import type { Settings } from '../harness/server-properties.js'
 
 /** The partition's folders on the dead and on the stopped broker, and the dead broker's log directories. */

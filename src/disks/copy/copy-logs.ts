@@ -1,0 +1,181 @@
+import { randomBytes } from 'node:crypto'
+import { rm } from 'node:fs/promises'
+import { type Disks, localDisks } from '../../hosts/hosts.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { RefusedError } from '../../lib/refused.js'
+import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
+import { StoredLog } from '../log-dir/stored-log.js'
+import { startJournal } from '../sealed-file.js'
+import { openBrokerDirs, refuseFolderInLogDir, refuseUnwritable, refuseUsedFolder } from './broker-dirs.js'
+import { exchange, settle, stage, type Workplace } from './exchange.js'
+import { isHeld, withHeldDirs } from './held-dirs.js'
+import { entryPath, HEADER_NAME, type JournalEntry, type JournalHeader, readEntry, readHeader } from './journal.js'
+import { folderBeside, keep } from './kept-log.js'
+import { readOffsets } from './offsets.js'
+import { findFolder, findTargetFolder, holds, type ReplicaFolder } from './replica-folder.js'
+import {
+  type BrokerDirs,
+  type CopyCheck,
+  type CopyOptions,
+  type CopyRequest,
+  type CopyResult,
+  PartitionRefusal,
+  type PartitionToCopy,
+} from './request.js'
+import { checkJobs, type Job, type Keeping, keeping, planJobs, runJobs, type Work } from './run-jobs.js'
+import { changedRefusal, copySourceLog, endsAlike, openSource } from './source-log.js'
+
+/** Displaced logs stay on the broker's disk only if it has this many times the space that the copy then needs. */
+const HEADROOM = 2
+
+interface Opened {
+  readonly disks: Disks
+  /** Of the copy. Absent: its folder is of format 1. */
+  readonly id: string | undefined
+  readonly isHeld: boolean
+  readonly sourceDirs: readonly MountedLogDir[]
+  readonly targetDirs: readonly MountedLogDir[]
+  /** With real paths. */
+  readonly target: BrokerDirs
+}
+
+/**
+ * Previews a copy without writing. It reads the ends of the logs only, so the copy can still find damage.
+ * @throws RefusedError as copyLogs does, but the target may still run
+ */
+export async function checkCopy(request: CopyRequest): Promise<CopyCheck> {
+  const opened = await open(request, true)
+  const { check } = await planWithRoom(request, opened, 'sizes')
+  return { clusterId: request.clusterId, target: opened.target, isHeld: opened.isHeld, ...check }
+}
+
+/**
+ * Replaces the target's logs with the source's, one partition after the other. Run again with the same folder, it
+ * finishes what a killed run left.
+ * @throws RefusedError, with nothing changed; InputFileError for a damaged journal in the folder
+ */
+export async function copyLogs(request: CopyRequest, options: CopyOptions = {}): Promise<CopyResult> {
+  const { clusterId, folder } = request
+  const found = await open(request, false)
+  return withHeldDirs(found.disks, found.target, async (held) => {
+    // Taking over a hold rolls a half exchange back.
+    const opened = found.isHeld ? await open(request, false) : found
+    const { jobs, check } = await planWithRoom(request, opened, 'contents')
+    await options.onChecked?.()
+    const header: JournalHeader = {
+      format: 2,
+      clusterId,
+      id: opened.id,
+      startedAt: (options.now?.() ?? new Date()).toISOString(),
+      source: { broker: request.source.broker, dirs: opened.sourceDirs.map(({ path }) => path) },
+      target: { broker: opened.target.broker, dirs: [...opened.target.dirs] },
+    }
+    if ((await readHeader(folder)) === null) await startJournal(folder, HEADER_NAME, header)
+    const partitions = await runJobs(jobs, 'copied', { ...held, folder }, options)
+    return { clusterId, target: opened.target, keptIn: check.keptIn, partitions }
+  })
+}
+
+async function open(request: CopyRequest, mayTargetRun: boolean): Promise<Opened> {
+  const { clusterId, source, target, partitions, folder, disks = localDisks } = request
+  if (source.broker === target.broker) {
+    throw new RefusedError('step', `Broker ${source.broker} is both source and target. Name another replica.`)
+  }
+  if (new Set(partitions.map(partitionName)).size < partitions.length) {
+    throw new RefusedError('malformedPlan', 'The copy names a partition twice.')
+  }
+  const sourceDirs = await openBrokerDirs(disks, clusterId, source)
+  const targetDirs = await openBrokerDirs(disks, clusterId, target, mayTargetRun)
+  const real = { broker: target.broker, dirs: targetDirs.map(({ path }) => path) }
+  await refuseUnwritable(targetDirs)
+  refuseFolderInLogDir(folder)
+  await refuseUsedFolder(request, real)
+  const { id } = (await readHeader(folder)) ?? { id: randomBytes(6).toString('hex') }
+  return { disks, id, isHeld: await isHeld(disks, real.dirs), sourceDirs, targetDirs, target: real }
+}
+
+/** Keeps displaced logs beside their log directories where that spares copying them, and leaves the broker room. */
+async function planWithRoom(request: CopyRequest, opened: Opened, depth: 'sizes' | 'contents') {
+  const { disks, id, target } = opened
+  const checked = async (beside: ReadonlyMap<string, string>) => {
+    const jobs = await plan(request, opened, beside, depth)
+    return { jobs, check: await checkJobs(disks, jobs, request.folder) }
+  }
+  const beside = new Map<string, string>()
+  for (const dir of target.dirs) {
+    const path = id === undefined ? null : await folderBeside(disks, dir, request.folder, id)
+    if (path !== null) beside.set(dir, path)
+  }
+  if (beside.size > 0) {
+    const fast = await checked(beside).catch((error: unknown) => {
+      if (!(error instanceof RefusedError)) throw error
+    })
+    if (fast?.check.space.every(({ neededBytes, freeBytes }) => neededBytes * HEADROOM <= freeBytes)) return fast
+  }
+  return checked(new Map())
+}
+
+function plan(
+  { partitions, folder }: CopyRequest,
+  { sourceDirs, targetDirs }: Opened,
+  beside: ReadonlyMap<string, string>,
+  depth: 'sizes' | 'contents',
+): Promise<Job[]> {
+  return planJobs(partitions, async (wanted): Promise<Work> => {
+    const target = await findTargetFolder(targetDirs, wanted)
+    const earlier = await readEntry(folder, wanted)
+    if (earlier !== null && earlier.state !== 'undone' && (await holds(target, earlier.copied, depth))) {
+      const perform = async (place: Workplace): Promise<void> => {
+        if (earlier.state !== 'copied') await settle(place, target, earlier, 'copied')
+      }
+      return { target, bytes: 0, displacedBytes: 0, keptIn: earlier.keptIn, perform }
+    }
+    // The displaced log of an earlier run is overwritten only if the same log is still in place.
+    if (earlier !== null && !(await holds(target, earlier.displaced, depth))) {
+      throw new PartitionRefusal(`${target.path} has changed since an earlier copy with ${folder}: name a new folder`)
+    }
+    const source = await findFolder(sourceDirs, { ...wanted, topicId: target.topicId })
+    const [from, to] = [await openSource(source, wanted, 'tail'), await StoredLog.open(target, wanted, 'tail')]
+    // A run with another folder may have been killed after its exchange. Retention may move the target's start.
+    if (!endsAlike(to.intact, wanted.target) && !endsAlike(to.intact, from.intact)) {
+      throw changedRefusal(target.path, to.intact, wanted.target)
+    }
+    const kept = await keeping(target, folder, { ...wanted, keptIn: beside.get(target.dir.path) }, 'displaced')
+    const perform = (place: Workplace): Promise<void> => copyPartition(place, source, kept, wanted, earlier)
+    return { ...kept, bytes: from.files.bytes, perform }
+  })
+}
+
+async function copyPartition(
+  place: Workplace,
+  source: ReplicaFolder,
+  { target, keptAt, keptIn }: Keeping,
+  wanted: PartitionToCopy,
+  earlier: JournalEntry | null,
+): Promise<void> {
+  if (earlier !== null) {
+    if (earlier.state !== 'undone') await settle(place, target, earlier, 'undone')
+    await rm(entryPath(place.folder, wanted))
+  }
+  const copied = await stage(place, target, (writing, staged) => copySourceLog(source, wanted, writing, staged))
+  const displaced = await keep({ ...place, owner: null }, target.path, keptAt)
+  const dir = target.dir.path
+  const entry: JournalEntry = {
+    format: 2,
+    topic: wanted.topic,
+    partition: wanted.partition,
+    topicId: source.topicId,
+    dir,
+    ...(keptIn === undefined ? {} : { keptIn }),
+    state: 'copying',
+    changedAt: place.now().toISOString(),
+    wasCleanShutdown: target.dir.checkpointsOf(wanted).isCleanShutdown,
+    displaced: {
+      offsets: await readOffsets(place.disks, dir, partitionName(wanted)),
+      lastEpoch: target.lastEpoch,
+      files: displaced,
+    },
+    copied,
+  }
+  await exchange(place, target, entry, 'copied')
+}

@@ -1,0 +1,127 @@
+import { randomBytes } from 'node:crypto'
+import { basename, dirname, join } from 'node:path'
+import { errorCode, HostError, readEnd, unusable } from '../../hosts/files.js'
+import { type Disks, localDisks } from '../../hosts/hosts.js'
+import { parseHostPath } from '../../lib/files/host-path.js'
+import { RefusedError } from '../../lib/refused.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { ownershipIn } from '../log-dir/entries.js'
+import { HELD_META, HOLDING_LINE, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { ASIDE, type Hold, SCRATCH, stagingName } from './machine.js'
+import { machineOf } from './owned-files.js'
+import type { BrokerDirs } from './request.js'
+
+const STAGING = /^kafka-recovery-copy-0\.[0-9a-f]{32}-delete$/
+const newStagingName = (): string => stagingName(randomBytes(16).toString('hex'))
+
+/** The log directories of a broker that cannot start. */
+export interface Held extends Pick<Hold, 'confirm'> {
+  readonly disks: Disks
+}
+
+export interface HeldDirs extends Held {
+  /** The scratch directory inside one of them. */
+  readonly scratchOf: (dir: string) => string
+}
+
+const refusing = (dir: string) => (error: unknown) => {
+  if (error instanceof RefusedError || error instanceof HostError) throw error
+  throw new RefusedError('step', `${dir} cannot be written: ${errorText(error)}`)
+}
+
+/** Runs `work` while the broker cannot start. @throws RefusedError if a directory is in use, or cannot be written */
+export async function withHold<T>(disks: Disks, target: BrokerDirs, work: (held: Held) => Promise<T>): Promise<T> {
+  const machine = machineOf(disks, target.dirs[0] ?? '')
+  const { confirm, release } = await machine.hold(target).catch(refusing(target.dirs.join(', ')))
+  return work({ disks, confirm }).finally(release)
+}
+
+/** Ends a hold that a killed shell has left. @throws RefusedError if its shell still runs */
+export function releaseHold(disks: Disks, target: BrokerDirs): Promise<void> {
+  return withHold(disks, target, async () => {})
+}
+
+/**
+ * `withHold` with a scratch directory in each. It also removes the staging folders that a killed run left: they never
+ * hold the only copy of a log.
+ * @throws RefusedError also if a directory cannot exchange folders
+ */
+export function withHeldDirs<T>(disks: Disks, target: BrokerDirs, work: (held: HeldDirs) => Promise<T>): Promise<T> {
+  const staging = newStagingName()
+  const removeStaging = async (dir: string): Promise<void> => {
+    for (const path of await stagingIn(disks, dir)) await machineOf(disks, dir).remove(path)
+  }
+  return withHold(disks, target, async (held) => {
+    try {
+      for (const dir of target.dirs) {
+        await removeStaging(dir).catch(refusing(dir))
+        await stage(disks, dir, staging).catch(refusing(dir))
+      }
+      return await work({ ...held, scratchOf: (dir) => join(dir, staging, SCRATCH) })
+    } finally {
+      // What cannot be removed is harmless, and must not hide the result. A hold that stays is not.
+      for (const dir of target.dirs) await removeStaging(dir).catch(() => {})
+    }
+  })
+}
+
+/** Shows a log directory that is held on its host as it is without that hold. */
+export function throughHold(disks: Disks): Disks {
+  const isAway = async (dir: string): Promise<boolean> => (await metaFileIn(disks, dir)) !== 'own'
+  const through =
+    <Result>(read: (path: string) => Promise<Result>) =>
+    async (path: string): Promise<Result> =>
+      read(basename(path) === META_PROPERTIES && (await isAway(dirname(path))) ? join(dirname(path), HELD_META) : path)
+  const list: Disks['list'] = async (path) => {
+    const names = await disks.list(path)
+    if (!names.some((name) => name === META_PROPERTIES || name === HELD_META) || !(await isAway(path))) return names
+    return names.filter((name) => name !== META_PROPERTIES).map((name) => (name === HELD_META ? META_PROPERTIES : name))
+  }
+  return { ...disks, open: through(disks.open), stat: through(disks.stat), list }
+}
+
+/** A file that cannot be read counts as the broker's own. */
+async function metaFileIn(disks: Disks, dir: string): Promise<'own' | 'holding' | 'missing'> {
+  const found = await readEnd(disks, join(dir, META_PROPERTIES)).catch(errorCode)
+  return found === null ? 'missing' : String(found).startsWith(HOLDING_LINE) ? 'holding' : 'own'
+}
+
+/** Whether one of these directories is held on its host. One that had no meta.properties has no HELD_META either. */
+export async function isHeld(disks: Disks, dirs: readonly string[]): Promise<boolean> {
+  const isOneHeld = async (dir: string): Promise<boolean> =>
+    (await disks.stat(join(dir, HELD_META)).catch(unusable)) !== null || (await metaFileIn(disks, dir)) === 'holding'
+  return (await Promise.all(dirs.map(isOneHeld))).includes(true)
+}
+
+/**
+ * Tries the exchange in a log directory whose broker may still run, so that it is not stopped in vain. A directory that
+ * cannot be written is left to the preview of the copy. On a host, an exchange needs only renames.
+ * @throws RefusedError
+ */
+export async function refuseWithoutExchange(dir: string): Promise<void> {
+  if (parseHostPath(dir) !== null) return
+  const [name, machine] = [newStagingName(), machineOf(localDisks, dir)]
+  try {
+    await machine.access(dir)
+    await stage(localDisks, dir, name)
+  } catch (error) {
+    if (error instanceof RefusedError) throw error
+  } finally {
+    await machine.remove(join(dir, name)).catch(() => {})
+  }
+}
+
+async function stage(disks: Disks, dir: string, name: string): Promise<void> {
+  const [machine, owner, scratch] = [machineOf(disks, dir), await ownershipIn(disks, dir), join(dir, name, SCRATCH)]
+  const [first, second] = [join(scratch, 'first'), join(scratch, 'second')]
+  for (const path of [join(dir, name), scratch, join(scratch, ASIDE), first, second]) await machine.makeDir(path, owner)
+  await machine.exchange(first, second).catch((error: unknown) => {
+    const problem = `The file system of ${dir} cannot exchange two folders atomically (${errorCode(error)}).`
+    throw new RefusedError('step', `${problem} Save the records and replay them instead.`)
+  })
+}
+
+/** The staging folders in a log directory. The next run removes them before it writes. */
+export async function stagingIn(disks: Disks, dir: string): Promise<string[]> {
+  return (await disks.list(dir)).filter((name) => STAGING.test(name)).map((name) => join(dir, name))
+}

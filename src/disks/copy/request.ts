@@ -1,0 +1,97 @@
+import type { Disks } from '../../hosts/hosts.js'
+import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { RefusedError } from '../../lib/refused.js'
+
+/** A broker and its log directories, on this machine or on its host. */
+export interface BrokerDirs {
+  readonly broker: number
+  readonly dirs: readonly string[]
+}
+
+export interface PartitionToCopy extends TopicPartition {
+  /** Null: the cluster reports none. */
+  readonly topicId: string | null
+  /** The logs as the caller last saw them. A partition whose logs differ now is refused. */
+  readonly source: ReplicaLog
+  readonly target: ReplicaLog
+  /** Whether the topic is compacted. Unless this or the source's disk says so, a gap in the offsets is damage. */
+  readonly isCompacted?: boolean
+}
+
+export interface CopyRequest {
+  readonly clusterId: string
+  readonly source: BrokerDirs
+  readonly target: BrokerDirs
+  readonly partitions: readonly PartitionToCopy[]
+  /** For the journal and the displaced logs: a new or empty folder, or that of an earlier run of this copy. */
+  readonly folder: string
+  /** Default: this machine alone. */
+  readonly disks?: Disks
+}
+
+export interface CopyOptions {
+  /** Called by a copy once nothing refuses it, before its first change. If it rejects, nothing is changed. */
+  readonly onChecked?: () => Promise<unknown>
+  /** Stops before the next exchange of logs; an exchange that has begun is finished. */
+  readonly stop?: AbortSignal
+  readonly onProgress?: (doneBytes: number, totalBytes: number) => void
+  readonly now?: () => Date
+}
+
+export interface PartitionCheck extends TopicPartition {
+  /** One line; null: nothing speaks against it before its batches are verified. */
+  readonly refusal: string | null
+  /** To write into the target's log directory. */
+  readonly bytes: number
+  /** To move out of it. */
+  readonly displacedBytes: number
+}
+
+/** One file system that is written to. */
+export interface Space {
+  /** A log directory or the folder. */
+  readonly path: string
+  readonly neededBytes: number
+  readonly freeBytes: number
+}
+
+/** The preview of a copy or an undo. Its totals leave refused partitions out. */
+export interface CopyCheck {
+  readonly clusterId: string
+  readonly target: BrokerDirs
+  readonly bytes: number
+  readonly displacedBytes: number
+  /** What is written and read back: `bytes`, and the displaced logs that cannot stay on their file system. */
+  readonly writtenBytes: number
+  /** The folders beside the log directories that get displaced logs. */
+  readonly keptIn: readonly string[]
+  /** An interrupted run holds the target down. The next run releases it, and may find fewer refusals then. */
+  readonly isHeld: boolean
+  readonly space: readonly Space[]
+  readonly partitions: readonly PartitionCheck[]
+}
+
+/**
+ * `refused` and `notReached`: this run left the partition as it was.
+ * `unfinished`: a write failed during the exchange. One of the two logs is in place, whole; run again, or undo.
+ */
+export type PartitionResult<Done extends string> = TopicPartition &
+  ({ readonly outcome: Done | 'notReached' } | { readonly outcome: 'refused' | 'unfinished'; readonly reason: string })
+
+export interface CopyResult<Done extends string = 'copied'> {
+  readonly clusterId: string
+  readonly target: BrokerDirs
+  /** As in CopyCheck. */
+  readonly keptIn: readonly string[]
+  readonly partitions: readonly PartitionResult<Done>[]
+}
+
+export function runningRefusal(broker: number, dir: string): RefusedError {
+  return new RefusedError('running', `Broker ${broker} is running, or another copy uses ${dir}. Stop it first.`)
+}
+
+/** Refuses one partition; the others go on. The message is one line. */
+export class PartitionRefusal extends Error {
+  override readonly name = 'PartitionRefusal'
+}

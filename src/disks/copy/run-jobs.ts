@@ -1,0 +1,181 @@
+import type { Disks } from '../../hosts/hosts.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { RefusedError } from '../../lib/refused.js'
+import { bytesText } from '../../lib/text/bytes.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { stagedPath, UnfinishedExchange, type Workplace } from './exchange.js'
+import { type HeldDirs, stagingIn } from './held-dirs.js'
+import { keptPath } from './journal.js'
+import { fileSystemOf, shareFileSystem } from './kept-log.js'
+import { machineOf } from './owned-files.js'
+import type { TargetFolder } from './replica-folder.js'
+import {
+  type CopyCheck,
+  type CopyOptions,
+  type PartitionCheck,
+  PartitionRefusal,
+  type PartitionResult,
+  type Space,
+} from './request.js'
+
+/** What a copy or an undo does for one partition. */
+export interface Work {
+  readonly target: TargetFolder
+  readonly bytes: number
+  readonly displacedBytes: number
+  /** Where the displaced log goes. A killed run may have left a part of it there. */
+  readonly keptAt?: string
+  /** The part of `displacedBytes` that leaves its file system. */
+  readonly leavingBytes?: number
+  /** As in the journal. */
+  readonly keptIn?: string | undefined
+  readonly perform: (place: Workplace) => Promise<void>
+}
+
+/** The part of Work that says how the target's log is kept. */
+export type Keeping = Required<Omit<Work, 'bytes' | 'perform'>>
+
+export async function keeping(
+  target: TargetFolder,
+  folder: string,
+  entry: TopicPartition & Pick<Work, 'keptIn'>,
+  which: 'displaced' | 'copied',
+): Promise<Keeping> {
+  const { keptIn } = entry
+  const keptAt = keptPath(keptIn ?? folder, entry, which)
+  const leavingBytes = (await shareFileSystem(target.dir.files, target.path, keptAt)) ? 0 : target.bytes
+  return { target, displacedBytes: target.bytes, keptAt, keptIn, leavingBytes }
+}
+
+/** `work` is null for a refused partition. */
+export type Job = PartitionCheck & { readonly work: Work | null }
+
+/** Left free for checkpoints, the journal and directory entries. */
+const RESERVE_BYTES = 1024 * 1024
+/** Kafka rebuilds indexes of 20 bytes for each 4,096 bytes of a segment, by default. */
+const WITH_INDEXES = 1.005
+
+/** Plans one partition after the other; a refusal or a file error concerns that partition alone. */
+export async function planJobs<T extends TopicPartition>(
+  partitions: readonly T[],
+  plan: (partition: T) => Promise<Work>,
+): Promise<Job[]> {
+  const jobs: Job[] = []
+  for (const wanted of partitions) {
+    const { topic, partition } = wanted
+    try {
+      const work = await plan(wanted)
+      jobs.push({ topic, partition, refusal: null, bytes: work.bytes, displacedBytes: work.displacedBytes, work })
+    } catch (error) {
+      jobs.push({ topic, partition, refusal: reasonOf(error), bytes: 0, displacedBytes: 0, work: null })
+    }
+  }
+  return jobs
+}
+
+/** @throws what is neither a refusal nor the system's error */
+function reasonOf(error: unknown): string {
+  if (error instanceof PartitionRefusal || (error instanceof Error && 'code' in error)) return errorText(error)
+  throw error
+}
+
+/** @throws RefusedError for too little space */
+export async function checkJobs(
+  disks: Disks,
+  jobs: readonly Job[],
+  folder: string,
+): Promise<Omit<CopyCheck, 'clusterId' | 'target' | 'isHeld'>> {
+  const space = await spaceFor(disks, jobs, folder)
+  for (const { path, neededBytes, freeBytes } of space) {
+    if (neededBytes <= freeBytes) continue
+    const sizes = `${bytesText(freeBytes)} free, and ${bytesText(neededBytes)} are needed`
+    throw new RefusedError('step', `The file system of ${path} has ${sizes}. Free space first.`)
+  }
+  return {
+    bytes: jobs.reduce((sum, { bytes }) => sum + bytes, 0),
+    displacedBytes: jobs.reduce((sum, { displacedBytes }) => sum + displacedBytes, 0),
+    writtenBytes: jobs.reduce((sum, { work }) => sum + writtenBy(work), 0),
+    keptIn: [...new Set(jobs.flatMap(({ work }) => work?.keptIn ?? []))],
+    space,
+    partitions: jobs.map(({ work: _, ...check }) => check),
+  }
+}
+
+function writtenBy(work: Work | null): number {
+  return (work?.bytes ?? 0) + (work?.leavingBytes ?? 0)
+}
+
+/** The peak use of each file system, less what a killed run left. A displaced log leaves its log directory only after the exchange. */
+async function spaceFor(disks: Disks, jobs: readonly Job[], folder: string): Promise<Space[]> {
+  const systems = new Map<string, { path: string; freeBytes: number; used: number; peak: number }>()
+  const use = async (path: string, bytes: number) => {
+    const { id, existing } = await fileSystemOf(disks, path)
+    const system = systems.get(id) ?? { path, freeBytes: (await disks.space(existing)).freeBytes, used: 0, peak: 0 }
+    system.used += bytes
+    system.peak = Math.max(system.peak, system.used)
+    systems.set(id, system)
+    return system
+  }
+  const allocatedIn = (path: string): Promise<number> => machineOf(disks, path).allocatedIn(path)
+  for (const { work } of jobs) {
+    if (work === null) continue
+    const { target, keptAt, leavingBytes = 0 } = work
+    await use(target.dir.path, Math.ceil(work.bytes * WITH_INDEXES))
+    await use(folder, keptAt === undefined || leavingBytes === 0 ? 0 : leavingBytes - (await allocatedIn(keptAt)))
+    await use(target.dir.path, -leavingBytes)
+  }
+  for (const dir of new Set(jobs.flatMap(({ work }) => work?.target.dir.path ?? []))) {
+    const system = await use(dir, 0)
+    for (const staging of await stagingIn(disks, dir)) system.freeBytes += await allocatedIn(staging)
+  }
+  return [...systems.values()].map(({ path, freeBytes, peak }) => ({
+    path,
+    neededBytes: peak + RESERVE_BYTES,
+    freeBytes,
+  }))
+}
+
+/** Performs the jobs in order, until it is stopped or an exchange stays unfinished. */
+export async function runJobs<Done extends string>(
+  jobs: readonly Job[],
+  done: Done,
+  held: HeldDirs & { readonly folder: string },
+  { stop, onProgress, now = () => new Date() }: CopyOptions,
+): Promise<PartitionResult<Done>[]> {
+  const totalBytes = jobs.reduce((sum, { work }) => sum + writtenBy(work), 0)
+  const results: PartitionResult<Done>[] = []
+  let doneBytes = 0
+  for (const { topic, partition, refusal, work } of jobs) {
+    if (work === null) results.push({ topic, partition, outcome: 'refused', reason: refusal ?? '' })
+    else if (stop?.aborted || results.some(({ outcome }) => outcome === 'unfinished')) {
+      results.push({ topic, partition, outcome: 'notReached' })
+    } else {
+      const end = doneBytes + writtenBy(work)
+      const advance = (bytes: number): void => {
+        doneBytes = Math.min(end, doneBytes + bytes)
+        onProgress?.(Math.floor(doneBytes), totalBytes)
+        stop?.throwIfAborted()
+      }
+      const place = { ...held, now, advance }
+      try {
+        await work.perform(place)
+        results.push({ topic, partition, outcome: done })
+      } catch (error) {
+        if (error instanceof UnfinishedExchange) {
+          results.push({ topic, partition, outcome: 'unfinished', reason: error.message })
+        } else if (stop?.aborted && error === stop.reason) {
+          results.push({ topic, partition, outcome: 'notReached' })
+          continue
+        } else results.push({ topic, partition, outcome: 'refused', reason: reasonOf(error) })
+      }
+      // If this fails, the next partition is refused, because its staged folder exists.
+      const staged = stagedPath(place, work.target)
+      await machineOf(held.disks, staged)
+        .remove(staged)
+        .catch(() => {})
+      doneBytes = end
+      onProgress?.(doneBytes, totalBytes)
+    }
+  }
+  return results
+}

@@ -1,0 +1,208 @@
+import { hostname } from 'node:os'
+import { join } from 'node:path'
+import { errorCode } from '../../hosts/files.js'
+import type { NodeConfig } from '../../hosts/layout.js'
+import { counting, type OnCount } from '../../lib/counting.js'
+import { absolutePath } from '../../lib/files/host-path.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { count } from '../../lib/text/wording.js'
+import { isInUse } from '../log-dir/broker-lock.js'
+import { forEachIn } from '../log-dir/entries.js'
+import { METADATA_TOPIC, parseFolder } from '../log-dir/folder-names.js'
+import { readTopicIdOfFolder } from '../log-dir/log-copies.js'
+import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
+import type { SegmentCheckResult, SegmentFlaw } from '../log-dir/segment-flaws.js'
+import { type LogLoadOutcome, StoredLog } from '../log-dir/stored-log.js'
+import {
+  type InspectedDirectory,
+  type InspectedLog,
+  type Inspection,
+  logOffsetsSchema,
+  MAX_INSPECTED_LOGS,
+} from './inspection.js'
+
+/**
+ * How many bytes an inspection may spend on checking whole segments, beyond reading log ends. Logs share it equally.
+ */
+const EXTRA_BYTES = 32 * 1024 * 1024
+
+/** The result for the metadata log, whose segments `readMetadataLog` checks instead. */
+const NOT_CHECKED: SegmentCheckResult = { flaws: [], unreadBytes: 0 }
+
+export interface InspectOptions {
+  readonly now: Date
+  /** The broker that will start on these directories. If it is absent, all directories must have the same broker id. */
+  readonly broker?: number
+  /** Whether the cluster reports a topic as compacted. Without it, only the files on disk can show compaction. */
+  readonly isCompacted?: (topic: string) => boolean
+  /** The node's settings, which show whether a directory is in log.dirs. Without them, its contents decide. */
+  readonly config?: NodeConfig | null
+  /** Logs, by path, that need not be read again, because the broker has been held down since they were read. */
+  readonly unchanged?: ReadonlyMap<string, InspectedLog> | undefined
+  readonly stop?: AbortSignal
+  /** Reports progress as a number of logs, over all directories. */
+  readonly onCount?: OnCount
+}
+
+/**
+ * Reads the checkpoints and the end of every log. It writes nothing.
+ * @throws InputFileError if a broker starts on the directories meanwhile, or if `options.broker` is absent and they
+ * belong to different brokers or clusters
+ */
+export async function inspectDirs(dirs: readonly MountedLogDir[], options: InspectOptions): Promise<Inspection> {
+  const identity = commonOwnerOf(dirs, options.broker)
+  const directories: InspectedDirectory[] = []
+  const allowance = EXTRA_BYTES / dirs.reduce((sum, { folders }) => sum + folders.size, 1)
+  const counted = counting(dirs.flatMap(logFoldersIn).length, options.onCount)
+  for (const dir of dirs) {
+    directories.push(await inspectDir({ ...dir, path: absolutePath(dir.path) }, options, allowance, counted))
+  }
+  for (const { files, path } of dirs) {
+    if (await isInUse(files, path)) throw new InputFileError(`${path}: a broker has started with it while it was read`)
+  }
+  return { ...identity, host: hostname(), inspectedAt: options.now.toISOString(), directories }
+}
+
+function commonOwnerOf(dirs: readonly MountedLogDir[], given?: number): Pick<Inspection, 'clusterId' | 'broker'> {
+  const first = dirs.find(({ clusterId }) => clusterId !== null) ?? dirs[0]
+  if (first === undefined) throw new InputFileError('no log directory is named')
+  const { clusterId, broker } = first
+  if (given !== undefined) return { clusterId, broker: given }
+  const other = dirs.find((dir) => dir.broker !== broker || (dir.clusterId ?? clusterId) !== clusterId)
+  if (other === undefined) return { clusterId, broker }
+  const ownerOf = (dir: MountedLogDir): string =>
+    other.broker === broker ? `cluster ${dir.clusterId}` : `broker ${dir.broker}`
+  throw new InputFileError(
+    `${other.path}: belongs to ${ownerOf(other)}, and ${first.path} to ${ownerOf(first)}: inspect one broker at a time. If one broker has both, Kafka exits; add --broker ID for the remedy`,
+  )
+}
+
+type NamedFolder = Pick<InspectedLog, 'folder' | 'role' | 'topic' | 'partition'>
+
+function logFoldersIn({ folders }: MountedLogDir): NamedFolder[] {
+  return [...folders.values()]
+    .flat()
+    .sort()
+    .flatMap((folder): NamedFolder[] => {
+      const name = parseFolder(folder)
+      return name === null ? [] : [{ folder, ...name }]
+    })
+}
+
+async function inspectDir(
+  dir: MountedLogDir,
+  options: InspectOptions,
+  allowance: number,
+  counted: () => void,
+): Promise<InspectedDirectory> {
+  const { path, directoryId, cleanShutdown, missingLogs, warnings } = dir
+  const named = logFoldersIn(dir)
+  if (named.length > MAX_INSPECTED_LOGS)
+    throw new InputFileError(`${path}: has more than ${count(MAX_INSPECTED_LOGS)} logs`)
+  const read = await forEachIn(
+    path,
+    named,
+    (name) => inspectLog(dir, name, options, allowance).finally(counted),
+    options.stop,
+  )
+  const found = read.filter((log) => log !== null)
+  const metadata = found.find(({ topic, role }) => topic === METADATA_TOPIC && role === 'current')
+  // Kafka creates the recovery point checkpoint in each of log.dirs, before it loads any log. Without the node's
+  // settings, that file or the clean shutdown marker distinguishes an empty log directory from a metadata.log.dir.
+  const isLogDir = cleanShutdown !== null || dir.folders.has('recovery-point-offset-checkpoint')
+  const { metadataDir = null, isMetadataApart = false } = options.config ?? {}
+  const isMetadataOnly =
+    metadataDir === null
+      ? metadata !== undefined && found.length === 1 && !isLogDir
+      : isMetadataApart && path === metadataDir
+  return {
+    path,
+    directoryId,
+    cleanShutdown,
+    metadataEndOffset: metadata?.damage.length === 0 ? (metadata.offsets?.logEndOffset ?? null) : null,
+    ...(isMetadataOnly && { isMetadataOnly }),
+    warnings: [...warnings],
+    ...(missingLogs.length === 0 ? {} : { missingLogs: [...missingLogs] }),
+    logs: found.filter(({ topic }) => topic !== METADATA_TOPIC),
+  }
+}
+
+/** Returns null for a plain file that is named like a log folder, which Kafka ignores too. */
+async function inspectLog(
+  dir: MountedLogDir,
+  name: NamedFolder,
+  options: InspectOptions,
+  allowance: number,
+): Promise<InspectedLog | null> {
+  const path = join(dir.path, name.folder)
+  const known = options.unchanged?.get(path)
+  if (known !== undefined) return known
+  const warnings: string[] = []
+  const identity = { ...name, topicId: await readTopicIdOfFolder(dir.files, path) }
+  try {
+    const isCompacted = options.isCompacted?.(name.topic)
+    const stored = await StoredLog.open({ dir, path }, { ...name, isCompacted }, 'tail', (text) => warnings.push(text))
+    // A segment that this user may not open looks damaged although it may be intact. Opening it here throws an error,
+    // so that the log is reported as unreadable instead.
+    for (const { path: segment } of stored.hasDamagedTail ? stored.files.segments.slice(-1) : []) {
+      if (!stored.files.absent.includes(segment)) await (await dir.files.open(segment)).close()
+    }
+    const { flaws, unreadBytes } =
+      name.topic === METADATA_TOPIC ? NOT_CHECKED : await stored.check(dir.checkpointsOf(name), allowance)
+    const { damage: found, ...loaded } = withFlaws(await stored.loading(), flaws, stored)
+    const offsets = logOffsetsSchema.safeParse(offsetsOf(stored)).data ?? null
+    const damage = offsets === null ? [...found, `${path} has offsets that no log can have`] : [...found]
+    return {
+      ...identity,
+      offsets,
+      damage,
+      ...(offsets === null || damage.length === 0 ? {} : { loaded, formerEndOffset: stored.log.logEndOffset }),
+      warnings,
+      ...(flaws.length > 0 && { flaws: [...flaws] }),
+      ...(unreadBytes > 0 && { unreadBytes }),
+    }
+  } catch (error) {
+    const code = errorCode(error)
+    return code === 'ENOTDIR'
+      ? null
+      : { ...identity, offsets: null, damage: [`${path} cannot be read (${code})`], warnings }
+  }
+}
+
+/** Adds the damage found inside segments, and lowers the log end to where Kafka's recovery would truncate. */
+function withFlaws(loading: LogLoadOutcome, flaws: readonly SegmentFlaw[], { files, log }: StoredLog): LogLoadOutcome {
+  const inner = flaws.filter(({ rest, leavesGap }) => leavesGap === true || rest === 'records')
+  const lines = inner
+    .map(({ file, rest, intactBytes }) => [join(files.folder, file), rest, intactBytes] as const)
+    .filter(([path]) => !loading.damage.some((line) => line.includes(path)))
+    .map(([path, rest, at]) => `${path} ${rest === 'none' ? 'ends too early,' : 'is damaged'} at byte ${at}`)
+  const truncations = flaws.flatMap(({ file, rest, recovery, endOffset }) => {
+    if (recovery !== 'log' || rest === 'none') return []
+    // If a batch repeats earlier offsets, Kafka empties the whole segment.
+    return rest === 'repeats' ? Number.parseInt(file, 10) : endOffset
+  })
+  return {
+    damage: [...loading.damage, ...lines],
+    endOffset: Math.max(log.logStartOffset, Math.min(loading.endOffset, ...truncations)),
+    isIntact: loading.isIntact && inner.length === 0,
+  }
+}
+
+function offsetsOf({ intact, files, context }: StoredLog): InspectedLog['offsets'] {
+  const { highWatermark } = context.checkpoints
+  const { logStartOffset, logEndOffset, epochs } = intact
+  return {
+    logStartOffset,
+    logEndOffset,
+    firstSegmentOffset: files.segments[0]?.baseOffset ?? logStartOffset,
+    highWatermark: highWatermark === null ? null : Math.min(Math.max(highWatermark, logStartOffset), logEndOffset),
+    epochs: [...epochs],
+    latestEpoch:
+      files.epochs.length + epochs.length === 0 ? null : Math.max(...[files.epochs, epochs].map(lastEpochOf)),
+    sizeBytes: files.bytes,
+  }
+}
+
+function lastEpochOf(epochs: readonly { readonly epoch: number }[]): number {
+  return epochs.at(-1)?.epoch ?? 0
+}

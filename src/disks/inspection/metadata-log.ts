@@ -1,0 +1,244 @@
+import { join } from 'node:path'
+import { type Files, readEnd, unusable } from '../../hosts/files.js'
+import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
+import { MetadataReplay } from '../../kafka/cluster/controllers/replay/replay.js'
+import type { LogEnd } from '../../kafka/cluster/nodes.js'
+import { decodeMetadataRecord, decodeVoters } from '../../kafka/protocol/metadata-log/record-frame.js'
+import { RECORD_SCHEMAS } from '../../kafka/protocol/metadata-log/record-schemas.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
+import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
+import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
+import { recordsOf } from '../../kafka/records/read-records.js'
+import { runAtOnce } from '../../lib/slices.js'
+import { DiskFile, PAGE_BYTES, WINDOW_BYTES } from '../log-dir/disk-file.js'
+import { headerAt, type Tail, tailFrom } from '../log-dir/intact-batches.js'
+import { fromLastEntry } from '../log-dir/segment-index.js'
+
+export const METADATA_FOLDER = '__cluster_metadata-0'
+export const QUORUM_STATE_FILE = 'quorum-state'
+
+const SNAPSHOT = /^\d{20}-\d{10}\.checkpoint$/
+const SEGMENT = /^\d{20}\.log$/
+/** The types of KRaft's control records. */
+const [SNAPSHOT_FOOTER, VOTERS] = [4, 6]
+/** The bytes of a batch's header and of a topic id. The no-op batches that fill an idle log are smaller. */
+const LEAST_TOPIC_BYTES = 61 + 16
+const TOPIC_RECORDS: ReadonlySet<unknown> = new Set([RECORD_SCHEMAS.Topic.apiKey, RECORD_SCHEMAS.RemoveTopic.apiKey])
+/** Maximum bytes read for one batch. It is twice KRaft's limit, and keeps a damaged length from filling the memory. */
+const MAX_BATCH_BYTES = 16 * 1024 * 1024
+
+type TopicFate = 'exists' | 'deleted'
+
+/** A node's copy of the metadata log, as Kafka would load it. */
+export interface MetadataLog {
+  /**
+   * The first damaged file, if any. `of` is `snapshot` for the newest snapshot, which Kafka loads, and `segment` for a
+   * segment that has damage or follows a gap. It is `end` if the last segment ends with half a batch or with zeros, as
+   * after a crash.
+   */
+  readonly damage: { readonly path: string; readonly of: 'snapshot' | 'segment' | 'end' } | null
+  /** The cluster's metadata up to the damage. Null if the `ReadScope` is `copy`, or a record could not be replayed. */
+  readonly image: MetadataImage | null
+  /** The latest voters in the log or in quorum-state, if any. Only a dynamic quorum records more than their ids. */
+  readonly voters:
+    | readonly { readonly id: number; readonly host: string | null; readonly directoryId: string | null }[]
+    | null
+  /** The epoch and end offset of the part that was read, or null if it has no record. */
+  readonly end: LogEnd | null
+  /** When the last batch was written, in ms since 1970. It is 0 if no batch follows the snapshot. */
+  readonly writtenAt: number
+  /** By topic id, what the files that were read say last of each topic. Null if such a record could not be decoded. */
+  readonly topics: ReadonlyMap<string, TopicFate> | null
+  /** When the first batch of the segments was written, in ms since 1970. Null if they begin at offset 0, or have none. */
+  readonly trimmedAt: number | null
+}
+
+/**
+ * How much of a metadata log is read.
+ * - whole: the newest snapshot and every segment. Kafka recovers all segments at each start, and truncates the log at
+ *   the first bad batch, even one that is older than the snapshot.
+ * - copy: the same files, but without building an image, since other nodes have the log too.
+ * - recent: the newest snapshot and the batches after it, which is enough for `image` and `end` of `MetadataLog`.
+ */
+type ReadScope = 'whole' | 'copy' | 'recent'
+
+/** Reads a node's metadata log. */
+export async function readMetadataLog(files: Files, dir: string, reach: ReadScope): Promise<MetadataLog> {
+  const folder = join(dir, METADATA_FOLDER)
+  const names = ((await files.list(folder).catch(unusable)) ?? []).sort()
+  const state = String(await readEnd(files, join(folder, QUORUM_STATE_FILE)).catch(unusable))
+  const voters = [...state.matchAll(/"voterId":\s*(\d+)/g)].map(([, id]) => ({
+    id: Number(id),
+    host: null,
+    directoryId: null,
+  }))
+  const reader = new LogReader(files, reach, voters.length === 0 ? null : voters)
+  const snapshot = names.findLast((name) => SNAPSHOT.test(name))
+  const [offset = 0, epoch = 0] = snapshot?.split('-').map((part) => Number.parseInt(part, 10)) ?? []
+  const segments = names.filter((name) => SEGMENT.test(name))
+  const skipped = reach === 'recent' ? segments.findLastIndex((name) => Number.parseInt(name, 10) <= offset) : 0
+  if (offset > 0) reader.end = { epoch, offset }
+  const damage =
+    (snapshot === undefined ? null : await reader.snapshot(join(folder, snapshot))) ??
+    (await reader.segments(
+      segments.slice(Math.max(0, skipped)).map((name) => join(folder, name)),
+      offset,
+    ))
+  const { end, writtenAt, topics, trimmedAt } = reader
+  return { damage, image: reader.image(), voters: reader.voters, end, writtenAt, topics, trimmedAt }
+}
+
+/** Whether a file is a complete metadata snapshot. bootstrap.checkpoint has the same format. */
+export async function isIntactMetadataSnapshot(files: Files, path: string): Promise<boolean> {
+  return (await new LogReader(files, 'copy', null).snapshot(path)) === null
+}
+
+/** The intact batches at the beginning of these bytes. */
+function* leadingBatches(bytes: Buffer): Generator<RecordBatch> {
+  try {
+    for (const batch of batchesIn(bytes)) {
+      if (!isIntact(batch)) return
+      yield batch
+    }
+  } catch (error) {
+    if (!(error instanceof MalformedBatchError)) throw error
+  }
+}
+
+/** The topics that a batch creates or deletes, by id. */
+function* topicFatesIn(batch: RecordBatch): Generator<readonly [string, TopicFate]> {
+  if (batch.isControl || batch.bytes.length < LEAST_TOPIC_BYTES) return
+  for (const { value } of recordsOf(batch)) {
+    // The second byte is the record's type, so other records need not be decoded.
+    if (value === null || !TOPIC_RECORDS.has(value[1])) continue
+    const record = decodeMetadataRecord(value)
+    if (record?.type === 'Topic') yield [record.data.topicId, 'exists']
+    if (record?.type === 'RemoveTopic') yield [record.data.topicId, 'deleted']
+  }
+}
+
+/** Where a batch begins in its file, and its first offset. */
+interface BatchPosition {
+  readonly at: number
+  readonly offset: number
+}
+
+class LogReader {
+  #replay: MetadataReplay | null
+  end: LogEnd | null = null
+  writtenAt = 0
+  trimmedAt: number | null = null
+  topics: Map<string, TopicFate> | null = new Map()
+
+  constructor(
+    private readonly files: Files,
+    private readonly reach: ReadScope,
+    public voters: MetadataLog['voters'],
+  ) {
+    this.#replay = reach === 'copy' ? null : new MetadataReplay()
+  }
+
+  image(): MetadataImage | null {
+    return this.#replay && runAtOnce(this.#replay.image(null))
+  }
+
+  async snapshot(path: string): Promise<MetadataLog['damage']> {
+    let lastControl: number | null = null
+    const tail = await this.#read(path, { at: 0, offset: 0 }, (batch) => {
+      lastControl = this.#apply(batch, null)
+    })
+    return tail === 'none' && lastControl === SNAPSHOT_FOOTER ? null : { path, of: 'snapshot' }
+  }
+
+  /** @param appliedTo the offset at which the snapshot ends */
+  async segments(paths: readonly string[], appliedTo: number): Promise<MetadataLog['damage']> {
+    let next: number | null = null
+    for (const path of paths) {
+      const base = Number(path.slice(-24, -4))
+      // Kafka deletes only segments that a snapshot covers, so any other gap means that a segment is lost.
+      if (base > Math.max(next ?? 0, appliedTo)) return { path, of: 'segment' }
+      next = base
+      const start = (this.reach === 'recent' && (await this.#before(path, base, appliedTo))) || { at: 0, offset: base }
+      const tail = await this.#read(path, start, (batch) => {
+        next = batch.lastOffset + 1
+        if (path === paths[0] && base > 0) this.trimmedAt ??= batch.maxTimestamp
+        if (next <= appliedTo) return
+        this.end = { epoch: batch.leaderEpoch, offset: next }
+        this.writtenAt = batch.maxTimestamp ?? 0
+        this.#apply(batch, this.writtenAt)
+      })
+      if (tail !== 'none') return { path, of: tail !== 'damaged' && path === paths.at(-1) ? 'end' : 'segment' }
+    }
+    return null
+  }
+
+  /** Uses the segment's index to find a batch before this offset. Returns null if the index has none. */
+  async #before(path: string, base: number, offset: number): Promise<BatchPosition | null> {
+    const find = (file: DiskFile): Promise<BatchPosition | null> =>
+      fromLastEntry(this.files, path, file.size, async ({ position: at, offset: relative }) => {
+        const header = base + relative < offset ? await headerAt(file, at) : null
+        return header !== null && header.from >= base && header.from < offset ? { at, offset: header.from } : null
+      })
+    return offset <= base ? null : DiskFile.use(this.files, path, find, PAGE_BYTES).catch(unusable)
+  }
+
+  /** Passes each consecutive intact batch from `start` to `use`, and returns what follows the last of them in the file. */
+  async #read(path: string, start: BatchPosition, use: (batch: RecordBatch) => void): Promise<Tail> {
+    const read = async (file: DiskFile): Promise<Tail> => {
+      let { at, offset } = start
+      for (let from = -1; from < at && at < file.size; ) {
+        from = at
+        // The log has many small batches, as Kafka appends one every half second. Each read therefore takes at least
+        // `WINDOW_BYTES`, instead of one batch.
+        const length = Math.min(Math.max(WINDOW_BYTES, ((await headerAt(file, at))?.end ?? 0) - at), MAX_BATCH_BYTES)
+        for (const batch of leadingBatches(await file.bytes(at, length))) {
+          if (batch.baseOffset !== offset) return 'damaged'
+          use(batch)
+          this.#noteTopics(batch)
+          at += batch.bytes.length
+          offset = batch.lastOffset + 1
+        }
+      }
+      return tailFrom(file, at)
+    }
+    return DiskFile.use(this.files, path, read).catch((error: unknown) => unusable(error) ?? 'damaged')
+  }
+
+  #noteTopics(batch: RecordBatch): void {
+    try {
+      for (const [id, fate] of topicFatesIn(batch)) this.topics?.set(id, fate)
+    } catch {
+      // A newer Kafka may have written the record, so the batch is not damaged.
+      this.topics = null
+    }
+  }
+
+  /** Replays a batch, and returns the type of its last control record. `at` is its time, or null in a snapshot. */
+  #apply(batch: RecordBatch, at: number | null): number | null {
+    if (this.#replay === null && !batch.isControl) return null
+    let type: number | null = null
+    for (const { key, value } of recordsOf(batch)) {
+      if (value === null) continue
+      if (batch.isControl) {
+        type = key?.readInt16BE(2) ?? null
+        if (type === VOTERS) {
+          this.voters = decodeVoters(value).map(({ id, directoryId, endpoints }) => ({
+            id,
+            directoryId,
+            host: endpoints[0]?.host ?? null,
+          }))
+        }
+        continue
+      }
+      try {
+        const record = this.#replay && decodeMetadataRecord(value)
+        if (record !== null) this.#replay?.apply(record, at)
+      } catch {
+        // The record could not be decoded or applied, so the metadata would be incomplete and no image is built. The
+        // remaining batches are still checked for damage.
+        this.#replay = null
+      }
+    }
+    return type
+  }
+}

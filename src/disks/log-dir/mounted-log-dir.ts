@@ -1,0 +1,265 @@
+import { join } from 'node:path'
+import { errorCode, type Files, readEnd, unreadable, unusable } from '../../hosts/files.js'
+import { type Disks, localDisks } from '../../hosts/hosts.js'
+import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { readJavaProperties } from '../../kafka/config/java-properties.js'
+import { parseHostPath } from '../../lib/files/host-path.js'
+import { groupBy } from '../../lib/groups.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { holderOf } from './broker-lock.js'
+import { readOffsetCheckpoint, type Warn } from './checkpoints.js'
+import { forEachIn } from './entries.js'
+import { METADATA_TOPIC, parseFolder, withoutSuffix } from './folder-names.js'
+import type { EndEvidence } from './segment-index.js'
+
+/** A log directory of a broker that does not run. */
+export interface MountedLogDir {
+  readonly files: Disks
+  readonly path: string
+  /** Null: it was written by a version that notes none. */
+  readonly clusterId: string | null
+  readonly broker: number
+  /** Null: it was written by a version that notes none. */
+  readonly directoryId: string | null
+  /** Null: it has no marker, so Kafka recovers its logs. `brokerEpoch` null: the marker holds none. */
+  readonly cleanShutdown: { readonly brokerEpoch: number | null } | null
+  /** The names of its folders, grouped by their name without a suffix. */
+  readonly folders: ReadonlyMap<string, readonly string[]>
+  readonly checkpointsOf: (partition: TopicPartition) => LogCheckpoints
+  /** partitionName of the logs that the high watermark checkpoint lists, and that have no folder here. */
+  readonly missingLogs: readonly string[]
+  /** One line for each checkpoint file that cannot be used. */
+  readonly warnings: readonly string[]
+  /** Whether a save has left out some of a partition's files or bytes, for another reason than damage. */
+  readonly hasUnread?: (partition: TopicPartition) => boolean
+}
+
+/** What a log directory records about the current log of a partition. Null: it has no such entry. */
+export interface LogCheckpoints {
+  readonly logStart: number | null
+  /** The log cleaner has compacted the offsets below this one. */
+  readonly cleanedTo: number | null
+  readonly recoveryPoint: number | null
+  readonly highWatermark: number | null
+  readonly ends: readonly EndEvidence[]
+  readonly isCleanShutdown: boolean
+}
+
+export const NO_CHECKPOINTS: LogCheckpoints = {
+  logStart: null,
+  cleanedTo: null,
+  recoveryPoint: null,
+  highWatermark: null,
+  ends: [],
+  isCleanShutdown: false,
+}
+
+export interface OpenOptions {
+  /** Default: this machine alone. */
+  readonly disks?: Disks
+  /** What the operator can do instead, if a broker uses one. */
+  readonly ifRunning?: string
+  /** The owner of a directory that has lost its meta.properties. Absent: such a one is refused. */
+  readonly broker?: number
+}
+
+/**
+ * Opens each directory once.
+ * @param lists paths, comma-separated lists of them as in log.dirs, or `broker-3:` for all on that broker's host
+ * @throws InputFileError in one line
+ */
+export async function openLogDirs(lists: readonly string[], options: OpenOptions = {}): Promise<MountedLogDir[]> {
+  const { disks = localDisks } = options
+  const dirs = new Map<string, MountedLogDir>()
+  for (const path of await pathsOf(disks, lists)) {
+    dirs.set(await disks.realPath(path), await openLogDir(disks, path, options))
+  }
+  return [...dirs.values()]
+}
+
+/** The single directories that these lists name. @throws InputFileError in one line */
+export async function pathsOf(disks: Disks, lists: readonly string[]): Promise<string[]> {
+  const paths: string[] = []
+  for (const list of lists) {
+    const remote = parseHostPath(list)
+    const named = remote?.path === '' ? (await disks.layoutOf(remote.broker)).logDirs : await pathsIn(disks, list)
+    if (named.length === 0) throw new InputFileError(`'${list}' names no log directory: give its path`)
+    paths.push(...named)
+  }
+  return paths
+}
+
+/** A log directory that cannot be listed, with the system's code. */
+export interface UnusableDir {
+  readonly path: string
+  readonly code: string
+}
+
+/** Sorts out the directories that are missing or cannot be listed, so that the others are still read. */
+export async function sortOutUnusable(
+  files: Files,
+  paths: readonly string[],
+): Promise<{ readonly usable: readonly string[]; readonly unusable: readonly UnusableDir[] }> {
+  const codes = await Promise.all(paths.map((path) => files.list(path).then(() => null, errorCode)))
+  const usable = paths.filter((_, index) => codes[index] === null || codes[index] === 'EACCES')
+  // With no other directory to show, opening the first one says what is wrong.
+  if (usable.length === 0) return { usable: paths, unusable: [] }
+  return {
+    usable,
+    unusable: paths.flatMap((path, index) => (usable.includes(path) ? [] : { path, code: codes[index] ?? '' })),
+  }
+}
+
+/** A comma separates two paths, unless it is part of a path that exists. */
+async function pathsIn(files: Files, list: string): Promise<string[]> {
+  const exists = async (path: string) => (await files.stat(path).catch(unusable)) !== null
+  if (await exists(list)) return [list]
+  const parts = list.split(',')
+  const paths: string[] = []
+  while (parts.length > 0) {
+    let length = parts.length
+    while (length > 1 && !(await exists(parts.slice(0, length).join(',').trim()))) length -= 1
+    paths.push(parts.splice(0, length).join(',').trim())
+  }
+  return paths.filter((path) => path !== '')
+}
+
+/** A process holds the lock of a log directory. `fact` says which. */
+export class InUseError extends InputFileError {
+  constructor(
+    readonly fact: string,
+    ifRunning: string,
+  ) {
+    super(`${fact}; if that is the broker, ${ifRunning}`)
+  }
+}
+
+/** @throws InputFileError in one line: it is no log directory, or in use */
+async function openLogDir(files: Disks, path: string, options: OpenOptions): Promise<MountedLogDir> {
+  const { ifRunning = 'its records are read over the network, with --plan', broker } = options
+  const found = await files.stat(path).catch(errorCode)
+  if (found === 'ENOENT') throw new InputFileError(`${path}: no such directory`)
+  if (typeof found === 'string') throw unreadable(path, found)
+  if (found.kind !== 'directory')
+    throw new InputFileError(`${path}: is no directory, the log directory of a broker is expected`)
+  const holder = await holderOf(files, path)
+  if (holder !== null) throw new InUseError(`${path}: ${holder} holds its .lock`, ifRunning)
+  const identity = await identityOf(files, path, broker)
+  const names = await files.list(path).catch((error: unknown) => Promise.reject(unreadable(path, errorCode(error))))
+  const warnings: string[] = []
+  const cleanShutdown = names.includes(CLEAN_SHUTDOWN) ? { brokerEpoch: await shutdownEpochIn(files, path) } : null
+  const warn: Warn = (text) => warnings.push(text)
+  const { checkpointsOf, listed } = await readCheckpoints(files, path, cleanShutdown !== null, warn)
+  const present = new Set(names)
+  return {
+    files,
+    path,
+    ...identity,
+    cleanShutdown,
+    folders: groupBy(names, withoutSuffix),
+    checkpointsOf,
+    missingLogs: listed.filter((name) => !present.has(name)),
+    warnings,
+  }
+}
+
+export const META_PROPERTIES = 'meta.properties'
+
+export type Identity = Pick<MountedLogDir, 'broker' | 'clusterId' | 'directoryId'>
+
+/** What meta.properties says. Null: it is missing, or names no broker. @throws InputFileError if it cannot be read */
+export async function metaIn(files: Files, dir: string): Promise<Identity | null> {
+  const meta = await propertiesIn(files, join(dir, META_PROPERTIES))
+  const broker = Number(meta.get('node.id') ?? meta.get('broker.id') ?? Number.NaN)
+  if (!Number.isSafeInteger(broker) || broker < 0) return null
+  return { broker, clusterId: meta.get('cluster.id') ?? null, directoryId: meta.get('directory.id') ?? null }
+}
+
+/**
+ * Whose log directory this is, also while its broker runs.
+ * @param broker its owner if no file names one
+ * @throws InputFileError in one line
+ */
+export async function identityOf(files: Files, path: string, broker?: number): Promise<Identity> {
+  const meta = await metaIn(files, path)
+  if (meta !== null) return meta
+  const names = (await files.list(path).catch(unusable)) ?? []
+  const logs = names.toSorted().flatMap((name) => parseFolder(name) ?? [])
+  // A directory of the metadata log may have a log directory below it.
+  const isMetadataDir = logs.some(({ topic }) => topic === METADATA_TOPIC) || names.includes(HELD_META)
+  const below = await forEachIn(path, isMetadataDir ? [] : names.toSorted(), async (entry) =>
+    (await files.stat(join(path, entry, META_PROPERTIES)).catch(unusable)) === null ? [] : [entry],
+  )
+  const [name] = below.flat()
+  if (name !== undefined) {
+    throw new InputFileError(`${path}: is no log directory, but ${join(path, name)} below it is one: name that`)
+  }
+  if (broker !== undefined) return { broker, clusterId: null, directoryId: null }
+  throw new InputFileError(
+    logs.length === 0
+      ? `${path}: is no log directory of a Kafka broker: it has no meta.properties that names one`
+      : `${path}: has logs of ${someNames(logs)}, but no meta.properties that names a broker, so Kafka exits; for the remedy, run inspect with --broker ID`,
+  )
+}
+
+const MAX_ID_LENGTH = 255
+const CLEAN_SHUTDOWN = '.kafka_cleanshutdown'
+
+/** The file is empty before Kafka 3.7, and has epoch -1 if the broker had not registered. Kafka reads up to the brace. */
+async function shutdownEpochIn(files: Files, path: string): Promise<number | null> {
+  const text = String(await readEnd(files, join(path, CLEAN_SHUTDOWN)).catch(unusable))
+  const epoch = /^\s*\{(?:\s*"version"\s*:\s*\d+\s*,)?\s*"brokerEpoch"\s*:\s*(\d{1,15})\s*(?:,[^}]*)?\}/.exec(text)?.[1]
+  return epoch === undefined ? null : Number(epoch)
+}
+
+async function readCheckpoints(
+  files: Files,
+  path: string,
+  isCleanShutdown: boolean,
+  warn: Warn,
+): Promise<Pick<MountedLogDir, 'checkpointsOf'> & { readonly listed: readonly string[] }> {
+  const read = async (kind: string) => {
+    const file = join(path, `${kind}-offset-checkpoint`)
+    return { file, offsets: await readOffsetCheckpoint(files, file, warn) }
+  }
+  const starts = await read('log-start')
+  const cleaned = await read('cleaner')
+  const flushed = await read('recovery-point')
+  const highWatermarks = await read('replication')
+  const checkpointsOf = (partition: TopicPartition): LogCheckpoints => {
+    const name = partitionName(partition)
+    return {
+      logStart: starts.offsets.get(name) ?? null,
+      cleanedTo: cleaned.offsets.get(name) ?? null,
+      recoveryPoint: flushed.offsets.get(name) ?? null,
+      highWatermark: highWatermarks.offsets.get(name) ?? null,
+      ends: [flushed, highWatermarks].map(({ file, offsets }) => ({ file, endOffset: offsets.get(name) ?? 0 })),
+      isCleanShutdown,
+    }
+  }
+  return { checkpointsOf, listed: [...highWatermarks.offsets.keys()] }
+}
+
+/** Empty if the file is damaged. Kafka writes it with Java's escapes, as in `cluster.id=abc\=\=`. */
+async function propertiesIn(files: Files, path: string): Promise<ReadonlyMap<string, string>> {
+  const read = await readEnd(files, path).catch((error: unknown) => Promise.reject(unreadable(path, errorCode(error))))
+  const bytes = Buffer.from(String(read ?? ''))
+  try {
+    const entries = [...readJavaProperties(bytes, path).entries].map(([key, { value }]) => [key, value.trim()] as const)
+    return new Map(entries.filter(([, value]) => value.length > 0 && value.length <= MAX_ID_LENGTH))
+  } catch {
+    return new Map()
+  }
+}
+
+/** What meta.properties is called while a copy or a remedy holds a broker on its host. */
+export const HELD_META = 'meta.properties.held'
+
+/** The first line of the file that holds a broker. Every release recognises a hold by it. */
+export const HOLDING_LINE = `# kafka-recovery holds this broker down; its own file is ${HELD_META}`
+
+/**
+ * What stands in its place meanwhile. No node has this id, so Kafka exits before it registers, and a start script cannot
+ * format the directory either. A broker that generates its id would take this one, and exits on the cluster id.
+ */
+export const HOLDING_META = `${HOLDING_LINE}\nversion=0\nbroker.id=-2\ncluster.id=held-by-kafka-recovery\n`

@@ -1,0 +1,283 @@
+import { dirname, join, relative } from 'node:path'
+import { z } from 'zod'
+import { HostError, readEnd, unusable } from '../../hosts/files.js'
+import type { Disks } from '../../hosts/hosts.js'
+import { BATCH, given, pathWord } from '../../hosts/shell.js'
+import { startFaultSchema } from '../../incident/start-faults.js'
+import { pathOnHost } from '../../lib/files/host-path.js'
+import { addTo, chunks } from '../../lib/groups.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import { RefusedError } from '../../lib/refused.js'
+import { errorText } from '../../lib/text/error-text.js'
+import { type Held, isHeld, releaseHold, throughHold, withHold } from '../copy/held-dirs.js'
+import { run } from '../copy/host-machine.js'
+import { type BrokerDirs, runningRefusal } from '../copy/request.js'
+import { isInUse } from '../log-dir/broker-lock.js'
+import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
+import { readJournal, startJournal } from '../sealed-file.js'
+import { type Change, changeSchema, changeWords, draftOf } from './changes.js'
+import { isShared, ownerWords, scriptOf, WORK_FUNCTIONS, type Work } from './host-work.js'
+
+const JOURNAL = 'remedy.json'
+
+const journalSchema = z
+  .strictObject({
+    format: z.literal([1, 2], 'is another format: use the version of this program that applied the remedy'),
+    clusterId: z.string(),
+    broker: z.int().min(0),
+    /** Names the folders beside the log directories that take what is moved out. */
+    name: z.string().regex(/^\w[\w-]*$/, 'is not the name of a folder'),
+    /** By log directory: `lastRunOf` before the remedy. */
+    dirs: z.record(z.string(), z.number().nullable()),
+    /** By log directory: its path without links. Format 1 moved files beside the link. */
+    realDirs: z.record(z.string(), z.string().regex(/^broker-\d+:\//)).exactOptional(),
+    changes: z.array(changeSchema),
+    /** What they remedy, and an undo brings back. */
+    faults: z.array(startFaultSchema),
+  })
+  .refine(
+    ({ dirs, changes }) =>
+      changes
+        .flatMap((change) => [change.path, ...(change.kind === 'rename' ? [change.to] : [])])
+        .every((path) => !path.split('/').includes('..') && dirsAbove(dirs, path).length > 0),
+    'has a change outside its log directories',
+  )
+
+/** Written whole before the first change. The disk itself shows how far a run came, so it is never updated. */
+export type RemedyJournal = z.output<typeof journalSchema>
+
+export interface Remedy extends Pick<RemedyJournal, 'clusterId' | 'broker' | 'name' | 'faults'> {
+  /** By log directory: its path without links. */
+  readonly dirs: ReadonlyMap<string, string>
+  readonly changes: readonly Change[]
+}
+
+function dirsAbove(dirs: object, path: string): string[] {
+  return Object.keys(dirs).filter((dir) => `${path}/`.startsWith(`${dir}/`))
+}
+
+/** Of two nested directories the inner one has the file. Format 1 took the first. */
+function dirOf({ dirs, format }: RemedyJournal, path: string): string {
+  const above = dirsAbove(dirs, path)
+  return (format === 1 ? above[0] : above.sort().at(-1)) ?? dirname(path)
+}
+
+/** The folder that takes what remedies move out of a log directory. `realDir` has no links, so a move is a rename. */
+export function asideOf(realDir: string): string {
+  return `${realDir}.aside`
+}
+
+function asidePath(journal: RemedyJournal, path: string, part: 'moved' | 'written' = 'moved'): string {
+  const dir = dirOf(journal, path)
+  return join(asideOf(journal.realDirs?.[dir] ?? dir), journal.name, part, relative(pathOnHost(dir), pathOnHost(path)))
+}
+
+/** Changes when a broker has run on the directory, which rewrites this checkpoint. Null: there is none. */
+async function lastRunOf(disks: Disks, dir: string): Promise<number | null> {
+  return (await disks.stat(join(dir, 'replication-offset-checkpoint')).catch(unusable))?.modifiedAt ?? null
+}
+
+/**
+ * Journals the changes in a new folder of this machine, and makes them in order. Each new file is complete before the
+ * first file is moved, so a full disk changes nothing, and a cut at any point leaves a disk that the checks recognise.
+ * @returns one line about the change that failed, after which none was tried. Null: all were made.
+ * @throws RefusedError, with nothing changed; HostError
+ */
+export async function applyRemedy(
+  held: Held,
+  { dirs, changes, ...rest }: Remedy,
+  folder: string,
+  onProgress: (done: number) => void,
+): Promise<string | null> {
+  const { disks } = held
+  const runs = await Promise.all([...dirs.keys()].map(async (dir) => [dir, await lastRunOf(disks, dir)] as const))
+  const places = { dirs: Object.fromEntries(runs), realDirs: Object.fromEntries(dirs) }
+  const journal: RemedyJournal = { format: 2, ...rest, ...places, changes: [...changes] }
+  await startJournal(folder, JOURNAL, journal)
+  const unprepared = await writeDrafts(held, journal)
+  if (unprepared !== null) return removeDrafts(disks, journal).then(() => unprepared)
+  const workOf = (change: Change, path: string): Work => {
+    if (change.kind === 'aside') return ['out', [path, asidePath(journal, change.path)]]
+    if (change.kind === 'rename') return ['move', [path, change.to]]
+    if (change.kind === 'own') return ['own', [path], ownerWords(change.owner)]
+    return isNewFile(change) ? ['move', [draftOf(change.path, journal.name), path]] : [':', []]
+  }
+  return eachChange(held, journal, changes, workOf, onProgress)
+}
+
+/** Writes each new file under another name, gives it its owner, syncs it and reads it back. */
+async function writeDrafts(held: Held, journal: RemedyJournal): Promise<string | null> {
+  const files = journal.changes.filter(isNewFile)
+  const draft = ({ path }: Change): string => draftOf(path, journal.name)
+  const write = (file: NewFile, path: string): Work =>
+    file.kind === 'write' ? ['draft', [draft(file)], file.text] : ['copyhead', [path, draft(file)], String(file.bytes)]
+  const seal = (file: NewFile): Work => ['seal', [draft(file)], ownerWords(file.owner, 0o666)]
+  const problem = (await eachChange(held, journal, files, write)) ?? (await eachChange(held, journal, files, seal))
+  if (problem !== null) return problem
+  const areWhole = files.map((file) => file.kind === 'cut' || hasText(held.disks, draft(file), file.text))
+  const bad = files[(await Promise.all(areWhole)).indexOf(false)]
+  return bad === undefined ? null : failureText(bad, 'it does not read back as it was written: check that disk')
+}
+
+type NewFile = Extract<Change, { kind: 'write' | 'cut' }>
+
+function isNewFile(change: Change): change is NewFile {
+  return change.kind === 'write' || change.kind === 'cut'
+}
+
+async function draftsLeft(disks: Disks, { changes, name }: RemedyJournal): Promise<string[]> {
+  const drafts = changes.filter(isNewFile).map(({ path }) => draftOf(path, name))
+  const found = await Promise.all(drafts.map((path) => exists(disks, path)))
+  return drafts.filter((_, index) => found[index])
+}
+
+async function removeDrafts(disks: Disks, journal: RemedyJournal): Promise<void> {
+  const batches = [...chunks((await draftsLeft(disks, journal)).map(pathOnHost), BATCH)]
+  await Promise.all(batches.map((paths) => run(disks.writerOf(journal.broker), `${given(paths)}; rm -f "$@"`)))
+}
+
+async function exists(disks: Disks, path: string): Promise<boolean> {
+  return (await disks.stat(path).catch(unusable)) !== null
+}
+
+async function hasText(disks: Disks, path: string, text: string): Promise<boolean> {
+  return String(await readEnd(disks, path).catch(unusable)) === text
+}
+
+function failureText(change: Change, cause: string): string {
+  return `Could not ${changeWords(change).slice(0, 2).join(' ')}: ${cause}`
+}
+
+/**
+ * Changes that follow each other in one directory are sent at once, after one confirmation of its hold. The host repeats
+ * that before each file, and runs no script after one that has failed. `workOf` gets the path during the hold.
+ */
+async function eachChange<One extends Change>(
+  { disks, confirm }: Held,
+  journal: RemedyJournal,
+  changes: readonly One[],
+  workOf: (change: One, path: string) => Work,
+  onProgress: (done: number) => void = () => {},
+): Promise<string | null> {
+  const groups = new Map<string, { change: One; dir: string; work: Work }[]>()
+  let [turn, last, done] = [0, '', 0]
+  for (const change of changes) {
+    const dir = dirOf(journal, change.path)
+    const work = workOf(change, change.path === join(dir, META_PROPERTIES) ? join(dir, HELD_META) : change.path)
+    // A log directory that returns as a whole brings its lock, and has to be confirmed again.
+    const place = isShared(work) ? '' : `${dir} ${change.path === dir}`
+    if (place !== last) [turn, last] = [turn + 1, place]
+    addTo(groups, `${turn} ${isShared(work) && work[2]} ${dir}`, { change, dir, work })
+  }
+  for (const group of groups.values()) {
+    const [dir, before] = [group[0]?.dir ?? '', done]
+    const send = async (batch: readonly { work: Work }[], index: number): Promise<void> => {
+      const script = `going=false; d=${pathWord(dir)}; ${scriptOf(batch.map(({ work }) => work))} && going=true`
+      await run(disks.writerOf(journal.broker), `${index === 0 ? WORK_FUNCTIONS : '$going'} && { ${script}; }`)
+      done += batch.length
+      onProgress(done)
+    }
+    try {
+      await confirm(dir)
+      await Promise.all([...chunks(group, BATCH)].map(send))
+    } catch (error) {
+      const made = error instanceof Error && 'output' in error ? String(error.output).split('\0').length - 1 : 0
+      const failed = group[done - before + made] ?? group.at(-1)
+      if (error instanceof HostError || failed === undefined) throw error
+      return failureText(failed.change, errorText(error))
+    }
+  }
+  return null
+}
+
+/** @throws InputFileError in one line */
+export async function readRemedy(folder: string): Promise<RemedyJournal> {
+  const journal = await readJournal(join(folder, JOURNAL), journalSchema, 'remedy')
+  if (journal !== null) return journal
+  throw new InputFileError(`${folder}: is not the folder of a remedy: it has no ${JOURNAL}`)
+}
+
+/**
+ * The changes that the disk still shows, last first. It only reads.
+ * @throws RefusedError if the broker runs, or has run since, so that its logs may have grown; or if an original is missing
+ */
+export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Promise<Change[]> {
+  const disks = throughHold(onHost)
+  const { broker, dirs, changes } = journal
+  for (const [dir, before] of Object.entries(dirs)) {
+    if (await isInUse(disks, dir)) throw runningRefusal(broker, dir)
+    const now = await lastRunOf(disks, dir)
+    if (now === null || now === before) continue
+    const kept = asideOf(journal.realDirs?.[dir] ?? dir)
+    throw new RefusedError(
+      'step',
+      `Broker ${broker} has run since the remedy, so an undo could lose records. What was moved is in ${kept}.`,
+    )
+  }
+  // The folders of moved files hold nothing, so `throughHold` would misread a meta.properties in them.
+  const isMovedOut = (path: string): Promise<boolean> => exists(onHost, asidePath(journal, path))
+  const isMade = async (change: Change): Promise<boolean> => {
+    const { path } = change
+    if (change.kind === 'aside') return isMovedOut(path)
+    if (change.kind === 'rename') return !(await exists(disks, path)) && exists(disks, change.to)
+    if (change.kind === 'write') return hasText(disks, path, change.text)
+    if (change.kind === 'cut') return (await disks.stat(path).catch(unusable))?.size === change.bytes
+    if (change.kind === 'release') return false
+    // A file that was moved since gets its owner back after its return.
+    const found = await disks.stat(path).catch(unusable)
+    return (['uid', 'gid', 'mode'] as const).some((key) => found?.[key] !== change.before[key])
+  }
+  const made = await Promise.all(changes.map(isMade))
+  const inPlace = changes.filter((_, index) => made[index])
+  await refuseMissingOriginals(disks, journal, new Set(inPlace))
+  return inPlace.reverse()
+}
+
+/**
+ * An original that is not among the moved files must be in its own place, as after an interrupted remedy or undo. If
+ * that place is empty or has the replacement, the original is missing. Example: a log directory is the root of a volume,
+ * so the folder beside it belonged to a helper container that no longer exists.
+ */
+async function refuseMissingOriginals(disks: Disks, journal: RemedyJournal, made: ReadonlySet<Change>): Promise<void> {
+  const replaced = new Set(
+    [...made].flatMap((one) => (one.kind === 'rename' ? one.to : isNewFile(one) ? one.path : [])),
+  )
+  const unmoved = journal.changes.filter((change) => change.kind === 'aside' && !made.has(change))
+  const areKept = await Promise.all(unmoved.map(({ path }) => !replaced.has(path) && exists(disks, path)))
+  const missing = unmoved[areKept.indexOf(false)]?.path
+  if (missing === undefined) return
+  throw new RefusedError(
+    'step',
+    `The original of ${missing} is missing, so nothing was changed. Restore ${pathOnHost(asidePath(journal, missing))}, or run the undo in the container that made the remedy.`,
+  )
+}
+
+/** Whether an interrupted remedy or undo has left its hold, or a file that it was writing. It only reads. */
+export async function isInterrupted(disks: Disks, journal: RemedyJournal): Promise<boolean> {
+  return (await isHeld(disks, Object.keys(journal.dirs))) || (await draftsLeft(disks, journal)).length > 0
+}
+
+/** Undoes what `changesToUndo` gives now. A file that the remedy wrote is moved out. @returns as `applyRemedy` does */
+export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<string | null> {
+  const undo = (change: Change, path: string): Work => {
+    if (change.kind === 'own') return ['own', [path], ownerWords(change.before)]
+    if (change.kind === 'rename') return ['move', [change.to, path]]
+    const written = asidePath(journal, change.path, 'written')
+    return isNewFile(change) ? ['out', [path, written]] : ['back', [asidePath(journal, change.path), path, written]]
+  }
+  const target = async (): Promise<BrokerDirs> => {
+    const dirs = Object.keys(journal.dirs)
+    const found = await Promise.all(dirs.map((dir) => exists(disks, dir)))
+    return { broker: journal.broker, dirs: dirs.filter((_, index) => found[index]) }
+  }
+  // A remedy of format 1 could move a whole directory out, with its hold. That hold can end only after its return.
+  const before = await target()
+  const problem = await withHold(disks, before, async (held) => {
+    const failed = await eachChange(held, journal, await changesToUndo(disks, journal), undo)
+    if (failed === null) await removeDrafts(disks, journal)
+    return failed
+  })
+  const after = await target()
+  if (after.dirs.length > before.dirs.length) await releaseHold(disks, after)
+  return problem
+}

@@ -1,0 +1,62 @@
+import { readJavaProperties } from '../kafka/config/java-properties.js'
+import { pathOnHost } from '../lib/files/host-path.js'
+import { InputFileError } from '../lib/input-file-error.js'
+import { readEnd } from './files.js'
+import type { Disks } from './hosts.js'
+import { listenersIn, type NodeSettings, ROLES_BLOCK, ROLES_MARK, withOwnRoles } from './layout.js'
+import { pathWord } from './shell.js'
+
+/** The settings that a controller only needs otherwise. Kafka 3.6 refuses even an empty advertised.listeners on one. */
+export const ROLE_KEYS = ['process.roles', 'listeners', 'advertised.listeners', 'early.start.listeners', 'log.dirs']
+
+/** The text of server.properties with the broker's settings as comments, so that `withOwnRoles` gives it back exactly. */
+export function asControllerOnly(text: string, { values }: NodeSettings, metadataDir: string): string {
+  const lines = text.split(/(?<=\n|\r(?!\n))/)
+  for (let isLeft = true; isLeft; ) {
+    // Of a key that is set twice, only the last entry is listed.
+    const { entries } = readJavaProperties(Buffer.from(lines.join('')), 'server.properties')
+    const found = ROLE_KEYS.flatMap((key) => entries.get(key) ?? [])
+    for (const { line, lastLine } of found) {
+      for (let at = line - 1; at < Math.min(lastLine, lines.length); at += 1) lines[at] = `${ROLES_MARK}${lines[at]}`
+    }
+    isLeft = found.length > 0
+  }
+  const own = {
+    'process.roles': 'controller',
+    listeners: listenersIn(values, 'listeners', true).join(),
+    'advertised.listeners': listenersIn(values, 'advertised.listeners', true).join(),
+    // A data directory that has failed, or is not formatted, must not keep the node from voting.
+    'log.dirs': pathOnHost(metadataDir),
+  }
+  const escaped = (value: string): string =>
+    value.replace(/[^ -[\]-~]/g, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`)
+  const added = Object.entries(own).flatMap(([key, value]) => (value === '' ? [] : `${key}=${escaped(value)}\n`))
+  return `${lines.join('')}${ROLES_BLOCK}${added.join('')}`
+}
+
+/**
+ * Makes a node start as a controller only, or with its own roles again. The file is replaced in one step, and keeps its
+ * owner and mode. @returns whether it was changed. @throws InputFileError in one line, with the file as it was
+ */
+export async function setRoles(disks: Disks, node: number, roles: 'controller' | 'own'): Promise<boolean> {
+  const [settings, { config }] = [await disks.settingsOf(node), await disks.layoutOf(node)]
+  if (settings.file === null || (roles === 'own' && !settings.isControllerOnly)) return false
+  const file = await disks.realPath(settings.file)
+  const text = (await readEnd(disks, file))?.toString('latin1') ?? ''
+  const own = withOwnRoles(text)
+  const wanted = roles === 'own' ? own : asControllerOnly(own, settings, config?.metadataDir ?? '')
+  if (wanted === text) return false
+  const [shell, draft] = [disks.writerOf(node), `${pathOnHost(file)}.kafka-recovery`]
+  const [from, to] = [pathWord(file), pathWord(draft)]
+  const change = async (script: string): Promise<void> => {
+    const { status, output } = await shell.run(`{ :; ${script}; } 2>&1 || { rm -f ${to}; false; }`)
+    if (status === 0) return
+    const why = String(output).trim().split('\n').at(-1) || 'its owner would change'
+    throw new InputFileError(`${file}: cannot be replaced (${why}); change the roles of node ${node} by hand`)
+  }
+  const ownerOf = (word: string): string => `"$(stat -c %u:%g:%a ${word})"`
+  await change(`rm -f ${to} && cp -p ${from} ${to} && [ ${ownerOf(from)} = ${ownerOf(to)} ] && true >${to}`)
+  await shell.append(draft, Buffer.from(wanted, 'latin1'))
+  await change(`sync ${to} && mv -f ${to} ${from} && sync -f ${from}`)
+  return true
+}

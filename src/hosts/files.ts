@@ -1,0 +1,128 @@
+import { parseHostPath } from '../lib/files/host-path.js'
+import { InputFileError } from '../lib/input-file-error.js'
+import { errorText } from '../lib/text/error-text.js'
+
+export interface FileInfo {
+  readonly kind: 'file' | 'directory' | 'other'
+  /** Bytes. */
+  readonly size: number
+  /** The permission bits. */
+  readonly mode: number
+  readonly uid: number
+  readonly gid: number
+  /** Tells the file systems of one machine apart. */
+  readonly device: number
+  /** Seconds since 1970. */
+  readonly modifiedAt: number
+}
+
+export interface OpenFile {
+  /** Bytes. */
+  readonly size: number
+  /** Fewer than `length` bytes at the end, and before an unreadable sector. They may be shared, so no one changes them. */
+  read(at: number, length: number): Promise<Buffer>
+  close(): Promise<void>
+}
+
+export interface Space {
+  /** For a user other than root. Bytes. */
+  readonly freeBytes: number
+  /** Null: the file system does not count its inodes. */
+  readonly freeInodes: number | null
+  /** Whether it is mounted read-only, as Linux does after an error of the disk. */
+  readonly isReadOnly: boolean
+}
+
+/** Reads the disks of this machine or of a broker's host. A failure rejects with the system's `code`, or with HostError. */
+export interface Files {
+  /** Follows links. */
+  stat(path: string): Promise<FileInfo>
+  list(path: string): Promise<string[]>
+  open(path: string): Promise<OpenFile>
+  /** Without links. A path that does not exist is returned as it is. */
+  realPath(path: string): Promise<string>
+  space(path: string): Promise<Space>
+  /** Who holds a lock on the file, as `process 4711 (java)`. Null: no one, or a container that the reader cannot see. */
+  lockHolder(path: string): Promise<string | null>
+}
+
+/** A host cannot be reached, or its connection has ended. The message is one line. */
+export class HostError extends InputFileError {}
+
+/** One call hung, or failed for a reason that says nothing about its file, such as a network file system's timeout. */
+export class UnansweredError extends HostError {}
+
+/**
+ * Such as EIO; the message for an error without a code.
+ * @throws HostError, since a lost connection must never count as a damaged or missing file
+ */
+export function errorCode(error: unknown): string {
+  if (error instanceof HostError) throw error
+  return error instanceof Error && 'code' in error ? String(error.code) : errorText(error)
+}
+
+/** For `catch`: the file cannot be used, whatever the reason. @throws HostError */
+export function unusable(error: unknown): null {
+  errorCode(error)
+  return null
+}
+
+/** For `catch`: a file or its host cannot be read, and the caller can do without the result. */
+export function nullIfUnreadable(error: unknown): null {
+  if (error instanceof InputFileError) return null
+  throw error
+}
+
+/** A file that is needed cannot be read. */
+export function unreadable(path: string, code: string): InputFileError {
+  const isDenied = code === 'EACCES' && parseHostPath(path) !== null
+  const advice = isDenied ? "; the host prefix must lead to the broker's user or root, as sudo -n does" : ''
+  return new InputFileError(`${path}: cannot be read (${code})${advice}`)
+}
+
+/** Up to `length` bytes, and fewer than `least` only at the end of the file. */
+export async function bytesAt(file: OpenFile, at: number, length: number, least = length): Promise<Buffer> {
+  if (at >= file.size) return Buffer.alloc(0)
+  const first = await file.read(at, Math.min(length, file.size - at))
+  if (first.length === 0 || first.length >= Math.min(least, file.size - at)) return first
+  return Buffer.concat([first, await bytesAt(file, at + first.length, least - first.length)])
+}
+
+/** At most the last `most` bytes of a file. Null: there is no such file. */
+export async function readEnd(files: Files, path: string, most = Number.POSITIVE_INFINITY): Promise<Buffer | null> {
+  const file = await files.open(path).catch((error: unknown) => {
+    if (errorCode(error) === 'ENOENT') return null
+    throw error
+  })
+  if (file === null) return null
+  return bytesAt(file, Math.max(0, file.size - most), most).finally(() => file.close())
+}
+
+/**
+ * The process for which /proc/locks lists the inode. Its command line may hold secrets, so only its program is named.
+ * @param mountOf /proc/self/fdinfo of the open file, and /proc/self/mountinfo: on btrfs and overlayfs, stat gives
+ * another device than the list has
+ */
+export async function holderIn(
+  locks: string,
+  inode: string,
+  mountOf: () => Promise<string | null>,
+  read: (path: string) => Promise<string | null>,
+): Promise<string | null> {
+  // A process that waits for a lock is listed after its holder.
+  const listed = [...locks.matchAll(new RegExp(` (-?\\d+) ([0-9a-f]+):([0-9a-f]+):${inode} `, 'g'))]
+  if (listed.length === 0) return null
+  const info = (await mountOf().catch(unusable)) ?? ''
+  const mount = /^mnt_id:\s*(\d+)$/m.exec(info)?.[1]
+  const device = new RegExp(`^${mount} \\d+ (\\d+:\\d+) `, 'm').exec(info)?.[1]
+  const isOnDevice = ([, , major, minor]: string[]) => device === `${Number(`0x${major}`)}:${Number(`0x${minor}`)}`
+  const pid = (device === undefined ? listed[0] : listed.find(isOnDevice))?.[1]
+  if (pid === undefined) return null
+  // The lock of an open file description has no process id.
+  if (Number(pid) <= 0) return 'a process'
+  const program = (await read(`/proc/${pid}/comm`).catch(unusable))?.trim().replace(/[^ -~]/g, '?')
+  return program ? `process ${pid} (${program})` : `process ${pid}`
+}
+
+/** An owner and a mode. A copy gives files those of their directory, without the execute bits. */
+export type Ownership = Pick<FileInfo, 'uid' | 'gid' | 'mode'>

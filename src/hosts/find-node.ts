@@ -1,0 +1,125 @@
+import { posix } from 'node:path'
+import type { HostSettings } from '../kafka/config/host-settings.js'
+import { hostPath } from '../lib/files/host-path.js'
+import { InputFileError } from '../lib/input-file-error.js'
+import { type Files, unusable } from './files.js'
+import { type KnownNode, knownNodes, rememberNodes } from './known-nodes.js'
+import { type Launch, runningLaunches, serviceLaunches } from './launches.js'
+import { configIn, type FoundNode, listOf, type NodeSettings, readSettings } from './layout.js'
+import type { Shell } from './shell.js'
+
+/** Which node is wanted on a host, where several nodes and even several clusters may run. */
+export interface Search {
+  readonly files: Files
+  readonly shell: Shell
+  /** For the paths on the host. */
+  readonly broker: number
+  /** Null: any node, and a broker if there is one. */
+  readonly id: number | null
+  readonly settings: HostSettings
+  /** Null: it is not known, and a node that listens on the port of one of `servers` shows it. */
+  readonly clusterId: string | null
+  readonly servers: readonly string[]
+  /** The file of `knownNodes`. Null: nothing is remembered. */
+  readonly memory: string | null
+}
+
+type Candidate = KnownNode & Pick<FoundNode, 'source'> & Pick<NodeSettings, 'values' | 'isControllerOnly'>
+
+/** By the node's process, else by what is remembered or its service. @throws InputFileError in one line */
+export async function findSettings(search: Search): Promise<NodeSettings> {
+  const { files, shell, broker, id, settings, memory } = search
+  const [running = [], known = [], services = []] = await Promise.all([
+    candidatesOf(search, 'process', runningLaunches(shell)),
+    memory === null ? [] : candidatesOf(search, 'memory', knownNodes(memory)),
+    candidatesOf(search, 'service', serviceLaunches(shell)),
+  ])
+  const all = [...running, ...known.map((node) => updated(node, services)), ...services]
+  const clusterId = search.clusterId ?? all.find((node) => listensOn(node, search.servers))?.clusterId ?? null
+  const isOurs = (node: Candidate) => clusterId === null || (node.clusterId ?? clusterId) === clusterId
+  // A stopped node may have another cluster's disk, which is a fault to report. One that runs belongs to that cluster.
+  const named = all.filter((node) => (id ?? node.id) === node.id && (isOurs(node) || node.source !== 'process'))
+  const ours = preferring(named, isOurs)
+  const [node, ...others] = preferring(ours, ({ values }) => values.get('process.roles')?.trim() !== 'controller')
+  const rival = others
+    .filter(({ file }) => file !== node?.file)
+    .find(
+      (other) =>
+        (other.id === node?.id && other.source === node.source) ||
+        new Set([other.clusterId, node?.clusterId].filter(Boolean)).size > 1,
+    )
+  if (node === undefined || rival !== undefined) {
+    if ((settings.serverProperties ?? settings.hostLogDirs) !== undefined) return readSettings(files, broker, settings)
+    const subject = id === null ? 'A Kafka node' : `Node ${id}`
+    throw new InputFileError(
+      rival === undefined
+        ? `${subject} was not found in the host's Java processes, its systemd units or what is remembered of it: give --server-properties.`
+        : `${subject} was found twice on the host, in ${node?.file} and ${rival.file}: give --server-properties.`,
+    )
+  }
+  const peers = running.filter((peer) => peer.clusterId === node.clusterId)
+  // A state folder that cannot be written must not stop a recovery.
+  if (memory !== null && peers.length > 0) await rememberNodes(memory, peers).catch(() => {})
+  const logs = settings.serverLog === undefined ? node.logs.map((log) => hostPath(broker, log)) : []
+  const kinds = await Promise.all(logs.map(async (log) => (await files.stat(log).catch(unusable))?.kind))
+  const { source, cwd, user, unit, values, isControllerOnly } = node
+  const ids = [...new Set(ours.map((one) => one.id))]
+  return {
+    file: hostPath(broker, settings.serverProperties ?? node.file),
+    values,
+    isControllerOnly,
+    overridden: Object.keys(node.overrides),
+    found: { id: node.id, ids, source, cwd, user, unit, log: logs[kinds.indexOf('file')] ?? null },
+  }
+}
+
+/** Those launches that are of a Kafka node, and agree with the paths that the operator has given. */
+async function candidatesOf(
+  { files, broker, settings: { serverProperties, hostLogDirs } }: Search,
+  source: Candidate['source'],
+  launches: Promise<readonly (Launch & Partial<KnownNode>)[]>,
+): Promise<Candidate[]> {
+  const read = (path: string) => configIn(files, hostPath(broker, path)).catch(unusable)
+  const real = (path: string) => files.realPath(hostPath(broker, path))
+  const candidateOf = async (launch: Launch & Partial<KnownNode>): Promise<Candidate | []> => {
+    if (serverProperties !== undefined && (await real(serverProperties)) !== (await real(launch.file))) return []
+    const config = await read(launch.file)
+    if (config === null) return []
+    const values = new Map([...config.values, ...Object.entries(launch.overrides)])
+    const dirs = [values.get('log.dirs') ?? values.get('log.dir'), values.get('metadata.log.dir')]
+      .flatMap((list) => listOf(list))
+      .map((dir) => posix.resolve(launch.cwd, dir))
+    const given = serverProperties === undefined ? listOf(hostLogDirs) : []
+    if (given.length > 0 && !given.some((dir) => dirs.includes(posix.resolve(dir)))) return []
+    const metas = await Promise.all(dirs.map(async (dir) => (await read(`${dir}/meta.properties`))?.values))
+    const meta = metas.find((one) => nodeIdIn(one) !== undefined)
+    const id = nodeIdIn(values) ?? nodeIdIn(meta) ?? launch.id
+    if (id === undefined || id !== (launch.id ?? id)) return []
+    return { ...launch, ...config, source, values, id, clusterId: launch.clusterId ?? meta?.get('cluster.id') ?? null }
+  }
+  return (await Promise.all((await launches).map(candidateOf))).flat()
+}
+
+/** The service may have been edited since the node ran. Yet only its process showed what a wrapper script adds. */
+function updated(known: Candidate, services: readonly Candidate[]): Candidate {
+  const service = services.find(({ id, file, unit }) => id === known.id && (file === known.file || unit === known.unit))
+  if (service === undefined || service.file !== known.file) return service ?? known
+  const overrides = { ...known.overrides, ...service.overrides }
+  const values = new Map([...known.values, ...Object.entries(overrides)])
+  return { ...known, overrides, values, user: service.user ?? known.user, unit: service.unit }
+}
+
+/** The id in a node's settings or its meta.properties. A negative one stands for none. */
+export function nodeIdIn(values: NodeSettings['values'] | null | undefined): number | undefined {
+  return ['node.id', 'broker.id'].map((key) => Number.parseInt(values?.get(key) ?? '', 10)).find((id) => id >= 0)
+}
+
+function listensOn({ values }: Candidate, servers: readonly string[]): boolean {
+  const portOf = (address: string) => address.split(':').at(-1)
+  const listeners = [...listOf(values.get('listeners')), ...listOf(values.get('advertised.listeners'))]
+  return listeners.some((listener) => servers.map(portOf).includes(portOf(listener)))
+}
+
+function preferring(nodes: readonly Candidate[], isBetter: (node: Candidate) => boolean): readonly Candidate[] {
+  return nodes.some(isBetter) ? nodes.filter(isBetter) : nodes
+}

@@ -1,0 +1,163 @@
+import { createHash } from 'node:crypto'
+import { SAFE_HOST } from '../assessment/repair/repair-commands.js'
+import type { NodeProcess } from '../kafka/cluster/nodes.js'
+import type { HostSettings } from '../kafka/config/host-settings.js'
+import { hostPath, parseHostPath } from '../lib/files/host-path.js'
+import { RefusedError } from '../lib/refused.js'
+import { readOnlyText } from '../lib/text/wording.js'
+import { type Files, HostError, unusable } from './files.js'
+import { findSettings } from './find-node.js'
+import { knownNodesFile } from './known-nodes.js'
+import { assumedText, type Layout, layoutOf, type NodeSettings } from './layout.js'
+import { localFiles } from './local-files.js'
+import { processOf, runsAsController } from './node-process.js'
+import { Shell } from './shell.js'
+import { FILE_FUNCTIONS, shellFiles } from './shell-files.js'
+
+/**
+ * The disks of this machine and of the brokers' hosts, for one piece of work. In it a connection that is lost stays
+ * lost, and a layout is read once. On a host, the lock of a node that runs as a controller only does not count.
+ */
+export interface Disks extends Files {
+  layoutOf(broker: number): Promise<Layout>
+  settingsOf(broker: number): Promise<NodeSettings>
+  processOf(broker: number): Promise<NodeProcess>
+  /** The shell on a broker's host, for scripts that only read. */
+  shellOf(broker: number): Shell
+  /** The same, connected again if it was lost. Reads that may hang use the spare one. `broker` null: this machine. */
+  liveShellOf(broker: number | null, line: ShellLine): Shell
+  /** The shell for scripts that write. @throws RefusedError if nothing may be changed */
+  writerOf(broker: number): Shell
+}
+
+type ShellLine = 'main' | 'spare'
+
+/** Stands for the node at an address until its settings or its disks name it. No node has so high an id. */
+export const UNNAMED_NODE = 2 ** 31
+
+interface Connection {
+  readonly shell: Shell
+  readonly files: Files
+}
+
+/** Keeps one shell for each broker's host, from its first use on. */
+export class Hosts {
+  /** By broker and prefix: a node may be looked for at several addresses. */
+  readonly #connections = new Map<string, Connection>()
+  readonly #noted = new Set<number>()
+  /** Gets one line for each node whose settings were found and not given. */
+  note: (line: string) => void = () => {}
+
+  /**
+   * @param settings null: only this machine is reached
+   * @param known the folder in which running nodes are remembered, and the `host:port` by which the cluster is named
+   */
+  constructor(
+    readonly settings: HostSettings | null = null,
+    private readonly readOnly = false,
+    private readonly known: { readonly folder: string; readonly servers: readonly string[] } | null = null,
+  ) {}
+
+  /** Tells one set of settings from another. Null: there are none. */
+  get key(): string | null {
+    return this.settings && createHash('sha256').update(JSON.stringify(this.settings)).digest('hex').slice(0, 16)
+  }
+
+  /** @param addressOf the host name of a broker. Null, here and for `clusterId`: it is not known. */
+  disks(addressOf: (broker: number) => string | null = () => null, clusterId: string | null = null): Disks {
+    const used = new Map<number, Connection>()
+    const nodes = new Map<number, Promise<NodeSettings>>()
+    const accessTo = (broker: number): HostSettings => this.#filled(broker, addressOf(broker))
+    const connectionTo = (broker: number): Connection => {
+      const connection = used.get(broker) ?? this.#connect(broker, accessTo(broker).hostPrefix, 'main')
+      used.set(broker, connection)
+      return connection
+    }
+    const find = async (broker: number): Promise<NodeSettings> => {
+      const [settings, shell, id] = [accessTo(broker), disks.shellOf(broker), broker === UNNAMED_NODE ? null : broker]
+      const memory = this.known && knownNodesFile(this.known.folder, settings.hostPrefix)
+      const servers = this.known?.servers ?? []
+      const node = await findSettings({ files: disks, shell, broker, id, settings, clusterId, servers, memory })
+      if (node.found === undefined || this.#noted.has(node.found.id)) return node
+      this.#noted.add(node.found.id)
+      this.note(`assumed for node ${node.found.id}: ${assumedText(node)}`)
+      return node
+    }
+    const routed =
+      <Result>(call: (files: Files, path: string) => Promise<Result>) =>
+      async (path: string): Promise<Result> => {
+        const remote = parseHostPath(path)
+        return remote === null ? call(localFiles, path) : call(connectionTo(remote.broker).files, remote.path)
+      }
+    const disks: Disks = {
+      stat: routed((files, path) => files.stat(path)),
+      list: routed((files, path) => files.list(path)),
+      open: routed((files, path) => files.open(path)),
+      space: routed((files, path) => files.space(path)),
+      async lockHolder(path) {
+        const broker = parseHostPath(path)?.broker
+        const holder = await routed((files, own) => files.lockHolder(own))(path)
+        if (holder === null || broker === undefined) return holder
+        const settings = await disks.settingsOf(broker).catch(unusable)
+        return (await runsAsController(disks, disks.shellOf(broker), settings, [path])) ? null : holder
+      },
+      async realPath(path) {
+        const [remote, real] = [parseHostPath(path), await routed((files, own) => files.realPath(own))(path)]
+        return remote === null ? real : hostPath(remote.broker, real)
+      },
+      layoutOf: async (broker) => layoutOf(broker, await disks.settingsOf(broker), accessTo(broker)),
+      settingsOf(broker) {
+        const settings = nodes.get(broker) ?? find(broker)
+        nodes.set(broker, settings)
+        return settings
+      },
+      processOf: async (broker) =>
+        processOf(disks, disks.shellOf(broker), await disks.settingsOf(broker), (await disks.layoutOf(broker)).logDirs),
+      shellOf: (broker) => connectionTo(broker).shell,
+      liveShellOf: (broker, line) =>
+        this.#connect(broker, broker === null ? [] : accessTo(broker).hostPrefix, line).shell,
+      writerOf: (broker) => {
+        if (this.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
+        return disks.shellOf(broker)
+      },
+    }
+    return disks
+  }
+
+  close(): void {
+    for (const { shell } of this.#connections.values()) shell.close()
+  }
+
+  #connect(broker: number | null, hostPrefix: readonly string[], line: ShellLine): Connection {
+    const key = JSON.stringify([broker, hostPrefix, line])
+    const known = this.#connections.get(key)
+    if (known !== undefined && !known.shell.isLost) return known
+    const shell = new Shell(
+      hostPrefix,
+      broker === null ? 'this machine' : `the host of broker ${broker}`,
+      FILE_FUNCTIONS,
+    )
+    const connection = { shell, files: shellFiles(shell) }
+    this.#connections.set(key, connection)
+    return connection
+  }
+
+  #filled(broker: number, address: string | null): HostSettings {
+    if (this.settings === null) {
+      throw new HostError(`The host of broker ${broker} cannot be reached: give --host-prefix, or a profile with one.`)
+    }
+    const fill = (text: string): string =>
+      text.replaceAll('{broker}', String(broker)).replaceAll('{host}', () => {
+        if (address !== null && SAFE_HOST.test(address)) return address
+        throw new HostError(
+          `The host name of broker ${broker} is not known: write it, or {broker}, in place of {host}.`,
+        )
+      })
+    const entries = Object.entries(this.settings)
+    const filled = entries.map(([key, value]) => [key, typeof value === 'string' ? fill(value) : value.map(fill)])
+    return Object.fromEntries(filled)
+  }
+}
+
+/** This machine alone. */
+export const localDisks: Disks = new Hosts().disks()

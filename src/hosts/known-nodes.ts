@@ -1,0 +1,37 @@
+import { createHash } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { z } from 'zod'
+import { replaceFile } from '../lib/files/cluster-file.js'
+import { makeFolder } from '../lib/files/make-folder.js'
+import { launch } from './launches.js'
+
+const knownNode = launch.extend({ id: z.number(), clusterId: z.string().nullable() })
+const contents = z.object({ format: z.literal(1), nodes: z.array(knownNode) })
+
+/** A node as it last ran. */
+export type KnownNode = Readonly<z.infer<typeof knownNode>>
+
+/** @param prefix filled in, so it has the host's name wherever that decides which host is reached */
+export function knownNodesFile(folder: string, prefix: readonly string[]): string {
+  return join(folder, `host-${createHash('sha256').update(JSON.stringify(prefix)).digest('hex').slice(0, 16)}.json`)
+}
+
+/** A damaged file counts as none, since the next look at a running node writes it again. */
+export function knownNodes(path: string): Promise<KnownNode[]> {
+  return readFile(path, 'utf8')
+    .then((text) => contents.parse(JSON.parse(text)).nodes)
+    .catch(() => [])
+}
+
+/** Replaces what was known of these nodes. */
+export async function rememberNodes(path: string, running: readonly KnownNode[]): Promise<void> {
+  const known = await knownNodes(path)
+  const isSame = (a: KnownNode, b: KnownNode) => a.id === b.id && (a.file === b.file || a.clusterId === b.clusterId)
+  const nodes = [...known.filter((old) => !running.some((node) => isSame(node, old))), ...running]
+  // The schema drops every other key, and with them the values of the properties file.
+  const stored = contents.parse({ format: 1, nodes: nodes.toSorted((a, b) => a.id - b.id) })
+  if (JSON.stringify(stored.nodes) === JSON.stringify(known)) return
+  makeFolder(dirname(path))
+  await replaceFile(path, `${JSON.stringify(stored)}\n`)
+}

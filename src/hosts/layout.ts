@@ -1,0 +1,171 @@
+import { resolve } from 'node:path'
+import type { HostSettings } from '../kafka/config/host-settings.js'
+import { readJavaProperties } from '../kafka/config/java-properties.js'
+import { hostPath, pathOnHost } from '../lib/files/host-path.js'
+import { InputFileError } from '../lib/input-file-error.js'
+import { errorCode, type Files, readEnd, unreadable } from './files.js'
+import type { Launch } from './launches.js'
+
+/** Where a broker keeps its files, as `hostPath` gives them. */
+export interface Layout {
+  /** With the directory of the metadata log, if that is a separate one. */
+  readonly logDirs: readonly string[]
+  /** Whether server.properties gave them, so that none is left out. */
+  readonly isComplete: boolean
+  /** Null: its server.properties is not named. */
+  readonly config: NodeConfig | null
+  /** Null: none is named. */
+  readonly serverLog: string | null
+  /** The broker's user, by its process or its service. Absent or null: only its files show it. */
+  readonly user?: Launch['user']
+  /** Runs on this machine, and prints the end of the log. It is used in place of `serverLog`. Null: none is named. */
+  readonly logCommand: readonly string[] | null
+}
+
+/** The settings of server.properties that decide what Kafka does with a disk. */
+export interface NodeConfig {
+  /** Null: the file has neither process.roles nor zookeeper.connect, so the start script sets them. */
+  readonly mode: 'kraft' | 'zookeeper' | null
+  readonly isController: boolean
+  /**
+   * The number of nodes in controller.quorum.voters. Null: the file lists none. The addresses of
+   * controller.quorum.bootstrap.servers do not count, since one of them is enough to find any number of voters.
+   */
+  readonly voters: number | null
+  /** Where the metadata log belongs. Null: in ZooKeeper mode, and where the log directories are named by hand. */
+  readonly metadataDir: string | null
+  /** Whether `metadataDir` is none of log.dirs, so that Kafka looks for no partition in it. */
+  readonly isMetadataApart: boolean
+  readonly hasRemoteStorage: boolean
+  /** False: in ZooKeeper mode, a broker without meta.properties then generates a new id. */
+  readonly hasNodeId: boolean
+}
+
+/** Kafka's own default of log.dir. */
+const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
+/** Prints the end of a unit's journal, for a service that logs to no file. */
+const JOURNAL = ['journalctl', '--no-pager', '-n', '5000', '-u']
+
+/** What a node starts with. The values include passwords, so they are never stored or printed. */
+export interface NodeSettings {
+  /** Its server.properties, as `hostPath` gives it. Null: none is known. */
+  readonly file: string | null
+  /** Those of the file, and on top of them those of its command line. */
+  readonly values: ReadonlyMap<string, string>
+  /** The keys that its command line sets with --override, so that a change of the file does not reach them. */
+  readonly overridden: readonly string[]
+  /** Whether this program has set the file up for a controller only. `values` are the node's own nevertheless. */
+  readonly isControllerOnly: boolean
+  /** Absent: the host showed no process or service of it, and only the options count. */
+  readonly found?: FoundNode
+}
+
+export interface FoundNode extends Pick<Launch, 'cwd' | 'user' | 'unit'> {
+  readonly id: number
+  /** Of all nodes that fit the search. */
+  readonly ids: readonly number[]
+  readonly source: 'process' | 'memory' | 'service'
+  /** As `hostPath` gives it. Null: it logs to no file, or --server-log names one. */
+  readonly log: string | null
+}
+
+/** What was found and not given, as part of a line. Null: nothing was. */
+export function assumedText({ file, overridden, found }: NodeSettings): string | null {
+  if (file === null || found === undefined) return null
+  const { source, log, user, unit } = found
+  const parts = [
+    overridden.length > 0 && `--override of ${overridden.join(' ')}`,
+    log !== null && `log ${pathOnHost(log)}`,
+    user !== null && `user ${user.uid}`,
+  ]
+  const from = { process: 'from its process', memory: 'as it last ran', service: `from ${unit}` }[source]
+  return `${[pathOnHost(file), ...parts.filter(Boolean)].join(', ')} (${from})`
+}
+
+/** Turns a line of server.properties into a comment while its node runs as a controller only. */
+export const ROLES_MARK = '#kafka-recovery# '
+/** Begins the lines that stand in for those. The empty line ends a value that the file's last line continues. */
+export const ROLES_BLOCK = `\n\n# kafka-recovery runs this node as a controller only. To undo that, delete this line and the settings below it, and each "${ROLES_MARK}" above.\n`
+
+/** The text of server.properties as it was before its node was set up as a controller only. Later additions stay. */
+export function withOwnRoles(text: string): string {
+  const [own = '', added] = text.split(ROLES_BLOCK)
+  if (added === undefined) return text
+  const later = added.replace(/^((process\.roles|listeners|advertised\.listeners|log\.dirs)=.*\n)+/, '')
+  return `${own.replaceAll(ROLES_MARK, '')}${later === '' ? '' : `\n${later}`}`
+}
+
+/** @throws InputFileError in one line */
+export async function readSettings(files: Files, broker: number, settings: HostSettings): Promise<NodeSettings> {
+  const file = settings.serverProperties === undefined ? null : hostPath(broker, settings.serverProperties)
+  return {
+    file,
+    overridden: [],
+    ...(file === null ? { values: new Map(), isControllerOnly: false } : await configIn(files, file)),
+  }
+}
+
+/** @throws InputFileError in one line */
+export function layoutOf(
+  broker: number,
+  { file, values: config, found }: NodeSettings,
+  settings: HostSettings,
+): Layout {
+  const { hostLogDirs, serverLog } = settings
+  const placed = (path: string): string => {
+    const base = path.startsWith('/') ? '/' : found?.cwd
+    if (base !== undefined && !path.includes('${')) return hostPath(broker, resolve(base, path))
+    throw new InputFileError(`${file}: its log directory ${path} is no absolute path; give --host-log-dirs`)
+  }
+  const isComplete = hostLogDirs === undefined
+  const dataDirs = listOf(hostLogDirs ?? config.get('log.dirs') ?? config.get('log.dir') ?? DEFAULT_LOG_DIR).map(placed)
+  const ownDirs = isComplete ? listOf(config.get('metadata.log.dir')).map(placed) : []
+  const roles = listOf(config.get('process.roles'))
+  const usesZookeeper = roles.length === 0 && config.has('zookeeper.connect')
+  const metadataDir = isComplete && !usesZookeeper ? (ownDirs[0] ?? dataDirs[0] ?? null) : null
+  const node: NodeConfig = {
+    mode: usesZookeeper ? 'zookeeper' : roles.length > 0 ? 'kraft' : null,
+    isController: roles.includes('controller'),
+    voters: listOf(config.get('controller.quorum.voters')).length || null,
+    metadataDir,
+    isMetadataApart: metadataDir !== null && !dataDirs.includes(metadataDir),
+    hasRemoteStorage: ['remote.log.storage.system.enable', 'confluent.tier.feature'].some(
+      (key) => config.get(key)?.trim().toLowerCase() === 'true',
+    ),
+    hasNodeId: Number(config.get('node.id') ?? config.get('broker.id') ?? -1) >= 0,
+  }
+  // The name passes through the host's shell.
+  const unit = /^\w[\w@.-]*$/.exec(found?.unit ?? '')?.[0]
+  const isInJournal = unit !== undefined && (serverLog ?? found?.log) == null
+  return {
+    logDirs: [...new Set([...dataDirs, ...ownDirs])],
+    isComplete,
+    config: file === null ? null : node,
+    serverLog: serverLog === undefined ? (found?.log ?? null) : hostPath(broker, serverLog),
+    user: found?.user ?? null,
+    logCommand: settings.serverLogCommand ?? (isInJournal ? [...settings.hostPrefix, ...JOURNAL, unit] : null),
+  }
+}
+
+/** The items of a setting that is a comma-separated list. */
+export function listOf(text = ''): string[] {
+  return text.split(',').flatMap((item) => item.trim() || [])
+}
+
+/** The file holds passwords, so no message quotes it. */
+export async function configIn(files: Files, file: string): Promise<Pick<NodeSettings, 'values' | 'isControllerOnly'>> {
+  const bytes = await readEnd(files, file).catch(errorCode)
+  if (bytes === null) throw new InputFileError(`${file}: no such file; correct --server-properties`)
+  if (typeof bytes === 'string') throw unreadable(file, bytes)
+  // Kafka reads it as ISO-8859-1, in which every byte is valid.
+  const text = bytes.toString('latin1')
+  const { entries } = readJavaProperties(Buffer.from(withOwnRoles(text)), file)
+  const values = new Map([...entries].map(([key, { value }]) => [key, value]))
+  return { values, isControllerOnly: text.includes(ROLES_BLOCK) }
+}
+
+/** The entries of a list of listeners that are the controller's, or those that are not. */
+export function listenersIn(values: NodeSettings['values'], key: string, ofController: boolean): string[] {
+  const names = listOf(values.get('controller.listener.names')?.toUpperCase())
+  return listOf(values.get(key)).filter((one) => names.includes(one.toUpperCase().split(':')[0] ?? '') === ofController)
+}

@@ -1,0 +1,47 @@
+import type { NodeProcess } from '../kafka/cluster/nodes.js'
+import { type Files, unusable } from './files.js'
+import { configIn, listenersIn, type NodeSettings } from './layout.js'
+import { pathWord, type Shell } from './shell.js'
+
+/** What the processes that have one of these lock files open show: their open files, threads and listening sockets. */
+async function holdersOf(shell: Shell, locks: readonly string[]): Promise<string> {
+  const isHolder = locks.map((lock) => `[ $f -ef ${pathWord(lock)} ]`).join(' || ')
+  const show = `p=\${f%/fd/*}; ls -l $p/fd; cat $p/task/*/comm; grep -h ' 0A ' $p/net/tcp $p/net/tcp6`
+  return String((await shell.run(`for f in /proc/[0-9]*/fd/*; do if ${isHolder}; then ${show}; fi; done`)).output)
+}
+
+/**
+ * Whether the node is set up as a controller only, and the locks' holder has neither a broker's thread nor a segment
+ * open but of the metadata log. A process that began before the file was edited has both roles. False if none is seen.
+ */
+export async function runsAsController(
+  files: Files,
+  shell: Shell,
+  settings: NodeSettings | null,
+  locks: readonly string[],
+): Promise<boolean> {
+  // The roles may have been changed since the settings were read.
+  const now = settings?.file == null ? null : await configIn(files, settings.file).catch(unusable)
+  const roles = (settings?.overridden.includes('process.roles') ? settings : now)?.values.get('process.roles')
+  if (now?.isControllerOnly !== true && roles?.trim() !== 'controller') return false
+  const seen = await holdersOf(shell, locks)
+  return seen.includes('/.lock') && !/^broker-\d|(?<!\/__cluster_metadata-0)\/\d{20}\.log/m.test(seen)
+}
+
+/** What runs on the node's directories. A process in a container that the shell cannot see counts as stopped. */
+export async function processOf(
+  files: Files,
+  shell: Shell,
+  settings: NodeSettings,
+  logDirs: readonly string[],
+): Promise<NodeProcess> {
+  const locks = logDirs.map((dir) => `${dir}/.lock`)
+  if (await runsAsController(files, shell, settings, locks)) return 'controller'
+  if ((await Promise.all(locks.map((lock) => files.lockHolder(lock)))).every((holder) => holder === null))
+    return 'stopped'
+  // Kafka opens a broker's ports only once it is unfenced. If they are unknown, it is never taken for one that waits.
+  const ports = listenersIn(settings.values, 'listeners', false).map((one) => Number(/\d+$/.exec(one)))
+  const seen = await holdersOf(shell, locks)
+  const open = [...seen.matchAll(/:([0-9A-F]{4}) \S+ 0A /g)].map(([, port = '']) => Number.parseInt(port, 16))
+  return ports.length === 0 || seen === '' || ports.some((port) => open.includes(port)) ? 'serving' : 'starting'
+}

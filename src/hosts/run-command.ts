@@ -1,0 +1,241 @@
+import { Socket } from 'node:net'
+import { execa } from 'execa'
+import { secondsText } from '../lib/text/wording.js'
+
+export interface CommandResult {
+  readonly argv: readonly string[]
+  readonly startedAt: Date
+  readonly durationMs: number
+  /** `timedOut` and `stopped`: this program ended the command. `signal`: it crashed, or another process killed it. */
+  readonly end:
+    | { readonly kind: 'exited'; readonly code: number }
+    | { readonly kind: 'signal'; readonly signal: string }
+    | { readonly kind: 'timedOut' }
+    | { readonly kind: 'stopped' }
+    | { readonly kind: 'notStarted'; readonly reason: string }
+  /** The last lines of stdout and stderr, at most OUTPUT_LINES_KEPT. */
+  readonly output: readonly string[]
+  /** Bytes of output that were not shown, because they came after MAX_SHOWN_OUTPUT_BYTES. */
+  readonly droppedBytes: number
+}
+
+export interface RunCommandOptions {
+  readonly timeLimitMs: number
+  /** Aborting this signal stops the command with SIGTERM, and with SIGKILL after `graceMs`. */
+  readonly signal: AbortSignal
+  /** The time between SIGTERM and SIGKILL. The default is 5 s. */
+  readonly graceMs?: number
+  /** Receives each line of output as it arrives, unescaped, up to MAX_SHOWN_OUTPUT_BYTES in total. */
+  readonly onLine: (line: string) => void
+  /** Receives stdout as raw bytes. `onLine` then gets only the lines of stderr. */
+  readonly onStdout?: (chunk: Buffer) => void
+  readonly onStderr?: (chunk: Buffer) => void
+}
+
+/** Maximum output of one command that is shown. Further output is only counted. */
+export const MAX_SHOWN_OUTPUT_BYTES = 256 * 1024
+/** How many of the last lines of output the result keeps. */
+export const OUTPUT_LINES_KEPT = 20
+const LINE_LENGTH = 500
+/** Shown after the output of a failed command. Commands get no terminal, since a prompt would compete with the console. */
+export const NO_TERMINAL_HINT = '(it had no terminal: ssh and sudo must work without a prompt)'
+const GRACE_MS = 5_000
+/** How long to wait for the last output of a program that has exited while a child process still holds its pipes. */
+const DRAIN_MS = 1_000
+
+/**
+ * Runs a program without a shell and with no stdin. It never rejects: the result says how the program ended.
+ * Output is streamed and bounded, so a program that prints megabytes neither fills memory nor blocks. The program gets its own
+ * process group, so that stopping it also stops its children, and Ctrl-C on the terminal reaches only this process.
+ * The command is finished when the program itself exits. A server that it leaves running, such as a broker started without
+ * nohup, is neither awaited nor killed at the time limit, and its output is discarded.
+ */
+export async function runCommand(
+  argv: readonly [string, ...string[]],
+  options: RunCommandOptions,
+): Promise<CommandResult> {
+  const startedAt = new Date()
+  const begun = performance.now()
+  const [file, ...args] = argv
+  const lines = new BoundedLines(options.onLine)
+  const running = execa(file, args, {
+    shell: false,
+    stdin: 'ignore',
+    stdout: 'pipe',
+    stderr: 'pipe',
+    buffer: false,
+    reject: false,
+    detached: true,
+  })
+  // Both pipes are always read to the end, because a full pipe would block the program.
+  let over = false
+  const streams = [running.stdout, running.stderr]
+  const ends = streams.map((stream) => {
+    const take = lines.stream()
+    const onData = (stream === running.stdout ? options.onStdout : options.onStderr) ?? take.data
+    stream.on('data', (chunk: Buffer) => {
+      if (!over) onData(chunk)
+    })
+    return take.end
+  })
+  let ended: 'timedOut' | 'stopped' | null = null
+  const timers: NodeJS.Timeout[] = []
+  const later = (ms: number, run: () => void) => timers.push(setTimeout(run, ms))
+  const signalGroup = (signal: NodeJS.Signals) => {
+    if (running.pid === undefined) return
+    try {
+      process.kill(-running.pid, signal)
+    } catch {
+      // Every error is ignored. ESRCH means that the whole process group has already exited. EPERM means that this user
+      // may not signal the group (for example, it runs as root), and the command then keeps running.
+    }
+  }
+  const stop = (why: 'timedOut' | 'stopped') => {
+    if (ended !== null) return
+    ended = why
+    signalGroup('SIGTERM')
+    later(options.graceMs ?? GRACE_MS, () => {
+      signalGroup('SIGKILL')
+      // A child that has left the process group could otherwise keep the pipes open forever.
+      for (const stream of streams) stream.destroy()
+    })
+  }
+  const onAbort = () => stop('stopped')
+  const onExit = () => signalGroup('SIGKILL')
+  later(options.timeLimitMs, () => stop('timedOut'))
+  options.signal.addEventListener('abort', onAbort, { once: true })
+  if (options.signal.aborted) onAbort()
+  process.once('exit', onExit)
+  const leftBehind = new Promise<Ended>((resolve) => {
+    running.once('exit', (code, signal) => {
+      if (ended !== null) return
+      const leave = () => {
+        // The command was stopped or timed out during the wait for output, and `stop` now kills its whole process
+        // group.
+        if (ended !== null) return
+        // A child that still holds the pipes must not keep this process from exiting.
+        for (const stream of streams) if (stream instanceof Socket) stream.unref()
+        resolve({ exitCode: code ?? undefined, signal: signal ?? undefined })
+      }
+      // setImmediate lets pending reads run first. On a busy machine the timer can fire before any output was read.
+      later(DRAIN_MS, () => setImmediate(leave))
+    })
+  })
+  try {
+    const result = await Promise.race([running, leftBehind])
+    over = true
+    for (const end of ends) end()
+    if (ended === null && (result.exitCode ?? 0) !== 0) options.onLine(NO_TERMINAL_HINT)
+    return {
+      argv,
+      startedAt,
+      durationMs: Math.round(performance.now() - begun),
+      end: ended === null ? endOf(result) : { kind: ended },
+      output: lines.kept,
+      droppedBytes: lines.dropped,
+    }
+  } finally {
+    for (const timer of timers) clearTimeout(timer)
+    options.signal.removeEventListener('abort', onAbort)
+    process.off('exit', onExit)
+  }
+}
+
+interface Ended {
+  readonly exitCode?: number | undefined
+  readonly signal?: string | undefined
+  readonly code?: string | undefined
+}
+
+function endOf({ exitCode, signal, code }: Ended): CommandResult['end'] {
+  if (exitCode !== undefined) return { kind: 'exited', code: exitCode }
+  if (signal !== undefined) return { kind: 'signal', signal }
+  return { kind: 'notStarted', reason: REASONS[code ?? ''] ?? code ?? 'it could not be started' }
+}
+
+const REASONS: Readonly<Record<string, string>> = {
+  ENOENT: 'there is no such program (or not in $PATH)',
+  EACCES: 'it may not be run',
+}
+
+/** Splits stdout and stderr into lines, shows them up to a size limit, and keeps the last ones. */
+class BoundedLines {
+  readonly kept: string[] = []
+  dropped = 0
+  #shown = 0
+  #told = false
+
+  constructor(private readonly onLine: (line: string) => void) {}
+
+  stream(): { readonly data: (chunk: Buffer) => void; readonly end: () => void } {
+    const decoder = new TextDecoder()
+    let rest = ''
+    const take = (text: string) => {
+      rest += text
+      const parts = rest.split(/\r\n|\n|\r/)
+      rest = parts.pop() ?? ''
+      for (const line of parts) this.#line(line)
+      // Output without line breaks is split, so that the buffer cannot grow without limit.
+      if (rest.length > LINE_LENGTH) {
+        this.#line(rest)
+        rest = ''
+      }
+    }
+    return {
+      data: (chunk) => take(decoder.decode(chunk, { stream: true })),
+      end: () => {
+        take(decoder.decode())
+        if (rest !== '') this.#line(rest)
+        rest = ''
+      },
+    }
+  }
+
+  #line(line: string): void {
+    const bytes = Buffer.byteLength(line) + 1
+    const cut = line.length > LINE_LENGTH ? `${line.slice(0, LINE_LENGTH)}...` : line
+    this.kept.push(cut)
+    if (this.kept.length > OUTPUT_LINES_KEPT) this.kept.shift()
+    if (this.#shown + bytes > MAX_SHOWN_OUTPUT_BYTES) {
+      this.dropped += bytes
+      if (this.#told) return
+      this.#told = true
+      this.onLine(
+        `(more than ${MAX_SHOWN_OUTPUT_BYTES / 1024} KiB: the rest is not shown, only its last ${OUTPUT_LINES_KEPT} lines at the end)`,
+      )
+      return
+    }
+    this.#shown += bytes
+    this.onLine(cut)
+  }
+}
+
+/** How a command ended, as far as it is known. `notSeen` means that it still runs, or that this program was killed meanwhile. */
+export interface CommandExit {
+  readonly end: CommandResult['end'] | { readonly kind: 'notSeen' }
+  /** Null if the end of the command was not seen. */
+  readonly durationMs: number | null
+}
+
+/** Describes how a command ended, such as "exit 0 after 3.2 s". */
+export function commandExitText({ end, durationMs }: CommandExit): string {
+  const seconds = durationMs === null ? 'an unknown time' : secondsText(durationMs)
+  switch (end.kind) {
+    case 'notSeen':
+      return 'its end was not seen: it may still be running on the host'
+    case 'exited':
+      return `exit ${end.code} after ${seconds}`
+    case 'signal':
+      return `stopped by ${end.signal} after ${seconds}`
+    case 'timedOut':
+      return `stopped after ${seconds}: that was its time limit`
+    case 'stopped':
+      return `stopped by you after ${seconds}`
+    case 'notStarted':
+      return `not started: ${end.reason}`
+  }
+}
+
+export function commandSucceeded({ end }: Pick<CommandExit, 'end'>): boolean {
+  return end.kind === 'exited' && end.code === 0
+}

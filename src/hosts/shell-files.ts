@@ -1,0 +1,176 @@
+import { constants } from 'node:fs'
+import { batched } from '../lib/batched.js'
+import { type FileInfo, type Files, holderIn, UnansweredError } from './files.js'
+import { BATCH, given, quoted, type ScriptOptions, type Shell, type ShellResult } from './shell.js'
+
+/** A command that a signal has ended has a higher exit status. */
+const SIGNALLED = 128
+
+/**
+ * What `shellFiles` needs in its shell. `why` gives the code of a failure without parsing a message, and `whys` that of
+ * each unreadable path. `names` lists a directory with globs, since no output of `ls` is unambiguous for every name.
+ * `part` runs dd, which reports its errno only as the C library's text. It returns 1 for an error of the file or its
+ * medium, and otherwise a status above `SIGNALLED`.
+ */
+export const FILE_FUNCTIONS = `
+why() {
+  p=$1
+  while [ -n "$p" ] && [ ! -e "$p" ]; do p=\${p%/*}; done
+  if [ "$p" = "$1" ]; then if [ -r "$p" ]; then printf EIO; else printf EACCES; fi
+  elif [ ! -d "$p/" ]; then printf ENOTDIR
+  elif [ -x "$p/" ]; then printf ENOENT
+  else printf EACCES; fi
+}
+part() {
+  { e=$(dd "$@" 2>&1 >&3); } 3>&1 && return
+  case $e in *'Input/output error'*|*'I/O error'*|*'Bad message'*|*'needs cleaning'*|*'No data available'*|*'No such file'*|*'Is a directory'*|*'Permission denied'*) return 1;; esac
+  return 255
+}
+whys() { for f; do [ -r "$f" ] || why "$f"; printf /; done; }
+matches() { case $1 in *'*') [ -e "$1" ] || return 0;; esac; printf '%s/' "$@"; }
+names() { cd "$1" && matches * && matches .[!.]* && matches ..?* && cd / && printf '\\0'; }`
+
+/** The ends of files are read in batches of these sizes. Bytes. */
+const END_SIZES = [4096, 65_536]
+/** No name contains a slash, so two of them end a path. */
+const STAT_FORMAT = "'%f %s %u %g %d %Y %n//'"
+
+interface Span {
+  readonly path: string
+  readonly size: number
+}
+
+/**
+ * The files behind a shell. A process for each file would take minutes for a broker's logs, so requests that are made
+ * at the same time share one command.
+ * @param reading applies to the commands that read the contents of files
+ */
+export function shellFiles(shell: Shell, reading: ScriptOptions = {}): Files {
+  const text = async (script: string): Promise<string | null> => {
+    const { status, output } = await completed(shell, script)
+    return status === 0 ? String(output) : null
+  }
+  const infoOf = halving(async (paths: readonly string[]) => {
+    const { output } = await completed(
+      shell,
+      `${given(paths)}; whys "$@"; printf '\\0'; stat -L -c ${STAT_FORMAT} "$@"`,
+    )
+    const [whys = '', lines = ''] = String(output).split('\0')
+    const [codes, found] = [whys.split('/'), new Map(lines.split('//\n').map(parseInfo))]
+    return paths.map((path, index) => ({ info: found.get(path), code: codes[index] }))
+  })
+  const namesIn = halving(async (paths: readonly string[]) => {
+    // A glob takes a directory that cannot be read for an empty one, and `ls` does not.
+    const listed = await text(`${given(paths)}; ls -A "$@" >/dev/null && for d; do names "$d"; done`)
+    const lists = listed?.split('\0').slice(0, -1)
+    return lists?.length === paths.length ? lists.map((names) => names.split('/').slice(0, -1)) : null
+  })
+  const endsBy = (program: 'head' | 'tail') =>
+    END_SIZES.map((most) => ({
+      most,
+      read: halving(async (files: readonly Span[]) => {
+        const paths = given(files.map(({ path }) => path))
+        const { status, output } = await shell.run(`${paths}; ${program} -q -c ${most} "$@"`, reading)
+        let end = 0
+        const parts = files.map(({ size }) => {
+          const start = end
+          end += Math.min(size, most)
+          return output.subarray(start, end)
+        })
+        return status === 0 && end === output.length ? parts : null
+      }),
+    }))
+  const [heads, tails] = [endsBy('head'), endsBy('tail')]
+  const readAt = async (file: Span, at: number, length: number): Promise<Buffer> => {
+    const head = heads.find(({ most }) => at + length <= most)
+    const tail = head === undefined ? tails.find(({ most }) => file.size - at <= most) : undefined
+    const end = await (head ?? tail)?.read(file)
+    if (end !== undefined) return end.subarray(tail === undefined ? at : end.length - (file.size - at))
+    return readPart(shell, file.path, at, length, reading)
+  }
+  return {
+    stat: (path) => infoOf(path).then((found) => found?.info ?? failure(shell, path, found?.code)),
+    list: async (path) => (await namesIn(path)) ?? failure(shell, `${path}/.`),
+    async open(path) {
+      const found = await infoOf(path)
+      // Reading a named pipe would hold up the shell.
+      if (found?.code !== '' || found.info?.kind !== 'file') return failure(shell, path, found?.code)
+      const { size } = found.info
+      return {
+        size,
+        read: async (at, length) => (await readAt({ path, size }, at, length)).subarray(0, length),
+        close: async () => {},
+      }
+    },
+    realPath: async (path) => (await text(`readlink -f ${quoted(path)}`))?.slice(0, -1) || path,
+    async space(path) {
+      const [found, mount] = await Promise.all([
+        text(`stat -f -c '%a %S %c %d' ${quoted(path)}`),
+        text(`cat /proc/self/fdinfo/9 /proc/self/mountinfo 9<${quoted(path)}`),
+      ])
+      const numbers = (found ?? (await failure(shell, path))).split(' ').map(Number)
+      const [blocks = 0, blockBytes = 0, inodes = 0, freeInodes = 0] = numbers
+      // A line of mountinfo has the options of the mount, and ends with those of its file system.
+      const id = /^mnt_id:\s*(\d+)$/m.exec(mount ?? '')?.[1]
+      const isReadOnly = new RegExp(`^${id} (\\S+ ){4}(.* - \\S+ \\S* )?ro\\b`, 'm').test(mount ?? '')
+      return { freeBytes: blocks * blockBytes, freeInodes: inodes === 0 ? null : freeInodes, isReadOnly }
+    },
+    async lockHolder(path) {
+      const [inode, ...locks] = (await text(`stat -L -c %i ${quoted(path)} && cat /proc/locks`))?.split('\n') ?? []
+      const mountOf = () => text(`cat /proc/self/fdinfo/9 /proc/self/mountinfo 9<${quoted(path)}`)
+      return inode === undefined ? null : holderIn(locks.join('\n'), inode, mountOf, (file) => text(`cat ${file}`))
+    },
+  }
+}
+
+/** Reads bytes of one file with a command of its own. Fails as `OpenFile.read` does. */
+export async function readPart(
+  shell: Shell,
+  path: string,
+  at: number,
+  length: number,
+  options: ScriptOptions,
+): Promise<Buffer> {
+  // Small blocks lose the least around a bad sector.
+  const block = length > 65_536 ? 65_536 : 4096
+  const [skip, before] = [Math.floor(at / block), at % block]
+  const blocks = `bs=${block} skip=${skip} count=${Math.ceil((before + length) / block)}`
+  const { status, output } = await shell.run(`part if=${quoted(path)} ${blocks}`, options)
+  if (status === 0 || output.length > before) return output.subarray(before, before + length)
+  if (status > SIGNALLED) throw new UnansweredError(`${path}: a read was interrupted, or timed out. Try again.`)
+  return failure(shell, path)
+}
+
+/** The output of a command that was killed is incomplete, and would make files look missing. */
+async function completed(shell: Shell, script: string): Promise<ShellResult> {
+  const result = await shell.run(script)
+  if (result.status > SIGNALLED) throw new UnansweredError("A command on a broker's host was killed. Try again.")
+  return result
+}
+
+async function failure(shell: Shell, path: string, known?: string): Promise<never> {
+  const code = known || String((await shell.run(`why ${quoted(path)}`)).output) || 'EIO'
+  throw Object.assign(new Error(`${code}: ${path}`), { code })
+}
+
+function parseInfo(line: string): [string, FileInfo] {
+  const [bits = '', size, uid, gid, device, time, ...name] = line.split(' ')
+  const mode = Number.parseInt(bits, 16)
+  const type = mode & constants.S_IFMT
+  const kind = type === constants.S_IFREG ? 'file' : type === constants.S_IFDIR ? 'directory' : 'other'
+  const numbers = { size: Number(size), uid: Number(uid), gid: Number(gid), device: Number(device) }
+  return [name.join(' '), { kind, mode: mode & 0o7777, modifiedAt: Number(time), ...numbers }]
+}
+
+/** `answer` gives null if a batch failed as a whole, which is then halved until the request at fault is alone, and gets none. */
+function halving<Request, Answer>(
+  answer: (requests: readonly Request[]) => Promise<readonly Answer[] | null>,
+): (request: Request) => Promise<Answer | undefined> {
+  const halve = async (requests: readonly Request[]): Promise<readonly (Answer | undefined)[]> => {
+    const answers = await answer(requests)
+    if (answers !== null || requests.length === 1) return answers ?? [undefined]
+    const half = requests.length >> 1
+    return (await Promise.all([requests.slice(0, half), requests.slice(half)].map(halve))).flat()
+  }
+  return batched(halve, { fits: (batch) => batch.length < BATCH })
+}

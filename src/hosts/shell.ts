@@ -1,0 +1,203 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { Socket } from 'node:net'
+import { dirname } from 'node:path'
+import { pathOnHost } from '../lib/files/host-path.js'
+import { HostError, UnansweredError } from './files.js'
+
+export interface ShellResult {
+  readonly status: number
+  /** Its stdout. */
+  readonly output: Buffer
+}
+
+export interface ScriptOptions {
+  /** How long the script may print nothing before the connection counts as lost. ms */
+  readonly silenceMs?: number
+  /** Gets the number of bytes that the script has printed since the last call. It must not throw. */
+  readonly onOutput?: (bytes: number) => void
+}
+
+/** Paths in one command: with the longest paths that is still below the limit of a command line. */
+export const BATCH = 256
+/** For the login. ms */
+const GREETING_MS = 20_000
+/** A read from a failing disk can take a minute. ms */
+const SILENCE_MS = 120_000
+/** Of what the prefix prints, for the message if it fails. Characters. */
+const SAID_LENGTH = 2_000
+/** Rare in text, so that most output need not be joined to what follows it. */
+const MARKER_START = '%'
+/** The marker is followed by a status of three digits. */
+const STATUS_BYTES = 3
+const BLOCK_BYTES = 64 * 1024
+
+/** A path as one word of a script for the machine that has it. */
+export function pathWord(path: string): string {
+  return quoted(pathOnHost(path) || '/')
+}
+
+/** A value as one word of a script, whatever it contains. */
+export function quoted(text: string): string {
+  return `'${text.replaceAll("'", `'\\''`).replaceAll('\n', `'"$nl"'`)}'`
+}
+
+/**
+ * A command that makes these paths "$@". They are absolute, so none is taken for an option. A shell reads its input
+ * byte by byte, so the folder that they have in common is sent once.
+ */
+export function given(paths: readonly string[]): string {
+  let common = `${dirname(paths[0] ?? '')}/`
+  while (common !== '' && !paths.every((path) => path.startsWith(common))) common = common.replace(/[^/]*.$/, '')
+  return `p=${quoted(common)}; set -- ${paths.map((path) => `"$p"${quoted(path.slice(common.length))}`).join(' ')}`
+}
+
+interface Pending extends ScriptOptions {
+  readonly chunks: Buffer[]
+  readonly silenceMs: number
+  readonly resolve: (result: ShellResult) => void
+  readonly reject: (error: HostError) => void
+}
+
+/**
+ * One `sh` behind a command prefix, which runs scripts in the order in which they are sent. It runs only whole lines
+ * that begin with a random marker, so neither a line that was cut off nor stray data is ever executed. The marker also
+ * ends each answer, which makes a login banner harmless.
+ */
+export class Shell {
+  readonly #child: ChildProcessWithoutNullStreams
+  readonly #marker = `${MARKER_START}${randomBytes(16).toString('hex')}`
+  readonly #pending: Pending[] = []
+  readonly #greeted: Promise<unknown>
+  /** The end of the output, which may be the beginning of a marker. */
+  #rest: Buffer = Buffer.alloc(0)
+  #said = ''
+  #isGreeted = false
+  #timer: NodeJS.Timeout | undefined
+  #lost: HostError | null = null
+
+  /** @param subject what messages call the host. `functions`: shell code that later scripts rely on. */
+  constructor(
+    prefix: readonly string[],
+    private readonly subject: string,
+    functions = '',
+    greetingMs = GREETING_MS,
+  ) {
+    const [program = 'sh', ...args] = [...prefix, 'sh']
+    // Without a terminal of its own, ssh or sudo fails instead of prompting, and ctrl-c reaches this program alone.
+    this.#child = spawn(program, args, { detached: true })
+    this.#child.on('error', (error: NodeJS.ErrnoException) => this.#lose(`${program} cannot be run (${error.code})`))
+    this.#child.on('close', (code, signal) =>
+      this.#lose(this.#lastWords() ?? `${program} ended with ${signal ?? code}`),
+    )
+    this.#child.stdin.on('error', () => {})
+    this.#child.stdout.on('data', (chunk: Buffer) => this.#receive(chunk))
+    this.#child.stderr.on('data', (chunk: Buffer) => this.#hear(chunk))
+    const answer = `printf '%s%s%03d' ${this.#marker.slice(0, 16)} ${this.#marker.slice(16)} $?`
+    const loop = `while IFS= read -r line; do [ "\${line%% *}" = ${this.#marker} ] || exit 1; eval "\${line#* }"; ${answer}; done`
+    const noTerminal = `if [ -t 1 ]; then echo 'the prefix allocates a terminal: remove its -t'; exit 1; fi`
+    const script = `{ ${noTerminal}; export LC_ALL=C; nl='\n'; cd /\n${functions}\n${answer}; ${loop}; exit; }\n`
+    this.#greeted = this.#send([script], { silenceMs: greetingMs }).catch(() => {})
+  }
+
+  get isLost(): boolean {
+    return this.#lost !== null
+  }
+
+  /** @param script one line, with every value `quoted`. Its stderr is dropped. @throws HostError */
+  async run(script: string, options: ScriptOptions = {}): Promise<ShellResult> {
+    // Until its loop runs, the shell reads ahead, and would swallow the script.
+    await this.#greeted
+    return this.#send([`${this.#marker} { ${script}; } </dev/null 2>/dev/null\n`], options)
+  }
+
+  /**
+   * Appends to a file. Unlike `head`, `dd` reads no byte beyond the data, so the next script may follow at once. A
+   * failure ends the shell, since data may be left unread.
+   * @throws HostError
+   */
+  async append(path: string, data: Buffer): Promise<void> {
+    await this.#greeted
+    const [blocks, rest] = [Math.floor(data.length / BLOCK_BYTES), data.length % BLOCK_BYTES]
+    const sizes = [...(blocks > 0 ? [`${BLOCK_BYTES} count=${blocks}`] : []), ...(rest > 0 ? [`${rest} count=1`] : [])]
+    const read = sizes.map((size) => `dd iflag=fullblock status=none bs=${size}`).join(' && ')
+    await this.#send([`${this.#marker} { ${read || ':'}; } >>${quoted(path)} || exit 1\n`, data], {})
+  }
+
+  /** The far side finishes the script that it is running, and ends. */
+  close(): void {
+    this.#lose('the connection was closed')
+  }
+
+  #send(parts: readonly (string | Buffer)[], options: ScriptOptions): Promise<ShellResult> {
+    return new Promise((resolve, reject) => {
+      if (this.#lost !== null) return reject(this.#lost)
+      if (this.#pending.push({ chunks: [], silenceMs: SILENCE_MS, ...options, resolve, reject }) === 1) this.#watch()
+      for (const part of parts) this.#child.stdin.write(part)
+    })
+  }
+
+  #receive(chunk: Buffer): void {
+    if (!this.#isGreeted) this.#hear(chunk)
+    this.#pending[0]?.onOutput?.(chunk.length)
+    let data = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk])
+    const trailer = this.#marker.length + STATUS_BYTES
+    for (let at = data.indexOf(this.#marker); at >= 0 && at + trailer <= data.length; at = data.indexOf(this.#marker)) {
+      const done = this.#pending.shift()
+      const status = Number(data.toString('latin1', at + this.#marker.length, at + trailer))
+      done?.resolve({ status, output: Buffer.concat([...done.chunks, data.subarray(0, at)]) })
+      data = data.subarray(at + trailer)
+      this.#isGreeted = true
+      this.#said = ''
+    }
+    const doubtful = data.indexOf(MARKER_START, -trailer)
+    const certain = doubtful < 0 ? data.length : doubtful
+    if (this.#isGreeted) this.#pending[0]?.chunks.push(data.subarray(0, certain))
+    this.#rest = data.subarray(certain)
+    this.#watch()
+  }
+
+  #hear(chunk: Buffer): void {
+    this.#said = (this.#said + String(chunk)).slice(-SAID_LENGTH)
+  }
+
+  #lastWords(): string | null {
+    return (
+      this.#said
+        .trim()
+        .split(/\s*[\r\n]\s*/)
+        .at(-1)
+        ?.replace(/\.$/, '') || null
+    )
+  }
+
+  /** Times the silence of the oldest script. An idle shell does not keep this program from ending. */
+  #watch(): void {
+    clearTimeout(this.#timer)
+    const [first] = this.#pending
+    const { stdin, stdout, stderr } = this.#child
+    for (const handle of [this.#child, ...[stdin, stdout, stderr].filter((stream) => stream instanceof Socket)]) {
+      if (first === undefined) handle.unref()
+      else handle.ref()
+    }
+    if (first === undefined) return
+    this.#timer = setTimeout(() => {
+      const words = this.#lastWords()
+      this.#lose(`no answer in ${first.silenceMs / 1000} s${words === null ? '' : ` after "${words}"`}`, first)
+      this.#child.kill()
+    }, first.silenceMs)
+  }
+
+  /** @param silent the script that hung. Those behind it have only lost their connection. */
+  #lose(why: string, silent?: Pending): void {
+    this.#lost ??= new HostError(
+      this.#isGreeted
+        ? `The connection to ${this.subject} was lost: ${why}. Try again.`
+        : `No shell on ${this.subject}: ${why}. The host prefix must work without a prompt.`,
+    )
+    silent?.reject(new UnansweredError(this.#lost.message))
+    for (const { reject } of this.#pending.splice(0)) reject(this.#lost)
+    this.#watch()
+    this.#child.stdin.end()
+  }
+}

@@ -1,0 +1,45 @@
+import type { Damage } from '../../disks/log-dir/stored-segment.js'
+import { isResultKnown } from '../../election/files/report-file.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import type { ReplicaLoss } from '../../kafka/replication/loss.js'
+import { offsetsIn, within, withoutRanges } from '../../kafka/replication/ranges.js'
+import { groupBy } from '../../lib/groups.js'
+import type { MissingRecords } from '../manifest.js'
+import type { RecordsOnlyOnDisk, ReplicaFoundOnDisk } from './lost-on-disk.js'
+
+export interface CheckedReplica extends ReplicaFoundOnDisk {
+  /** Damage that held no wanted offset. The manifest lists the rest, unless another copy has made up for it. */
+  readonly otherDamage: readonly Damage[]
+  /** Every wanted offset is saved, whatever other damage there is. */
+  readonly isWantedSaved: boolean
+  readonly isSaved: boolean
+}
+
+/** Decides which replicas count as saved. @param missing of the manifest, after the take */
+export function checkReplicas(
+  { plan, replicas }: RecordsOnlyOnDisk,
+  missing: readonly MissingRecords[],
+): Promise<CheckedReplica[]> {
+  const losses = new Map(plan.partitions.map((planned) => [partitionName(planned), planned.loss.perReplica]))
+  const holes = groupBy(missing, partitionName)
+  return Promise.all(
+    replicas.map(async (replica) => {
+      const { elected, broker, logs, unreadable, hasCurrent, isEmpty } = replica
+      const name = partitionName(elected)
+      const loss = losses.get(name)?.find((lost) => lost.broker === broker)
+      const damage = (await Promise.all(logs.map((log) => log.skippedDamage()))).flat()
+      const otherDamage = damage.filter(({ from, to }) => within(loss?.ranges ?? [], from, to + 1).length === 0)
+      const isCompared = isResultKnown(elected) && unreadable.length === 0 && hasCurrent && !isEmpty
+      const isWhole = loss === undefined || isAccountedFor(loss, holes.get(name) ?? [])
+      const isWantedSaved = isCompared && isWhole
+      return { ...replica, otherDamage, isWantedSaved, isSaved: isWantedSaved && otherDamage.length === 0 }
+    }),
+  )
+}
+
+function isAccountedFor({ broker, offsets, ranges }: ReplicaLoss, holes: readonly MissingRecords[]): boolean {
+  // Offsets that several brokers lack are listed under only one of them.
+  const affects = (hole: MissingRecords) =>
+    hole.broker === broker || offsetsIn(withoutRanges(ranges, hole.ranges)) < offsetsIn(ranges)
+  return offsets !== null && !holes.some(affects)
+}
