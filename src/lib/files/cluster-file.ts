@@ -19,7 +19,10 @@ export async function readIfThere(path: string): Promise<Buffer | null> {
 }
 
 /** Replaces a file whole or not at all, for its owner alone. Resolves once the new file would survive a power loss. */
-export async function replaceFile(path: string, text: string | Iterable<Uint8Array>): Promise<void> {
+export async function replaceFile(
+  path: string,
+  text: string | Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+): Promise<void> {
   const written = `${path}.${randomBytes(6).toString('hex')}`
   try {
     const file = await open(written, 'wx', 0o600)

@@ -6,6 +6,7 @@ import { untilStopped } from '../../lib/deadline.js'
 import { delayBeforeRetry, type RetryPolicy } from '../../lib/retry.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { count, counted } from '../../lib/text/wording.js'
+import { packSpans } from '../reading/packed-places.js'
 import { sizeOf } from '../reading/places.js'
 import { Copies, CopyScan, firstOffsetOf } from './copies.js'
 import type { LogFollower } from './log-follower.js'
@@ -53,6 +54,8 @@ export class BatchSender {
   ) {}
 
   async deliver(batch: ReadyBatch, history: RoutedHistory, state: TargetState): Promise<void> {
+    // A full disk is to stop the replay here, and not while this batch covers a newer value.
+    state.scratch.makeRoom()
     const compared = state.follower?.watch(batch.records)
     const send = (numbering: Numbering): Promise<boolean> => this.send(batch, numbering, state.follower, compared)
     if (await send(await this.numberingOf(batch, history))) return
@@ -121,7 +124,7 @@ export class BatchSender {
     const earlier = lastBatches(history)
     const previous = this.sent.at(-1)
     if (previous === undefined) {
-      const unanswered = earlier.find((batch) => !batch.isStored && isDeepStrictEqual(batch.origins, origins))
+      const unanswered = earlier.find((batch) => !batch.isStored && isDeepStrictEqual([...batch.origins], origins))
       if (unanswered !== undefined) return unanswered
     } else if (earlier.every(({ producer }) => producer !== previous.producer)) {
       return { producer: previous.producer, sequence: (previous.sequence + sizeOf(previous.origins)) % SEQUENCES }
@@ -153,9 +156,9 @@ export class BatchSender {
       ...(compared && { compared }),
     }
     await this.options.journal(entry)
-    const sending = { producer, sequence, origins, since, isStored: false, witness: null }
+    const sending = { producer, sequence, origins: packSpans(origins), since, isStored: false, witness: null }
     this.missing.add(sentKey(sending))
-    follower?.expect(entry, sending)
+    follower?.expect({ ...entry, origins }, sending)
     if (!(await this.store(bytes, batch, sending, follower))) return false
     this.missing.delete(sentKey(sending))
     this.sent.push({ ...sending, isStored: true })

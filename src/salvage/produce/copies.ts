@@ -1,5 +1,6 @@
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import type { EpochHistory } from '../../kafka/replication/truncation.js'
+import { PlaceBits } from '../reading/packed-places.js'
 import { type Place, sizeOf, toPlaces } from '../reading/places.js'
 import { holds, writtenSince } from './log-places.js'
 import { COPY_EPOCH, type SentBatch, sentKey, storedKey } from './sent-batch.js'
@@ -50,6 +51,12 @@ export class Copies {
     const origins = toPlaces(this.find(batch)?.origins ?? [])
     return (offset) => origins[offset - batch.baseOffset] ?? { epoch: batch.leaderEpoch, offset }
   }
+}
+
+export function originalsOf(sent: readonly SentBatch[]): PlaceBits {
+  const originals = new PlaceBits()
+  for (const { origins } of sent) for (const place of toPlaces(origins)) originals.add(place)
+  return originals
 }
 
 /** The first offset of a log that can hold one of these batches. */

@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto'
 import { readdir, readFile, realpath, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
-import { clusterFileName, readIfThere, replaceFile } from '../../lib/files/cluster-file.js'
+import { clusterFileName, replaceFile } from '../../lib/files/cluster-file.js'
+import { linesIfThere } from '../../lib/files/file-lines.js'
 import { makeFolder } from '../../lib/files/make-folder.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { MANIFEST_NAME } from '../manifest-file.js'
@@ -102,10 +103,11 @@ export async function rememberSalvage(index: string, clusterId: string, folder: 
   const path = await realpath(folder)
   makeFolder(directory)
   await replaceFile(join(directory, `${digestOf(path)}.path`), path)
-  const journal = String((await readIfThere(join(path, JOURNAL_NAME))) ?? '')
-  // The first line tells this journal from that of an earlier folder at the same path.
-  const name = digestOf(path + journal.slice(0, journal.indexOf('\n')))
-  if (journal !== '') await replaceFile(join(directory, `${name}.jsonl`), withoutRecords(journal))
+  const journal = join(path, JOURNAL_NAME)
+  for await (const first of linesIfThere(journal)) {
+    // The first line tells this journal from that of an earlier folder at the same path.
+    return replaceFile(join(directory, `${digestOf(`${path}${first}`)}.jsonl`), withoutRecords(journal))
+  }
 }
 
 /** Never rejects: copies from a folder that is missed here are still detected in the topic. */

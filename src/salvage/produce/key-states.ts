@@ -1,6 +1,7 @@
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { byPlace, type Place } from '../reading/places.js'
 import { controlKind } from '../reading/transactions.js'
+import type { Scratch } from '../scratch/scratch.js'
 import { type KeyWrite, KeyWrites } from './key-writes.js'
 
 /** The newest write of a key, with a copy of an older value after it in the log. Compaction would keep that copy. */
@@ -19,13 +20,18 @@ interface OpenWrites {
 
 /** The keys of the leader's log, as a read_committed consumer sees them. A copy has the age of its original. */
 export class KeyStates {
-  readonly committed = new KeyWrites()
+  readonly committed: KeyWrites
   /** Each key's write in the first aborted transaction that has it. */
-  readonly aborted = new KeyWrites()
+  readonly aborted: KeyWrites
   /** The keys given to `recall` of which the log has shown no committed record. */
   readonly absent = new Set<string>()
   private readonly open = new Map<bigint, OpenWrites>()
   private readonly overwritten = new Map<string, Place>()
+
+  constructor(scratch: Scratch) {
+    this.committed = new KeyWrites(scratch)
+    this.aborted = new KeyWrites(scratch)
+  }
 
   get covered(): CoveredWrite[] {
     const open = [...this.open].flatMap(([openBy, { covered }]) =>

@@ -1,16 +1,12 @@
-import { createHash } from 'node:crypto'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { byPlace, type Place } from '../reading/places.js'
+import type { KeyFilter, Scratch, ScratchTable } from '../scratch/scratch.js'
 import type { Copies } from './copies.js'
 import { decodable } from './saved-history.js'
 
-/** Keys up to this many bytes are kept as they are; longer ones as a hash. */
-const LONGEST_OWN_NAME = 32
-
+/** The whole key as a string, one character for each byte. */
 export function keyName(key: Buffer): string {
-  // Prefixed, so that no short key is taken for the hash of a long one.
-  if (key.length <= LONGEST_OWN_NAME) return `=${key.toString('latin1')}`
-  return `#${createHash('sha256').update(key).digest('base64')}`
+  return key.toString('latin1')
 }
 
 /** A key by keyName, and where its record was first written. */
@@ -18,34 +14,43 @@ export type KeyWrite = readonly [key: string, origin: Place]
 
 /** The newest write of each key. */
 export class KeyWrites {
-  private readonly newest = new Map<string, Place>()
+  isEmpty = true
+  private readonly newest: ScratchTable<readonly [epoch: number, offset: number]>
+
+  constructor(scratch: Scratch) {
+    this.newest = scratch.table(2)
+  }
 
   add(writes: Iterable<KeyWrite>): void {
-    for (const [key, origin] of writes) if (!this.hasNewer(key, origin)) this.newest.set(key, origin)
+    for (const [key, origin] of writes) {
+      if (!this.hasNewer(key, origin)) this.newest.set(key, [origin.epoch, origin.offset])
+      this.isEmpty = false
+    }
   }
 
   has(key: string): boolean {
-    return this.newest.has(key)
+    return this.newest.get(key) !== undefined
   }
 
   get(key: string): Place | undefined {
-    return this.newest.get(key)
+    const row = this.newest.get(key)
+    return row && { epoch: row[0], offset: row[1] }
   }
 
   hasNewer(key: string, than: Place): boolean {
-    const newest = this.newest.get(key)
+    const newest = this.get(key)
     return newest !== undefined && byPlace(newest, than) > 0
   }
 }
 
 /**
- * The writes of a batch to the tracked keys.
+ * The writes of a batch to the tracked keys. A key that the filter claims wrongly is tracked too, which only costs room.
  * @param mayBeProduced the batch itself may be produced again, so its keys are tracked from here on
  */
 export function keyWrites(
   batch: RecordBatch,
   copies: Copies,
-  tracked: Set<string> | null,
+  tracked: KeyFilter | null,
   mayBeProduced: boolean,
 ): KeyWrite[] {
   if (tracked === null || batch.isControl) return []
@@ -55,7 +60,7 @@ export function keyWrites(
     if (key === null) continue
     const name = keyName(key)
     if (mayBeProduced) tracked.add(name)
-    if (tracked.has(name)) writes.push([name, originOf(offset)])
+    if (tracked.mayHave(name)) writes.push([name, originOf(offset)])
   }
   return writes
 }

@@ -6,7 +6,7 @@ import { type KeyWrite, keyName, keyWrites } from './key-writes.js'
 import { endOf, isTruncated, lastPlaceIn, writtenSince } from './log-places.js'
 import { NewerValues, spansOf } from './newer-values.js'
 import type { PartitionHistory } from './partition-history.js'
-import type { SendingEntry } from './produce-journal.js'
+import type { LoadedSending } from './produce-journal.js'
 import type { Comparison } from './race-facts.js'
 import { isHarmless, type MayHaveExpired, WindowScan } from './race-windows.js'
 import { decodable } from './saved-history.js'
@@ -116,7 +116,7 @@ export class LogFollower {
   }
 
   /** Call it before a journalled batch is sent. */
-  expect(entry: SendingEntry, batch: SentBatch): void {
+  expect(entry: LoadedSending, batch: SentBatch): void {
     this.expected = sentKey(batch)
     this.history.copies.add(batch)
     this.windows.expect(this.history.races.open(entry), this.log)

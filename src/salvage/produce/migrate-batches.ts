@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib'
 import type { KafkaRecord } from '../../kafka/records/batch.js'
 import { addTo } from '../../lib/groups.js'
+import { packSpans } from '../reading/packed-places.js'
 import { byPlace, countBefore, type Place, placeOf, type Span, toPlaces, toSpans } from '../reading/places.js'
 import { surveyPartition } from '../reading/saved-partition.js'
 import type { Copies } from './copies.js'
@@ -128,7 +129,7 @@ export async function originResolver(
       if (!expanded.has(copy)) expanded.set(copy, toPlaces(copy.sent.origins))
       return expanded.get(copy)?.[origin.offset - copy.place.offset] ?? origin
     })
-    return { ...batch, origins: toSpans(origins) }
+    return { ...batch, origins: packSpans(toSpans(origins)) }
   }
   for await (const { batch } of copies.batches.length === 0 ? [] : savedHistory(sources)) {
     const sent = copies.find(batch)

@@ -4,6 +4,8 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { sizeOf } from '../reading/places.js'
 import { type SavedPartition, surveyPartition } from '../reading/saved-partition.js'
+import { Scratch, type ScratchBounds } from '../scratch/scratch.js'
+import { ScratchError } from '../scratch/scratch-file.js'
 import { Copies } from './copies.js'
 import type { Finding } from './findings.js'
 import { type LeftOut, nothingLeftOut } from './findings.js'
@@ -26,6 +28,7 @@ export interface WantedRoute extends Omit<PartitionHistory, 'sources' | 'copies'
   readonly saved: SavedPartition
   readonly to: TopicPartition
   readonly route: Route
+  readonly scratchBounds: ScratchBounds
 }
 
 /** What a run would do. */
@@ -64,14 +67,17 @@ export async function planRoute(
   backups: readonly ProducedBefore[],
   nowMs: number,
 ): Promise<PlannedRoute> {
+  const scratch = new Scratch(wanted.scratchBounds)
   try {
-    return { ...wanted, ...(await preview(target, await historyOf(target, wanted, folders, backups), nowMs)) }
+    return { ...wanted, ...(await preview(target, await historyOf(target, wanted, folders, backups), scratch, nowMs)) }
   } catch (error) {
     if (error instanceof InputFileError) throw error
     const { failure, canGoOn } = failureOf(error)
     const nothing = { records: 0, bytes: 0, stored: 0, leftOut: nothingLeftOut(), findings: [], pendingFolders: [] }
     const traits = { isCut: false, mayBeRetried: false, isTransactional: false }
     return { ...wanted, ...nothing, ...traits, obstacle: failure, canGoOn, history: null }
+  } finally {
+    scratch.close()
   }
 }
 
@@ -82,7 +88,7 @@ export function failureOf(error: unknown): { readonly failure: string; readonly 
       return { failure: `${errorText(error)}. ${GRANT_IT}`, canGoOn: false }
     return { failure: `${errorText(error)}; fix that and ${OR_OTHER_TOPIC}`, canGoOn: false }
   }
-  return { failure: errorText(error), canGoOn: !(error instanceof NeedsChangeError) }
+  return { failure: errorText(error), canGoOn: !(error instanceof NeedsChangeError || error instanceof ScratchError) }
 }
 
 async function historyOf(
@@ -121,9 +127,9 @@ async function historyOf(
   }
 }
 
-async function preview(target: Target, history: RoutedHistory, nowMs: number): Promise<Preview> {
+async function preview(target: Target, history: RoutedHistory, scratch: Scratch, nowMs: number): Promise<Preview> {
   const { limits } = history
-  const state = await readTarget(target, history)
+  const state = await readTarget(target, history, scratch)
   const choice = new RecordChoice(history, state, nowMs)
   const times = { oldest: Number.POSITIVE_INFINITY, newest: Number.NEGATIVE_INFINITY }
   // The run also writes again what an earlier one has overwritten.

@@ -4,10 +4,11 @@ import { checkedLine, intactText } from '../../election/journal/line.js'
 import { nodeJournalStorage } from '../../election/journal/node-storage.js'
 import type { JournalFile } from '../../election/journal/storage.js'
 import { sameTopic } from '../../kafka/cluster/snapshot.js'
-import { readIfThere } from '../../lib/files/cluster-file.js'
+import { linesIfThere } from '../../lib/files/file-lines.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { folderFault } from '../folder/folder-error.js'
+import { packSpans } from '../reading/packed-places.js'
 import type { Place, Span } from '../reading/places.js'
 import { Format1Journal, format1Entry } from './journal-format-1.js'
 import { comparisonSchema, raceFactsSchema } from './race-facts.js'
@@ -54,6 +55,9 @@ const entry = z.discriminatedUnion('type', [
 ])
 export type Entry = z.output<typeof entry>
 export type SendingEntry = Extract<Entry, { type: 'sending' }>
+/** Entries as memory holds them, with packed origins. */
+export type LoadedSending = Omit<SendingEntry, 'origins'> & Pick<SentBatch, 'origins'>
+export type LoadedEntry = Exclude<Entry, SendingEntry> | LoadedSending
 
 /** Lines are numbered from 0 without gaps: a write that was cut off uses up no number, and a lost line shows. */
 const seq = z.int().min(0)
@@ -72,11 +76,9 @@ interface JournalledBatch extends SentBatch {
 
 interface JournalledRoute {
   readonly batches: JournalledBatch[]
-  readonly entries: Entry[]
+  readonly entries: LoadedEntry[]
   isDone: boolean
 }
-
-const NEWLINE = 10
 
 /** What earlier runs have produced from one folder. */
 export class ProducedBefore {
@@ -92,13 +94,9 @@ export class ProducedBefore {
   /** @throws InputFileError where a line is lost: what was sent is not known then */
   static async read(folder: string, name: string = JOURNAL_NAME): Promise<ProducedBefore> {
     const path = join(folder, name)
-    const bytes = (await readIfThere(path)) ?? Buffer.alloc(0)
     const before = new ProducedBefore()
-    for (let start = 0; start < bytes.length; ) {
-      const newline = bytes.indexOf(NEWLINE, start)
-      const end = newline === -1 ? bytes.length : newline
-      const text = intactText(bytes.subarray(start, end))
-      start = end + 1
+    for await (const bytes of linesIfThere(path)) {
+      const text = intactText(bytes)
       // Cut off by a kill: what it announces was never sent.
       if (text === null) continue
       const { data } = line.safeParse(JSON.parse(text))
@@ -107,7 +105,7 @@ export class ProducedBefore {
           `${path}: line ${before.nextSeq + 1} is damaged or of another version: what was produced before is not known; produce to another topic with --to, from a copy of the folder without this file`,
         )
       }
-      if (data.format === 2) before.add(data.entry)
+      if (data.format === 2) before.add(loaded(data.entry))
       before.entries += 1
     }
     return before
@@ -119,7 +117,7 @@ export class ProducedBefore {
   }
 
   /** The entries in their order, without those of format 1. */
-  entriesOf(route: Route): readonly Entry[] {
+  entriesOf(route: Route): readonly LoadedEntry[] {
     return this.routes.get(routeKey(route))?.entries ?? []
   }
 
@@ -134,14 +132,14 @@ export class ProducedBefore {
     let nextPresent = batches.length
     return [...batches.entries()].reverse().flatMap(([index, batch]) => {
       if (!isPresent(batch)) {
-        return nextPresent < (batch.isStored ? batches.length : batch.missingSince) ? batch.origins : []
+        return nextPresent < (batch.isStored ? batches.length : batch.missingSince) ? [...batch.origins] : []
       }
       nextPresent = index
       return []
     })
   }
 
-  private add(next: Entry): void {
+  private add(next: LoadedEntry): void {
     const route = this.routes.get(routeKey(next.route)) ?? { batches: [], entries: [], isDone: false }
     this.routes.set(routeKey(next.route), route)
     route.entries.push(next)
@@ -149,9 +147,8 @@ export class ProducedBefore {
     route.isDone = next.type === 'done'
     const { batches } = route
     if (next.type === 'sending') {
-      const { topicId, sequence, since } = next
+      const { topicId, sequence, origins, since } = next
       const producer = { id: BigInt(next.producerId), epoch: COPY_EPOCH }
-      const origins = next.origins.map(([epoch, from, to]) => ({ epoch, from, to }))
       const previous = batches.at(-1)
       if (previous?.producer.id === producer.id) {
         // A producer either repeats its last batch, or moves on because that batch was acknowledged.
@@ -170,16 +167,28 @@ export class ProducedBefore {
   }
 }
 
-/** The text of a journal for a backup outside its folder, where no key or value may go. Torn lines are left out. */
-export function withoutRecords(journal: string): string {
-  const lines = journal.split('\n').flatMap((raw) => {
-    const text = intactText(Buffer.from(raw))
-    if (text === null) return []
+function loaded(stored: Entry): LoadedEntry {
+  if (stored.type !== 'sending') return stored
+  return { ...stored, origins: packSpans(stored.origins.map(([epoch, from, to]) => ({ epoch, from, to }))) }
+}
+
+/** A backup is written in pieces of at least so many characters, since each write has its cost. */
+const PIECE_LENGTH = 65_536
+
+/** The bytes of a journal for a backup outside its folder, where no key or value may go. Torn lines are left out. */
+export async function* withoutRecords(path: string): AsyncGenerator<Uint8Array, void, undefined> {
+  let piece = ''
+  for await (const raw of linesIfThere(path)) {
+    const text = intactText(raw)
+    if (text === null) continue
     const { data } = line.safeParse(JSON.parse(text))
-    if (data?.entry.type !== 'followed') return `${text}\n`
-    return Buffer.from(checkedLine({ ...data, entry: { ...data.entry, kept: [] } })).toString()
-  })
-  return lines.join('')
+    if (data?.entry.type !== 'followed') piece += `${text}\n`
+    else piece += Buffer.from(checkedLine({ ...data, entry: { ...data.entry, kept: [] } })).toString()
+    if (piece.length < PIECE_LENGTH) continue
+    yield Buffer.from(piece)
+    piece = ''
+  }
+  yield Buffer.from(piece)
 }
 
 /** Writes what is about to be sent. Partitions that announce a batch at the same time share a sync of the disk. */

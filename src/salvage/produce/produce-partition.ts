@@ -2,8 +2,10 @@ import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Pace } from '../../lib/pace.js'
 import { delayBeforeRetry } from '../../lib/retry.js'
 import { counted } from '../../lib/text/wording.js'
-import { PlaceSet, toPlaces, toSpans } from '../reading/places.js'
+import { toPlaces, toSpans } from '../reading/places.js'
+import { Scratch } from '../scratch/scratch.js'
 import { BatchSender, RETRY, type SenderOptions } from './batch-sender.js'
+import { originalsOf } from './copies.js'
 import { type Finding, finding, type LeftOut } from './findings.js'
 import { missingRecords, type RoutedHistory, refuseObstacle } from './missing-records.js'
 import { failureOf, type PlannedRoute } from './plan-route.js'
@@ -58,6 +60,7 @@ export class PartitionProducer {
   private choice: RecordChoice | null = null
   private state: TargetState | null = null
   private readonly sender: BatchSender
+  private readonly scratch: Scratch
   /** The number of saved records that this run has stored. */
   private stored = 0
 
@@ -68,6 +71,7 @@ export class PartitionProducer {
   ) {
     this.target = new Target(cluster, planned.to, { ...options, signal: options.stop })
     this.sender = new BatchSender(this.target, planned, options)
+    this.scratch = new Scratch(planned.scratchBounds)
   }
 
   /** Never rejects: what went wrong is in the answer. */
@@ -79,6 +83,7 @@ export class PartitionProducer {
         : await this.produce(history).then(() => ({ failure: null, canGoOn: true }), failureOf)
     const { leftOut } = this.choice ?? this.planned
     const findings = this.findings()
+    this.scratch.close()
     const earlier = this.choice?.restored ?? stored
     const records = Math.max(0, earlier + this.stored - this.sender.cutRecords)
     const from = { topic: saved.topic, partition: saved.partition }
@@ -89,8 +94,9 @@ export class PartitionProducer {
     const { choice, state } = this
     const { history } = this.planned
     if (history === null || choice === null || state === null) return this.planned.findings
-    const sent = new PlaceSet(this.sender.sent.flatMap(({ origins }) => origins))
-    const twice = toPlaces(state.survey.retries.late.spans).filter((place) => sent.has(place))
+    const late = toPlaces(state.survey.retries.late.spans)
+    const sent = originalsOf(late.length === 0 ? [] : this.sender.sent)
+    const twice = late.filter((place) => sent.has(place))
     return [...choice.findings, ...raceFindings(history, state), ...finding('retriedLate', toSpans(twice))]
   }
 
@@ -100,7 +106,7 @@ export class PartitionProducer {
     const writableMs =
       this.planned.obstacle === null ? this.options.startedMs : await sender.unlessStopped(this.awaitMinIsr())
     if (this.planned.mayBeRetried) await sender.unlessStopped(this.awaitRetries(writableMs))
-    const state = await sender.unlessStopped(readTarget(target, history))
+    const state = await sender.unlessStopped(readTarget(target, history, this.scratch))
     if (state.scan.lastCopy !== null) await sender.unlessStopped(target.replicated(state.scan.lastCopy))
     for (const batch of history.copies.batches) if (!state.scan.isPresent(batch)) sender.missing.add(sentKey(batch))
     if (history.copies.batches.length > 0) await sender.journalCheck('checked', state.log)
@@ -196,7 +202,7 @@ export class PartitionProducer {
     await follower.follow().catch((error: unknown) => {
       if (!follower.isStale) throw error
     })
-    this.state = follower.isStale ? await readTarget(this.target, history) : state
+    this.state = follower.isStale ? await readTarget(this.target, history, this.scratch) : state
     await this.restoreNewer(history, this.state)
   }
 

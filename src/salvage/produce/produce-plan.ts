@@ -16,10 +16,11 @@ import { RefusedError } from '../../lib/refused.js'
 import { counted } from '../../lib/text/wording.js'
 import type { OpenedSalvage } from '../reading/open-salvage.js'
 import { checkFiles, nothingSaved, type SavedPartition, type SavedSelection } from '../reading/saved-partition.js'
+import { boundsFor, type ScratchBounds } from '../scratch/scratch.js'
 import { addLeftOut, type LeftOut, nothingLeftOut } from './findings.js'
 import { type HistoryFolder, type KnownSalvages, openNamed, openRelated } from './history-folders.js'
 import { type PlannedRoute, planRoute } from './plan-route.js'
-import { lanes, savedBytesOf, sharedReads } from './side-by-side.js'
+import { lanes, savedAmount, sharedReads } from './side-by-side.js'
 import { type ClusterToProduce, ProduceError, Target } from './target.js'
 
 export interface ProduceChoice extends SavedSelection {
@@ -40,6 +41,8 @@ export interface PlanPorts {
   readonly stop?: AbortSignal
   /** Counts the partitions that are compared. */
   readonly onCount?: OnCount
+  /** The memory for the tables of each partition. Default: by the number of its saved records. */
+  readonly scratchBounds?: ScratchBounds | undefined
   /** What this machine remembers of a cluster's salvages. Default: nothing. */
   readonly knownSalvages?: (clusterId: string) => Promise<KnownSalvages>
 }
@@ -83,7 +86,13 @@ export async function planProduce(
   clusterId: string,
   paths: readonly string[],
   choice: ProduceChoice,
-  { clock = systemClock, stop, onCount, knownSalvages = async () => ({ folders: [], journals: [] }) }: PlanPorts = {},
+  {
+    clock = systemClock,
+    stop,
+    onCount,
+    scratchBounds,
+    knownSalvages = async () => ({ folders: [], journals: [] }),
+  }: PlanPorts = {},
 ): Promise<ProducePlan> {
   const named = await openNamed(paths, choice)
   const salvage = named[0]?.salvage
@@ -120,9 +129,10 @@ export async function planProduce(
       limits: limits.get(to.topic) ?? null,
       includeUncommitted: choice.includeUncommitted,
       includeDeleted: choice.includeDeleted,
+      scratchBounds: scratchBounds ?? boundsFor(savedAmount('records', saved, folders)),
     }
     const target = new Target(reads, to, { clock, timeoutMs: TIMEOUT_MS, ...(stop && { signal: stop }) })
-    return inLane(savedBytesOf(saved, folders), async () => {
+    return inLane(savedAmount('bytes', saved, folders), async () => {
       stop?.throwIfAborted()
       return planRoute(target, wanted, folders, related.backups, clock.now().getTime()).finally(compared)
     })

@@ -15,7 +15,7 @@ import { type Entry, JournalWriter, ProducedBefore } from './produce-journal.js'
 import { PartitionProducer, type ProducedPartition } from './produce-partition.js'
 import type { ProducePlan } from './produce-plan.js'
 import { COPY_EPOCH, type ProducerId } from './sent-batch.js'
-import { lanes, savedBytesOf, sharedReads } from './side-by-side.js'
+import { lanes, savedAmount, sharedReads } from './side-by-side.js'
 import { type ClusterToProduce, ProduceError } from './target.js'
 
 export interface ProduceOptions {
@@ -89,7 +89,7 @@ export async function produceSaved(
     const producing = routes.map((route) => {
       // The fewer partitions a key's check waits with, the less time an application has to write it before its old value is sent.
       const hasKeys = route.isOwnTopic && route.limits?.isCompacted === true
-      const bytes = hasKeys ? Number.POSITIVE_INFINITY : savedBytesOf(route.saved, folders)
+      const bytes = hasKeys ? Number.POSITIVE_INFINITY : savedAmount('bytes', route.saved, folders)
       return inLane(bytes, () => new PartitionProducer(reads, route, options).run())
     })
     const partitions = await Promise.all(producing)

@@ -1,5 +1,5 @@
-import { type Place, PlaceSet, placeName } from '../reading/places.js'
-import type { Entry, SendingEntry } from './produce-journal.js'
+import { type Place, PlaceSet, placeName, sizeOf } from '../reading/places.js'
+import type { LoadedEntry, LoadedSending } from './produce-journal.js'
 import type { Comparison, KeptValue, RaceFacts } from './race-facts.js'
 import { COPY_EPOCH, sentKey } from './sent-batch.js'
 
@@ -27,7 +27,7 @@ export class RaceLedger {
   private readonly unwritten: RaceFacts[] = []
   private write: ((facts: RaceFacts) => Promise<void>) | null = null
 
-  constructor(journals: readonly { readonly entries: readonly Entry[]; readonly isNamed: boolean }[]) {
+  constructor(journals: readonly { readonly entries: readonly LoadedEntry[]; readonly isNamed: boolean }[]) {
     for (const { entries } of journals) {
       const unfinished = entries.slice(entries.findLastIndex(({ type }) => type === 'done') + 1)
       for (const entry of unfinished) if (entry.type === 'sending') this.open(entry)
@@ -39,10 +39,10 @@ export class RaceLedger {
     }
   }
 
-  open({ producerId, sequence, origins, since, compared }: SendingEntry): RaceWindow {
+  open({ producerId, sequence, origins, since, compared }: LoadedSending): RaceWindow {
     const batch = sentKey({ producer: { id: BigInt(producerId), epoch: COPY_EPOCH }, sequence })
     const start = compared?.end ?? since
-    const records = origins.reduce((sum, [, from, to]) => sum + to - from + 1, 0)
+    const records = sizeOf(origins)
     const window = { id: `${batch}@${placeName(start)}`, batch, records, start, compared: compared ?? null }
     this.windows.set(batch, window)
     return window

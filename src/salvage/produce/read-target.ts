@@ -1,6 +1,8 @@
 import type { RecordBatch } from '../../kafka/records/batch.js'
+import type { PlaceBits } from '../reading/packed-places.js'
 import { PlaceSet, placeOf, spanOf, toSpans } from '../reading/places.js'
-import { CopyScan, firstOffsetOf } from './copies.js'
+import type { Scratch } from '../scratch/scratch.js'
+import { CopyScan, firstOffsetOf, originalsOf } from './copies.js'
 import { type Finding, finding } from './findings.js'
 import { KeyStates } from './key-states.js'
 import { type KeyWrite, KeyWrites, keyWrites } from './key-writes.js'
@@ -8,7 +10,7 @@ import { firstTransactionOffset, LeaderTransactions } from './leader-transaction
 import { LogFollower } from './log-follower.js'
 import { isTruncated, lastPlaceIn, spansFrom, writtenSince } from './log-places.js'
 import type { PartitionHistory } from './partition-history.js'
-import { type Survey, surveyHistory } from './survey.js'
+import { addTombstones, hasKeyOutside, type Survey, surveyHistory } from './survey.js'
 import { type LeaderLog, type Target, TruncatedError } from './target.js'
 
 /** What the target holds of a history. */
@@ -16,6 +18,10 @@ export interface TargetState {
   readonly log: LeaderLog
   readonly survey: Survey
   readonly scan: CopyScan
+  readonly scratch: Scratch
+  /** The originals of the copies that the topic holds, and the newest tombstone of each key among them. */
+  readonly restored: PlaceBits
+  readonly restoredTombstones: KeyWrites
   readonly leader: LeaderTransactions
   readonly keys: KeyStates
   /** Keeps `keys` current. Null: the topic is another one, or is known not to be compacted. */
@@ -28,10 +34,10 @@ export interface TargetState {
 }
 
 /** Reads the saved files, then the leader's log from the oldest saved record on. @throws InputFileError, ProduceError */
-export async function readTarget(target: Target, history: PartitionHistory): Promise<TargetState> {
+export async function readTarget(target: Target, history: PartitionHistory, scratch: Scratch): Promise<TargetState> {
   const { sources, copies, savedCopies, isOwnTopic, limits } = history
   const log = await target.refresh()
-  const survey = await surveyHistory(sources, savedCopies, {
+  const survey = await surveyHistory(sources, savedCopies, scratch, {
     tracksKeys: limits?.isCompacted ?? isOwnTopic,
     lowestOffset: isOwnTopic && !history.includeDeleted ? log.logStartOffset : 0,
   })
@@ -44,10 +50,10 @@ export async function readTarget(target: Target, history: PartitionHistory): Pro
 
   const scan = new CopyScan(copies, log, from)
   const leader = new LeaderTransactions(survey)
-  const keys = new KeyStates()
+  const keys = new KeyStates(scratch)
   const follower = isOwnTopic && survey.keys !== null ? new LogFollower(target, history, survey, keys, log, from) : null
   const unexplained = new PlaceSet()
-  const unexplainedKeys = new KeyWrites()
+  const unexplainedKeys = new KeyWrites(scratch)
   const writesIn = (batch: RecordBatch): KeyWrite[] => keyWrites(batch, copies, survey.keys, leader.mayBeCut(batch))
   const keyReader = follower ?? keys
   const read = async (current: LeaderLog, start: number): Promise<void> => {
@@ -69,7 +75,7 @@ export async function readTarget(target: Target, history: PartitionHistory): Pro
   scan.finish()
 
   // The cleaner removes a key's older records before its tombstone, so an older record proves that there was none.
-  if (isOwnTopic && scan.lastGap !== null && [...(survey.keys ?? [])].some((key) => !keys.committed.has(key))) {
+  if (isOwnTopic && scan.lastGap !== null && survey.keys !== null && (await hasKeyOutside(sources, keys.committed))) {
     for await (const batches of target.batches(log, log.logStartOffset, from)) {
       for (const batch of batches) keys.committed.add(keyWrites(batch, copies, survey.keys, false))
     }
@@ -84,10 +90,27 @@ export async function readTarget(target: Target, history: PartitionHistory): Pro
   }
   leader.finish()
 
+  const restored = originalsOf(copies.batches.filter((batch) => scan.isPresent(batch)))
+  const restoredTombstones = new KeyWrites(scratch)
+  if (!survey.tombstones.isEmpty && !restored.isEmpty) await addTombstones(restoredTombstones, history, restored)
+
   const partialCommits = isOwnTopic
     ? leader.partialCommits(log, [from - 1, ...scan.emptied])
     : commitsWithoutBegin(survey)
-  return { log, survey, scan, leader, keys, follower, unexplained, unexplainedKeys, partialCommits }
+  return {
+    log,
+    survey,
+    scan,
+    scratch,
+    restored,
+    restoredTombstones,
+    leader,
+    keys,
+    follower,
+    unexplained,
+    unexplainedKeys,
+    partialCommits,
+  }
 }
 
 /** The newer values that replays have covered, or may have. */

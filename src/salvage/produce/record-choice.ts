@@ -3,6 +3,7 @@ import type { KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { withoutRanges } from '../../kafka/replication/ranges.js'
 import type { EpochHistory } from '../../kafka/replication/truncation.js'
+import { PlaceBits } from '../reading/packed-places.js'
 import { byPlace, type Place, PlaceSet, type Span } from '../reading/places.js'
 import type { TransactionOutcome } from '../reading/transactions.js'
 import type { ChosenRecord } from './chosen-record.js'
@@ -15,6 +16,7 @@ import type { TargetState } from './read-target.js'
 import type { Attempts } from './retries.js'
 import type { SavedSource } from './saved-history.js'
 import { decodable, type HistoryBatch, type Holder, holdersOf } from './saved-history.js'
+import type { SentBatch } from './sent-batch.js'
 import { isExpired } from './topic-checks.js'
 
 /** What the verdicts on the records of a batch share. */
@@ -40,11 +42,10 @@ export class RecordChoice {
   bytes = 0
   /** Whether a chosen record was written in a transaction. */
   isTransactional = false
-  private readonly inTopic: PlaceSet
   /** Records of this pass that are restored or chosen. */
-  private readonly handled = new PlaceSet()
+  private readonly handled = new PlaceBits()
   /** A saved copy comes late in the history, so its key may have a newer record among the chosen ones. */
-  private readonly chosenKeys = new KeyWrites()
+  private readonly chosenKeys: KeyWrites
   private readonly noted = new Map<FindingCode, PlaceSet>()
   /** The records counted as keyInTransaction, whose verdict depends on how that transaction ends. */
   private readonly waiting: ChosenRecord[] = []
@@ -55,18 +56,18 @@ export class RecordChoice {
     private readonly state: TargetState,
     private readonly nowMs: number,
   ) {
-    const present = history.copies.batches.filter((batch) => state.scan.isPresent(batch))
-    this.inTopic = new PlaceSet(present.flatMap(({ origins }) => origins))
+    this.chosenKeys = new KeyWrites(state.scratch)
     this.firstTakenMs = Math.min(...history.sources.map(({ salvage }) => salvage.manifest.takenAt.getTime()))
   }
 
   get findings(): Finding[] {
-    const { log, leader, partialCommits, unexplained } = this.state
-    const { sources, isOwnTopic } = this.history
+    const { log, leader, scan, partialCommits, unexplained } = this.state
+    const { sources, isOwnTopic, copies } = this.history
+    const present = copies.batches.filter((batch) => scan.isPresent(batch))
     return [
       ...[...this.noted].flatMap(([code, { spans }]) => finding(code, spans)),
       ...finding('wronglyCommitted', leader.wronglyCommitted.spans),
-      ...finding('notSaved', isOwnTopic ? unsavedOffsets(sources, log, this.inTopic.spans) : []),
+      ...finding('notSaved', isOwnTopic ? unsavedOffsets(sources, log, present) : []),
       ...finding('partialCommit', partialCommits.spans),
       ...finding('unexplainedCopies', unexplained.spans),
     ]
@@ -133,13 +134,13 @@ export class RecordChoice {
 
   private verdictOn(record: KafkaRecord, origin: Place, { batch, outcome, attempts }: BatchFacts): Verdict {
     const { isOwnTopic, includeUncommitted, includeDeleted } = this.history
-    const { log, leader } = this.state
+    const { log, leader, restored } = this.state
     if (this.handled.has(origin)) return 'savedTwice'
-    if (this.inTopic.has(origin)) return 'restored'
+    if (restored.has(origin)) return 'restored'
     if (isOwnTopic && holds(log, origin) && !leader.wronglyAborted.has(origin)) return 'notCut'
     const hasTwin = attempts.saved.some(({ epoch, offset }) => {
       const twin = { epoch, offset: offset + record.offset - batch.baseOffset }
-      return this.handled.has(twin) || this.inTopic.has(twin)
+      return this.handled.has(twin) || restored.has(twin)
     })
     if (hasTwin || attempts.onLeader.length > 0) return 'sentAgain'
     if (isOwnTopic && !includeDeleted && record.offset < log.logStartOffset) return 'belowLogStart'
@@ -149,12 +150,11 @@ export class RecordChoice {
 
   private verdictOnKey(record: KafkaRecord, origin: Place): Verdict {
     if (record.key === null) return this.history.limits === null ? 'produce' : 'withoutKey'
-    const { keys, unexplainedKeys } = this.state
+    const { keys, unexplainedKeys, restoredTombstones } = this.state
     const key = keyName(record.key)
     if (keys.committed.hasNewer(key, origin)) return 'keyPresent'
     // The cleaner may have removed the copy of a saved tombstone.
-    const tombstones = this.state.survey.tombstones.get(key)
-    if (tombstones?.some((place) => byPlace(place, origin) > 0 && this.inTopic.has(place))) return 'keyPresent'
+    if (restoredTombstones.hasNewer(key, origin)) return 'keyPresent'
     if (keys.hasNewerOpen(key, origin)) return 'keyInTransaction'
     if (unexplainedKeys.hasNewer(key, origin)) return 'keyAgeUnknown'
     if (this.chosenKeys.hasNewer(key, origin)) return 'keyPresent'
@@ -230,17 +230,19 @@ function isNamed({ source }: Holder): boolean {
 /**
  * The offsets that neither the leader nor a folder holds: those that a take reported as missing, and those that lead
  * up to saved records. The latter were usually left to a folder that has since been moved or deleted.
- * @param restored the originals of the copies in the topic
+ * @param present the copies in the topic
  */
 function unsavedOffsets(
   sources: readonly SavedSource[],
   log: EpochHistory,
-  restored: readonly Span[],
+  present: readonly SentBatch[],
 ): readonly Span[] {
   const savedIn = (some: readonly SavedSource[]): Span[] =>
     withEpochs(some.flatMap(({ saved }) => saved.files.flatMap(({ ranges }) => ranges)))
   const named = sources.filter(({ isNamed }) => isNamed)
-  const known = new PlaceSet([...spansFrom(log, log.logStartOffset), ...savedIn(sources), ...restored]).spans
+  const held = new PlaceSet([...spansFrom(log, log.logStartOffset), ...savedIn(sources)])
+  for (const { origins } of present) for (const span of origins) held.addSpan(span)
+  const known = held.spans
   const gaps = new PlaceSet(savedIn(named)).spans.flatMap(({ epoch, from }) => {
     const before = known.filter((span) => span.epoch <= epoch && span.from < from)
     const end = before.reduce((highest, { to }) => Math.max(highest, to + 1), log.logStartOffset)

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { AT } from '../../kafka/records/layout.js'
-import { addTo } from '../../lib/groups.js'
-import { byPlace, type Place, PlaceSet, placeOf } from '../reading/places.js'
+import { byPlace, type Place, PlaceSet, placeName, placeOf } from '../reading/places.js'
+import type { Scratch, ScratchTable } from '../scratch/scratch.js'
 import { COPY_EPOCH, storedKey } from './sent-batch.js'
 
 /** The time that producers get to retry once a partition takes writes. A Java client backs off for a second at most. */
@@ -14,12 +14,8 @@ export interface Attempts {
   readonly onLeader: Place[]
 }
 
-interface Sending {
-  /** The batch's greatest CreateTime; null: the broker sets the time. */
-  readonly time: number | null
-  readonly isWhole: boolean
-  attempts: Attempts
-}
+/** A saved batch: its greatest CreateTime (NaN: the broker sets it), how many records it has lost, and its first attempt. */
+type Sending = readonly [time: number, cleaned: number, epoch: number, offset: number]
 
 /**
  * Detects batches that an idempotent producer sent again after it lost its leader. The retry has the same sequence
@@ -28,30 +24,34 @@ interface Sending {
 export class Retries {
   /** The saved records that their producer has sent again after the comparison. */
   readonly late = new PlaceSet()
-  private readonly sendings = new Map<string, Sending[]>()
-  private readonly raised = new RaisedEpochs<Sending>()
-
   /** Whether a saved batch is from an idempotent producer, which may not have sent its retry yet. */
-  get mayFollow(): boolean {
-    return this.sendings.size > 0
+  mayFollow = false
+  private readonly sendings: ScratchTable<Sending>
+  private readonly raised: RaisedEpochs
+  /** The batches that were seen more than once, by the placeName of their first attempt. */
+  private readonly repeated = new Map<string, Attempts>()
+
+  constructor(scratch: Scratch) {
+    this.sendings = scratch.table(4)
+    this.raised = new RaisedEpochs(scratch)
   }
 
   /** Notes a saved batch, in the order of writing. */
   addSaved(batch: RecordBatch): void {
     if (batch.producer === null || batch.producer.baseSequence < 0) return
-    const known = this.find(batch)
-    const sending = known ?? { ...timeOf(batch), attempts: { saved: [], onLeader: [] } }
-    if (known === undefined) {
-      addTo(this.sendings, nameOf(batch), sending)
-      sending.attempts = this.raised.add(batch, sending)[0]?.attempts ?? sending.attempts
-    }
-    sending.attempts.saved.push(placeOf(batch))
+    this.mayFollow = true
+    const { name, first } = this.find(batch)
+    const earlier = first ?? this.raised.add(batch)
+    const { epoch, offset } = earlier ?? placeOf(batch)
+    if (first === null) this.sendings.set(name, [timeOf(batch), cleanedOf(batch), epoch, offset])
+    if (earlier !== null) this.attemptsOf(earlier).saved.push(placeOf(batch))
   }
 
   /** The saved batch that a batch of the leader repeats, if any. Call it in the order of the log. */
   repeatedBy(batch: RecordBatch): Attempts | null {
-    const [underLowerEpoch] = this.raised.sentBefore(batch)
-    return (this.find(batch) ?? underLowerEpoch)?.attempts ?? null
+    const underLowerEpoch = this.raised.sentBefore(batch)
+    const first = this.find(batch).first ?? underLowerEpoch
+    return first && this.attemptsOf(first)
   }
 
   /** Notes a batch that the leader has stored after the comparison. */
@@ -64,83 +64,86 @@ export class Retries {
 
   /** Where else a saved batch was written. */
   otherAttempts(batch: RecordBatch): Attempts {
-    const { saved = [], onLeader = [] } = this.find(batch)?.attempts ?? {}
+    const first = this.repeated.size === 0 ? null : this.find(batch).first
+    const { saved = [], onLeader = [] } = (first && this.repeated.get(placeName(first))) ?? {}
     const isOther = (place: Place): boolean => byPlace(place, placeOf(batch)) !== 0
     return { saved: saved.filter(isOther), onLeader: onLeader.filter(isOther) }
   }
 
+  private attemptsOf(first: Place): Attempts {
+    const attempts = this.repeated.get(placeName(first)) ?? { saved: [first], onLeader: [] }
+    this.repeated.set(placeName(first), attempts)
+    return attempts
+  }
+
   /**
+   * Returns the batch's name in `sendings`, and its first attempt if that is known.
+   *
    * Old clients reuse sequences, so the time has to fit as well. Compaction rewrites the base timestamp, and can only
    * lower the greatest one, by removing records.
    */
-  private find(batch: RecordBatch): Sending | undefined {
-    const { time, isWhole } = timeOf(batch)
-    return this.sendings.get(nameOf(batch))?.find((other) => {
-      if (time === null || other.time === null || time === other.time) return true
-      return time < other.time ? !isWhole : !other.isWhole
-    })
+  private find(batch: RecordBatch): { readonly name: string; readonly first: Place | null } {
+    const time = timeOf(batch)
+    for (let reuse = 0; ; reuse += 1) {
+      const name = `${storedKey(batch)}/${batch.lastOffset - batch.baseOffset}/${reuse}`
+      const other = this.sendings.get(name)
+      if (other === undefined) return { name, first: null }
+      const [otherTime, otherCleaned, epoch, offset] = other
+      const differs = (time < otherTime && cleanedOf(batch) <= 0) || (time > otherTime && otherCleaned <= 0)
+      if (!differs) return { name, first: { epoch, offset } }
+    }
   }
 }
 
-function nameOf(batch: RecordBatch): string {
-  return `${storedKey(batch)}/${batch.lastOffset - batch.baseOffset}`
+function timeOf({ timestampType, maxTimestamp }: RecordBatch): number {
+  return (timestampType === 'create' ? maxTimestamp : null) ?? Number.NaN
 }
 
-function timeOf(batch: RecordBatch): Pick<Sending, 'time' | 'isWhole'> {
-  return {
-    time: batch.timestampType === 'create' ? batch.maxTimestamp : null,
-    isWhole: batch.records > batch.lastOffset - batch.baseOffset,
-  }
+function cleanedOf({ baseOffset, lastOffset, records }: RecordBatch): number {
+  return lastOffset - baseOffset + 1 - records
 }
 
-/** One of the times that a batch was sent. */
-interface SendingInEpoch<Name> {
-  /** Of the producer. */
-  readonly epoch: number
-  readonly name: Name
-}
+/** Stands for the producer epoch of a content that its producer sends repeatedly, so that it proves nothing. */
+const AMBIGUOUS = Number.POSITIVE_INFINITY
 
 /**
  * Detects what idempotent producers sent again under a higher epoch. Where the next leader lacks earlier batches it refuses the sequence. The client then
  * raises its epoch and numbers what was not acknowledged from 0 (KIP-360; TransactionManager.bumpIdempotentProducerEpoch, 4.4.0): these batches come first
  * in the new epoch, with the very same records and times. A transaction is aborted instead.
  */
-class RaisedEpochs<Name> {
-  /** By content; null: the producer sends equal batches, so that equal contents prove nothing. */
-  private readonly sent = new Map<string, SendingInEpoch<Name>[] | null>()
+class RaisedEpochs {
+  /** The first attempt, by content. */
+  private readonly sent: ScratchTable<readonly [producerEpoch: number, epoch: number, offset: number]>
   /** By producer and epoch: the sequence behind what it began with and had sent before. */
   private readonly next = new Map<string, number>()
 
-  /**
-   * Takes note of a batch, in the order in which they were written.
-   * @param name of this sending
-   * @returns its sendings under lower epochs
-   */
-  add(batch: RecordBatch, name: Name): readonly Name[] {
-    const { producer, isTransactional } = batch
-    if (producer === null || isTransactional) return []
-    const content = contentOf(batch, producer.id)
-    const known = this.sent.get(content)
-    const sending = { epoch: producer.epoch, name }
-    if (known === undefined) this.sent.set(content, [sending])
-    if (known == null || known.some((one) => one.name === name)) return []
-    const before = this.sentBefore(batch)
-    if (before.length > 0) known.push(sending)
-    else this.sent.set(content, null)
-    return before
+  constructor(scratch: Scratch) {
+    this.sent = scratch.table(3)
   }
 
-  /** The names of its earlier sendings; empty: none is known. In the order of a log. */
-  sentBefore(batch: RecordBatch): readonly Name[] {
+  /** Takes note of a batch, in the order in which they were written. @returns its first attempt under a lower epoch */
+  add(batch: RecordBatch): Place | null {
+    const { producer, isTransactional, leaderEpoch, baseOffset } = batch
+    if (producer === null || isTransactional) return null
+    const content = contentOf(batch, producer.id)
+    const isKnown = this.sent.get(content) !== undefined
+    const first = isKnown ? this.sentBefore(batch) : null
+    if (first === null) this.sent.set(content, [isKnown ? AMBIGUOUS : producer.epoch, leaderEpoch, baseOffset])
+    return first
+  }
+
+  /** The batch's first attempt under a lower epoch; null: none is known. Call it in the order of a log. */
+  sentBefore(batch: RecordBatch): Place | null {
     const { producer, isTransactional, baseOffset, lastOffset } = batch
-    if (producer === null || isTransactional || producer.baseSequence < 0) return []
+    if (producer === null || isTransactional || producer.baseSequence < 0) return null
     const { id, epoch, baseSequence } = producer
     const begun = `${id}/${epoch}`
     // Most batches of a log end here, and are not hashed.
-    if (baseSequence !== 0 && this.next.get(begun) !== baseSequence) return []
-    const before = (this.sent.get(contentOf(batch, id)) ?? []).filter((one) => one.epoch < epoch)
-    if (before.length > 0) this.next.set(begun, baseSequence + lastOffset - baseOffset + 1)
-    return before.map(({ name }) => name)
+    if (baseSequence !== 0 && this.next.get(begun) !== baseSequence) return null
+    const first = this.sent.get(contentOf(batch, id))
+    if (first === undefined || first[0] >= epoch) return null
+    this.next.set(begun, baseSequence + lastOffset - baseOffset + 1)
+    return { epoch: first[1], offset: first[2] }
   }
 }
 

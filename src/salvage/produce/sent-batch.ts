@@ -19,7 +19,7 @@ export interface SentBatch {
   /** Sequence number of the first record (KIP-98). */
   readonly sequence: number
   /** Where each record was first written, in the order of the batch. */
-  readonly origins: readonly Span[]
+  readonly origins: Iterable<Span>
   /** The log end before the batch was sent. */
   readonly since: Place
   /** Whether the topic held the batch when that was last known. */

@@ -21,9 +21,13 @@ export function lanes(): <Result>(savedBytes: number, work: () => Promise<Result
   return (savedBytes, work) => (small.find(({ bytes }) => savedBytes <= bytes)?.limit ?? large)(work)
 }
 
-export function savedBytesOf(saved: TopicPartition, folders: readonly HistoryFolder[]): number {
+export function savedAmount(
+  unit: 'bytes' | 'records',
+  saved: TopicPartition,
+  folders: readonly HistoryFolder[],
+): number {
   const files = folders.flatMap(({ partitions }) => partitions.get(partitionName(saved))?.files ?? [])
-  return files.reduce((sum, { bytes }) => sum + bytes, 0)
+  return files.reduce((sum, file) => sum + file[unit], 0)
 }
 
 /**

@@ -1,8 +1,10 @@
-import { addTo } from '../../lib/groups.js'
+import type { PlaceBits } from '../reading/packed-places.js'
 import { byPlace, type Place, PlaceSet, placeOf } from '../reading/places.js'
 import { Transactions } from '../reading/transactions.js'
+import type { KeyFilter, Scratch } from '../scratch/scratch.js'
 import type { Copies } from './copies.js'
-import { keyName } from './key-writes.js'
+import { KeyWrites, keyName } from './key-writes.js'
+import type { PartitionHistory } from './partition-history.js'
 import { Retries } from './retries.js'
 import { decodable, type SavedSource, savedHistory } from './saved-history.js'
 
@@ -25,9 +27,9 @@ export interface Survey {
   readonly requestedMarkers: PlaceSet
   readonly retries: Retries
   /** The saved keys by keyName; null: the topic is not compacted. */
-  readonly keys: Set<string> | null
-  /** The saved tombstones of each key. */
-  readonly tombstones: ReadonlyMap<string, readonly Place[]>
+  readonly keys: KeyFilter | null
+  /** The newest saved tombstone of each key. */
+  readonly tombstones: KeyWrites
   /** Whether a folder holds copies, which come later in the history than their originals. */
   readonly hasCopies: boolean
 }
@@ -36,14 +38,15 @@ export interface Survey {
 export async function surveyHistory(
   sources: readonly SavedSource[],
   copies: Copies,
+  scratch: Scratch,
   { tracksKeys, lowestOffset }: { readonly tracksKeys: boolean; readonly lowestOffset: number },
 ): Promise<Survey> {
   const transactions = new Transactions()
   const producers = new Map<bigint, SavedProducer>()
   const requestedMarkers = new PlaceSet()
-  const retries = new Retries()
-  const keys = tracksKeys ? new Set<string>() : null
-  const tombstones = new Map<string, Place[]>()
+  const retries = new Retries(scratch)
+  const keys = tracksKeys ? scratch.filter() : null
+  const tombstones = new KeyWrites(scratch)
   let hasCopies = false
   let oldest: Place | null = null
   for (const { saved } of sources) for (const { ranges } of saved.files) transactions.cover(ranges)
@@ -78,8 +81,32 @@ export async function surveyHistory(
       if (key === null) continue
       const name = keyName(key)
       keys.add(name)
-      if (value === null) addTo(tombstones, name, originOf(offset))
+      if (value === null) tombstones.add([[name, originOf(offset)]])
     }
   }
   return { oldest, transactions, producers, requestedMarkers, retries, keys, tombstones, hasCopies }
+}
+
+/** Whether a saved key has no write among these. @throws InputFileError */
+export async function hasKeyOutside(sources: readonly SavedSource[], writes: KeyWrites): Promise<boolean> {
+  for await (const { batch } of savedHistory(sources)) {
+    if (batch.isControl) continue
+    for (const { key } of decodable(batch)) if (key !== null && !writes.has(keyName(key))) return true
+  }
+  return false
+}
+
+/** Adds the saved tombstones that were first written at one of these places. @throws InputFileError */
+export async function addTombstones(
+  writes: KeyWrites,
+  { sources, savedCopies }: PartitionHistory,
+  places: PlaceBits,
+): Promise<void> {
+  for await (const { batch } of savedHistory(sources)) {
+    if (batch.isControl) continue
+    const originOf = savedCopies.originsIn(batch)
+    for (const { key, value, offset } of decodable(batch)) {
+      if (key !== null && value === null && places.has(originOf(offset))) writes.add([[keyName(key), originOf(offset)]])
+    }
+  }
 }

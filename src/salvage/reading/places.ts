@@ -42,14 +42,17 @@ export function toSpans(places: Iterable<Place>): Span[] {
   return spans
 }
 
-export function toPlaces(spans: readonly Span[]): Place[] {
-  return spans.flatMap(({ epoch, from, to }) =>
-    Array.from({ length: to - from + 1 }, (_, index) => ({ epoch, offset: from + index })),
-  )
+export function toPlaces(spans: Iterable<Span>): Place[] {
+  const places: Place[] = []
+  for (const { epoch, from, to } of spans)
+    for (let offset = from; offset <= to; offset += 1) places.push({ epoch, offset })
+  return places
 }
 
-export function sizeOf(spans: readonly Span[]): number {
-  return spans.reduce((sum, { from, to }) => sum + to - from + 1, 0)
+export function sizeOf(spans: Iterable<Span>): number {
+  let size = 0
+  for (const { from, to } of spans) size += to - from + 1
+  return size
 }
 
 /** Binary search: the number of leading items that satisfy `isBefore`. */

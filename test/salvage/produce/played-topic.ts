@@ -7,8 +7,12 @@ import { batchesIn, isIntact } from '../../../src/kafka/records/read-batches.js'
 import { recordsOf } from '../../../src/kafka/records/read-records.js'
 import type { Clock } from '../../../src/lib/clock.js'
 import type { ClusterToProduce } from '../../../src/salvage/produce/target.js'
+import type { ScratchBounds } from '../../../src/salvage/scratch/scratch.js'
 
 const LEADER = 1
+
+/** All keys share one bucket, and all but the last are in the temporary file. */
+export const TINY_SCRATCH: ScratchBounds = { mapBytes: 0, buckets: 1, bufferBytes: 0 }
 
 export const LIMITS: TopicLimits = {
   maxMessageBytes: 1_048_588,
@@ -40,6 +44,8 @@ export class PlayedTopics implements ClusterToProduce {
   readonly logs = new Map<string, Buffer[]>()
   /** Null: this user may not read them. */
   limits: TopicLimits | null = LIMITS
+  /** Replays into played topics take the path of a huge one. Those of the command line and on real brokers stay in memory. */
+  scratchBounds = TINY_SCRATCH
   /** As brokers do once the records' times are older than producer.id.expiration.ms. */
   forgetsProducers = false
   /** Before Kafka 2.5: one that is not known has to begin at 0. */

@@ -29,7 +29,7 @@ export async function produce(
     'made-cluster',
     [folders].flat(),
     { ...CHOICE, ...choice },
-    { clock, knownSalvages },
+    { clock, knownSalvages, scratchBounds: topics.scratchBounds },
   )
   const options = { requestTimeoutMs: 1000, stop, onStored: () => {} }
   return produceSaved(topics, plan, { clock, processes }, options)
