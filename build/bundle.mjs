@@ -2,16 +2,17 @@
 // Node 20 keeps no compiled code, and finding, opening and compiling some 500 small files is a fifth of the time of `status`, and half of the console's until its first frame (docs/performance.md).
 // A dynamic import stays one, so what a command does not need is still not loaded.
 //   node build/bundle.mjs [dist folder]
-import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { readdir, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'rolldown'
 import { billOfMaterials, licencesText, packagesIn } from './contents.mjs'
 import { copyNativeModule } from './native.mjs'
+import { versionOf } from './version.mjs'
 
 const dist = resolve(process.argv[2] ?? fileURLToPath(new URL('../dist', import.meta.url)))
 const folder = join(dist, 'bundle')
-const { version } = JSON.parse(await readFile(new URL('../package.json', import.meta.url), 'utf8'))
+const version = versionOf(fileURLToPath(new URL('..', import.meta.url)))
 
 // What a program asks of its environment when it starts, and a bundle knows beforehand, by the file that asks.
 const SETTLED = new Map([
@@ -76,6 +77,8 @@ const { output } = await build({
       groups: [
         // Alone, since it is loaded before the command is known.
         { name: 'error-text', priority: 2, test: /\/dist\/lib\/text\/error-text/ },
+        // Every command line needs this, for the file of an internal error.
+        { name: 'state-folder', priority: 2, test: /\/dist\/kafka\/config\/state-folder/ },
         {
           name: 'planning',
           priority: 1,

@@ -20,7 +20,7 @@ describe('help and version are data, exit 0', () => {
     for (const program of [recovery, unclean]) {
       const ran = await program(flag)
       expect(ran).toMatchObject({ exit: 0, stderr: '' })
-      expect(ran.stdout).toMatch(/^\d+\.\d+\.\d+$/)
+      expect(ran.stdout).toMatch(/^\d+\.\d+\.\d+(\+[0-9a-f]{8}(\.modified)?)?$/)
     }
   })
 

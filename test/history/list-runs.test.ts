@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { describe, expect, it } from 'vitest'
 import { disksLeftUnread } from '../../src/incident/detectors/unread-disks.js'
+import { packageVersion } from '../../src/lib/files/package-version.js'
 import { keepRun } from '../../src/recovery/history/kept-run.js'
 import { earlierRuns, findRun, readRun } from '../../src/recovery/history/list-runs.js'
 import { documentMarkdown } from '../../src/views/render.js'
@@ -28,7 +29,11 @@ describe('the report of an election', () => {
     const ended = await elected()
     const read = await readRun(await kept('whole', 'plan', '2026-12-17T02:00:00.000Z'))
     expect(read).toMatchObject({
-      by: { user: process.env.SUDO_USER ?? userInfo().username, host: expect.stringMatching(/./), version: '0.1.0' },
+      by: {
+        user: process.env.SUDO_USER ?? userInfo().username,
+        host: expect.stringMatching(/./),
+        version: packageVersion(),
+      },
       clusterName: 'prod',
       endedAt: new Date('2026-12-17T02:00:00.000Z'),
       salvage: SAVED,

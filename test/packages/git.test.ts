@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
+import { packageVersion } from '../../src/lib/files/package-version.js'
 import { ownFolder, simulators } from '../cli/harness.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -36,5 +37,8 @@ test('npm install --global of a git URL builds both programs, and they outlast t
   const { server } = await simulated('three-lags')
   const status = await execa(join(prefix, 'bin/kafka-recovery'), ['status', ...server], { stdin: 'ignore' })
   expect(status.stdout).toContain('SIMULATED-three-lags')
-  expect((await execa(join(prefix, 'bin/kafka-unclean-recovery'), ['--version'])).stdout).toMatch(/^\d+\.\d+\.\d+$/)
+  const { stdout: commit } = await execa('git', ['--git-dir', folder.path('repository.git'), 'rev-parse', 'HEAD'])
+  expect((await execa(join(prefix, 'bin/kafka-unclean-recovery'), ['--version'])).stdout).toBe(
+    `${packageVersion()}+${commit.slice(0, 8)}`,
+  )
 }, 600_000)

@@ -7,6 +7,7 @@ import { ownFolder, simulators } from '../cli/harness.js'
 const folder = ownFolder()
 
 import { manual } from '../docs/documents.js'
+import { versionOf } from '../version.js'
 
 const simulated = simulators()
 const { npm: archive } = inject('packages')
@@ -52,7 +53,7 @@ describe('installed in an empty folder, without any other package, both programs
       exitCode: 0,
       stdout: expect.stringContaining('SIMULATED'),
     })
-    expect((await run('kafka-unclean-recovery', '--version')).stdout).toMatch(/^\d+\.\d+\.\d+$/)
+    expect((await run('kafka-unclean-recovery', '--version')).stdout).toBe(await versionOf('.'))
     const modules = args.includes('--global') ? 'lib/node_modules' : 'node_modules'
     expect((await readdir(join(cwd, modules))).filter((one) => !one.startsWith('.'))).toEqual(['kafka-recovery'])
     if (args.includes('--global')) expect(await readdir(join(cwd, 'share/man/man1'))).toHaveLength(2)

@@ -1,4 +1,4 @@
-import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
@@ -7,6 +7,7 @@ import { STORES } from '../config/command-configs.js'
 import { canMount } from '../crash/small-disk.js'
 import { plainLogin, planted, SECRETS } from '../secrets/planted.js'
 import { startProgram } from '../terminal/harness/screen-program.js'
+import { versionOf } from '../version.js'
 
 const folder = ownFolder()
 const { executable, folder: made } = inject('packages')
@@ -42,7 +43,7 @@ const run = (...words: readonly string[]) => {
 
 describe.runIf(canMount())('the single executable on a host without Node.js', () => {
   test('reports its version, and writes nothing else', async () => {
-    const { version } = JSON.parse(await readFile('package.json', 'utf8'))
+    const version = await versionOf('.')
     expect(await run('--version')).toMatchObject({ exitCode: 0, stdout: version, stderr: '' })
   })
 

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
@@ -17,7 +17,7 @@ export async function compiled(entry: URL): Promise<{ readonly path: string; rea
   await mkdir(cache, { recursive: true })
   const folder = await mkdtemp(join(cache, 'pty-test-'))
   const config = join(folder, 'tsconfig.json')
-  await writeFile(join(folder, 'package.json'), '{"type":"module"}')
+  await copyFile(join(ROOT, 'package.json'), join(folder, 'package.json'))
   await writeFile(
     config,
     JSON.stringify({

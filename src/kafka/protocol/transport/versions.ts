@@ -1,3 +1,4 @@
+import { packageVersion } from '../../../lib/files/package-version.js'
 import { API_VERSIONS_FALLBACK_VERSION, type ApiVersions } from '../rpc/api-versions.js'
 import type { AnyRpc, RequestInput, ResponseOf } from '../schema/rpc.js'
 import { TransportError } from './transport-error.js'
@@ -16,7 +17,8 @@ export interface BrokerVersions {
 
 const UNSUPPORTED_VERSION = 35
 const API_VERSIONS_VERSION = 3
-const SOFTWARE = { clientSoftwareName: 'kafka-recovery', clientSoftwareVersion: '0.1.0' }
+/** A broker refuses a software version with a plus sign, so the build metadata is left out. */
+const SOFTWARE = { clientSoftwareName: 'kafka-recovery', clientSoftwareVersion: packageVersion().replace(/\+.*/, '') }
 
 /** Asks a broker which versions it speaks. @throws TransportError */
 export async function askVersions(
