@@ -1,4 +1,5 @@
-import type { BuildProgram } from './process/context.js'
+import { onInternalError, uncaughtError } from '../lib/text/error-text.js'
+import type { BuildProgram, CommandContext } from './process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from './process/exit.js'
 import type { Interruption } from './process/interruption.js'
 import { leaveProcess } from './process/interruption.js'
@@ -33,7 +34,23 @@ export async function main(
   ])
   keepMemoryLow()
   // Not left to the event loop: a connection to a broker that never answers must not keep the command alive.
-  leaveProcess(await runCommandLine(program, argv, process, listenForSignals()))
+  leaveProcess(await runCommandLine(program, argv, process, listenForSignals(), firstUncaught()))
+}
+
+/** Clears the line of a progress bar, and shows the cursor that the bar has hidden. */
+const END_OF_BAR = '\r\u001b[K\u001b[?25h'
+
+/** Resolves to the first exception or rejection that no code catches. Node.js would print it with all its values. */
+function firstUncaught(): Promise<unknown> {
+  return new Promise((resolve) => {
+    const listeners = process.listenerCount('uncaughtException') + 1
+    process.on('uncaughtException', (error) => {
+      // An open console listens too. It restores the terminal, and then throws the error itself.
+      if (process.listenerCount('uncaughtException') > listeners) return
+      if (process.stderr.isTTY) process.stderr.write(END_OF_BAR)
+      resolve(uncaughtError(error))
+    })
+  })
 }
 
 /** Runs a command line, reports what ends it early, and returns the exit code once all output has left. */
@@ -42,19 +59,14 @@ export async function runCommandLine(
   argv: readonly string[],
   streams: OutputStreams,
   interruption: Interruption,
+  uncaught: Promise<unknown> = new Promise(() => {}),
 ): Promise<number> {
   const output = (await import('./process/output.js')).processOutput(asksForJson(argv), streams)
+  onInternalError((await import('./process/internal-error.js')).internalErrorReporter(program))
   let exit: number
   try {
-    const build = await PROGRAMS[program]?.()
-    const { runProgram } = await import('./programs/program.js')
-    if (build === undefined) throw new CliError(EXIT.usage, `${program} is no program of this package`)
-    const context = { output, interruption, program }
-    if (argv[0] === '--complete') {
-      // Asked by the completions of a shell; no option for people.
-      await (await import('./completion/offer.js')).offerWords(build, context, argv.slice(1))
-      exit = EXIT.done
-    } else exit = await runProgram(build, context, argv)
+    const crashed = uncaught.then((error) => Promise.reject(error))
+    exit = await Promise.race([run({ output, interruption, program }, argv), crashed])
     exit = interruption.exit ?? exit
   } catch (error) {
     exit = interruption.exit ?? exitOfError(error)
@@ -71,6 +83,16 @@ export async function runCommandLine(
     exit ||= EXIT.failed
   }
   return exit
+}
+
+async function run(context: CommandContext, argv: readonly string[]): Promise<number> {
+  const build = await PROGRAMS[context.program]?.()
+  const { runProgram } = await import('./programs/program.js')
+  if (build === undefined) throw new CliError(EXIT.usage, `${context.program} is no program of this package`)
+  if (argv[0] !== '--complete') return runProgram(build, context, argv)
+  // Asked by the completions of a shell; no option for people.
+  await (await import('./completion/offer.js')).offerWords(build, context, argv.slice(1))
+  return EXIT.done
 }
 
 /** Looked for before parsing: a usage error is reported as JSON too. */

@@ -189,7 +189,7 @@ export class Events {
 
   #broker(id: number): SimulatedBroker {
     const broker = this.#cluster.brokers.get(id)
-    if (broker === undefined) throw new RangeError(`there is no broker ${id}`)
+    if (broker === undefined) throw new Error(`there is no broker ${id}`)
     return broker
   }
 
@@ -294,7 +294,7 @@ export class Events {
   }
 
   async #failLogDir(broker: SimulatedBroker, path: string): Promise<void> {
-    if (!broker.logDirs.includes(path)) throw new RangeError(`broker ${broker.id} has no log directory ${path}`)
+    if (!broker.logDirs.includes(path)) throw new Error(`broker ${broker.id} has no log directory ${path}`)
     if (broker.failedLogDirs.has(path)) return
     broker.failedLogDirs.add(path)
     if (broker.state.current === 'down') return
@@ -327,7 +327,7 @@ export class Events {
     path: string,
     { removed, electedAtOnce }: { readonly removed: boolean; readonly electedAtOnce: boolean },
   ): Promise<void> {
-    if (!broker.logDirs.includes(path)) throw new RangeError(`broker ${broker.id} has no log directory ${path}`)
+    if (!broker.logDirs.includes(path)) throw new Error(`broker ${broker.id} has no log directory ${path}`)
     const state = broker.state.current
     if (state !== 'down') await this.#stop(broker, true, 0)
     broker.failedLogDirs.delete(path)

@@ -41,7 +41,7 @@ export interface RunningSimulator {
   apply(event: ScenarioEvent): Promise<void>
   /**
    * Writes a log directory, failed or not, into an empty or new folder, as Kafka stores it.
-   * @throws RangeError for an unknown broker or directory, or a folder with contents; the system's error
+   * @throws Error for an unknown broker or directory, or a folder with contents; the system's error
    */
   writeDisk(broker: number, logDir: string, into: string): Promise<void>
   /** Adds the controllers' metadata log to such a folder. @throws the system's error */
@@ -68,7 +68,7 @@ export interface RunningSimulator {
 export async function startSimulator(scenario: Scenario, options: SimulatorOptions = {}): Promise<RunningSimulator> {
   const clock = options.clock ?? epochTimers
   if (!scenario.clusterId.startsWith(SIMULATED_PREFIX)) {
-    throw new RangeError(`clusterId: must begin with ${SIMULATED_PREFIX}`)
+    throw new Error(`clusterId: must begin with ${SIMULATED_PREFIX}`)
   }
   const cluster = buildCluster(scenario, clock)
   const controller = new Controller(cluster, scenario.catchUpOffsetsPerSecond ?? null)
@@ -158,7 +158,7 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
       checkEvent(happening, 'event', cluster.brokers, topics, cluster.quorum.voters, (path, problem) =>
         problems.push(`${path}: ${problem}`),
       )
-      if (problems[0] !== undefined) return Promise.reject(new RangeError(problems[0]))
+      if (problems[0] !== undefined) return Promise.reject(new Error(problems[0]))
       return events.apply(happening)
     },
     writeDisk: (broker, logDir, into) => events.settled().then(() => writeDisk(cluster, broker, logDir, into)),

@@ -18,19 +18,19 @@ interface Replica {
 /**
  * Writes a simulated log directory in Kafka's format: one segment for each replica, with the batches that Fetch gives.
  * It writes no indexes, which Kafka rebuilds.
- * @throws RangeError for an unknown broker or directory, or if `into` has contents; the system's error
+ * @throws Error for an unknown broker or directory, or if `into` has contents; the system's error
  */
 export async function writeDisk(cluster: SimulatedCluster, id: number, logDir: string, into: string): Promise<void> {
   const broker = cluster.brokers.get(id)
-  if (broker === undefined) throw new RangeError(`there is no broker ${id}`)
-  if (!broker.logDirs.includes(logDir)) throw new RangeError(`broker ${id} has no log directory ${logDir}`)
+  if (broker === undefined) throw new Error(`there is no broker ${id}`)
+  if (!broker.logDirs.includes(logDir)) throw new Error(`broker ${id} has no log directory ${logDir}`)
   // Logs are immutable, so this list stays one moment's state while the files are written.
   const replicas = cluster.partitionsOn(id).flatMap((partition): Replica[] => {
     const log = partition.log(id)
     return log?.logDir === logDir ? [{ partition, log }] : []
   })
   makeAnyFolder(into)
-  if ((await readdir(into)).length > 0) throw new RangeError(`${into} is not empty`)
+  if ((await readdir(into)).length > 0) throw new Error(`${into} is not empty`)
 
   const identity = cluster.usesZookeeper
     ? `version=0\nbroker.id=${id}`

@@ -96,6 +96,8 @@ export async function command(program: Program, args: readonly string[], options
   const ran = await (executable || stdin !== undefined ? runExecutable : runMain)(program, args, options)
   // Whatever happens: no stack trace, and no control character from anywhere.
   expect(ran.stderr).not.toMatch(/^\s+at .*:\d+:\d+\)?$/m)
+  // Bad input and failures of the cluster must not pass for bugs.
+  expect(ran.stdout + ran.stderr).not.toContain('internal error (')
   // biome-ignore lint/suspicious/noControlCharactersInRegex: that is what is looked for
   expect(ran.stdout + ran.stderr).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f]/)
   return ran

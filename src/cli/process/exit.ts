@@ -1,4 +1,4 @@
-import { errorText } from '../../lib/text/error-text.js'
+import { errorText, lacksAddressSpace } from '../../lib/text/error-text.js'
 /** The exit codes that scripts rely on (docs/commands.md, "Exit codes"). */
 export const EXIT = {
   done: 0,
@@ -52,11 +52,13 @@ export function exitOfError(error: unknown): number {
 
 /** One line, whatever was thrown; never a stack trace. */
 export function messageOf(error: unknown): string {
-  const text = errorText(error)
-  // V8 gives this failure no code, and the console's layout library passes on only its text.
-  if (/WebAssembly\.\w+\(\): (Out of memory|could not allocate)/.test(text)) {
+  if (lacksAddressSpace(error)) {
     return 'not enough address space for WebAssembly: raise ulimit -v, or set NODE_OPTIONS=--disable-wasm-trap-handler'
   }
   // Several problems (a ConfigError) come as several lines.
-  return text.trim().replace(/\s*\n\s*/g, '; ') || 'failed without a reason'
+  return (
+    errorText(error)
+      .trim()
+      .replace(/\s*\n\s*/g, '; ') || 'failed without a reason'
+  )
 }

@@ -82,7 +82,7 @@ function helpOf<Data>(context: ActionContext<Data>, { registry }: LayoutParts<Da
 export function contextOf<Data>({ ui, data }: Shown<Data>, body: Size, parts: LayoutParts<Data>): ActionContext<Data> {
   const entry = topView(ui)
   const screen = parts.screens.get(entry.screen)
-  if (screen === undefined) throw new Error(`no screen ${entry.screen}`)
+  if (screen === undefined) throw new TypeError(`no screen ${entry.screen}`)
   const view: AppView<Data> = { data, ui, view: entry, list: listOf(ui), body, look: parts.look }
   const rows = screen.rows?.(view)
   return { ...view, screen, row: rows === undefined ? null : cursorOf(view.list, rows).key, control: parts.control }

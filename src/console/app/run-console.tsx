@@ -1,7 +1,7 @@
 import './react-mode.js'
 import { render } from 'ink'
 import type { ReactElement } from 'react'
-import { errorText } from '../../lib/text/error-text.js'
+import { errorText, uncaughtError } from '../../lib/text/error-text.js'
 import type { Line } from '../../views/layout/line.js'
 import { asSentence } from '../../views/layout/sentence.js'
 import { lookFor } from '../components/look.js'
@@ -329,7 +329,7 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
       else options.onSignal(signal, exit, control)
     },
     maySuspend: () => (options.refuseSuspend?.(store.get().data) ?? null) === null,
-    onFatal: (error) => end({ kind: 'failed', error }),
+    onFatal: (error) => end({ kind: 'failed', error: uncaughtError(error) }),
   })
   set({}, 'now')
   ink = render(tree(), {
@@ -343,7 +343,7 @@ export function runConsole<Data>(options: ConsoleOptions<Data>): RunningConsole<
   // Ink catches what a screen throws while rendering, and unmounts.
   ink.waitUntilExit().then(
     () => {},
-    (error: unknown) => end({ kind: 'failed', error }),
+    (error: unknown) => end({ kind: 'failed', error: uncaughtError(error) }),
   )
   return { control, finished, stats: () => ({ ...painter.stats, bytes: terminal.output.bytes }) }
 }

@@ -120,7 +120,7 @@ export function viewKey({ screen, params }: ViewEntry): string {
 
 export function topView(ui: UiState): ViewEntry {
   const top = ui.stack.at(-1)
-  if (top === undefined) throw new Error('no view')
+  if (top === undefined) throw new TypeError('no view')
   return top
 }
 

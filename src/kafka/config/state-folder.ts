@@ -37,7 +37,9 @@ export function stateFolders(env: Readonly<Record<string, string | undefined>> =
 }
 
 /** The path of an entry in the state folder, beside the journals and reports. @throws ConfigError as stateFolders */
-export function inStateFolder(name: 'drafts' | 'names.json' | 'salvage-index' | 'salvages' | 'seen'): string {
+export function inStateFolder(
+  name: 'drafts' | 'errors' | 'names.json' | 'salvage-index' | 'salvages' | 'seen',
+): string {
   return join(dirname(stateFolders().journal), name)
 }
 
