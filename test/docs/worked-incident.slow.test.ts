@@ -6,6 +6,7 @@ import { demoHosts } from '../../src/cli/tasks/demo-operator.js'
 import { startControl } from '../../src/simulator/control/control-server.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
 import { type RunningSimulator, startSimulator } from '../../src/simulator/simulator.js'
+import { unwrapped } from '../cli/played.js'
 import { bin } from '../cli/run-main.js'
 import { startProgram } from '../terminal/harness/screen-program.js'
 import { installIn, root } from './documents.js'
@@ -35,13 +36,17 @@ async function typed(script: string, answers: Record<string, string>, env: Recor
   return terminal.text().trim()
 }
 
-/** Replaces what differs between two runs: times, durations, generated names, the user and the host. */
+/** Replaces what differs between two runs: times, durations, generated names, free room, the user and the host. */
 function steady(text: string): string {
   return text
     .replace(/\d{4}-\d\d-\d\d/g, '2026-03-14')
     .replace(/\b\d\d:\d\d:\d\d\b/g, '03:12:00')
     .replace(/\d{8}T\d{6}Z(-\w+)?/g, '20260314T031200Z')
     .replace(/(?<=after\s)[\d.]+(?=\ss\b)/g, '5')
+    .replace(
+      /(?<=salvages)\s+\([\d.,]+\s+\w+\s+free\)\.(\s+Unread[^.]+\.)?/g,
+      (_, more = '') => `\n(40 GiB free).${unwrapped(more)}`,
+    )
     .replace(/(?<=read on )\S+\s+at\s+(\S+)\s+(\S+)\s+/, 'laptop at $1 $2 ')
     .replace(/Election \w{8} by\s+\S+\s+on\s+\S+:\s+(\d+)\s+/g, 'Election 86bc9ca9 by you on laptop: $1 ')
 }

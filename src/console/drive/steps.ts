@@ -98,7 +98,7 @@ export function changeOptions(control: Control, services: ConsoleServices, asses
       await previewDryRun(assessment, session, ports, services.stepTools.demo !== null),
       ports,
     )
-    await session.read()
+    services.live.outdate()
     return null
   })
 }

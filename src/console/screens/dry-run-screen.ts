@@ -140,7 +140,7 @@ export function pathActions(services: ConsoleServices): Action<Context>[] {
     label: 'options: topics to replay, folder for saves',
     aliases: ['options'],
     hint: ({ screen }) => (screen.id.startsWith(DRY_RUN_SCREEN) ? 'options' : ''),
-    hintOrder: 36,
+    hintOrder: 12,
     scope: 'global',
     enabled: ({ data }) => data.steps.assessment?.incident.progress.id != null || 'no incident is recorded',
     run: ({ control, data: { steps } }) =>

@@ -83,6 +83,7 @@ describe('what a person confirms in Auto', () => {
   test('one dry run covers a copy under producers, and names the partitions that its stop takes offline', async () => {
     const stage = current()
     const { kafka, site } = stage
+    const load = await stage.load('written', [[2, 3], [2], [2, 3]], 1)
     await kafka.createTopics([stage.topic('copied', [1, 2])])
     await kafka.produce('copied', 0, ['shared'], { acks: -1 })
     await kafka.broker(2).stop()
@@ -91,15 +92,7 @@ describe('what a person confirms in Auto', () => {
     await site.kill(1)
     await site.condemn(1, 'readable')
     await site.start(2)
-    const load = await stage.load(
-      'written',
-      [
-        [2, 3],
-        [2, 1],
-        [2, 3],
-      ],
-      1,
-    )
+    await load.untilFlowing()
     site.acceptsCopy = true
     const serverProperties = join(kafka.folder, 'broker{broker}', 'server.properties')
     const { confirmed, said } = await auto(stage, { hostPrefix: ['env'], serverProperties }, [
