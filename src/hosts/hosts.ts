@@ -28,6 +28,11 @@ export interface Disks extends Files {
   liveShellOf(broker: number | null, line: ShellLine): Shell
   /** The shell for scripts that write. @throws RefusedError if nothing may be changed */
   writerOf(broker: number): Shell
+  /**
+   * Runs one reading of a stopped broker's disks, in which its host is asked only once for each listing and each file's
+   * size and owner. Contents and locks are read each time, and so is the metadata log, which a controller may be writing.
+   */
+  inOneReading<Result>(read: () => Promise<Result>): Promise<Result>
 }
 
 type ShellLine = 'main' | 'spare'
@@ -83,11 +88,18 @@ export class Hosts {
       this.note(`assumed for node ${node.found.id}: ${assumedText(node)}`)
       return node
     }
+    let reading: Map<number, Files> | null = null
+    const filesOf = (broker: number, path: string): Files => {
+      const { shell, files } = connectionTo(broker)
+      if (reading === null || path.includes('/__cluster_metadata-0')) return files
+      if (!reading.has(broker)) reading.set(broker, shellFiles(shell, {}, true))
+      return reading.get(broker) ?? files
+    }
     const routed =
       <Result>(call: (files: Files, path: string) => Promise<Result>) =>
       async (path: string): Promise<Result> => {
         const remote = parseHostPath(path)
-        return remote === null ? call(localFiles, path) : call(connectionTo(remote.broker).files, remote.path)
+        return remote === null ? call(localFiles, path) : call(filesOf(remote.broker, remote.path), remote.path)
       }
     const disks: Disks = {
       stat: routed((files, path) => files.stat(path)),
@@ -116,6 +128,12 @@ export class Hosts {
       shellOf: (broker) => connectionTo(broker).shell,
       liveShellOf: (broker, line) =>
         this.#connect(broker, broker === null ? [] : accessTo(broker).hostPrefix, line).shell,
+      inOneReading(read) {
+        reading = new Map()
+        return read().finally(() => {
+          reading = null
+        })
+      },
       writerOf: (broker) => {
         if (this.readOnly) throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
         return disks.shellOf(broker)

@@ -44,13 +44,15 @@ interface Span {
  * The files behind a shell. A process for each file would take minutes for a broker's logs, so requests that are made
  * at the same time share one command.
  * @param reading applies to the commands that read the contents of files
+ * @param isUnchanging nothing changes the files while this object is used, so each path is examined and listed once
  */
-export function shellFiles(shell: Shell, reading: ScriptOptions = {}): Files {
+export function shellFiles(shell: Shell, reading: ScriptOptions = {}, isUnchanging = false): Files {
+  const byPath: typeof remembering = isUnchanging ? remembering : halving
   const text = async (script: string): Promise<string | null> => {
     const { status, output } = await completed(shell, script)
     return status === 0 ? String(output) : null
   }
-  const infoOf = halving(async (paths: readonly string[]) => {
+  const infoOf = byPath(async (paths: readonly string[]) => {
     const { output } = await completed(
       shell,
       `${given(paths)}; whys "$@"; printf '\\0'; stat -L -c ${STAT_FORMAT} "$@"`,
@@ -59,7 +61,7 @@ export function shellFiles(shell: Shell, reading: ScriptOptions = {}): Files {
     const [codes, found] = [whys.split('/'), new Map(lines.split('//\n').map(parseInfo))]
     return paths.map((path, index) => ({ info: found.get(path), code: codes[index] }))
   })
-  const namesIn = halving(async (paths: readonly string[]) => {
+  const namesIn = byPath(async (paths: readonly string[]) => {
     // A glob takes a directory that cannot be read for an empty one, and `ls` does not.
     const listed = await text(`${given(paths)}; ls -A "$@" >/dev/null && for d; do names "$d"; done`)
     const lists = listed?.split('\0').slice(0, -1)
@@ -90,7 +92,7 @@ export function shellFiles(shell: Shell, reading: ScriptOptions = {}): Files {
   }
   return {
     stat: (path) => infoOf(path).then((found) => found?.info ?? failure(shell, path, found?.code)),
-    list: async (path) => (await namesIn(path)) ?? failure(shell, `${path}/.`),
+    list: async (path) => (await namesIn(path))?.slice() ?? failure(shell, `${path}/.`),
     async open(path) {
       const found = await infoOf(path)
       // Reading a named pipe would hold up the shell.
@@ -160,6 +162,22 @@ function parseInfo(line: string): [string, FileInfo] {
   const kind = type === constants.S_IFREG ? 'file' : type === constants.S_IFDIR ? 'directory' : 'other'
   const numbers = { size: Number(size), uid: Number(uid), gid: Number(gid), device: Number(device) }
   return [name.join(' '), { kind, mode: mode & 0o7777, modifiedAt: Number(time), ...numbers }]
+}
+
+/** Limits the memory for a broker with many segments. Further paths are asked for each time. */
+const REMEMBERED_PATHS = 50_000
+
+/** `halving`, which asks only once for a path. */
+function remembering<Answer>(
+  answer: (paths: readonly string[]) => Promise<readonly Answer[] | null>,
+): (path: string) => Promise<Answer | undefined> {
+  const ask = halving(answer)
+  const answers = new Map<string, Promise<Answer | undefined>>()
+  return (path) => {
+    const answered = answers.get(path) ?? ask(path)
+    if (answers.size < REMEMBERED_PATHS) answers.set(path, answered)
+    return answered
+  }
 }
 
 /** `answer` gives null if a batch failed as a whole, which is then halved until the request at fault is alone, and gets none. */

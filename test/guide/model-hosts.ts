@@ -117,6 +117,7 @@ export class ModelHosts extends Hosts {
       shellOf,
       liveShellOf: (broker) => shellOf(broker!),
       writerOf: shellOf,
+      inOneReading: (read) => read(),
     }
   }
 
