@@ -3,6 +3,7 @@ import { isLeftOutOfReplay } from '../incident/recovery-options.js'
 import { hasHadLeaderSince } from '../incident/total-losses.js'
 import { mayBeAheadOfLeader } from '../incident/unknown-losses.js'
 import { findPartition, PartitionMap } from '../kafka/cluster/partition-map.js'
+import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import {
   INTERNAL_TOPICS,
   knownLeader,
@@ -43,6 +44,8 @@ export interface PartitionEffect extends TopicPartition, Amounts {
   readonly step: Step
   /** The leader that it gets or keeps. Null: the best replica is known only once it has been read. */
   readonly leader: number | null
+  /** That leader's log. Null: it has not been read. */
+  readonly leaderLog: ReplicaLog | null
   /** Whether it comes online. */
   readonly recovers: boolean
   /** Whether it has no leader in the reading, before any step. */
@@ -328,6 +331,7 @@ function effectOf(step: Step, change: Change, ledger: Ledger, isOfflineNow: bool
     partition: state.partition,
     step,
     leader,
+    leaderLog: replicaOnBroker(replicas, leader)?.log ?? null,
     recovers,
     isOfflineNow,
     truncated: all,

@@ -6,6 +6,7 @@ import type { Declaration } from './detectors/declarations.js'
 import type { ReplicaLogLookup } from './detectors/held-logs.js'
 import type { EmptyLogFindings } from './detectors/seen-empty-now.js'
 import type { ElectionWithEvidence, SavedLog } from './detectors/unread-disks.js'
+import type { GroupMove, GroupsReading } from './group-events.js'
 import type { DirectoriesRead } from './observe-directories.js'
 import type { Reading } from './reading.js'
 import type {
@@ -128,6 +129,9 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly partitions: readonly TopicPartition[]
     }
   | { readonly type: 'copyTried'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
+  | { readonly type: 'groupsRead'; readonly reading: GroupsReading }
+  /** Recorded before the offsets are committed, and again with `isDone`. */
+  | { readonly type: 'groupMoves'; readonly moves: readonly GroupMove[]; readonly isDone: boolean }
   /** Recorded before the setting is changed. */
   | { readonly type: 'settingsChanged'; readonly settings: Progress['settings'] }
   | { readonly type: 'settingsRestored'; readonly topics: readonly string[] }

@@ -17,6 +17,7 @@ import {
   wasRead,
 } from './record.js'
 import { withAddedOptions } from './recovery-options.js'
+import { mergeTruncations } from './truncation.js'
 
 /** Whether the first incident had finished before the second began. */
 export function isEarlier({ finishedAt }: Progress, { id }: Progress): boolean {
@@ -122,10 +123,12 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
   const later = epochsAhead > 0 ? imported : local
   const united = (key: 'held' | 'cut' | 'givenUp' | 'writtenOff' | 'produced'): WatchedPartition['held'] =>
     mergeRanges([...(local[key] ?? []), ...(imported[key] ?? [])])
+  const truncations = mergeTruncations(local.truncations ?? [], imported.truncations ?? [])
   const lost = later.lost ?? local.lost ?? imported.lost
   return {
     ...later,
     ...(lost && { lost }),
+    ...(truncations.length > 0 && { truncations }),
     logs: unionBy(
       local.logs,
       imported.logs,

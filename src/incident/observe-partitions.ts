@@ -18,6 +18,7 @@ import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
 import { compactedGaps, cutFrom, missingFrom, rangesOf } from './log-ranges.js'
+import { withTruncations } from './observe-truncations.js'
 import type { Reading } from './reading.js'
 import type { Incident, SeenLog, WatchedPartition } from './record.js'
 import { brokersWithHarmlessTears } from './torn-logs.js'
@@ -88,7 +89,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const writtenOff = writtenOffIn(kept, state, knowledge)
     const lostOn = unknownOn.filter((broker) => hasLostDisk(broker, kept, state, knowledge))
     const lost = totalLossOf(kept, state, evidence, knowledge, reading.snapshot.readAt)
-    const after: WatchedPartition = {
+    const withLosses: WatchedPartition = {
       ...read,
       unknownOn,
       ...(writtenOff.length > 0 && { writtenOff }),
@@ -96,6 +97,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
       ...(lostOn.length > 0 && { lostOn }),
       ...(unwritten && unknown.length === 0 && { isUnwritten: true }),
     }
+    const after = withTruncations(kept, withLosses, state, evidence, elections)
     const wipe = unseenWipe(kept, after, knowledge)
     if (wipe !== null) wiped.push(wipe)
     if (after.isUnwritten) unused.add(name)
@@ -169,6 +171,8 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
     sameLists(before.unknownOn, after.unknownOn, Object.is) &&
     sameLists(before.lostOn ?? NONE, after.lostOn ?? NONE, Object.is) &&
     before.isUnwritten === after.isUnwritten &&
+    before.commits === after.commits &&
+    sameLists(before.truncations ?? NONE, after.truncations ?? NONE, Object.is) &&
     isDeepStrictEqual(before.lost, after.lost)
   )
 }
@@ -186,8 +190,8 @@ function isSameSeen(a: SeenLog, b: SeenLog): boolean {
   return isSameRead && a.isGrowing === b.isGrowing && a.hasShrunk === b.hasShrunk
 }
 
-function isInSummary({ cut, saved, unknownOn, lost }: WatchedPartition): boolean {
-  return cut.length + saved.length + unknownOn.length > 0 || lost !== undefined
+function isInSummary({ cut, saved, unknownOn, lost, truncations = NONE }: WatchedPartition): boolean {
+  return cut.length + saved.length + unknownOn.length + truncations.length > 0 || lost !== undefined
 }
 
 /** Whether a log cannot have grown between its reading and the leader epoch in which the partition was offline. */

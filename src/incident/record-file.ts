@@ -23,6 +23,7 @@ import {
   type WatchedPartition,
 } from './record.js'
 import { startFaultSchema } from './start-faults.js'
+import { type Commit, type FollowedGroup, GROUP_OUTCOMES, type Truncation } from './truncation.js'
 
 /** Format 2 differs from format 1 only in that its partitions are packed. */
 export const PROGRESS_FORMAT = 2
@@ -89,6 +90,32 @@ const seenLog = z.object({
   formerEnd: z.int().exactOptional(),
 } satisfies Fields<SeenLog>)
 
+const commit = z.object({
+  group: z.string(),
+  offset: z.int().min(0),
+  leaderEpoch: z.int().nullable(),
+  metadata: z.string().exactOptional(),
+  isActive: z.boolean(),
+  shareStart: z.int().min(0).exactOptional(),
+} satisfies Fields<Commit>)
+
+const followedGroup = z.object({
+  ...commit.shape,
+  outcome: z.enum(GROUP_OUTCOMES),
+  committed: z.int().min(0).nullable(),
+  movedFrom: commit.exactOptional(),
+} satisfies Fields<FollowedGroup>)
+
+const truncation = z.object({
+  leaderEpoch: z.int(),
+  offset: z.int().min(0).nullable(),
+  isUnclean: z.boolean(),
+  isChecked: z.boolean(),
+  logStartOffset: z.int().min(0).exactOptional(),
+  groups: z.array(followedGroup),
+  coordinated: z.array(z.string()).exactOptional(),
+} satisfies Fields<Truncation>)
+
 const watched = z.object({
   ...topicPartition,
   state: state.nullable(),
@@ -108,6 +135,8 @@ const watched = z.object({
   lostOn: ids.exactOptional(),
   lost: z.object({ at: date, leaderEpoch: z.int(), brokers: ids }).exactOptional(),
   isUnwritten: flag,
+  commits: z.array(commit).exactOptional(),
+  truncations: z.array(truncation).exactOptional(),
 } satisfies Fields<WatchedPartition>)
 
 const step = z.object({
@@ -199,6 +228,7 @@ const progressFields = {
   holds: z.array(hold).exactOptional(),
   looks: z.array(look).exactOptional(),
   options: options.exactOptional(),
+  groupsNotRead: z.array(z.string()).exactOptional(),
   asked: z.object({ step, at: date }).nullable(),
   timeline: z.array(entry),
 } satisfies Fields<Progress>

@@ -5,6 +5,7 @@ import type { StopKind } from '../kafka/replication/return-effect.js'
 import type { RememberedFacts } from './detectors/remembered.js'
 import type { SeenCluster } from './seen-placements.js'
 import type { StartFault } from './start-faults.js'
+import type { Commit, Truncation } from './truncation.js'
 
 /**
  * All that is known of an incident beyond the present state of the cluster. The parts are stored apart because every
@@ -60,6 +61,8 @@ export interface Progress {
   /** The last look at each broker's host, and at each failed directory. Absent: none. */
   readonly looks?: readonly HostRead[]
   readonly options?: RecoveryOptions
+  /** Why the last reading of the consumer groups has missed some. Absent: they were never read. */
+  readonly groupsNotRead?: readonly string[]
   /** The step that the operator was last asked to do on a broker's host. */
   readonly asked: { readonly step: StepSummary; readonly at: Date } | null
   /** Oldest first. */
@@ -254,6 +257,10 @@ export interface WatchedPartition extends TopicPartition {
   readonly lost?: { readonly at: Date; readonly leaderEpoch: number; readonly brokers: readonly number[] }
   /** In `state`, the original disk of its leader or last leader showed that nothing was ever written to it. */
   readonly isUnwritten?: true
+  /** The commits of groups as they were read while it was offline. Absent: none. */
+  readonly commits?: readonly Commit[]
+  /** Its truncations, and what they mean for each group. Absent: none. */
+  readonly truncations?: readonly Truncation[]
 }
 
 /** What identifies and describes a step, also after it is done. */

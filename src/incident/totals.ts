@@ -1,5 +1,6 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { commonRanges, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
+import { type ConsumerReport, consumerReportOf, consumersField } from './consumer-report.js'
 import type { Progress } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { isLostEntirely } from './total-losses.js'
@@ -50,6 +51,8 @@ export interface IncidentTotals extends Totals {
   readonly unknown: number
   /** Brokers whose disks were never read: what they truncated when they started is in no total. */
   readonly unreadBrokers: readonly number[]
+  /** Absent: no consumer group is affected, and none is unknown. */
+  readonly consumers?: ConsumerReport
 }
 
 /** How long after its last step an incident's total losses still stand above the state of the cluster. ms */
@@ -81,7 +84,8 @@ export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals)
   return partitions.filter((entry) => entry.safety === 'unsaved' && !acknowledged.has(partitionName(entry)))
 }
 
-export function totalsOf({ partitions: watched, unreadBrokers, restartingBrokers = [] }: Progress): IncidentTotals {
+export function totalsOf(progress: Progress): IncidentTotals {
+  const { partitions: watched, unreadBrokers, restartingBrokers = [] } = progress
   const partitions = watched
     .filter((entry) => entry.cut.length + entry.unknownOn.length + entry.producedRecords > 0 || isLostEntirely(entry))
     .map(
@@ -134,5 +138,6 @@ export function totalsOf({ partitions: watched, unreadBrokers, restartingBrokers
     partitions,
     unknown: partitions.filter(({ unknownOn }) => unknownOn.length > 0).length,
     unreadBrokers: unreadBrokers.filter((id) => !restartingBrokers.includes(id)),
+    ...consumersField(consumerReportOf(progress)),
   }
 }

@@ -23,6 +23,7 @@ import { withHostRead } from './host-reads.js'
 import { mergeProgress, mergeRemembered } from './merge.js'
 import { isUneventful, observeBrokers } from './observe-brokers.js'
 import { observeDirectories } from './observe-directories.js'
+import { observeGroups, withGroupMoves } from './observe-groups.js'
 import { advisedNodes } from './observe-nodes.js'
 import { observingPartitions } from './observe-partitions.js'
 import { withoutOutdatedDiskReads } from './outdated-reads.js'
@@ -132,6 +133,10 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return { remembered, progress: withLogsReplaced(progress, event) }
     case 'copyTried':
       return withProgress({ copies: copiesAfterTry(progress.copies ?? [], event.broker, event.partitions) })
+    case 'groupsRead':
+      return { remembered, progress: observeGroups(progress, event.reading) }
+    case 'groupMoves':
+      return { remembered, progress: withGroupMoves(progress, event.moves, event.isDone) }
     case 'settingsChanged': {
       // A run that was killed after its write has noted the original value.
       const fresh = event.settings.filter(({ topic }) => !progress.settings.some((noted) => noted.topic === topic))

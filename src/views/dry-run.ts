@@ -8,6 +8,8 @@ import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
 import { commandLinesOf, type DryRunPreview } from '../recovery/drive/operator.js'
+import { consumersOf } from '../recovery/drive/preflight.js'
+import { consumerSection, consumerSentences } from './consumers.js'
 import { type Document, type ExplainedTable, facts, section, sentences, table, tableOf } from './document.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
@@ -80,6 +82,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   ]
   const head = [...amounts, ...sentences([path.offline && offlineTimeText(path.offline)])]
   const room = sentences([saveRoomText(path)])
+  const consumers = consumersOf(path)
   const afterKill = otherOutcome(path, risksOf)
   const risks = [
     ...sentences(
@@ -92,6 +95,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ),
     ...sentences([mayReplayMore(dryRun) ? UNSHOWN_REPLAY : null], 'unknown'),
     ...risksOf(steps),
+    ...consumerSentences(consumers),
     ...replayChoiceSentences(path),
     ...steps.flatMap(commandsOf),
     ...afterKill.summary,
@@ -101,6 +105,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ...section('Partitions, worst first', table([stepColumn, ...EFFECT_COLUMNS], effects)),
     ...outageSection(steps),
     ...replaySection(path),
+    ...consumerSection(consumers),
     ...section('Reasons', steps.flatMap(reasonOf)),
   ]
   const explanations = rows.map(({ number, steps: own }, row) => {

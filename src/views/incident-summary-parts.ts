@@ -12,6 +12,7 @@ import { INTERNAL_TOPICS, partitionName, someNames, type TopicPartition } from '
 import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'
 import { groupBy } from '../lib/groups.js'
 import { brokerList, count, counted, durationText, offsetsText, utcText } from '../lib/text/wording.js'
+import { consumerFacts, consumerSection } from './consumers.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
 import type { IncidentSummary, TimelineRow } from './incident-summary.js'
 import type { Cell } from './layout/columns.js'
@@ -85,6 +86,7 @@ export function summaryDocument(clusterId: string, summary: IncidentSummary): Do
     heading,
     ...lossSummary(summary),
     ...section('Partitions', partitionTable(totals)),
+    ...consumerSection(totals.consumers),
     ...section('Saved records', sentences([...folders, precautionText(summary)])),
     ...section(
       'Timeline (UTC)',
@@ -143,6 +145,7 @@ function costFacts(totals: IncidentTotals): Fact[] {
     ...(left === null ? [] : [['Not replayed', left, 'warning'] as const]),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
     ...unknownTexts(totals).map((text): Fact => ['Unknown', text, 'unknown']),
+    ...consumerFacts(totals.consumers),
   ]
 }
 

@@ -18,6 +18,7 @@ import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
 import { suggestHostPrefixOption } from '../recovery/drive/statement.js'
 import type { ConnectionOptions } from './command-line.js'
+import { skippingGroupsText } from './consumers.js'
 import { byTopic, EXAMPLES } from './grouping.js'
 import { recentLossLine } from './incident-summary-parts.js'
 import { plainText, type TextLine, wrapLine } from './lines.js'
@@ -160,6 +161,7 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
       'Consumers',
       stuck === 0 ? '' : `some groups are stuck: __consumer_offsets has ${counted(stuck, 'partition')} offline`,
     ],
+    ['Groups', skippingGroupsText(assessment)],
     [
       'Alarms',
       isAlarmShown ? '' : `${[...new Set(alarms.map(alarmSubject))].join(', ')} (status --all explains the danger)`,

@@ -13,6 +13,7 @@ import { brokerList, count, counted } from '../lib/text/wording.js'
 import { ROLE_CHANGE_TEXT } from '../recovery/drive/host-command.js'
 import type { RemedyPlan, StepPreview } from '../recovery/drive/operator.js'
 import { skipWarningText } from '../recovery/drive/perform.js'
+import { rewindTable, rewindTexts } from './consumers.js'
 import { type Document, section, sentences, table } from './document.js'
 import { type Confirmable, EFFECT_COLUMNS, totalSentences } from './dry-run.js'
 import { changesTable } from './inspection.js'
@@ -112,6 +113,8 @@ function changeTexts({ action }: Step, assessment: Assessment): (string | null)[
       return nodeAdvice(action, reading)
     case 'copy':
       return [`This step replaces these logs in ${action.dirs.join(', ')}. The old ones are kept for an undo.`]
+    case 'rewind':
+      return rewindTexts(action.moves)
     case 'fix':
       return ['Confirm when you have done that. The program then reads the disks again.']
     case 'disableUnclean':
@@ -163,6 +166,8 @@ function changeTable({ action, partitions }: Step): Document {
       return table(COPY_COLUMNS, action.logs)
     case 'disableUnclean':
       return table([{ title: 'TOPIC', cut: 'middle', cell: String }], action.topics)
+    case 'rewind':
+      return rewindTable(action.moves)
     case 'restoreUnclean':
       return table(
         [

@@ -139,6 +139,7 @@ export const WRITES = [
   'CreateTopics',
   'IncrementalAlterConfigs',
   'InitProducerId',
+  'OffsetCommit',
   'Produce',
 ]
 

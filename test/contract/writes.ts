@@ -12,8 +12,8 @@ export interface Write {
   readonly frame: string
 }
 
-/** Produce, InitProducerId, ElectLeaders, IncrementalAlterConfigs, AlterPartitionReassignments. */
-const WRITING_API_KEYS = [0, 22, 43, 44, 45]
+/** Produce, OffsetCommit, InitProducerId, ElectLeaders, IncrementalAlterConfigs, AlterPartitionReassignments. */
+const WRITING_API_KEYS = [0, 8, 22, 43, 44, 45]
 
 /** Reports each write that this simulator receives, until the returned function is called. */
 export function watchWrites({ ports }: RunningSimulator, onWrite: (write: Write) => void): () => void {

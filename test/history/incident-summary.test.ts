@@ -27,6 +27,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
     'NOT SAVED: 8 offsets of orders-0 payments-0, which no one has given up.',
     'Not replayed: 4 saved offsets ("salvage produce FOLDER" replays them, or says why not).',
     'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read, or is damaged.',
+    'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
   ])
   expect(summaryLines(incidentSummaryOf(OPEN))).toEqual(['Truncated: nothing. Replayed: 0 records.'])

@@ -121,7 +121,7 @@ function singleCommands(
     expect((await kafka.consume('lags', 0)).map(({ value }) => value)).toEqual(held('lags', 2))
   })
 
-  it('reads what a consumer group has committed, and says where open transactions cannot be read', async () => {
+  it('reads and sets the offset of a group, and says where open transactions cannot be read', async () => {
     const clients = await startJavaClients(version)
     onTestFinished(() => clients.stop())
     // It has started since __consumer_offsets was made, and so knows how many partitions that has.
@@ -132,6 +132,9 @@ function singleCommands(
     const replicas = [{ topic: 'lags', partition: 0, broker: 2 }]
     const groups = await connected.groupOffsets(replicas, 30_000)
     expect(groups).toMatchObject({ offsets: [{ group: 'readers', topic: 'lags', offset: 10 }], notRead: [] })
+    const back = [{ topic: 'lags', partition: 0, offset: 4 }]
+    expect(await connected.commitOffsets('readers', back, 30_000)).toMatchObject([{ code: 0 }])
+    expect(await clients.ask(`consume ${coordinator} readers lags 1 read_uncommitted`)).toBe('4')
     const { notRead } = await connected.transactions(replicas, 30_000)
     // Logs tell of them since Kafka 2.8 (KIP-664); this cluster has no coordinator of transactions.
     if (version === '2.4.1') expect(notRead.join()).toMatch(/DescribeProducers/)

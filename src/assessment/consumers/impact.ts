@@ -41,7 +41,7 @@ export function consumerImpact(
     const log = one.evidence.replicas.find(({ broker }) => broker === one.designatedLeader)
     if (log?.kind === 'read') logs.set(one, log)
   }
-  const affected = groups.offsets.flatMap((committed): GroupImpact[] => {
+  const affected = groups.offsets.flatMap(({ metadata: _, ...committed }): GroupImpact[] => {
     const log = logs.get(committed)
     const resumes = log === undefined ? null : resumption(committed, log)
     return resumes === null ? [] : [{ ...committed, resumes }]
@@ -56,12 +56,16 @@ export function consumerImpact(
     }),
     transactions: transactionImpact(transactions),
     notRead: [
-      ...offlineLine(groups, '__consumer_offsets', 'consumer groups'),
-      ...groups.notRead,
+      ...unreadGroupLines(groups),
       ...offlineLine(transactions, '__transaction_state', 'transactions'),
       ...transactions.notRead,
     ],
   }
+}
+
+/** Why some groups are unknown, one line for each cause. */
+export function unreadGroupLines(groups: CoordinatorsRead): string[] {
+  return [...offlineLine(groups, '__consumer_offsets', 'consumer groups'), ...groups.notRead]
 }
 
 function offlineLine({ offline, partitions }: CoordinatorsRead, topic: string, what: string): string[] {
@@ -81,7 +85,7 @@ type Resumption =
   /** auto.offset.reset decides, which is a setting of the consumer: to the start or the end of the log, or an error. Offsets; end exclusive. */
   | { readonly kind: 'reset'; readonly logStartOffset: number; readonly logEndOffset: number }
 
-export interface GroupImpact extends CommittedOffset {
+export interface GroupImpact extends Omit<CommittedOffset, 'metadata'> {
   readonly resumes: Resumption
 }
 

@@ -69,6 +69,12 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
   return { done, steps: withEarlyQuestions(steps, new Set([...lazyWorld.world.settled, ...usedIds])) }
 }
 
+/** Appends a step that no rule proposes. */
+export function withLastStep({ done, steps }: RecoveryAdvice, proposed: ProposedStep): RecoveryAdvice {
+  const id = freeId(proposed.action, new Set(done.map((step) => step.id)))
+  return { done, steps: [...steps, stepOf(proposed, id, steps.length === 0 ? 'ready' : 'blocked')] }
+}
+
 /**
  * Moves a question about where a disk is mounted to before the restore phase, which holds the starts and elections.
  * Once another replica leads, the records that only this disk holds can at best be replayed at new offsets.

@@ -116,6 +116,7 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
     case 'chooseLeader':
     case 'reassign':
     case 'wait':
+    case 'rewind':
     case 'produce':
       return settled()
   }

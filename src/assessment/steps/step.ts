@@ -1,5 +1,6 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { PartitionRanges } from '../../incident/event.js'
+import type { GroupMove } from '../../incident/group-events.js'
 import type { Progress, StepSummary } from '../../incident/record.js'
 import { canDestroyRecords, REMEDY_RISK_CODES, type StartFault } from '../../incident/start-faults.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
@@ -232,6 +233,7 @@ export type Action =
        */
       readonly alternative?: { readonly brokers: readonly number[]; readonly extra: RecoveryCost } | null
     }
+  | { readonly kind: 'rewind'; readonly moves: readonly GroupMove[] }
   | { readonly kind: 'recreate' | 'reassign'; readonly moves: readonly AssignmentChange[] }
   | {
       readonly kind: 'wait'

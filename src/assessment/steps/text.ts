@@ -112,6 +112,11 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
       }
     case 'wait':
       return waitWords(action, names)
+    case 'rewind':
+      return {
+        title: `Move ${counted(new Set(action.moves.map(({ from }) => from.group)).size, 'consumer group')} back in ${names}.`,
+        reason: 'A group that had committed beyond a truncation can skip the records that now have those offsets.',
+      }
     case 'produce':
       return {
         title: `Replay the saved records ${action.offsets === 0 ? 'that were truncated' : `of ${names}`}.`,

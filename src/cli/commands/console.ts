@@ -4,6 +4,7 @@ import type { DemoHands, StepTools } from '../../console/model/services.js'
 import { type Profile, Profiles } from '../../kafka/config/profiles.js'
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { commandLines } from '../../lib/text/command-text.js'
+import { GroupFollower } from '../../recovery/read/group-follower.js'
 import { type ConnectionOptions, connectionWords, startedAs } from '../../views/command-line.js'
 import { namesCluster } from '../options/connection.js'
 import { type ElectionMethodOption, RECOVERY_DEFAULTS } from '../options/recovery.js'
@@ -80,7 +81,11 @@ export async function consoleOn(
     reportsFolder: folders.reports,
     salvagesFolder: folders.salvages,
     memory,
-    recordPorts: { ...recordPortsOf(connected), ...(demo === null ? {} : DEMO_PORTS) },
+    recordPorts: {
+      ...recordPortsOf(connected),
+      groups: new GroupFollower({ rewind: 'offered', inOutage: 'background' }),
+      ...(demo === null ? {} : DEMO_PORTS),
+    },
     stepTools: { ...stepToolsFor(connected, { ...folders, salvageIndex }, demo), replayRate: options.replayRate },
     method: options.electionMethod ?? RECOVERY_DEFAULTS.electionMethod,
     refreshMs: options.refreshMs ?? REFRESH_MS,

@@ -1,10 +1,12 @@
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
+import { maySkipRecords } from '../../incident/consumer-report.js'
 import { type IncidentTotals, isRecent, lostWithoutConsent } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { previewDryRun } from '../../recovery/drive/ceremony.js'
 import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
 import type { DryRunPreview, Operator } from '../../recovery/drive/operator.js'
 import { takeBackGivingUp } from '../../recovery/drive/perform.js'
+import { GroupFollower } from '../../recovery/read/group-follower.js'
 import { costsNewerValues, leftWrong } from '../../salvage/produce/findings.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { dryRunView } from '../../views/dry-run.js'
@@ -31,6 +33,7 @@ export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption
   readonly step?: string
   readonly skip?: boolean
   readonly takeBack?: boolean
+  readonly rewindConsumers?: boolean
   readonly salvage?: string
   readonly skipReplay?: readonly string[]
   /** For each broker; 0: no limit. */
@@ -50,9 +53,22 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   if (options.dryRun === true && options.takeBack === true) {
     throw new CliError(EXIT.usage, '--take-back changes the incident state, and does not go with --dry-run')
   }
-  return withSession(context, options, (session) =>
-    withOperator(context, options, (operator) => drive(context, session, operator, options)),
-  )
+  return withOperator(context, options, (operator) => {
+    const groups = groupFollowerOf(options, operator)
+    return withSession(context, options, (session) => drive(context, session, operator, options), undefined, { groups })
+  })
+}
+
+function groupFollowerOf(
+  { rewindConsumers, step, dryRun }: RecoverOptions,
+  { takesTimeToAnswer }: Operator,
+): GroupFollower {
+  const isRequested = rewindConsumers === true || step?.split('.')[0] === 'rewind'
+  const unrequested = takesTimeToAnswer ? 'offered' : 'never'
+  return new GroupFollower({
+    rewind: isRequested ? { requestedAt: new Date() } : unrequested,
+    inOutage: dryRun === true ? 'awaited' : 'background',
+  })
 }
 
 async function drive(
@@ -95,7 +111,9 @@ async function drive(
   // A loss fails the run that ends the incident. Later runs find nothing to do.
   const hasEndedIncident = summary.finishedAt !== null && summary.finishedAt >= first.assessment.reading.snapshot.readAt
   const hasLostRecords = hasEndedIncident && path === null && lostWithoutConsent(summary.totals).length > 0
-  return isFailedStep || hasLostRecords ? EXIT.failed : exitOf(ended, options)
+  const mayStillSkip =
+    options.rewindConsumers === true && step === undefined && path === null && maySkipRecords(summary.totals.consumers)
+  return isFailedStep || hasLostRecords || mayStillSkip ? EXIT.failed : exitOf(ended, options)
 }
 
 /** "Nothing was sent", as other commands end, would be untrue of the steps before. */
@@ -112,12 +130,15 @@ function closingLines(
   { output }: CommandContext,
   { lastAssessed: { assessment, connection }, turn }: Ended,
   next: Step,
-  { yes, salvage, accept = [], dryRun: isDry, step: id }: RecoverOptions,
+  { yes, salvage, rewindConsumers, accept = [], dryRun: isDry, step: id }: RecoverOptions,
 ): TextLine[] {
   const width = screenWidth(output.columns)
   const step = assessment.steps.find((one) => one.id === id) ?? next
   if (turn === 'next') return isDry === true ? [] : nextStepLines(assessment, connection, output.columns)
-  const kept = salvage === undefined ? [] : ['--salvage', salvage]
+  const kept = [
+    ...(salvage === undefined ? [] : ['--salvage', salvage]),
+    ...(rewindConsumers ? ['--rewind-consumers'] : []),
+  ]
   const accepted = id === undefined ? accept : []
   return stoppedLines(step, turn, assessment, { connection, yes: yes === true, kept, accepted, width })
 }

@@ -1,8 +1,10 @@
 import type { DryRun, Totals } from '../../assessment/dry-run.js'
 import type { OfflineTime } from '../../assessment/offline-time.js'
 import type { StopOutage } from '../../assessment/steps/step.js'
+import { type ConsumerReport, consumersField } from '../../incident/consumer-report.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { DryRunPreview, Obstacle, SaveRoom } from '../../recovery/drive/operator.js'
+import { consumersOf } from '../../recovery/drive/preflight.js'
 
 /** Offsets, apart from the lists. Each is a lower bound where `unknown`, `unread` or `lostEntirely` has a partition. */
 interface ForecastTotalsJson {
@@ -34,6 +36,8 @@ export interface PathJson extends DryRunJson {
   readonly offline?: OfflineTime
   /** Absent: no step saves anything. */
   readonly saves?: SaveRoom
+  /** Absent: no consumer group is affected, and none is unknown. */
+  readonly consumers?: ConsumerReport
   readonly obstacles: readonly Obstacle[]
   readonly replays: readonly {
     readonly topic: string
@@ -51,6 +55,7 @@ export function pathToJson({ dryRun, ifKilled, offline, preflight }: DryRunPrevi
     ...(offline && { offline }),
     ...(ifKilled && { ifKilled: dryRunToJson(ifKilled) }),
     ...(preflight?.room && { saves: preflight.room }),
+    ...consumersField(consumersOf({ dryRun, preflight })),
     obstacles: preflight?.obstacles ?? [],
     replays: dryRun.topicsToReplay.map(({ topic, offsets, isSelected }) => ({
       topic,

@@ -58,6 +58,9 @@ export function guideCommands(program: Command, run: Run): void {
           parseStepRiskCodes,
         ),
       )
+      .addOption(
+        option('--rewind-consumers', 'move stopped consumer groups back that had committed beyond a truncation'),
+      )
       .addOption(option('--step <step-id>', 'do only this step, if it is ready'))
       .addOption(option('--skip', 'with --step: skip this optional step'))
       .addOption(

@@ -1,4 +1,5 @@
 import { assessing } from '../../assessment/assessment.js'
+import { withLastStep } from '../../assessment/steps/advise.js'
 import { withAddedOptions } from '../../incident/recovery-options.js'
 import { update } from '../../incident/update.js'
 import { runAtOnce } from '../../lib/slices.js'
@@ -29,5 +30,7 @@ export async function readWithOptions(
     return session.read()
   }
   const assumed = update(incident, { type: 'optionsChosen', options, at: reading.snapshot.readAt })
-  return { ...read, assessment: runAtOnce(assessing(reading, assumed, choices)) }
+  const assessment = runAtOnce(assessing(reading, assumed, choices))
+  const rewind = read.assessment.steps.find(({ kind }) => kind === 'rewind')
+  return { ...read, assessment: { ...assessment, ...(rewind && withLastStep(assessment, rewind)) } }
 }

@@ -1,5 +1,5 @@
 import type { BrokerConfigRead, LogDirsRead, Permissions, RefreshedSnapshot, ReplicaLogInfoState } from './answers.js'
-import type { GroupOffsetsRead, TransactionsRead } from './consumers.js'
+import type { GroupOffsetsRead, PartitionOffset, TransactionsRead } from './consumers.js'
 import type { PartitionMap } from './partition-map.js'
 import type { LogStart, PartitionEvidence } from './replica-log.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig, TopicPartition } from './snapshot.js'
@@ -32,6 +32,8 @@ export interface Cluster {
   lastRecordTimes(broker: number, partitions: readonly TopicPartition[]): Promise<LastRecordTime[]>
   /** What consumer groups have committed for these partitions. Never fails as a whole. @param durationMs for all of it. ms */
   groupOffsets(partitions: readonly TopicPartition[], durationMs: number): Promise<GroupOffsetsRead>
+  /** OffsetCommit for a group without members. @throws RequestFailedError */
+  commitOffsets(group: string, offsets: readonly PartitionOffset[], timeoutMs: number): Promise<PartitionAnswer[]>
   /** Whether these replicas know a transactional producer, by topic. A topic is absent if none of its replicas has answered. */
   transactionalTopics(
     replicas: readonly (TopicPartition & { readonly broker: number })[],

@@ -1,5 +1,6 @@
 import { readCapabilities } from './capabilities.js'
 import type { Cluster } from './cluster.js'
+import { commitOffsets } from './commit-offsets.js'
 import { fetchRecords, RecordLinks } from './fetch-records.js'
 import { alterUncleanOverrides, uncleanOverrides } from './override-requests.js'
 import { newProducerId, producing } from './produce-records.js'
@@ -69,6 +70,7 @@ export function clusterOf(session: ClusterSession): Cluster {
     groupOffsets: (partitions, durationMs) => readGroupOffsets(session, partitions, durationMs),
     transactionalTopics: async (replicas, durationMs) =>
       (await readProducersInLogs(session, replicas, durationMs)).transactionalTopics,
+    commitOffsets: (group, offsets, timeoutMs) => commitOffsets(session, group, offsets, timeoutMs),
     transactions: (replicas, durationMs) => readTransactions(session, replicas, durationMs),
     reassignments: async (partitions) => new Set((await pendingMoves(session, partitions)).keys()),
     pendingMoves: (partitions) => pendingMoves(session, partitions),

@@ -2,6 +2,19 @@ import type { TopicPartition } from './snapshot.js'
 
 // What consumers and transactions depend on, as the port (cluster.ts) answers it.
 
+export const OFFSETS_TOPIC = '__consumer_offsets'
+
+/** The partition of __consumer_offsets that stores a group: Java's hash of its id, as in GroupCoordinator.partitionFor. */
+export function coordinatingPartition(group: string, partitions: number): number {
+  let hash = 0
+  for (let index = 0; index < group.length; index += 1) hash = (Math.imul(hash, 31) + group.charCodeAt(index)) | 0
+  return hash === -(2 ** 31) ? 0 : Math.abs(hash) % partitions
+}
+
+export interface PartitionOffset extends TopicPartition {
+  readonly offset: number
+}
+
 /** Where a consumer group goes on reading one partition. */
 export interface CommittedOffset extends TopicPartition {
   readonly group: string
@@ -9,6 +22,8 @@ export interface CommittedOffset extends TopicPartition {
   readonly offset: number
   /** Of the last record before that; null: its client committed none. */
   readonly leaderEpoch: number | null
+  /** What its client has stored with the offset. Absent: nothing. */
+  readonly metadata?: string
 }
 
 /** Where a share group continues in one partition that it reads. */
@@ -39,6 +54,8 @@ export interface GroupOffsetsRead extends CoordinatorsRead {
   readonly shareOffsets: readonly ShareOffset[]
   /** Consumer groups whose offsets were read. */
   readonly groups: number
+  /** Every group that a coordinator has listed. Kafka before 2.6 does not report whether it has members (null). */
+  readonly listed: ReadonlyMap<string, { readonly hasMembers: boolean | null }>
 }
 
 /** A transaction that its coordinator has not ended. */

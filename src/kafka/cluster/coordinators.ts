@@ -19,6 +19,12 @@ export interface CoordinatorReading {
   readonly notRead: (line: string) => void
 }
 
+/** The partitions of an internal topic that one coordinator leads, and how many the topic has. */
+export interface LedPartitions {
+  readonly indexes: readonly number[]
+  readonly total: number
+}
+
 /** No answer, or one with numbers that no broker should send. */
 export function isUnusableAnswer(error: unknown): boolean {
   return (
@@ -49,7 +55,7 @@ export async function readCoordinators(
   session: ClusterSession,
   topic: '__consumer_offsets' | '__transaction_state',
   durationMs: number,
-  read: (reading: CoordinatorReading) => Promise<void>,
+  read: (reading: CoordinatorReading, led: LedPartitions) => Promise<void>,
 ): Promise<CoordinatorsRead> {
   const timeLeft = session.countdown(durationMs)
   const lines = new Set<string>()
@@ -63,6 +69,8 @@ export async function readCoordinators(
     if (found === undefined || found.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       return { partitions: 0, offline: [], notRead: [] }
     }
+    if (found.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+      return unknown(`finding the coordinators needs Describe on topic ${topic}`)
     if (found.errorCode !== 0) return unknown(`${topic}: ${errorName(found.errorCode)}`)
     const leaders = new Set(found.partitions.map(({ leader }) => leader))
     await Promise.all(
@@ -77,7 +85,8 @@ export async function readCoordinators(
           // Its own connection: large answers hold up nothing else.
           const own = session.connections.apart(link)
           const reading = { link: own, timeLeft, notRead: (line: string) => notRead(`broker ${leader}: ${line}`) }
-          await read(reading).finally(() => own.close())
+          const indexes = found.partitions.flatMap((state) => (state.leader === leader ? state.partition : []))
+          await read(reading, { indexes, total: found.partitions.length }).finally(() => own.close())
         } catch (error) {
           if (!isUnusableAnswer(error)) throw error
           notRead(`broker ${leader}: ${errorText(error)}`)

@@ -1,6 +1,6 @@
 import { addTo, chunks } from '../../lib/groups.js'
 import { count, counted } from '../../lib/text/wording.js'
-import { ErrorCode, errorName } from '../protocol/error-codes.js'
+import { ErrorCode, errorName, isRetriable } from '../protocol/error-codes.js'
 import { DescribeShareGroupOffsets } from '../protocol/rpc/describe-share-group-offsets.js'
 import { ListGroups } from '../protocol/rpc/list-groups.js'
 import { LATEST_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
@@ -8,7 +8,15 @@ import { MANY_GROUPS_FROM, OffsetFetch } from '../protocol/rpc/offset-fetch.js'
 import type { RequestInput, ResponseOf } from '../protocol/schema/rpc.js'
 import type { BrokerLink } from './broker-link.js'
 import type { CommittedOffset, GroupOffsetsRead, ShareOffset } from './consumers.js'
-import { type CoordinatorReading, groupsText, onceLoaded, readCoordinators, refusedGroupsText } from './coordinators.js'
+import { coordinatingPartition } from './consumers.js'
+import {
+  type CoordinatorReading,
+  groupsText,
+  type LedPartitions,
+  onceLoaded,
+  readCoordinators,
+  refusedGroupsText,
+} from './coordinators.js'
 import { BEYOND_EVERY_LOG } from './log-reading.js'
 import { offsetFromWire } from './offset.js'
 import { PartitionMap } from './partition-map.js'
@@ -46,17 +54,21 @@ export async function readGroupOffsets(
         }))
   const offsets: CommittedOffset[] = []
   const shareOffsets: ShareOffset[] = []
-  let listed = 0
+  const listed = new Map<string, { readonly hasMembers: boolean | null }>()
+  let asked = 0
   let read = 0
   let mayHide = false
-  const readBroker = async (reading: CoordinatorReading): Promise<void> => {
+  const readBroker = async (reading: CoordinatorReading, led: LedPartitions): Promise<void> => {
     const { link, timeLeft, notRead } = reading
     const allowed = await readClusterOperations(link, timeLeft())
     if (allowed.get('DESCRIBE') === false) mayHide = true
+    if (!(await hasLoadedGroups(reading, led))) return notRead('it is still loading its groups')
     const body = await onceLoaded(timeLeft, () =>
       link.request(ListGroups, { statesFilter: [] }, { timeoutMs: timeLeft() }),
     )
     if (body.errorCode !== 0) return notRead(`ListGroups answered ${errorName(body.errorCode)}`)
+    for (const { groupId, groupState } of body.groups)
+      listed.set(groupId, { hasMembers: groupState === '' ? null : !['Empty', 'Dead'].includes(groupState) })
     const idsOf = (share: boolean): string[] =>
       body.groups.filter(({ groupType }) => (groupType === 'share') === share).map(({ groupId }) => groupId)
     const inChunks = async (
@@ -64,8 +76,8 @@ export async function readGroupOffsets(
       groups: readonly string[],
       readChunk: (chunk: readonly string[]) => Promise<void>,
     ): Promise<void> => {
-      const taken = groups.slice(0, Math.max(0, MAXIMUM_GROUPS - listed))
-      listed += taken.length
+      const taken = groups.slice(0, Math.max(0, MAXIMUM_GROUPS - asked))
+      asked += taken.length
       let left = groups.length
       try {
         for (const chunk of chunks(taken, GROUPS_PER_REQUEST)) {
@@ -90,7 +102,29 @@ export async function readGroupOffsets(
   const hidden = mayHide ? ['groups may be hidden: listing all of them needs Describe on the cluster'] : []
   for (const list of [offsets, shareOffsets])
     list.sort((a, b) => byTopicPartition(a, b) || (a.group < b.group ? -1 : 1))
-  return { ...coordinators, notRead: [...coordinators.notRead, ...hidden], offsets, shareOffsets, groups: read }
+  return { ...coordinators, notRead: [...coordinators.notRead, ...hidden], offsets, shareOffsets, groups: read, listed }
+}
+
+/**
+ * Waits until a broker coordinates all the partitions that it leads. Just after its election, ListGroups leaves out
+ * their groups without an error. OffsetFetch does report one, so it asks for an unused group id of each partition.
+ * @throws TransportError
+ */
+async function hasLoadedGroups(
+  { link, timeLeft }: CoordinatorReading,
+  { indexes, total }: LedPartitions,
+): Promise<boolean> {
+  const left = new Set(indexes.filter((index) => index >= 0 && index < total))
+  const probes: string[] = []
+  for (let number = 0; left.size > 0; number += 1) {
+    const id = `kafka-recovery-probe-${number.toString(36)}`
+    if (left.delete(coordinatingPartition(id, total))) probes.push(id)
+  }
+  const { errorCode } = await onceLoaded(timeLeft, async () => {
+    const isLoading = (await askOffsets(link, probes, [], timeLeft)).some((answer) => isRetriable(answer.errorCode))
+    return { body: { errorCode: isLoading ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : ErrorCode.NONE } }
+  })
+  return errorCode === ErrorCode.NONE
 }
 
 type WantedTopics = NonNullable<RequestInput<typeof OffsetFetch>['groups']>[number]['topics']
@@ -130,7 +164,8 @@ async function fetchOffsets(
       continue
     }
     for (const { name, partitions } of committed) {
-      for (const { partitionIndex, committedOffset, committedLeaderEpoch, errorCode: code } of partitions) {
+      for (const { partitionIndex, committedOffset, committedLeaderEpoch, metadata, errorCode: code } of partitions) {
+        if (code !== 0) notRead(`offsets of topic ${name}: OffsetFetch answered ${errorName(code)}`)
         if (code !== 0 || committedOffset < 0n) continue
         if (committedOffset > BEYOND_EVERY_LOG) {
           notRead(`group ${groupId}: committed an offset beyond every log for ${name}-${partitionIndex}`)
@@ -142,6 +177,7 @@ async function fetchOffsets(
           group: groupId,
           offset: offsetFromWire(committedOffset),
           leaderEpoch: committedLeaderEpoch < 0 ? null : committedLeaderEpoch,
+          ...(metadata ? { metadata } : {}),
         })
       }
     }

@@ -221,7 +221,7 @@ async function writingLink(session: ClusterSession): Promise<BrokerLink> {
   return id === null ? link : identified(session, id, link)
 }
 
-async function identified(session: ClusterSession, id: number, link: BrokerLink): Promise<BrokerLink> {
+export async function identified(session: ClusterSession, id: number, link: BrokerLink): Promise<BrokerLink> {
   const doubt = await identityDoubt(session, id, link)
   if (doubt === null) return link
   throw new RequestFailedError(`nothing is written: ${doubt}`, false, 'connection', false)
@@ -252,6 +252,6 @@ export function refuseTopLevelError(request: string, code: number, message: stri
   )
 }
 
-function answerOf(topic: string, partition: number, code: number, message: string | null): PartitionAnswer {
+export function answerOf(topic: string, partition: number, code: number, message: string | null): PartitionAnswer {
   return { topic, partition, code, name: errorName(code), message, retriable: isRetriable(code) }
 }

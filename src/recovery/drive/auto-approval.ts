@@ -63,6 +63,8 @@ export class AutoApproval {
 
   /** Whether the approved dry run showed this step, and exactly the host command that performs it. */
   covers({ forecast, command, replay }: StepPreview): boolean {
+    // The offsets belong to applications, and their move is optional, so it is always confirmed by itself.
+    if (forecast.step.kind === 'rewind') return false
     const approval = this.#approval
     if (approval === null || approval.exceededBy(forecast) !== null) return false
     if (replay?.routes.some(({ to, records }) => !approval.allowsReplay(to, records))) return false

@@ -127,6 +127,7 @@ export class Driver<R extends AssessedCluster> {
     const first = assessment.steps.find(({ kind }) => kind !== 'save')
     const cannotWait = first?.isUrgent === true || first?.kind === 'restoreQuorum'
     if (cannotWait || step.kind === 'wait' || this.#awaited.has(step)) return this.takeStep(step, assessed, false)
+    if (step.kind === 'rewind') return this.takeStep(step, assessed, false)
     const ports = this.session.portsAt(assessed)
     const beyond = await this.#approval.exceededBy(step, assessment, ports)
     if (this.#approval.isGiven && beyond === null) return this.takeStep(step, assessed, false)
@@ -361,6 +362,7 @@ export class Driver<R extends AssessedCluster> {
     const performer: StepPortsWithOptionalCluster = {
       ...ports,
       previewed: replay,
+      shown: shown.action,
       remedy: preview.remedy,
       stop: operator.stop,
       onEvent: (event) => operator.progress(event),

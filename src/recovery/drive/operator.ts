@@ -10,7 +10,7 @@ import type { Change } from '../../disks/remedy/changes.js'
 import type { RecoveryEvent, RecoveryReport } from '../../election/apply/outcome.js'
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
-import type { RecoveryOptions } from '../../incident/record.js'
+import type { Progress, RecoveryOptions } from '../../incident/record.js'
 import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
 import type { findingsIn } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
@@ -161,6 +161,8 @@ export interface Preflight {
   readonly obstacles: readonly Obstacle[]
   /** Whether a running replica knows a transactional producer, by topic. A topic that could not be read is absent. */
   readonly transactional: ReadonlyMap<string, boolean>
+  /** The incident's progress with the newest commits of consumer groups. */
+  readonly withCommits: Progress
 }
 
 /** A dry run, and how its steps on hosts would be done. */

@@ -20,6 +20,7 @@ import { performCopy } from './perform-copy.js'
 import { performElect, performRestoreAssignments } from './perform-elect.js'
 import { performReplay } from './perform-produce.js'
 import { performRemedy, verifyManualFix } from './perform-remedy.js'
+import { performRewind } from './perform-rewind.js'
 import { offsetRangesToSave, performSave } from './perform-save.js'
 import type { ConfirmedStepPorts, StepJob, StepPortsWithOptionalCluster } from './performing.js'
 
@@ -85,6 +86,7 @@ export function skipWarningText({ kind, action }: Step): string | null {
   if (action.kind === 'stop' && action.cause === 'unflushed')
     return 'If both brokers were killed, the next start can then truncate acknowledged records unsaved.'
   if (kind === 'remedy' || kind === 'fix') return 'The broker may then exit, or start without some of its logs.'
+  if (kind === 'rewind') return 'These groups can then skip records. recover --rewind-consumers still moves them later.'
   if (kind === 'save') return 'Skipping gives these records up: a later step may truncate them unsaved.'
   return kind === 'produce' ? 'Consumers miss these records until they are replayed.' : null
 }
@@ -114,6 +116,8 @@ async function run(assessment: Assessment, step: Step, local: StepPortsWithOptio
       return performElect({ ...job, action }, performer)
     case 'produce':
       return performReplay({ ...job, action }, performer)
+    case 'rewind':
+      return performRewind({ ...job, action }, performer)
     case 'restoreAssignments':
       return performRestoreAssignments(assessment, performer)
     case 'disableUnclean':

@@ -9,6 +9,7 @@ import type { Clock } from '../../lib/clock.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ClusterToProduce } from '../../salvage/produce/target.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
+import type { GroupFollower } from '../read/group-follower.js'
 import type { DriveEvent, RemedyPlan, StepOutcome } from './operator.js'
 
 /** Everything outside this program that steps and elections use: the cluster, the hosts, local files and the clock. */
@@ -18,6 +19,8 @@ export interface DrivePorts extends IncidentStores {
   readonly clock: Clock
   /** Shell access to the brokers' hosts. Absent if none is configured. */
   readonly hosts?: Hosts
+  /** Absent if consumer groups are not read in the background. */
+  readonly groups?: GroupFollower
   /** Where files are kept on this machine. Each salvage gets a new folder below `salvages`. */
   readonly folders: { readonly salvages: string; readonly salvageIndex: string; readonly reports: string }
   /** Builds a command line of this program with the current connection options. Absent if there are no such options. */
@@ -62,6 +65,8 @@ export type WithOptionalCluster<Ports extends DrivePorts> = Omit<Ports, 'cluster
 export interface ConfirmedStepPorts extends DrivePorts {
   /** The replay that the operator saw in the preview. No partition is sent more records than it shows. */
   readonly previewed?: ProducePlan | undefined
+  /** The action that the operator saw in the preview. */
+  readonly shown?: Action
   /** The remedy that the operator saw in the preview. Nothing else is changed. */
   readonly remedy?: RemedyPlan | undefined
   /** The prefetched reading of this step's host. It resolves to null if it failed and has to be repeated. */

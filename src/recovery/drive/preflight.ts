@@ -1,6 +1,8 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { forecastConsumers } from '../../assessment/consumers/forecast.js'
 import { sizeOfSave } from '../../assessment/save-size.js'
 import type { RecordsToSave } from '../../assessment/steps/step.js'
+import type { ConsumerReport } from '../../incident/consumer-report.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -8,19 +10,20 @@ import { freeBytesFor, RESERVED_BYTES } from '../../salvage/folder/room.js'
 import type { DryRunPreview, Obstacle, Preflight, SaveRoom } from './operator.js'
 import { type DrivePorts, salvageFolderOf, type WithOptionalCluster } from './performing.js'
 
-export type PreflightPorts = Pick<WithOptionalCluster<DrivePorts>, 'cluster' | 'folders'>
+export type PreflightPorts = Pick<WithOptionalCluster<DrivePorts>, 'cluster' | 'folders' | 'groups'>
 
 /** Partitions are offline meanwhile, so a broker that takes longer leaves its topics unknown. */
 const PRODUCERS_TIMEOUT_MS = 2_000
 
 /** Reads what a dry run shows beside its forecast. It writes nothing. */
 export async function readPreflight(assessment: Assessment, ports: PreflightPorts): Promise<Preflight> {
-  const [room, obstacles, transactional] = await Promise.all([
+  const [room, obstacles, transactional, withCommits] = await Promise.all([
     readSaveRoom(assessment, ports),
     findObstacles(assessment, ports),
     readTransactionalTopics(assessment, ports),
+    ports.groups?.latest(assessment) ?? assessment.incident.progress,
   ])
-  return { room, obstacles, transactional }
+  return { room, obstacles, transactional, withCommits }
 }
 
 /** Finds the reasons for which a remaining step would fail. It runs for each dry run, and before each risky step. */
@@ -33,6 +36,11 @@ export function transactionalTopicsToReplay({ dryRun, preflight }: DryRunPreview
   return dryRun.topicsToReplay.flatMap(({ topic, isSelected }) =>
     isSelected && preflight?.transactional.get(topic) === true ? topic : [],
   )
+}
+
+/** What the steps of a dry run mean for consumer groups. */
+export function consumersOf({ dryRun, preflight }: Pick<DryRunPreview, 'dryRun' | 'preflight'>): ConsumerReport {
+  return forecastConsumers(dryRun, preflight?.withCommits ?? dryRun.assessment.incident.progress)
 }
 
 function recordsToSave({ steps }: Assessment): RecordsToSave[] {

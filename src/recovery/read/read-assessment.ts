@@ -37,10 +37,12 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
+import { GroupFollower } from './group-follower.js'
 import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
+import type { GroupsCluster } from './read-groups.js'
 import { brokersReturned, type Facts, type LogOptions, type LogsCluster, readLogs } from './read-logs.js'
 
-export type ClusterToRead = LogsCluster & DirectoryCluster & Pick<Cluster, 'pendingMoves'>
+export type ClusterToRead = LogsCluster & DirectoryCluster & GroupsCluster & Pick<Cluster, 'pendingMoves'>
 
 /** What the guide needs of this machine. */
 export interface RecordPorts extends IncidentStores {
@@ -53,6 +55,8 @@ export interface RecordPorts extends IncidentStores {
   readonly choices?: (clusterId: string) => Promise<OperatorChoices>
   /** Whether the profile has a command that inspects this broker's disks on its host. Absent: it has none. */
   readonly canInspect?: (broker: Broker) => boolean
+  /** Absent: groups are read only once no leader is awaited, and no step moves them. */
+  readonly groups?: GroupFollower
   /** Absent: no host is reached. */
   readonly hosts?: Hosts
   /** How long a protective stop must be seen to hold. Absent: the default. ms */
@@ -67,6 +71,8 @@ export interface ReadOptions extends LogOptions {
   readonly capabilities?: Capabilities
   /** Reject if the pending reassignments cannot be read. The steps do without them, and a plan for Kafka's tools cannot. */
   readonly needsMoves?: boolean
+  /** Leaves the consumer groups unread, for an assessment that is not stored. */
+  readonly skipsGroups?: boolean
   /** Also read and record what these log directories hold. */
   readonly directories?: DirectoryQuery
 }
@@ -129,7 +135,9 @@ export async function readAssessment(
     ...voters,
     missingFolders,
   }
-  const assessment = await observeAndAssess(reading, { remembered, progress: stored.progress }, ports, stored.trouble)
+  const advised = await observeAndAssess(reading, { remembered, progress: stored.progress }, ports, stored.trouble)
+  const { groups = new GroupFollower() } = ports
+  const assessment = options.skipsGroups ? advised : await groups.follow(cluster, ports, advised)
   const { directories, durationMs } = options
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
 }

@@ -7,7 +7,7 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { errorText } from '../../lib/text/error-text.js'
 
 /** Groups and transactions that are not read within this time are unknown: they hold up no plan. ms */
-const CONSUMERS_WITHIN_MS = 10_000
+export const CONSUMERS_WITHIN_MS = 10_000
 
 type Coordinators = Pick<Cluster, 'groupOffsets' | 'transactions'>
 

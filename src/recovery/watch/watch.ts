@@ -363,7 +363,12 @@ export class Watch {
 
   #readWhileBusy(known: Partial<ReadOptions>): Promise<Assessment> {
     const alarms = this.#live?.reading.alarms ?? []
-    return assessWhileBusy((stores) => this.#read(known, stores), this.#record, new Set(this.#electing), alarms)
+    return assessWhileBusy(
+      (stores) => this.#read({ ...known, skipsGroups: true }, stores),
+      this.#record,
+      new Set(this.#electing),
+      alarms,
+    )
   }
 
   async #takeAssessment(assessment: Assessment): Promise<void> {

@@ -43,7 +43,7 @@ export class SimulatedCluster {
   readonly clock: Timers
   readonly brokers: ReadonlyMap<number, SimulatedBroker>
   /** By id. */
-  readonly groups: ReadonlyMap<string, SimulatedGroup>
+  readonly groups: Map<string, SimulatedGroup>
   readonly transactions: readonly SimulatedTransaction[]
   readonly topics = new Map<string, SimulatedTopic>()
   /** Dynamic settings of brokers, by broker id; '' holds those of all brokers. */

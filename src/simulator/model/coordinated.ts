@@ -8,6 +8,7 @@ export interface SimulatedGroup {
   readonly id: string
   readonly type?: 'classic' | 'consumer' | 'share' | 'streams' | undefined
   readonly refused?: boolean | undefined
+  readonly active?: boolean | undefined
   readonly offsets: readonly (Place & {
     readonly offset: number
     readonly leaderEpoch?: number | undefined

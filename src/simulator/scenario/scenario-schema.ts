@@ -196,6 +196,8 @@ const group = z.strictObject({
   type: z.enum(['classic', 'consumer', 'share', 'streams']).optional(),
   /** Its user may not see it (error 30). */
   refused: z.boolean().optional(),
+  /** It has members, so no one else can set its offsets. */
+  active: z.boolean().optional(),
   /** Without leaderEpoch: as clients commit that do not know it. startOffset: of a share group, if below `offset`. */
   offsets: z.array(z.strictObject({ ...place, offset, leaderEpoch: id.optional(), startOffset: offset.optional() })),
 })

@@ -2,7 +2,7 @@ import type { Personality } from '../model/cluster.js'
 import type { Api } from './handlers/api.js'
 import { type AdvertisedVersion, apiVersions, describeCluster, describeQuorum } from './handlers/cluster.js'
 import { describeConfigs, incrementalAlterConfigs } from './handlers/configs.js'
-import { listGroups, offsetFetch } from './handlers/consumer-groups.js'
+import { listGroups, offsetCommit, offsetFetch } from './handlers/consumer-groups.js'
 import { alterConfigsIfActive, describeControllers, describeOwnQuorum } from './handlers/controller.js'
 import { fetch } from './handlers/fetch.js'
 import { listOffsets } from './handlers/list-offsets.js'
@@ -53,6 +53,7 @@ const SHARED: readonly Api[] = [
   describeTopicPartitions,
   initProducerId,
   listGroups,
+  offsetCommit,
   offsetFetch,
   describeShareGroupOffsets,
   describeProducers,

@@ -106,7 +106,15 @@ test('a colleague gets the same account, and a copy of the report that the unsav
     expect(stdout).toBe((await as('ann', 'incident', ...form)).stdout)
   }
   const { totals, timeline } = await jsonAs('bob', 'incident', 'show')
-  expect(totals).toEqual({ lostEntirely: [], cut: 10, saved: 6, produced: 4, unknown: 1, unreadBrokers: [3] })
+  expect(totals).toEqual({
+    lostEntirely: [],
+    cut: 10,
+    saved: 6,
+    produced: 4,
+    unknown: 1,
+    unreadBrokers: [3],
+    consumers: { groups: [], lostCommits: [], notRead: ['the groups of orders-0 have not been read'] },
+  })
   const { unreadDisks } = await rememberedFactsFileStore(seenOf('bob')).load(clusterId)
   expect(unreadDisks).toMatchObject([{ broker: 1, report: timeline[1].report }])
   expect(timeline[1].report).toContain(join(root, 'bob', 'reports'))

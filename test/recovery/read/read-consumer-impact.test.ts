@@ -184,7 +184,8 @@ it('reads 10,000 groups with few requests, and says how many more there are', as
   // So long only where the machine is busy: what is counted here are requests.
   const read = await cluster.groupOffsets(orders, 120_000)
   expect(read.groups).toBe(MAXIMUM_GROUPS)
-  expect(requests.filter((api) => api === 'OffsetFetch')).toHaveLength(100)
+  // One more request asks whether the coordinator has loaded its groups.
+  expect(requests.filter((api) => api === 'OffsetFetch')).toHaveLength(101)
   expect(requests.length).toBeLessThan(120)
   expect(read.notRead).toEqual([expect.stringMatching(/offsets of 50 of 10,050 consumer groups were not read$/)])
 })

@@ -154,6 +154,15 @@ export class WatchedNight {
 
   readonly cluster = {
     snapshot: async () => this.snapshot(),
+    groupOffsets: async () => ({
+      partitions: 0,
+      offline: [],
+      notRead: [],
+      offsets: [],
+      shareOffsets: [],
+      groups: 0,
+      listed: new Map(),
+    }),
     pendingMoves: async () =>
       new Map([...this.reassigning].map((name) => [name, { target: [1, 2], adding: [], removing: [] }])),
     brokerConfig: async () => ({ kind: 'notRead', text: 'the night has no configuration' }) as const,

@@ -29,6 +29,8 @@ export function useSummary({ steps: { assessment }, finished }: ConsoleData, ser
     totals?.saved,
     totals?.produced,
     totals?.unknown,
+    totals?.consumers?.notRead,
+    totals?.consumers?.groups.map(({ outcome }) => outcome),
     totals?.lostEntirely.map(({ isOffline }) => isOffline),
   ]
   // biome-ignore lint/correctness/useExhaustiveDependencies: the summary is read again when its sources have news

@@ -19,6 +19,7 @@ import { ListOffsets } from './list-offsets.js'
 import { ListPartitionReassignments } from './list-partition-reassignments.js'
 import { ListTransactions } from './list-transactions.js'
 import { Metadata } from './metadata.js'
+import { OffsetCommit } from './offset-commit.js'
 import { OffsetFetch } from './offset-fetch.js'
 import { Produce } from './produce.js'
 
@@ -44,6 +45,7 @@ export const ALL_RPCS: readonly AnyRpc[] = [
   ListPartitionReassignments,
   ListTransactions,
   Metadata,
+  OffsetCommit,
   OffsetFetch,
   Produce,
 ]

@@ -1,5 +1,6 @@
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js'
 import { ListGroups } from '../../../kafka/protocol/rpc/list-groups.js'
+import { OffsetCommit } from '../../../kafka/protocol/rpc/offset-commit.js'
 import { MANY_GROUPS_FROM, OffsetFetch } from '../../../kafka/protocol/rpc/offset-fetch.js'
 import type { RequestOf } from '../../../kafka/protocol/schema/rpc.js'
 import { groupBy } from '../../../lib/groups.js'
@@ -18,10 +19,10 @@ export const listGroups = api({
     return {
       throttleTimeMs: 0,
       errorCode: ErrorCode.NONE,
-      groups: own.map(({ id, type = 'classic' }) => ({
+      groups: own.map(({ id, type = 'classic', active }) => ({
         groupId: id,
         protocolType: type === 'share' ? 'share' : 'consumer',
-        groupState: 'Empty',
+        groupState: active ? 'Stable' : 'Empty',
         groupType: type,
       })),
     }
@@ -72,4 +73,44 @@ function committedOf({ groupId, topics: asked }: GroupAsked, context: RequestCon
 
 function refusedGroup(groupId: string, errorCode: number) {
   return { groupId, topics: [], errorCode }
+}
+
+/** A commit from outside the group, as an administrator sends it. */
+export const offsetCommit = api({
+  rpc: OffsetCommit,
+  handle(request, context) {
+    const { groups, authorizer } = context.cluster
+    const group = groups.get(request.groupId) ?? { id: request.groupId, offsets: [] }
+    const codeOf = (topic: string): number => {
+      if (group.refused) return ErrorCode.GROUP_AUTHORIZATION_FAILED
+      if (!authorizer.allowsOnTopic('READ', topic)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED
+      if (!coordinates(context, '__consumer_offsets', group.id)) return ErrorCode.NOT_COORDINATOR
+      return group.active ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.NONE
+    }
+    const committed = request.topics
+      .filter(({ name }) => codeOf(name) === ErrorCode.NONE)
+      .flatMap(({ name: topic, partitions }) =>
+        partitions.map(({ partitionIndex: partition, committedOffset }) => ({
+          topic,
+          partition,
+          offset: Number(committedOffset),
+        })),
+      )
+    const kept = group.offsets.filter(
+      (old) => !committed.some(({ topic, partition }) => topic === old.topic && partition === old.partition),
+    )
+    if (committed.length > 0) groups.set(group.id, { ...group, offsets: [...kept, ...committed] })
+    return commitAnswer(request, codeOf)
+  },
+  refuse: (request, { code }) => commitAnswer(request, () => code),
+})
+
+function commitAnswer({ topics }: RequestOf<typeof OffsetCommit>, codeOf: (topic: string) => number) {
+  return {
+    throttleTimeMs: 0,
+    topics: topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: codeOf(name) })),
+    })),
+  }
 }

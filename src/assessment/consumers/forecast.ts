@@ -1,0 +1,59 @@
+import { affectedGroup, type ConsumerReport, consumerReportOf } from '../../incident/consumer-report.js'
+import { unmatchedIn } from '../../incident/log-ranges.js'
+import { concernsGroups } from '../../incident/observe-groups.js'
+import { truncationOffset } from '../../incident/observe-truncations.js'
+import type { Progress } from '../../incident/record.js'
+import { groupInOldLog } from '../../incident/truncation.js'
+import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
+import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
+import { someNames } from '../../kafka/cluster/snapshot.js'
+import type { DryRun, PartitionEffect } from '../dry-run.js'
+
+/** The partitions that get a leader which lacks records, or may. */
+function losingTakeovers({ steps }: DryRun): PartitionEffect[] {
+  return steps
+    .flatMap(({ effects }) => effects)
+    .filter(
+      ({ topic, recovers, truncated, unknownOn, isLostEntirely }) =>
+        recovers && concernsGroups(topic) && (truncated + unknownOn.length > 0 || isLostEntirely),
+    )
+}
+
+/** What the truncations so far and those of the dry run mean for consumers. `progress` has their latest commits. */
+export function forecastConsumers(dryRun: DryRun, progress: Progress): ConsumerReport {
+  const replayed = new PartitionMap<number>()
+  for (const replay of dryRun.steps.flatMap(({ replays }) => replays)) replayed.set(replay, replay.offsets)
+  const past = consumerReportOf(progress, replayed)
+  const takeovers = losingTakeovers(dryRun)
+  const unread: PartitionEffect[] = []
+  const groups = takeovers.flatMap((effect) => {
+    const { state, held = [], commits = [] } = findPartition(progress.partitions, effect) ?? {}
+    const { leaderLog, step, unknownOn, lostOn } = effect
+    const offset =
+      step.kind === 'recreate'
+        ? 0
+        : leaderLog && state && truncationOffset(leaderLog, state.leaderEpoch, unmatchedIn(leaderLog, held))
+    // The groups of a partition that a later stop takes offline are still moving.
+    if (offset == null || state?.leader !== null) {
+      if (commits.length > 0 || state?.leader !== null) unread.push(effect)
+      return []
+    }
+    // A log that is read later can add any number of records to the replay.
+    const most = unknownOn.length > lostOn.length ? Number.POSITIVE_INFINITY : (replayed.get(effect) ?? 0)
+    return commits.flatMap((commit) => affectedGroup(effect, groupInOldLog(commit, offset), offset, most))
+  })
+  const hasGroups = dryRun.assessment.reading.snapshot.partitions.some(({ topic }) => topic === OFFSETS_TOPIC)
+  const notRead = [
+    ...past.notRead,
+    ...(takeovers.length === 0 ? [] : (progress.groupsNotRead ?? [])),
+    ...(hasGroups && unread.length > 0 ? [`it is not known yet where the new logs of ${someNames(unread)} end`] : []),
+  ]
+  const lostCommits = takeovers.flatMap(({ topic, partition }) =>
+    topic === OFFSETS_TOPIC ? { partition, groups: [] } : [],
+  )
+  return {
+    groups: [...past.groups, ...groups],
+    lostCommits: [...past.lostCommits, ...lostCommits],
+    notRead: [...new Set(notRead)],
+  }
+}

@@ -1,0 +1,96 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { type RewindChoice, withRewindStep } from '../../assessment/consumers/rewind.js'
+import type { Step } from '../../assessment/steps/step.js'
+import type { GroupsReading } from '../../incident/group-events.js'
+import { type IncidentStores, record } from '../../incident/incident-stores.js'
+import { observeGroups, partitionsToFollow } from '../../incident/observe-groups.js'
+import type { Progress } from '../../incident/record.js'
+import { isRecent } from '../../incident/totals.js'
+import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { fromControllersText, type PartitionState } from '../../kafka/cluster/snapshot.js'
+import { answeredWithin } from '../../lib/deadline.js'
+import { type GroupsCluster, readGroups } from './read-groups.js'
+
+/** The pause between two readings in the background, unless a leader changes. */
+const REST_MS = 10_000
+/** How long a dry run that is to be approved waits for a reading in progress. */
+const DRY_RUN_WAIT_MS = 500
+/** The kinds of step that bring no leader. */
+const CLOSING_STEPS: readonly Step['kind'][] = ['produce', 'restoreUnclean']
+
+interface FollowOptions {
+  readonly rewind: RewindChoice
+  /** How groups are read while partitions wait for a leader. A short command would end before a background reading. */
+  readonly inOutage: 'never' | 'background' | 'awaited'
+}
+
+/**
+ * Keeps the consumer groups in the incident state up to date. While a step can still bring a leader, no assessment
+ * waits for a coordinator: one begins a reading, and a later one records it.
+ */
+export class GroupFollower {
+  #underWay: Promise<unknown> | null = null
+  #arrived: GroupsReading[] = []
+  #last: { readonly leaders: string; readonly atMs: number } | null = null
+
+  constructor(private readonly options: FollowOptions = { rewind: 'never', inOutage: 'never' }) {}
+
+  /** Returns the assessment with what is known of the groups, and with the step that moves them back. Never rejects. */
+  async follow(cluster: GroupsCluster, stores: IncidentStores, assessment: Assessment): Promise<Assessment> {
+    const { rewind, inOutage } = this.options
+    const { snapshot } = assessment.reading
+    const { progress } = assessment.incident
+    if (!hasBroker(assessment) || (typeof rewind === 'string' && !isRecent(progress, snapshot.readAt)))
+      return assessment
+    const wanted = partitionsToFollow(progress).flatMap((watched) => findPartition(snapshot.partitions, watched) ?? [])
+    const isAwaited = inOutage === 'awaited' || !isPressing(assessment)
+    const fresh =
+      wanted.length > 0 && isAwaited ? await Promise.all([readGroups(cluster, wanted), this.#underWay]) : null
+    const readings = [...this.#arrived.splice(0), ...(fresh === null ? [] : [fresh[0]])]
+    if (wanted.length === 0) return assessment
+    if (!isAwaited && inOutage === 'background') this.#begin(cluster, wanted, assessment)
+    if (readings.length === 0) return withRewindStep(assessment, rewind)
+    const events = readings.map((reading) => ({ type: 'groupsRead', reading, at: snapshot.readAt }) as const)
+    // A state that cannot be stored has an alarm of its own, and no move is sent without its journal entry.
+    await record(stores, snapshot.clusterId, ...events).catch(() => {})
+    const incident = { ...assessment.incident, progress: readings.reduce(observeGroups, progress) }
+    return withRewindStep({ ...assessment, incident }, rewind)
+  }
+
+  /** The incident's progress with the newest commits, for a dry run. Groups that are not read by then are unknown. */
+  async latest({ incident, reading }: Assessment): Promise<Progress> {
+    if (this.#underWay !== null) await answeredWithin(DRY_RUN_WAIT_MS, this.#underWay)
+    const progress = this.#arrived.reduce(observeGroups, incident.progress)
+    const isRead = this.#underWay === null && progress.groupsNotRead !== undefined
+    const mayHaveGroups = !reading.isLive || reading.snapshot.partitions.some(({ topic }) => topic === OFFSETS_TOPIC)
+    return isRead || !mayHaveGroups
+      ? progress
+      : { ...progress, groupsNotRead: ['their coordinators have not answered yet'] }
+  }
+
+  #begin(cluster: GroupsCluster, wanted: readonly PartitionState[], { reading }: Assessment): void {
+    const epochs = reading.snapshot.partitions.reduce((sum, { leaderEpoch }) => sum + leaderEpoch, 0)
+    const leaders = `${wanted.length} ${epochs}`
+    const isResting = this.#last?.leaders === leaders && performance.now() - this.#last.atMs < REST_MS
+    if (this.#underWay !== null || isResting) return
+    this.#underWay = readGroups(cluster, wanted).then((read) => {
+      this.#arrived.push(read)
+      this.#last = { leaders, atMs: performance.now() }
+      this.#underWay = null
+    })
+  }
+}
+
+function hasBroker({ reading }: Assessment): boolean {
+  return reading.isLive && fromControllersText(reading.snapshot) === null
+}
+
+/** Whether a wait for the coordinators would hold up a leader or an urgent step. */
+function isPressing({ steps, reading }: Assessment): boolean {
+  if (steps.every(({ kind }) => CLOSING_STEPS.includes(kind))) return false
+  return (
+    steps.some(({ isUrgent, kind }) => isUrgent || kind === 'save') ||
+    reading.snapshot.partitions.some(({ leader }) => leader === null)
+  )
+}

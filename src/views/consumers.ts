@@ -1,0 +1,154 @@
+import type { Assessment } from '../assessment/assessment.js'
+import type { AffectedGroup, ConsumerReport } from '../incident/consumer-report.js'
+import { consumerReportOf } from '../incident/consumer-report.js'
+import type { GroupMove } from '../incident/group-events.js'
+import { isRecent } from '../incident/totals.js'
+import { OFFSETS_TOPIC } from '../kafka/cluster/consumers.js'
+import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
+import { groupBy } from '../lib/groups.js'
+import { capitalized, count, counted } from '../lib/text/wording.js'
+import { type Document, type Fact, section, sentences, table } from './document.js'
+
+/** Maximum groups that the sentences name. The table has all of them. */
+const NAMED_GROUPS = 5
+
+/** The worst comes first. */
+const OUTCOME_WORDS: Readonly<Record<AffectedGroup['outcome'], string>> = {
+  skips: 'skips',
+  maySkip: 'may skip',
+  noOffset: 'has no offset',
+  goesBack: 'goes back',
+  moved: 'moved back',
+  wentBack: 'went back',
+}
+
+function worstFirst(groups: readonly AffectedGroup[]): AffectedGroup[] {
+  const order = Object.keys(OUTCOME_WORDS)
+  return groups.toSorted((a, b) => order.indexOf(a.outcome) - order.indexOf(b.outcome) || b.skips - a.skips)
+}
+
+/** "group a", "groups a, b and 3 more". */
+function groupNames(groups: readonly string[]): string {
+  const names = [...new Set(groups)]
+  const more = names.length > NAMED_GROUPS ? ` and ${count(names.length - NAMED_GROUPS)} more` : ''
+  return `${names.length === 1 ? 'group' : 'groups'} ${names.slice(0, NAMED_GROUPS).join(', ')}${more}`
+}
+
+/** One clause for the partitions in which a group has the same outcome. */
+function groupText({ group, outcome, resetTo }: AffectedGroup, same: readonly AffectedGroup[]): string {
+  const total = (key: 'skips' | 'repeats'): number => same.reduce((sum, entry) => sum + entry[key], 0)
+  const names = someNames(same)
+  const skipped = `up to ${counted(total('skips'), 'record')} of ${names}`
+  const effects: typeof OUTCOME_WORDS = {
+    skips: `will SKIP ${skipped}`,
+    maySkip: `may SKIP ${skipped}`,
+    noOffset: `has lost its offset in ${names}, so it starts by auto.offset.reset`,
+    goesBack: `goes back in ${names} if its client checks leader epochs, as Kafka's does`,
+    moved: `was moved back in ${names}`,
+    wentBack: `reads the new log of ${names}`,
+  }
+  const twice = total('repeats') === 0 ? '' : `, and may read up to ${counted(total('repeats'), 'record')} twice`
+  return `${resetTo === undefined ? 'group' : 'share group'} ${group} ${effects[outcome]}${twice}`
+}
+
+/** What to do about the groups that skip records. */
+function adviceTexts(groups: readonly AffectedGroup[]): string[] {
+  const skipping = groups.filter(({ skips }) => skips > 0)
+  const movable = skipping.filter(({ resetTo }) => resetTo === undefined).map(({ group }) => group)
+  const move = `keep the consumers of ${groupNames(movable)} stopped until the optional last step has moved the offsets back (recover --rewind-consumers)`
+  const reset =
+    "stop a share group's consumers, and run kafka-share-groups.sh --reset-offsets with the offsets that incident show lists"
+  return [...(movable.length > 0 ? [move] : []), ...(movable.length < skipping.length ? [reset] : [])]
+}
+
+function lostCommitsText({ lostCommits }: ConsumerReport): string {
+  const names = someNames(lostCommits.map(({ partition }) => ({ topic: OFFSETS_TOPIC, partition })))
+  const groups = lostCommits.flatMap((lost) => lost.groups)
+  const who = groups.length === 0 ? 'groups' : groupNames(groups)
+  return `the newest commits in ${names} may be lost, so ${who} may read records again. A group with no commit left starts by auto.offset.reset, which can skip records`
+}
+
+/** The affected groups, what to do, and what is unknown. */
+export function consumerFacts(report: ConsumerReport | undefined): Fact[] {
+  if (report === undefined) return []
+  const { groups, lostCommits, notRead } = report
+  const kinds = [...groupBy(worstFirst(groups), ({ group, outcome }) => `${outcome} ${group}`).values()]
+  const others = kinds.slice(NAMED_GROUPS).flatMap((same) => same.map(({ group }) => group))
+  const fact = (text: string, token: Fact[2] = 'warning'): Fact => ['Consumers', text, token]
+  return [
+    ...kinds
+      .slice(0, NAMED_GROUPS)
+      .flatMap((same) =>
+        same.slice(0, 1).map((first) => fact(groupText(first, same), first.skips > 0 ? 'danger' : 'plain')),
+      ),
+    ...(others.length === 0 ? [] : [fact(`the truncation also affects ${groupNames(others)}`)]),
+    ...adviceTexts(groups).map((text) => fact(text)),
+    ...(lostCommits.length === 0 ? [] : [fact(lostCommitsText(report))]),
+    ...(notRead.length === 0 ? [] : [fact(`the effect on some groups is unknown: ${notRead.join('; ')}`, 'unknown')]),
+  ]
+}
+
+/** The same without labels. */
+export function consumerSentences(report: ConsumerReport | undefined): Document {
+  return consumerFacts(report).flatMap(([, text, token]) => sentences([`${capitalized(text)}.`], token))
+}
+
+/** One clause for the state of the cluster. Empty if no group is known to be at risk. */
+export function skippingGroupsText({ incident: { progress }, reading }: Assessment): string {
+  const groups = isRecent(progress, reading.snapshot.readAt) ? consumerReportOf(progress).groups : []
+  const names = groups.flatMap(({ group, skips }) => (skips > 0 ? group : []))
+  return names.length === 0 ? '' : `${groupNames(names)} may SKIP records (see incident show)`
+}
+
+/** Every affected group and partition. */
+export function consumerSection(report: ConsumerReport | undefined): Document {
+  const outcomeCell = ({ outcome, movedFrom, resetTo, skips }: AffectedGroup): string => {
+    if (movedFrom !== null) return `moved from ${count(movedFrom)}`
+    return resetTo !== undefined && skips > 0 ? `reset it to ${count(resetTo)}` : OUTCOME_WORDS[outcome]
+  }
+  return section(
+    'Consumer groups',
+    table<AffectedGroup>(
+      [
+        { title: 'GROUP', cut: 'middle', cell: ({ group }) => group },
+        { title: 'PARTITION', cut: 'middle', cell: partitionName },
+        {
+          title: 'WAS AT',
+          align: 'right',
+          drop: 1,
+          cell: ({ committed }) => (committed === null ? 'unknown' : count(committed)),
+        },
+        { title: 'TRUNCATED TO', align: 'right', drop: 2, cell: ({ truncatedTo }) => count(truncatedTo) },
+        { title: 'SKIPS', align: 'right', cell: ({ skips }) => count(skips) },
+        { title: 'TWICE', align: 'right', cell: ({ repeats }) => count(repeats) },
+        { title: 'OUTCOME', cell: outcomeCell },
+      ],
+      worstFirst(report?.groups ?? []),
+    ),
+  )
+}
+
+/** What the operator must know before groups are moved back. */
+export function rewindTexts(moves: readonly GroupMove[]): string[] {
+  const active = moves.flatMap(({ from }) => (from.isActive ? from.group : []))
+  const offsets = moves.reduce((sum, { from, to }) => sum + from.offset - to, 0)
+  const stop = `Stop the consumers of ${groupNames(active)} first: a group with members is not moved. kafka-consumer-groups.sh --describe --members --group NAME lists their hosts.`
+  return [
+    ...(active.length === 0 ? [] : [stop]),
+    `This step goes back by ${counted(offsets, 'offset')} in total. Records that a group has already processed, there or before a replay, arrive twice. The incident state keeps the old offsets.`,
+    'Kafka does not list consumers that assign their own partitions. Stop those too, or they overwrite the move.',
+  ]
+}
+
+export function rewindTable(moves: readonly GroupMove[]): Document {
+  return table<GroupMove>(
+    [
+      { title: 'GROUP', cut: 'middle', cell: ({ from }) => from.group },
+      { title: 'PARTITION', cut: 'middle', cell: partitionName },
+      { title: 'OFFSET NOW', align: 'right', cell: ({ from }) => count(from.offset) },
+      { title: 'NEW OFFSET', align: 'right', cell: ({ to }) => count(to) },
+      { title: 'MEMBERS', cell: ({ from }) => (from.isActive ? 'ACTIVE' : 'none seen') },
+    ],
+    moves,
+  )
+}

@@ -1,0 +1,148 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { STEP_RISK_CODES } from '../../../src/assessment/steps/step.js'
+import { localStores } from '../../../src/cli/tasks/journals.js'
+import type { ConsumerReport } from '../../../src/incident/consumer-report.js'
+import { connectCluster } from '../../../src/kafka/cluster/connect.js'
+import { type Played, played, unwrapped } from '../played.js'
+
+const ORDERS = { topic: 'orders', partition: 0 }
+const YES = ['recover', '--yes', '--accept', STEP_RISK_CODES.join()]
+const REWIND = ['recover', '--yes', '--rewind-consumers']
+
+const group = (id: string, offset: number, leaderEpoch?: number) => ({
+  id,
+  offsets: [{ ...ORDERS, offset, leaderEpoch }],
+})
+const log = (logEndOffset: number) => ({ logDir: '/data/a', logStartOffset: 0, logEndOffset, epochs: [[0, 0]] })
+const OFFLINE = {
+  partition: 0,
+  assignment: [1, 2],
+  leader: -1,
+  leaderEpoch: 5,
+  lastKnownElr: [1],
+  logs: { 1: log(200), 2: log(100) },
+}
+
+/** Broker 1 is gone with 200 records of orders-0, and broker 2 has 100. */
+async function outage(
+  groups: readonly object[],
+  coordinator: object = { partition: 0, assignment: [3], leader: 3, isr: [3] },
+) {
+  const night = await played({
+    clusterId: 'SIMULATED-consumers',
+    brokers: [1, 2, 3].map((id) => ({ id, state: id === 1 ? 'down' : 'up', logDirs: ['/data/a'] })),
+    topics: [
+      { name: 'orders', partitions: [OFFLINE] },
+      { name: '__consumer_offsets', partitions: [coordinator] },
+    ],
+    groups,
+  })
+  await night.run('declare', '--broker', '1', '--disks', 'gone')
+  return night
+}
+
+async function documentOf(night: Played, ...args: readonly string[]) {
+  const { exit, stdout } = await night.run(...args, '--json')
+  return { exit, ...JSON.parse(stdout) }
+}
+
+const outcomes = ({ groups }: ConsumerReport) => Object.fromEntries(groups.map((one) => [one.group, one.outcome]))
+
+async function clientOf({ simulator }: Played) {
+  const cluster = await connectCluster({
+    bootstrapServers: [{ host: '127.0.0.1', port: simulator.ports.get(3)! }],
+    endpoints: new Map(),
+    requestTimeoutMs: 10_000,
+    replicaLogInfoApiKey: null,
+    transport: { clientId: 'test', tls: null, sasl: null, readOnly: false },
+  })
+  onTestFinished(() => cluster.close())
+  return cluster
+}
+
+async function offsetsOf(night: Played) {
+  const { offsets } = await (await clientOf(night)).groupOffsets([ORDERS], 10_000)
+  return Object.fromEntries(offsets.map((one) => [one.group, one.offset]))
+}
+
+test('groups beyond a truncation are named, and a script moves them only on request', async () => {
+  const night = await outage([group('plain', 180), group('java', 150, 0), group('level', 100), group('behind', 40)])
+  const named = { plain: 'skips', java: 'goesBack' }
+  expect(outcomes((await documentOf(night, 'recover', '--dry-run')).dryRun.consumers)).toEqual(named)
+  const { exit, totals } = await documentOf(night, ...YES)
+  expect([exit, outcomes(totals.consumers)]).toEqual([0, named])
+  expect(unwrapped((await night.run('incident', 'show')).stdout)).toContain(
+    'plain will SKIP up to 80 records of orders-0',
+  )
+  expect((await night.run('status')).stdout).toContain('group plain may SKIP')
+  expect(JSON.stringify((await documentOf(night, 'status')).steps)).not.toContain('rewind')
+  await expect(night.run(...REWIND, '--read-only')).rejects.toMatchObject({ reason: 'readOnly' })
+  expect((await night.run('recover', '--rewind-consumers')).exit).toBe(4)
+  await night.run('recover', '--step', 'rewind', '--skip')
+  expect(night.writes).not.toContain('OffsetCommit')
+
+  const journalled: string[] = []
+  night.beforeEachRequest(async (api) => {
+    if (api === 'OffsetCommit')
+      journalled.push(JSON.stringify(await localStores().progress.load('SIMULATED-consumers')))
+  })
+  const moved = await documentOf(night, ...REWIND)
+  expect([moved.exit, outcomes(moved.totals.consumers)]).toEqual([0, { plain: 'moved', java: 'moved' }])
+  expect(journalled[1]).toMatch(/"movedFrom":{"group":"plain","offset":180/)
+  expect(await offsetsOf(night)).toEqual({ plain: 100, java: 100, level: 100, behind: 40 })
+  expect((await documentOf(night, ...REWIND)).performed).toEqual([])
+})
+
+test('a group with members is not moved, and the others are', async () => {
+  const night = await outage([{ ...group('busy', 180), active: true }, group('idle', 180)])
+  const { exit, stdout } = await night.run(...YES, '--rewind-consumers')
+  expect(exit).toBe(1)
+  expect(unwrapped(stdout)).toMatch(/Stop the consumers of group busy first.*--rewind-consumers/)
+  expect(night.writes.filter((api) => api === 'OffsetCommit')).toHaveLength(1)
+  expect(await offsetsOf(night)).toEqual({ busy: 180, idle: 100 })
+})
+
+test.each([2, 3])('a group that someone resets before reading %i is not moved forwards', async (reading) => {
+  const night = await outage([group('plain', 180)])
+  await night.run(...YES)
+  const client = await clientOf(night)
+  let readings = 0
+  night.beforeEachRequest(async (api) => {
+    if (api === 'ListGroups' && ++readings === reading)
+      await client.commitOffsets('plain', [{ ...ORDERS, offset: 20 }], 10_000)
+  })
+  await night.run(...REWIND)
+  expect(await offsetsOf(night)).toEqual({ plain: 20 })
+})
+
+test('a group that may not be read is unknown, and fails only a run that was to move it', async () => {
+  const night = await outage([{ ...group('secret', 180), refused: true }])
+  const { exit, stdout } = await night.run(...YES)
+  expect(exit).toBe(0)
+  expect(unwrapped(stdout)).toMatch(/unknown: .*group secret: needs Describe on the group/)
+  expect((await night.run(...REWIND)).exit).toBe(1)
+})
+
+test('groups are read when their coordinator returns, and its own truncation is stated', async () => {
+  const night = await outage([group('plain', 180)], OFFLINE)
+  const { dryRun } = await documentOf(night, 'recover', '--dry-run')
+  expect(dryRun.consumers).toMatchObject({ groups: [], notRead: [expect.stringContaining('has no leader')] })
+  expect((await documentOf(night, ...YES)).totals.consumers).toMatchObject({
+    groups: [{ group: 'plain', committed: 180, truncatedTo: 100, skips: 80 }],
+    lostCommits: [{ partition: 0, groups: ['plain'] }],
+    notRead: [],
+  })
+})
+
+test('an election does not wait for a coordinator', async () => {
+  const night = await outage([group('plain', 180)])
+  let release = (): void => {}
+  const elected = new Promise<void>((resolve) => {
+    release = resolve
+  })
+  night.beforeEachRequest(async (api) => {
+    if (api === 'ElectLeaders') release()
+    if (api === 'ListGroups') await elected
+  })
+  expect(outcomes((await documentOf(night, ...YES)).totals.consumers)).toEqual({ plain: 'skips' })
+}, 9_000)
