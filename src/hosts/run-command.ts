@@ -1,4 +1,6 @@
+import { spawn } from 'node:child_process'
 import { Socket } from 'node:net'
+import type { Readable } from 'node:stream'
 import { execa } from 'execa'
 import { secondsText } from '../lib/text/wording.js'
 
@@ -6,11 +8,11 @@ export interface CommandResult {
   readonly argv: readonly string[]
   readonly startedAt: Date
   readonly durationMs: number
-  /** `timedOut` and `stopped`: this program ended the command. `signal`: it crashed, or another process killed it. */
+  /** `timedOut` and `stopped`: this program ended the command, unless it is `leftRunning`. `signal`: it crashed, or another process killed it. */
   readonly end:
     | { readonly kind: 'exited'; readonly code: number }
     | { readonly kind: 'signal'; readonly signal: string }
-    | { readonly kind: 'timedOut' }
+    | { readonly kind: 'timedOut'; readonly leftRunning?: true }
     | { readonly kind: 'stopped' }
     | { readonly kind: 'notStarted'; readonly reason: string }
   /** The last lines of stdout and stderr, at most OUTPUT_LINES_KEPT. */
@@ -20,7 +22,11 @@ export interface CommandResult {
 }
 
 export interface RunCommandOptions {
-  readonly timeLimitMs: number
+  readonly timeLimitMs?: number | undefined
+  /** Aborting this signal has the same effect as reaching the time limit. */
+  readonly timeout?: AbortSignal
+  /** A timeout ends only the wait. The command runs on, also after this program has exited. */
+  readonly outlivesTimeout?: boolean
   /** Aborting this signal stops the command with SIGTERM, and with SIGKILL after `graceMs`. */
   readonly signal: AbortSignal
   /** The time between SIGTERM and SIGKILL. The default is 5 s. */
@@ -102,11 +108,22 @@ export async function runCommand(
   }
   const onAbort = () => stop('stopped')
   const onExit = () => signalGroup('SIGKILL')
-  later(options.timeLimitMs, () => stop('timedOut'))
   options.signal.addEventListener('abort', onAbort, { once: true })
   if (options.signal.aborted) onAbort()
   process.once('exit', onExit)
-  const leftBehind = new Promise<Ended>((resolve) => {
+  const leftBehind = new Promise<Ended | 'leftRunning'>((resolve) => {
+    const onTimeout = () => {
+      if (over || ended !== null) return
+      if (options.outlivesTimeout !== true) return stop('timedOut')
+      // The command has just exited, and its result follows.
+      if (running.exitCode !== null || running.signalCode !== null) return
+      ended = 'timedOut'
+      for (const stream of streams) discardRest(stream)
+      running.unref()
+      resolve('leftRunning')
+    }
+    if (options.timeLimitMs !== undefined) later(options.timeLimitMs, onTimeout)
+    options.timeout?.addEventListener('abort', onTimeout, { once: true })
     running.once('exit', (code, signal) => {
       if (ended !== null) return
       const leave = () => {
@@ -124,13 +141,14 @@ export async function runCommand(
   try {
     const result = await Promise.race([running, leftBehind])
     over = true
-    for (const end of ends) end()
-    if (ended === null && (result.exitCode ?? 0) !== 0) options.onLine(NO_TERMINAL_HINT)
+    for (const flush of ends) flush()
+    const end = endOf(result, ended)
+    if (end.kind === 'exited' && end.code !== 0) options.onLine(NO_TERMINAL_HINT)
     return {
       argv,
       startedAt,
       durationMs: Math.round(performance.now() - begun),
-      end: ended === null ? endOf(result) : { kind: ended },
+      end,
       output: lines.kept,
       droppedBytes: lines.dropped,
     }
@@ -141,13 +159,25 @@ export async function runCommand(
   }
 }
 
+/** Hands a pipe to a reader that outlives this program. Without one, the command's next output would kill it with SIGPIPE. */
+function discardRest(stream: Readable): void {
+  if (!stream.readable) return
+  spawn('cat', { stdio: [stream, 'ignore', 'ignore'], detached: true })
+    .on('error', () => {})
+    .unref()
+  stream.destroy()
+}
+
 interface Ended {
   readonly exitCode?: number | undefined
   readonly signal?: string | undefined
   readonly code?: string | undefined
 }
 
-function endOf({ exitCode, signal, code }: Ended): CommandResult['end'] {
+function endOf(result: Ended | 'leftRunning', ended: 'timedOut' | 'stopped' | null): CommandResult['end'] {
+  if (result === 'leftRunning') return { kind: 'timedOut', leftRunning: true }
+  if (ended !== null) return { kind: ended }
+  const { exitCode, signal, code } = result
   if (exitCode !== undefined) return { kind: 'exited', code: exitCode }
   if (signal !== undefined) return { kind: 'signal', signal }
   return { kind: 'notStarted', reason: REASONS[code ?? ''] ?? code ?? 'it could not be started' }
@@ -228,7 +258,9 @@ export function commandExitText({ end, durationMs }: CommandExit): string {
     case 'signal':
       return `stopped by ${end.signal} after ${seconds}`
     case 'timedOut':
-      return `stopped after ${seconds}: that was its time limit`
+      return end.leftRunning
+        ? `not finished after ${seconds}, and left running`
+        : `stopped after ${seconds}: that was its time limit`
     case 'stopped':
       return `stopped by you after ${seconds}`
     case 'notStarted':

@@ -26,7 +26,7 @@ export interface RunRecords {
 const end = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('exited'), code: z.int() }),
   z.object({ kind: z.literal('signal'), signal: z.string() }),
-  z.object({ kind: z.literal('timedOut') }),
+  z.object({ kind: z.literal('timedOut'), leftRunning: z.literal(true).exactOptional() }),
   z.object({ kind: z.literal('stopped') }),
   z.object({ kind: z.literal('notStarted'), reason: z.string() }),
   z.object({ kind: z.literal('notSeen') }),

@@ -1,6 +1,7 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { lastKnownHostname } from '../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../assessment/steps/step.js'
+import { endsByItself } from '../assessment/steps/step.js'
 import { CONTROLLER_ONLY_INSTRUCTIONS, DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
 import { pathOnHost } from '../lib/files/host-path.js'
 import { displayWidth } from '../lib/text/display-width.js'
@@ -195,8 +196,8 @@ function leadToCommand(step: Step, assessment: Assessment): string {
   // `recover` changes the roles in a known settings file itself, or prints the change. Nothing has to be done before it.
   if (action.kind === 'restoreQuorum' && action.held === undefined && action.start?.node.rolesFile)
     return 'This command leads through it:'
-  const isByHand = args === null && kind !== 'wait'
-  return `${hostAdvice(step, assessment)} ${isByHand ? 'Then run:' : 'Run:'}`.trim()
+  if (endsByItself(step)) return 'Run:'
+  return `${hostAdvice(step, assessment)} ${args === null ? 'Then run:' : 'Run:'}`.trim()
 }
 
 /** The possible answers to a `declare` step, one line each. */

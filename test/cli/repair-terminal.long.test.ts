@@ -26,6 +26,7 @@ if (MODE === 'hangs' || MODE === 'resists') {
   const ignores = MODE === 'resists' ? "process.on('SIGTERM', () => {});" : ''
   const child = spawn(process.execPath, ['-e', ignores + 'console.log("begun"); setInterval(() => {}, 1000)'], { stdio: 'inherit' })
   writeFileSync(CHILD, String(child.pid))
+  child.on('exit', () => process.exit())
   if (MODE === 'resists') process.on('SIGTERM', () => {})
   setInterval(() => {}, 1000)
 }
@@ -140,13 +141,14 @@ describe('the command', () => {
     expect(await record()).toMatchObject([{ end: { kind: 'exited', code: 0 } }])
   })
 
-  test('that hangs: ended at its time limit, and what it started with it, exit 1', async () => {
+  test('that hangs: a stop is left running at its time limit, exit 1', async () => {
     const { program, childPid, record } = await asked('hangs', '--time-limit-ms', '1500')
     program.send(TYPED)
     await program.waitFor('| begun')
     expect(await program.exited).toMatchObject({ code: 1 })
-    expect(program.text()).toMatch(/that was its time limit/)
-    await expect.poll(() => isAlive(childPid())).toBe(false)
+    expect(program.text()).toMatch(/and left running/)
+    expect(isAlive(childPid())).toBe(true)
+    process.kill(childPid())
     expect(await record()).toMatchObject([{ end: { kind: 'timedOut' } }])
   })
 

@@ -2,8 +2,7 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Disks } from '../../src/hosts/hosts.js'
-import { localFiles } from '../../src/hosts/local-files.js'
+import { type Disks, localDisks } from '../../src/hosts/hosts.js'
 import { BrokerStartWatch } from '../../src/recovery/drive/start-watch.js'
 
 const FAILED_START = readFileSync(new URL('../disks/inspection/logs/4.4.0/folder.txt', import.meta.url), 'utf8')
@@ -19,7 +18,7 @@ async function restart(hasServerLog: boolean) {
   writeFileSync(log, OLD_ENTRY)
   let holder: string | null = 'process 1 (java)'
   const disks = {
-    ...localFiles,
+    ...localDisks,
     lockHolder: async () => holder,
     processOf: async () => 'broker',
     layoutOf: async () => ({ logDirs: [folder], serverLog: hasServerLog ? log : null }),

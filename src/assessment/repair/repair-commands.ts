@@ -2,9 +2,6 @@ import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 
 export type RepairCommandName = keyof RepairCommands
 
-/** Default time limit of a profile's command. ms */
-export const COMMAND_TIME_LIMIT_MS = 300_000
-
 /** What is filled into a profile's command. */
 export interface CommandPlace {
   readonly broker: number

@@ -176,6 +176,8 @@ export type Action =
       readonly controllerOnly?: readonly number[]
       /** Set if the node currently runs as a controller only, and has to be restarted with both roles. */
       readonly restoreRoles?: true
+      /** Set if the broker is known to be starting already. */
+      readonly isUnderWay?: true
     }
   | {
       readonly kind: 'inspect'
@@ -313,6 +315,11 @@ export function isPrecaution(action: Action): boolean {
 /** Whether the step stops a broker or controller process at a cost that the operator has to acknowledge first. */
 export function needsShutdownAcknowledgement({ kind, accept }: Step): boolean {
   return (kind === 'stop' && accept.length > 0) || accept.includes('endQuorum')
+}
+
+/** Whether no one has to do anything for the step. */
+export function endsByItself({ action }: Step): boolean {
+  return action.kind === 'wait' || (action.kind === 'start' && action.isUnderWay === true)
 }
 
 /** Whether the step belongs to a log copy. All such steps are optional, and skipping one declines the copy. */

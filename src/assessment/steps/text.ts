@@ -444,7 +444,7 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
     case 'started':
       return {
         title: `Wait for broker ${broker}, which is starting.`,
-        reason: 'Its process runs, and its port is still closed. A restart would begin the recovery of its logs again.',
+        reason: 'Its process runs, and does not serve yet. A restart would begin the recovery of its logs again.',
       }
     case 'fenced':
       return {

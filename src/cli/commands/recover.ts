@@ -39,7 +39,7 @@ export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption
   /** For each broker; 0: no limit. */
   readonly maxBytesPerSecond: number
   /** ms */
-  readonly timeLimitMs: number
+  readonly timeLimitMs?: number
 }
 
 /** Between two readings while a step is awaited. ms */
@@ -98,6 +98,7 @@ async function drive(
     return operator.takesTimeToAnswer ? driver.runAuto(first) : driver.runStepByStep(first)
   }
   const ended = await driving().catch((error: unknown) => Promise.reject(midway(context, driver, error)))
+  operator.progress({ type: 'ended' })
   const { assessment } = ended.lastAssessed
   const [step] = assessment.steps
   const summary = await readSummary(output, assessment.reading.snapshot.clusterId, assessment.incident.progress)

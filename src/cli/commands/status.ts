@@ -3,6 +3,7 @@ import { type SeenFailure, seenFailures } from '../../incident/directories.js'
 import { acknowledgeWiped, record } from '../../incident/incident-stores.js'
 import { recentTotalLosses } from '../../incident/totals.js'
 import { fromControllersText, partitionName, SHOWN_WITH_BROKERS, someNames } from '../../kafka/cluster/snapshot.js'
+import { startsUnderWay, withStartsUnderWay } from '../../recovery/drive/starts-under-way.js'
 import { withFailedDirectories } from '../../recovery/read/read-directories.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -97,7 +98,9 @@ interface Current {
 /** Null: not read this time, which `tolerant` allows. */
 async function readOnce(context: CommandContext, session: Session, tolerant: boolean): Promise<Current | null> {
   try {
-    const read = await session.read()
+    const fresh = await session.read()
+    const underWay = await context.interruption.whileReading(startsUnderWay(fresh.assessment, session.ports.hosts))
+    const read = { ...fresh, assessment: withStartsUnderWay(fresh.assessment, underWay) }
     if (read.connected === null) return { reading: read, status: null, seen: [] }
     const { snapshot } = read.assessment.reading
     const problems: string[] = []

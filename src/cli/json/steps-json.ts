@@ -21,6 +21,8 @@ export interface StepJson {
   readonly disks?: readonly { readonly path: string | null; readonly disks: string }[]
   readonly controllerOnly?: readonly number[]
   readonly restoreRoles?: true
+  /** The broker is starting already, and must not be started again. */
+  readonly underWay?: true
 }
 
 export function stepsToJson({ done, steps }: RecoveryAdvice): StepJson[] {
@@ -37,6 +39,7 @@ export function stepsToJson({ done, steps }: RecoveryAdvice): StepJson[] {
         ...(action.kind === 'start' ? { disks: action.changed } : {}),
         ...('unread' in action ? { unread: namesOf(action.unread) } : {}),
         ...('controllerOnly' in action ? { controllerOnly: action.controllerOnly } : {}),
+        ...('isUnderWay' in action ? { underWay: action.isUnderWay } : {}),
         ...('restoreRoles' in action ? { restoreRoles: action.restoreRoles } : {}),
       }),
     ),

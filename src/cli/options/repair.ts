@@ -22,7 +22,7 @@ export interface RepairCommandOptions
   readonly watch?: boolean
   readonly yes?: boolean
   /** ms */
-  readonly timeLimitMs: number
+  readonly timeLimitMs?: number
 }
 
 /** As given: without a directory the broker's are listed. */

@@ -1,5 +1,4 @@
 import { Argument, Command, Help } from 'commander'
-import { COMMAND_TIME_LIMIT_MS } from '../../assessment/repair/repair-commands.js'
 import { packageVersion } from '../../lib/files/package-version.js'
 import { CONTROL_ACTIONS } from '../../simulator/control/control-actions.js'
 import type { ConsoleOptions } from '../commands/console.js'
@@ -181,9 +180,10 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
       .addOption(option('--dry-run', 'with --run: show what would be done'))
       .addOption(option('--yes', 'do not ask for confirmation'))
       .addOption(
-        option('--time-limit-ms <n>', 'with --run: stop the step after this time')
-          .argParser(milliseconds)
-          .default(COMMAND_TIME_LIMIT_MS),
+        option(
+          '--time-limit-ms <n>',
+          'with --run: give up on the step after this time (default: go on while it advances)',
+        ).argParser(milliseconds),
       ),
     async () => (await import('../commands/repair.js')).repair,
   )

@@ -1,6 +1,5 @@
 import { resolve } from 'node:path'
 import { Argument, type Command } from 'commander'
-import { COMMAND_TIME_LIMIT_MS } from '../../assessment/repair/repair-commands.js'
 import { STEP_RISK_CODES, type StepRiskCode } from '../../assessment/steps/step.js'
 import { DISK_STATES } from '../../incident/detectors/declarations.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
@@ -81,10 +80,8 @@ export function guideCommands(program: Command, run: Run): void {
       .addOption(
         option(
           '--time-limit-ms <n>',
-          "stop a profile's command after this time; with --yes or without a terminal, also stop waiting for a step",
-        )
-          .argParser(milliseconds)
-          .default(COMMAND_TIME_LIMIT_MS),
+          "give up on a profile's command after this time; with --yes or without a terminal, also on a wait (default: go on while it advances)",
+        ).argParser(milliseconds),
       )
       .addHelpText('after', RECOVER_HELP),
     async () => (await import('../commands/recover.js')).recover,

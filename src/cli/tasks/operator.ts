@@ -13,6 +13,7 @@ import {
   type StepOutcome,
 } from '../../recovery/drive/operator.js'
 import { writesToClusterOrBrokerDisk } from '../../recovery/drive/perform.js'
+import type { WaitProgress } from '../../recovery/wait/wait-meter.js'
 import { type Confirmable, type DryRunView, dryRunView, phasedTitle } from '../../views/dry-run.js'
 import { EXAMPLES, listsEach } from '../../views/grouping.js'
 import type { TextLine } from '../../views/lines.js'
@@ -59,6 +60,7 @@ export async function withOperator<T>(
       ask: async (questions) => (isAsked ? askForm(context, questions) : null),
       ...(isAsked && { askOptions: (question) => askOptions(context, question) }),
       async confirm(request) {
+        printer.endWait()
         const answer = await decide(context, request, options, isAsked, printer.numbers)
         // A compact dry run shows no steps, so their numbers would mean nothing.
         if (request.kind === 'dryRun' && answer === 'yes' && options.isCompact !== true)
@@ -106,7 +108,8 @@ async function decide(
   const { output } = context
   if (request.kind === 'command') {
     const { command, timeLimitMs, notes, phrase } = request
-    output.note(`To be run on this machine, without a shell, for at most ${timeLimitMs / 1000} s:`)
+    const limit = timeLimitMs === undefined ? '' : `, with a time limit of ${timeLimitMs / 1000} s`
+    output.note(`To be run on this machine, without a shell${limit}:`)
     for (const line of [...commandLines(command.argv, output.stderrColumns), ...notes]) output.note(line)
     await confirm(context, phrase, yes)
     return 'yes'
@@ -163,6 +166,9 @@ class Printer {
   /** The step that is being performed. Null: none is, or the work belongs to no step. */
   #performing: Step | null = null
   #bar: Progress | null = null
+  /** The last measurement of the present step's wait. */
+  #waited: WaitProgress | null = null
+  #hasWaitBar = false
 
   constructor(
     private readonly context: CommandContext,
@@ -175,8 +181,13 @@ class Printer {
     const { all = false } = this.options
     // Without a bar, a step's title and result already say what the first line and the phases of a small job would.
     const isQuiet = this.#performing !== null && output.stderrColumns === null
+    if (event.type !== 'waiting' && event.type !== 'reading' && event.type !== 'output') this.endWait()
     switch (event.type) {
+      case 'waiting':
+        this.#wait(event)
+        return
       case 'step':
+        this.#waited = null
         this.#title(event.step, event.assessment)
         return
       case 'note':
@@ -188,6 +199,7 @@ class Printer {
       case 'warning':
         output.note(`warning: ${event.text}`)
         return
+      case 'ended':
       case 'reading':
       case 'saving':
         return
@@ -213,11 +225,11 @@ class Printer {
         interruption.deferTo(() => {
           // The first signal is reported before it aborts the work.
           if (interruption.signal.aborted) return
-          output.note(`ending ${event.command.name}: SIGTERM now, SIGKILL if that does not help`)
+          this.#progress.note(`ending ${event.command.name}: SIGTERM now, SIGKILL if that does not help`)
         })
         return
       case 'output':
-        output.note(`  | ${event.line}`)
+        this.#progress.note(`  | ${event.line}`)
         return
       case 'performed':
         this.#report(event.outcome)
@@ -256,6 +268,30 @@ class Printer {
   stopBar(): void {
     this.#bar?.stop()
     this.#bar = null
+  }
+
+  /** Removes the bar of a wait, so that text can follow. */
+  endWait(): void {
+    if (this.#hasWaitBar) this.stopBar()
+    this.#hasWaitBar = false
+  }
+
+  #wait(progress: WaitProgress): void {
+    const { text, commands, stall } = progress
+    if (text !== '' && text !== this.#waited?.text) {
+      this.endWait()
+      this.#tell(text)
+      for (const argv of commands) say(this.context.output, ...commandLines(argv, this.#width))
+    }
+    if (stall !== null && this.#waited?.stall == null) {
+      this.endWait()
+      this.#tell(stall)
+    }
+    this.#waited = progress
+    // A compact run has only short waits.
+    if (this.options.isCompact === true) return
+    this.#hasWaitBar = true
+    this.#progress.wait(progress)
   }
 
   get #progress(): Progress {

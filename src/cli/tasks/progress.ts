@@ -5,7 +5,7 @@ import { NOT_STARTED, progressAfter, remainingMs, shareDone } from '../../electi
 import { isDone } from '../../election/apply/report.js'
 import type { LogReadProgress } from '../../kafka/cluster/cluster.js'
 import { count, counted } from '../../lib/text/wording.js'
-import { progressOfCount, stepProgressText } from '../../recovery/drive/meter.js'
+import { progressOfCount, type StepProgress, stepProgressText } from '../../recovery/drive/meter.js'
 import type { SalvageEvent } from '../../salvage/events.js'
 import {
   amountSaved,
@@ -24,6 +24,7 @@ export interface Progress {
   readonly salvage: (event: SalvageEvent) => void
   /** A job that only counts. */
   readonly count: (phase: string, done: number, total: number, unit?: 'record' | 'partition' | 'byte' | 'file') => void
+  readonly wait: (progress: StepProgress) => void
   /** A line for the operator while the job goes on: the bar makes room for it. */
   readonly note: (line: string) => void
   readonly stop: () => void
@@ -42,8 +43,8 @@ interface Shown {
   readonly amount: string
   /** Share of the whole that is done, 0 to 1. */
   readonly share: number
-  /** ms; null: too early to say. */
-  readonly remainingMs: number | null
+  /** ms; null: too early to say. Absent: `amount` gives the times. */
+  readonly remainingMs?: number | null
 }
 
 function bar(output: Output, width: number): Progress {
@@ -61,14 +62,16 @@ function bar(output: Output, width: number): Progress {
     // Full only when all is done.
     const filled = share >= 1 ? size : Math.min(size - 1, Math.floor(share * size))
     const seconds = (performance.now() - begun) / 1000
-    const toGo = left === null ? null : Math.ceil(left / 1000)
+    const toGo = left == null ? null : Math.ceil(left / 1000)
     return [
       phase,
       '#'.repeat(filled) + '-'.repeat(size - filled),
       amount,
       ...(counts.failed > 0 ? [`failed ${count(counts.failed)}`] : []),
       ...(counts.left > 0 ? [`left ${count(counts.left)}`] : []),
-      `${Math.round(seconds)} s${toGo === null ? '' : `, some ${count(toGo)} s to go`}`,
+      ...(left === undefined
+        ? []
+        : [`${Math.round(seconds)} s${toGo === null ? '' : `, some ${count(toGo)} s to go`}`]),
     ].join('  ')
   }
   const stop = () => {
@@ -112,6 +115,7 @@ function bar(output: Output, width: number): Progress {
   return {
     stop,
     note: say,
+    wait: (progress) => show({ phase: 'wait', amount: stepProgressText(progress), share: progress.share ?? 0 }),
     count(name, done, all, unit = 'record') {
       if (shown.phase !== name) begun = performance.now()
       const measured = progressOfCount({ done, total: all, unit }, performance.now() - begun)
@@ -183,7 +187,14 @@ function lines(output: Output): Progress {
   let begun = 0
   let noted = 0
   let phase = ''
+  let waitNoted = performance.now()
   return {
+    wait(progress) {
+      if (performance.now() - waitNoted < LINE_EVERY_MS) return
+      waitNoted = performance.now()
+      const share = progress.share === null ? '' : `${Math.floor(progress.share * 100)} %, `
+      output.note(`wait: ${share}${stepProgressText(progress)}`)
+    },
     stop: () => {},
     note: output.note,
     readingLogs: () => {},

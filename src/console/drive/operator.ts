@@ -33,6 +33,7 @@ import type { StepRun } from '../model/steps-state.js'
 import { OFFLINE_LIST, RECOVERY_SCREEN } from '../screens/listing/open-recovery.js'
 import { newList } from '../state/list-state.js'
 import { type Question as Asked, topView } from '../state/ui-state.js'
+import { waitText } from '../steps/wait-text.js'
 import { askForm } from './form.js'
 import { askOptions, OPTIONS_KEY } from './options-form.js'
 import { inShift, type Shift } from './shift.js'
@@ -109,6 +110,8 @@ class Dialogs {
   #step: Step | null = null
   /** What a step on a host waits for. It stays on screen while the cluster is read again and again. */
   #awaited: string | null = null
+  /** The step's wait is measured, and its progress stays on screen in the same way. */
+  #isMeasured = false
   #isByHand = false
   /** When the confirmed work began. Null: it has not. */
   #beganMs: number | null = null
@@ -144,8 +147,7 @@ class Dialogs {
     if (request.kind === 'step' && request.phrase === null && !request.changes) return 'yes'
     this.#pause()
     if (request.kind === 'command') {
-      const limit = `, for at most ${request.timeLimitMs / 1000} s`
-      return this.#typed(request.phrase, request.command, { body: sentences(request.notes) }, limit)
+      return this.#typed(request.phrase, request.command, { body: sentences(request.notes) })
     }
     if (request.kind === 'dryRun') {
       const view = dryRunView(request, this.control.data.numbers)
@@ -190,8 +192,18 @@ class Dialogs {
         this.control.notice(event.text, 'danger')
         return
       case 'reading':
-        this.#begin(this.#awaited ?? event.text)
+        if (!this.#isMeasured || !this.shift.isHeld) this.#begin(this.#awaited ?? event.text)
         return
+      case 'waiting': {
+        const { share } = event
+        const text = waitText(event)
+        this.#isMeasured = text !== ''
+        // Once work can be measured, the operator has done the step.
+        const isByHand = this.#isByHand && share === null
+        if (this.#isMeasured)
+          this.#show(() => ({ text: isByHand ? `${this.#awaited} ${text}` : text, share, isByHand }))
+        return
+      }
       case 'preview':
         this.#preview = event
         return
@@ -299,6 +311,7 @@ class Dialogs {
   #next(step: Step): void {
     this.#step = step
     this.#notes = []
+    this.#isMeasured = false
     this.#isByHand = false
     this.#awaited = step.kind === 'wait' ? step.reason : null
     if (this.shift.isHeld) this.#show(() => this.#run(step.reason))
@@ -309,7 +322,6 @@ class Dialogs {
     phrase: string | null,
     command: HostCommand | null,
     shown: { readonly step?: Step; readonly body: Document },
-    limit = '',
   ): Promise<ConfirmationAnswer> {
     const body = [...shown.body]
     if (command !== null) {
@@ -323,7 +335,7 @@ class Dialogs {
         this.control.notice(`${why}: run it by hand; nothing was run`, 'danger')
         return 'no'
       }
-      body.unshift(line, { sentence: `This command runs on this machine, without a shell${limit}.`, token: 'muted' })
+      body.unshift(line, { sentence: 'This command runs on this machine, without a shell.', token: 'muted' })
     }
     return this.#asked({ ...shown, title: 'Confirm', body }, phrase)
   }

@@ -1,6 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { COMMAND_TIME_LIMIT_MS } from '../../assessment/repair/repair-commands.js'
-import type { Step } from '../../assessment/steps/step.js'
+import { endsByItself, type Step } from '../../assessment/steps/step.js'
 import { canDemoPerform, isStepOnHost, previewDryRun } from '../../recovery/drive/ceremony.js'
 import { chooseOptions } from '../../recovery/drive/choose-options.js'
 import { type AssessedCluster, Driver, type DriveSession, type StepAttemptResult } from '../../recovery/drive/driver.js'
@@ -38,7 +37,6 @@ function sessionOf(
     savedAs,
     readOnly,
     repairCommands,
-    timeLimitMs: COMMAND_TIME_LIMIT_MS,
     pollMs: POLL_MS,
     async read() {
       const fresh = await services.live.assessNow()
@@ -56,7 +54,7 @@ export async function doStep(
   onOutput?: (line: string) => void,
 ): Promise<void> {
   const { step } = shown
-  if (step.kind === 'wait') return control.notice(`No key is needed: this step ends by itself. ${step.title}`, 'muted')
+  if (endsByItself(step)) return control.notice(`No key is needed: this step ends by itself. ${step.title}`, 'muted')
   await drive(control, services, { title: step.title, ...(onOutput && { onOutput }) }, async (operator) => {
     await new Driver(sessionOf(control.data, services, shown), operator).takeStep(step, shown)
     return null
@@ -119,7 +117,7 @@ export function stepHint(
   { stepTools }: ConsoleServices,
   { step, assessment }: Advised,
 ): string {
-  if (step.kind === 'wait') return ''
+  if (endsByItself(step)) return ''
   if (isStepOnHost(step) && !(stepTools.demo !== null && canDemoPerform(step))) {
     const command = hostCommandOf(step, assessment, place)
     if (command === null || typeof command === 'string') return 'how to do this step'

@@ -14,6 +14,16 @@ export interface LastBrokerStart {
   readonly cause: string | null
   /** A sentence about the progress of log recovery, or null if the broker is not loading its logs. */
   readonly recovery: string | null
+  /** The numbers behind `recovery`. */
+  readonly loading: LogLoading | null
+}
+
+/** How far a broker has come in loading its logs. */
+export interface LogLoading {
+  /** The loaded logs and all logs, by log directory. */
+  readonly dirs: ReadonlyMap<string, { readonly done: number; readonly total: number }>
+  /** Identifies the segment that was last recovered. One large log can take longer than all the others. */
+  readonly segment: string | null
 }
 
 /**
@@ -47,8 +57,15 @@ export function lastStartInServerLog(log: string, after = ''): LastBrokerStart |
   const afterExits = entries.flatMap((entry, index) => (has(EXITED)(entry) ? index + 1 : []))
   const attempt = entries.slice(begun < 0 ? afterExits.at(-2) : begun)
   const hasExited = attempt.some((entry) => isFatal(entry) || has(STOPPED)(entry))
-  const recovery = hasExited ? null : recoveryIn(attempt.map(({ lines }) => lines[0]).join('\n'))
-  return { end: log.slice(-END_LENGTH), hasBegun: begun >= 0, hasExited, cause: causeIn(attempt), recovery }
+  const loading = hasExited ? null : loadingIn(attempt.map(({ lines }) => lines[0]).join('\n'))
+  return {
+    end: log.slice(-END_LENGTH),
+    hasBegun: begun >= 0,
+    hasExited,
+    cause: causeIn(attempt),
+    recovery: loading && recoveryText(loading),
+    loading,
+  }
 }
 
 function has(phrase: RegExp): (entry: ServerLogEntry) => boolean {
@@ -95,13 +112,26 @@ export function quotableLogLine(line: string): string | null {
   return text.length > QUOTED_LENGTH ? `${text.slice(0, QUOTED_LENGTH)}...` : text
 }
 
-function recoveryIn(text: string): string | null {
+function loadingIn(text: string): LogLoading | null {
   const since = text.slice([...text.matchAll(/Loaded \d+ logs in/g)].at(-1)?.index ?? 0)
-  if (!/Recovering \d+ logs from|Recovering unflushed segment|completed in \//.test(since)) return null
-  const byDir = new Map([...since.matchAll(/\((\d+)\/(\d+) completed in (.*?)\)/g)].map((match) => [match[3], match]))
-  const [done = 0, total = 0] = [1, 2].map((at) =>
-    [...byDir.values()].reduce((sum, match) => sum + Number(match[at]), 0),
-  )
-  const share = total === 0 ? '' : `, ${count(done)} of ${count(total)} so far`
+  const dirs = new Map<string, { done: number; total: number }>()
+  for (const [, total, dir = ''] of since.matchAll(
+    /(?:Recovering|Skipping recovery of) (\d+) logs from (.*?)(?: since |$)/gm,
+  ))
+    dirs.set(dir, { done: 0, total: Number(total) })
+  for (const [, done, total, dir = ''] of since.matchAll(/\((\d+)\/(\d+) completed in (.*?)\)/g))
+    dirs.set(dir, { done: Number(done), total: Number(total) })
+  const segment = since.match(/(partition=\S+ .*)?Recovering unflushed segment \d*/g)?.at(-1) ?? null
+  return dirs.size === 0 && segment === null ? null : { dirs, segment }
+}
+
+export function loadedLogsIn(dirs: LogLoading['dirs']): { readonly done: number; readonly total: number } {
+  const sum = (key: 'done' | 'total'): number => [...dirs.values()].reduce((all, dir) => all + dir[key], 0)
+  return { done: sum('done'), total: sum('total') }
+}
+
+function recoveryText({ dirs }: LogLoading): string {
+  const { done, total } = loadedLogsIn(dirs)
+  const share = done === 0 ? '' : `, ${count(done)} of ${count(total)} so far`
   return `It is still loading its logs${share}. Let it finish: a restart begins the recovery again.`
 }

@@ -3,6 +3,7 @@ import type { GroupOffsetsRead, PartitionOffset, TransactionsRead } from './cons
 import type { PartitionMap } from './partition-map.js'
 import type { LogStart, PartitionEvidence } from './replica-log.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig, TopicPartition } from './snapshot.js'
+import type { CopyingReplica, ReplicationThrottle } from './throttles.js'
 
 /**
  * A connected cluster: the port through which recovery/, repair/ and the front ends see and change one. Implemented by
@@ -59,6 +60,8 @@ export interface Cluster {
   directories(broker: number): Promise<LogDirsRead>
   /** log.dirs, metadata.log.dir and process.roles of one broker, as that broker reports them. Never fails. */
   brokerConfig(broker: number): Promise<BrokerConfigRead>
+  /** The throttles that slow these followers. Null if the settings cannot be read. */
+  replicationThrottles(replicas: readonly CopyingReplica[]): Promise<readonly ReplicationThrottle[] | null>
   /** The configuration of these topics, healthy ones too; those that could not be read are missing. @throws TransportError */
   topicConfigs(topics: readonly string[]): Promise<ReadonlyMap<string, TopicConfig>>
   /** Each topic's own unclean.leader.election.enable. Every topic is in the result. @throws TransportError */

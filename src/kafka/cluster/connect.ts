@@ -13,6 +13,7 @@ import { readPartitions } from './read-partitions.js'
 import { readPermissions } from './read-permissions.js'
 import { readLastRecordTimes } from './read-record-time.js'
 import { readSnapshot } from './read-snapshot.js'
+import { readThrottles } from './read-throttles.js'
 import { readTopicConfigs, readTopicLimits } from './read-topic-configs.js'
 import { readProducersInLogs, readTransactions } from './read-transactions.js'
 import type { ClusterRecords } from './records.js'
@@ -81,6 +82,7 @@ export function clusterOf(session: ClusterSession): Cluster {
       if (link === null) return { kind: 'error', text: `the address of broker ${broker} is not known` }
       return readLogDirs(link, broker, null, true, session.requestTimeoutMs)
     },
+    replicationThrottles: (replicas) => readThrottles(session, replicas),
     brokerConfig: (broker) => readBrokerConfig(session, broker),
     topicConfigs: async (topics) => {
       if (topics.length === 0) return new Map()

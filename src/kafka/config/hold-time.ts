@@ -9,3 +9,12 @@ export function configuredHoldMs(env: Readonly<Record<string, string | undefined
   if (/^\d{0,9}$/.test(text)) return text === '' ? null : Number(text)
   throw new ConfigError('KAFKA_RECOVERY_HOLD_MS: has to be a whole number of milliseconds, such as 30000')
 }
+
+const STALL_MS = 300_000
+
+/** How long nothing may advance before an unattended run stops waiting. @throws ConfigError */
+export function configuredStallMs(): number {
+  const text = process.env.KAFKA_RECOVERY_STALL_MS ?? ''
+  if (/^([1-9]\d{0,8})?$/.test(text)) return text === '' ? STALL_MS : Number(text)
+  throw new ConfigError('KAFKA_RECOVERY_STALL_MS: has to be a whole number of milliseconds above 0, such as 300000')
+}

@@ -1,6 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { record } from '../../incident/incident-stores.js'
+import { configuredStallMs } from '../../kafka/config/hold-time.js'
 import { isStepOnHost } from './ceremony.js'
 import { pendingStopOrStartCommand } from './host-command.js'
 import { type Operator, type StepOutcome, untilStopped } from './operator.js'
@@ -12,7 +13,7 @@ type GetPorts = () => WithOptionalCluster<DrivePorts>
 /** Tracks the confirmed steps on hosts whose effect the cluster does not show yet, and watches starts on their hosts. */
 export class AwaitedHostSteps {
   readonly #stepIds = new Set<string>()
-  readonly #starts = new Map<string, { readonly watch: BrokerStartWatch; lastNote: string }>()
+  readonly #starts = new Map<string, BrokerStartWatch>()
 
   constructor(
     private readonly operator: Operator,
@@ -45,7 +46,7 @@ export class AwaitedHostSteps {
    * effect. It repeats the command only for a step requested by id (`isNamed`), if a person can confirm it or the time
    * limit has passed.
    */
-  shouldBegin(step: Step, assessment: Assessment, isNamed: boolean, timeLimitMs: number): boolean {
+  shouldBegin(step: Step, assessment: Assessment, isNamed: boolean, timeLimitMs = configuredStallMs()): boolean {
     if (!isStepOnHost(step) || this.has(step)) return false
     const key = startKey(step)
     const wasStarted = this.performed.some((done) => done.step.id !== step.id && startKey(done.step) === key)
@@ -68,7 +69,12 @@ export class AwaitedHostSteps {
 
   /** Begins to watch a start on its host. Call it right before the start. */
   async watchStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<void> {
-    await this.#watchOf(step, assessment, getPorts)?.watch.begin()
+    await this.#watchOf(step, assessment, getPorts)?.begin()
+  }
+
+  /** The state of a start on its host. Null if the start cannot be watched. */
+  async stateOfStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<BrokerStartState | null> {
+    return this.#watchOf(step, assessment, getPorts)?.state() ?? null
   }
 
   forgetStart(step: Step): void {
@@ -84,20 +90,14 @@ export class AwaitedHostSteps {
   }
 
   /**
-   * Checks a start on its host, reports its state to the operator and returns it. Null if the start cannot be watched.
+   * Returns `stateOfStart`, and reports a failure to the operator.
    * A failure is recorded as `hostChanged`, so that the next steps read the disks again and offer a remedy.
    */
-  async checkStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<BrokerStartState['kind'] | null> {
+  async checkStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<BrokerStartState | null> {
     const { operator } = this
-    const watched = this.#watchOf(step, assessment, getPorts)
-    const state = watched === null ? null : await untilStopped(watched.watch.state(), operator.stop)
-    if (watched === null || state === null || step.broker === null) return null
-    const { kind, text } = state
-    if (kind !== 'failed') {
-      if (text !== watched.lastNote) operator.progress({ type: 'note', text })
-      watched.lastNote = text
-      return kind
-    }
+    const state = await untilStopped(this.stateOfStart(step, assessment, getPorts), operator.stop)
+    if (state?.kind !== 'failed' || step.broker === null) return state
+    const { text } = state
     const ports = getPorts()
     const at = ports.clock.now()
     const events = [
@@ -108,7 +108,7 @@ export class AwaitedHostSteps {
     this.#stepIds.delete(step.id)
     this.performed.push({ step, outcome: { isDone: false, text, notes: [] } })
     operator.progress({ type: 'result', isDone: false, text })
-    return kind
+    return state
   }
 
   #watchOf(step: Step, assessment: Assessment, getPorts: GetPorts) {
@@ -116,7 +116,7 @@ export class AwaitedHostSteps {
     const isStart = kind === 'start' || kind === 'restoreQuorum'
     if (!isStart || broker === null || assessment.reading.hostsVia === undefined) return null
     const disks = () => brokerDiskAccess(getPorts().hosts, assessment)
-    const watched = this.#starts.get(startKey(step)) ?? { watch: new BrokerStartWatch(broker, disks), lastNote: '' }
+    const watched = this.#starts.get(startKey(step)) ?? new BrokerStartWatch(broker, disks)
     this.#starts.set(startKey(step), watched)
     return watched
   }

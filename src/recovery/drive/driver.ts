@@ -26,7 +26,9 @@ import {
   salvageFolderOf,
   type WithOptionalCluster,
 } from './performing.js'
+import { isStartUnderWay } from './starts-under-way.js'
 import type { DiskDeclarationPorts } from './statement.js'
+import { hasSameBrokers, pauseAfterReading, restDuringStart, StepWaits } from './step-waits.js'
 
 /** The result of reading the cluster. If no broker answers, `error` says why, and the steps come from the incident state. */
 export interface AssessedCluster {
@@ -38,8 +40,8 @@ export interface AssessedCluster {
 export interface DriveSession<R extends AssessedCluster> extends HostCommandSettings {
   /** The name of the cluster's profile, which confirmation phrases include. Null if the cluster has no profile. */
   readonly savedAs: string | null
-  /** The time limit for a profile's command, and for a wait in an unattended run. */
-  readonly timeLimitMs: number
+  /** The time limit for a profile's command, and for a wait in an unattended run. Without one, both go on while they advance. */
+  readonly timeLimitMs?: number | undefined
   /** The shortest pause between two readings of the cluster while the driver waits. */
   readonly pollMs: number
   read(): Promise<R>
@@ -66,19 +68,13 @@ export interface PerformedStep {
   readonly outcome: StepOutcome
 }
 
-/**
- * Reading thousands of logs slows recovering brokers, so a wait pauses this many times as long as the last reading
- * took. That pause is capped at `LONGEST_PAUSE_MS`, but is never shorter than the session's `pollMs`.
- */
-const PAUSE_PER_READING = 4
-const LONGEST_PAUSE_MS = 5_000
-
 /** Runs steps for every front end: previews one, has it confirmed, reads the cluster again, performs it and records it. */
 export class Driver<R extends AssessedCluster> {
   readonly performed: PerformedStep[] = []
   /** The step that was last announced to the operator, and the time from which a wait for it is measured. */
   #announced: { readonly step: Step; readonly sinceMs: number } | null = null
   readonly #awaited: AwaitedHostSteps
+  readonly #waits = new StepWaits()
   readonly #approval = new AutoApproval()
   readonly #prefetchedLooks: PrefetchedHostInspections = new Map()
   #isAuto = false
@@ -112,7 +108,8 @@ export class Driver<R extends AssessedCluster> {
     for (let assessed = first; ; assessed = await this.#read()) {
       const [step] = assessed.assessment.steps
       if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
-      const turn = await turnAt(step, assessed)
+      const attempt = await turnAt(step, assessed)
+      const turn = attempt === 'next' && this.#isResting(step, assessed) ? await this.#rest(step, assessed) : attempt
       if (turn !== 'next') return { lastAssessed: assessed, turn }
     }
   }
@@ -152,7 +149,7 @@ export class Driver<R extends AssessedCluster> {
     // disk.
     if (action.kind === 'declare' && action.isEarly && !operator.isPresent && !isNamed) return this.skip(step, assessed)
     if (action.kind === 'declare') return this.#ask(step, [], assessed)
-    if (runsInspectCommand(action)) return this.#beginOnHost(step, assessed)
+    if (runsInspectCommand(action)) return this.#beginOnHost(step, assessed, isNamed)
     if (!this.#awaited.has(step)) {
       const obstacles = await this.#approval.unapprovedObstaclesBefore(step, assessment, session.portsAt(assessed))
       for (const { text } of obstacles) this.#note(text)
@@ -160,19 +157,42 @@ export class Driver<R extends AssessedCluster> {
     }
     if (step.args !== null) return this.#perform(step, assessed, isNamed)
     if (this.#awaited.shouldBegin(step, assessment, isNamed, session.timeLimitMs))
-      return this.#beginOnHost(step, assessed)
-    return this.#wait(step, assessed)
+      return this.#beginOnHost(step, assessed, isNamed)
+    return this.#wait(step, assessed, !isNamed && this.#isResting(step, assessed))
   }
 
-  /** Pauses before the next reading, unless the awaited start has failed or an unattended run has waited too long. */
-  async #wait(step: Step, assessed: R): Promise<StepAttemptResult> {
+  #isResting(step: Step, { assessment }: R): boolean {
+    const hasBroker = assessment.reading.snapshot.brokers.some(({ state }) => state === 'up')
+    return step.kind === 'start' && this.#awaited.has(step) && hasBroker && restDuringStart(this.#lastReadMs) > 0
+  }
+
+  /** Waits for a start without full readings, until a broker comes or goes or the next reading is due. */
+  async #rest(step: Step, assessed: R): Promise<StepAttemptResult> {
+    const dueMs = performance.now() + restDuringStart(this.#lastReadMs)
+    const { cluster } = this.session.portsAt(assessed)
+    const isUnchanged = () => untilStopped(hasSameBrokers(cluster, assessed.assessment), this.operator.stop)
+    let turn: StepAttemptResult = 'next'
+    while (turn === 'next' && performance.now() < dueMs && (await isUnchanged()))
+      turn = await this.#wait(step, assessed, true)
+    return turn
+  }
+
+  /** Reports progress and pauses, unless the awaited start has failed, or an unattended run has stalled or reached its limit. */
+  async #wait(step: Step, assessed: R, isResting: boolean): Promise<StepAttemptResult> {
     const { operator, session } = this
-    if ((await this.#awaited.checkStart(step, assessed.assessment, () => session.portsAt(assessed))) === 'failed')
-      return 'failed'
+    const { assessment } = assessed
+    const ports = session.portsAt(assessed)
+    const start = step.kind === 'wait' ? undefined : await this.#awaited.checkStart(step, assessment, () => ports)
+    if (start?.kind === 'failed') return 'failed'
+    const begunMs = performance.now()
+    const progress = await untilStopped(this.#waits.measure(step, assessment, ports, start), operator.stop)
+    operator.progress({ type: 'waiting', ...progress })
     const waitedMs = performance.now() - (this.#announced?.sinceMs ?? 0)
-    if (!operator.takesTimeToAnswer && waitedMs > session.timeLimitMs) return 'timedOut'
-    const pauseMs = Math.max(session.pollMs, Math.min(LONGEST_PAUSE_MS, PAUSE_PER_READING * this.#lastReadMs))
-    await untilStopped(session.portsAt(assessed).clock.sleep(pauseMs), operator.stop)
+    const isOver = session.timeLimitMs === undefined ? progress.stall !== null : waitedMs > session.timeLimitMs
+    if (isOver && !operator.takesTimeToAnswer) return 'timedOut'
+    const readMs = isResting ? 0 : this.#lastReadMs + performance.now() - begunMs
+    const pauseMs = pauseAfterReading(session.pollMs, readMs)
+    await untilStopped(ports.clock.sleep(pauseMs), operator.stop)
     return 'next'
   }
 
@@ -289,12 +309,22 @@ export class Driver<R extends AssessedCluster> {
     return 'next'
   }
 
-  async #beginOnHost(step: Step, first: R): Promise<StepAttemptResult> {
+  /** Whether the step's broker is starting already, so that another start could only repeat the recovery of its logs. */
+  async #isStarting(step: Step, assessed: R, isNamed: boolean): Promise<boolean> {
+    const { operator, session } = this
+    const isRestart = step.action.kind === 'start' && step.action.isFenced
+    const isDemanded = isNamed && (operator.takesTimeToAnswer || session.timeLimitMs !== undefined)
+    // If this run has worked on the stopped broker's disks, another look at its host would only delay the start.
+    const wasStopped = this.performed.some((done) => done.step.broker === step.broker && done.outcome.isDone)
+    if (step.kind !== 'start' || (!isRestart && (isDemanded || wasStopped))) return false
+    return untilStopped(isStartUnderWay(step, assessed.assessment, session.portsAt(assessed).hosts), operator.stop)
+  }
+
+  async #beginOnHost(step: Step, first: R, isNamed: boolean): Promise<StepAttemptResult> {
     const { operator, session } = this
     const { assessment } = first
-    // If a fenced broker is still recovering its logs, the driver waits, since a restart would repeat that recovery.
-    const isRestart = step.action.kind === 'start' && step.action.isFenced
-    if (isRestart && (await this.#awaited.checkStart(step, assessment, () => session.portsAt(first))) === 'loading') {
+    this.#waits.reset()
+    if (await this.#isStarting(step, first, isNamed)) {
       this.#awaited.add(step)
       return 'next'
     }
@@ -320,7 +350,15 @@ export class Driver<R extends AssessedCluster> {
       this.#awaited.watchStart(step, assessed.assessment, () => session.portsAt(assessed))
     if (command === null) await beforeStart()
     else {
-      const job = { step, assessment: assessed.assessment, command, timeLimitMs: session.timeLimitMs, beforeStart }
+      const startProbe = () => this.#awaited.stateOfStart(step, assessed.assessment, () => session.portsAt(assessed))
+      const job = {
+        step,
+        assessment: assessed.assessment,
+        command,
+        timeLimitMs: session.timeLimitMs,
+        beforeStart,
+        startProbe,
+      }
       const outcome = await runHostStep(job, session.portsAt(assessed), operator)
       this.performed.push({ step, outcome })
       if (step.kind === 'start') this.#awaited.forgetControllerStart(step)
@@ -341,6 +379,7 @@ export class Driver<R extends AssessedCluster> {
 
   async #perform(shown: Step, first: R, isNamed: boolean): Promise<StepAttemptResult> {
     const { operator, session } = this
+    this.#waits.reset()
     const preview = await this.preview(shown, first)
     const { replay } = preview
     if (writesToClusterOrBrokerDisk(shown) && session.readOnly) {

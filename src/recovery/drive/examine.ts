@@ -8,7 +8,7 @@ import {
 import { type InspectOptions, inspectDirs } from '../../disks/inspection/inspect-dirs.js'
 import type { InspectedLog, Inspection } from '../../disks/inspection/inspection.js'
 import type { StartCheckContext } from '../../disks/inspection/scene.js'
-import { awaitRelease } from '../../disks/log-dir/broker-lock.js'
+import { isAnyInUse } from '../../disks/log-dir/broker-lock.js'
 import {
   type MountedLogDir,
   metaIn,
@@ -26,6 +26,7 @@ import { hasRole, isCompacted, partitionName } from '../../kafka/cluster/snapsho
 import { untilStopped } from '../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { awaitShutdown } from '../wait/shutdown.js'
 import { compareDiskWithLeaders, type DiskReadResult, startFaultEvents } from './join-inspection.js'
 import { partitionCountReporter } from './meter.js'
 import type { StepOutcome } from './operator.js'
@@ -142,7 +143,14 @@ export async function examineBrokerDisks(
   // A broker is fenced early in its shutdown, so this waits for it to release its directory locks, unless a step has
   // asked for its start. On a host, it waits only if a step stopped the broker. Otherwise a broker that holds its locks
   // is more likely to be starting.
-  if (mayBeStopping && !isStarting) await awaitRelease(disks, await pathsOf(disks, mounts), clock, stop)
+  if (mayBeStopping && !isStarting) {
+    const paths = await pathsOf(disks, mounts)
+    await awaitShutdown(disks, paths, () => isAnyInUse(disks, paths), {
+      clock,
+      stop,
+      onProgress: (progress) => ports.onEvent?.({ type: 'waiting', ...progress }),
+    })
+  }
   const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'go on once it is up or has stopped' })
   const layout = isOnHost ? await disks.layoutOf(broker) : null
   const inspection = await inspectDirs(dirs, {

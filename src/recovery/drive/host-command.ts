@@ -4,15 +4,8 @@ import { lastKnownHostname, runsInspectCommand } from '../../assessment/steps/in
 import type { Action, Step } from '../../assessment/steps/step.js'
 import { manualStepReason } from '../../assessment/steps/text.js'
 import { MAX_INSPECTION_FILE_BYTES, parseInspection } from '../../disks/inspection/inspection.js'
-import { EXIT_MS, POLL_MS } from '../../disks/log-dir/broker-lock.js'
 import { setRoles } from '../../hosts/controller-only.js'
-import {
-  type CommandResult,
-  commandExitText,
-  commandSucceeded,
-  type RunCommandOptions,
-  runCommand,
-} from '../../hosts/run-command.js'
+import { type CommandResult, commandExitText, commandSucceeded } from '../../hosts/run-command.js'
 import { record } from '../../incident/incident-stores.js'
 import type { Progress } from '../../incident/record.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
@@ -20,9 +13,11 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { utcText } from '../../lib/text/wording.js'
+import { awaitShutdown } from '../wait/shutdown.js'
 import { type InspectionImportPorts, importInspectionIntoIncident } from './join-inspection.js'
 import type { ConfirmationRequest, HostCommand, Operator, StepOutcome } from './operator.js'
 import { brokerDiskAccess, type DrivePorts } from './performing.js'
+import { type HostProbe, runWatchedCommand, shutdownProbe } from './watched-command.js'
 
 /** What the profile allows on the brokers' hosts. */
 export interface HostCommandSettings {
@@ -50,8 +45,7 @@ export function hostCommandOf(
   if (own.kind !== 'command') return own.kind === 'none' ? null : own.reason
   const roles = rolesOf(action, reading, progress)
   const start = action.kind === 'restoreQuorum' ? action.start : undefined
-  const isRestart = action.kind === 'start' && action.restoreRoles === true
-  const stops = (start?.stops ?? (isRestart ? [broker] : [])).map((id) => filled('stop', id))
+  const stops = nodesToStopFirst(action).map((id) => filled('stop', id))
   const refusal = manualStepReason(action, roles !== null)
   if (refusal !== null) return refusal
   if (stops.some(({ kind }) => kind !== 'command')) return 'The profile has no stop command that fits this step'
@@ -67,6 +61,11 @@ export function hostCommandOf(
     ...(stops.length > 0 && { stops: stops.flatMap((stop) => (stop.kind === 'command' ? [stop.argv] : [])) }),
     ...(roles !== null && { roles }),
   }
+}
+
+function nodesToStopFirst(action: Action): readonly number[] {
+  if (action.kind === 'restoreQuorum') return action.start?.stops ?? []
+  return action.kind === 'start' && action.restoreRoles === true ? [action.broker] : []
 }
 
 /**
@@ -126,6 +125,7 @@ export function pendingStopOrStartCommand(
 export interface HostCommandRequest extends Omit<ConfirmationRequest & { readonly kind: 'command' }, 'kind'> {
   /** Called after the confirmation, to repeat the checks and record the run. If it rejects, nothing is run. */
   begin(): Promise<void>
+  readonly probe: HostProbe
 }
 
 /** Returns null if the operator does not confirm the command. */
@@ -133,22 +133,12 @@ export async function confirmAndRunHostCommand(
   operator: Operator,
   order: HostCommandRequest,
 ): Promise<CommandResult | null> {
-  const { begin, ...shown } = order
+  const { begin, probe, ...shown } = order
   if ((await operator.confirm({ kind: 'command', ...shown })) !== 'yes') return null
   operator.progress({ type: 'reading', text: 'Reading the cluster again.' })
   await begin()
   operator.stop.throwIfAborted()
-  return execute(operator, order.command, { timeLimitMs: order.timeLimitMs })
-}
-
-function execute(
-  operator: Operator,
-  command: HostCommand,
-  options: Pick<RunCommandOptions, 'timeLimitMs'> & Partial<RunCommandOptions>,
-): Promise<CommandResult> {
-  operator.progress({ type: 'running', command })
-  const onLine = (line: string): void => operator.progress({ type: 'output', line })
-  return runCommand(command.argv, { signal: operator.stop, onLine, ...options })
+  return runWatchedCommand(operator, order.command, { timeLimitMs: order.timeLimitMs, probe })
 }
 
 type HostPorts = InspectionImportPorts & Pick<DrivePorts, 'hosts'>
@@ -158,9 +148,10 @@ interface HostJob {
   readonly step: Step
   readonly assessment: Assessment
   readonly command: HostCommand
-  readonly timeLimitMs: number
+  readonly timeLimitMs: number | undefined
   /** Called once the stop commands have run, so that the end of the old process does not count as a failed start. */
   beforeStart(): Promise<void>
+  readonly startProbe: HostProbe
 }
 
 /**
@@ -180,22 +171,26 @@ export async function runHostStep(job: HostJob, ports: HostPorts, operator: Oper
     if (!outcome.isDone && !operator.stop.aborted) await note('failed', outcome.text)
     return outcome
   }
-  const run = async (one: HostCommand): Promise<StepOutcome> => {
-    const result = await execute(operator, one, { timeLimitMs })
+  let isPending = false
+  const run = async (one: HostCommand, broker = step.broker): Promise<StepOutcome> => {
+    const probe = one.name === 'stop' ? shutdownProbe(broker, assessment, ports.hosts) : job.startProbe
+    const result = await runWatchedCommand(operator, one, { timeLimitMs, probe })
+    isPending = one === command && result.end.kind === 'timedOut' && result.end.leftRunning === true
     return { isDone: commandSucceeded(result), text: `The ${one.name} command: ${commandExitText(result)}.`, notes: [] }
   }
   const inTurn = async (): Promise<StepOutcome> => {
-    for (const argv of command.stops ?? []) {
-      const stopped = await run({ name: 'stop', argv })
+    for (const [index, argv] of (command.stops ?? []).entries()) {
+      const stopped = await run({ name: 'stop', argv }, nodesToStopFirst(step.action)[index])
       if (!stopped.isDone) return stopped
     }
-    const problem = await changeRoles(job, ports)
+    const problem = await changeRoles(job, ports, operator)
     if (problem !== null) return { isDone: false, text: problem, notes: [] }
     await job.beforeStart()
     return run(command)
   }
   const outcome = await inTurn()
-  if (!outcome.isDone) await note('failed', outcome.text)
+  // A command that still runs stays recorded as begun, so that the next run waits for it and does not repeat it.
+  if (!outcome.isDone && !isPending) await note('failed', outcome.text)
   return outcome
 }
 
@@ -210,20 +205,29 @@ export const ROLE_CHANGE_TEXT = {
  * Changes the node's roles if `command.roles` is set. If stop commands have run, it first waits for the node's process
  * to exit, since they may return earlier. Returns the text of a problem, or null.
  */
-async function changeRoles({ step, assessment, command }: HostJob, ports: HostPorts): Promise<string | null> {
+async function changeRoles(
+  { step, assessment, command }: HostJob,
+  ports: HostPorts,
+  operator: Operator,
+): Promise<string | null> {
   const { broker } = step
   if (command.roles === undefined || broker === null) return null
   const disks = brokerDiskAccess(ports.hosts, assessment)
   try {
-    const deadline = ports.clock.monotonicMs() + EXIT_MS
-    while (command.stops !== undefined && (await disks.processOf(broker)) !== 'stopped') {
-      if (ports.clock.monotonicMs() > deadline) return `Node ${broker} still runs after its stop command.`
-      await ports.clock.sleep(POLL_MS)
+    if (command.stops !== undefined) {
+      const isRunning = async (): Promise<boolean> => (await disks.processOf(broker)) !== 'stopped'
+      const stall = await awaitShutdown(disks, (await disks.layoutOf(broker)).logDirs, isRunning, {
+        clock: ports.clock,
+        stop: operator.stop,
+        onProgress: (progress) => operator.progress({ type: 'waiting', ...progress }),
+      })
+      if (stall !== null) return `Node ${broker} still runs after its stop command. ${stall}`
     }
     await setRoles(disks, broker, command.roles)
     return null
   } catch (error) {
     if (error instanceof InputFileError) return error.message
+    if (operator.stop.aborted) return `You have stopped the wait for the shutdown of node ${broker}.`
     throw error
   }
 }
@@ -242,7 +246,7 @@ async function fetchInspection(job: HostJob, ports: InspectionImportPorts, opera
     else chunks.push(chunk)
   }
   const signal = AbortSignal.any([operator.stop, tooMuch.signal])
-  const result = await execute(operator, command, { timeLimitMs, signal, onStdout })
+  const result = await runWatchedCommand(operator, command, { timeLimitMs, signal, onStdout })
   try {
     if (tooMuch.signal.aborted) throw new InputFileError(`it printed more than ${bytesText(MAX_INSPECTION_FILE_BYTES)}`)
     if (!commandSucceeded(result)) throw new InputFileError(commandExitText(result))

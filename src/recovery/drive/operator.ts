@@ -15,6 +15,7 @@ import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
 import type { findingsIn } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { PlanToSave } from '../../salvage/take/take.js'
+import type { WaitProgress } from '../wait/wait-meter.js'
 
 /** The party that answers the driver and sees its progress: a person at a terminal or the console, a script's options, or the demo. */
 export interface Operator {
@@ -112,7 +113,7 @@ export type ConfirmationRequest =
       readonly command: HostCommand
       readonly phrase: string
       readonly notes: readonly string[]
-      readonly timeLimitMs: number
+      readonly timeLimitMs: number | undefined
     }
   /** A risk that is known only after saving. `others` counts the partitions that are still elected if these are skipped. */
   | { readonly kind: 'risk'; readonly wanted: WantedAcknowledgement; readonly others: number; readonly phrase: string }
@@ -217,6 +218,10 @@ export type DriveEvent =
       readonly assessment: Assessment
       readonly by: 'hand' | 'command' | 'demo'
     }
+  /** A measurement of what the driver waits for: a step's effect, a command or a shutdown. */
+  | ({ readonly type: 'waiting' } & WaitProgress)
+  /** The driver has stopped, and reports nothing more. */
+  | { readonly type: 'ended' }
   | { readonly type: 'saving'; readonly plan: PlanToSave; readonly folder: string }
   | { readonly type: 'salvage'; readonly event: SalvageEvent }
   | { readonly type: 'saved'; readonly report: SalvageReport }

@@ -12,10 +12,13 @@ import { capitalized } from '../../lib/text/wording.js'
 import { recordDiskDeclaration } from './declare.js'
 import { confirmAndRunHostCommand } from './host-command.js'
 import type { HostCommand, Operator } from './operator.js'
+import { brokerDiskAccess, type DrivePorts } from './performing.js'
+import { BrokerStartWatch } from './start-watch.js'
+import { shutdownProbe } from './watched-command.js'
 
 export interface RepairCommandRequest extends RunAsked {
   readonly command: HostCommand
-  readonly timeLimitMs: number
+  readonly timeLimitMs?: number | undefined
   /** Extra lines that the confirmation shows. */
   readonly notes?: readonly string[]
   /** Reads the cluster again, and returns the current state of the repair. */
@@ -32,7 +35,7 @@ export function assertRepairCommandAllowed(repair: Repair, order: RepairCommandR
 /** Confirms, checks again, runs and records a repair command. Null if it is declined. @throws RefusedError if it must not run */
 export async function confirmAndRunRepairCommand(
   operator: Operator,
-  stores: IncidentStores,
+  stores: IncidentStores & Pick<DrivePorts, 'hosts'>,
   shown: Repair,
   order: RepairCommandRequest,
 ): Promise<CommandResult | null> {
@@ -48,12 +51,17 @@ export async function confirmAndRunRepairCommand(
   const run = { broker, path, step: name === 'restart' ? 'start' : name, argv }
   const recordRun = async ({ end, durationMs }: CommandExit): Promise<void> =>
     stores.runs?.add(shown.assessment.reading.snapshot.clusterId, { ...run, startedAt, end, durationMs })
+  const starts = name === 'start' || name === 'restart'
+  const isWatched = starts && shown.assessment.reading.hostsVia !== undefined
+  const watch = isWatched ? new BrokerStartWatch(broker, () => brokerDiskAccess(stores.hosts, shown.assessment)) : null
   const result = await confirmAndRunHostCommand(operator, {
+    probe: name === 'stop' ? shutdownProbe(broker, shown.assessment, stores.hosts) : async () => watch?.state() ?? null,
     command,
     timeLimitMs,
     phrase: runConfirmation(name, broker, shown.method),
     notes: [runCondition(name, shown) ?? [], notes].flat(),
     async begin() {
+      await watch?.begin()
       if (operator.takesTimeToAnswer && name !== 'checkDisk') repair = await order.readAgain()
       assertRepairCommandAllowed(repair, order)
       if (repair.method !== shown.method) {
@@ -61,7 +69,6 @@ export async function confirmAndRunRepairCommand(
       }
       // A start or restart declares the disks by the method named in this request, which its confirmation covers. Any
       // other command declares them only if a method is set in the repair's `choices`.
-      const starts = name === 'start' || name === 'restart'
       await declareDisksFromRepairMethod(repair, starts ? order.method : repair.choices.method, stores).catch(failed)
       if (name !== 'checkDisk') await expectChange(repair, name === 'start' ? 'start' : 'stop', stores).catch(failed)
       await order.prepare?.()

@@ -146,7 +146,7 @@ function hasUnlistedLeader(snapshot: ClusterSnapshot): boolean {
  * Whether a broker died or returned during the read. The partitions that it led are then offline, or its logs can be
  * elected, whether or not they were read.
  */
-function haveBrokersChanged({ brokers }: ClusterSnapshot, brokersUp: ReadonlySet<number> | null): boolean {
+export function haveBrokersChanged({ brokers }: ClusterSnapshot, brokersUp: ReadonlySet<number> | null): boolean {
   if (brokersUp === null) return false
   return brokers.some(({ id, state }) => (brokersUp.has(id) ? !isCountedOn(state) : state === 'up'))
 }

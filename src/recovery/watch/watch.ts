@@ -9,12 +9,16 @@ import type { Watcher } from '../../kafka/cluster/watcher.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { errorText } from '../../lib/text/error-text.js'
+import { pendingStopOrStartCommand } from '../drive/host-command.js'
 import { assessFromRecord } from '../read/from-record.js'
 import { type ClusterToRead, type ReadOptions, type RecordPorts, readAssessment } from '../read/read-assessment.js'
 import type { DirectoryQuery } from '../read/read-directories.js'
+import type { LagCluster } from '../wait/follower-lag.js'
+import type { WaitProgress } from '../wait/wait-meter.js'
 import { assessWhileBusy } from './assess-while-busy.js'
 import { AssessmentTiming } from './assessment-timing.js'
 import { FollowedRecord } from './followed-record.js'
+import { FollowedWait } from './followed-wait.js'
 import { LogSchedule, type ScheduleSources } from './log-schedule.js'
 import { changedBrokers, leftNotices, logDirNotices, type Notice } from './notices.js'
 import { OpenAlarms } from './open-alarms.js'
@@ -23,7 +27,7 @@ import { SerialQueue } from './serial-queue.js'
 import { Tracker } from './tracker.js'
 
 export interface WatchSources extends ScheduleSources {
-  readonly cluster: ClusterToRead
+  readonly cluster: ClusterToRead & LagCluster
   readonly watcher: Watcher
   readonly ports: RecordPorts
   readonly method: MethodChoice
@@ -41,6 +45,8 @@ export interface AdvisedSteps {
   readonly isCurrent: boolean
   /** Why the last assessment failed, one line. Null: it did not. */
   readonly problem: string | null
+  /** The progress of the next step, if that ends by itself. */
+  readonly waiting?: WaitProgress | undefined
 }
 
 export interface Watched {
@@ -67,6 +73,7 @@ export class Watch {
   readonly #logSchedule: LogSchedule
   readonly #timing: AssessmentTiming
   readonly #record: FollowedRecord
+  readonly #wait: FollowedWait
   readonly #unsubscribe: () => void
 
   #shown: Watched = { outage: null, steps: { assessment: null, isCurrent: false, problem: null }, notices: [] }
@@ -101,6 +108,7 @@ export class Watch {
 
   constructor(private readonly sources: WatchSources) {
     this.#record = new FollowedRecord(sources.ports)
+    this.#wait = new FollowedWait({ ...sources, hosts: sources.ports.hosts }, () => this.#notify())
     this.#logSchedule = new LogSchedule(sources, this.#tracker, () => this.#wake())
     this.#timing = new AssessmentTiming(sources.timers, () => this.#wake())
     this.#unsubscribe = sources.watcher.subscribe(() => this.#wake())
@@ -109,7 +117,7 @@ export class Watch {
 
   current(): Watched {
     const isCurrent = this.#timing.isCurrent && !this.#isBusy()
-    const steps = { assessment: this.#advised, isCurrent, problem: this.#problem }
+    const steps = { ...this.#wait.shown(this.#advised), isCurrent, problem: this.#problem }
     if (!hasSameFields(steps, this.#shown.steps)) this.#shown = { ...this.#shown, steps }
     return this.#shown
   }
@@ -120,8 +128,9 @@ export class Watch {
     return () => this.#listeners.delete(listener)
   }
 
-  /** Checks whether another process has changed the incident state. Call it regularly, since nothing announces such a change. */
+  /** Checks whether another process has changed the incident state, and measures a wait. Call it regularly, since nothing announces either. */
   look(): void {
+    this.#wait.poll(this.#isBusy() || this.#isStopped ? null : this.#advised)
     this.#isRecordDue = true
     this.#wake()
   }
@@ -281,7 +290,9 @@ export class Watch {
   }
 
   #isWaiting(): boolean {
-    return this.#advised?.steps[0]?.kind === 'wait'
+    const step = this.#advised?.steps[0]
+    if (this.#advised === null || step === undefined) return false
+    return step.kind === 'wait' || (step.kind === 'start' && pendingStopOrStartCommand(step, this.#advised) !== null)
   }
 
   async #noteRecord(clusterId: string): Promise<void> {

@@ -2,11 +2,7 @@ import { type GateHold, toElect, writeOffCosts } from '../../../assessment/repai
 import { isEmptied } from '../../../assessment/repair/host-work.js'
 import { REPAIR_METHODS, type RepairMethod } from '../../../assessment/repair/method.js'
 import { declaredInstead, type Repair, type RepairTarget } from '../../../assessment/repair/repair.js'
-import {
-  COMMAND_TIME_LIMIT_MS,
-  fillCommand,
-  type RepairCommandName,
-} from '../../../assessment/repair/repair-commands.js'
+import { fillCommand, type RepairCommandName } from '../../../assessment/repair/repair-commands.js'
 import { electRefusal } from '../../../assessment/repair/run-refusal.js'
 import type { Step } from '../../../assessment/steps/step.js'
 import { partitionsText } from '../../../assessment/steps/text.js'
@@ -192,7 +188,6 @@ export async function runRepairCommand(
   await drive(control, services, { title: `Repair of ${path}:`, onOutput }, async (operator) => {
     const result = await confirmAndRunRepairCommand(operator, services.recordPorts, repair, {
       command: { name, argv: filled.argv },
-      timeLimitMs: COMMAND_TIME_LIMIT_MS,
       // The method is on the screen, and the confirmation names the old disk, so it counts as stated.
       method,
       readOnly,

@@ -1,5 +1,6 @@
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { recentElectionsText } from '../../../../assessment/recent-elections.js'
+import { endsByItself } from '../../../../assessment/steps/step.js'
 import { stopOutageText } from '../../../../assessment/steps/stop-outage.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
@@ -17,6 +18,7 @@ import type { ConsoleData } from '../../../model/console-data.js'
 import type { StepRun } from '../../../model/steps-state.js'
 import { askingIn } from '../../../state/ui-state.js'
 import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lines.js'
+import { waitText } from '../../../steps/wait-text.js'
 import { alarmsSentence, reachabilityIn } from '../../listing/counts.js'
 import { everyLeader } from '../../partitions/health-lines.js'
 import { shownSummary, verdictTexts } from '../../summary/follow-summary.js'
@@ -71,7 +73,8 @@ export function nowPanel(
   const before = assessment?.steps.find((_, index, all) => all[index + 1] === urgent)
   const when = before === undefined ? 'now' : `right after step ${stepNumber(data, before)}`
   const danger = urgent === undefined ? ' DANGER ' : ` DANGER: ${headline(urgent.title)} ${when} `
-  const share = running?.share ?? null
+  const isNextShown = isCurrent && !isAsking && browsed === undefined
+  const share = (running ?? (isNextShown ? data.steps.waiting : null))?.share ?? null
   const bar = share === null ? [] : [[...barSpans(share, 40, look, 'key'), ` ${Math.floor(share * 100)} %`]]
   const lines = [...all.flatMap(([token, text]) => sentenceLines(text, panelColumns(width), token, '')), ...bar]
   return {
@@ -123,7 +126,7 @@ function turnOf({ stepRun, steps: { assessment, isCurrent }, outage }: ConsoleDa
   if (next === undefined && outage?.partitions.length === 0)
     return assessment.done.length > 0 ? [TURNS.finished, ' '] : []
   if (stepRun?.state === 'failed') return [TURNS.failed, ' ']
-  return [next?.kind === 'wait' ? TURNS.cluster : TURNS.you, ' ']
+  return [next !== undefined && endsByItself(next) ? TURNS.cluster : TURNS.you, ' ']
 }
 
 function underWay({ title, step, text, lines }: StepRun, data: ConsoleData): Explained {
@@ -193,11 +196,12 @@ function nextStep(data: ConsoleData): Explained {
   ]
   return {
     heading: `Step ${stepNumber(data, next)}: ${headline(next.title)}`,
-    tone: next.kind === 'wait' ? 'warning' : 'key',
+    tone: endsByItself(next) ? 'warning' : 'key',
     // A small screen cuts the end, so what must not be done comes before the reason.
     texts: [
       ['warning', cautions.join(' ')],
       ['plain', next.reason],
+      ['plain', steps.waiting === undefined ? '' : waitText(steps.waiting)],
     ],
   }
 }
@@ -225,7 +229,7 @@ function footerOf({ data, list, ui }: AppView<ConsoleData>): Line {
     ? [span('key', 'shift-tab'), ' steps']
     : list.cursor !== NEXT
       ? [span('key', 'esc'), ' back to the next step']
-      : next.kind === 'wait'
+      : endsByItself(next)
         ? [span('muted', 'This step ends by itself')]
         : [span('key', 'enter'), ` do step ${stepNumber(data, next)}`]
   return [...single, '  ', span('key', 'u'), ' auto  ', span('key', 'd'), ' dry run']

@@ -1,5 +1,6 @@
 import { type PhaseSteps, phaseOf, phasesOf } from '../../../../assessment/steps/phases.js'
 import type { Step } from '../../../../assessment/steps/step.js'
+import { endsByItself } from '../../../../assessment/steps/step.js'
 import { STEP_PHASES } from '../../../../assessment/steps/traits.js'
 import type { IncidentTotals } from '../../../../incident/totals.js'
 import { count, counted } from '../../../../lib/text/wording.js'
@@ -114,7 +115,7 @@ function stepBadge(step: Step, { steps, stepRun }: ConsoleData): readonly [Token
   if (stepRun?.state === 'running' && stepRun.title === step.title)
     return ['warning', stepRun.isByHand === true ? 'your turn' : 'running']
   if (steps.isCurrent && step.state === 'ready') {
-    return step.kind === 'wait' ? ['warning', 'waiting'] : [step.isUrgent ? 'danger' : 'title', 'now']
+    return endsByItself(step) ? ['warning', 'waiting'] : [step.isUrgent ? 'danger' : 'title', 'now']
   }
   return steps.isCurrent && step.isUrgent ? ['danger', 'urgent'] : ['muted', phaseName(phaseOf(step))]
 }

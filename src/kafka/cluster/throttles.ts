@@ -1,0 +1,15 @@
+import type { TopicPartition } from './snapshot.js'
+
+/** A follower, and the leader from which it copies. */
+export interface CopyingReplica extends TopicPartition {
+  readonly leader: number
+  readonly follower: number
+}
+
+export interface ReplicationThrottle {
+  /** Null: it is the default of all brokers. */
+  readonly broker: number | null
+  readonly setting: string
+  /** Null: the broker hides the value. */
+  readonly bytesPerSecond: number | null
+}

@@ -1,0 +1,38 @@
+import type { Quorum } from '../../kafka/cluster/snapshot.js'
+import type { Measurement } from './wait-meter.js'
+
+/** How many offsets of the metadata log a node lacks. Null if the quorum does not list it. */
+export function metadataLagOf(node: number, quorum: Quorum | null): number | null {
+  const offset = quorum?.voters.find(({ id }) => id === node)?.logEndOffset ?? quorum?.observers.get(node)
+  return quorum === null || offset === undefined ? null : Math.max(0, quorum.highWatermark - offset)
+}
+
+/** The end of the old process is one interruption, and a long garbage collection may be another. */
+const MAX_INTERRUPTIONS = 2
+
+/**
+ * Watches a start without access to its host. A KRaft broker fetches the metadata log while it loads its own logs, and
+ * the controller appends to that log twice a second. A broker in a crash loop fetches too, but with interruptions.
+ */
+export class MetadataFetches {
+  #highWatermark: number | null = null
+  #isFetching = false
+  #interruptions = 0
+
+  measure(broker: number, quorum: Quorum | null): Measurement {
+    const [lag, before] = [metadataLagOf(broker, quorum), this.#highWatermark]
+    if (quorum === null || lag === null) return {}
+    this.#highWatermark = quorum.highWatermark
+    const offset = quorum.highWatermark - lag
+    if (before !== null && before < quorum.highWatermark) {
+      if (this.#isFetching && offset < before) this.#interruptions += 1
+      this.#isFetching = offset >= before
+    }
+    if (this.#interruptions > MAX_INTERRUPTIONS)
+      return {
+        text: `Node ${broker} keeps losing contact with the controller, as in a crash loop. Read its server.log.`,
+      }
+    const text = this.#isFetching ? `Node ${broker} runs, and fetches metadata from the controller.` : ''
+    return { text, activity: { offset } }
+  }
+}

@@ -1,0 +1,59 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { startsUnderWay, withStartsUnderWay } from '../drive/starts-under-way.js'
+import { pauseAfterReading, StepWaits, type WaitPorts } from '../drive/step-waits.js'
+import type { WaitProgress } from '../wait/wait-meter.js'
+
+/** The shortest pause between two measurements. */
+const POLL_MS = 1_500
+
+/** Measures the next step while it ends by itself and no driver runs. A slow host delays no assessment. */
+export class FollowedWait {
+  readonly #waits = new StepWaits()
+  #underWay: readonly string[] = []
+  #measured: { readonly id: string; readonly progress: WaitProgress } | null = null
+  #worded = new WeakMap<Assessment, Assessment>()
+  #dueMs = 0
+
+  constructor(
+    private readonly ports: WaitPorts,
+    private readonly onChange: () => void,
+  ) {}
+
+  /** The assessment in which starts that are under way read as waits, and the progress of its next step. */
+  shown(advised: Assessment | null): {
+    readonly assessment: Assessment | null
+    readonly waiting: WaitProgress | undefined
+  } {
+    if (advised === null) return { assessment: null, waiting: undefined }
+    const assessment = this.#worded.get(advised) ?? withStartsUnderWay(advised, this.#underWay)
+    this.#worded.set(advised, assessment)
+    return { assessment, waiting: this.#measured?.id === advised.steps[0]?.id ? this.#measured?.progress : undefined }
+  }
+
+  /** Begins a measurement in the background, if one is due. With null, it discards what was measured. */
+  poll(advised: Assessment | null): void {
+    const begunMs = performance.now()
+    if (begunMs < this.#dueMs) return
+    this.#dueMs = Infinity
+    void this.#measure(advised)
+      // The watcher reports a cluster that cannot be read.
+      .catch(() => this.#measure(null))
+      .then(() => {
+        this.#dueMs = performance.now() + pauseAfterReading(POLL_MS, performance.now() - begunMs)
+        this.onChange()
+      })
+  }
+
+  async #measure(advised: Assessment | null): Promise<void> {
+    const underWay = advised === null ? [] : await startsUnderWay(advised, this.ports.hosts)
+    if (underWay.join() !== this.#underWay.join()) this.#worded = new WeakMap()
+    this.#underWay = underWay
+    const step = advised?.steps[0]
+    if (advised !== null && step !== undefined && (step.kind === 'wait' || underWay.includes(step.id))) {
+      this.#measured = { id: step.id, progress: await this.#waits.measure(step, advised, this.ports) }
+      return
+    }
+    this.#waits.reset()
+    this.#measured = null
+  }
+}
