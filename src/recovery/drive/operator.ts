@@ -137,7 +137,7 @@ export interface StepPreview {
 
 /** A reason for which a remaining step would fail. */
 export interface Obstacle {
-  readonly code: 'noRoom'
+  readonly code: 'noRoom' | 'noPermission' | 'minIsr'
   /** What is wrong, and what to do. */
   readonly text: string
   /** Whether records could not be saved. No risky step then runs, unless the operator has seen this or names the step. */
