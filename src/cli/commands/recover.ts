@@ -38,6 +38,7 @@ export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption
   readonly skipReplay?: readonly string[]
   /** For each broker; 0: no limit. */
   readonly maxBytesPerSecond: number
+  readonly replayRate?: number
   /** ms */
   readonly timeLimitMs?: number
 }
@@ -131,7 +132,7 @@ function closingLines(
   { output }: CommandContext,
   { lastAssessed: { assessment, connection }, turn }: Ended,
   next: Step,
-  { yes, salvage, rewindConsumers, accept = [], dryRun: isDry, step: id }: RecoverOptions,
+  { yes, salvage, replayRate, rewindConsumers, accept = [], dryRun: isDry, step: id }: RecoverOptions,
 ): TextLine[] {
   const width = screenWidth(output.columns)
   const step = assessment.steps.find((one) => one.id === id) ?? next
@@ -139,6 +140,7 @@ function closingLines(
   const kept = [
     ...(salvage === undefined ? [] : ['--salvage', salvage]),
     ...(rewindConsumers ? ['--rewind-consumers'] : []),
+    ...(replayRate ? ['--replay-rate', String(replayRate)] : []),
   ]
   const accepted = id === undefined ? accept : []
   return stoppedLines(step, turn, assessment, { connection, yes: yes === true, kept, accepted, width })

@@ -12,7 +12,7 @@ import {
   withRecoveryDuration,
   withSelection,
 } from '../options/recovery.js'
-import { withSalvageBefore } from '../options/salvage.js'
+import { replayRateOption, withSalvageBefore } from '../options/salvage.js'
 import {
   changes,
   duration,
@@ -48,14 +48,14 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
   const run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) =>
     command.action(handledBy(context, load, finish))
 
-  withElectionMethod(withScreen(withConnection(program))).action(
-    async (word: string | undefined, options: ConsoleOptions) => {
+  withElectionMethod(withScreen(withConnection(program)))
+    .addOption(replayRateOption())
+    .action(async (word: string | undefined, options: ConsoleOptions) => {
       if (word !== undefined || process.stdin.isTTY !== true || process.stdout.isTTY !== true) {
         throw new CliError(EXIT.usage, noCommand(word, program))
       }
       finish(await (await import('../commands/console.js')).openConsoleCommand(context, options, []))
-    },
-  )
+    })
 
   program.commandsGroup('Guided recovery:')
   run(

@@ -3,7 +3,7 @@ import { Argument, type Command } from 'commander'
 import { STEP_RISK_CODES, type StepRiskCode } from '../../assessment/steps/step.js'
 import { DISK_STATES } from '../../incident/detectors/declarations.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
-import { maxBytesOption } from '../options/salvage.js'
+import { maxBytesOption, replayRateOption } from '../options/salvage.js'
 import { codesAmong, integer, milliseconds, option, repeatable, topicName } from '../options/values.js'
 import type { Run } from '../process/context.js'
 
@@ -77,6 +77,7 @@ export function guideCommands(program: Command, run: Run): void {
         ).argParser(parseTopics),
       )
       .addOption(maxBytesOption())
+      .addOption(replayRateOption())
       .addOption(
         option(
           '--time-limit-ms <n>',
