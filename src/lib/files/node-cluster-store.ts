@@ -1,4 +1,3 @@
-import { createHash, type Hash } from 'node:crypto'
 import { open, readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isJsonObject } from '../strict-json.js'
@@ -37,18 +36,18 @@ export interface StoredFormat<T> {
  * readers take no lock. A file that cannot be understood is reported and never replaced: it may hold safety facts.
  */
 export function nodeClusterStore<T>(folder: string, format: StoredFormat<T>): ClusterStore<T> {
-  // The console reads every few seconds, and parsing a large file takes far longer than hashing it.
-  let last: { readonly path: string; readonly digest: string; readonly value: T } | null = null
+  // The console reads every few seconds, and parsing a large file takes far longer than comparing its bytes.
+  let last: { readonly path: string; readonly pieces: readonly Buffer[]; readonly value: T } | null = null
 
   async function load(clusterId: string): Promise<T> {
     const path = join(folder, fileName(format, clusterId))
     const known = last
-    if (known?.path === path && known.digest === (await digestOfFile(path))) return known.value
+    if (known?.path === path && (await fileHolds(path, known.pieces))) return known.value
     const bytes = await readStored(path)
     if (bytes === null) return format.nothing
     const stored = await format.parse(bytes, path)
     if (stored?.clusterId !== clusterId) throw new Error(`${path} ${whyUnreadable(bytes, format.version)}`)
-    last = { path, digest: createHash('sha256').update(bytes).digest('hex'), value: stored.value }
+    last = { path, pieces: [bytes], value: stored.value }
     return stored.value
   }
 
@@ -57,9 +56,9 @@ export function nodeClusterStore<T>(folder: string, format: StoredFormat<T>): Cl
     const text = await format.text(clusterId, next)
     await format.beforeWrite?.(path, kept, next)
     if (text === null) return rm(path, { force: true })
-    const hash = createHash('sha256')
-    await replaceFile(path, hashed(typeof text === 'string' ? [text] : text, hash))
-    last = { path, digest: hash.digest('hex'), value: next }
+    const pieces: Buffer[] = []
+    await replaceFile(path, collected(typeof text === 'string' ? [text] : text, pieces))
+    last = { path, pieces, value: next }
   }
 
   async function update(clusterId: string, change: (kept: T) => T): Promise<T> {
@@ -132,32 +131,36 @@ async function readStored(path: string): Promise<Buffer | null> {
   })
 }
 
-function* hashed(pieces: Iterable<string>, hash: Hash): Generator<Buffer> {
-  for (const piece of pieces) {
-    const bytes = Buffer.from(piece)
-    hash.update(bytes)
+function* collected(texts: Iterable<string>, pieces: Buffer[]): Generator<Buffer> {
+  for (const text of texts) {
+    const bytes = Buffer.from(text)
+    pieces.push(bytes)
     yield bytes
   }
 }
 
-const HASHED_AT_ONCE = 1024 * 1024
+const COMPARED_AT_ONCE = 1024 * 1024
 
-/** Null: the file cannot be read; `readStored` says why. */
-async function digestOfFile(path: string): Promise<string | null> {
+/** Whether the file has exactly these bytes. False if it cannot be read; `readStored` says why. */
+async function fileHolds(path: string, pieces: readonly Buffer[]): Promise<boolean> {
   const found = await stat(path).catch(() => null)
-  if (found === null || !found.isFile() || found.size > MAX_FILE_BYTES) return null
-  const file = await open(path).catch(() => null)
-  if (file === null) return null
+  const file = found?.isFile() === true ? await open(path).catch(() => null) : null
+  if (found === null || file === null) return false
+  const buffer = Buffer.allocUnsafe(Math.min(found.size + 1, COMPARED_AT_ONCE))
+  const next = async (): Promise<Buffer> => buffer.subarray(0, (await file.read(buffer)).bytesRead)
   try {
-    const hash = createHash('sha256')
-    const buffer = Buffer.allocUnsafe(Math.min(found.size + 1, HASHED_AT_ONCE))
-    for (;;) {
-      const { bytesRead } = await file.read(buffer)
-      if (bytesRead === 0) return hash.digest('hex')
-      hash.update(buffer.subarray(0, bytesRead))
+    let read = await next()
+    for (let piece of pieces) {
+      while (piece.length > 0) {
+        const length = Math.min(piece.length, read.length)
+        if (length === 0 || piece.compare(read, 0, length, 0, length) !== 0) return false
+        piece = piece.subarray(length)
+        read = length < read.length ? read.subarray(length) : await next()
+      }
     }
+    return read.length === 0
   } catch {
-    return null
+    return false
   } finally {
     await file.close()
   }
