@@ -16,6 +16,7 @@ import type { MissingRecords, SalvagedFile, SalvageManifest } from '../manifest.
 import { MANIFEST_NAME, readManifest, writeManifest } from '../manifest-file.js'
 import { cannotBegin, folderFault, SalvageFolderError } from './folder-error.js'
 import { RESERVED_BYTES } from './room.js'
+import { writeBack } from './write-back.js'
 
 /** What of this machine saving into a folder depends on. */
 export interface FolderPorts {
@@ -78,6 +79,7 @@ export class SalvageFolder {
   /** Replaces the manifest for the last time: resolves when all of the salvage is on the disk. @throws SalvageFolderError */
   async finish(files: readonly SalvagedFile[], missing: readonly MissingRecords[]): Promise<void> {
     const folders = new Set(files.flatMap(({ path }) => [dirname(path), dirname(dirname(path))]))
+    if (files.length > SYNCED_AT_ONCE) await writeBack(this.path)
     try {
       // Many at once, and after everything was written: the file system then flushes once for many. One by one it took most of the time.
       for (const some of chunks(files, SYNCED_AT_ONCE)) {
