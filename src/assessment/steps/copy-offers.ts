@@ -54,7 +54,7 @@ function offersIn(world: World): LogCopyOffer[] {
   const named = new Map(copies.flatMap((copy) => copy.partitions.map((name) => [name, copy])))
   return partitions.flatMap((partition) => {
     const { state } = partition
-    if (state.leader !== null) return []
+    if (state.leader !== null || partition.replicas.every(({ fate }) => fate !== 'readable')) return []
     const name = partitionName(state)
     const earlier = named.get(name)
     // A new copy is offered only if the cluster runs and the operator has not chosen a leader for the partition.

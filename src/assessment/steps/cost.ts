@@ -133,7 +133,10 @@ function comparedHarms(
   leader: ReplicaLog,
   canBeSaved: (replica: Replica) => boolean,
 ): Partial<Record<HarmKind, number>> {
-  const lackedOf = ({ held }: Replica): readonly LostRange[] => (held === null ? [] : rangesLackedBy(leader, held))
+  const lacked = new Map(
+    replicas.map(({ held }) => [held, held && held !== leader ? rangesLackedBy(leader, held) : []]),
+  )
+  const lackedOf = ({ held }: Replica): readonly LostRange[] => lacked.get(held) ?? []
   if (replicas.every((replica) => lackedOf(replica).length === 0)) return {}
   // Only the best log counts for moved offsets. Records that it lacks were superseded by an earlier election.
   const [best] = replicasAndOldDisksBestFirst({ state, replicas }, () => true)
@@ -145,7 +148,7 @@ function comparedHarms(
   const lost = withoutRanges(replicas.filter((replica) => !isReplaced(replica)).flatMap(lackedOf), saved)
   const moved = best === undefined ? [] : lackedOf(best)
   const [bestLeft] = replicasBestFirst(state, replicas)
-  const committed = possiblyCommittedRanges(state, replicas)
+  const committed = lost.length + moved.length === 0 ? [] : possiblyCommittedRanges(state, replicas)
   const [lostCommitted, movedCommitted] = [commonRanges(lost, committed), commonRanges(moved, committed)]
   return {
     lost: distinctOffsets(lostCommitted),

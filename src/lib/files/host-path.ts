@@ -11,11 +11,14 @@ export function hostPath(broker: number, path = ''): string {
   return `broker-${broker}:${path}`
 }
 
+/** A look parses several paths for each file, and nearly all are in their normal form already. */
+const MAY_NEED_RESOLVING = /\/(\.|\/|$)/
+
 /** Null: it is a path of this machine. */
 export function parseHostPath(text: string): HostPath | null {
   const [, broker, path = ''] = /^broker-(\d{1,10}):(\/.*)?$/s.exec(text) ?? []
   if (broker === undefined) return null
-  return { broker: Number(broker), path: path === '' ? '' : posix.resolve(path) }
+  return { broker: Number(broker), path: MAY_NEED_RESOLVING.test(path) ? posix.resolve(path) : path }
 }
 
 /** A path that does not depend on the working directory. */
