@@ -27,9 +27,11 @@ import {
 
 // How much longer partitions stay offline with `recover` than if the last leader is just started, on the same real
 // cluster (npm run bench:kafka). BENCH_WAYS chooses among the ways, and BENCH_LINES=1 prints each line with its time.
+// BENCH_PROFILES names a folder for the program's CPU profiles.
 
 const WAYS = process.env.BENCH_WAYS?.split(',') ?? ['just-start', 'no-host', 'host']
 const PROGRAM = process.env.BENCH_PROGRAM ?? join(inject('packageRoot'), 'bin/kafka-recovery.js')
+const PROFILING = process.env.BENCH_PROFILES ? ['--cpu-prof', `--cpu-prof-dir=${process.env.BENCH_PROFILES}`] : []
 const DISTANT_SHELL = fileURLToPath(new URL('../distant-shell.mjs', import.meta.url))
 const ROUND_TRIP_MS = 30
 const RISKS = 'committedLoss,unread,contested,betterMissing,unsavedDisk'
@@ -138,7 +140,10 @@ async function recover(way: string): Promise<Times> {
   const stop = (): Promise<void> => Promise.reject(new Error('this incident needs no stop'))
   await saveProfile(home, 'site', kafka.bootstrapServers, { start, stop }, way === 'host' ? host : {})
   const run = (...args: string[]) =>
-    execa(process.execPath, [PROGRAM, ...args, '--profile', 'site'], { env: { KAFKA_RECOVERY_HOME: home }, all: true })
+    execa(process.execPath, [...PROFILING, PROGRAM, ...args, '--profile', 'site'], {
+      env: { KAFKA_RECOVERY_HOME: home },
+      all: true,
+    })
   // On a terminal this is the answer to a question of the same run, so its own reading is not timed.
   if (way !== 'host') await run('declare', '--broker', String(LAST_LEADER), '--disks', 'intact')
   const begunAt = performance.now()
