@@ -63,7 +63,7 @@ export function replayChoiceSentences(preview: DryRunPreview): Document {
 /** The warning before a replay of topics that transactions wrote. Null if there is none. */
 export function duplicateOutputText(topics: readonly string[], how = 'recover --skip-replay TOPIC'): string | null {
   if (topics.length === 0) return null
-  return `A replay can duplicate the transactional output in ${topics.join(', ')}, also under read_committed; a copy of the logs would not. If the application will process the same input again, leave its output out: ${how}.`
+  return `A replay can duplicate the transactional output in ${topics.join(', ')}, also under read_committed; a copy of the logs would not. You can leave an output out (${how}). It then lacks the results of any input that was not truncated, until you reset the application to an earlier offset.`
 }
 
 function leftOutText({ topicsToReplay }: DryRun): string | null {

@@ -9,6 +9,7 @@ import { contextOf } from '../../cli/in-process.js'
 import { unwrapped } from '../../cli/played.js'
 import { BUSY_LOGS } from '../harness/busy-logs.js'
 import { startJavaClients } from '../harness/java-clients.js'
+import { startLoad } from '../harness/live-load.js'
 import { saveProfile } from './host-commands.js'
 import { type Stage, sharedCluster } from './stage.js'
 
@@ -83,8 +84,9 @@ describe('what a person confirms in Auto', () => {
   test('one dry run covers a copy under producers, and names the partitions that its stop takes offline', async () => {
     const stage = current()
     const { kafka, site } = stage
-    const load = await stage.load('written', [[2, 3], [2], [2, 3]], 1)
-    await kafka.createTopics([stage.topic('copied', [1, 2])])
+    const written = [stage.topic('shared', [2, 3]), stage.topic('alone', [2])]
+    await kafka.createTopics([stage.topic('copied', [1, 2]), ...written])
+    const load = await startLoad(kafka, written)
     await kafka.produce('copied', 0, ['shared'], { acks: -1 })
     await kafka.broker(2).stop()
     await kafka.produce('copied', 0, ['only on broker 1'])
