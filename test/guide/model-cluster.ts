@@ -188,6 +188,7 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
     close: async () => {},
     refresh: unused,
     lastRecordTimes: unused,
+    replicationThrottles: async () => [],
     groupOffsets: async () => ({
       partitions: 0,
       offline: [],

@@ -154,6 +154,7 @@ export class WatchedNight {
 
   readonly cluster = {
     snapshot: async () => this.snapshot(),
+    replicationThrottles: async () => [],
     groupOffsets: async () => ({
       partitions: 0,
       offline: [],
