@@ -22,6 +22,7 @@ import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
 import { readWithOptions } from '../tasks/incident-options.js'
+import { truncatedTransactionLines } from '../tasks/open-transactions.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
 import { readSummary } from '../tasks/read-summary.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
@@ -106,6 +107,7 @@ async function drive(
   const closing =
     step === undefined ? endLines(assessment, summary, width) : closingLines(context, ended, step, options)
   if (closing.length > 0) say(output, '', ...closing)
+  for (const line of await truncatedTransactionLines(ended.lastAssessed, options.all === true)) output.note(line)
   if (output.json)
     output.document({ ...recoverToJson(driver, ended, summary.totals), ...(path && { dryRun: pathToJson(path) }) })
   // An election that another broker has won is failed, and no longer a step.
