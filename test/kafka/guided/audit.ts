@@ -32,6 +32,11 @@ export class Auditor {
     return this.#ask(topic, 'overrides')
   }
 
+  /** The values that a read_committed consumer gets. */
+  committedValues(topic: string, partition: number): Promise<string[]> {
+    return this.#ask(topic, `read ${partition}`)
+  }
+
   async deleteTopic(topic: string): Promise<void> {
     await this.#ask(topic, 'delete')
   }
@@ -58,7 +63,7 @@ export class Auditor {
       }
       // The write comes first: once it is acknowledged, the high watermark is past every earlier record.
       await this.#ask(topic, `write ${partition} ${PROBE}`)
-      const read = await this.#ask(topic, `read ${partition}`)
+      const read = await this.committedValues(topic, partition)
       const wanted = [...values, PROBE]
       const missing = wanted.filter((value) => !read.includes(value))
       const surplus = read.filter((value, at) => !wanted.includes(value) || read.indexOf(value) < at)

@@ -18,10 +18,12 @@ export async function startJavaClients(
     | 'ShareConsumers'
     | 'KeyedClients'
     | 'Auditor'
+    | 'Applications'
     | 'MixedWorkload' = 'ConsumersAndTransactions',
+  moreJars: readonly string[] = [],
 ): Promise<JavaClients> {
   const source = fileURLToPath(new URL(`java/${program}.java`, import.meta.url))
-  const { classpath } = await kafkaJars(version)
+  const classpath = [(await kafkaJars(version)).classpath, ...moreJars].join(':')
   const running = execa(
     'java',
     ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off', '-cp', classpath, source],
