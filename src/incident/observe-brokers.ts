@@ -1,5 +1,6 @@
 import { brokersToFence } from '../kafka/cluster/nodes.js'
 import { findPartition } from '../kafka/cluster/partition-map.js'
+import { isReadDenied } from '../kafka/cluster/replica-log.js'
 import {
   type BrokerState,
   type ClusterSnapshot,
@@ -220,7 +221,10 @@ function silentBrokers(
   const counted = new Set(snapshot.brokers.filter(({ state }) => isCountedOn(state)).map(({ id }) => id))
   const now = new Set(snapshot.brokers.filter(({ state }) => state === 'unreachable').map(({ id }) => id))
   for (const { state, replicas } of logs.values()) {
-    for (const { kind, broker } of replicas) {
+    for (const replica of replicas) {
+      const { kind, broker } = replica
+      // A denial is an answer, and waiting does not change it.
+      if (isReadDenied(replica)) continue
       if (kind === 'notRead' && counted.has(broker) && !state.offlineReplicas.includes(broker)) now.add(broker)
     }
   }

@@ -36,6 +36,7 @@ export function checkReport({ capabilities, permissions, problems }: ClusterChec
     { line: '' },
     ...table(COLUMNS, permissions),
     ...sentences([unknownText(permissions)], 'unknown'),
+    ...sentences(permissions.map(optionalText), 'warning'),
     ...section('To add what is missing:', fixes),
     ...sentences([...new Set(problems.map(({ text }) => `problem: ${text}`))], 'warning'),
   ]
@@ -69,6 +70,11 @@ function replicaLogTexts(capabilities: Capabilities): string[] {
     `replica logs: ListOffsets and Fetch; GetReplicaLogInfo ${use}`,
     ...(isUnused ? [`designated leaders are not used: ${whyNotDesignated(capabilities)}`] : []),
   ]
+}
+
+function optionalText({ name, needed, granted, optional }: PermissionCheck): string | null {
+  if (!optional || granted !== false) return null
+  return `${name} is missing, so a recovery is unable ${needed}. That step is optional, and does not fail this check.`
 }
 
 /** A missing authorizer can be the reason only where nothing at all was reported. */

@@ -38,6 +38,7 @@ const scenario = (...refuse: Refusal[]) => ({
 interface Checked {
   readonly name: string
   readonly granted: boolean | null
+  readonly optional: boolean
   readonly fix: string
 }
 
@@ -45,7 +46,7 @@ async function checked(...refuse: Refusal[]): Promise<Record<string, boolean | n
   const { server } = await start(scenario(...refuse))
   const ran = await recovery('check', ...server, '--json')
   const permissions: Checked[] = documentOf(ran).permissions
-  expect(ran.exit, ran.stderr).toBe(permissions.some(({ granted }) => granted === false) ? 1 : 0)
+  expect(ran.exit, ran.stderr).toBe(permissions.some(({ granted, optional }) => granted === false && !optional) ? 1 : 0)
   for (const { fix, name } of permissions) expect(fix).toContain(`--operation ${name.split(' ')[0]}`)
   return Object.fromEntries(permissions.map(({ name, granted }) => [name, granted]))
 }
@@ -57,6 +58,8 @@ const ALL_GRANTED = {
   'Describe on Cluster': true,
   'DescribeConfigs on Cluster': true,
   'Alter on Cluster': true,
+  'Write on Topic': true,
+  'AlterConfigs on Topic': true,
 }
 
 describe('check', () => {
@@ -67,6 +70,8 @@ describe('check', () => {
   it.each([
     ['Alter on Cluster', { resource: 'CLUSTER', operation: 'ALTER' }],
     ['DescribeConfigs on Cluster', { resource: 'CLUSTER', operation: 'DESCRIBE_CONFIGS' }],
+    ['Write on Topic', { resource: 'TOPIC', operation: 'WRITE', name: 'secret' }],
+    ['AlterConfigs on Topic', { resource: 'TOPIC', operation: 'ALTER_CONFIGS' }],
     ['Read on Topic', { resource: 'TOPIC', operation: 'READ' }],
     ['Read on Topic', { resource: 'TOPIC', operation: 'READ', name: 'secret' }],
     ['DescribeConfigs on Topic', { resource: 'TOPIC', operation: 'DESCRIBE_CONFIGS', name: 'secret' }],

@@ -1,7 +1,14 @@
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { hasInspection } from '../../incident/disk-reads.js'
 import { forbidsTruncation, safetyOf } from '../../incident/record-safety.js'
-import { hasRole, type PartitionState, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { isReadDenied } from '../../kafka/cluster/replica-log.js'
+import {
+  hasRole,
+  lastLeader,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../../kafka/cluster/snapshot.js'
 import { addTo } from '../../lib/groups.js'
 import { logsAwaitingMount, recordsAtStakeOn, safetyOfWholeLog } from './at-stake.js'
 import { isCheaper } from './cost.js'
@@ -171,6 +178,7 @@ export function startBlockersOf(world: World, broker: number): Blocker[] {
     const risks = effect.risks.filter(({ code }) => isCheapestOrder || code !== 'replaces')
     for (const { code, holder } of risks.concat(
       followerRisks(world, partition, effect),
+      deniedReadRisks(world, partition, effect),
       unsavedRisks(partition, effect, isCheapestOrder),
       possibleWipeRisks(world, partition, broker),
     )) {
@@ -183,6 +191,23 @@ export function startBlockersOf(world: World, broker: number): Blocker[] {
   }
   // By skipping the chooseLeader step, the operator has decided to go on without the logs of a silent broker.
   return world.settled.has('chooseLeader') ? blockers.filter(({ code }) => code !== 'silent') : blockers
+}
+
+/**
+ * The risk that a start truncates running replicas whose logs this user may not read, and therefore cannot save.
+ *
+ * Example: broker 2 runs with offsets 0-19, and denies the read. Broker 1 led last, and a power loss has left it with
+ * 0-14. It leads again at its start, and broker 2 truncates 15-19. A last leader that flushed its log lacks nothing.
+ */
+function deniedReadRisks(
+  { reading }: World,
+  { state, replicas }: Partition,
+  { broker, leaders }: StartEffect,
+): StartRisk[] {
+  if (state.leader !== null || leaders.length === 0) return []
+  if (broker === lastLeader(state) && replicaOnBroker(replicas, broker)?.isFlushed === true) return []
+  const denied = reading.logs.get(partitionName(state))?.replicas.filter(isReadDenied) ?? []
+  return denied.map((log) => ({ code: 'silent', holder: log.broker }))
 }
 
 /** The risk that the started replica truncates its own records by following the present leader, unless it has a worse one. */

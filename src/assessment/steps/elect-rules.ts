@@ -1,4 +1,5 @@
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { isReadDenied } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
 import { neededInSync } from '../../kafka/replication/in-sync.js'
 import { ACCEPTABLE_CODES, type PlanningContext } from '../../kafka/replication/planning-context.js'
@@ -12,6 +13,7 @@ import { partitionsByRisk, unsavedOffsetsLostIfElected } from './findings.js'
 import { electionCandidateOf } from './outlook.js'
 import { lacksRecordsOf, mayReturnWithRecords, type Partition, type Replica, seemsUnwritten } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
+import { missingPermissionText } from './permission.js'
 import { saveBeforeTruncation } from './save-rules.js'
 import { type AssignmentChange, type ProposedStep, STEP_RISK_CODES, type StepRiskCode } from './step.js'
 import type { World } from './world.js'
@@ -200,7 +202,8 @@ export function electWhereWaitingGainsNothing(world: World): ProposedStep | null
 /** Reports the partitions that no other rule can bring online, with the reason why the first one cannot be elected. */
 export function askToUnblockElection(world: World): ProposedStep | null {
   const left = partitionsByRisk(world).offline
-  const [first] = left
+  // A log that this user may not read holds up starts, and with them other partitions, so its reason comes first.
+  const first = left.find(({ evidence }) => evidence?.replicas.some(isReadDenied)) ?? left[0]
   if (first === undefined) return null
   const problem = whyStillOffline(world, first)
   return { action: { kind: 'chooseLeader', problem }, partitions: left.map(({ state }) => state) }
@@ -209,6 +212,13 @@ export function askToUnblockElection(world: World): ProposedStep | null {
 function whyStillOffline(world: World, partition: Partition): string {
   if (partition.choice?.kind === 'takenOut')
     return `you took ${partitionName(partition.state)} out of the election: press = on it in the console, or use elect`
+  if (partition.evidence?.replicas.some(isReadDenied))
+    return missingPermissionText({
+      resource: 'Topic',
+      operation: 'READ',
+      topics: [partition.state.topic],
+      purpose: 'save',
+    })
   const isAnyLeft = [...world.hosts.values()].some(({ state, disks }) => state !== 'down' || disks.returns)
   if (!isAnyLeft) return 'no broker will return, so start a new one, with a new id and empty disks'
   const plan = plannedElection(world, partition, electionCandidateOf(world, partition)?.broker ?? null)

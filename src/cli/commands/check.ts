@@ -39,6 +39,6 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, o
         ...closingLines(assessment, connected.connection, output.columns),
       ])
     }
-    const isSound = checked.permissions.every(({ granted }) => granted !== false)
+    const isSound = checked.permissions.every(({ granted, optional }) => optional || granted !== false)
     return isSound && hosts.every(({ works }) => works !== false) ? EXIT.done : EXIT.failed
   })

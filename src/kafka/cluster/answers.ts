@@ -3,13 +3,15 @@ import type { ClusterSnapshot, LogDir } from './snapshot.js'
 // What the port (cluster.ts) answers, as types: the readers that make them import these, and not the port its readers.
 
 /** Kafka's AclOperations that matter here (org.apache.kafka.common.acl.AclOperation). */
-export type AclOperation = 'READ' | 'ALTER' | 'DESCRIBE' | 'CLUSTER_ACTION' | 'DESCRIBE_CONFIGS'
+export type AclOperation =
+  'READ' | 'WRITE' | 'ALTER' | 'DESCRIBE' | 'CLUSTER_ACTION' | 'DESCRIBE_CONFIGS' | 'ALTER_CONFIGS' | 'IDEMPOTENT_WRITE'
 
 /** Whether each operation is allowed on a resource; one that is missing here was not reported. */
 export type AllowedOperations = ReadonlyMap<AclOperation, boolean>
 
 /** What this user may do, as the brokers' own authorizer says; without an authorizer everything. Nothing that writes is tried. */
 export interface Permissions {
+  /** It includes IDEMPOTENT_WRITE only if the broker demands that of a producer. */
   readonly cluster: AllowedOperations
   /** By topic, of those asked for. */
   readonly topics: ReadonlyMap<string, AllowedOperations>

@@ -2,8 +2,6 @@ import { ErrorCode } from '../protocol/error-codes.js'
 import { DescribeCluster } from '../protocol/rpc/describe-cluster.js'
 import { BROKER_RESOURCE, DescribeConfigs } from '../protocol/rpc/describe-configs.js'
 import { Metadata } from '../protocol/rpc/metadata.js'
-import type { AnyRpc } from '../protocol/schema/rpc.js'
-import type { Answer } from '../protocol/transport/connection.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { AclOperation, AllowedOperations, Permissions } from './answers.js'
 import type { BrokerLink } from './broker-link.js'
@@ -12,12 +10,17 @@ import type { ClusterSession } from './session.js'
 /** Kafka's AclOperation codes (org.apache.kafka.common.acl.AclOperation), as bits of an authorized-operations field. */
 const OPERATION_CODES = {
   READ: 3,
+  WRITE: 4,
   ALTER: 7,
   DESCRIBE: 8,
   CLUSTER_ACTION: 9,
   DESCRIBE_CONFIGS: 10,
+  ALTER_CONFIGS: 11,
+  IDEMPOTENT_WRITE: 12,
 } as const satisfies Record<AclOperation, number>
-const OPERATIONS = Object.keys(OPERATION_CODES) as AclOperation[]
+const OPERATIONS_BEFORE_2_8 = Object.keys(OPERATION_CODES) as AclOperation[]
+/** Since Kafka 2.8, Write on any topic is enough for an idempotent producer (KIP-679). */
+const OPERATIONS = OPERATIONS_BEFORE_2_8.filter((name) => name !== 'IDEMPOTENT_WRITE')
 
 const NOT_REPORTED = -2147483648
 const NOTHING_REPORTED: AllowedOperations = new Map()
@@ -61,11 +64,9 @@ export async function readPermissions(session: ClusterSession, topics: readonly 
  * one broker setting: it may be there anyway.
  */
 export async function readClusterOperations(link: BrokerLink, timeoutMs: number): Promise<AllowedOperations> {
-  const answer = await answerOrNull(
-    link.request(DescribeCluster, { includeClusterAuthorizedOperations: true }, { timeoutMs }),
-  )
-  const bits = answer?.body.clusterAuthorizedOperations ?? NOT_REPORTED
-  if (bits !== 0) return operationsOf(bits)
+  const reported = await answerOrNull(readClusterBits(link, timeoutMs))
+  if (reported === null) return NOTHING_REPORTED
+  if (reported.bits !== 0) return operationsOf(reported.bits, reported.operations)
   const missing = new Map<AclOperation, boolean>([
     ['DESCRIBE', false],
     ['ALTER', false],
@@ -82,6 +83,21 @@ export async function readClusterOperations(link: BrokerLink, timeoutMs: number)
   return missing.set('DESCRIBE_CONFIGS', code !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
 }
 
+/** DescribeCluster came with Kafka 2.8. Older brokers report the cluster's authorized operations in Metadata. */
+async function readClusterBits(
+  link: BrokerLink,
+  timeoutMs: number,
+): Promise<{ readonly bits: number; readonly operations: readonly AclOperation[] }> {
+  const wanted = { includeClusterAuthorizedOperations: true }
+  const { versions } = await link.connection(timeoutMs)
+  if (versions.apis.has(DescribeCluster.apiKey)) {
+    const { body } = await link.request(DescribeCluster, wanted, { timeoutMs })
+    return { bits: body.clusterAuthorizedOperations, operations: OPERATIONS }
+  }
+  const { body } = await link.request(Metadata, { ...wanted, topics: [], allowAutoTopicCreation: false }, { timeoutMs })
+  return { bits: body.clusterAuthorizedOperations, operations: OPERATIONS_BEFORE_2_8 }
+}
+
 function topicOperations({
   errorCode,
   topicAuthorizedOperations,
@@ -89,17 +105,18 @@ function topicOperations({
   readonly errorCode: number
   readonly topicAuthorizedOperations: number
 }): AllowedOperations {
-  // Of a topic that may not be seen none are reported, and READ would imply DESCRIBE.
+  // Of a topic that may not be seen none are reported, and READ or WRITE would imply DESCRIBE.
   if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
     return new Map([
       ['DESCRIBE', false],
       ['READ', false],
+      ['WRITE', false],
     ])
   }
   return operationsOf(topicAuthorizedOperations)
 }
 
-async function answerOrNull<R extends AnyRpc>(asked: Promise<Answer<R>>): Promise<Answer<R> | null> {
+async function answerOrNull<T>(asked: Promise<T>): Promise<T | null> {
   try {
     return await asked
   } catch (error) {
@@ -108,7 +125,7 @@ async function answerOrNull<R extends AnyRpc>(asked: Promise<Answer<R>>): Promis
   }
 }
 
-export function operationsOf(bits: number): AllowedOperations {
+export function operationsOf(bits: number, operations: readonly AclOperation[] = OPERATIONS): AllowedOperations {
   if (bits === NOT_REPORTED) return NOTHING_REPORTED
-  return new Map(OPERATIONS.map((name) => [name, (bits & (1 << OPERATION_CODES[name])) !== 0]))
+  return new Map(operations.map((name) => [name, (bits & (1 << OPERATION_CODES[name])) !== 0]))
 }

@@ -63,6 +63,11 @@ export function isAway(cause: NotReadCause): boolean {
   return cause === 'down' || cause === 'fenced' || cause === 'offlineLogDir'
 }
 
+/** Whether the broker answered that this user may not read the log. */
+export function isReadDenied(replica: ReplicaLog | ReplicaNotRead): boolean {
+  return replica.kind === 'notRead' && replica.cause === 'permission'
+}
+
 /** A replica's log as it lies on the disk of a stopped broker. No broker serves its records. */
 export interface LogOnDisk {
   readonly log: ReplicaLog

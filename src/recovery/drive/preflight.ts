@@ -7,6 +7,7 @@ import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { freeBytesFor, RESERVED_BYTES } from '../../salvage/folder/room.js'
+import { readBrokerObstacles } from './broker-obstacles.js'
 import type { DryRunPreview, Obstacle, Preflight, SaveRoom } from './operator.js'
 import { type DrivePorts, salvageFolderOf, type WithOptionalCluster } from './performing.js'
 
@@ -17,16 +18,16 @@ const PRODUCERS_TIMEOUT_MS = 2_000
 
 /** Reads what a dry run shows beside its forecast. It writes nothing. */
 export async function readPreflight(assessment: Assessment, ports: PreflightPorts): Promise<Preflight> {
-  const [room, obstacles, transactional, withCommits] = await Promise.all([
+  const [room, ofBrokers, transactional, withCommits] = await Promise.all([
     readSaveRoom(assessment, ports),
-    findObstacles(assessment, ports),
+    readBrokerObstacles(assessment, ports.cluster),
     readTransactionalTopics(assessment, ports),
     ports.groups?.latest(assessment) ?? assessment.incident.progress,
   ])
-  return { room, obstacles, transactional, withCommits }
+  return { room, obstacles: [...obstaclesOfRoom(room), ...ofBrokers], transactional, withCommits }
 }
 
-/** Finds the reasons for which a remaining step would fail. It runs for each dry run, and before each risky step. */
+/** Finds the obstacles that hold up a risky step. A missing Read is not among them, since the steps themselves wait for it. */
 export async function findObstacles(assessment: Assessment, ports: PreflightPorts): Promise<Obstacle[]> {
   return obstaclesOfRoom(await readSaveRoom(assessment, ports))
 }

@@ -1,6 +1,7 @@
+import { ACL_WORDS, type Permission } from '../../assessment/steps/permission.js'
 import type { AclOperation, AllowedOperations, Permissions } from '../../kafka/cluster/answers.js'
 import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
-import type { ClusterSnapshot, ReadProblem } from '../../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, INTERNAL_TOPICS, type ReadProblem } from '../../kafka/cluster/snapshot.js'
 
 export interface PermissionCheck {
   /** `Alter on Cluster` */
@@ -9,6 +10,8 @@ export interface PermissionCheck {
   readonly needed: string
   /** Null: the broker did not report it. */
   readonly granted: boolean | null
+  /** Only steps that can be skipped need it, so the check passes without it. */
+  readonly optional: boolean
   /** The kafka-acls line that adds it, for the administrator. */
   readonly fix: string
 }
@@ -20,10 +23,9 @@ export interface ClusterCheck {
   readonly problems: readonly ReadProblem[]
 }
 
-interface Need {
-  readonly resource: 'Cluster' | 'Topic'
-  readonly operation: AclOperation
+interface Need extends Permission {
   readonly needed: string
+  readonly optional?: true
 }
 
 /** What the requests of this program need (KIP-11 and the API documentation; READ for Fetch as a consumer does it). */
@@ -51,7 +53,22 @@ const NEEDS: readonly Need[] = [
     needed: 'to make sure which broker is at the other end of a connection (DescribeConfigs)',
   },
   { resource: 'Cluster', operation: 'ALTER', needed: 'to elect (AlterPartitionReassignments, ElectLeaders)' },
+  { resource: 'Topic', operation: 'WRITE', needed: 'to replay saved records (Produce)', optional: true },
+  {
+    resource: 'Topic',
+    operation: 'ALTER_CONFIGS',
+    needed: 'to switch unclean election off, and restore it (IncrementalAlterConfigs)',
+    optional: true,
+  },
 ]
+
+/** Only before Kafka 2.8. */
+const IDEMPOTENT_WRITE: Need = {
+  resource: 'Cluster',
+  operation: 'IDEMPOTENT_WRITE',
+  needed: 'to replay saved records (InitProducerId)',
+  optional: true,
+}
 
 /** Only where brokers speak KIP-1275. */
 const REPLICA_LOG_INFO: Need = {
@@ -68,15 +85,6 @@ const CONTROLLER_NEEDS: readonly Omit<Need, 'resource'>[] = [
   { operation: 'ALTER', needed: 'to read the cluster id and their addresses (DescribeCluster)' },
 ]
 
-/** As kafka-acls writes them. */
-const ACL_WORDS: Readonly<Record<AclOperation, string>> = {
-  READ: 'Read',
-  ALTER: 'Alter',
-  DESCRIBE: 'Describe',
-  CLUSTER_ACTION: 'ClusterAction',
-  DESCRIBE_CONFIGS: 'DescribeConfigs',
-}
-
 /** What this cluster offers and allows. Writes nothing. */
 export async function checkCluster(cluster: Cluster): Promise<ClusterCheck> {
   const [snapshot, capabilities] = await Promise.all([
@@ -85,7 +93,11 @@ export async function checkCluster(cluster: Cluster): Promise<ClusterCheck> {
   ])
   const operations = await cluster.permissions([...new Set(snapshot.partitions.map(({ topic }) => topic))])
   const hidden = snapshot.problems.some(({ code }) => code === 'hiddenTopics')
-  const needs = capabilities.brokers.some(({ replicaLogInfo }) => replicaLogInfo) ? [...NEEDS, REPLICA_LOG_INFO] : NEEDS
+  const needs = [
+    ...NEEDS,
+    ...(operations.cluster.has('IDEMPOTENT_WRITE') ? [IDEMPOTENT_WRITE] : []),
+    ...(capabilities.brokers.some(({ replicaLogInfo }) => replicaLogInfo) ? [REPLICA_LOG_INFO] : []),
+  ]
   return {
     snapshot,
     capabilities,
@@ -103,7 +115,7 @@ function controllerChecks({ controllers, ...others }: Permissions): PermissionCh
 }
 
 function permissionCheck(
-  { resource, operation, needed }: Need,
+  { resource, operation, needed, optional }: Need,
   permissions: Permissions,
   hiddenTopics: boolean,
 ): PermissionCheck {
@@ -116,6 +128,7 @@ function permissionCheck(
       resource === 'Cluster'
         ? (permissions.cluster.get(operation) ?? null)
         : !(operation === 'DESCRIBE' && hiddenTopics) && grantedOnTopics(permissions, operation),
+    optional: optional === true,
     fix: `kafka-acls --bootstrap-server HOST:PORT --command-config ADMIN.properties --add --allow-principal User:NAME --operation ${word} ${on}`,
   }
 }
@@ -125,7 +138,10 @@ function permissionCheck(
  * there may be such ones, only what is allowed on every topic shows. The same where none was seen.
  */
 function grantedOnTopics({ topics, everyTopic }: Permissions, operation: AclOperation): boolean | null {
-  const seen = [...topics.values()]
+  // Kafka's internal topics are never replayed, so they need no Write.
+  const seen = [...topics].flatMap(([topic, allowed]) =>
+    operation === 'WRITE' && INTERNAL_TOPICS.has(topic) ? [] : [allowed],
+  )
   return grantedBy(operation === 'DESCRIBE' || seen.length === 0 ? [...seen, everyTopic] : seen, operation)
 }
 

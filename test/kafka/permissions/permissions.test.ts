@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import { sessionOptions } from '../../../src/kafka/cluster/session-options.js'
@@ -7,6 +7,9 @@ import { encodeBatch } from '../../../src/kafka/records/encode-batch.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
 import { documentOf, ownFolder, recovery, unclean } from '../../cli/harness.js'
+import type { Robot } from '../guided/robot.js'
+import { Site } from '../guided/site.js'
+import { Operated } from '../guided/stage.js'
 import { leaveTwoBehind } from '../harness/diverge.js'
 import { startJavaClients } from '../harness/java-clients.js'
 import { replicaBatches, valuesOf } from '../harness/replica-records.js'
@@ -18,7 +21,7 @@ import { type GuardedCluster, type Rights, startGuardedCluster, type User } from
 // adds it, which Kafka's own kafka-acls takes; what can be read without it is read, and an election that needs it is not begun.
 
 const TOPICS = ['open', 'secret']
-/** All that the program needs (docs/configuration.md). */
+/** All that the program needs to bring partitions online (docs/configuration.md). */
 const ALL = {
   cluster: ['ALTER', 'DESCRIBE', 'DESCRIBE_CONFIGS'],
   topics: { '*': ['DESCRIBE', 'READ', 'DESCRIBE_CONFIGS'] },
@@ -82,7 +85,7 @@ const DENIED: readonly { readonly name: string; readonly refuse: readonly Refusa
     name: `deniedCluster${operation.replace('_', '')}`,
     refuse: [{ resource: 'CLUSTER', operation }] as const,
   })),
-  ...['DESCRIBE', 'READ', 'DESCRIBE_CONFIGS'].map((operation) => ({
+  ...['DESCRIBE', 'READ', 'WRITE', 'DESCRIBE_CONFIGS'].map((operation) => ({
     name: `deniedTopic${operation.replace('_', '')}`,
     refuse: [{ resource: 'TOPIC', operation, name: 'secret' }] as const,
   })),
@@ -114,6 +117,7 @@ const RECORD_USERS: readonly User[] = [
 const EVERY = { '*': ['DESCRIBE'] }
 const CONSUMER_USERS: readonly User[] = [
   { name: 'consumers', allowed: { ...ALL, groups: EVERY, transactionalIds: EVERY } },
+  { name: 'groupsAlone', allowed: { topics: EVERY, groups: { readers: ['READ'] } } },
   {
     name: 'oneOfEach',
     allowed: { topics: ALL.topics, groups: { readers: ['DESCRIBE'] }, transactionalIds: { paying: ['DESCRIBE'] } },
@@ -208,15 +212,28 @@ const permissionTexts = (problems: readonly Problem[]) =>
 interface Checked {
   readonly name: string
   readonly granted: boolean | null
+  readonly optional: boolean
   readonly fix: string
 }
 
-async function missingOf(user: string): Promise<Checked[]> {
+async function missingOf(user: string, kind: 'required' | 'optional' = 'required'): Promise<Checked[]> {
   const ran = await recovery('check', ...as(user), '--json')
   const permissions: Checked[] = documentOf(ran).permissions
   const missing = permissions.filter(({ granted }) => granted === false)
-  expect(ran.exit, ran.stderr).toBe(missing.length === 0 ? 0 : 1)
-  return missing
+  expect(ran.exit, ran.stderr).toBe(missing.every(({ optional }) => optional) ? 0 : 1)
+  return missing.filter(({ optional }) => optional === (kind === 'optional'))
+}
+
+function operator(user: string, site = new Site(cluster.kafka)): Promise<Robot> {
+  return new Operated(site).robot(as(user))
+}
+
+async function obstaclesOf(robot: Robot): Promise<unknown[]> {
+  return documentOf(await robot.run('recover', '--dry-run', '--json')).dryRun.obstacles
+}
+
+function lacking(permission: string, blocks: boolean): object {
+  return { code: 'noPermission', text: expect.stringContaining(`lacks ${permission},`), blocks }
 }
 
 describe('without a right', () => {
@@ -288,6 +305,21 @@ describe('without a right', () => {
     const { partitions, skipped } = documentOf(planned)
     expect(partitions).toEqual([])
     for (const { reason } of skipped) expect(reason).toMatch(/READ/i)
+  })
+
+  it('to read topics: the recovery stops before a start can truncate what it cannot save', async () => {
+    const robot = await operator('noRead')
+    await robot.succeed('declare', '--broker', '1', '--disks', 'intact')
+    expect(await obstaclesOf(robot)).toContainEqual(lacking('Read on topics open, secret', true))
+    const ran = await robot.run('recover', '--yes', '--json')
+    expect(ran.exit).not.toBe(0)
+    expect(documentOf(ran).steps).toContainEqual(expect.objectContaining({ kind: 'chooseLeader', state: 'ready' }))
+  })
+
+  it('to change the cluster: the dry run names it', async () => {
+    const robot = await operator('noAlter')
+    await robot.succeed('declare', '--broker', '1', '--disks', 'gone')
+    expect(await obstaclesOf(robot)).toEqual([lacking('Alter on the cluster', false)])
   })
 
   it('to describe the configuration of topics: said, and the rest is there', async () => {
@@ -405,6 +437,10 @@ it('consumer groups and transactions: what may be seen is read, and what may be 
     transactions: [['paying', 'Ongoing']],
     notRead: [],
   })
+  const moveAs = async (user: string) =>
+    (await connectAs(user)).commitOffsets('readers', [{ topic: 'consumed', partition: 0, offset: 0 }], 10_000)
+  expect(await moveAs('consumers')).toMatchObject([{ name: 'GROUP_AUTHORIZATION_FAILED' }])
+  expect(await moveAs('groupsAlone')).toMatchObject([{ name: 'TOPIC_AUTHORIZATION_FAILED' }])
   expect(await seenBy('all')).toEqual({
     groups: [],
     transactions: [],
@@ -417,11 +453,33 @@ it('consumer groups and transactions: what may be seen is read, and what may be 
   })
 })
 
-it('exactly these rights are enough for a recovery', async () => {
-  const ran = await unclean('--all-offline-partitions', '--automated-recovery', ...as('all'), '--json')
+it('exactly these rights are enough for an election', async () => {
+  const file = folder.path('partitions.json')
+  writeFileSync(file, JSON.stringify({ partitions: [{ topic: 'secret', partitions: [0] }] }))
+  const ran = await unclean('--path-to-json-file', file, '--automated-recovery', ...as('all'), '--json')
   expect(ran.exit, ran.stderr).toBe(0)
-  expect(documentOf(ran).summary).toEqual({ elected: 2 })
-  expect((await state()).map(([partition]) => [partition?.leader, partition?.replicas])).toEqual(
-    TOPICS.map(() => [2, [3, 1, 2]]),
-  )
+  expect(documentOf(ran).summary).toEqual({ elected: 1 })
+  expect(await cluster.kafka.describe('secret')).toMatchObject([{ leader: 2, replicas: [3, 1, 2] }])
+})
+
+it('a missing Write is named before the election, keeps nothing offline, and only postpones the replay', async () => {
+  const { kafka } = cluster
+  const missing = await missingOf('all', 'optional')
+  expect(missing.map(({ name }) => name)).toEqual(['Write on Topic', 'AlterConfigs on Topic'])
+  const site = new Site(kafka)
+  await site.condemn(1, 'readable')
+  const robot = await operator('all', site)
+  await robot.follow(({ kind }) => kind === 'elect')
+  expect(await obstaclesOf(robot)).toMatchObject([
+    { text: expect.stringMatching(/lacks Write on topics? open/), blocks: false },
+  ])
+
+  const refused = await robot.run('recover', '--yes', '--accept', 'committedLoss,betterMissing')
+  expect(await kafka.describe('open'), refused.stdout).toMatchObject([{ leader: 2 }])
+  expect(await kafka.consume('open', 0)).toHaveLength(15)
+
+  await cluster.runAcls(missing[0]?.fix ?? '', 'all')
+  await expect.poll(() => obstaclesOf(robot)).toEqual([])
+  await robot.succeed('recover', '--yes')
+  expect(await kafka.consume('open', 0)).toHaveLength(18)
 })
