@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'rolldown'
 import { billOfMaterials, licencesText, packagesIn } from './contents.mjs'
+import { embedHostScripts } from './host-scripts.mjs'
 import { copyNativeModule } from './native.mjs'
 import { versionOf } from './version.mjs'
 
@@ -40,6 +41,8 @@ const SHORTENED = [
   },
 ]
 const unused = new Set([...SETTLED.keys(), ...SHORTENED.map(({ file }) => file)])
+
+embedHostScripts(dist)
 
 const { output } = await build({
   input: [join(dist, 'cli/main.js'), join(dist, 'kafka/cluster/logins/kerberos-helper.js')],

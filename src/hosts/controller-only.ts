@@ -47,16 +47,15 @@ export async function setRoles(disks: Disks, node: number, roles: 'controller' |
   const wanted = roles === 'own' ? own : asControllerOnly(own, settings, config?.metadataDir ?? '')
   if (wanted === text) return false
   const [shell, draft] = [disks.writerOf(node), `${pathOnHost(file)}.kafka-recovery`]
-  const [from, to] = [pathWord(file), pathWord(draft)]
-  const change = async (script: string): Promise<void> => {
-    const { status, output } = await shell.run(`{ :; ${script}; } 2>&1 || { rm -f ${to}; false; }`)
+  const change = async (step: 'begin_replacement' | 'finish_replacement'): Promise<void> => {
+    const script = `${step} ${pathWord(file)} ${pathWord(draft)}`
+    const { status, output } = await shell.run(script, { uses: 'hosts/scripts/replace-file.sh' })
     if (status === 0) return
     const why = String(output).trim().split('\n').at(-1) || 'its owner would change'
     throw new InputFileError(`${file}: cannot be replaced (${why}); change the roles of node ${node} by hand`)
   }
-  const ownerOf = (word: string): string => `"$(stat -c %u:%g:%a ${word})"`
-  await change(`rm -f ${to} && cp -p ${from} ${to} && [ ${ownerOf(from)} = ${ownerOf(to)} ] && true >${to}`)
+  await change('begin_replacement')
   await shell.append(draft, Buffer.from(wanted, 'latin1'))
-  await change(`sync ${to} && mv -f ${to} ${from} && sync -f ${from}`)
+  await change('finish_replacement')
   return true
 }

@@ -12,7 +12,7 @@ import { assumedText, type Layout, layoutOf, type NodeSettings } from './layout.
 import { localFiles } from './local-files.js'
 import { processOf, runsAsController } from './node-process.js'
 import { Shell } from './shell.js'
-import { FILE_FUNCTIONS, shellFiles } from './shell-files.js'
+import { shellFiles } from './shell-files.js'
 
 /**
  * The disks of this machine and of the brokers' hosts, for one piece of work. In it a connection that is lost stays
@@ -150,11 +150,7 @@ export class Hosts {
     const key = JSON.stringify([broker, hostPrefix, line])
     const known = this.#connections.get(key)
     if (known !== undefined && !known.shell.isLost) return known
-    const shell = new Shell(
-      hostPrefix,
-      broker === null ? 'this machine' : `the host of broker ${broker}`,
-      FILE_FUNCTIONS,
-    )
+    const shell = new Shell(hostPrefix, broker === null ? 'this machine' : `the host of broker ${broker}`)
     const connection = { shell, files: shellFiles(shell) }
     this.#connections.set(key, connection)
     return connection

@@ -20,32 +20,13 @@ export type Launch = Readonly<z.infer<typeof launch>>
 const NEEDED =
   /^(log\.dirs?|metadata\.log\.dir|process\.roles|(node|broker)\.id|zookeeper\.connect|controller\.quorum\.(voters|bootstrap\.servers)|(advertised\.)?listeners|(controller|inter\.broker)\.listener\.names?|remote\.log\.storage\.system\.enable|confluent\.tier\.feature|unclean\.leader\.election\.enable)=(?<value>.*)/s
 
-/** A process with another root is in a container, where the same path names another file. */
-const PROCESSES = `for p in /proc/[0-9]*; do
-  read -r name <$p/comm && [ "$name" = java ] && { [ $p/root/. -ef / ] || [ ! -e $p/root/. ]; } || continue
-  for link in cwd fd/1; do printf '%s\\0' "$(readlink $p/$link)"; done
-  printf '%s\\0' "$(cat $p/status $p/cgroup; tr '\\0' '\\n' <$p/environ | while read -r v; do case $v in LOG_DIR=*) echo "$v"; esac; done)"
-  cat $p/cmdline; printf '\\0\\1\\0'
-done`
-
-/** It reads the files, since systemctl shows nothing of a masked unit. A mask is empty, so the unit behind it is taken. */
-const UNITS = `dirs=$(IFS=:; echo \${SYSTEMD_UNIT_PATH:-/etc/systemd/system:/run/systemd/system:/usr/local/lib/systemd/system:/usr/lib/systemd/system:/lib/systemd/system})
-first() { test=$1; shift; for f; do for d in $dirs; do [ ! $test $d/$f ] || { cat $d/$f; echo; return; }; done; done; }
-names() { while read -r f; do f=\${f%.d/*}; echo \${f##*/}; done | sort -u; }
-for n in $(for d in $dirs; do grep -ilE 'kafka|[.]properties' $d/*.service $d/*.service.d/*.conf $d/*.wants/*@*.service; done | names); do
-  case $n in *@.service) continue;; *@*) t=\${n%%@*}@.service;; *) t=$n;; esac
-  echo $n; first -s $n $t
-  for c in $(for d in $dirs; do ls $d/$n.d; ls $d/$t.d; done | sort -u); do case $c in *.conf) first -e $n.d/$c $t.d/$c; esac; done
-  printf '\\0'
-done`
-
 async function printed(shell: Shell, script: string): Promise<string> {
-  return String((await shell.run(`(eval ${quoted(script)})`)).output)
+  return String((await shell.run(script, { uses: 'hosts/scripts/launches.sh' })).output)
 }
 
 /** The Java processes that are given a properties file. @throws HostError */
 export async function runningLaunches(shell: Shell): Promise<Launch[]> {
-  return (await printed(shell, PROCESSES)).split('\0\x01\0').flatMap((process) => {
+  return (await printed(shell, 'show_java_processes')).split('\0\x01\0').flatMap((process) => {
     const [cwd = '', stdout, facts = '', ...argv] = process.split('\0')
     const [uid, gid] = [/^Uid:\t\d+\t(\d+)/m, /^Gid:\t\d+\t(\d+)/m].map((line) => Number(line.exec(facts)?.[1]))
     const user = uid !== undefined && gid !== undefined && uid + gid >= 0 ? { uid, gid } : null
@@ -56,7 +37,7 @@ export async function runningLaunches(shell: Shell): Promise<Launch[]> {
 
 /** The same of the systemd units, whether they run or not. @throws HostError */
 export async function serviceLaunches(shell: Shell): Promise<Launch[]> {
-  const units = (await printed(shell, UNITS)).split('\0').slice(0, -1)
+  const units = (await printed(shell, 'show_units')).split('\0').slice(0, -1)
   return (await Promise.all(units.map((text) => launchesOfUnit(shell, text)))).flat()
 }
 
@@ -71,8 +52,8 @@ async function launchesOfUnit(shell: Shell, text: string): Promise<Launch[]> {
   }
   const name = all('User').at(-1)
   const [files, ids] = await Promise.all([
-    printed(shell, `for f in ${all('EnvironmentFile').map(quoted).join(' ')}; do cat $f; echo; done`),
-    name === undefined ? '' : printed(shell, `id -u ${quoted(name)} && id -g ${quoted(name)}`),
+    printed(shell, `show_environment_files ${all('EnvironmentFile').map(quoted).join(' ')}`),
+    name === undefined ? '' : printed(shell, `show_user_ids ${quoted(name)}`),
   ])
   const environment = new Map([
     ...assignmentsIn(all('Environment').flatMap(wordsOf).join('\n')),

@@ -6,34 +6,10 @@ import { BATCH, given, quoted, type ScriptOptions, type Shell, type ShellResult 
 /** A command that a signal has ended has a higher exit status. */
 const SIGNALLED = 128
 
-/**
- * What `shellFiles` needs in its shell. `why` gives the code of a failure without parsing a message, and `whys` that of
- * each unreadable path. `names` lists a directory with globs, since no output of `ls` is unambiguous for every name.
- * `part` runs dd, which reports its errno only as the C library's text. It returns 1 for an error of the file or its
- * medium, and otherwise a status above `SIGNALLED`.
- */
-export const FILE_FUNCTIONS = `
-why() {
-  p=$1
-  while [ -n "$p" ] && [ ! -e "$p" ]; do p=\${p%/*}; done
-  if [ "$p" = "$1" ]; then if [ -r "$p" ]; then printf EIO; else printf EACCES; fi
-  elif [ ! -d "$p/" ]; then printf ENOTDIR
-  elif [ -x "$p/" ]; then printf ENOENT
-  else printf EACCES; fi
-}
-part() {
-  { e=$(dd "$@" 2>&1 >&3); } 3>&1 && return
-  case $e in *'Input/output error'*|*'I/O error'*|*'Bad message'*|*'needs cleaning'*|*'No data available'*|*'No such file'*|*'Is a directory'*|*'Permission denied'*) return 1;; esac
-  return 255
-}
-whys() { for f; do [ -r "$f" ] || why "$f"; printf /; done; }
-matches() { case $1 in *'*') [ -e "$1" ] || return 0;; esac; printf '%s/' "$@"; }
-names() { cd "$1" && matches * && matches .[!.]* && matches ..?* && cd / && printf '\\0'; }`
+const FILES = 'hosts/scripts/files.sh'
 
 /** The ends of files are read in batches of these sizes. Bytes. */
 const END_SIZES = [4096, 65_536]
-/** No name contains a slash, so two of them end a path. */
-const STAT_FORMAT = "'%f %s %u %g %d %Y %n//'"
 
 interface Span {
   readonly path: string
@@ -53,17 +29,13 @@ export function shellFiles(shell: Shell, reading: ScriptOptions = {}, isUnchangi
     return status === 0 ? String(output) : null
   }
   const infoOf = byPath(async (paths: readonly string[]) => {
-    const { output } = await completed(
-      shell,
-      `${given(paths)}; whys "$@"; printf '\\0'; stat -L -c ${STAT_FORMAT} "$@"`,
-    )
+    const { output } = await completed(shell, `${given(paths)}; stat_paths "$@"`)
     const [whys = '', lines = ''] = String(output).split('\0')
     const [codes, found] = [whys.split('/'), new Map(lines.split('//\n').map(parseInfo))]
     return paths.map((path, index) => ({ info: found.get(path), code: codes[index] }))
   })
   const namesIn = byPath(async (paths: readonly string[]) => {
-    // A glob takes a directory that cannot be read for an empty one, and `ls` does not.
-    const listed = await text(`${given(paths)}; ls -A "$@" >/dev/null && for d; do names "$d"; done`)
+    const listed = await text(`${given(paths)}; list_dirs "$@"`)
     const lists = listed?.split('\0').slice(0, -1)
     return lists?.length === paths.length ? lists.map((names) => names.split('/').slice(0, -1)) : null
   })
@@ -108,7 +80,7 @@ export function shellFiles(shell: Shell, reading: ScriptOptions = {}, isUnchangi
     async space(path) {
       const [found, mount] = await Promise.all([
         text(`stat -f -c '%a %S %c %d' ${quoted(path)}`),
-        text(`cat /proc/self/fdinfo/9 /proc/self/mountinfo 9<${quoted(path)}`),
+        text(`show_mount ${quoted(path)}`),
       ])
       const numbers = (found ?? (await failure(shell, path))).split(' ').map(Number)
       const [blocks = 0, blockBytes = 0, inodes = 0, freeInodes = 0] = numbers
@@ -118,8 +90,8 @@ export function shellFiles(shell: Shell, reading: ScriptOptions = {}, isUnchangi
       return { freeBytes: blocks * blockBytes, freeInodes: inodes === 0 ? null : freeInodes, isReadOnly }
     },
     async lockHolder(path) {
-      const [inode, ...locks] = (await text(`stat -L -c %i ${quoted(path)} && cat /proc/locks`))?.split('\n') ?? []
-      const mountOf = () => text(`cat /proc/self/fdinfo/9 /proc/self/mountinfo 9<${quoted(path)}`)
+      const [inode, ...locks] = (await text(`show_locks ${quoted(path)}`))?.split('\n') ?? []
+      const mountOf = () => text(`show_mount ${quoted(path)}`)
       return inode === undefined ? null : holderIn(locks.join('\n'), inode, mountOf, (file) => text(`cat ${file}`))
     },
   }
@@ -136,8 +108,8 @@ export async function readPart(
   // Small blocks lose the least around a bad sector.
   const block = length > 65_536 ? 65_536 : 4096
   const [skip, before] = [Math.floor(at / block), at % block]
-  const blocks = `bs=${block} skip=${skip} count=${Math.ceil((before + length) / block)}`
-  const { status, output } = await shell.run(`part if=${quoted(path)} ${blocks}`, options)
+  const script = `read_blocks ${quoted(path)} ${block} ${skip} ${Math.ceil((before + length) / block)}`
+  const { status, output } = await shell.run(script, { ...options, uses: FILES })
   if (status === 0 || output.length > before) return output.subarray(before, before + length)
   if (status > SIGNALLED) throw new UnansweredError(`${path}: a read was interrupted, or timed out. Try again.`)
   return failure(shell, path)
@@ -145,13 +117,13 @@ export async function readPart(
 
 /** The output of a command that was killed is incomplete, and would make files look missing. */
 async function completed(shell: Shell, script: string): Promise<ShellResult> {
-  const result = await shell.run(script)
+  const result = await shell.run(script, { uses: FILES })
   if (result.status > SIGNALLED) throw new UnansweredError("A command on a broker's host was killed. Try again.")
   return result
 }
 
 async function failure(shell: Shell, path: string, known?: string): Promise<never> {
-  const code = known || String((await shell.run(`why ${quoted(path)}`)).output) || 'EIO'
+  const code = known || String((await shell.run(`failure_code ${quoted(path)}`, { uses: FILES })).output) || 'EIO'
   throw Object.assign(new Error(`${code}: ${path}`), { code })
 }
 

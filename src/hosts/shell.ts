@@ -4,6 +4,7 @@ import { Socket } from 'node:net'
 import { dirname } from 'node:path'
 import { pathOnHost } from '../lib/files/host-path.js'
 import { HostError, UnansweredError } from './files.js'
+import { type ScriptFile, scriptSource } from './script-source.js'
 
 export interface ShellResult {
   readonly status: number
@@ -12,6 +13,8 @@ export interface ShellResult {
 }
 
 export interface ScriptOptions {
+  /** The file whose functions the script calls. It is sent once, in one line with the first script that names it. */
+  readonly uses?: ScriptFile
   /** How long the script may print nothing before the connection counts as lost. ms */
   readonly silenceMs?: number
   /** Gets the number of bytes that the script has printed since the last call. It must not throw. */
@@ -52,6 +55,12 @@ export function given(paths: readonly string[]): string {
   return `p=${quoted(common)}; set -- ${paths.map((path) => `"$p"${quoted(path.slice(common.length))}`).join(' ')}`
 }
 
+/** A file without its indentation, comment lines and empty lines, since a shell reads its input byte by byte. */
+function codeOf(file: ScriptFile): string {
+  const lines = scriptSource(file).split(/\s*\n\s*/)
+  return lines.filter((line) => !line.startsWith('#')).join('\n')
+}
+
 interface Pending extends ScriptOptions {
   readonly chunks: Buffer[]
   readonly silenceMs: number
@@ -68,6 +77,7 @@ export class Shell {
   readonly #child: ChildProcessWithoutNullStreams
   readonly #marker = `${MARKER_START}${randomBytes(16).toString('hex')}`
   readonly #pending: Pending[] = []
+  readonly #sentFiles = new Set<ScriptFile>()
   readonly #greeted: Promise<unknown>
   /** The end of the output, which may be the beginning of a marker. */
   #rest: Buffer = Buffer.alloc(0)
@@ -76,11 +86,10 @@ export class Shell {
   #timer: NodeJS.Timeout | undefined
   #lost: HostError | null = null
 
-  /** @param subject what messages call the host. `functions`: shell code that later scripts rely on. */
+  /** @param subject what messages call the host */
   constructor(
     prefix: readonly string[],
     private readonly subject: string,
-    functions = '',
     greetingMs = GREETING_MS,
   ) {
     const [program = 'sh', ...args] = [...prefix, 'sh']
@@ -93,10 +102,8 @@ export class Shell {
     this.#child.stdin.on('error', () => {})
     this.#child.stdout.on('data', (chunk: Buffer) => this.#receive(chunk))
     this.#child.stderr.on('data', (chunk: Buffer) => this.#hear(chunk))
-    const answer = `printf '%s%s%03d' ${this.#marker.slice(0, 16)} ${this.#marker.slice(16)} $?`
-    const loop = `while IFS= read -r line; do [ "\${line%% *}" = ${this.#marker} ] || exit 1; eval "\${line#* }"; ${answer}; done`
-    const noTerminal = `if [ -t 1 ]; then echo 'the prefix allocates a terminal: remove its -t'; exit 1; fi`
-    const script = `{ ${noTerminal}; export LC_ALL=C; nl='\n'; cd /\n${functions}\n${answer}; ${loop}; exit; }\n`
+    // The braces make the shell read the whole script before it runs any of it.
+    const script = `{ session_marker=${this.#marker}\n${codeOf('hosts/scripts/session.sh')}}\n`
     this.#greeted = this.#send([script], { silenceMs: greetingMs }).catch(() => {})
   }
 
@@ -108,20 +115,17 @@ export class Shell {
   async run(script: string, options: ScriptOptions = {}): Promise<ShellResult> {
     // Until its loop runs, the shell reads ahead, and would swallow the script.
     await this.#greeted
-    return this.#send([`${this.#marker} { ${script}; } </dev/null 2>/dev/null\n`], options)
+    const { uses } = options
+    const functions = uses === undefined || this.#sentFiles.has(uses) ? '' : `eval ${quoted(codeOf(uses))}; `
+    if (uses !== undefined) this.#sentFiles.add(uses)
+    return this.#send([`${this.#marker} ${functions}{ ${script}; } </dev/null 2>/dev/null\n`], options)
   }
 
-  /**
-   * Appends to a file. Unlike `head`, `dd` reads no byte beyond the data, so the next script may follow at once. A
-   * failure ends the shell, since data may be left unread.
-   * @throws HostError
-   */
+  /** Appends to a file. A failure ends the shell. @throws HostError */
   async append(path: string, data: Buffer): Promise<void> {
     await this.#greeted
     const [blocks, rest] = [Math.floor(data.length / BLOCK_BYTES), data.length % BLOCK_BYTES]
-    const sizes = [...(blocks > 0 ? [`${BLOCK_BYTES} count=${blocks}`] : []), ...(rest > 0 ? [`${rest} count=1`] : [])]
-    const read = sizes.map((size) => `dd iflag=fullblock status=none bs=${size}`).join(' && ')
-    await this.#send([`${this.#marker} { ${read || ':'}; } >>${quoted(path)} || exit 1\n`, data], {})
+    await this.#send([`${this.#marker} append_input ${quoted(path)} ${BLOCK_BYTES} ${blocks} ${rest}\n`, data], {})
   }
 
   /** The far side finishes the script that it is running, and ends. */

@@ -79,7 +79,8 @@ test('many logs take few commands', async () => {
   const sent = `${disk}.sent`
   const disks = hostsBehind(['sh', '-c', `tee ${sent} | "$0"`], disk).disks()
   await inspectDirs(await openLogDirs([hostPath(1)], { disks }), { now: new Date(0) })
-  const started = readFileSync(sent, 'utf8').match(/[{;] (stat|ls|head|tail|dd) /g) ?? []
+  const started =
+    readFileSync(sent, 'utf8').match(/[{;] (stat|stat_paths|show_locks|list_dirs|head|tail|read_blocks) /g) ?? []
   expect(started.length).toBeGreaterThan(5)
   expect(started.length).toBeLessThan(100)
 })
@@ -116,7 +117,7 @@ test.each([
   ['a silent end', ['false'], 'false ended with 1'],
   ['a prompt', ['sh', '-c', 'printf Password: >&2; cat >/dev/null'], 'no answer in 2 s after "Password:"'],
 ])('%s gives one line', async (_, prefix, cause) => {
-  await expect(new Shell(prefix, 'the host', '', 2_000).run('true')).rejects.toThrow(
+  await expect(new Shell(prefix, 'the host', 2_000).run('true')).rejects.toThrow(
     `No shell on the host: ${cause}. The host prefix must work without a prompt.`,
   )
 })

@@ -2,7 +2,7 @@ import { dirname, join, relative } from 'node:path'
 import { z } from 'zod'
 import { HostError, readEnd, unusable } from '../../hosts/files.js'
 import type { Disks } from '../../hosts/hosts.js'
-import { BATCH, given, pathWord } from '../../hosts/shell.js'
+import { BATCH, given } from '../../hosts/shell.js'
 import { startFaultSchema } from '../../incident/start-faults.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { addTo, chunks } from '../../lib/groups.js'
@@ -10,13 +10,13 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Held, isHeld, releaseHold, throughHold, withHold } from '../copy/held-dirs.js'
-import { run } from '../copy/host-machine.js'
+import { ownerWords, run } from '../copy/host-machine.js'
 import { type BrokerDirs, runningRefusal } from '../copy/request.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { readJournal, startJournal } from '../sealed-file.js'
 import { type Change, changeSchema, changeWords, draftOf } from './changes.js'
-import { isShared, ownerWords, scriptOf, WORK_FUNCTIONS, type Work } from './host-work.js'
+import { isShared, runBatch, type Work } from './host-work.js'
 
 const JOURNAL = 'remedy.json'
 
@@ -97,10 +97,10 @@ export async function applyRemedy(
   const unprepared = await writeDrafts(held, journal)
   if (unprepared !== null) return removeDrafts(disks, journal).then(() => unprepared)
   const workOf = (change: Change, path: string): Work => {
-    if (change.kind === 'aside') return ['out', [path, asidePath(journal, change.path)]]
-    if (change.kind === 'rename') return ['move', [path, change.to]]
-    if (change.kind === 'own') return ['own', [path], ownerWords(change.owner)]
-    return isNewFile(change) ? ['move', [draftOf(change.path, journal.name), path]] : [':', []]
+    if (change.kind === 'aside') return ['move_out', [path, asidePath(journal, change.path)]]
+    if (change.kind === 'rename') return ['move_path', [path, change.to]]
+    if (change.kind === 'own') return ['own_files', [path], ownerWords(change.owner)]
+    return isNewFile(change) ? ['move_path', [draftOf(change.path, journal.name), path]] : [':', []]
   }
   return eachChange(held, journal, changes, workOf, onProgress)
 }
@@ -110,8 +110,10 @@ async function writeDrafts(held: Held, journal: RemedyJournal): Promise<string |
   const files = journal.changes.filter(isNewFile)
   const draft = ({ path }: Change): string => draftOf(path, journal.name)
   const write = (file: NewFile, path: string): Work =>
-    file.kind === 'write' ? ['draft', [draft(file)], file.text] : ['copyhead', [path, draft(file)], String(file.bytes)]
-  const seal = (file: NewFile): Work => ['seal', [draft(file)], ownerWords(file.owner, 0o666)]
+    file.kind === 'write'
+      ? ['write_draft', [draft(file)], file.text]
+      : ['copy_head', [path, draft(file)], String(file.bytes)]
+  const seal = (file: NewFile): Work => ['seal_files', [draft(file)], ownerWords(file.owner, 0o666)]
   const problem = (await eachChange(held, journal, files, write)) ?? (await eachChange(held, journal, files, seal))
   if (problem !== null) return problem
   const areWhole = files.map((file) => file.kind === 'cut' || hasText(held.disks, draft(file), file.text))
@@ -172,8 +174,8 @@ async function eachChange<One extends Change>(
   for (const group of groups.values()) {
     const [dir, before] = [group[0]?.dir ?? '', done]
     const send = async (batch: readonly { work: Work }[], index: number): Promise<void> => {
-      const script = `going=false; d=${pathWord(dir)}; ${scriptOf(batch.map(({ work }) => work))} && going=true`
-      await run(disks.writerOf(journal.broker), `${index === 0 ? WORK_FUNCTIONS : '$going'} && { ${script}; }`)
+      const works = batch.map(({ work }) => work)
+      await runBatch(disks.writerOf(journal.broker), dir, works, index)
       done += batch.length
       onProgress(done)
     }
@@ -260,10 +262,12 @@ export async function isInterrupted(disks: Disks, journal: RemedyJournal): Promi
 /** Undoes what `changesToUndo` gives now. A file that the remedy wrote is moved out. @returns as `applyRemedy` does */
 export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<string | null> {
   const undo = (change: Change, path: string): Work => {
-    if (change.kind === 'own') return ['own', [path], ownerWords(change.before)]
-    if (change.kind === 'rename') return ['move', [change.to, path]]
+    if (change.kind === 'own') return ['own_files', [path], ownerWords(change.before)]
+    if (change.kind === 'rename') return ['move_path', [change.to, path]]
     const written = asidePath(journal, change.path, 'written')
-    return isNewFile(change) ? ['out', [path, written]] : ['back', [asidePath(journal, change.path), path, written]]
+    return isNewFile(change)
+      ? ['move_out', [path, written]]
+      : ['move_back', [asidePath(journal, change.path), path, written]]
   }
   const target = async (): Promise<BrokerDirs> => {
     const dirs = Object.keys(journal.dirs)

@@ -69,8 +69,8 @@ async function reportedPaths({ reading, incident }: Assessment, broker: number, 
 async function loggedPaths(disks: Disks, broker: number): Promise<string[]> {
   const { serverLog } = await disks.layoutOf(broker)
   if (serverLog === null) return []
-  const wanted = `'^[[:space:]]+(log[.]dirs|process[.]roles) = |Kafka Server started'`
-  const { output } = await disks.shellOf(broker).run(`grep -a -E ${wanted} ${pathWord(serverLog)} | tail -n 1000`)
+  const script = `show_logged_starts ${pathWord(serverLog)}`
+  const { output } = await disks.shellOf(broker).run(script, { uses: 'hosts/scripts/node.sh' })
   const starts = [
     ...String(output).matchAll(/log\.dirs = \[?(\/.*?)\]?\n.*process\.roles = (.*)\n.*Kafka Server started/g),
   ]

@@ -71,7 +71,9 @@ export async function checkHost(
 async function checkDirectories(disks: Disks, snapshot: ClusterSnapshot, broker: number): Promise<Result> {
   const { logDirs, isComplete } = await disks.layoutOf(broker)
   for (const dir of logDirs) {
-    const { status } = await disks.shellOf(broker).run(`[ -r ${pathWord(dir)}/. ] && [ -w ${pathWord(dir)} ]`)
+    const { status } = await disks
+      .shellOf(broker)
+      .run(`is_usable_dir ${pathWord(dir)}`, { uses: 'hosts/scripts/node.sh' })
     if (status !== 0) return [false, `${pathOnHost(dir)} is missing, or cannot be read and written`]
     const meta = await metaIn(disks, dir)
     if (meta?.broker === broker && (meta.clusterId ?? snapshot.clusterId) === snapshot.clusterId) continue

@@ -71,7 +71,7 @@ describe.runIf(process.platform === 'linux').each(PREFIXES)('an interrupted copy
       return `tee ${sent} | "$@"`
     }, 'finish')
     const bytes = readFileSync(sent)
-    const inData = bytes.indexOf('\n', bytes.indexOf('status=none bs=')) + 30
+    const inData = bytes.indexOf('\n', bytes.indexOf(' append_input ')) + 30
     const cuts = [inData, ...Array.from({ length: CUTS }, (_, index) => Math.floor((bytes.length * index) / CUTS))]
     const left = new Set<string>()
     for (const [index, at] of cuts.entries()) {

@@ -1,0 +1,30 @@
+# shellcheck shell=dash
+# Shows how a node runs, or last ran. Nothing here writes.
+
+# Prints the open files, the threads' names and the listening sockets of each process that has a given lock file open.
+show_lock_holders() {
+  local descriptor lock process
+  for descriptor in /proc/[0-9]*/fd/*; do
+    for lock; do
+      [ "$descriptor" -ef "$lock" ] || continue
+      process=${descriptor%/fd/*}
+      ls -l "$process/fd"
+      cat "$process"/task/*/comm
+      # 0A is the state LISTEN.
+      grep -h ' 0A ' "$process/net/tcp" "$process/net/tcp6"
+      break
+    done
+  done
+}
+
+# Prints the last lines of a server log that give log.dirs or process.roles, or report a successful start.
+show_logged_starts() {
+  local server_log="$1"
+  grep -a -E '^[[:space:]]+(log[.]dirs|process[.]roles) = |Kafka Server started' "$server_log" | tail -n 1000
+}
+
+# Succeeds if this user may read and write a directory.
+is_usable_dir() {
+  local dir="$1"
+  [ -r "$dir/." ] && [ -w "$dir" ]
+}
