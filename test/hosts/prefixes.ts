@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { onTestFinished } from 'vitest'
 import { Hosts } from '../../src/hosts/hosts.js'
 import { salvageFolder } from '../salvage/take/salvage-bench.js'
@@ -10,6 +10,12 @@ const BUSYBOX = spawnSync('sh', ['-c', 'command -v busybox'], { encoding: 'utf8'
 export const PREFIXES: readonly (readonly [name: string, prefix: () => string[]])[] = [
   ['coreutils', () => ['env']],
   ...(BUSYBOX === '' ? [] : [['busybox alone', busyboxAlone] as const]),
+]
+
+/** The same and bash, which is the `sh` of Red Hat's systems. */
+export const SHELLS: typeof PREFIXES = [
+  ...PREFIXES,
+  ...(existsSync('/bin/bash') ? [['bash', () => ['/bin/bash', '--posix', '-s']] as (typeof PREFIXES)[number]] : []),
 ]
 
 function busyboxAlone(): string[] {

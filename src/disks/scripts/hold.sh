@@ -1,6 +1,9 @@
 # shellcheck shell=dash
 # Holds a broker down, for copy/host-machine.ts. A shell cannot take Kafka's lock, so it replaces meta.properties until
 # it ends. The variables named hold_* last between requests. The last line that a failing function prints is its error.
+#
+# Every return here names its status. Inside a trap, a bare return of bash gives the status from before the trap, so a
+# failed rollback would count as done, and the broker would be released without one of its logs.
 
 # Sets the names in a log directory. The last is a glob for the logs that a half exchange has left aside.
 set_hold_names() {
@@ -29,7 +32,7 @@ each_hold_dir() {
   while [ "$number" -lt "$hold_count" ]; do
     number=$((number + 1))
     eval "dir=\$hold_dir_$number"
-    "$action" "$dir" || return
+    "$action" "$dir" || return $?
   done
 }
 
@@ -84,7 +87,7 @@ repair_dirs() {
 roll_back_exchanges() {
   local dir="$1" log
   for log in "$dir"/$hold_asides; do
-    [ ! -e "$log" ] || [ -e "$dir/${log##*/}" ] || mv "$log" "$dir" || return
+    [ ! -e "$log" ] || [ -e "$dir/${log##*/}" ] || mv "$log" "$dir" || return $?
   done
   sync "$dir"
 }
@@ -102,10 +105,10 @@ refuse_two_metas() {
 replace_meta() {
   local dir="$1"
   local meta="$dir/$hold_meta" draft="$dir/$hold_draft"
-  is_held "$dir" || mv "$meta" "$dir/$hold_original" || return
+  is_held "$dir" || mv "$meta" "$dir/$hold_original" || return $?
   if ! { echo "$hold_text" >"$draft" && chmod 644 "$draft" && sync "$draft" && mv "$draft" "$meta"; }; then
     # On a full disk, the missing file alone holds the broker.
-    rm -f "$draft" || return
+    rm -f "$draft" || return $?
   fi
   sync "$dir"
 }
@@ -115,9 +118,9 @@ restore_meta() {
   local dir="$1"
   rm -f "$dir/$hold_draft"
   if [ -e "$dir/$hold_original" ]; then
-    mv -f "$dir/$hold_original" "$dir/$hold_meta" || return
+    mv -f "$dir/$hold_original" "$dir/$hold_meta" || return $?
   elif is_held "$dir"; then
-    rm -f "$dir/$hold_meta" || return
+    rm -f "$dir/$hold_meta" || return $?
   fi
   sync "$dir"
 }
@@ -141,7 +144,7 @@ confirm_hold() {
 # Repeats the last confirm_hold without a process or a round trip.
 recheck_hold() {
   local dir="$1"
-  is_held "$dir" && is_lock_unchanged "$dir" && return
+  is_held "$dir" && is_lock_unchanged "$dir" && return 0
   echo "$hold_started_error"
   return 1
 }
