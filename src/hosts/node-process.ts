@@ -5,9 +5,8 @@ import { pathWord, type Shell } from './shell.js'
 
 /** What the processes that have one of these lock files open show: their open files, threads and listening sockets. */
 async function holdersOf(shell: Shell, locks: readonly string[]): Promise<string> {
-  const isHolder = locks.map((lock) => `[ $f -ef ${pathWord(lock)} ]`).join(' || ')
-  const show = `p=\${f%/fd/*}; ls -l $p/fd; cat $p/task/*/comm; grep -h ' 0A ' $p/net/tcp $p/net/tcp6`
-  return String((await shell.run(`for f in /proc/[0-9]*/fd/*; do if ${isHolder}; then ${show}; fi; done`)).output)
+  const script = `show_lock_holders ${locks.map(pathWord).join(' ')}`
+  return String((await shell.run(script, { uses: 'hosts/scripts/node.sh' })).output)
 }
 
 /**

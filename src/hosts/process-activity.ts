@@ -14,12 +14,8 @@ export interface ProcessActivity {
 /** The process that holds one of these log directories of one machine. Null if /proc shows none. @throws HostError */
 export async function activityOn(disks: Disks, logDirs: readonly string[]): Promise<ProcessActivity | null> {
   const locks = logDirs.map((dir) => pathWord(`${dir}/.lock`)).join(' ')
-  const holders = `$(grep ":$(stat -L -c %i "$l") " /proc/locks | while read -r n t a m p rest; do echo $p; done)`
-  const show = `cat /proc/$p/stat /proc/$p/io; echo segments: $(ls -l /proc/$p/fd | grep -c '/[0-9]\\{20\\}\\.log$')`
-  // Files on two devices can have the same inode number, so the process must have this very file open.
-  const check = `for f in /proc/$p/fd/*; do if [ $f -ef "$l" ]; then ${show}; break 3; fi; done`
   const shell = disks.liveShellOf(parseHostPath(logDirs[0] ?? '')?.broker ?? null, 'main')
-  const output = String((await shell.run(`for l in ${locks}; do for p in ${holders}; do ${check}; done; done`)).output)
+  const output = String((await shell.run(`show_activity ${locks}`, { uses: 'hosts/scripts/node.sh' })).output)
   const startTime = /\) (?:\S+ ){19}(\d+) /.exec(output)?.[1]
   const field = (name: string): number => Number(new RegExp(`^${name}: (\\d+)`, 'm').exec(output)?.[1] ?? 0)
   if (startTime === undefined) return null

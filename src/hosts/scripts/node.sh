@@ -17,6 +17,29 @@ show_lock_holders() {
   done
 }
 
+# Prints the stat and io files of the first process that holds a given lock, and "segments: N" for its open segments.
+show_activity() {
+  local lock pid descriptor
+  for lock; do
+    for pid in $(list_locking_pids "$lock"); do
+      # Files on two devices can have the same inode number, so the process must have this very file open.
+      for descriptor in "/proc/$pid"/fd/*; do
+        [ "$descriptor" -ef "$lock" ] || continue
+        cat "/proc/$pid/stat" "/proc/$pid/io"
+        # shellcheck disable=SC2010 # A glob does not see the targets of links.
+        echo "segments: $(ls -l "/proc/$pid/fd" | grep -c '/[0-9]\{20\}\.log$')"
+        return
+      done
+    done
+  done
+}
+
+# Prints a line with the id of each process that has a lock on a file with this one's inode number.
+list_locking_pids() {
+  local file="$1" pid
+  grep ":$(stat -L -c %i "$file") " /proc/locks | while read -r _ _ _ _ pid _; do echo "$pid"; done
+}
+
 # Prints the last lines of a server log that give log.dirs or process.roles, or report a successful start.
 show_logged_starts() {
   local server_log="$1"
