@@ -31,6 +31,8 @@ export interface Reading {
   readonly hasUnfinishedJournal: boolean
   /** Salvage folders of the record that this machine cannot open: their records count as not saved. */
   readonly missingFolders: ReadonlySet<string>
+  /** The snapshot's topic configurations, and those of the healthy topics that a stop affects. Absent: only the former. */
+  readonly configsForStops?: ClusterSnapshot['topicConfigs']
   /** Brokers whose disks the profile's inspect command can read on their hosts. Absent: none. */
   readonly inspectable?: ReadonlySet<number>
   /** `Hosts.key` of the settings that give a shell on the brokers' hosts. Absent: there are none. */

@@ -27,7 +27,12 @@ export type StepNumber = (step: StepSummary) => string
  */
 export function stepNumbers(assessment: Assessment, kept: KeptNumbers | null): StepNumber {
   const { steps } = keptNumbers(assessment, kept)
-  return (step) => steps.find((one) => one.step === step)?.number ?? '?'
+  // A verdict keeps its step as the rules gave it, before a later request added to it.
+  const ownOf = (step: StepSummary): StepSummary => assessment.steps.find(({ id }) => id === step.id) ?? step
+  return (step) => {
+    const own = ownOf(step)
+    return steps.find((one) => one.step === own)?.number ?? '?'
+  }
 }
 
 const known = new WeakMap<Assessment, { readonly from: KeptNumbers | null; readonly numbers: KeptNumbers }>()

@@ -35,6 +35,18 @@ describe('an approved election', () => {
     else expect(found).toMatch(beyond)
   })
 
+  it('covers a larger replay only where the amount could grow, and always one that sends nothing', () => {
+    const [partition] = election.effects
+    const allows = (shown: object, records: number) =>
+      new Approval([withEffect(shown)]).allowsReplay(partition!, records)
+    expect([allows(known, 0), allows(known, 1), allows(unknown, 1), allows(online, 1)]).toEqual([
+      true,
+      false,
+      true,
+      true,
+    ])
+  })
+
   it('covers no risk that it did not name, and no giving up of a disk', () => {
     const approval = new Approval(gone.steps)
     expect(approval.exceededBy({ ...election, risks: [...election.risks, 'contested'] })).toBe('it has a new risk')

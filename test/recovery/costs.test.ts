@@ -76,6 +76,15 @@ describe('the stop of a broker with a failed directory', () => {
     },
   )
 
+  test.each([
+    [1, []],
+    [2, named('served')],
+  ])('knows what it does to a healthy topic of two replicas with min ISR %i', async (minIsr, unwritable) => {
+    const night = await failedDirectory({ assignment: [2, 1], isr: [2, 1], logs: { 1: long, 2: long } }, minIsr)
+    for (const flags of [[], ['--skip-replay', 'served']])
+      expect((await night.dryRun(...flags)).steps[0].outage).toEqual({ ...NO_OUTAGE, unwritable })
+  })
+
   test('does not wait for a follower that spares nothing', async () => {
     const night = await failedDirectory(
       { assignment: [2, 1, 3], isr: [2, 1], logs: { 1: long, 2: long, 3: log(1) } },

@@ -5,7 +5,7 @@ import type { Progress, StepSummary } from '../../incident/record.js'
 import { canDestroyRecords, REMEDY_RISK_CODES, type StartFault } from '../../incident/start-faults.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { ACKNOWLEDGED_CODES } from '../plan/plan.js'
 import type { RecoveryCost } from './cost.js'
@@ -81,8 +81,8 @@ export interface StopOutage {
   readonly offline: readonly TopicPartition[]
   /** These keep a leader, but fall below min.insync.replicas. */
   readonly unwritable: readonly TopicPartition[]
-  /** These lose an in-sync replica, and their topic's min.insync.replicas was not read. */
-  readonly minIsrUnknown: readonly TopicPartition[]
+  /** These lose an in-sync replica, and their topic's min.insync.replicas was not read. Each has the ISR expected at the stop. */
+  readonly minIsrUnknown: readonly PartitionState[]
 }
 
 /**

@@ -1,4 +1,5 @@
 import { effectOfStopping, type StopEffect } from '../../incident/detectors/stopping-cost.js'
+import type { Reading } from '../../incident/reading.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { isCountedOn, type PartitionState, someNames } from '../../kafka/cluster/snapshot.js'
 import { groupBy } from '../../lib/groups.js'
@@ -11,12 +12,16 @@ const WAIT_KEY = 'wait-caughtUp'
 /** What a stop costs clients until the broker returns. A stop that is not urgent comes after `waitForFollowers`. */
 export function outageOfStop(world: World, broker: number, isUrgent: boolean): StopOutage {
   const followsWait = !isUrgent && !skippedStepBaseIds(world.incident).has(WAIT_KEY)
-  const byEffect = groupBy(onlinePartitionsOf(world, broker), (state) =>
-    effectOn(world, state, broker, followsWait ? catchingUpIn(world, state) : []),
-  )
+  const states = onlinePartitionsOf(world, broker).map((state) => stateAtStop(world, state, broker, followsWait))
+  return withEffectsDecided(world.reading, broker, { offline: [], unwritable: [], minIsrUnknown: states })
+}
+
+/** Decides the partitions of `minIsrUnknown`, as far as the reading has the configurations of their topics. */
+export function withEffectsDecided(reading: Reading, broker: number, outage: StopOutage): StopOutage {
+  const byEffect = groupBy(outage.minIsrUnknown, (state) => effectOn(reading, state, broker))
   return {
-    offline: byEffect.get('offline') ?? [],
-    unwritable: byEffect.get('underMinIsr') ?? [],
+    offline: outage.offline.concat(byEffect.get('offline') ?? []),
+    unwritable: outage.unwritable.concat(byEffect.get('underMinIsr') ?? []),
     minIsrUnknown: byEffect.get('minIsrUnknown') ?? [],
   }
 }
@@ -30,8 +35,8 @@ export function outageOfStop(world: World, broker: number, isUrgent: boolean): S
 export function waitForFollowers(world: World, broker: number): ProposedStep | null {
   if (world.settled.has(WAIT_KEY)) return null
   const spared = onlinePartitionsOf(world, broker).filter((state) => {
-    const now = effectOn(world, state, broker, [])
-    return now !== null && now !== effectOn(world, state, broker, catchingUpIn(world, state))
+    const now = effectOn(world.reading, stateAtStop(world, state, broker, false), broker)
+    return now !== null && now !== effectOn(world.reading, stateAtStop(world, state, broker, true), broker)
   })
   return spared.length === 0 ? null : { action: { kind: 'wait', until: 'caughtUp', broker: null }, partitions: spared }
 }
@@ -57,10 +62,15 @@ function onlinePartitionsOf({ reading, partitions }: World, broker: number): Par
     .filter(({ leader }) => leader !== null)
 }
 
-function effectOn(world: World, state: PartitionState, broker: number, joining: readonly number[]): StopEffect {
+function effectOn({ snapshot, configsForStops }: Reading, state: PartitionState, broker: number): StopEffect {
+  return effectOfStopping(new Set([broker]), state, configsForStops ?? snapshot.topicConfigs)
+}
+
+/** The partition with the ISR that is expected just before the broker stops. */
+function stateAtStop(world: World, state: PartitionState, broker: number, followsWait: boolean): PartitionState {
   const inSync = state.isr.filter((id) => isCountedOn(world.hosts.get(id)?.state))
-  const isr = [...inSync, ...joining.filter((id) => id !== broker)]
-  return effectOfStopping(new Set([broker]), { ...state, isr }, world.reading.snapshot.topicConfigs)
+  const joining = followsWait ? catchingUpIn(world, state).filter((id) => id !== broker) : []
+  return { ...state, isr: [...inSync, ...joining] }
 }
 
 /** The running replicas outside the ISR. An offline replica counts once the forecast has started its broker again. */

@@ -19,11 +19,13 @@ interface ForecastTotalsJson {
   readonly unread: readonly TopicPartition[]
 }
 
+type OutageJson = Readonly<Record<keyof StopOutage, readonly TopicPartition[]>>
+
 interface DryRunJson extends ForecastTotalsJson {
   readonly steps: readonly (ForecastTotalsJson & {
     readonly id: string
     /** Only of a stop: the partitions that serve no clients, or refuse writes with acks=all, until the broker returns. */
-    readonly outage?: StopOutage
+    readonly outage?: OutageJson
     /** `leader` null: the best replica is known only once it has been read. */
     readonly leaders: readonly (TopicPartition & { readonly leader: number | null })[]
   })[]
@@ -84,7 +86,7 @@ function named({ topic, partition }: TopicPartition): TopicPartition {
   return { topic, partition }
 }
 
-function outageToJson({ offline, unwritable, minIsrUnknown }: StopOutage): StopOutage {
+function outageToJson({ offline, unwritable, minIsrUnknown }: StopOutage): OutageJson {
   return { offline: offline.map(named), unwritable: unwritable.map(named), minIsrUnknown: minIsrUnknown.map(named) }
 }
 

@@ -41,6 +41,7 @@ import { GroupFollower } from './group-follower.js'
 import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
 import type { GroupsCluster } from './read-groups.js'
 import { brokersReturned, type Facts, type LogOptions, type LogsCluster, readLogs } from './read-logs.js'
+import { withStopCosts } from './read-stop-costs.js'
 
 export type ClusterToRead = LogsCluster & DirectoryCluster & GroupsCluster & Pick<Cluster, 'pendingMoves'>
 
@@ -135,7 +136,8 @@ export async function readAssessment(
     ...voters,
     missingFolders,
   }
-  const advised = await observeAndAssess(reading, { remembered, progress: stored.progress }, ports, stored.trouble)
+  const assessed = await observeAndAssess(reading, { remembered, progress: stored.progress }, ports, stored.trouble)
+  const advised = await withStopCosts(cluster, assessed)
   const { groups = new GroupFollower() } = ports
   const assessment = options.skipsGroups ? advised : await groups.follow(cluster, ports, advised)
   const { directories, durationMs } = options

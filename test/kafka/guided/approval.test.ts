@@ -1,3 +1,4 @@
+import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { driveSession, ownFolders } from '../../../src/cli/tasks/driving.js'
@@ -54,6 +55,14 @@ async function auto(stage: Stage, profile: object = {}, declaration: readonly st
   return { confirmed, said: unwrapped(stage.transcript.join('\n')) }
 }
 
+/** Appends the only batch of a stopped broker's log again, at offset 1. The checksum does not cover the base offset. */
+function repeatOnlyRecord(logDirs: readonly string[], partition: string): void {
+  const segment = logDirs.map((dir) => join(dir, partition, `${'0'.repeat(20)}.log`)).find((path) => existsSync(path))!
+  const batch = readFileSync(segment)
+  batch.writeBigInt64BE(1n)
+  appendFileSync(segment, batch)
+}
+
 describe('what a person confirms in Auto', () => {
   const config = {
     ...BUSY_LOGS,
@@ -95,8 +104,16 @@ describe('what a person confirms in Auto', () => {
     await site.condemn(1, 'readable')
     await site.start(2)
     await load.untilFlowing()
+    await kafka.createTopics([stage.topic('tail', [2, 3])])
+    await kafka.produce('tail', 0, ['shared'], { acks: -1 })
     site.acceptsCopy = true
     const serverProperties = join(kafka.folder, 'broker{broker}', 'server.properties')
+    // Broker 2 stops with a record that its follower lacks. Under producers that happens only by chance.
+    const stop = kafka.broker(2).stop.bind(kafka.broker(2))
+    vi.spyOn(kafka.broker(2), 'stop').mockImplementationOnce(async () => {
+      await stop()
+      repeatOnlyRecord(kafka.broker(2).logDirs, 'tail-0')
+    })
     const { confirmed, said } = await auto(stage, { hostPrefix: ['env'], serverProperties }, [
       '--broker',
       '1',
@@ -106,7 +123,7 @@ describe('what a person confirms in Auto', () => {
     ])
     expect(confirmed).toEqual(['dry run'])
     expect(said).toMatch(
-      /bring 2 partitions online.*While broker 2 is stopped, 2 more partitions are offline.*Copied 2 logs/,
+      /bring 2 partitions online.*While broker 2 is stopped, 2 more partitions are offline \(alone-0 alone-1\)\..*Copied 2 logs.*Replayed 1 record/,
     )
     expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0 })
   })
