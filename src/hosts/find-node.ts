@@ -60,8 +60,12 @@ export async function findSettings(search: Search): Promise<NodeSettings> {
   const peers = running.filter((peer) => peer.clusterId === node.clusterId)
   // A state folder that cannot be written must not stop a recovery.
   if (memory !== null && peers.length > 0) await rememberNodes(memory, peers).catch(() => {})
-  const logs = settings.serverLog === undefined ? node.logs.map((log) => hostPath(broker, log)) : []
+  // With -daemon, Kafka's script writes the JVM's output to a file beside server.log.
+  const outputs = node.logs.map((log) => log.replace(/\/server\.log$/, '/kafkaServer.out'))
+  const logs =
+    settings.serverLog === undefined ? [...new Set([...node.logs, ...outputs])].map((log) => hostPath(broker, log)) : []
   const kinds = await Promise.all(logs.map(async (log) => (await files.stat(log).catch(unusable))?.kind))
+  const [log = null, ...otherLogs] = logs.filter((_, index) => kinds[index] === 'file')
   const { source, cwd, user, unit, values, isControllerOnly } = node
   const ids = [...new Set(ours.map((one) => one.id))]
   return {
@@ -69,7 +73,7 @@ export async function findSettings(search: Search): Promise<NodeSettings> {
     values,
     isControllerOnly,
     overridden: Object.keys(node.overrides),
-    found: { id: node.id, ids, source, cwd, user, unit, log: logs[kinds.indexOf('file')] ?? null },
+    found: { id: node.id, ids, source, cwd, user, unit, log, otherLogs },
   }
 }
 

@@ -20,6 +20,8 @@ export interface Layout {
   readonly user?: Launch['user']
   /** Runs on this machine, and prints the end of the log. It is used in place of `serverLog`. Null: none is named. */
   readonly logCommand: readonly string[] | null
+  /** The files and the journal command that may show a start which failed before Kafka opened `serverLog`. */
+  readonly otherLogs?: { readonly files: readonly string[]; readonly journal: readonly string[] | null }
 }
 
 /** The settings of server.properties that decide what Kafka does with a disk. */
@@ -37,6 +39,8 @@ export interface NodeConfig {
   /** Whether `metadataDir` is none of log.dirs, so that Kafka looks for no partition in it. */
   readonly isMetadataApart: boolean
   readonly hasRemoteStorage: boolean
+  /** Set during a migration from ZooKeeper, in which Kafka accepts the disks of either mode. */
+  readonly isMigrating?: true
   /** False: in ZooKeeper mode, a broker without meta.properties then generates a new id. */
   readonly hasNodeId: boolean
 }
@@ -67,6 +71,8 @@ export interface FoundNode extends Pick<Launch, 'cwd' | 'user' | 'unit'> {
   readonly source: 'process' | 'memory' | 'service'
   /** As `hostPath` gives it. Null: it logs to no file, or --server-log names one. */
   readonly log: string | null
+  /** Its other log files that exist, such as that of its standard output. */
+  readonly otherLogs: readonly string[]
 }
 
 /** What was found and not given, as part of a line. Null: nothing was. */
@@ -123,27 +129,28 @@ export function layoutOf(
   const roles = listOf(config.get('process.roles'))
   const usesZookeeper = roles.length === 0 && config.has('zookeeper.connect')
   const metadataDir = isComplete && !usesZookeeper ? (ownDirs[0] ?? dataDirs[0] ?? null) : null
+  const isOn = (key: string): boolean => config.get(key)?.trim().toLowerCase() === 'true'
   const node: NodeConfig = {
     mode: usesZookeeper ? 'zookeeper' : roles.length > 0 ? 'kraft' : null,
     isController: roles.includes('controller'),
     voters: listOf(config.get('controller.quorum.voters')).length || null,
     metadataDir,
     isMetadataApart: metadataDir !== null && !dataDirs.includes(metadataDir),
-    hasRemoteStorage: ['remote.log.storage.system.enable', 'confluent.tier.feature'].some(
-      (key) => config.get(key)?.trim().toLowerCase() === 'true',
-    ),
+    hasRemoteStorage: ['remote.log.storage.system.enable', 'confluent.tier.feature'].some(isOn),
+    ...(isOn('zookeeper.metadata.migration.enable') && { isMigrating: true }),
     hasNodeId: Number(config.get('node.id') ?? config.get('broker.id') ?? -1) >= 0,
   }
   // The name passes through the host's shell.
   const unit = /^\w[\w@.-]*$/.exec(found?.unit ?? '')?.[0]
-  const isInJournal = unit !== undefined && (serverLog ?? found?.log) == null
+  const journal = unit === undefined ? null : [...settings.hostPrefix, ...JOURNAL, unit]
   return {
     logDirs: [...new Set([...dataDirs, ...ownDirs])],
     isComplete,
     config: file === null ? null : node,
     serverLog: serverLog === undefined ? (found?.log ?? null) : hostPath(broker, serverLog),
     user: found?.user ?? null,
-    logCommand: settings.serverLogCommand ?? (isInJournal ? [...settings.hostPrefix, ...JOURNAL, unit] : null),
+    logCommand: settings.serverLogCommand ?? ((serverLog ?? found?.log) == null ? journal : null),
+    ...(found?.log != null && { otherLogs: { files: found.otherLogs, journal } }),
   }
 }
 

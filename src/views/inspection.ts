@@ -1,4 +1,5 @@
 import { basename, dirname } from 'node:path'
+import type { StartDiagnosis } from '../disks/inspection/diagnose.js'
 import {
   type InspectedDirectory,
   type InspectedLog,
@@ -24,6 +25,16 @@ const EPOCHS_SHOWN = 3
 
 const NOT_COMPARED =
   'Its cluster id and topic ids were not compared with the cluster, and may be wrong: add --bootstrap-server.'
+
+const ZOOKEEPER_ASSUMED =
+  'These files were written in ZooKeeper mode, and the verdict holds only for that mode. To compare the settings, use --broker with --host-prefix and --server-properties.'
+
+/** What the checks found beyond the contents of an inspection file. */
+export interface InspectionChecks extends Pick<StartDiagnosis, 'isCompared' | 'isZookeeperAssumed'> {
+  /** Whether `lastStart` is a failure that nothing shows to be fixed. */
+  readonly hasFailed: boolean
+  readonly changes: readonly Change[]
+}
 
 type Offsets = NonNullable<InspectedLog['offsets']>
 
@@ -55,15 +66,18 @@ function epochsText({ epochs }: Offsets): string {
   return [...(epochs.length > EPOCHS_SHOWN ? ['...'] : []), ...newest].join(' ') || '-'
 }
 
-export function inspectionHeadline(inspection: Inspection): string {
+export function inspectionHeadline(inspection: Inspection, { hasFailed }: InspectionChecks): string {
   const logs = inspectedLogsOf(inspection)
   const damaged = logs.filter(({ damage }) => damage.length > 0).length
   const isFaultless = !inspection.faults?.some(needsRemedyBeforeStart) && inspection.start !== 'unknown'
   const found = damaged > 0 ? `, ${count(damaged)} damaged` : isFaultless ? ', no damage found' : ''
-  return `Broker ${inspection.broker} has ${counted(logs.length, 'log')}${found}. ${startText(inspection, isFaultless)}`
+  const failure = hasFailed ? `The last run of broker ${inspection.broker} FAILED. ${inspection.lastStart} ` : ''
+  const verdict = `Broker ${inspection.broker} has ${counted(logs.length, 'log')}${found}. ${startText(inspection, isFaultless, hasFailed)}`
+  // The advice for a failure leads to another start, so a warning against that start precedes it.
+  return inspection.faults?.some(canDestroyRecords) ? `${verdict} ${failure}`.trim() : failure + verdict
 }
 
-function startText(inspection: Inspection, isFaultless: boolean): string {
+function startText(inspection: Inspection, isFaultless: boolean, hasFailed: boolean): string {
   const { start, faults = [], lastStart } = inspection
   if (faults.some(canDestroyRecords)) return 'Do NOT start it: a start can DESTROY RECORDS.'
   if (start === 'exits') return 'Kafka will NOT START on these directories.'
@@ -72,7 +86,8 @@ function startText(inspection: Inspection, isFaultless: boolean): string {
   const served = logs.filter((log) => log.served).length
   const share = served === logs.length ? 'all' : served === 0 ? 'NONE' : `${isFaultless ? '' : 'ONLY '}${count(served)}`
   // The cause of a failed start may lie outside the disks, as with controllers of another cluster.
-  const will = isFaultless && lastStart !== undefined ? 'By these files alone, Kafka will' : 'Kafka will'
+  const proviso = hasFailed ? 'Once that cause is removed, Kafka can' : 'By these files alone, Kafka will'
+  const will = isFaultless && lastStart !== undefined ? proviso : 'Kafka will'
   const isShort = logs.some((log) => log.served && log.damage.length > 0)
   return `${will} start, and serve ${share} of them${isShort ? ', but a damaged log lacks records' : ''}.`
 }
@@ -132,7 +147,7 @@ export function inspectionReport(
   file: string | null,
   all: boolean,
   connection: ConnectionOptions,
-  checked: { readonly isCompared: boolean; readonly changes: readonly Change[] },
+  checked: InspectionChecks,
 ): Document {
   const { clusterId, broker, host, inspectedAt, directories, faults = [], lastStart = null } = inspection
   const run = programOn({})
@@ -144,12 +159,15 @@ export function inspectionReport(
   const where = 'import it where you run the recovery, with your connection options'
   return [
     ...sentences([
-      inspectionHeadline(inspection),
+      inspectionHeadline(inspection, checked),
       `Cluster ${clusterId ?? 'unknown'}, read on ${host} at ${utcText(new Date(inspectedAt))}.`,
     ]),
     ...sentences([unreadText(inspection)], 'muted'),
-    ...sentences([lastStart === null ? null : `At its last start: ${lastStart}`], 'warning'),
-    ...sentences([checked.isCompared ? null : NOT_COMPARED], 'warning'),
+    ...sentences([lastStart === null || checked.hasFailed ? null : `At its last start: ${lastStart}`], 'warning'),
+    ...sentences(
+      [checked.isCompared ? null : NOT_COMPARED, checked.isZookeeperAssumed ? ZOOKEEPER_ASSUMED : null],
+      'warning',
+    ),
     ...faults.flatMap(faultFacts),
     ...section('The automatic remedies, file by file', changesTable(checked.changes)),
     ...directories.flatMap((directory) => directorySection(directory, all)),

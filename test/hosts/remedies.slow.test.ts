@@ -511,7 +511,7 @@ test('with the only node down, the steps go on from its disks', async () => {
 })
 
 test.each([
-  ['a volume root', ({ b }: Disk) => join(b, '..'), /is no log directory, but \S+\/a below it is one/],
+  ['a volume root', ({ b }: Disk) => join(b, '..'), /is no log directory; name those below it .*\/a \(/],
   [
     'a directory without meta.properties',
     ({ b }: Disk) => {

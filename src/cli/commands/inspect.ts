@@ -8,7 +8,6 @@ import {
 import { inspectDirs } from '../../disks/inspection/inspect-dirs.js'
 import { type Inspection, inspectionFileJson } from '../../disks/inspection/inspection.js'
 import { InUseError, openLogDirs, pathsOf, sortOutUnusable } from '../../disks/log-dir/mounted-log-dir.js'
-import type { Change } from '../../disks/remedy/changes.js'
 import { nodeIdIn } from '../../hosts/find-node.js'
 import { type Disks, UNNAMED_NODE } from '../../hosts/hosts.js'
 import { parseRepairCommand } from '../../kafka/config/repair-command.js'
@@ -17,9 +16,10 @@ import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { STANDARD_STREAM } from '../../lib/standard-input.js'
 import { startCheckContextFromAssessment } from '../../recovery/drive/examine.js'
-import { readLastStartFromServerLog } from '../../recovery/drive/read-last-start.js'
+import { lastFailureOfStoppedBroker } from '../../recovery/drive/last-failure.js'
+import { type LogSources, readLastStartFromServerLog } from '../../recovery/drive/read-last-start.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
-import { inspectionHeadline, inspectionReport } from '../../views/inspection.js'
+import { type InspectionChecks, inspectionHeadline, inspectionReport } from '../../views/inspection.js'
 import { documentText } from '../../views/render.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
@@ -55,7 +55,7 @@ export const inspect: CommandHandler<InspectOptions> = async (context, options) 
   )
   if (file !== null) await writeNewFile(file, `${JSON.stringify(inspectionFileJson(inspection))}\n`)
   const all = options.all === true
-  if (isPiped) output.note(inspectionHeadline(inspection))
+  if (isPiped) output.note(inspectionHeadline(inspection, checked))
   if (isPiped || output.json) output.document(inspectionFileJson(inspection))
   else
     output.text(documentText(inspectionReport(inspection, file, all, options, checked), { width: output.columns, all }))
@@ -72,7 +72,7 @@ async function onlyNodeOn(disks: Disks): Promise<number> {
   )
 }
 
-function localLog({ serverLog, serverLogCommand }: InspectOptions): Parameters<typeof readLastStartFromServerLog>[1] {
+function localLog({ serverLog, serverLogCommand }: InspectOptions): LogSources {
   const logCommand =
     serverLogCommand === undefined ? null : parseRepairCommand(serverLogCommand, '--server-log-command')
   return { serverLog: serverLog ?? null, logCommand }
@@ -84,7 +84,7 @@ async function inspected(
   given: readonly string[],
   options: InspectOptions,
   stop: AbortSignal,
-): Promise<{ readonly inspection: Inspection; readonly isCompared: boolean; readonly changes: readonly Change[] }> {
+): Promise<{ readonly inspection: Inspection } & InspectionChecks> {
   const paths = given.length > 0 ? given : [hostPath(await onlyNodeOn(disks))]
   const remote = parseHostPath(paths[0] ?? '')
   const broker = options.broker ?? remote?.broker
@@ -105,11 +105,14 @@ async function inspected(
     assessment === null
       ? startCheckContextWithoutCluster(found.broker, layout)
       : startCheckContextFromAssessment(assessment, found.broker, layout)
-  const lastStart = typeof last === 'string' ? last : last?.cause
   const diagnosis = await diagnoseStart(disks, found, expected, unusable, stop)
+  const failure = await lastFailureOfStoppedBroker(disks, last, dirs, diagnosis.findings)
+  const lastStart = typeof last === 'string' ? last : failure?.text
   return {
     inspection: { ...withDiagnosis(found, diagnosis), ...(lastStart != null && { lastStart }) },
     isCompared: diagnosis.isCompared,
+    isZookeeperAssumed: diagnosis.isZookeeperAssumed,
+    hasFailed: failure?.isStanding === true,
     changes: orderedRemedyChanges(diagnosis.findings.filter(({ isAutomatic }) => isAutomatic)),
   }
 }

@@ -16,6 +16,7 @@ import type { FaultyPath, Remedy, StartCheck } from './check.js'
 import type { Inspection } from './inspection.js'
 import { KAFKA_VARIANTS } from './node.js'
 import { type BrokerFacts, brokerFactsOf, type StartCheckContext } from './scene.js'
+import { SETTINGS_CHECKS } from './settings-checks.js'
 import { START_CHECKS, type StartCheckCode } from './start-checks.js'
 import { type LogDirFacts, readDiskFactsForStart } from './start-facts.js'
 
@@ -35,6 +36,8 @@ export interface StartDiagnosis {
   readonly writable: ReadonlyMap<string, string>
   /** Whether the topic ids on disk were compared with a complete list of the cluster's partitions. */
   readonly isCompared: boolean
+  /** Whether the verdict assumes ZooKeeper mode because of the disks alone. */
+  readonly isZookeeperAssumed: boolean
 }
 
 /** The context for a broker whose cluster cannot be read: only its id and its host's layout are known. */
@@ -93,6 +96,8 @@ export async function diagnoseStart(
     start: predictStart(findings, facts),
     writable: new Map(writable),
     isCompared: facts.hasAllPartitions,
+    isZookeeperAssumed:
+      facts.formattedFor === 'zookeeper' && facts.metadataDir?.metadata == null && facts.layout?.config?.mode == null,
   }
 }
 
@@ -115,12 +120,13 @@ function findingsIn(dir: LogDirFacts, facts: BrokerFacts): DiagnosedFault[] {
   if (!all.some(mayBeForeignDirectory)) return all
   // The disk may belong to another broker, so only the faults that raise this doubt are reported. If one of them has a
   // remedy, the faults that would destroy records are reported too, without remedies, so that they block the start.
+  // Changed settings can be the reason for the doubt, so those faults stay as well.
   const destructive = all.some((one) => mayBeForeignDirectory(one) && isRemediable(one))
     ? findingsBy(dir, facts, false)
     : []
   return [
-    ...all.filter((one) => mayBeForeignDirectory(one) || one.code === 'held'),
-    ...destructive.filter(canDestroyRecords),
+    ...all.filter((one) => mayBeForeignDirectory(one) || one.code === 'held' || one.code in SETTINGS_CHECKS),
+    ...destructive.filter((one) => canDestroyRecords(one) && !(one.code in SETTINGS_CHECKS)),
   ]
 }
 

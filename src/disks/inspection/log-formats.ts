@@ -1,6 +1,10 @@
+import { stripVTControlCharacters } from 'node:util'
+
 /** One logged event in a broker's server.log. */
 export interface ServerLogEntry {
   readonly isError: boolean
+  /** Set if a start failed before Kafka ran, so that all earlier entries are of other attempts. */
+  readonly isLaunchFailure?: true
   /** The message without its time and level, followed by the lines of its stack trace. */
   readonly lines: string[]
 }
@@ -16,29 +20,64 @@ const PREFIXES = [
 ]
 /** Matches the start of an entry. In log4j, log4j2 and slf4j-simple, only a time and a thread precede the level. */
 const HEAD = /^(?:[\d[].{0,160}?[ []|\[)??(TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\]?:? +/
-/** Matches the messages of a JVM that cannot start, which have no log level. */
-export const JVM_START_FAILURE_PATTERN =
-  /^(Error occurred during init|Error: (Could not find|Exception thrown)|Unrecognized (VM )?option)/
+/** The messages of a JVM that cannot start, of a start script that gives up, and of the format command before a start. */
+const LAUNCH_FAILURES = [
+  /^(Error occurred during init|Error: (Could not find|Exception thrown|LinkageError)|Unrecognized (VM )?option)/,
+  /^Command \[.*\] FAILED|^\S+: .*\bjava: (not found|No such file)/,
+  /^Exception in thread "main" .*Invalid cluster\.id/,
+]
+/** The JVM prints this after the line that gives the reason. */
+const NO_JVM = /^Error: Could not create the Java Virtual Machine/
+/** Matches blank lines, and what journalctl, systemd, sudo and libraries also print around a healthy run. */
+const ROUTINE_OUTPUT =
+  /^\s*$|^(-- |\S+\.service: (?!Failed (at|to))|(Start|Stopp)(ed|ing) |Failed to start |sudo: |SLF4J|log4j:|Error: A fatal exception)|\bwarn(ing)?\b/i
+const STACK_FRAME = /^(\s|#011)+(at |\.\.\. \d+ )/
+export const EXCEPTION_PATTERN = /^\s*(Caused by: )?[\w.$]+(Exception|Error)\b/
 /** Matches the messages in which the JVM or systemd reports that the process died, which have no log level. */
 export const PROCESS_DEATH_PATTERN =
   /^(Exception in thread "main"|# There is insufficient|Terminating due to|\S+: .* the OOM killer)/
 
-/** Splits a server log in any common format into entries. An unknown format gives no entries. */
-export function parseServerLog(log: string): ServerLogEntry[] {
+interface ParsedServerLog {
+  /** Empty if the format is unknown. */
+  readonly entries: readonly ServerLogEntry[]
+  /** The lines after the last entry and its stack trace, which Kafka's logger did not write. */
+  readonly output: readonly string[]
+}
+
+/** Splits a server log in any common format into entries. */
+export function parseServerLog(log: string): ParsedServerLog {
   const entries: ServerLogEntry[] = []
+  let output: string[] = []
   for (const line of log.split(/\r?\n/).flatMap(unwrapped)) {
-    const [head, level = ''] = HEAD.exec(line) ?? []
-    if (head !== undefined) entries.push({ isError: /ERROR|FATAL/.test(level), lines: [line.slice(head.length)] })
-    else if (JVM_START_FAILURE_PATTERN.test(line) || PROCESS_DEATH_PATTERN.test(line))
-      entries.push({ isError: true, lines: [line] })
-    else entries.at(-1)?.lines.push(line)
+    const last = entries.at(-1)
+    const entry = entryBegunBy(line, output.at(-1) ?? (last?.isLaunchFailure && last.lines[0]))
+    const isRoutine = ROUTINE_OUTPUT.test(line)
+    if (entry !== null) entries.push(entry)
+    else if (!(isRoutine && last?.isLaunchFailure)) last?.lines.push(line)
+    // Kafka indents the further lines of a message, such as its settings.
+    const isOfEntry = last !== undefined && (EXCEPTION_PATTERN.test(line) || /^(\s|#011)/.test(line))
+    if (entry !== null || (last !== undefined && STACK_FRAME.test(line))) output = []
+    else if (!isRoutine && !isOfEntry && !STACK_FRAME.test(line)) output.push(line)
   }
-  return entries
+  return { entries, output }
+}
+
+function entryBegunBy(line: string, previousOutput: string | undefined): ServerLogEntry | null {
+  const [head, level = ''] = HEAD.exec(line) ?? []
+  if (head !== undefined) return { isError: /ERROR|FATAL/.test(level), lines: [line.slice(head.length)] }
+  if (NO_JVM.test(line)) return { isError: true, isLaunchFailure: true, lines: [previousOutput ?? [], line].flat() }
+  if (LAUNCH_FAILURES.some((phrase) => phrase.test(line)))
+    return { isError: true, isLaunchFailure: true, lines: [line] }
+  return PROCESS_DEATH_PATTERN.test(line) ? { isError: true, lines: [line] } : null
+}
+
+export function hasPhrase(phrase: RegExp): (entry: ServerLogEntry) => boolean {
+  return ({ lines }) => lines.some((line) => phrase.test(line))
 }
 
 /** Strips a collector's prefix or JSON wrapper from a line, and returns the lines as Kafka would write them. */
 function unwrapped(raw: string): string[] {
-  const line = PREFIXES.reduce((rest, prefix) => rest.replace(prefix, ''), raw)
+  const line = PREFIXES.reduce((rest, prefix) => rest.replace(prefix, ''), stripVTControlCharacters(raw))
   const event = line.startsWith('{') ? parsed(line) : null
   if (event === null) return [line]
   const field = (...names: string[]) => names.map((name) => textAt(event, name)).find((text) => text !== undefined)

@@ -13,9 +13,12 @@ import {
 } from './check.js'
 import { METADATA_FOLDER, QUORUM_STATE_FILE } from './metadata-log.js'
 import { type BrokerFacts, isCurrentLogWithRecords, isOfDeletedTopic, partitionStateOfLog } from './scene.js'
+import { isUnmigrated } from './settings-checks.js'
 import { BOOTSTRAP_CHECKPOINT_FILE, type LogDirFacts, type LogFacts, type MetadataFacts } from './start-facts.js'
 
 const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
+const NEVER_MIGRATED =
+  'This disk is from ZooKeeper mode: if the cluster was never migrated, restore its old settings instead of the folder. '
 
 /** The checks of the KRaft metadata log. A broker can fetch it again, but a sole controller has the only copy. */
 export const METADATA_CHECKS = {
@@ -23,13 +26,13 @@ export const METADATA_CHECKS = {
     reactions: reactionOnlyInKraft('destroys'),
     is: 'is missing, damaged or older than the logs, and no other controller is known to have the metadata',
     byHand: (_, facts) =>
-      `Kafka sets aside or deletes each log whose topic it does not know. Restore the folder from a backup, or from a broker that has a copy. If the metadata is lost for good, save the disks with ${salvageCommandText(facts)}, and replay them into a new cluster.`,
+      `Kafka sets aside or deletes each log whose topic it does not know. ${facts.formattedFor === 'zookeeper' ? NEVER_MIGRATED : ''}Restore the folder from a backup, or from a broker that has a copy. If the metadata is lost for good, save the disks with ${salvageCommandText(facts)}, and replay them into a new cluster.`,
     find(dir, facts) {
       const isLost = mayBeOnlyCopy(facts)
         ? isMetadataLost(dir.metadata, facts)
         : facts.ranToTheEnd && hasNewerLog(facts)
       return faultIf(
-        isLost && dir === facts.metadataDir,
+        isLost && dir === facts.metadataDir && !(facts.role === 'onlyVoter' && isUnmigrated(facts)),
         dir.metadata?.damage?.path ?? join(dir.path, METADATA_FOLDER),
         null,
       )

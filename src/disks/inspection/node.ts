@@ -30,13 +30,16 @@ export function detectKafkaVariant(
   metaVersions: readonly number[],
   hasDirectoryIds: boolean,
 ): KafkaVariant | null {
-  const [version, other] = new Set(metaVersions)
-  const modeOnDisk = version === 0 ? 'zookeeper' : 'kraft'
-  const doDisksAgree = version !== undefined && other === undefined
-  const mode = config?.mode ?? (doDisksAgree ? modeOnDisk : null)
+  const mode = config?.mode ?? modeOfMetaVersions(metaVersions)
   if (mode !== 'kraft') return mode
   if (hasDirectoryIds) return 'kraft'
-  return version === undefined ? null : 'earlyKraft'
+  return metaVersions.length === 0 ? null : 'earlyKraft'
+}
+
+/** The mode in which the directories were formatted, or null if there is none or they disagree. */
+export function modeOfMetaVersions(metaVersions: readonly number[]): NodeConfig['mode'] {
+  if (new Set(metaVersions).size !== 1) return null
+  return metaVersions[0] === 0 ? 'zookeeper' : 'kraft'
 }
 
 /**

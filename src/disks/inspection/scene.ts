@@ -1,4 +1,4 @@
-import type { Layout } from '../../hosts/layout.js'
+import type { Layout, NodeConfig } from '../../hosts/layout.js'
 import {
   hasRole,
   INTERNAL_TOPICS,
@@ -9,7 +9,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { groupBy } from '../../lib/groups.js'
-import { detectKafkaVariant, detectQuorumRole, type KafkaVariant, type QuorumRole } from './node.js'
+import { detectKafkaVariant, detectQuorumRole, type KafkaVariant, modeOfMetaVersions, type QuorumRole } from './node.js'
 import type { DiskFactsForStart, LogDirFacts, LogFacts } from './start-facts.js'
 
 /** What the cluster, the host and the incident state know about a broker. Its disks are checked against this. */
@@ -44,6 +44,8 @@ export interface StartCheckContext {
 /** Everything that the start checks know about a broker: its disks, their context, and lookups built from both. */
 export interface BrokerFacts extends DiskFactsForStart, StartCheckContext {
   readonly kafkaKind: KafkaVariant | null
+  /** The mode that the meta.properties files show, whatever the settings say. */
+  readonly formattedFor: NodeConfig['mode']
   readonly role: QuorumRole | null
   /** The directory in which Kafka looks for the metadata log, or undefined if it is not among those read. */
   readonly metadataDir: LogDirFacts | undefined
@@ -87,6 +89,8 @@ export function brokerFactsOf(onDisk: DiskFactsForStart, given: StartCheckContex
     ...onDisk,
     ...expected,
     kafkaKind: detectKafkaVariant(config, versions, hasDirectoryIds),
+    // A file of KRaft that is cut off before its version is none of ZooKeeper mode.
+    formattedFor: modeOfMetaVersions(dirs.some(({ metaText }) => /^node\.id/m.test(metaText ?? '')) ? [1] : versions),
     role,
     metadataDir,
     current: groupBy(

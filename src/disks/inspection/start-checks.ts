@@ -5,10 +5,12 @@ import { REPLICA_FOLDER_CHECKS } from './folder-checks.js'
 import { IDENTITY_CHECKS } from './identity-checks.js'
 import { METADATA_CHECKS } from './metadata-checks.js'
 import { SEGMENT_CHECKS } from './segment-checks.js'
+import { SETTINGS_CHECKS } from './settings-checks.js'
 
 /** All checks for faults that Kafka can meet when it starts, by fault code. No remedy deletes a file. */
 export const START_CHECKS = {
   ...IDENTITY_CHECKS,
+  ...SETTINGS_CHECKS,
   ...LOG_DIR_CHECKS,
   ...REPLICA_FOLDER_CHECKS,
   ...SEGMENT_CHECKS,

@@ -14,8 +14,10 @@ import { parseFolder } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { type Identity, META_PROPERTIES, metaIn } from '../log-dir/mounted-log-dir.js'
+import type { NearbyLogDir } from '../log-dir/nearby-log-dirs.js'
 import { isSoundCachedIndex } from '../log-dir/segment-index.js'
 import { isDraft } from '../remedy/changes.js'
+import { findFormerLogDirs } from './former-dirs.js'
 import type { InspectedDirectory, InspectedLog, Inspection } from './inspection.js'
 import {
   isIntactMetadataSnapshot,
@@ -98,6 +100,8 @@ export interface LogDirFacts {
   readonly device: number
   /** Whether the directory is the root of a volume, so that its parent is on another file system. */
   readonly isMountPoint: boolean
+  /** If this directory has no records: the unused directories beside it that have this broker's. */
+  readonly formerDirs: readonly NearbyLogDir[]
 }
 
 export interface DiskFactsForStart {
@@ -107,6 +111,7 @@ export interface DiskFactsForStart {
 
 interface ReadContext {
   readonly files: Files
+  readonly inspection: Inspection
   readonly layout: Layout | null
   readonly user: Ownership
   readonly stop: AbortSignal | undefined
@@ -121,7 +126,7 @@ export async function readDiskFactsForStart(
 ): Promise<DiskFactsForStart> {
   const tops = await Promise.all(inspection.directories.map(({ path }) => entriesIn(files, path)))
   const user = await detectBrokerOsUser(files, tops, layout)
-  const reading = { files, layout, user, stop }
+  const reading = { files, inspection, layout, user, stop }
   const dirs = await Promise.all(inspection.directories.map((dir, index) => readDir(reading, dir, tops[index] ?? [])))
   return { dirs, user }
 }
@@ -135,7 +140,10 @@ function neededPermissions({ name, info }: Entry): number {
   return /\.(log|index|timeindex|txnindex|lock)$/.test(name) ? 6 : 4
 }
 
-function deniedTo({ uid, gid }: Ownership, entries: readonly Entry[]): LogDirFacts['denied'] {
+export function deniedTo(
+  { uid, gid }: Pick<Ownership, 'uid' | 'gid'>,
+  entries: readonly Entry[],
+): LogDirFacts['denied'] {
   return entries.flatMap((entry) => {
     const { info } = entry
     // The user's supplementary groups are unknown, so the user is assumed to be in every group except root's.
@@ -213,6 +221,7 @@ async function readDir(
     !has(BOOTSTRAP_CHECKPOINT_FILE) || isIntactMetadataSnapshot(files, join(path, BOOTSTRAP_CHECKPOINT_FILE)),
     isScanned && has(REMOTE_INDEX_CACHE) ? readCache() : [],
   ])
+  const isMountPoint = parent?.device !== info.device
   return {
     path,
     realPath,
@@ -231,7 +240,9 @@ async function readDir(
     denied: denied.flat().sort((a, b) => (a.path < b.path ? -1 : 1)),
     space,
     device: info.device,
-    isMountPoint: parent?.device !== info.device,
+    isMountPoint,
+    // The siblings of a volume's root are other volumes, and a dead one would hang the inspection.
+    formerDirs: isScanned && !isMountPoint ? await findFormerLogDirs(files, directory, reading.inspection, layout) : [],
   }
 }
 

@@ -10,6 +10,7 @@ import { holderOf } from './broker-lock.js'
 import { readOffsetCheckpoint, type Warn } from './checkpoints.js'
 import { forEachIn } from './entries.js'
 import { METADATA_TOPIC, parseFolder, withoutSuffix } from './folder-names.js'
+import { measureLogDir, nearbyLogDirsText } from './nearby-log-dirs.js'
 import type { EndEvidence } from './segment-index.js'
 
 /** A log directory of a broker that does not run. */
@@ -190,7 +191,13 @@ export async function identityOf(files: Files, path: string, broker?: number): P
   const below = await forEachIn(path, isMetadataDir ? [] : names.toSorted(), async (entry) =>
     (await files.stat(join(path, entry, META_PROPERTIES)).catch(unusable)) === null ? [] : [entry],
   )
-  const [name] = below.flat()
+  const [name, other] = below.flat()
+  if (other !== undefined) {
+    const dirs = await forEachIn(path, below.flat(), (entry) => measureLogDir(files, join(path, entry)))
+    throw new InputFileError(
+      `${path}: is no log directory; name those below it that you mean: ${nearbyLogDirsText(dirs)}`,
+    )
+  }
   if (name !== undefined) {
     throw new InputFileError(`${path}: is no log directory, but ${join(path, name)} below it is one: name that`)
   }

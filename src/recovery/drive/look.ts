@@ -3,9 +3,11 @@ import type { Step } from '../../assessment/steps/step.js'
 import { toStartFault } from '../../disks/inspection/diagnose.js'
 import { inspectedLogDirsOf } from '../../disks/inspection/inspection.js'
 import { InUseError } from '../../disks/log-dir/mounted-log-dir.js'
+import { nullIfUnreadable } from '../../hosts/files.js'
 import type { Disks } from '../../hosts/hosts.js'
 import type { Declaration } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
+import { lookAt } from '../../incident/host-reads.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
 import { faultCausesText, faultText, needsRemedyBeforeStart, type StartFault } from '../../incident/start-faults.js'
 import { awaitsFencing } from '../../kafka/cluster/nodes.js'
@@ -13,6 +15,7 @@ import { untilStopped } from '../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { type DiskExamination, type DiskExaminationRequest, examineBrokerDisks, findLogDirsOnHost } from './examine.js'
+import { lastFailureOfStoppedBroker } from './last-failure.js'
 import { type DiskVerdict, judgeDisks } from './look-verdict.js'
 import type { StepOutcome } from './operator.js'
 import { brokerDiskAccess, type StepPortsWithOptionalCluster } from './performing.js'
@@ -103,21 +106,45 @@ export async function inspectAndDeclareHostDisks(
   const subject = logDir === null ? `The disks of broker ${broker}` : `The files in ${logDir} on broker ${broker}`
   if (examined === null)
     return { isDone: true, text: `${subject} have no record to save.`, notes: [], events: [looked], faults }
+  // A later look follows a remedy or a fix, and would repeat a failure that this work has removed.
+  const isFirst =
+    logDir === null && held === undefined && lookAt(assessment.incident.progress, broker, null) === undefined
+  const failure =
+    (isFirst && (await untilStopped(failureNotes(examined), performer.stop).catch(nullIfUnreadable))) || []
   if (isProvisional) {
     const found = faults.length === 0 ? 'show no fault.' : `have faults: ${faultCausesText(faults)}`
-    return { isDone: true, text: `${subject} ${found}`, notes: [], events: [looked], faults }
+    return {
+      isDone: true,
+      text: `${subject} ${found}`,
+      notes: [...failure, ...examined.findings.filter(({ code }) => code === 'noVoters').map(faultText)],
+      events: [looked],
+      faults,
+    }
   }
   const verdict = await judgeDisks(assessment, examined, logDir, faults, performer)
   const { state, doubt, pending, areLogsUsable } = verdict
   const declared = state === null ? [] : [declaredEvent(assessment, examined, logDir, state, pending)]
   // Directories that may not be the broker's real ones get no remedy, so that the program never changes them.
   const kept = doubt === null ? faults : faults.map(withoutRemedy)
+  const { text, notes } = describeVerdict(subject, verdict, examined, faults)
   return {
     isDone: true,
-    ...describeVerdict(subject, verdict, examined, faults),
+    text,
+    notes: [...failure, ...notes],
     events: [...declared, ...(areLogsUsable ? [examined.joined.event] : []), { ...looked, faults: kept }],
     faults: kept,
   }
+}
+
+async function failureNotes({
+  broker,
+  disks,
+  dirs,
+  findings,
+}: DiskExamination & DiskExaminationRequest): Promise<string[]> {
+  const last = await readLastStartFromServerLog(disks, await disks.layoutOf(broker))
+  const failure = await lastFailureOfStoppedBroker(disks, last, dirs, findings)
+  return failure === null ? [] : [`The last run of broker ${broker} failed. ${failure.text}`]
 }
 
 function describeVerdict(

@@ -1,5 +1,7 @@
-import { type LastBrokerStart, lastStartInServerLog, quotableLogLine } from '../../disks/inspection/server-log.js'
-import { errorCode, type Files, readEnd } from '../../hosts/files.js'
+import { parseServerLog } from '../../disks/inspection/log-formats.js'
+import { quotableLogLine, quotedOutputText } from '../../disks/inspection/log-quotes.js'
+import { type LastBrokerStart, lastStartInServerLog } from '../../disks/inspection/server-log.js'
+import { errorCode, type Files, readEnd, unusable } from '../../hosts/files.js'
 import type { Layout } from '../../hosts/layout.js'
 import { commandExitText, commandSucceeded, runCommand } from '../../hosts/run-command.js'
 
@@ -7,15 +9,18 @@ import { commandExitText, commandSucceeded, runCommand } from '../../hosts/run-c
 const END_BYTES = 1024 * 1024
 const COMMAND_MS = 20_000
 
+export type LogSources = Pick<Layout, 'serverLog' | 'logCommand' | 'otherLogs'>
+
 /**
  * Reads what a broker's server log says about its last start, from the log command or else from the file. Returns a string that
  * says why the log cannot be read, or null if neither source is configured.
- * @param after the `end` of an earlier result. Entries up to there are ignored.
+ * @param after the `end` of an earlier result. Entries up to there are ignored. Without it, the node's other logs
+ * are read too. They cannot be combined with it, because they give no fixed place to continue from.
  */
 export async function readLastStartFromServerLog(
   files: Files,
-  { serverLog, logCommand }: Pick<Layout, 'serverLog' | 'logCommand'>,
-  after = '',
+  { serverLog, logCommand, otherLogs }: LogSources,
+  after?: string,
 ): Promise<LastBrokerStart | string | null> {
   const [program, ...words] = logCommand ?? []
   const fileEnd = async (path: string): Promise<Buffer | string> => {
@@ -24,10 +29,42 @@ export async function readLastStartFromServerLog(
   }
   const log = program !== undefined ? await outputOf([program, ...words]) : serverLog && (await fileEnd(serverLog))
   if (log === null || typeof log === 'string') return log
-  return lastStartInServerLog(String(log), after) ?? 'The format of its log is not understood; read the log yourself.'
+  const hasOthers = after === undefined && program === undefined && serverLog !== null && otherLogs !== undefined
+  const text = [log, ...(hasOthers ? await logsNewerThan(files, serverLog, otherLogs) : [])].join('\n')
+  return lastStartInServerLog(text, after) ?? unknownFormatText(text)
 }
 
-async function outputOf(argv: readonly [string, ...string[]]): Promise<Buffer | string> {
+function unknownFormatText(log: string): string {
+  const { output } = parseServerLog(log)
+  const quote = output.length === 0 ? '' : ` ${quotedOutputText(output)}`
+  return `The format of its log is not understood; read the log yourself.${quote}`
+}
+
+/**
+ * Reads the logs that were written after the server log, oldest first. A JVM that cannot start leaves server.log as the
+ * last good run wrote it. All times are of the host's own clock, and a log that cannot be read is left out.
+ */
+async function logsNewerThan(
+  files: Files,
+  serverLog: string,
+  others: NonNullable<Layout['otherLogs']>,
+): Promise<Buffer[]> {
+  const timeOf = async (path: string) => (await files.stat(path).catch(unusable))?.modifiedAt ?? 0
+  const [since = 0, ...times] = await Promise.all([serverLog, ...others.files].map(timeOf))
+  const latest = Math.max(since, ...times)
+  const file = latest > since ? others.files[times.indexOf(latest)] : undefined
+  const [program, ...words] = others.journal ?? []
+  const logs = await Promise.all([
+    file && readEnd(files, file, END_BYTES).catch(unusable),
+    program && outputOf([program, ...words, `--since=@${Math.floor(latest)}`], 'stdout'),
+  ])
+  return logs.filter((log) => Buffer.isBuffer(log))
+}
+
+async function outputOf(
+  argv: readonly [string, ...string[]],
+  streams: 'stdout' | 'both' = 'both',
+): Promise<Buffer | string> {
   let [stdout, stderr] = [Buffer.alloc(0), Buffer.alloc(0)]
   const result = await runCommand(argv, {
     timeLimitMs: COMMAND_MS,
@@ -37,7 +74,7 @@ async function outputOf(argv: readonly [string, ...string[]]): Promise<Buffer | 
     onStderr: (chunk) => (stderr = Buffer.concat([stderr, chunk]).subarray(-END_BYTES)),
   })
   // The true order of stdout and stderr is lost. Joining them in a fixed order lets a later call find where this one ended.
-  if (commandSucceeded(result)) return Buffer.concat([stderr, stdout])
+  if (commandSucceeded(result)) return streams === 'both' ? Buffer.concat([stderr, stdout]) : stdout
   const said = quotableLogLine(String(stderr).trim().split('\n').at(-1) ?? '')
   return `The log command failed (${commandExitText(result)})${said ? `: "${said}"` : ''}.`
 }

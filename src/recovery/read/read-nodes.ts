@@ -1,12 +1,13 @@
 import { join } from 'node:path'
 import { throughHold } from '../../disks/copy/held-dirs.js'
 import { METADATA_FOLDER, type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
+import { lacksStaticVoters } from '../../disks/inspection/settings-checks.js'
 import { type Identity, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
 import { ROLE_KEYS } from '../../hosts/controller-only.js'
 import { HostError, nullIfUnreadable, unusable } from '../../hosts/files.js'
 import { nodeIdIn } from '../../hosts/find-node.js'
 import { type Disks, type Hosts, UNNAMED_NODE } from '../../hosts/hosts.js'
-import { listOf, type NodeSettings } from '../../hosts/layout.js'
+import { listOf, type NodeConfig, type NodeSettings } from '../../hosts/layout.js'
 import type { MetadataImage } from '../../kafka/cluster/controllers/replay/image.js'
 import type { StaticSetting } from '../../kafka/cluster/controllers/replay/replayed-configs.js'
 import { byLogEnd, hasWholeLog, isRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
@@ -19,6 +20,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir'> {
   readonly disks: Disks
   readonly settings: NodeSettings
+  readonly config: NodeConfig | null
   readonly process: NonNullable<NodeOnHost['process']>
   /** Of the directory of its metadata log, or else of another one. */
   readonly meta: Identity | null
@@ -124,7 +126,17 @@ async function readNode(disks: Disks, id: number, host: string | null): Promise<
     Promise.all(dirs.map((dir) => metaIn(disks, dir).catch(unusable))),
     readRecent({ disks, metadataDir: dirs[0] ?? '' }),
   ])
-  return { id, host, disks, settings, metadataDir, process, log, meta: metas.find((one) => one !== null) ?? null }
+  return {
+    id,
+    host,
+    disks,
+    settings,
+    config,
+    metadataDir,
+    process,
+    log,
+    meta: metas.find((one) => one !== null) ?? null,
+  }
 }
 
 function readRecent({ disks, metadataDir }: Pick<Found, 'disks' | 'metadataDir'>) {
@@ -199,6 +211,9 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
   const witness = bestOf(named) ?? named.find((node) => votersOf(node).length > 0)
   const [clusterId, voters] = [witness?.meta?.clusterId, witness === undefined ? [] : votersOf(witness)]
   if (witness === undefined || clusterId == null || voters.length === 0) {
+    const unlisted = found.find(({ config, log }) => lacksStaticVoters(config, log))
+    if (unlisted !== undefined)
+      return `node ${unlisted.id} has the disk of a static quorum, but its settings name no voters; restore controller.quorum.voters, and do not format the disk`
     return 'the disks on the hosts name no KRaft quorum; in ZooKeeper mode, run inspect --broker ID for each broker'
   }
   const problemOf = (node: Found): string | null => {

@@ -415,7 +415,8 @@ describe('the metadata log', () => {
       '__cluster_metadata-0/quorum-state': zeros(),
     }
     const { faults } = await judged({ a, config: { isController: true, voters: null }, state: null })
-    expect(faults).toEqual([`quorumState: exits: ${remedy}`])
+    const ofStaticQuorum = voters === undefined ? ['noVoters: unrecognised: no remedy'] : []
+    expect(faults).toEqual([`quorumState: exits: ${remedy}`, ...ofStaticQuorum])
   })
 
   test('may be started on with a damaged quorum state before 3.7', async () => {

@@ -4,6 +4,7 @@ import { lastStartInServerLog } from '../../../src/disks/inspection/server-log.j
 
 // The logs are of real starts, without most INFO entries, repeated entries and stack frames, and with other paths.
 // Those of 4.4.0 are written by log4j2, and those of 3.9.2 by reload4j, both in Kafka's own layout.
+// The downgrade, probe and reinstall logs are written by slf4j-simple.
 const LOGS = new URL('logs/', import.meta.url)
 const logOf = (name: string): string => readFileSync(new URL(`${name}.txt`, LOGS), 'utf8')
 const causeOf = (log: string) => lastStartInServerLog(log)?.cause
@@ -15,6 +16,7 @@ const CAUSES: Readonly<Record<string, RegExp>> = {
   'bad-setting': /num\.io\.threads.*Correct that setting/,
   checkpoint: /orders-7\/leader-epoch-checkpoint.*Run inspect or recover/,
   'data-segment': /orders-\d+\/0+\.log.*Run inspect or recover/,
+  downgrade: /Can't read version 4.*A newer Kafka/,
   duplicate: /DUPLICATE_BROKER_REGISTRATION.*Another process has its id/,
   folder: /lost\+found.*Run inspect or recover/,
   full: /InternalError.*Make room/,
@@ -33,6 +35,8 @@ const CAUSES: Readonly<Record<string, RegExp>> = {
   'other-cluster': /INCONSISTENT_CLUSTER_ID.*Do not edit the id/,
   'other-node': /Stored node id 7 .*meta\.properties"\. Run inspect or recover/,
   port: /127\.0\.0\.1:39192: Address already in use.*has the port/,
+  probe: /stopped from outside while it loaded/,
+  reinstall: /but read 4L6g.*give the deployment the id/,
   'read-only': /Read-only file system.*Check the mount/,
 }
 const FAILED = readdirSync(LOGS).flatMap((folder) =>

@@ -127,7 +127,7 @@ describe('a broker that does not start', () => {
 
     expect(await reactionOf(stage, disk.log)).toBe('exits')
     expect(unwrapped(await withoutControllers.succeed('inspect', '--broker', '1'))).toMatch(
-      /By these files alone, .*INCONSISTENT_CLUSTER_ID.*old controllers\. Do not edit the id/,
+      /last run of broker 1 FAILED\. .*INCONSISTENT_CLUSTER_ID.*old controllers\. Do not edit the id/,
     )
 
     await kafka.controller.end('SIGTERM')

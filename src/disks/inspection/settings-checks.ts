@@ -1,0 +1,87 @@
+import { join } from 'node:path'
+import type { NodeConfig } from '../../hosts/layout.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { nearbyLogDirsText } from '../log-dir/nearby-log-dirs.js'
+import { faultIf, reactionOnlyInKraft, type StartCheck, sameReactionInAllKafkaVariants } from './check.js'
+import { METADATA_FOLDER, type MetadataLog } from './metadata-log.js'
+import { type BrokerFacts, endOffsetOfLog, isCurrentLogWithRecords } from './scene.js'
+
+/**
+ * These checks compare a node's settings with those that its disks were written under. They give advice, and have no
+ * remedy. A start command can override the settings that were read, so only a danger to records holds up a start.
+ */
+export const SETTINGS_CHECKS = {
+  zookeeperDisk: {
+    reactions: reactionOnlyInKraft('unrecognised'),
+    is: 'was written in ZooKeeper mode, but the settings are for KRaft',
+    byHand:
+      'Restore the old settings, with zookeeper.connect and without process.roles, and a Kafka before 4.0. Only a migration brings the topics to KRaft. Do not format the disk or delete meta.properties. If the cluster was migrated, the metadata log of this node is missing instead.',
+    find: (dir, facts) =>
+      faultIf(
+        dir === facts.metadataDir && isUnmigrated(facts),
+        dir.path,
+        null,
+        facts.role === 'broker' ? undefined : 'destroys',
+      ),
+  },
+  zookeeperStrays: {
+    reactions: reactionOnlyInKraft('unrecognised'),
+    is: 'was written in ZooKeeper mode, and a start in KRaft mode has set all of its records aside',
+    byHand: `Keep a copy of the -stray folders. If the cluster was never migrated, restore the old settings, move ${METADATA_FOLDER} out, and rename those folders back.`,
+    find({ path, logs }, { formattedFor, role }) {
+      const filled = logs.filter((log) => endOffsetOfLog(log) > 0)
+      const areSetAside = filled.length > 0 && filled.every((log) => log.role === 'stray')
+      // A migration needs controllers of its own, so a migrated broker does not vote.
+      return faultIf(formattedFor === 'zookeeper' && role !== 'broker' && areSetAside, path, null)
+    },
+  },
+  kraftDisk: {
+    reactions: { kraft: null, earlyKraft: null, zookeeper: 'unrecognised' },
+    is: 'was written in KRaft mode, but the settings are for ZooKeeper',
+    byHand: 'Restore the old settings, with process.roles. Do not edit or delete meta.properties.',
+    find: (dir, { dirs, layout, formattedFor }) =>
+      faultIf(dir === dirs[0] && formattedFor === 'kraft' && layout?.config?.isMigrating !== true, dir.path, null),
+  },
+  noVoters: {
+    reactions: reactionOnlyInKraft('unrecognised'),
+    is: 'was written by a static quorum, but the settings name no voters',
+    byHand:
+      'Restore controller.quorum.voters: a static quorum elects no leader with controller.quorum.bootstrap.servers alone. Do not format the disk.',
+    find: (dir, { metadataDir, layout }) =>
+      faultIf(
+        dir === metadataDir && dir.metadata !== null && lacksStaticVoters(layout?.config ?? null, dir.metadata),
+        join(dir.path, METADATA_FOLDER),
+        null,
+      ),
+  },
+  formerDirectory: {
+    reactions: sameReactionInAllKafkaVariants('unrecognised'),
+    is: "has no records, but a directory beside it has this broker's",
+    byHand: ({ formerDirs }) =>
+      `The records are in ${nearbyLogDirsText(formerDirs)}. If log.dirs has changed by mistake, as it does if it contains a container's host name, restore it before the start.`,
+    find: ({ path, formerDirs }) => faultIf(formerDirs.length > 0, path, null),
+  },
+} as const satisfies Record<string, StartCheck>
+
+/**
+ * Whether a disk of ZooKeeper mode is under KRaft settings without a migration. A migrated broker can keep version 0 in
+ * meta.properties, so that version proves nothing alone. But such a broker has a metadata log, or else other
+ * controllers know its partitions.
+ */
+export function isUnmigrated({ layout, formattedFor, dirs, role, voters, partitions }: BrokerFacts): boolean {
+  if (layout?.config?.mode !== 'kraft' || formattedFor !== 'zookeeper') return false
+  if (dirs.some(({ metadata }) => metadata !== null)) return false
+  const logs = dirs.flatMap((dir) => dir.logs.filter(isCurrentLogWithRecords))
+  const hasOtherVoters = role !== 'onlyVoter' && voters !== null
+  return logs.length > 0 && !(hasOtherVoters && logs.some((log) => partitions.has(partitionName(log))))
+}
+
+/**
+ * Whether a controller finds its voters neither in its settings nor in its metadata log. A dynamic quorum records them
+ * there with their directory ids. An empty log proves nothing, since a new controller joins such a quorum with one.
+ */
+export function lacksStaticVoters(config: NodeConfig | null, { end, damage, voters }: MetadataLog): boolean {
+  const isWhole = end !== null && (damage === null || damage.of === 'end')
+  const isDynamic = voters?.some(({ directoryId }) => directoryId !== null) === true
+  return config?.isController === true && config.voters === null && isWhole && !isDynamic
+}
