@@ -204,7 +204,12 @@ function ledBy({ state, replicas }: Change, leader: number): Change {
     return { ...replica, log: own, held: own, isRefilled: false, isSuspect: false }
   })
   const isr = brokerLists.of(replicas.filter(({ access }) => access === 'live').map(({ broker }) => broker))
-  const led = { ...state, leader, leaderEpoch: state.leaderEpoch + 1, isr, elr: NONE, lastKnownElr: NONE }
+  // Old brokers may report no epoch for an offline partition. The new epoch still exceeds that of every record.
+  const epoch = replicas.reduce(
+    (last, { held }) => Math.max(last, held?.epochs.at(-1)?.epoch ?? last),
+    state.leaderEpoch,
+  )
+  const led = { ...state, leader, leaderEpoch: epoch + 1, isr, elr: NONE, lastKnownElr: NONE }
   return { state: led, replicas: following, isDoubtful: false }
 }
 
