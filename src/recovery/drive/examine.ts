@@ -127,10 +127,11 @@ export async function findLogDirsOnHost(
 /** Reads the logs of a broker's unavailable replicas, compares them with their leaders', and finds faults that affect a start. */
 export async function examineBrokerDisks(
   assessment: Assessment,
-  { broker, mounts, disks, lost = [], unusable = [], unchanged }: DiskExaminationRequest,
+  request: DiskExaminationRequest,
   ports: DiskExaminationPorts,
 ): Promise<DiskExamination> {
-  const { reading, incident } = assessment
+  const { incident } = assessment
+  const { broker, mounts, disks } = request
   const { clock, stop } = ports
   const asked = incident.progress.asked?.step
   const isOnHost = mounts.some((path) => parseHostPath(path) !== null)
@@ -151,6 +152,17 @@ export async function examineBrokerDisks(
       onProgress: (progress) => ports.onEvent?.({ type: 'waiting', ...progress }),
     })
   }
+  return disks.inOneReading(() => examineStoppedDisks(assessment, request, isOnHost, ports))
+}
+
+async function examineStoppedDisks(
+  assessment: Assessment,
+  { broker, mounts, disks, lost = [], unusable = [], unchanged }: DiskExaminationRequest,
+  isOnHost: boolean,
+  ports: DiskExaminationPorts,
+): Promise<DiskExamination> {
+  const { reading } = assessment
+  const { clock, stop } = ports
   const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'go on once it is up or has stopped' })
   const layout = isOnHost ? await disks.layoutOf(broker) : null
   const inspection = await inspectDirs(dirs, {
