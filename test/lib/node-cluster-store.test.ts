@@ -9,7 +9,7 @@ const MIB = 1024 * 1024
 const PIECES = ['a'.repeat(MIB - 1), 'bb', '', 'c'.repeat(MIB - 1)]
 const TEXT = PIECES.join('')
 
-test.each([
+test.each<readonly [string, string]>([
   ...[0, MIB - 1, MIB, 2 * MIB - 1].map((at) => [`byte ${at}`, `${TEXT.slice(0, at)}x${TEXT.slice(at + 1)}`] as const),
   ['a longer end', `${TEXT}c`],
   ['a shorter end', TEXT.slice(0, -1)],
