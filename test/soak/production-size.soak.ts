@@ -17,9 +17,9 @@ import { startSlowly } from './slow-start.js'
 
 // A small run: AT_STAKE_MIB=10 KAFKA_RECOVERY_STALL_MS=25000.
 const AT_STAKE_MIB = Number(process.env.AT_STAKE_MIB ?? 1024)
-const START_MS = configuredStallMs() + 15_000
+const START_MS = configuredStallMs() + 5_000
 const RECORD_BYTES = 8_192
-const BATCH_RECORDS = 64
+const BATCH_RECORDS = 120
 const PACED_LOGS = 60
 const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic'
 
@@ -81,7 +81,7 @@ test('one unattended run saves a gigabyte, and outlasts a long start and a throt
 
   // Only broker 1 has the gigabyte, and someone elects broker 2. The start of broker 1 will truncate it all.
   await kafka.broker(2).stop()
-  await write(kafka, 'bulk', 1 + AT_STAKE_MIB, bulk)
+  await write(kafka, 'bulk', 2 + AT_STAKE_MIB, bulk)
   await load.untilFlowing(100)
   await stage.site.kill(1)
   await kafka.start(2)

@@ -13,6 +13,7 @@ interface DecodedBatch {
   readonly records: readonly { readonly offset: string; readonly value: Buffer; readonly isControlRecord: boolean }[]
 }
 interface Decoder {
+  readonly offset: number
   canReadBytes(length: number): boolean
 }
 
@@ -46,6 +47,8 @@ export async function storedRecords(fetched: Buffer): Promise<StoredRecord[]> {
   const decoder = new Decoder(fetched)
   const found: StoredRecord[] = []
   while (decoder.canReadBytes(BATCH_OVERHEAD_BYTES)) {
+    // A fetch that reaches its size limit ends inside a batch, whose length follows the 8 bytes of its first offset.
+    if (!decoder.canReadBytes(12 + fetched.readInt32BE(decoder.offset + 8))) break
     const batch = await decodeBatch(decoder)
     for (const record of batch.records) {
       if (record.isControlRecord) continue
