@@ -27,7 +27,7 @@ test('a broker that loads its logs is not started again, and is awaited until it
   const status = unwrapped((await run('status')).stdout)
   expect(status).toContain('Wait for broker 1, which is starting.')
   expect(status).not.toContain('Start broker 1')
-  expect((await json('status')).steps).toContainEqual(expect.objectContaining({ id: 'start-1', underWay: true }))
+  expect((await json('status')).steps).toContainEqual(expect.objectContaining({ id: 'start-1', inProgress: true }))
 
   vi.stubEnv('KAFKA_RECOVERY_STALL_MS', '500')
   const timer = setInterval(() => done < 30 && load(), 100)

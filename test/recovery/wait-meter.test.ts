@@ -62,6 +62,6 @@ test('only a lag that shrinks has a time left', () => {
   expect(waited((s) => lag(10 * s))).toMatchObject({
     amount: '3,050 offsets behind, losing 10/s',
     remainingMs: null,
-    stall: 'No progress was seen for 5 min 5 s. The lag has grown from 50 to 3,050 offsets.',
+    stall: 'No progress was seen for 5 min 5 s. The lag has grown from 0 to 3,050 offsets.',
   })
 })

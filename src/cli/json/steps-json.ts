@@ -22,7 +22,7 @@ export interface StepJson {
   readonly controllerOnly?: readonly number[]
   readonly restoreRoles?: true
   /** The broker is starting already, and must not be started again. */
-  readonly underWay?: true
+  readonly inProgress?: true
 }
 
 export function stepsToJson({ done, steps }: RecoveryAdvice): StepJson[] {
@@ -39,7 +39,7 @@ export function stepsToJson({ done, steps }: RecoveryAdvice): StepJson[] {
         ...(action.kind === 'start' ? { disks: action.changed } : {}),
         ...('unread' in action ? { unread: namesOf(action.unread) } : {}),
         ...('controllerOnly' in action ? { controllerOnly: action.controllerOnly } : {}),
-        ...('isUnderWay' in action ? { underWay: action.isUnderWay } : {}),
+        ...('isUnderWay' in action ? { inProgress: action.isUnderWay } : {}),
         ...('restoreRoles' in action ? { restoreRoles: action.restoreRoles } : {}),
       }),
     ),

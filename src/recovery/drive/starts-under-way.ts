@@ -9,20 +9,23 @@ import { brokerDiskAccess } from './performing.js'
 import { BrokerStartWatch } from './start-watch.js'
 
 /** A host that does not answer must not delay the steps for longer. */
-const HOST_ANSWER_MS = 3_000
+const HOST_ANSWER_MS = 2_000
 
 /**
- * Whether the broker of a ready start step is known to be starting already. Either its server log shows that it loads
+ * Whether the broker of a start step is known to be starting already. Either its server log shows that it loads
  * its logs, or its start command has run and its process is alive. A live process alone may also be shutting down.
  */
 export async function isStartUnderWay(step: Step, assessment: Assessment, hosts: Hosts | undefined): Promise<boolean> {
   const { action, state } = step
-  if (action.kind !== 'start' || state !== 'ready') return false
+  if (action.kind !== 'start') return false
+  const hasRun = pendingStopOrStartCommand(step, assessment) !== null
+  // The host of a broker whose start is not due may be down, and would delay every reading.
+  if (state !== 'ready' && !hasRun) return false
   const { snapshot, hostsVia } = assessment.reading
   const watch = new BrokerStartWatch(action.broker, () => brokerDiskAccess(hosts, assessment))
   const onHost = hostsVia === undefined ? null : await answeredWithin(HOST_ANSWER_MS, watch.state())
   if (onHost?.kind === 'loading') return true
-  if (action.isFenced || action.restoreRoles || pendingStopOrStartCommand(step, assessment) === null) return false
+  if (action.isFenced || action.restoreRoles || !hasRun) return false
   return onHost === null ? metadataLagOf(action.broker, snapshot.quorum) === 0 : onHost.isRunning === true
 }
 
@@ -36,8 +39,8 @@ export async function startsUnderWay(assessment: Assessment, hosts: Hosts | unde
 export function withStartsUnderWay(assessment: Assessment, ids: readonly string[]): Assessment {
   if (ids.length === 0) return assessment
   const steps = assessment.steps.map((step): Step => {
-    const { id, action, broker, partitions, state } = step
-    if (action.kind !== 'start' || state !== 'ready' || !ids.includes(id)) return step
+    const { id, action, broker, partitions } = step
+    if (action.kind !== 'start' || !ids.includes(id)) return step
     const words = stepTitleAndReason({ action: { kind: 'wait', until: 'started', broker }, partitions })
     return { ...step, ...words, action: { ...action, isUnderWay: true } }
   })

@@ -101,13 +101,15 @@ class StepWait {
       case 'restoreQuorum': {
         this.#watch ??= new BrokerStartWatch(broker, () => brokerDiskAccess(ports.hosts, assessment))
         const onHost = start === undefined && hostsVia !== undefined ? await this.#watch.state() : start
-        if (onHost != null) return onHost
+        if (onHost?.isRunning || onHost?.kind === 'failed') return onHost
         // A fenced broker and a node that runs as a controller fetch metadata without being started.
         const hasOldProcess = action.kind === 'start' && (action.isFenced || action.restoreRoles === true)
-        return hasOldProcess && pendingStopOrStartCommand(step, assessment) === null
-          ? {}
-          : this.#fetches.measure(broker, snapshot.quorum)
+        if (hasOldProcess && pendingStopOrStartCommand(step, assessment) === null) return onHost ?? {}
+        // A host may also show no process because the broker runs in a container that its shell cannot see.
+        return { ...this.#fetches.measure(broker, snapshot.quorum), ...onHost }
       }
+      case 'stop':
+        return { progress: { handedOver: -snapshot.partitions.filter(({ leader }) => leader === broker).length } }
       case 'voterCaughtUp':
       case 'freshView': {
         const left = metadataLagOf(broker, snapshot.quorum)

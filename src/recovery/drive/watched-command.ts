@@ -57,7 +57,9 @@ export async function runWatchedCommand(
       const ranMs = performance.now() - begunMs
       // A command such as `systemctl stop` is silent while it works, so it counts as active unless its broker has failed.
       const activity = onlyReads ? { lines } : measured?.kind === 'failed' ? {} : { ranMs }
-      const progress = meter.after({ ...measured, activity }, ranMs)
+      // The cluster is not read meanwhile, so a broker that only runs may also be serving.
+      const text = measured?.kind === 'waiting' ? '' : (measured?.text ?? '')
+      const progress = meter.after({ ...measured, text, activity }, ranMs)
       operator.progress({ type: 'waiting', ...progress })
       if (progress.stall !== null && !hasLimit && (onlyReads || !operator.takesTimeToAnswer)) return stalled.abort()
     }

@@ -64,9 +64,9 @@ export class WaitMeter {
     const idleMs = atMs - this.#progressMs
     if (idleMs <= this.stallMs || this.#isShrinking(atMs)) return null
     if (atMs - this.#activityMs <= this.stallMs && idleMs <= ACTIVITY_FACTOR * this.stallMs) return null
-    const [first] = this.#samples
-    const hasGrown = work?.unit === 'offset' && first !== undefined && work.left > first.left
-    const growth = hasGrown ? ` The lag has grown from ${count(first.left)} to ${counted(work.left, work.unit)}.` : ''
+    const least = -(this.#highest.get('work') ?? 0)
+    const hasGrown = work?.unit === 'offset' && work.left > least
+    const growth = hasGrown ? ` The lag has grown from ${count(least)} to ${counted(work.left, work.unit)}.` : ''
     return `No progress was seen for ${durationText(idleMs)}.${growth}`
   }
 

@@ -19,7 +19,7 @@ export class FollowedWait {
     private readonly onChange: () => void,
   ) {}
 
-  /** The assessment in which starts that are under way read as waits, and the progress of its next step. */
+  /** The assessment in which starts in progress read as waits, and the progress of its next step. */
   shown(advised: Assessment | null): {
     readonly assessment: Assessment | null
     readonly waiting: WaitProgress | undefined
