@@ -81,7 +81,9 @@ export function consumerFacts(report: ConsumerReport | undefined): Fact[] {
       .flatMap((same) =>
         same.slice(0, 1).map((first) => fact(groupText(first, same), first.skips > 0 ? 'danger' : 'plain')),
       ),
-    ...(others.length === 0 ? [] : [fact(`the truncation also affects ${groupNames(others)}`)]),
+    ...(others.length === 0
+      ? []
+      : [fact(`the truncation also affects ${groupNames(others)}; the dry run and incident show list each`)]),
     ...adviceTexts(groups).map((text) => fact(text)),
     ...(lostCommits.length === 0 ? [] : [fact(lostCommitsText(report))]),
     ...(notRead.length === 0 ? [] : [fact(`the effect on some groups is unknown: ${notRead.join('; ')}`, 'unknown')]),

@@ -6,7 +6,7 @@ import type { Progress } from '../../incident/record.js'
 import { groupInOldLog } from '../../incident/truncation.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
-import { someNames } from '../../kafka/cluster/snapshot.js'
+import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
 import type { DryRun, PartitionEffect } from '../dry-run.js'
 
 /** The partitions that get a leader which lacks records, or may. */
@@ -20,7 +20,7 @@ function losingTakeovers({ steps }: DryRun): PartitionEffect[] {
 }
 
 /** What the truncations so far and those of the dry run mean for consumers. `progress` has their latest commits. */
-export function forecastConsumers(dryRun: DryRun, progress: Progress): ConsumerReport {
+export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progress: Progress): ConsumerReport {
   const replayed = new PartitionMap<number>()
   for (const replay of dryRun.steps.flatMap(({ replays }) => replays)) replayed.set(replay, replay.offsets)
   const past = consumerReportOf(progress, replayed)
@@ -42,10 +42,14 @@ export function forecastConsumers(dryRun: DryRun, progress: Progress): ConsumerR
     const most = unknownOn.length > lostOn.length ? Number.POSITIVE_INFINITY : (replayed.get(effect) ?? 0)
     return commits.flatMap((commit) => affectedGroup(effect, groupInOldLog(commit, offset), offset, most))
   })
+  const afterKill = ifKilled === null ? [] : losingTakeovers(ifKilled)
+  const listed = new Set(takeovers.map(partitionName))
+  for (const effect of afterKill)
+    if (!listed.has(partitionName(effect)) && findPartition(progress.partitions, effect)?.commits) unread.push(effect)
   const hasGroups = dryRun.assessment.reading.snapshot.partitions.some(({ topic }) => topic === OFFSETS_TOPIC)
   const notRead = [
     ...past.notRead,
-    ...(takeovers.length === 0 ? [] : (progress.groupsNotRead ?? [])),
+    ...(takeovers.length + afterKill.length === 0 ? [] : (progress.groupsNotRead ?? [])),
     ...(hasGroups && unread.length > 0 ? [`it is not known yet where the new logs of ${someNames(unread)} end`] : []),
   ]
   const lostCommits = takeovers.flatMap(({ topic, partition }) =>

@@ -57,7 +57,7 @@ export function pathToJson({ dryRun, ifKilled, offline, preflight }: DryRunPrevi
     ...(offline && { offline }),
     ...(ifKilled && { ifKilled: dryRunToJson(ifKilled) }),
     ...(preflight?.room && { saves: preflight.room }),
-    ...consumersField(consumersOf({ dryRun, preflight })),
+    ...consumersField(consumersOf({ dryRun, ifKilled, preflight })),
     obstacles: preflight?.obstacles ?? [],
     replays: dryRun.topicsToReplay.map(({ topic, offsets, isSelected }) => ({
       topic,

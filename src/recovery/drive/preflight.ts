@@ -40,8 +40,12 @@ export function transactionalTopicsToReplay({ dryRun, preflight }: DryRunPreview
 }
 
 /** What the steps of a dry run mean for consumer groups. */
-export function consumersOf({ dryRun, preflight }: Pick<DryRunPreview, 'dryRun' | 'preflight'>): ConsumerReport {
-  return forecastConsumers(dryRun, preflight?.withCommits ?? dryRun.assessment.incident.progress)
+export function consumersOf({
+  dryRun,
+  ifKilled,
+  preflight,
+}: Pick<DryRunPreview, 'dryRun' | 'ifKilled' | 'preflight'>): ConsumerReport {
+  return forecastConsumers(dryRun, ifKilled, preflight?.withCommits ?? dryRun.assessment.incident.progress)
 }
 
 function recordsToSave({ steps }: Assessment): RecordsToSave[] {

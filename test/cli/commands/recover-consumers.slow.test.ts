@@ -27,6 +27,7 @@ const OFFLINE = {
 async function outage(
   groups: readonly object[],
   coordinator: object = { partition: 0, assignment: [3], leader: 3, isr: [3] },
+  more: object = {},
 ) {
   const night = await played({
     clusterId: 'SIMULATED-consumers',
@@ -36,6 +37,7 @@ async function outage(
       { name: '__consumer_offsets', partitions: [coordinator] },
     ],
     groups,
+    ...more,
   })
   await night.run('declare', '--broker', '1', '--disks', 'gone')
   return night
@@ -146,3 +148,27 @@ test('an election does not wait for a coordinator', async () => {
   })
   expect(outcomes((await documentOf(night, ...YES)).totals.consumers)).toEqual({ plain: 'skips' })
 }, 9_000)
+
+test('a coordinator is asked for its groups only once it has loaded them', async () => {
+  const night = await outage([group('plain', 180)], undefined, {
+    faults: [{ api: 'OffsetFetch', error: 16, times: 2 }],
+  })
+  expect(await offsetsOf(night)).toEqual({ plain: 180 })
+})
+
+test('a refused move names the missing permission', async () => {
+  const night = await outage([group('plain', 180)], undefined, { faults: [{ api: 'OffsetCommit', error: 30 }] })
+  const { exit, performed, totals } = await documentOf(night, ...YES, '--rewind-consumers')
+  expect([exit, outcomes(totals.consumers)]).toEqual([1, { plain: 'skips' }])
+  expect(performed.at(-1).notes.join()).toContain('Read on the group')
+})
+
+test('a request moves a consumer group days later, and only names a share group', async () => {
+  const night = await outage([group('plain', 180), { ...group('jobs', 180), type: 'share' }])
+  await night.run(...YES)
+  const finishedAt = new Date(Date.now() - 72 * 3_600_000)
+  await localStores().progress.update('SIMULATED-consumers', (progress) => ({ ...progress, finishedAt }))
+  const { consumers } = (await documentOf(night, ...REWIND)).totals
+  expect(outcomes(consumers)).toEqual({ plain: 'moved', jobs: 'skips' })
+  expect(consumers.groups).toContainEqual(expect.objectContaining({ group: 'jobs', resetTo: 100 }))
+})
