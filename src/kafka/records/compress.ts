@@ -1,6 +1,7 @@
 import * as zlib from 'node:zlib'
 import { compress as toSnappy } from 'snappyjs'
 import type { Compression } from './batch.js'
+import { compressBlock, compressBound } from './lz4-block.js'
 
 /** As Kafka's own producer frames them; brokers refuse LZ4 in other frames. */
 export function compressed(compression: Compression, bytes: Buffer): Buffer {
@@ -12,10 +13,10 @@ const toZstd = 'zstdCompressSync' in zlib ? (zlib.zstdCompressSync as (bytes: Bu
 
 /**
  * The one to compress records with that came in `compression`: itself, or gzip where records can only be stored in its frames. No kept library compresses
- * zstd without compiling, and brokers refuse a part of what lz4js makes of LZ4: it ends blocks as the format forbids.
+ * zstd without compiling.
  */
 export function compressionFor(compression: Compression): Compression {
-  return compression === 'lz4' || (compression === 'zstd' && toZstd === null) ? 'gzip' : compression
+  return compression === 'zstd' && toZstd === null ? 'gzip' : compression
 }
 
 const COMPRESS: Readonly<Record<Compression, (bytes: Buffer) => Buffer>> = {
@@ -28,12 +29,31 @@ const COMPRESS: Readonly<Record<Compression, (bytes: Buffer) => Buffer>> = {
     })
     return Buffer.concat([XERIAL_HEADER, ...blocks])
   },
-  // Stored, as the format allows.
-  lz4: (bytes) => {
-    const blocks = piecesOf(bytes, 64 * 1024).flatMap((piece) => [int32LE(piece.length | 0x80000000), piece])
-    return Buffer.concat([LZ4_HEADER, ...blocks, int32LE(0)])
-  },
+  lz4,
   zstd: (bytes) => toZstd?.(bytes) ?? storedZstd(bytes),
+}
+
+const LZ4_BLOCK_BYTES = 64 * 1024
+/** After a block that did not shrink, the next one is compressed only if so many of its first bytes do. */
+const LZ4_PROBE_BYTES = 4 * 1024
+/** A block that keeps more of its size than this is stored as it is, which is faster for the broker too. */
+const LZ4_WORTHWHILE = 0.95
+const LZ4_STORED = 0x80000000
+
+function lz4(bytes: Buffer): Buffer {
+  const pieces = piecesOf(bytes, LZ4_BLOCK_BYTES)
+  const frame = Buffer.allocUnsafe(LZ4_HEADER.length + 4 * (pieces.length + 1) + compressBound(bytes.length))
+  let at = LZ4_HEADER.copy(frame)
+  let shrinks = true
+  for (const piece of pieces) {
+    const room = frame.subarray(at + 4)
+    shrinks ||= compressBlock(piece.subarray(0, LZ4_PROBE_BYTES), room) < LZ4_PROBE_BYTES * LZ4_WORTHWHILE
+    const size: number = shrinks ? compressBlock(piece, room) : piece.length
+    shrinks = size < piece.length * LZ4_WORTHWHILE
+    if (shrinks) at = frame.writeUInt32LE(size, at) + size
+    else at = frame.writeUInt32LE(LZ4_STORED + piece.length, at) + piece.copy(frame, at + 4)
+  }
+  return frame.subarray(0, frame.writeUInt32LE(0, at))
 }
 
 function storedZstd(bytes: Buffer): Buffer {

@@ -1,8 +1,8 @@
 import { gunzipSync } from 'node:zlib'
 import { decompress as unzstd } from 'fzstd'
-import { decompressBlock } from 'lz4js'
 import { uncompress as unsnappy } from 'snappyjs'
 import type { Compression } from './batch.js'
+import { decompressBlock } from './lz4-block.js'
 import { MalformedBatchError } from './malformed-batch-error.js'
 
 /** Records of one batch are refused beyond this: a few compressed bytes can claim any size. */
@@ -84,6 +84,9 @@ const LZ4_FLAG = { blockChecksum: 0x10, contentSize: 0x08 } as const
 const LZ4_UNCOMPRESSED = 0x80000000
 const LZ4_BLOCK_BYTES: Readonly<Record<number, number>> = { 4: 1 << 16, 5: 1 << 18, 6: 1 << 20, 7: 1 << 22 }
 
+/** Each block is decompressed here, and then copied at its real size. */
+let lz4Room = Buffer.alloc(0)
+
 /** One frame of blocks that stand alone: Kafka refuses others (Lz4BlockInputStream). */
 function lz4(bytes: Buffer): Buffer {
   if (bytes.readUInt32LE(0) !== LZ4_MAGIC) throw broken('no LZ4 frame')
@@ -91,7 +94,8 @@ function lz4(bytes: Buffer): Buffer {
   const blockBytes = LZ4_BLOCK_BYTES[(bytes.readUInt8(5) >> 4) & 7]
   if (blockBytes === undefined) throw broken('an LZ4 frame with an impossible block size')
   const pieces = new Pieces()
-  const room = Buffer.alloc(blockBytes)
+  if (lz4Room.length < blockBytes) lz4Room = Buffer.alloc(blockBytes)
+  const room = lz4Room.subarray(0, blockBytes)
   for (let at = 7 + ((flags & LZ4_FLAG.contentSize) === 0 ? 0 : 8); ; ) {
     const head = bytes.readUInt32LE(at)
     at += 4
@@ -100,11 +104,7 @@ function lz4(bytes: Buffer): Buffer {
     if (size > bytes.length - at) throw broken(`an LZ4 block claims ${size} bytes`)
     const block = bytes.subarray(at, at + size)
     if (head >= LZ4_UNCOMPRESSED) pieces.add(block)
-    else {
-      const end = decompressBlock(block, room, 0, size, 0)
-      if (!(end <= blockBytes)) throw broken('an LZ4 block is longer than its frame allows')
-      pieces.add(Buffer.from(room.subarray(0, end)))
-    }
+    else pieces.add(Buffer.from(room.subarray(0, decompressBlock(block, room))))
     at += size + ((flags & LZ4_FLAG.blockChecksum) === 0 ? 0 : 4)
   }
 }

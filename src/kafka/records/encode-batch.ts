@@ -1,7 +1,9 @@
 import type { Compression, KafkaRecord, RecordBatch } from './batch.js'
 import { compressed } from './compress.js'
+import { copyBytes, viewOf } from './copy-bytes.js'
 import { crc32c } from './crc32c.js'
 import { AT, ATTRIBUTE, COMPRESSIONS, LENGTH_END } from './layout.js'
+import type { StoredRecord } from './stored-record.js'
 import { varintSize, writeVarint } from './varint.js'
 
 export interface NewBatch {
@@ -20,9 +22,40 @@ export interface NewBatch {
   readonly isControl?: boolean
 }
 
+interface BatchHead extends Omit<NewBatch, 'records'> {
+  readonly records: readonly Pick<KafkaRecord, 'timestamp'>[]
+  readonly baseOffset: number
+  readonly lastOffset: number
+}
+
+/** The most bytes before a record's key: its length, its attributes, and the deltas of timestamp and offset. */
+const RECORD_HEAD_BYTES = 5 + 1 + 10 + 5
+
 /** One batch as it lies in a log and as Produce takes it, with its checksum. */
 export function encodeBatch(batch: NewBatch): Buffer {
-  return sealBatch(draftBatch(batch), batch.producer ?? null)
+  const baseOffset = batch.baseOffset ?? batch.records[0]?.offset ?? 0
+  const lastOffset = batch.lastOffset ?? batch.records.at(-1)?.offset ?? baseOffset
+  const encoded = encodeRecords(batch.records, baseOffset, batch.records[0]?.timestamp ?? -1)
+  return sealBatch(framed({ ...batch, baseOffset, lastOffset }, encoded), batch.producer ?? null)
+}
+
+/** Records of other batches in a new one, numbered from 0. It still lacks its producer and its checksum. */
+export function draftBatch(records: readonly StoredRecord[], compression: Compression): Buffer {
+  const baseTimestamp = records[0]?.timestamp ?? -1
+  const encoded = Buffer.allocUnsafe(records.reduce((sum, { start, end }) => sum + RECORD_HEAD_BYTES + end - start, 0))
+  const output = viewOf(encoded)
+  let [source, input]: [Buffer, DataView] = [encoded, output]
+  let at = 0
+  let offset = 0
+  for (const { timestamp, bytes, start, end } of records) {
+    if (bytes !== source) [source, input] = [bytes, viewOf(bytes)]
+    const delta = (timestamp ?? -1) - baseTimestamp
+    at = writeVarint(encoded, at, 1 + varintSize(delta) + varintSize(offset) + end - start)
+    encoded[at++] = 0
+    at = writeVarint(encoded, writeVarint(encoded, at, delta), offset++)
+    at = copyBytes(input, start, end - start, output, at)
+  }
+  return framed({ records, compression, baseOffset: 0, lastOffset: offset - 1 }, encoded.subarray(0, at))
 }
 
 /** Writes the producer and the checksum into a draft, in place. */
@@ -34,14 +67,12 @@ export function sealBatch(draft: Buffer, producer: RecordBatch['producer']): Buf
   return draft
 }
 
-/** A batch that still lacks its producer and its checksum. */
-export function draftBatch(batch: Omit<NewBatch, 'producer'>): Buffer {
-  const { records, compression = 'none' } = batch
-  const baseOffset = batch.baseOffset ?? records[0]?.offset ?? 0
-  const lastOffset = batch.lastOffset ?? records.at(-1)?.offset ?? baseOffset
-  const times = records.map(({ timestamp }) => timestamp ?? -1)
-  const baseTimestamp = times[0] ?? -1
-  const body = compressed(compression, encodeRecords(records, baseOffset, baseTimestamp))
+/** Compresses the encoded records, and puts the header before them. */
+function framed(batch: BatchHead, encoded: Buffer): Buffer {
+  const { records, baseOffset, lastOffset, compression = 'none' } = batch
+  const baseTimestamp = records[0]?.timestamp ?? -1
+  const maxTimestamp = records.reduce((max, { timestamp }) => Math.max(max, timestamp ?? -1), -1)
+  const body = compressed(compression, encoded)
   const bytes = Buffer.allocUnsafe(AT.records + body.length)
   bytes.writeBigInt64BE(BigInt(baseOffset), AT.baseOffset)
   bytes.writeInt32BE(bytes.length - LENGTH_END, AT.length)
@@ -50,13 +81,13 @@ export function draftBatch(batch: Omit<NewBatch, 'producer'>): Buffer {
   bytes.writeInt16BE(attributesOf(batch), AT.attributes)
   bytes.writeInt32BE(lastOffset - baseOffset, AT.lastOffsetDelta)
   bytes.writeBigInt64BE(BigInt(baseTimestamp), AT.baseTimestamp)
-  bytes.writeBigInt64BE(BigInt(times.reduce((a, b) => Math.max(a, b), -1)), AT.maxTimestamp)
+  bytes.writeBigInt64BE(BigInt(maxTimestamp), AT.maxTimestamp)
   bytes.writeInt32BE(records.length, AT.recordCount)
   body.copy(bytes, AT.records)
   return bytes
 }
 
-function attributesOf({ compression = 'none', timestampType, isTransactional, isControl }: NewBatch): number {
+function attributesOf({ compression = 'none', timestampType, isTransactional, isControl }: BatchHead): number {
   return (
     COMPRESSIONS.indexOf(compression) |
     (timestampType === 'append' ? ATTRIBUTE.appendTime : 0) |

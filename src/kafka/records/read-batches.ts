@@ -42,7 +42,8 @@ export function isIntact({ bytes }: RecordBatch): boolean {
   return crc32c(bytes.subarray(AT.attributes)) === bytes.readUInt32BE(AT.crc)
 }
 
-function parsed(bytes: Buffer, at: number): RecordBatch {
+/** @param at where the batch begins in its file or answer, for messages @throws MalformedBatchError */
+export function parsed(bytes: Buffer, at: number): RecordBatch {
   const attributes = bytes.readInt16BE(AT.attributes)
   const compression = COMPRESSIONS[attributes & ATTRIBUTE.compression]
   const baseOffset = Number(bytes.readBigInt64BE(AT.baseOffset))

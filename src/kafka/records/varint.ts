@@ -2,23 +2,41 @@ import { MalformedBatchError } from './malformed-batch-error.js'
 
 /** Reads the signed variable length integers (zigzag) of records, and what they give the length of. Every read checks its bounds. */
 export class RecordReader {
-  readonly #bytes: Buffer
+  readonly bytes: Buffer
   #at = 0
+  #end: number
 
   constructor(bytes: Buffer) {
-    this.#bytes = bytes
+    this.bytes = bytes
+    this.#end = bytes.length
+  }
+
+  get position(): number {
+    return this.#at
   }
 
   get remaining(): number {
-    return this.#bytes.length - this.#at
+    return this.#end - this.#at
+  }
+
+  /** Confines the reads to the next bytes, until `leave`. */
+  enter(length: number): void {
+    this.#end = this.#endOf(length)
+  }
+
+  leave(): void {
+    this.#at = this.#end
+    this.#end = this.bytes.length
   }
 
   varint(): number {
     const first = this.#byte()
     if (first < 0x80) return (first >>> 1) ^ -(first & 1)
-    let value = first & 0x7f
-    let factor = 128
-    for (let byte = first; (byte & 0x80) !== 0; factor *= 128) {
+    const second = this.#byte()
+    let value = (first & 0x7f) | ((second & 0x7f) << 7)
+    if (second < 0x80) return (value >>> 1) ^ -(value & 1)
+    let factor = 128 * 128
+    for (let byte = second; (byte & 0x80) !== 0; factor *= 128) {
       byte = this.#byte()
       value += (byte & 0x7f) * factor
       if (value > Number.MAX_SAFE_INTEGER) throw new MalformedBatchError('broken', 'a record holds a number above 2^53')
@@ -29,19 +47,21 @@ export class RecordReader {
   /** A view on the next bytes. */
   view(length: number): Buffer {
     const at = this.#at
-    if (length < 0 || length > this.remaining) {
-      throw new MalformedBatchError('broken', `a record claims ${length} bytes where ${this.remaining} are left`)
-    }
-    this.#at = at + length
-    return this.#bytes.subarray(at, at + length)
+    this.skip(length)
+    return this.bytes.subarray(at, at + length)
   }
 
   skip(length: number): void {
-    this.view(length)
+    this.#at = this.#endOf(length)
+  }
+
+  #endOf(length: number): number {
+    if (length >= 0 && length <= this.remaining) return this.#at + length
+    throw new MalformedBatchError('broken', `a record claims ${length} bytes where ${this.remaining} are left`)
   }
 
   #byte(): number {
-    const byte = this.#bytes[this.#at]
+    const byte = this.#at < this.#end ? this.bytes[this.#at] : undefined
     if (byte === undefined) throw new MalformedBatchError('broken', 'the records end in the middle of one')
     this.#at += 1
     return byte
@@ -59,8 +79,9 @@ export function varintSize(value: number): number {
 export function writeVarint(bytes: Buffer, at: number, value: number): number {
   let next = at
   let rest = zigzag(value)
-  for (; rest >= 128; rest = Math.floor(rest / 128)) next = bytes.writeUInt8((rest % 128) | 0x80, next)
-  return bytes.writeUInt8(rest, next)
+  for (; rest >= 128; rest = Math.floor(rest / 128)) bytes[next++] = (rest & 0x7f) | 0x80
+  bytes[next] = rest
+  return next + 1
 }
 
 function zigzag(value: number): number {

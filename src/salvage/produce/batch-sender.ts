@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { ProduceAnswer } from '../../kafka/cluster/records.js'
 import { sealBatch } from '../../kafka/records/encode-batch.js'
@@ -37,6 +38,8 @@ const SEQUENCES = 2 ** 31
 export const RETRY: RetryPolicy = { retries: 10, firstDelayMs: 250, maxDelayMs: 5000 }
 
 type Numbering = Pick<SentBatch, 'producer' | 'sequence'>
+/** Work for the time in which the broker stores a batch. It never rejects. */
+type Meanwhile = () => Promise<void>
 
 /** Journals the batches of one partition, and stores each of them once. */
 export class BatchSender {
@@ -53,11 +56,12 @@ export class BatchSender {
     private readonly options: SenderOptions,
   ) {}
 
-  async deliver(batch: ReadyBatch, history: RoutedHistory, state: TargetState): Promise<void> {
+  async deliver(batch: ReadyBatch, history: RoutedHistory, state: TargetState, meanwhile?: Meanwhile): Promise<void> {
     // A full disk is to stop the replay here, and not while this batch covers a newer value.
     state.scratch.makeRoom()
     const compared = state.follower?.watch(batch.records)
-    const send = (numbering: Numbering): Promise<boolean> => this.send(batch, numbering, state.follower, compared)
+    const send = (numbering: Numbering): Promise<boolean> =>
+      this.send(batch, numbering, state.follower, compared, meanwhile)
     if (await send(await this.numberingOf(batch, history))) return
     // The leader has forgotten the producer, or has lost its batches: only the first case allows going on.
     await this.journalCheck('checked', await this.unlessStopped(this.verify(history, state)))
@@ -140,6 +144,7 @@ export class BatchSender {
     { producer, sequence }: Numbering,
     follower: LogFollower | null,
     compared: Comparison | undefined,
+    meanwhile: Meanwhile | undefined,
   ): Promise<boolean> {
     const { route, saved } = this.planned
     const { origins } = batch
@@ -159,7 +164,7 @@ export class BatchSender {
     const sending = { producer, sequence, origins: packSpans(origins), since, isStored: false, witness: null }
     this.missing.add(sentKey(sending))
     follower?.expect({ ...entry, origins }, sending)
-    if (!(await this.store(bytes, batch, sending, follower))) return false
+    if (!(await this.store(bytes, batch, sending, follower, meanwhile))) return false
     this.missing.delete(sentKey(sending))
     this.sent.push({ ...sending, isStored: true })
     return true
@@ -171,6 +176,7 @@ export class BatchSender {
     { records }: ReadyBatch,
     { producer, sequence }: Numbering,
     follower: LogFollower | null,
+    meanwhile: Meanwhile | undefined,
   ): Promise<boolean> {
     const { target } = this
     const { limits } = this.planned
@@ -179,9 +185,12 @@ export class BatchSender {
       isAgain && (await target.holds(producer, sequence)) ? { kind: 'duplicate' } : target.append(bytes, records.length)
     for (let attempt = 1; ; attempt += 1) {
       // No leader at the moment, a lost connection, a deadline: it may be stored by now.
-      const answer = await send(attempt > 1).catch(
+      const answering = send(attempt > 1).catch(
         (error: unknown) => ({ kind: 'failed', text: errorText(error) }) as const,
       )
+      // The request leaves in the next turn of the event loop, together with those of other partitions.
+      if (meanwhile !== undefined) await nextTurn().then(nextTurn).then(meanwhile)
+      const answer = await answering
       if (answer.kind === 'stored' || answer.kind === 'duplicate') return true
       if (answer.kind === 'refused' && LOST_PRODUCER.has(answer.name)) return false
       if (answer.kind === 'refused' && !answer.retriable) {

@@ -1,9 +1,10 @@
-import type { Compression, KafkaRecord } from '../../kafka/records/batch.js'
+import type { Compression } from '../../kafka/records/batch.js'
+import type { StoredRecord } from '../../kafka/records/stored-record.js'
 import type { Place } from '../reading/places.js'
 
 /** A record to produce. */
 export interface ChosenRecord {
-  readonly record: KafkaRecord
+  readonly record: StoredRecord
   /** Where it was first written. */
   readonly origin: Place
   readonly compression: Compression

@@ -99,8 +99,8 @@ export class KeyStates {
   private commit(write: KeyWrite, isOlderOnTop: boolean): void {
     const [key, origin] = write
     this.committed.add([write])
-    this.absent.delete(key)
+    if (this.absent.size > 0) this.absent.delete(key)
     if (isOlderOnTop) this.overwritten.set(key, this.committed.get(key) ?? origin)
-    else this.overwritten.delete(key)
+    else if (this.overwritten.size > 0) this.overwritten.delete(key)
   }
 }

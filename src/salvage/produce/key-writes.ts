@@ -4,11 +4,6 @@ import type { KeyFilter, Scratch, ScratchTable } from '../scratch/scratch.js'
 import type { Copies } from './copies.js'
 import { decodable } from './saved-history.js'
 
-/** The whole key as a string, one character for each byte. */
-export function keyName(key: Buffer): string {
-  return key.toString('latin1')
-}
-
 /** A key by keyName, and where its record was first written. */
 export type KeyWrite = readonly [key: string, origin: Place]
 
@@ -56,9 +51,8 @@ export function keyWrites(
   if (tracked === null || batch.isControl) return []
   const originOf = copies.originsIn(batch)
   const writes: KeyWrite[] = []
-  for (const { key, offset } of decodable(batch)) {
-    if (key === null) continue
-    const name = keyName(key)
+  for (const { keyName: name, offset } of decodable(batch)) {
+    if (name === null) continue
     if (mayBeProduced) tracked.add(name)
     if (tracked.mayHave(name)) writes.push([name, originOf(offset)])
   }

@@ -1,8 +1,9 @@
-import type { KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
+import type { StoredRecord } from '../../kafka/records/stored-record.js'
 import { type Place, placeName, type Span } from '../reading/places.js'
 import type { ChosenRecord } from './chosen-record.js'
 import type { KeyStates } from './key-states.js'
-import { type KeyWrite, keyName, keyWrites } from './key-writes.js'
+import { type KeyWrite, keyWrites } from './key-writes.js'
 import { endOf, isTruncated, lastPlaceIn, writtenSince } from './log-places.js'
 import { NewerValues, spansOf } from './newer-values.js'
 import type { PartitionHistory } from './partition-history.js'
@@ -35,8 +36,10 @@ export class LogFollower {
   private readonly seen = new Set<string>()
   /** The batch that is being sent, by sentKey. */
   private expected = ''
-  /** The keys of that batch, and the records of those keys that were read since, by placeName. */
-  private watched: ReadonlySet<string> = new Set()
+  /** The records of that batch. Their keys are collected only if an application writes meanwhile. */
+  private watched: readonly StoredRecord[] = []
+  private watchedKeys: ReadonlySet<string | null> | null = null
+  /** The records of those keys that were read since, by placeName. */
   private readonly held = new Map<string, ChosenRecord>()
   private next: number
   /** The last record that was read. */
@@ -80,7 +83,7 @@ export class LogFollower {
       if (batch.records === 0) this.newer.missMarker(baseOffset, this.mayHaveExpired)
     } else {
       for (const gap of gapsWithin(batch)) this.addGap(gap)
-      if (writes.some(([key]) => this.watched.has(key))) this.hold(batch, (key) => this.watched.has(key))
+      if (writes.some(([key]) => this.isWatched(key))) this.hold(batch, (key) => this.isWatched(key))
     }
     this.keys.add(batch, writes)
     this.next = lastOffset + 1
@@ -100,18 +103,19 @@ export class LogFollower {
   }
 
   /** Call it right after `follow`, with the records that will be sent. @throws ProduceError */
-  watch(records: readonly KafkaRecord[]): Comparison {
+  watch(records: readonly StoredRecord[]): Comparison {
     if (this.isStale) {
       throw new ProduceError(
         "Kafka removed new records before the replay could read them, so saved keys may have been deleted. If this repeats, raise the topic's delete.retention.ms",
       )
     }
     this.held.clear()
-    this.watched = new Set(records.flatMap(({ key }) => (key === null ? [] : keyName(key))))
+    this.watched = records
+    this.watchedKeys = null
     return {
       end: endOf(this.log),
       atMs: this.log.askedAtMs,
-      hasTombstones: records.some(({ value }) => value === null),
+      hasTombstones: records.some(({ isTombstone }) => isTombstone),
     }
   }
 
@@ -135,6 +139,11 @@ export class LogFollower {
 
   private readonly mayHaveExpired: MayHaveExpired = (sinceMs) =>
     this.target.nowMs - sinceMs >= (this.history.limits?.deleteRetentionMs ?? 0)
+
+  private isWatched(key: string): boolean {
+    this.watchedKeys ??= new Set(this.watched.map(({ keyName }) => keyName))
+    return this.watchedKeys.has(key)
+  }
 
   private async readToEnd(): Promise<void> {
     const log = await this.target.log()
@@ -223,7 +232,7 @@ export class LogFollower {
     const originOf = this.history.copies.originsIn(batch)
     for (const record of decodable(batch)) {
       const origin = originOf(record.offset)
-      if (record.key === null || !takes(keyName(record.key), placeName(origin))) continue
+      if (record.keyName === null || !takes(record.keyName, placeName(origin))) continue
       this.held.set(placeName(origin), { record, origin, compression: batch.compression })
     }
   }

@@ -7,6 +7,8 @@ import type { Place, Span } from '../reading/places.js'
  */
 export function holds({ epochs, logEndOffset }: EpochHistory, { epoch, offset }: Place): boolean {
   const index = epochs.findIndex((one) => one.epoch === epoch)
+  // Reading an array at -1 is slow, and this runs for each record.
+  if (index === -1) return false
   const start = epochs[index]?.startOffset
   return start !== undefined && offset >= start && offset < (epochs[index + 1]?.startOffset ?? logEndOffset)
 }

@@ -50,7 +50,7 @@ export async function migrateBatches(
     const overlapping = sent.filter((copy) => overlaps(copy, placeOf(batch), end))
     for (const record of overlapping.length === 0 ? [] : decodable(batch)) {
       if (holdersOf(saved, record.offset).length === 0) continue
-      const candidate = { epoch: batch.leaderEpoch, offset: record.offset, content: digestOf(record) }
+      const candidate = { epoch: batch.leaderEpoch, offset: record.offset, content: digestOf(record.decoded()) }
       for (const copy of overlapping) {
         // The writer of format 1 trusted a marker behind a gap. The copy's contents show what it sent.
         const fits = copy.choice === 'all' || copy.choice === kind || (outcome === 'open' && stored.has(sentKey(copy)))
@@ -92,7 +92,7 @@ async function contentsIn(target: Target, sent: readonly Format1Batch[]): Promis
   for await (const batches of target.batches(log, firstOffsetOf(sent, log))) {
     for (const batch of batches.filter((stored) => wanted.has(storedKey(stored)))) {
       const contents = new Uint32Array(batch.lastOffset - batch.baseOffset + 1)
-      for (const record of decodable(batch)) contents[record.offset - batch.baseOffset] = digestOf(record)
+      for (const record of decodable(batch)) contents[record.offset - batch.baseOffset] = digestOf(record.decoded())
       found.set(storedKey(batch), contents)
     }
   }

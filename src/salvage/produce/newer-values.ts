@@ -1,7 +1,7 @@
 import { byPlace, type Place, placeName, type Span, toSpans } from '../reading/places.js'
 import type { ChosenRecord } from './chosen-record.js'
 import type { CoveredWrite, KeyStates } from './key-states.js'
-import { type KeyWrite, keyName } from './key-writes.js'
+import type { KeyWrite } from './key-writes.js'
 import { holds } from './log-places.js'
 import { type KeptValue, keptRecord, keptValue, type RaceFacts } from './race-facts.js'
 import type { RaceLedger } from './race-ledger.js'
@@ -98,7 +98,7 @@ export class NewerValues {
 }
 
 function writeOf({ key, origin }: KeptValue): KeyWrite {
-  return [keyName(Buffer.from(key, 'base64')), origin]
+  return [Buffer.from(key, 'base64').toString('latin1'), origin]
 }
 
 export function spansOf(writes: readonly { readonly origin: Place }[]): Span[] {

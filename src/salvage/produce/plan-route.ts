@@ -57,7 +57,10 @@ interface Preview {
   readonly history: RoutedHistory | null
 }
 
-export type PlannedRoute = WantedRoute & Preview
+export interface PlannedRoute extends WantedRoute, Preview {
+  /** When the preview saw this leader take writes, on the monotonic clock. Producers have been able to retry since. */
+  readonly writable?: { readonly sinceMs: number; readonly leaderEpoch: number }
+}
 
 /** Compares a partition's history with its target. Writes nothing. @throws InputFileError for a damaged folder */
 export async function planRoute(
@@ -69,7 +72,14 @@ export async function planRoute(
 ): Promise<PlannedRoute> {
   const scratch = new Scratch(wanted.scratchBounds)
   try {
-    return { ...wanted, ...(await preview(target, await historyOf(target, wanted, folders, backups), scratch, nowMs)) }
+    const { state } = await target.log()
+    const writable = { sinceMs: target.monotonicMs, leaderEpoch: state.leaderEpoch }
+    const isWritable = state.isr.length >= (wanted.limits?.minInsyncReplicas ?? state.replicas.length)
+    return {
+      ...wanted,
+      ...(isWritable && { writable }),
+      ...(await preview(target, await historyOf(target, wanted, folders, backups), scratch, nowMs)),
+    }
   } catch (error) {
     if (error instanceof InputFileError) throw error
     const { failure, canGoOn } = failureOf(error)

@@ -1,5 +1,6 @@
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Pace } from '../../lib/pace.js'
+import { ReadAhead } from '../../lib/read-ahead.js'
 import { delayBeforeRetry } from '../../lib/retry.js'
 import { counted } from '../../lib/text/wording.js'
 import { toPlaces, toSpans } from '../reading/places.js'
@@ -142,7 +143,10 @@ export class PartitionProducer {
     const { follower } = state
     const { pace } = this.options
     const packing = { bytesPerSecond: pace.bytesPerSecond, firstRecords: this.sender.recordsToRepeat(history) }
-    for await (const ready of readyBatches(chosen, history.limits?.maxMessageBytes ?? null, packing)) {
+    const batches = new ReadAhead(readyBatches(chosen, history.limits?.maxMessageBytes ?? null, packing))
+    // In a compacted topic, nothing may delay the reading of a batch's race window.
+    const meanwhile = follower === null ? () => batches.prepare((next) => next.draft()) : undefined
+    for await (const ready of batches) {
       // The wait comes before the last comparison, so that a low rate does not widen the race window.
       await pace.admit(ready.draft().length)
       this.sender.refuseStopped()
@@ -156,7 +160,7 @@ export class PartitionProducer {
           `the topic lacks more than the ${counted(this.planned.records, 'record')} of the preview`,
         )
       }
-      await this.sender.deliver(batch, history, state)
+      await this.sender.deliver(batch, history, state, meanwhile)
       this.stored += length
       this.options.onStored(length)
       await follower?.closeWindow()
@@ -209,7 +213,11 @@ export class PartitionProducer {
   /** A retry of an unacknowledged batch can be left out only if it reaches the leader before the replay does. */
   private async awaitRetries(writableMs: number): Promise<void> {
     const { clock } = this.options
-    await clock.sleep(Math.max(0, writableMs + PRODUCER_RETRY_MS - clock.monotonicMs()))
+    const { writable, obstacle } = this.planned
+    // The time of the preview counts too, unless the leader has changed since.
+    const isUnchanged = obstacle === null && writable?.leaderEpoch === (await this.target.log()).state.leaderEpoch
+    const sinceMs = isUnchanged ? Math.min(writable.sinceMs, writableMs) : writableMs
+    await clock.sleep(Math.max(0, sinceMs + PRODUCER_RETRY_MS - clock.monotonicMs()))
   }
 
   /** Right after an election, followers need a moment to join the ISR. @returns since when the partition takes writes */

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { COMPRESSIONS } from '../../kafka/records/layout.js'
+import { storedRecord } from '../../kafka/records/read-records.js'
 import type { ChosenRecord } from './chosen-record.js'
 import { placeSchema, producerIdSchema } from './sent-batch.js'
 
@@ -44,8 +45,9 @@ export type RaceFacts = z.output<typeof raceFactsSchema>
 
 export function keptValue({ record, origin, compression }: ChosenRecord, open: KeptValue['open']): KeptValue {
   const text = (bytes: Buffer | null): string | null => bytes?.toString('base64') ?? null
-  const headers = record.headers.map(({ key, value }) => ({ key, value: text(value) }))
-  const { timestamp, key, value } = record
+  const decoded = record.decoded()
+  const headers = decoded.headers.map(({ key, value }) => ({ key, value: text(value) }))
+  const { timestamp, key, value } = decoded
   return { origin, open, compression, timestamp, key: text(key) ?? '', value: text(value), headers }
 }
 
@@ -53,5 +55,5 @@ export function keptRecord({ origin, compression, timestamp, ...kept }: KeptValu
   const bytes = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text, 'base64'))
   const headers = kept.headers.map(({ key, value }) => ({ key, value: bytes(value) }))
   const record = { offset: origin.offset, timestamp, key: bytes(kept.key), value: bytes(kept.value), headers }
-  return { record, origin, compression }
+  return { record: storedRecord(record), origin, compression }
 }

@@ -1,6 +1,7 @@
-import type { Compression, KafkaRecord } from '../../kafka/records/batch.js'
+import type { Compression } from '../../kafka/records/batch.js'
 import { compressionFor } from '../../kafka/records/compress.js'
 import { draftBatch } from '../../kafka/records/encode-batch.js'
+import type { StoredRecord } from '../../kafka/records/stored-record.js'
 import { count } from '../../lib/text/wording.js'
 import { type Span, toSpans } from '../reading/places.js'
 import type { ChosenRecord } from './chosen-record.js'
@@ -8,7 +9,7 @@ import { NeedsChangeError } from './target.js'
 
 /** Records that are sent together. */
 export class ReadyBatch {
-  readonly records: readonly KafkaRecord[]
+  readonly records: readonly StoredRecord[]
   /** Where each record was first written, in the order of `records`. */
   readonly origins: readonly Span[]
   private encoded: Buffer | null = null
@@ -31,16 +32,10 @@ export class ReadyBatch {
   /** The bytes to seal and send, encoded at the first call. Never larger than the topic takes. */
   draft(): Buffer {
     if (this.encoded !== null) return this.encoded
-    const records = this.records.map(({ timestamp, key, value, headers }, offset) => ({
-      offset,
-      timestamp,
-      key,
-      value,
-      headers,
-    }))
-    const bytes = draftBatch({ records, compression: this.compression })
+    const bytes = draftBatch(this.records, this.compression)
     // What does not compress gets larger by it.
-    this.encoded = this.compression === 'none' || bytes.length <= this.maxMessageBytes ? bytes : draftBatch({ records })
+    this.encoded =
+      this.compression === 'none' || bytes.length <= this.maxMessageBytes ? bytes : draftBatch(this.records, 'none')
     return this.encoded
   }
 }
@@ -92,7 +87,7 @@ export async function* readyBatches(
       const bytes = recordBytes(record)
       const alone = BATCH_OVERHEAD + bytes
       // Where the limit is not known the broker decides.
-      const needed = limit !== null && alone > maxMessageBytes ? bytesAlone(record, codec) : 0
+      const needed = limit !== null && alone > maxMessageBytes ? bytesAlone(record, tightest(codec)) : 0
       if (needed > maxMessageBytes) {
         if (packed.length > 0) yield ready()
         throw new TooLargeError(
@@ -107,23 +102,23 @@ export async function* readyBatches(
       }
       packed.push(next)
       size += bytes
-      compression = alone > maxMessageBytes && codec === 'none' ? 'gzip' : codec
+      compression = alone > maxMessageBytes ? tightest(codec) : codec
     }
   }
   if (packed.length > 0) yield ready()
 }
 
 /** At most what the record takes in an uncompressed batch. */
-function recordBytes({ key, value, headers }: KafkaRecord): number {
-  const own = RECORD_OVERHEAD + (key?.length ?? 0) + (value?.length ?? 0)
-  return headers.reduce(
-    (sum, header) => sum + HEADER_OVERHEAD + Buffer.byteLength(header.key) + (header.value?.length ?? 0),
-    own,
-  )
+function recordBytes({ payloadBytes, headerCount }: StoredRecord): number {
+  return RECORD_OVERHEAD + payloadBytes + HEADER_OVERHEAD * headerCount
+}
+
+/** The codec for a record that fits only if compressed. Its producer's LZ4 may have been tighter than ours. */
+function tightest(codec: Compression): Compression {
+  return codec === 'none' || codec === 'lz4' ? 'gzip' : codec
 }
 
 /** At least: in a batch of its own, compressed where that helps. */
-function bytesAlone(record: KafkaRecord, codec: Compression): number {
-  const compressed = draftBatch({ records: [record], compression: codec === 'none' ? 'gzip' : codec })
-  return Math.min(compressed.length, draftBatch({ records: [record] }).length)
+function bytesAlone(record: StoredRecord, codec: Compression): number {
+  return Math.min(draftBatch([record], codec).length, draftBatch([record], 'none').length)
 }

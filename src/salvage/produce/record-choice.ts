@@ -1,5 +1,6 @@
 import { partitionName } from '../../kafka/cluster/snapshot.js'
-import type { KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
+import type { StoredRecord } from '../../kafka/records/stored-record.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { withoutRanges } from '../../kafka/replication/ranges.js'
 import type { EpochHistory } from '../../kafka/replication/truncation.js'
@@ -9,13 +10,13 @@ import type { TransactionOutcome } from '../reading/transactions.js'
 import type { ChosenRecord } from './chosen-record.js'
 import { type Finding, type FindingCode, finding, type LeftOut, nothingLeftOut } from './findings.js'
 import type { KeyStates } from './key-states.js'
-import { KeyWrites, keyName } from './key-writes.js'
+import { KeyWrites } from './key-writes.js'
 import { holds, spansFrom, writtenSince } from './log-places.js'
 import type { PartitionHistory } from './partition-history.js'
 import type { TargetState } from './read-target.js'
 import type { Attempts } from './retries.js'
 import type { SavedSource } from './saved-history.js'
-import { decodable, type HistoryBatch, type Holder, holdersOf } from './saved-history.js'
+import { decodable, type HistoryBatch, type Holder, holdersOf, isHeldWhole } from './saved-history.js'
 import type { SentBatch } from './sent-batch.js'
 import { isExpired } from './topic-checks.js'
 
@@ -87,14 +88,14 @@ export class RecordChoice {
     const facts = { batch, outcome: transactions.outcomeOf(batch), attempts: retries.otherAttempts(batch) }
     const originOf = this.history.savedCopies.originsIn(batch)
     const chosen: ChosenRecord[] = []
-    let decoded = 0
-    for (const record of decodable(batch)) {
-      decoded += 1
-      const holders = holdersOf(saved, record.offset)
+    const records = decodable(batch)
+    const isWhole = isHeldWhole(saved)
+    for (const record of records) {
+      const holders = isWhole ? saved.holders : holdersOf(saved, record.offset)
       if (holders.length === 0) continue
       const origin = originOf(record.offset)
       const verdict = this.verdictOn(record, origin, facts)
-      const named = holders.filter(isNamed).length
+      const named = holders.reduce((sum, holder) => sum + (isNamed(holder) ? 1 : 0), 0)
       if (named === 0 && (!hasRequestedCommit || verdict === 'restored' || verdict === 'notCut')) {
         if (verdict !== 'produce') continue
         for (const { source } of holders) if (source !== null) this.pendingFolders.add(source.salvage.folder)
@@ -109,7 +110,7 @@ export class RecordChoice {
     }
     if (chosen.length > 0) this.bytes += (batch.bytes.length * chosen.length) / batch.records
     this.isTransactional ||= batch.isTransactional && chosen.length > 0
-    if (saved.holders.some(isNamed)) this.leftOut.unreadable += batch.records - decoded
+    if (saved.holders.some(isNamed)) this.leftOut.unreadable += batch.records - records.length
     return chosen
   }
 
@@ -132,7 +133,7 @@ export class RecordChoice {
     })
   }
 
-  private verdictOn(record: KafkaRecord, origin: Place, { batch, outcome, attempts }: BatchFacts): Verdict {
+  private verdictOn(record: StoredRecord, origin: Place, { batch, outcome, attempts }: BatchFacts): Verdict {
     const { isOwnTopic, includeUncommitted, includeDeleted } = this.history
     const { log, leader, restored } = this.state
     if (this.handled.has(origin)) return 'savedTwice'
@@ -148,10 +149,10 @@ export class RecordChoice {
     return this.state.survey.keys === null ? 'produce' : this.verdictOnKey(record, origin)
   }
 
-  private verdictOnKey(record: KafkaRecord, origin: Place): Verdict {
-    if (record.key === null) return this.history.limits === null ? 'produce' : 'withoutKey'
+  private verdictOnKey(record: StoredRecord, origin: Place): Verdict {
+    const key = record.keyName
+    if (key === null) return this.history.limits === null ? 'produce' : 'withoutKey'
     const { keys, unexplainedKeys, restoredTombstones } = this.state
-    const key = keyName(record.key)
     if (keys.committed.hasNewer(key, origin)) return 'keyPresent'
     // The cleaner may have removed the copy of a saved tombstone.
     if (restoredTombstones.hasNewer(key, origin)) return 'keyPresent'
@@ -165,7 +166,7 @@ export class RecordChoice {
   }
 
   /** Whether a tombstone that was written after this record can have left the log. */
-  private mayHideTombstone({ timestamp }: KafkaRecord, origin: Place): boolean {
+  private mayHideTombstone({ timestamp }: StoredRecord, origin: Place): boolean {
     const { isOwnTopic, includeDeleted, limits } = this.history
     const { log, scan } = this.state
     // A record that the leader still holds would have left the log before its tombstone.
@@ -177,13 +178,13 @@ export class RecordChoice {
     return this.nowMs - Math.min(timestamp ?? 0, this.firstTakenMs) >= (limits?.deleteRetentionMs ?? 0)
   }
 
-  private choose({ key, timestamp }: KafkaRecord, origin: Place, isInNamedFolder: boolean): void {
+  private choose(record: StoredRecord, origin: Place, isInNamedFolder: boolean): void {
     this.handled.add(origin)
     const { keys, hasCopies } = this.state.survey
-    if (key !== null && keys !== null && hasCopies) this.chosenKeys.add([[keyName(key), origin]])
+    if (keys !== null && hasCopies && record.keyName !== null) this.chosenKeys.add([[record.keyName, origin]])
     if (this.state.leader.wronglyAborted.has(origin)) this.note('wronglyAborted', origin)
     else if (!isInNamedFolder) this.note('committedElsewhere', origin)
-    if (isExpired(this.history.limits, timestamp, this.nowMs)) this.note('expired', origin)
+    if (isExpired(this.history.limits, record.timestamp, this.nowMs)) this.note('expired', origin)
   }
 
   private skip(
@@ -217,8 +218,8 @@ export function newerWrite(
   keys: KeyStates,
   { record, origin }: ChosenRecord,
 ): 'keyPresent' | 'keyInTransaction' | null {
-  if (record.key === null) return null
-  const key = keyName(record.key)
+  const key = record.keyName
+  if (key === null) return null
   if (keys.committed.hasNewer(key, origin)) return 'keyPresent'
   return keys.hasNewerOpen(key, origin) ? 'keyInTransaction' : null
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { createCipheriv, createSecretKey, randomBytes } from 'node:crypto'
 import type { RecordBatch } from '../../kafka/records/batch.js'
 import { AT } from '../../kafka/records/layout.js'
 import { byPlace, type Place, PlaceSet, placeName, placeOf } from '../reading/places.js'
@@ -147,10 +147,17 @@ class RaisedEpochs {
   }
 }
 
-/** Leaders write offsets and times of their own into the header alone, and leave the records as they came. */
+const DIGEST_KEY = createSecretKey(randomBytes(16))
+const DIGEST_NONCE = Buffer.alloc(12)
+
+/**
+ * Leaders write offsets and times of their own into the header alone, and leave the records as they came.
+ *
+ * The digest is GMAC, which is several times faster than SHA-256. Its key is random and no digest is ever shown, so two
+ * different batches of a megabyte collide with a probability of about 2^-112, whatever their contents.
+ */
 function contentOf({ bytes, baseOffset, lastOffset }: RecordBatch, producer: bigint): string {
-  const records = createHash('sha256')
-    .update(bytes.subarray(AT.baseTimestamp, AT.maxTimestamp))
-    .update(bytes.subarray(AT.records))
-  return `${producer}/${lastOffset - baseOffset}/${records.digest('base64')}`
+  const digest = createCipheriv('aes-128-gcm', DIGEST_KEY, DIGEST_NONCE)
+  digest.setAAD(bytes.subarray(AT.baseTimestamp, AT.maxTimestamp)).setAAD(bytes.subarray(AT.records)).final()
+  return `${producer}/${lastOffset - baseOffset}/${digest.getAuthTag().toString('latin1')}`
 }

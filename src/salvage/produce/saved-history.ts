@@ -1,6 +1,7 @@
-import type { KafkaRecord, RecordBatch } from '../../kafka/records/batch.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
 import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
-import { recordsOf } from '../../kafka/records/read-records.js'
+import { recordCursor } from '../../kafka/records/read-records.js'
+import type { StoredRecord } from '../../kafka/records/stored-record.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import type { SalvagedFile } from '../manifest.js'
 import type { OpenedSalvage } from '../reading/open-salvage.js'
@@ -69,13 +70,20 @@ export function holdersOf({ holders }: HistoryBatch, offset: number): Holder[] {
   return holders.filter(({ ranges }) => ranges.some(({ from, to }) => from <= offset && offset <= to))
 }
 
+/** Whether every holder has all offsets of the batch, so that `holdersOf` gives the same for each. */
+export function isHeldWhole({ batch: { baseOffset, lastOffset }, holders }: HistoryBatch): boolean {
+  return holders.every(({ ranges }) => ranges.some(({ from, to }) => from <= baseOffset && lastOffset <= to))
+}
+
 /** The records of a batch, up to the first one that does not decode. */
-export function* decodable(batch: RecordBatch): Generator<KafkaRecord, void, undefined> {
+export function decodable(batch: RecordBatch): StoredRecord[] {
+  const records: StoredRecord[] = []
   try {
-    yield* recordsOf(batch)
+    for (const next = recordCursor(batch); records.length < batch.records; ) records.push(next())
   } catch (error) {
     if (!(error instanceof MalformedBatchError)) throw error
   }
+  return records
 }
 
 async function* batchesOf(source: SavedSource, file: SalvagedFile): Batches {

@@ -3,7 +3,7 @@ import { byPlace, type Place, PlaceSet, placeOf } from '../reading/places.js'
 import { Transactions } from '../reading/transactions.js'
 import type { KeyFilter, Scratch } from '../scratch/scratch.js'
 import type { Copies } from './copies.js'
-import { KeyWrites, keyName } from './key-writes.js'
+import { KeyWrites } from './key-writes.js'
 import type { PartitionHistory } from './partition-history.js'
 import { Retries } from './retries.js'
 import { decodable, type SavedSource, savedHistory } from './saved-history.js'
@@ -77,11 +77,10 @@ export async function surveyHistory(
     }
     retries.addSaved(batch)
     if (keys === null) continue
-    for (const { key, value, offset } of decodable(batch)) {
-      if (key === null) continue
-      const name = keyName(key)
+    for (const { keyName: name, isTombstone, offset } of decodable(batch)) {
+      if (name === null) continue
       keys.add(name)
-      if (value === null) tombstones.add([[name, originOf(offset)]])
+      if (isTombstone) tombstones.add([[name, originOf(offset)]])
     }
   }
   return { oldest, transactions, producers, requestedMarkers, retries, keys, tombstones, hasCopies }
@@ -91,7 +90,7 @@ export async function surveyHistory(
 export async function hasKeyOutside(sources: readonly SavedSource[], writes: KeyWrites): Promise<boolean> {
   for await (const { batch } of savedHistory(sources)) {
     if (batch.isControl) continue
-    for (const { key } of decodable(batch)) if (key !== null && !writes.has(keyName(key))) return true
+    for (const { keyName } of decodable(batch)) if (keyName !== null && !writes.has(keyName)) return true
   }
   return false
 }
@@ -105,8 +104,8 @@ export async function addTombstones(
   for await (const { batch } of savedHistory(sources)) {
     if (batch.isControl) continue
     const originOf = savedCopies.originsIn(batch)
-    for (const { key, value, offset } of decodable(batch)) {
-      if (key !== null && value === null && places.has(originOf(offset))) writes.add([[keyName(key), originOf(offset)]])
+    for (const { keyName, isTombstone, offset } of decodable(batch)) {
+      if (keyName !== null && isTombstone && places.has(originOf(offset))) writes.add([[keyName, originOf(offset)]])
     }
   }
 }

@@ -77,6 +77,10 @@ export class Target {
     return log
   }
 
+  get monotonicMs(): number {
+    return this.options.clock.monotonicMs()
+  }
+
   get nowMs(): number {
     return this.options.clock.now().getTime()
   }

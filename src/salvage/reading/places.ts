@@ -96,6 +96,7 @@ export class PlaceSet {
   }
 
   has({ epoch, offset }: Place): boolean {
+    if (this.sorted.length === 0) return false
     const span = this.sorted[this.indexOf(epoch, offset)]
     return span?.epoch === epoch && span.from <= offset
   }

@@ -6,8 +6,10 @@ import type { TopicLimits } from '../../../src/kafka/cluster/records.js'
 import { encodeBatch } from '../../../src/kafka/records/encode-batch.js'
 import { batchesIn } from '../../../src/kafka/records/read-batches.js'
 import { recordsOf } from '../../../src/kafka/records/read-records.js'
+import { systemProcesses } from '../../../src/lib/files/process-table.js'
 import { rememberedSalvages, rememberSalvage } from '../../../src/salvage/produce/history-folders.js'
 import type { ProduceReport } from '../../../src/salvage/produce/produce.js'
+import { produceSaved } from '../../../src/salvage/produce/produce.js'
 import { JOURNAL_NAME } from '../../../src/salvage/produce/produce-journal.js'
 import { planProduce } from '../../../src/salvage/produce/produce-plan.js'
 import { plannedText, producedText } from '../../../src/views/produce-text.js'
@@ -324,6 +326,20 @@ describe("a producer's retry", () => {
     await incident.produce(await incident.save(truncated))
     retry()
     expect(incident.consumed).toEqual(['a=0', ...written, 'a=1'])
+  })
+
+  it.each([
+    [0, 5000],
+    [1, 9000],
+  ])('gets its 5 s from the preview on, unless the leader changes (%i times)', async (elections, sentAtMs) => {
+    const incident = new Incident().write('a=0').write('a=1')
+    const [{ topics }, clock] = [incident, hurriedClock()]
+    const plan = await planProduce(topics, 'made-cluster', [await incident.save(incident.elect(1))], CHOICE, { clock })
+    await clock.sleep(4000)
+    topics.epoch += elections
+    const options = { requestTimeoutMs: 1000, stop: new AbortController().signal, onStored: () => {} }
+    const { records } = await produceSaved(topics, plan, { clock, processes: systemProcesses }, options)
+    expect([records, clock.monotonicMs()]).toEqual([1, sentAtMs])
   })
 
   it.each([true, false])('is named if it comes after the wait for it (compacted: %s)', async (isCompacted) => {
