@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { hashOf } from '../../../src/salvage/scratch/bloom-filter.js'
 import { Scratch } from '../../../src/salvage/scratch/scratch.js'
+import { runs } from '../../runs.js'
 import { batch, madeSalvage, record } from '../made-salvage.js'
 import { LIMITS, PlayedTopics, TINY_SCRATCH } from '../produce/played-topic.js'
 import { produce, valuesIn } from '../produce/producing.js'
@@ -37,6 +38,7 @@ it('tables answer as maps do, and a filter denies no key, whatever the bounds', 
       expect(names.every(filter.mayHave)).toBe(true)
       scratch.close()
     }),
+    { numRuns: runs(100) },
   )
 })
 
