@@ -26,7 +26,7 @@ jobs:
       matrix:
         arguments: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '[""]' ||
-          '["full unit", "full long", "full kafka-1", "full kafka-2", "full kafka-3", "full versions-kraft", "full versions-zookeeper", "full audit"]') }}
+          '["full unit", "full long", "full kafka-1", "full kafka-2", "full kafka-3", "full versions-kraft", "full versions-zookeeper", "full production-size", "full audit"]') }}
     steps:
       - uses: actions/checkout@v4
         with:
