@@ -2,6 +2,7 @@ import type { Assessment } from '../assessment/assessment.js'
 import { lastKnownHostname } from '../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../assessment/steps/step.js'
 import { endsByItself } from '../assessment/steps/step.js'
+import { worstOutageText } from '../assessment/steps/stop-outage.js'
 import { CONTROLLER_ONLY_INSTRUCTIONS, DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
 import { pathOnHost } from '../lib/files/host-path.js'
 import { displayWidth } from '../lib/text/display-width.js'
@@ -29,11 +30,7 @@ export function labelled(label: string, text: string, indent: number, width: num
 function gainText({ action, partitions }: Step): string {
   if (action.kind === 'start')
     return action.recovers === 0 ? '' : `recovers up to ${counted(action.recovers, 'partition')}`
-  if (action.kind === 'stop') {
-    const { offline, unwritable } = action.outage
-    if (offline.length > 0) return `takes ${counted(offline.length, 'partition')} offline`
-    return unwritable.length === 0 ? '' : `stops writes to ${counted(unwritable.length, 'partition')}`
-  }
+  if (action.kind === 'stop') return worstOutageText(action.outage) ?? ''
   return action.kind === 'elect' || action.kind === 'recreate'
     ? `recovers ${counted(partitions.length, 'partition')}`
     : ''

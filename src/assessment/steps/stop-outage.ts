@@ -53,6 +53,12 @@ export function stopOutageText(broker: number, { offline, unwritable, minIsrUnkn
   return costs.length === 0 ? null : `While broker ${broker} is stopped, ${costs.join(', and ')}.`
 }
 
+/** The worst cost of a stop in a few words, such as "takes 4 partitions offline". Null if none is known. */
+export function worstOutageText({ offline, unwritable }: StopOutage): string | null {
+  if (offline.length > 0) return `takes ${counted(offline.length, 'partition')} offline`
+  return unwritable.length === 0 ? null : `blocks writes to ${counted(unwritable.length, 'partition')}`
+}
+
 /** The broker's partitions that have a leader. A world holds only those at risk, so the others come from the reading. */
 function onlinePartitionsOf({ reading, partitions }: World, broker: number): PartitionState[] {
   const forecast = partitions.map(({ state }) => state)

@@ -1,7 +1,7 @@
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { recentElectionsText } from '../../../../assessment/recent-elections.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
-import { stopOutageText } from '../../../../assessment/steps/stop-outage.js'
+import { worstOutageText } from '../../../../assessment/steps/stop-outage.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
@@ -186,13 +186,13 @@ function nextStep(data: ConsoleData): Explained {
     }
   }
   const stopped = keptStopped(steps)
-  const stopCost = next.action.kind === 'stop' ? stopOutageText(next.action.broker, next.action.outage) : null
+  const stopCost = next.action.kind === 'stop' ? worstOutageText(next.action.outage) : null
   const cautions = [
     ...(next.kind === 'stop' && next.isUrgent
       ? [`Keep systemd or Kubernetes from restarting broker ${next.broker}.`]
       : []),
     ...(stopped.length === 0 ? [] : [`Do NOT start ${brokerList(stopped)} yet.`]),
-    ...(stopCost === null ? [] : [stopCost]),
+    ...(stopCost === null ? [] : [`The stop ${stopCost}.`]),
   ]
   return {
     heading: `Step ${stepNumber(data, next)}: ${headline(next.title)}`,
