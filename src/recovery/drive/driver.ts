@@ -182,15 +182,15 @@ export class Driver<R extends AssessedCluster> {
     const { operator, session } = this
     const { assessment } = assessed
     const ports = session.portsAt(assessed)
+    const begunMs = performance.now()
     const start = step.kind === 'wait' ? undefined : await this.#awaited.checkStart(step, assessment, () => ports)
     if (start?.kind === 'failed') return 'failed'
-    const begunMs = performance.now()
     const progress = await untilStopped(this.#waits.measure(step, assessment, ports, start), operator.stop)
     operator.progress({ type: 'waiting', ...progress })
     const waitedMs = performance.now() - (this.#announced?.sinceMs ?? 0)
     const isOver = session.timeLimitMs === undefined ? progress.stall !== null : waitedMs > session.timeLimitMs
     if (isOver && !operator.takesTimeToAnswer) return 'timedOut'
-    const readMs = isResting ? 0 : this.#lastReadMs + performance.now() - begunMs
+    const readMs = (isResting ? 0 : this.#lastReadMs) + performance.now() - begunMs
     const pauseMs = pauseAfterReading(session.pollMs, readMs)
     await untilStopped(ports.clock.sleep(pauseMs), operator.stop)
     return 'next'
