@@ -226,6 +226,9 @@ const STEP_COLUMNS: readonly Column<Row>[] = [
     cut: 'end',
     cell({ steps, isByHand }) {
       const words = new Set(steps.flatMap(({ risks }) => risks.map((code) => RISK_WORDS[code])))
+      // A small screen can cut off the sentence on this cost, and no other column has it.
+      const { action } = steps[0].step
+      if (action.kind === 'stop' && action.outage.unwritable.length > 0) words.add('min ISR')
       return words.size > 0
         ? span('warning', [...words].slice(0, 2).join() + (words.size > 2 ? '+' : ''))
         : isByHand

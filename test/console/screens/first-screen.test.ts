@@ -65,7 +65,7 @@ describe('the first screen of the default night', () => {
   it('shows the dry run as a table below its totals, and explains the selected step', () => {
     const drawn = new DrawnConsole(data, { columns: 80, rows: 24 }, 'dry-run')
     expect(drawn.frame().body.join(' ')).toMatch(
-      /16 steps bring 16 partitions online.*not known.*9 more partitions are offline.*STEP +ONLINE.*! disk: /,
+      /16 steps bring 16 partitions online.*not known.*STEP +ONLINE.*Stop broker 6 +-9 .*! disk: /,
     )
     const { body } = drawn.changeList((list) => ({ ...list, cursor: 'Step 1', index: 1 }))
     expect(body.join(' ')).toMatch(/> +1 +Stop broker 6 .*── Step 1.*Broker 6 has an emptied log/)
