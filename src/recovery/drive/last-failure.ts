@@ -39,7 +39,7 @@ export async function lastFailureOfStoppedBroker(
 async function denialText(disks: Disks, dirs: readonly { readonly path: string }[]): Promise<string | null> {
   const remote = parseHostPath(dirs[0]?.path ?? '')
   if (remote === null) return null
-  const { output } = await disks.shellOf(remote.broker).run('id -u && id -g')
+  const { output } = await disks.shellOf(remote.broker).run('id -u; id -g')
   const [uid = 0, gid = 0] = String(output).match(/\d+/g)?.map(Number) ?? []
   for (const { path } of dirs) {
     const info = await disks.stat(path).catch(unusable)

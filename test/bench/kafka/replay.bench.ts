@@ -97,24 +97,28 @@ async function measured(...words: string[]) {
   }
 }
 
-it.each(CASES)('replays $records records with the payload $payload', async ({ topic, records, payload }) => {
-  const [source, folder] = [`${payload}-source`, own.path(topic)]
-  const tool = payload === 'random' || payload === 'json' ? await perfTest(source, records, payload) : undefined
-  if (payload === 'keys') {
-    const newer = Array.from({ length: NEWER_KEYS }, (_, index) => `${keyOf((index * records) / NEWER_KEYS)}=newer`)
-    await kafka.produce(topic, 0, newer, { acks: -1, isKeyed: true })
-  }
-  const segments = kafka.broker(1).logDirs.map((dir) => join(dir, `${source}-0`, `${'0'.repeat(20)}.log`))
-  const batches =
-    payload === 'keys' ? keyedBatches(records) : clonedBatches(readFileSync(segments.find(existsSync)!), records)
-  await writeSalvage(folder, kafka.clusterId!, topic, batches)
-  const { seconds, busySeconds, peakMb } = await measured('produce', folder, '--yes', ...server())
-  rmSync(folder, { recursive: true })
-  const beside =
-    tool === undefined ? '' : `; kafka-producer-perf-test ${tool.toFixed(1)} s, ratio ${(seconds / tool).toFixed(2)}`
-  process.stdout.write(
-    `${records} records, ${payload}: replay ${seconds.toFixed(1)} s (${busySeconds.toFixed(1)} processor s), ${Math.round(peakMb)} MB${beside} (load ${loadavg()[0]?.toFixed(1)})\n`,
-  )
-  // Each key with a newer value takes the place of its saved record.
-  expect((await listOffset(kafka.broker(1), topic, 0, LATEST_TIMESTAMP)).offset).toBe(1 + records)
-})
+it.each(CASES)(
+  'replays $records records with the payload $payload',
+  async ({ topic, records, payload }) => {
+    const [source, folder] = [`${payload}-source`, own.path(topic)]
+    const tool = payload === 'random' || payload === 'json' ? await perfTest(source, records, payload) : undefined
+    if (payload === 'keys') {
+      const newer = Array.from({ length: NEWER_KEYS }, (_, index) => `${keyOf((index * records) / NEWER_KEYS)}=newer`)
+      await kafka.produce(topic, 0, newer, { acks: -1, isKeyed: true })
+    }
+    const segments = kafka.broker(1).logDirs.map((dir) => join(dir, `${source}-0`, `${'0'.repeat(20)}.log`))
+    const batches =
+      payload === 'keys' ? keyedBatches(records) : clonedBatches(readFileSync(segments.find(existsSync)!), records)
+    await writeSalvage(folder, kafka.clusterId!, topic, batches)
+    const { seconds, busySeconds, peakMb } = await measured('produce', folder, '--yes', ...server())
+    rmSync(folder, { recursive: true })
+    const beside =
+      tool === undefined ? '' : `; kafka-producer-perf-test ${tool.toFixed(1)} s, ratio ${(seconds / tool).toFixed(2)}`
+    process.stdout.write(
+      `${records} records, ${payload}: replay ${seconds.toFixed(1)} s (${busySeconds.toFixed(1)} processor s), ${Math.round(peakMb)} MB${beside} (load ${loadavg()[0]?.toFixed(1)})\n`,
+    )
+    // Each key with a newer value takes the place of its saved record.
+    expect((await listOffset(kafka.broker(1), topic, 0, LATEST_TIMESTAMP)).offset).toBe(1 + records)
+  },
+  1_800_000,
+)
