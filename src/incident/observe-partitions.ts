@@ -228,6 +228,7 @@ function withLogs(
     // A log that is given up will be cut to its leader's, which is then no sign of a loss on that broker.
     if (log === undefined) return state.leader !== null && isGivenUp(before, state, knowledge) ? undefined : before
 
+    if (before !== undefined && isOlderReading(log, before, state)) return before
     const grew = before?.leaderEpoch === state.leaderEpoch && log.logEndOffset > before.log.logEndOffset
     const isGrowing =
       state.leader !== null && (grew || (before?.isGrowing === true && before.leaderEpoch === state.leaderEpoch))
@@ -276,6 +277,18 @@ function withLogs(
   }
 }
 
+/**
+ * Whether a leader's log was read before the recorded one. A leader never truncates within its epoch, and a restart
+ * begins a new one.
+ *
+ * Example: the console reads the end offset 3,070, and a command reads and records 3,080 before the console records
+ * its reading. The longer log stays recorded, so a real loss still shows in the next epoch.
+ */
+function isOlderReading(log: ReplicaLog, recorded: SeenLog, { leader, leaderEpoch }: PartitionState): boolean {
+  const isSameLeadership = leader === log.broker && leaderEpoch >= 0 && recorded.leaderEpoch === leaderEpoch
+  return isSameLeadership && recorded.source === 'broker' && log.logEndOffset < recorded.log.logEndOffset
+}
+
 /** Whether a replica that leads, or may, lacks committed records that it held earlier and that no salvage has. */
 function hasShrunk(
   log: ReplicaLog,
@@ -285,7 +298,7 @@ function hasShrunk(
 ): boolean {
   if (before === undefined || !hasRole(log.broker, state)) return false
   if (before.hasShrunk === true) return true
-  if (before.log === log) return false
+  if (before.log === log || isOlderReading(log, before, state)) return false
   const committed = within(rangesOf(before.log), 0, before.log.highWatermark ?? before.log.logEndOffset)
   return withoutRanges(missingFrom(log, committed), [...givenUp, ...saved.flatMap(({ ranges }) => ranges)]).length > 0
 }
