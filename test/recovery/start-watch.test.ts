@@ -11,7 +11,7 @@ const OLD_ENTRY =
 const SHUTDOWN = '[2026-01-01 10:00:00,000] INFO App info kafka.server for 1 unregistered (o.a.k.AppInfoParser)\n'
 
 /** A watch that began while the broker's old process still ran. `look` sets the lock, adds to the log, and reads. */
-async function restart(hasServerLog: boolean) {
+async function restart(hasServerLog: boolean, isFound = () => true) {
   const folder = mkdtempSync(join(tmpdir(), 'start-watch-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const log = join(folder, 'server.log')
@@ -21,7 +21,7 @@ async function restart(hasServerLog: boolean) {
     ...localDisks,
     lockHolder: async () => holder,
     processOf: async () => 'broker',
-    layoutOf: async () => ({ logDirs: [folder], serverLog: hasServerLog ? log : null }),
+    layoutOf: async () => ({ logDirs: [folder], serverLog: hasServerLog && isFound() ? log : null }),
   } as unknown as Disks
   const watch = new BrokerStartWatch(1, () => disks)
   await watch.begin()
@@ -50,4 +50,16 @@ test('the log shows a new process that fails before it takes the lock', async ()
 test('the log shows a failed restart although no look fell between the two processes', async () => {
   const look = await restart(true)
   expect(await look('free', SHUTDOWN + FAILED_START)).toBe('failed')
+})
+
+test.each([
+  ['a shutdown', SHUTDOWN],
+  ['a failed start', FAILED_START],
+])('%s is old news in a log that only the new process has led to', async (_, old) => {
+  let isFound = false
+  const look = await restart(true, () => isFound)
+  expect(await look('free', old)).toBe('waiting')
+  isFound = true
+  expect([await look('free'), await look('free')]).toEqual(['waiting', 'waiting'])
+  expect(await look('free', FAILED_START.replaceAll('[20', '[21'))).toBe('failed')
 })

@@ -17,6 +17,7 @@ export interface BrokerStartState extends Measurement {
 interface HostObservation {
   readonly isRunning: boolean
   readonly process: ProcessActivity | null
+  readonly hasLogSource: boolean
   /** What the server log says about the last start, or a string that says why it could not be read. */
   readonly log: LastBrokerStart | string
 }
@@ -56,6 +57,11 @@ export class BrokerStartWatch {
     if (this.#isController) return { kind: 'waiting', text: `Node ${this.broker} still runs as a controller only.` }
     const observed = await this.#observe().catch(nullIfUnreadable)
     if (observed === null) return null
+    if (this.#before?.hasLogSource === false && observed.hasLogSource && !this.#hasRun) {
+      // The new process has shown where its log is, and that log still ends with the exit of the previous one.
+      this.#before = { ...this.#before, log: observed.log, hasLogSource: true }
+      return this.state()
+    }
     const { isRunning, process } = observed
     const log = typeof observed.log === 'string' ? null : observed.log
     const loading = this.#measure(log?.loading ?? null)
@@ -109,7 +115,7 @@ export class BrokerStartWatch {
       isRunning ? activityOn(disks, layout.logDirs) : null,
       readLastStartFromServerLog(disks, layout, after),
     ])
-    return { isRunning, process, log: log ?? NO_LOG }
+    return { isRunning, process, hasLogSource: log !== null, log: log ?? NO_LOG }
   }
 }
 
