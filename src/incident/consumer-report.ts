@@ -4,6 +4,7 @@ import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { commonRanges, offsetsIn } from '../kafka/replication/ranges.js'
 import { concernsGroups } from './observe-groups.js'
 import type { Progress, WatchedPartition } from './record.js'
+import { isLeftOutOfReplay } from './recovery-options.js'
 import type { FollowedGroup, GroupOutcome } from './truncation.js'
 
 /** A group that had committed beyond a truncation of one partition, or may have. */
@@ -68,7 +69,8 @@ export function affectedGroup(
   ]
 }
 
-function replayable({ cut, saved }: WatchedPartition): number {
+function replayable(progress: Progress, { topic, cut, saved, producedRecords }: WatchedPartition): number {
+  if (isLeftOutOfReplay(progress, topic)) return producedRecords
   return offsetsIn(
     commonRanges(
       cut,
@@ -78,10 +80,8 @@ function replayable({ cut, saved }: WatchedPartition): number {
 }
 
 /** What the incident's truncations so far mean for consumers. `toReplay`: the offsets that later steps replay. */
-export function consumerReportOf(
-  { partitions, groupsNotRead = [] }: Progress,
-  toReplay?: PartitionMap<number>,
-): ConsumerReport {
+export function consumerReportOf(progress: Progress, toReplay?: PartitionMap<number>): ConsumerReport {
+  const { partitions, groupsNotRead = [] } = progress
   const unchecked = partitions.filter(
     ({ topic, cut, truncations }) =>
       concernsGroups(topic) && (truncations?.some(({ isChecked }) => !isChecked) ?? cut.length > 0),
@@ -93,7 +93,12 @@ export function consumerReportOf(
         offset === null
           ? []
           : groups.flatMap((group) =>
-              affectedGroup(watched, group, offset, Math.max(replayable(watched), toReplay?.get(watched) ?? 0)),
+              affectedGroup(
+                watched,
+                group,
+                offset,
+                Math.max(replayable(progress, watched), toReplay?.get(watched) ?? 0),
+              ),
             ),
       ),
     ),

@@ -204,12 +204,13 @@ function unreplayedText({ partitions }: IncidentTotals): string | null {
       0,
     )
   const [ordinary, internal] = [savedOf(false), savedOf(true)]
+  const names = someNames(left.filter(({ topic }) => !INTERNAL_TOPICS.has(topic)))
   const isOfGroups = left.some(({ topic }) => INTERNAL_TOPICS.has(topic) && topic !== REMOTE_METADATA)
   const effect = isOfGroups ? ', so consumers may read records again' : ''
   const parts = [
     ...(ordinary === 0
       ? []
-      : [`${counted(ordinary, 'saved offset')} ("salvage produce FOLDER" replays them, or says why not)`]),
+      : [`${counted(ordinary, 'saved offset')} of ${names} ("salvage produce FOLDER" replays them, or says why not)`]),
     ...(internal === 0 ? [] : [`${offsetsText(internal)} of internal topics${effect}`]),
   ]
   return parts.length === 0 ? null : parts.join('; ')

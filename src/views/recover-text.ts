@@ -91,6 +91,9 @@ export function stoppedLines(step: Step, stop: DriverStopReason, assessment: Ass
     case 'decision':
       // --step, so that these codes acknowledge nothing in a later step that no one has seen.
       return [
+        ...(step.kind === 'start'
+          ? say(`If broker ${step.broker} cannot return, declare its disks readable or gone instead (declare --help).`)
+          : []),
         ...say('Stopped: this step is not confirmed, and nothing was sent for it. To confirm it:'),
         ...run('recover', '--step', step.id, '--yes', ...accept(step.accept), ...kept),
         ...skipping,

@@ -25,7 +25,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
   expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
     'Truncated: at least 20 offsets in 2 partitions, 12 of them saved. Replayed: 8 records.',
     'NOT SAVED: 8 offsets of orders-0 payments-0, which no one has given up.',
-    'Not replayed: 4 saved offsets ("salvage produce FOLDER" replays them, or says why not).',
+    'Not replayed: 4 saved offsets of orders-0 payments-0 ("salvage produce FOLDER" replays them, or says why not).',
     'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read, or is damaged.',
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
@@ -50,7 +50,7 @@ test('saved offsets that were not replayed are named, with the command where the
     watchedPartition(topic, { producedRecords: 0, produced: [] }),
   )
   expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }))).toContain(
-    'Not replayed: 6 saved offsets ("salvage produce FOLDER" replays them, or says why not); 6 offsets of internal topics, so consumers may read records again.',
+    'Not replayed: 6 saved offsets of orders-0 ("salvage produce FOLDER" replays them, or says why not); 6 offsets of internal topics, so consumers may read records again.',
   )
 })
 

@@ -86,6 +86,42 @@ describe('the stop of a broker with a failed directory', () => {
       expect((await night.dryRun(...flags)).steps[0].outage).toEqual({ ...NO_OUTAGE, unwritable })
   })
 
+  test.each([
+    ['intact', 'start-4'],
+    ['readable', 'copyTarget'],
+  ])('keeps no partition of another broker, whose disk is %s, waiting for the follower', async (disks, next) => {
+    const offline = (broker: number, logs: object) => ({
+      assignment: Object.keys(logs).map(Number),
+      leader: -1,
+      isr: [],
+      elr: [broker],
+      lastKnownElr: [broker],
+      logs,
+    })
+    const night = await incident(
+      {},
+      {
+        brokers: [{}, { failedLogDirs: ['/b'] }, {}, { state: 'down' }].map((more, at) => ({
+          id: at + 1,
+          logDirs: ['/a', '/b'],
+          ...more,
+        })),
+        topics: [
+          ...['failed', 'failed-too'].map((name) => topic(name, offline(2, { 2: log(5, { logDir: '/b' }) }))),
+          topic('other', offline(4, { 1: log(5), 4: log(9) })),
+          topic('served', { assignment: [2, 1, 3], leader: 2, isr: [2, 1], logs: { 1: long, 2: long, 3: log(1) } }, 2),
+        ],
+        catchUpOffsetsPerSecond: 1,
+      },
+    )
+    await night.simulator.writeDisk(4, '/a', join(night.folder, 'disk'))
+    await night.run('declare', '--broker', '2', '--disks', 'intact', '--log-dir', '/b')
+    await night.run('declare', '--broker', '4', '--disks', disks, '--log-dir', join(night.folder, 'disk'))
+    await night.run('recover', '--time-limit-ms', '1')
+    const ids = (await night.dryRun()).steps.map(({ id }: { id: string }) => id)
+    expect([ids[0], ids]).toEqual([next, expect.arrayContaining(['wait-caughtUp'])])
+  })
+
   test('does not wait for a follower that spares nothing', async () => {
     const night = await failedDirectory(
       { assignment: [2, 1, 3], isr: [2, 1], logs: { 1: long, 2: long, 3: log(1) } },
@@ -171,8 +207,9 @@ async function divergedTopics(ofLongLog: object = {}) {
       topics: [
         topic('input', partition),
         topic('output', partition),
-        topic('__transaction_state', { assignment: [1], leader: 1 }),
+        ...['__transaction_state', '__consumer_offsets'].map((name) => topic(name, { assignment: [1], leader: 1 })),
       ],
+      groups: [{ id: 'reader', offsets: ['input', 'output'].map((topic) => ({ topic, partition: 0, offset: 250 })) }],
       transactions: [{ transactionalId: 'app', producerId: 7, state: 'CompleteCommit', partitions }],
     },
   )
@@ -200,6 +237,10 @@ describe('the choice of topics to replay', () => {
     const night = await divergedTopics()
     await night.run('recover', '--skip-replay', 'output')
     expect((await night.run('recover', ...RISKS)).exit).toBe(0)
+    expect(await night.text('incident', 'show')).toMatch(
+      /300 records of input-0 output-0, and may read up to 150 records twice/,
+    )
+    expect(await night.text('incident', 'show')).toContain('200 saved offsets of output-0')
     const { partitions, folders } = await night.json('incident', 'show')
     expect(partitions).toMatchObject(INPUT_ONLY)
     expect(await night.text('salvage', 'produce', ...folders, '--dry-run')).toMatch(/200 records of 1 partition/)

@@ -60,7 +60,11 @@ const RULES: readonly Rule[] = [
 
 /** The steps that can be done next, from the first rule that has any. Empty if the recovery is complete. */
 export function nextStepsFromRules(world: World): readonly ProposedStep[] {
-  return stepsOfFirstRule(world, RULES)
+  const steps = stepsOfFirstRule(world, RULES)
+  if (!steps.some(({ action }) => action.kind === 'wait' && action.until === 'caughtUp')) return steps
+  // Followers can take hours, and the partitions for which a copy is offered stay offline until that is answered.
+  const questions = stepsOfFirstRule(world, [copyLogs]).filter(({ action }) => action.kind === 'declare')
+  return questions.length > 0 ? questions : steps
 }
 
 function stepsOfFirstRule(world: World, rules: readonly Rule[]): readonly ProposedStep[] {

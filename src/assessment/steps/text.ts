@@ -467,7 +467,8 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
     case 'caughtUp':
       return {
         title: `Wait for the followers of ${names} to catch up.`,
-        reason: 'An earlier stop would take these partitions offline, or make them refuse writes.',
+        reason:
+          'An earlier stop would take these partitions offline, or make them refuse writes. Any partition that is offline stays so meanwhile.',
       }
     case 'minIsr':
       return {
