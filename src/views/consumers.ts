@@ -5,7 +5,7 @@ import type { GroupMove } from '../incident/group-events.js'
 import { isRecent } from '../incident/totals.js'
 import { OFFSETS_TOPIC } from '../kafka/cluster/consumers.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
-import { groupBy, unionBy } from '../lib/groups.js'
+import { groupBy } from '../lib/groups.js'
 import { capitalized, count, counted } from '../lib/text/wording.js'
 import { type Document, type Fact, section, sentences, table } from './document.js'
 
@@ -37,13 +37,10 @@ function groupNames(groups: readonly string[]): string {
 /** One clause for the partitions in which a group has the same outcome. */
 function groupText({ group, outcome, resetTo }: AffectedGroup, same: readonly AffectedGroup[]): string {
   // The ranges of several truncations of one partition overlap, so only the largest counts.
-  const partitions = unionBy([], same, partitionName, (one, other) => ({
-    ...one,
-    skips: Math.max(one.skips, other.skips),
-    repeats: Math.max(one.repeats, other.repeats),
-  }))
-  const total = (key: 'skips' | 'repeats'): number => partitions.reduce((sum, entry) => sum + entry[key], 0)
-  const names = someNames(partitions)
+  const byPartition = [...groupBy(same, partitionName).values()]
+  const total = (key: 'skips' | 'repeats'): number =>
+    byPartition.reduce((sum, entries) => sum + Math.max(...entries.map((entry) => entry[key])), 0)
+  const names = someNames(byPartition.flatMap((entries) => entries.slice(0, 1)))
   const skipped = `up to ${counted(total('skips'), 'record')} of ${names}`
   const effects: typeof OUTCOME_WORDS = {
     skips: `will SKIP ${skipped}`,
