@@ -1,0 +1,65 @@
+import type { CommandPlace } from '../../assessment/repair/repair-commands.js'
+import type { SupervisedState } from '../../kafka/cluster/supervision.js'
+import type { HostSettings } from '../../kafka/config/host-settings.js'
+import type { Disks } from '../hosts.js'
+import type { NodeSettings } from '../layout.js'
+
+export type Argv = readonly [program: string, ...args: string[]]
+
+/** A node, with its last known host name. */
+export type NodeAddress = Pick<CommandPlace, 'broker' | 'host'>
+
+/**
+ * - `hold` shuts the node down cleanly, whichever roles it runs with, and keeps it from being started again.
+ * - `release` removes the hold, and starts nothing.
+ * - `start` releases a stopped node, and starts it with its own roles.
+ * - `startController` starts a stopped combined node as a controller only.
+ * - `restart` shuts a running node down cleanly, and starts it again.
+ */
+export type ChangeKind = 'hold' | 'release' | 'start' | 'startController' | 'restart'
+
+/** What a change may use once the operator has confirmed it. */
+export interface ChangeContext {
+  readonly disks: Disks
+  /** Runs a command on this machine, and shows its output and progress. Rejects if it fails. */
+  run(argv: Argv): Promise<void>
+}
+
+/**
+ * A change of one node, for its preview and its execution.
+ *
+ * The preview must not depend on the node's state, and `perform` must finish the change from any state. Example: a dry
+ * run shows the start of a node that still runs, and is approved. The node is then held, and the program is killed
+ * halfway through the start. The next run must offer the same start, and complete it.
+ */
+export interface NodeChange {
+  /** The main command, for the preview. */
+  readonly argv: Argv
+  /** A sentence for everything else that is changed, such as a marker file. */
+  readonly notes: readonly string[]
+  /** Set if the operator has not asked for this supervisor, so that only a person may approve the change. */
+  readonly needsPerson?: true
+  /** @throws InputFileError in one line */
+  perform(context: ChangeContext): Promise<void>
+}
+
+/** Whatever starts and restarts the nodes of a cluster. Only `NodeChange.perform` changes a node. */
+export interface Supervisor {
+  /** Identifies the way to the disks from run to run. Null if this supervisor gives no shell on them. */
+  readonly key: string | null
+  /** The nodes that it manages, running or not. Empty if it cannot list them. */
+  findNodes(): Promise<readonly NodeAddress[]>
+  /** The prefix of a shell on the node's disks, and where its last log is. @throws HostError */
+  accessTo(node: NodeAddress): HostSettings
+  /** The node's settings. Null if they are to be found through the shell. @throws InputFileError in one line */
+  settingsOf(node: NodeAddress, disks: Disks): Promise<NodeSettings | null>
+  /** Null if it does not manage the node, or keeps no state. @throws InputFileError in one line */
+  stateOf(node: NodeAddress, disks: Disks): Promise<SupervisedState | null>
+  /**
+   * Plans a change from what `stateOf` last learned, without any I/O. Returns a clause that says why the change is not
+   * possible, or null if this supervisor has no such change for the node.
+   */
+  plan(kind: ChangeKind, node: CommandPlace): NodeChange | string | null
+  /** Ends what was opened for reading, such as helper containers. Holds stay. */
+  close(): void
+}

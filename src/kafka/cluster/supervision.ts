@@ -1,0 +1,32 @@
+/** How a node's last process ended, as its supervisor recorded it. */
+export interface NodeExit {
+  /** By the host's clock. Null if it is not recorded. */
+  readonly at: Date | null
+  /** The exit status, or 128 plus the number of the signal. Null if it is not recorded. */
+  readonly status: number | null
+  /** Set if the kernel or the supervisor ended the process. */
+  readonly event: 'outOfMemory' | 'startTimeout' | 'stopTimeout' | null
+}
+
+/** A temporary change by this program. It is marked where it was made, so that it is found without the state folder. */
+export interface NodeMark {
+  readonly kind: 'held' | 'controllerOnly'
+  /** A sentence that says how to undo the change by hand. */
+  readonly undo: string
+}
+
+/** What a supervisor reports about one node. */
+export interface SupervisedState {
+  /** The supervisor's own name for the node, such as `unit kafka.service` or `container kafka-1`. */
+  readonly name: string
+  /** `restarting` means that no process runs, and that the supervisor will start one. `stopped` means that it will not. */
+  readonly phase: 'running' | 'stopping' | 'restarting' | 'stopped'
+  /** Differs for each process that the supervisor starts. Null if none has run. */
+  readonly runId: string | null
+  /** How long the current process has run. Null if none runs. */
+  readonly uptimeMs: number | null
+  /** The restarts that the supervisor has made by itself since the last start on request. Null if it counts none. */
+  readonly restarts: number | null
+  readonly lastExit: NodeExit | null
+  readonly marks: readonly NodeMark[]
+}
