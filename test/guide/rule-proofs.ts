@@ -149,7 +149,7 @@ export const SAFEGUARDS: Readonly<Record<string, Safeguard>> = {
     incident: 66,
     fails: 'worse than an order without hidden facts: acknowledged lost for good',
   },
-  catchUpFirst: {
+  waitForFollowers: {
     returns: 'null',
     // Broker 1 needs a restart for its failed directory while broker 2 still copies from it.
     incident: {
