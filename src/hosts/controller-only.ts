@@ -1,3 +1,4 @@
+import type { NodeMark } from '../kafka/cluster/supervision.js'
 import { readJavaProperties } from '../kafka/config/java-properties.js'
 import { pathOnHost } from '../lib/files/host-path.js'
 import { InputFileError } from '../lib/input-file-error.js'
@@ -7,7 +8,29 @@ import { listenersIn, type NodeSettings, ROLES_BLOCK, ROLES_MARK, withOwnRoles }
 import { pathWord } from './shell.js'
 
 /** The settings that a controller only needs otherwise. Kafka 3.6 refuses even an empty advertised.listeners on one. */
-export const ROLE_KEYS = ['process.roles', 'listeners', 'advertised.listeners', 'early.start.listeners', 'log.dirs']
+const ROLE_KEYS = ['process.roles', 'listeners', 'advertised.listeners', 'early.start.listeners', 'log.dirs']
+
+/** Describes the change to server.properties, for the preview and the timeline. */
+export const ROLE_CHANGE_TEXT = {
+  controller:
+    "Before the start, this program turns the broker's settings in its server.properties into comments. The step that starts the broker restores them.",
+  own: "Before the start, this program restores the broker's settings in its server.properties.",
+} as const
+
+/** The mark that `setRoles` has left in a node's settings, if any. */
+export function rolesMarksOf({ file, isControllerOnly }: NodeSettings): NodeMark[] {
+  if (!isControllerOnly || file === null) return []
+  return [{ kind: 'controllerOnly', undo: `Follow the comment at the end of ${pathOnHost(file)}.` }]
+}
+
+/**
+ * Whether an edit of server.properties can make the node a controller only. It cannot if the command line overrides the
+ * file, or if a config provider supplies the whole list of listeners, so that the controller's is not known.
+ */
+export function canSetRoles({ values, overridden }: NodeSettings): boolean {
+  const isProvided = values.get('listeners')?.includes('${') && listenersIn(values, 'listeners', true).length === 0
+  return !isProvided && !ROLE_KEYS.some((key) => overridden.includes(key))
+}
 
 /** The text of server.properties with the broker's settings as comments, so that `withOwnRoles` gives it back exactly. */
 export function asControllerOnly(text: string, { values }: NodeSettings, metadataDir: string): string {

@@ -1,18 +1,19 @@
-import { createHash } from 'node:crypto'
-import { SAFE_HOST } from '../assessment/repair/repair-commands.js'
 import type { NodeProcess } from '../kafka/cluster/nodes.js'
+import type { SupervisedState } from '../kafka/cluster/supervision.js'
 import type { HostSettings } from '../kafka/config/host-settings.js'
 import { hostPath, parseHostPath } from '../lib/files/host-path.js'
 import { RefusedError } from '../lib/refused.js'
 import { readOnlyText } from '../lib/text/wording.js'
-import { type Files, HostError, unusable } from './files.js'
+import { type Files, unusable } from './files.js'
 import { findSettings } from './find-node.js'
 import { knownNodesFile } from './known-nodes.js'
 import { assumedText, type Layout, layoutOf, type NodeSettings } from './layout.js'
 import { localFiles } from './local-files.js'
 import { processOf, runsAsController } from './node-process.js'
+import { prefixSupervisor } from './prefix.js'
 import { Shell } from './shell.js'
 import { shellFiles } from './shell-files.js'
+import type { NodeAddress, Supervisor } from './supervisor.js'
 
 /**
  * The disks of this machine and of the brokers' hosts, for one piece of work. In it a connection that is lost stays
@@ -22,6 +23,8 @@ export interface Disks extends Files {
   layoutOf(broker: number): Promise<Layout>
   settingsOf(broker: number): Promise<NodeSettings>
   processOf(broker: number): Promise<NodeProcess>
+  /** What the node's supervisor reports, or null if none does. */
+  stateOf(broker: number): Promise<SupervisedState | null>
   /** The shell on a broker's host, for scripts that only read. */
   shellOf(broker: number): Shell
   /** The same, connected again if it was lost. Reads that may hang use the spare one. `broker` null: this machine. */
@@ -45,6 +48,12 @@ interface Connection {
   readonly files: Files
 }
 
+/** The folder in which running nodes are remembered, and the `host:port` by which the cluster is named. */
+export interface KnownNodesPlace {
+  readonly folder: string
+  readonly servers: readonly string[]
+}
+
 /** Keeps one shell for each broker's host, from its first use on. */
 export class Hosts {
   /** By broker and prefix: a node may be looked for at several addresses. */
@@ -53,32 +62,38 @@ export class Hosts {
   /** Gets one line for each node whose settings were found and not given. */
   note: (line: string) => void = () => {}
 
-  /**
-   * @param settings null: only this machine is reached
-   * @param known the folder in which running nodes are remembered, and the `host:port` by which the cluster is named
-   */
+  /** @param settings those that the operator has given, or null if there is no prefix */
   constructor(
     readonly settings: HostSettings | null = null,
     private readonly readOnly = false,
-    private readonly known: { readonly folder: string; readonly servers: readonly string[] } | null = null,
+    private readonly known: KnownNodesPlace | null = null,
+    readonly supervisor: Supervisor = prefixSupervisor(settings),
   ) {}
 
-  /** Tells one set of settings from another. Null: there are none. */
+  /** Identifies the way to the hosts. Null if only this machine is reached. */
   get key(): string | null {
-    return this.settings && createHash('sha256').update(JSON.stringify(this.settings)).digest('hex').slice(0, 16)
+    return this.supervisor.key
+  }
+
+  /** The same hosts with shells of their own, for reading. End them with `closeShells`. */
+  withOwnShells(): Hosts {
+    return new Hosts(this.settings, true, null, this.supervisor)
   }
 
   /** @param addressOf the host name of a broker. Null, here and for `clusterId`: it is not known. */
   disks(addressOf: (broker: number) => string | null = () => null, clusterId: string | null = null): Disks {
     const used = new Map<number, Connection>()
     const nodes = new Map<number, Promise<NodeSettings>>()
-    const accessTo = (broker: number): HostSettings => this.#filled(broker, addressOf(broker))
+    const nodeAt = (broker: number): NodeAddress => ({ broker, host: addressOf(broker) })
+    const accessTo = (broker: number): HostSettings => this.supervisor.accessTo(nodeAt(broker))
     const connectionTo = (broker: number): Connection => {
       const connection = used.get(broker) ?? this.#connect(broker, accessTo(broker).hostPrefix, 'main')
       used.set(broker, connection)
       return connection
     }
     const find = async (broker: number): Promise<NodeSettings> => {
+      const supervised = await this.supervisor.settingsOf(nodeAt(broker), disks)
+      if (supervised !== null) return supervised
       const [settings, shell, id] = [accessTo(broker), disks.shellOf(broker), broker === UNNAMED_NODE ? null : broker]
       const memory = this.known && knownNodesFile(this.known.folder, settings.hostPrefix)
       const servers = this.known?.servers ?? []
@@ -125,6 +140,7 @@ export class Hosts {
       },
       processOf: async (broker) =>
         processOf(disks, disks.shellOf(broker), await disks.settingsOf(broker), (await disks.layoutOf(broker)).logDirs),
+      stateOf: (broker) => this.supervisor.stateOf(nodeAt(broker), disks),
       shellOf: (broker) => connectionTo(broker).shell,
       liveShellOf: (broker, line) =>
         this.#connect(broker, broker === null ? [] : accessTo(broker).hostPrefix, line).shell,
@@ -143,6 +159,11 @@ export class Hosts {
   }
 
   close(): void {
+    this.closeShells()
+    this.supervisor.close()
+  }
+
+  closeShells(): void {
     for (const { shell } of this.#connections.values()) shell.close()
   }
 
@@ -154,22 +175,6 @@ export class Hosts {
     const connection = { shell, files: shellFiles(shell) }
     this.#connections.set(key, connection)
     return connection
-  }
-
-  #filled(broker: number, address: string | null): HostSettings {
-    if (this.settings === null) {
-      throw new HostError(`The host of broker ${broker} cannot be reached: give --host-prefix, or a profile with one.`)
-    }
-    const fill = (text: string): string =>
-      text.replaceAll('{broker}', String(broker)).replaceAll('{host}', () => {
-        if (address !== null && SAFE_HOST.test(address)) return address
-        throw new HostError(
-          `The host name of broker ${broker} is not known: write it, or {broker}, in place of {host}.`,
-        )
-      })
-    const entries = Object.entries(this.settings)
-    const filled = entries.map(([key, value]) => [key, typeof value === 'string' ? fill(value) : value.map(fill)])
-    return Object.fromEntries(filled)
   }
 }
 

@@ -1,5 +1,10 @@
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
-import { HOST_FLAGS, type HostOptions } from '../kafka/config/host-settings.js'
+import {
+  HOST_FLAGS,
+  type HostOptions,
+  SUPERVISOR_FLAGS,
+  type SupervisorOptions,
+} from '../kafka/config/host-settings.js'
 import { commandLines } from '../lib/text/command-text.js'
 
 /** Commands that can be copied as they stand: started as this program was, and connected as it is. Never a secret: none is in an option. */
@@ -45,13 +50,14 @@ export const CONNECTION_FLAGS = {
   verbose: null,
   readOnly: null,
   ...HOST_FLAGS,
+  ...SUPERVISOR_FLAGS,
 } as const satisfies Record<keyof ConnectionOptions, string | null>
 
 /** The options that connect as this command did. */
 export function connectionWords(options: ConnectionOptions): string[] {
   return Object.entries(CONNECTION_FLAGS).flatMap(([key, flag]) => {
     const values = [options[key as keyof ConnectionOptions] ?? []].flat()
-    return flag === null ? [] : values.flatMap((value) => [flag, String(value)])
+    return flag === null ? [] : values.flatMap((value) => (value === true ? [flag] : [flag, String(value)]))
   })
 }
 
@@ -80,7 +86,7 @@ export function runLines(connection: ConnectionOptions, words: readonly string[]
 }
 
 /** As given on the command line; config/ makes a connection of them. */
-export interface ConnectionOptions extends HostOptions {
+export interface ConnectionOptions extends HostOptions, SupervisorOptions {
   readonly bootstrapServer?: string
   readonly commandConfig?: string
   readonly bootstrapController?: string

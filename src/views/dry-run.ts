@@ -7,7 +7,7 @@ import type { StepPhase } from '../assessment/steps/traits.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
-import { commandLinesOf, type DryRunPreview } from '../recovery/drive/operator.js'
+import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/operator.js'
 import { consumersOf } from '../recovery/drive/preflight.js'
 import { consumerSection, consumerSentences } from './consumers.js'
 import { type Document, type ExplainedTable, facts, section, sentences, table, tableOf } from './document.js'
@@ -56,9 +56,11 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const commandsOf = ({ step }: ForecastStep): Document => {
     const by = onHosts.get(step.id) ?? 'demo'
     if (typeof by === 'string') return []
+    const notes = commandNotesOf(by)
     return [
-      { sentence: `For step ${numberOf(step)}, your profile runs:` },
+      { sentence: `For step ${numberOf(step)}, this program runs:` },
       ...commandLinesOf(by).map((command) => ({ command })),
+      ...sentences(notes),
     ]
   }
   const reasonOf = ({ step }: ForecastStep): Document => {
@@ -174,7 +176,9 @@ function otherOutcome(
     dryRun.steps.some((one) => one.step.kind === step.kind && one.step.broker === step.broker)
   const commands = ifKilled.steps.flatMap(({ step }) => {
     const by = onHosts.get(step.id) ?? 'demo'
-    return typeof by === 'string' || isShown(step) ? [] : commandLinesOf(by).map((command) => ({ command }))
+    return typeof by === 'string' || isShown(step)
+      ? []
+      : [...commandLinesOf(by).map((command) => ({ command })), ...sentences(commandNotesOf(by))]
   })
   const who = brokerList(brokers.toSorted((a, b) => a - b))
   const summary = [
@@ -182,7 +186,7 @@ function otherOutcome(
     ...(isWorse(ifKilled.totals, dryRun.totals) ? totalSentences(ifKilled.totals) : []),
     ...outageSentences(ifKilled.steps.filter(({ step }) => !isShown(step))),
     ...risksOf(ifKilled.steps.map((one) => ({ ...one, risks: one.risks.filter((code) => !shown.has(code)) }))),
-    ...(commands.length === 0 ? [] : [{ sentence: 'For those steps, your profile also runs:' }, ...commands]),
+    ...(commands.length === 0 ? [] : [{ sentence: 'For those steps, this program also runs:' }, ...commands]),
   ]
   // These steps get their numbers only if they come.
   const rows = rowsOf(

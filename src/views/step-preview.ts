@@ -10,8 +10,8 @@ import { offsetRangesText } from '../kafka/replication/ranges-text.js'
 import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
 import { brokerList, count, counted } from '../lib/text/wording.js'
-import { ROLE_CHANGE_TEXT } from '../recovery/drive/host-command.js'
 import type { RemedyPlan, StepPreview } from '../recovery/drive/operator.js'
+import { commandNotesOf } from '../recovery/drive/operator.js'
 import { skipWarningText } from '../recovery/drive/perform.js'
 import { rewindTable, rewindTexts } from './consumers.js'
 import { type Document, section, sentences, table } from './document.js'
@@ -39,7 +39,7 @@ export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers |
       ...(replay === undefined ? [] : replayPreview(replay, all)),
       ...sentences([
         ...changeTexts(step, assessment),
-        command?.roles === undefined ? null : ROLE_CHANGE_TEXT[command.roles],
+        ...(command === null ? [] : commandNotesOf(command)),
         ...copying,
         keepingText(step, assessment),
         step.kind === 'save' && step.isOptional ? skipWarningText(step) : null,

@@ -86,6 +86,7 @@ export class ModelHosts extends Hosts {
       return { run, append } as Shell
     }
     return {
+      stateOf: async () => null,
       stat: async (path) => localFiles.stat(real(path)),
       list: async (path) => localFiles.list(real(path)),
       open: async (path) => localFiles.open(real(path)),

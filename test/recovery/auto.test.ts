@@ -196,7 +196,7 @@ describe('an approval', () => {
     await night.simulator.apply({ brokerDown: 1 })
     expect((await running).turn).toBe('decision')
     const shown = asked.flatMap((request) => (request.kind === 'dryRun' ? [...request.onHosts.values()] : []))
-    expect(shown).toContainEqual({ name: 'stop', argv: ['sh', script, 'stop', '1'] })
+    expect(shown).toContainEqual(expect.objectContaining({ name: 'stop', argv: ['sh', script, 'stop', '1'] }))
     expect(asked.at(-1)).toMatchObject({ kind: 'step', phrase: null, changes: true })
     expect(await readFile(ran, 'utf8')).toBe('stop 1\n')
   })

@@ -51,9 +51,7 @@ it("finishes a recovery with Enter, the typed texts and the profile's commands",
   const progress = () => nodeProgressStore(join(home, 'seen')).load(simulator.clusterId)
   const { confirmations } = await pressOn(screen, progress, { declared: 'intact' })
   expect(confirmations.join()).toMatch(/^stop broker 1,.*elect \d partitions? on night/)
-  expect((await progress()).timeline.map(({ text }) => text)).toContain(
-    "Running the profile's stop command for broker 1.",
-  )
+  expect((await progress()).timeline.map(({ text }) => text)).toContain('Running the stop command for broker 1.')
   expect(simulator.inspect().partition('ledger', 0)?.logs.get(1)?.logEndOffset).toBe(8000)
 })
 

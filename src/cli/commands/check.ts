@@ -26,7 +26,7 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, o
     )
     const { snapshot } = checked
     const disks = brokerDiskAccess(connected.hosts, assessment)
-    const onHosts = (connected.hosts.settings === null ? [] : snapshot.brokers).map((broker) => {
+    const onHosts = (connected.hosts.key === null ? [] : snapshot.brokers).map((broker) => {
       const host = lastKnownHostname(broker.id, assessment.reading, assessment.incident.progress)
       return checkHost(disks, snapshot, { ...broker, host }, connected.repairCommands)
     })

@@ -105,7 +105,7 @@ export function linesToCopy(connection: ConnectionOptions): Pick<Place, 'program
 }
 
 function placeOf(
-  { name, readOnly, repairCommands }: Connected,
+  { name, readOnly, repairCommands, hosts }: Connected,
   options: ConsoleOptions,
   profile: Profile | null,
 ): Place {
@@ -118,6 +118,7 @@ function placeOf(
     filesKept: true,
     lesson: null,
     repairCommands,
+    supervisor: hosts.supervisor,
   }
 }
 

@@ -82,7 +82,8 @@ async function drive(
   const { output } = context
   const width = screenWidth(output.columns)
   const limits = { ...options, pollMs: POLL_MS, folders: ownFolders(options.salvage) }
-  const driven = driveSession(session, limits)
+  const isUnattended = options.yes === true || !(operator.takesTimeToAnswer || options.dryRun === true)
+  const driven = { ...driveSession(session, limits), isUnattended }
   const driver = new Driver(driven, operator)
   if (options.takeBack === true) say(output, await takeBackGivingUp((await session.read()).assessment, session.ports))
   const first = await readWithOptions(session, options)

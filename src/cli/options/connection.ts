@@ -66,7 +66,10 @@ export function withConnection(command: Command): Command {
         integer(1, 2_147_483_647),
       ),
     )
-  for (const added of withHosts(command).options.slice(own)) added.helpGroup(CONNECTION_GROUP)
+  withNodeCommands(withHosts(command)).addOption(
+    option('--systemd', 'stop and start brokers through their systemd units, also with --yes; needs --host-prefix'),
+  )
+  for (const added of command.options.slice(own)) added.helpGroup(CONNECTION_GROUP)
   return command
 }
 
@@ -102,6 +105,13 @@ export function withHosts(command: Command): Command {
         "get a broker's server log from this command, such as 'docker logs kafka-{broker}'",
       ),
     )
+}
+
+export function withNodeCommands(command: Command): Command {
+  return command
+    .addOption(option('--repair-stop <command>', 'stop a broker with this command'))
+    .addOption(option('--repair-start <command>', 'start a broker with this command'))
+    .addOption(option('--repair-restart <command>', 'restart a broker with this command'))
 }
 
 export function withJson(command: Command): Command {

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, type Option } from 'commander'
 import type { RepairCommands, StoredProfile } from '../../kafka/config/profile-schema.js'
-import { adminConfigOption, bootstrapControllerOption, withHosts } from './connection.js'
+import { adminConfigOption, bootstrapControllerOption, withHosts, withNodeCommands } from './connection.js'
 import { option, repeatable } from './values.js'
 
 /** The options that a profile saves, each with its key in the stored profile or among its repair commands. */
@@ -44,12 +44,9 @@ export function withProfileSettings(command: Command): Command {
         repeatable,
       ),
     )
-  return withHosts(command)
+  return withNodeCommands(withHosts(command))
     .addOption(option('--repair-check-disk <command>', "check a broker's disk with this command"))
     .addOption(option('--repair-inspect <command>', "read a stopped broker's disks with this command"))
-    .addOption(option('--repair-stop <command>', 'stop a broker with this command'))
-    .addOption(option('--repair-start <command>', 'start a broker with this command'))
-    .addOption(option('--repair-restart <command>', 'restart a broker with this command'))
 }
 
 /** `--unset label,color`. The choices serve the help and the completion. */

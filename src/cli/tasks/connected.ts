@@ -1,4 +1,5 @@
-import { Hosts } from '../../hosts/hosts.js'
+import type { Hosts } from '../../hosts/hosts.js'
+import { openHosts } from '../../hosts/supervisors/open.js'
 import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
 import { progressAt } from '../../incident/store.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
@@ -10,7 +11,7 @@ import { serversToAdd, type ToolConnection } from '../../kafka/cluster/tool-conn
 import type { ReadNodes } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import type { ConnectionSettings } from '../../kafka/config/connection-settings.js'
 import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
-import { resolveHosts } from '../../kafka/config/host-settings.js'
+import { resolveRepairCommands } from '../../kafka/config/host-settings.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { type ResolvedConnection, resolveConnection } from '../../kafka/config/resolve-connection.js'
 import { absoluteInput } from '../../lib/standard-input.js'
@@ -45,7 +46,7 @@ export interface Connected {
   readonly recordFolder: string
   /** `host:port` of the bootstrap servers and controllers: the record is found by them while nothing answers. */
   readonly servers: readonly string[]
-  /** The profile's commands for a broker's host; null: it has none. */
+  /** The operator's commands for a broker's host, from the options or the profile. Null if there are none. */
   readonly repairCommands: RepairCommands | null
   readonly hosts: Hosts
   /** For printed commands of Kafka's own tools. Its servers are completed as those of `connection`. */
@@ -140,17 +141,17 @@ export async function resolveTarget(
   await noteUnfinishedJournals(context, journals, options)
   const servers = serversOf(settings)
   const name = profile?.label ?? profile?.name ?? null
-  const repairCommands = profile?.repair?.commands ?? null
+  const repairCommands = resolveRepairCommands(options, profile)
   const local = {
     name,
     readOnly: settings.readOnly,
     journals,
     memory: seenEmptyIn(servers, journalFolder),
     repairCommands,
-    hosts: new Hosts(resolveHosts(options, profile), settings.readOnly, {
+    hosts: await openHosts(options, profile, settings.readOnly, () => ({
       folder: journalFolder ?? seenFolder(),
       servers,
-    }),
+    })),
     servers,
     recordFolder: journalFolder ?? seenFolder(),
   }
@@ -170,10 +171,10 @@ async function open(
 ): Promise<ConnectedCluster> {
   const brokers = sessionOptions(settings, options)
   const { controllers } = settings
-  if (controllers === undefined && hosts.settings === null) return connectCluster(brokers)
+  if (controllers === undefined && hosts.key === null) return connectCluster(brokers)
   const { connectWithControllers } = await import('../../kafka/cluster/with-controllers/connect.js')
   const named = controllers === undefined ? null : sessionOptions({ ...settings, ...controllers }, options)
-  if (hosts.settings === null) return connectWithControllers(brokers, named)
+  if (hosts.key === null) return connectWithControllers(brokers, named)
   const reader = new (await import('../../recovery/read/read-nodes.js')).NodeReader(hosts)
   const readNodes: ReadNodes = async (leads) => {
     const seen = (await progressAt(recordFolder, servers)).flatMap(({ progress }) => progress.brokers)
@@ -182,7 +183,7 @@ async function open(
   }
   const { electionsOnHosts } = await import('../../recovery/read/elections-on-hosts.js')
   // With --host-log-dirs the prefix often leads to a helper that exists only beside a stopped broker.
-  const readElections = hosts.settings.hostLogDirs === undefined ? electionsOnHosts(hosts.settings) : null
+  const readElections = hosts.settings?.hostLogDirs === undefined ? electionsOnHosts(hosts) : null
   return connectWithControllers(brokers, named, readNodes, readElections)
 }
 

@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { type Disks, Hosts } from '../../hosts/hosts.js'
+import type { Disks } from '../../hosts/hosts.js'
+import { openHosts } from '../../hosts/supervisors/open.js'
 import { onlyIfAllDown } from '../../kafka/cluster/connections.js'
-import { resolveHosts } from '../../kafka/config/host-settings.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { brokerDiskAccess } from '../../recovery/drive/performing.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -26,8 +26,10 @@ export async function withDisks<T>(
       return use(brokerDiskAccess(hosts, reading.assessment), reading.assessment)
     })
   }
-  const settings = resolveHosts(options)
-  const hosts = new Hosts(settings, options.readOnly === true, settings && { folder: seenFolder(), servers: [] })
+  const hosts = await openHosts(options, undefined, options.readOnly === true, () => ({
+    folder: seenFolder(),
+    servers: [],
+  }))
   hosts.note = context.output.note
   return use(hosts.disks(), null).finally(() => hosts.close())
 }

@@ -26,13 +26,14 @@ export interface DriveOptions extends Pick<DriveSession<SessionRead>, 'timeLimit
 
 /** The driver's view of a command's session. */
 export function driveSession(session: Session, options: DriveOptions): DriveSession<SessionRead> {
-  const { name: savedAs, readOnly, repairCommands, journals } = session.target
+  const { name: savedAs, readOnly, repairCommands, journals, hosts } = session.target
   const { timeLimitMs, pollMs, folders, maxBytesPerSecond } = options
   const local = { ...session.ports, journals, readOnly, folders, clock: systemClock }
   return {
     savedAs,
     readOnly,
     repairCommands,
+    supervisor: hosts.supervisor,
     timeLimitMs,
     pollMs,
     read: () => session.read(),

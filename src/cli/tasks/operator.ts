@@ -209,7 +209,7 @@ class Printer {
         if (event.command === null) return
         say(
           output,
-          '  Your profile runs, on this machine:',
+          '  This program runs, on this machine:',
           ...commandLinesOf(event.command).flatMap((argv) => commandLines(argv, this.#width)),
         )
         return

@@ -212,7 +212,7 @@ class Dialogs {
         this.#work()
         return
       case 'running':
-        this.#work(`The profile's ${event.command.name} command is running.`)
+        this.#work(`The ${event.command.name} command is running.`)
         return
       case 'saving':
         this.#work()

@@ -31,12 +31,9 @@ function sessionOf(
   services: ConsoleServices,
   { readvise }: Partial<Advised>,
 ): DriveSession<AssessedCluster> {
-  const { savedAs, readOnly, repairCommands } = data.place
   const ports = { ...services.recordPorts, ...drivePortsIn(data, services) }
   return {
-    savedAs,
-    readOnly,
-    repairCommands,
+    ...data.place,
     pollMs: POLL_MS,
     async read() {
       const fresh = await services.live.assessNow()

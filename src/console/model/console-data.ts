@@ -6,6 +6,7 @@ import type { FoundJournal } from '../../election/journal/found.js'
 import type { RestorePreview } from '../../election/restore/plan-restore.js'
 import type { RestoreReport } from '../../election/restore/restore.js'
 import type { RestoreWait } from '../../election/restore/wait-text.js'
+import type { Supervisor } from '../../hosts/supervisor.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import type { SeenCluster } from '../../incident/seen-placements.js'
 import type { WatchedCluster } from '../../kafka/cluster/watcher.js'
@@ -45,6 +46,7 @@ export interface Place {
   readonly lesson: string | null
   /** The profile's commands for a broker's host; null: it has none. */
   readonly repairCommands: RepairCommands | null
+  readonly supervisor?: Supervisor
 }
 
 /** One directory's repair, as far as this console has looked into it. */

@@ -14,10 +14,10 @@ begin_replacement() {
   return 1
 }
 
-# Syncs the draft, and puts it in the file's place.
+# Syncs the draft, and puts it in the file's place. Some builds of busybox have no sync -f.
 finish_replacement() {
   local file="$1" draft="$2"
-  { sync "$draft" && mv -f "$draft" "$file" && sync -f "$file"; } 2>&1 && return
+  { sync "$draft" && mv -f "$draft" "$file" && { sync -f "$file" || sync; }; } 2>&1 && return
   rm -f "$draft"
   return 1
 }

@@ -1,5 +1,5 @@
 import { ConfigError } from './config-error.js'
-import { problemsOfProfile, type StoredProfile } from './profile-schema.js'
+import { problemsOfProfile, type RepairCommands, type StoredProfile } from './profile-schema.js'
 import { parseRepairCommand } from './repair-command.js'
 
 /** How a shell on a broker's host is reached, and where Kafka's files are there. Every value may hold {host} and {broker}. */
@@ -27,6 +27,34 @@ export const HOST_FLAGS: Readonly<Record<keyof HostOptions, string>> = {
   serverLogCommand: '--server-log-command',
 }
 
+/** The options that say how nodes are stopped and started. */
+export interface SupervisorOptions {
+  readonly systemd?: boolean
+  readonly repairStop?: string
+  readonly repairStart?: string
+  readonly repairRestart?: string
+}
+
+export const SUPERVISOR_FLAGS: Readonly<Record<keyof SupervisorOptions, string>> = {
+  systemd: '--systemd',
+  repairStop: '--repair-stop',
+  repairStart: '--repair-start',
+  repairRestart: '--repair-restart',
+}
+
+/** An option comes before the profile's command. Null if neither gives a command. @throws ConfigError */
+export function resolveRepairCommands(options: SupervisorOptions, profile: StoredProfile = {}): RepairCommands | null {
+  const lines = { stop: options.repairStop, start: options.repairStart, restart: options.repairRestart }
+  const given = Object.entries(lines).flatMap(([name, line]) =>
+    line === undefined ? [] : [[name, parseRepairCommand(line, `--repair-${name}`)] as const],
+  )
+  if (given.length === 0) return profile.repair?.commands ?? null
+  const commands: RepairCommands = Object.fromEntries(given)
+  const problems = problemsOfProfile({ repair: { commands } })
+  if (problems.length > 0) throw new ConfigError(problems.map((text) => text.replace('repair.commands.', '--repair-')))
+  return { ...profile.repair?.commands, ...commands }
+}
+
 /** The options as a profile stores them. @throws ConfigError */
 export function givenHostSettings(options: HostOptions): Partial<HostSettings> {
   const { hostPrefix, serverProperties, hostLogDirs, serverLog, serverLogCommand: command } = options
@@ -48,10 +76,15 @@ export function givenHostSettings(options: HostOptions): Partial<HostSettings> {
 }
 
 /** An option comes before the profile. Null: neither reaches the hosts. @throws ConfigError */
-export function resolveHosts(options: HostOptions, profile: StoredProfile = {}): HostSettings | null {
+export function resolveHosts(
+  options: HostOptions & SupervisorOptions,
+  profile: StoredProfile = {},
+): HostSettings | null {
   const given = givenHostSettings(options)
   const { hostPrefix, serverProperties, hostLogDirs, serverLog, serverLogCommand } = { ...profile, ...given }
   if (hostPrefix === undefined) {
+    if (options.systemd)
+      throw new ConfigError("--systemd needs a shell on the hosts: add --host-prefix 'ssh {host} sudo -n'")
     if (Object.keys(given).length === 0) return null
     throw new ConfigError("these paths are on a broker's host: add --host-prefix 'ssh {host}', or env for this machine")
   }

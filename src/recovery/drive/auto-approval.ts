@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util'
 import { Approval, isRisky } from '../../assessment/approval.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
@@ -7,6 +6,7 @@ import { type DryRunPorts, dryRunConfirmationPhrase, forecastOfStep, previewDryR
 import { chooseOptions } from './choose-options.js'
 import type { HostCommandSettings } from './host-command.js'
 import type { ConfirmationAnswer, HostCommand, Obstacle, Operator, StepPreview } from './operator.js'
+import { isSameCommand } from './operator.js'
 import { findObstacles, type PreflightPorts, transactionalTopicsToReplay } from './preflight.js'
 
 const STEPS_THAT_RELY_ON_SAVES: ReadonlySet<Step['kind']> = new Set(['stop', 'start', 'elect', 'recreate', 'reassign'])
@@ -70,7 +70,7 @@ export class AutoApproval {
     if (replay?.routes.some(({ to, records }) => !approval.allowsReplay(to, records))) return false
     // Only the saved records prove transactions, so the dry run may not have warned of duplicated output.
     if (replay?.transactionalTopics.some((topic) => !this.#warnedTopics.includes(topic))) return false
-    return command === null || this.#commands.some((shown) => isDeepStrictEqual(shown, command))
+    return command === null || this.#commands.some((shown) => isSameCommand(shown, command))
   }
 
   /** Uses up the approval of a stop or a start, so that Auto asks before it repeats one. */

@@ -12,7 +12,7 @@ import { askQuestions } from './ask-questions.js'
 import { AutoApproval } from './auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'
 import { canDemoPerform, forecastOfStep, stepConfirmationPhrase } from './ceremony.js'
-import { type HostCommandSettings, hostCommandOf, runHostStep } from './host-command.js'
+import { type HostCommandSettings, hostCommandOf } from './host-command.js'
 import { isHostInspectionStep, type PrefetchedHostInspections, prefetchHostInspections } from './look.js'
 import type { DriveEvent, StepOutcome } from './operator.js'
 import { type HostCommand, type Operator, type StepPreview, untilStopped } from './operator.js'
@@ -26,6 +26,7 @@ import {
   salvageFolderOf,
   type WithOptionalCluster,
 } from './performing.js'
+import { runHostStep } from './run-host-command.js'
 import { isStartUnderWay } from './starts-under-way.js'
 import type { DiskDeclarationPorts } from './statement.js'
 import { hasSameBrokers, pauseAfterReading, restDuringStart, StepWaits } from './step-waits.js'

@@ -8,6 +8,7 @@ import type { Action, Step } from '../../assessment/steps/step.js'
 import type { DiagnosedFault } from '../../disks/inspection/diagnose.js'
 import type { Change } from '../../disks/remedy/changes.js'
 import type { RecoveryEvent, RecoveryReport } from '../../election/apply/outcome.js'
+import type { NodeChange } from '../../hosts/supervisor.js'
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import type { Progress, RecoveryOptions } from '../../incident/record.js'
@@ -83,19 +84,41 @@ export interface RemedyPlan {
   readonly asides: readonly string[]
 }
 
-/** A command of the profile, with its placeholders filled in. */
+export interface PlannedChange {
+  readonly broker: number
+  readonly change: NodeChange
+}
+
+/** What a step runs on the hosts: one of the operator's commands with its placeholders filled in, or a supervisor's. */
 export interface HostCommand {
   readonly name: RepairCommandName
   readonly argv: readonly [string, ...string[]]
-  /** The stop commands that run before this command, if any. */
-  readonly stops?: readonly HostCommand['argv'][]
-  /** The roles that the program writes to the node's server.properties first: controller only, or its original ones. */
+  /** The change whose main command is `argv`. Absent for an inspect command, and outside the steps. */
+  readonly own?: PlannedChange
+  /** The nodes that are stopped before this command, if any. */
+  readonly stops?: readonly PlannedChange[]
+  /** The roles that the node is given first: controller only, or its original ones. */
   readonly roles?: 'controller' | 'own'
+  /** Stops the node again if it was to start as a controller only, and has not. */
+  readonly stopIfBroker?: PlannedChange
 }
 
 /** The command lines in the order in which they run. */
 export function commandLinesOf({ stops = [], argv }: HostCommand): readonly HostCommand['argv'][] {
-  return [...stops, argv]
+  return [...stops.map(({ change }) => change.argv), argv]
+}
+
+/** A sentence for each thing that is changed beside the command lines. */
+export function commandNotesOf({ stops = [], own, stopIfBroker }: HostCommand): readonly string[] {
+  const notes = [...stops, own].flatMap((planned) => planned?.change.notes ?? [])
+  if (stopIfBroker !== undefined) notes.push('If the node starts with the broker role anyway, it is stopped again.')
+  return [...new Set(notes)]
+}
+
+/** Whether two commands have the same preview. */
+export function isSameCommand(first: HostCommand, second: HostCommand): boolean {
+  const previewOf = (command: HostCommand) => JSON.stringify([commandLinesOf(command), commandNotesOf(command)])
+  return previewOf(first) === previewOf(second)
 }
 
 /** Something that the operator is asked to confirm. `phrase` is the text that a person must type to agree. */

@@ -2,11 +2,10 @@ import { join } from 'node:path'
 import { METADATA_FOLDER } from '../../disks/inspection/metadata-log.js'
 import { DiskFile } from '../../disks/log-dir/disk-file.js'
 import { fromLastEntry } from '../../disks/log-dir/segment-index.js'
-import { type Disks, Hosts } from '../../hosts/hosts.js'
+import type { Disks, Hosts } from '../../hosts/hosts.js'
 import type { UncleanElection } from '../../kafka/cluster/controllers/facts.js'
 import { uncleanElectionsIn } from '../../kafka/cluster/controllers/replay/unclean-election.js'
 import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
-import type { HostSettings } from '../../kafka/config/host-settings.js'
 import { batchesIn } from '../../kafka/records/read-batches.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { sharedSlices } from '../../lib/slices.js'
@@ -22,23 +21,23 @@ type Elections = readonly UncleanElection[] | null
  * Reads the unclean elections of a running KRaft cluster from one broker's copy of the metadata log. Every election
  * raises a leader epoch, so the hosts are asked again only after one has changed. Null: no host gave its log in time.
  */
-export function electionsOnHosts(settings: HostSettings): (snapshot: ClusterSnapshot) => Promise<Elections> {
+export function electionsOnHosts(hosts: Hosts): (snapshot: ClusterSnapshot) => Promise<Elections> {
   let last: { readonly epochs: number; readonly read: Promise<Elections> } = { epochs: 0, read: Promise.resolve([]) }
   return (snapshot) => {
     const epochs = snapshot.partitions.reduce((sum, one) => sum + (one.replicas.length > 1 ? one.leaderEpoch : 0), 0)
-    if (epochs !== last.epochs) last = { epochs, read: readOnAnyHost(settings, snapshot) }
+    if (epochs !== last.epochs) last = { epochs, read: readOnAnyHost(hosts, snapshot) }
     return last.read
   }
 }
 
-async function readOnAnyHost(settings: HostSettings, { brokers, clusterId }: ClusterSnapshot): Promise<Elections> {
+async function readOnAnyHost(shared: Hosts, { brokers, clusterId }: ClusterSnapshot): Promise<Elections> {
   const deadline = performance.now() + PATIENCE_MS
   for (const broker of brokers) {
     // A shell of its own can be closed in the middle of a read, and holds up no step.
-    const hosts = new Hosts(settings, true)
+    const hosts = shared.withOwnShells()
     const disks = hosts.disks(() => broker.host, clusterId)
     const found = await answeredWithin(deadline - performance.now(), readOnHost(disks, broker))
-    hosts.close()
+    hosts.closeShells()
     if (found !== null || performance.now() >= deadline) return found
   }
   return null

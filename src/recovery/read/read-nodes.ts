@@ -3,7 +3,7 @@ import { throughHold } from '../../disks/copy/held-dirs.js'
 import { METADATA_FOLDER, type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
 import { lacksStaticVoters } from '../../disks/inspection/settings-checks.js'
 import { type Identity, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
-import { ROLE_KEYS } from '../../hosts/controller-only.js'
+import { canSetRoles } from '../../hosts/controller-only.js'
 import { HostError, nullIfUnreadable, unusable } from '../../hosts/files.js'
 import { nodeIdIn } from '../../hosts/find-node.js'
 import { type Disks, type Hosts, UNNAMED_NODE } from '../../hosts/hosts.js'
@@ -67,6 +67,8 @@ export class NodeReader {
 
   /** Gives each address an id. Settings with {broker} reach no host without one, so likely ids are tried for those. */
   async #named(leads: readonly Lead[], problems: Map<number, string>): Promise<(Lead & { readonly id: number })[]> {
+    const listed = await this.hosts.supervisor.findNodes()
+    if (listed.length > 0) return listed.map(({ broker, host }) => ({ id: broker, host }))
     const needsId = JSON.stringify(this.hosts.settings).includes('{broker}')
     const known = leads.flatMap(({ id, host }) => (id === null ? [] : { id, host }))
     const hosts = new Set(leads.flatMap(({ id, host }) => (id === null && host !== null ? host : [])))
@@ -233,8 +235,7 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
     const node = found.find((one) => one.id === id)
     const registered = image?.brokers.find((broker) => broker.id === id)
     const { end = null } = node?.log ?? {}
-    const isOwn =
-      node !== undefined && hasBrokerRole(node) && !ROLE_KEYS.some((key) => node.settings.overridden.includes(key))
+    const isOwn = node !== undefined && hasBrokerRole(node) && canSetRoles(node.settings)
     const seen = {
       id,
       host: node?.host ?? leads.find((lead) => lead.id === id)?.host ?? null,

@@ -1,13 +1,19 @@
-import type { CommandPlace } from '../../assessment/repair/repair-commands.js'
-import type { SupervisedState } from '../../kafka/cluster/supervision.js'
-import type { HostSettings } from '../../kafka/config/host-settings.js'
-import type { Disks } from '../hosts.js'
-import type { NodeSettings } from '../layout.js'
+import type { CommandPlace } from '../assessment/repair/repair-commands.js'
+import type { SupervisedState } from '../kafka/cluster/supervision.js'
+import type { HostSettings } from '../kafka/config/host-settings.js'
+import type { Disks } from './hosts.js'
+import type { NodeSettings } from './layout.js'
 
 export type Argv = readonly [program: string, ...args: string[]]
 
 /** A node, with its last known host name. */
 export type NodeAddress = Pick<CommandPlace, 'broker' | 'host'>
+
+/** The node of a change. */
+export interface NodePlace extends CommandPlace {
+  /** Whether this program has set it up as a controller only. */
+  readonly isControllerOnly?: boolean
+}
 
 /**
  * - `hold` shuts the node down cleanly, whichever roles it runs with, and keeps it from being started again.
@@ -59,7 +65,7 @@ export interface Supervisor {
    * Plans a change from what `stateOf` last learned, without any I/O. Returns a clause that says why the change is not
    * possible, or null if this supervisor has no such change for the node.
    */
-  plan(kind: ChangeKind, node: CommandPlace): NodeChange | string | null
+  plan(kind: ChangeKind, node: NodePlace): NodeChange | string | null
   /** Ends what was opened for reading, such as helper containers. Holds stay. */
   close(): void
 }

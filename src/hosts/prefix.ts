@@ -1,0 +1,41 @@
+import { createHash } from 'node:crypto'
+import { SAFE_HOST } from '../assessment/repair/repair-commands.js'
+import type { HostSettings } from '../kafka/config/host-settings.js'
+import { rolesMarksOf } from './controller-only.js'
+import { HostError } from './files.js'
+import type { NodeAddress, Supervisor } from './supervisor.js'
+
+/**
+ * Hosts that are reached with the operator's prefix, and whose supervisor is unknown. It changes no node, and has a
+ * state only for a node whose settings this program has edited. With `settings` null, it reaches no host.
+ */
+export function prefixSupervisor(settings: HostSettings | null): Supervisor {
+  return {
+    key: settings && createHash('sha256').update(JSON.stringify(settings)).digest('hex').slice(0, 16),
+    findNodes: async () => [],
+    accessTo: (node) => filledSettings(settings, node),
+    settingsOf: async () => null,
+    async stateOf({ broker }, disks) {
+      const marks = settings === null ? [] : rolesMarksOf(await disks.settingsOf(broker))
+      if (marks.length === 0) return null
+      const phase = (await disks.processOf(broker)) === 'stopped' ? 'stopped' : 'running'
+      return { name: `node ${broker}`, phase, runId: null, uptimeMs: null, restarts: null, lastExit: null, marks }
+    },
+    plan: () => null,
+    close() {},
+  }
+}
+
+function filledSettings(settings: HostSettings | null, { broker, host }: NodeAddress): HostSettings {
+  if (settings === null) {
+    throw new HostError(`The host of broker ${broker} cannot be reached: give --host-prefix, or a profile with one.`)
+  }
+  const fill = (text: string): string =>
+    text.replaceAll('{broker}', String(broker)).replaceAll('{host}', () => {
+      if (host !== null && SAFE_HOST.test(host)) return host
+      throw new HostError(`The host name of broker ${broker} is not known: write it, or {broker}, in place of {host}.`)
+    })
+  const entries = Object.entries(settings)
+  const filled = entries.map(([key, value]) => [key, typeof value === 'string' ? fill(value) : value.map(fill)])
+  return Object.fromEntries(filled)
+}
