@@ -93,8 +93,15 @@ function commandLine<Data>(action: Action<ActionContext<Data>>, isChosen: boolea
 export function hintLine<Context>(actions: readonly HintedAction<Context>[], width: number): Line {
   const texts = actions.map(({ keys, hint }) => ({ key: keyLabel(keys[0] ?? ''), hint }))
   const size = ({ key, hint }: (typeof texts)[number]) => displayWidth(key) + displayWidth(hint) + 3
-  const total = () => texts.reduce((sum, text) => sum + size(text), 1)
+  // The line begins with a space, and the two spaces after its last hint need no room.
+  const total = () => texts.reduce((sum, text) => sum + size(text), 1 - 2)
   // What helps to find the others goes last.
   while (total() > width && texts.length > 1) texts.splice(Math.max(0, texts.length - 4), 1)
-  return [' ', ...texts.flatMap(({ key, hint }): Span[] => [span('key', key), ` ${hint}  `])]
+  return [
+    ' ',
+    ...texts.flatMap(({ key, hint }, index): Span[] => [
+      span('key', key),
+      index === texts.length - 1 ? ` ${hint}` : ` ${hint}  `,
+    ]),
+  ]
 }
