@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
-import { asControllerOnly, setRoles } from '../../src/hosts/controller-only.js'
+import { asControllerOnly, canSetRoles, setRoles } from '../../src/hosts/controller-only.js'
 import { Hosts } from '../../src/hosts/hosts.js'
 import { withOwnRoles } from '../../src/hosts/layout.js'
 import { readJavaProperties } from '../../src/kafka/config/java-properties.js'
@@ -56,14 +56,18 @@ test('a controller only has no setting of a broker, and gets its file back byte 
   )
 })
 
-async function node(readOnly = false) {
+async function node(readOnly = false, sync?: string) {
   const folder = await mkdtemp(join(tmpdir(), 'roles-'))
   const [file, link] = [join(folder, 'real.properties'), join(folder, 'server.properties')]
   const bytes = Buffer.from([...OWN, ...OTHERS].join('\n'), 'latin1')
   writeFileSync(file, bytes)
   chmodSync(file, 0o640)
   symlinkSync(file, link)
-  const hosts = new Hosts({ hostPrefix: ['env'], serverProperties: link }, readOnly)
+  if (sync !== undefined) writeFileSync(join(folder, 'sync'), sync, { mode: 0o755 })
+  const hosts = new Hosts(
+    { hostPrefix: ['env', `PATH=${folder}:${process.env.PATH}`], serverProperties: link },
+    readOnly,
+  )
   onTestFinished(async () => {
     hosts.close()
     await rm(folder, { recursive: true })
@@ -80,6 +84,30 @@ test('the file keeps its link and mode, and the layout stays that of the broker'
   expect([lstatSync(link).isSymbolicLink(), statSync(file).mode & 0o777]).toEqual([true, 0o640])
   await setRoles(hosts.disks(), 1, 'own')
   expect([readFileSync(file), readdirSync(folder).length]).toEqual([bytes, 2])
+})
+
+test('the roles are changed on a host whose sync has no -f', async () => {
+  const { hosts } = await node(false, '#!/bin/sh\n[ "$1" != -f ]\n')
+  expect(await setRoles(hosts.disks(), 1, 'controller')).toBe(true)
+})
+
+test('the edit is found as a mark without any stored state, until it is undone', async () => {
+  const { hosts, link } = await node()
+  await setRoles(hosts.disks(), 1, 'controller')
+  expect((await hosts.disks().stateOf(1))?.marks).toEqual([
+    { kind: 'controllerOnly', undo: expect.stringContaining(link) },
+  ])
+  await setRoles(hosts.disks(), 1, 'own')
+  expect(await hosts.disks().stateOf(1)).toBeNull()
+})
+
+test.each([
+  [`\${env:LISTENERS}`, false],
+  [`PLAINTEXT://:9092,\${file:/a:controller}`, false],
+  [`PLAINTEXT://:9092,CONTROLLER://\${env:HOST}:9093`, true],
+])('with the listeners %s, whether the roles can be edited is %s', (listeners, expected) => {
+  const values = valuesOf(OWN.join('\n')).set('listeners', listeners)
+  expect(canSetRoles({ values, file: null, overridden: [], isControllerOnly: false })).toBe(expected)
 })
 
 test('a read-only session changes no roles', async () => {
