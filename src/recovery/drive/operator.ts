@@ -31,6 +31,8 @@ export interface Operator {
   confirm(request: ConfirmationRequest): Promise<ConfirmationAnswer>
   /** Resolves to null if the operator cancels. Absent where no person answers. */
   readonly askOptions?: (question: OptionsQuestion) => Promise<OptionsReply | null>
+  /** Asks for a broker's host name. Resolves to null if the operator gives none. Absent where no person answers. */
+  readonly askHost?: (broker: number, reason: string) => Promise<string | null>
   progress(event: DriveEvent): void
   /** Stops or starts a simulated node at once. Only the demo has it; elsewhere a person or a profile's command does that. */
   readonly onHost?: (step: Step) => Promise<void>
@@ -76,7 +78,7 @@ export interface QuestionReply {
 
 /** What a remedy would change, as the disks are now. */
 export interface RemedyPlan {
-  /** The log directories that are held so that the broker cannot start, each mapped to its path with symbolic links resolved. */
+  /** The log directories that are held so that the broker cannot start, each mapped to the folder that takes what is moved. */
   readonly dirs: ReadonlyMap<string, string>
   readonly findings: readonly DiagnosedFault[]
   readonly changes: readonly Change[]
@@ -200,6 +202,8 @@ export interface DryRunPreview {
   readonly offline: OfflineTime | null
   /** Maps the id of each step on a host to what performs it: a profile's command, the operator by hand, or the demo. */
   readonly onHosts: ReadonlyMap<string, HostCommand | 'hand' | 'demo'>
+  /** What the remedy steps change, by their ids. Only a dry run that is to be approved reads the disks for that. */
+  readonly remedies?: ReadonlyMap<string, RemedyPlan>
 }
 
 export interface StepOutcome {
