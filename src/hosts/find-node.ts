@@ -6,6 +6,7 @@ import { type Files, unusable } from './files.js'
 import { type KnownNode, knownNodes, rememberNodes } from './known-nodes.js'
 import { type Launch, runningLaunches, serviceLaunches } from './launches.js'
 import { configIn, type FoundNode, listOf, type NodeSettings, readSettings } from './layout.js'
+import { ownUnitOf } from './own-unit.js'
 import type { Shell } from './shell.js'
 
 /** Which node is wanted on a host, where several nodes and even several clusters may run. */
@@ -67,13 +68,14 @@ export async function findSettings(search: Search): Promise<NodeSettings> {
   const kinds = await Promise.all(logs.map(async (log) => (await files.stat(log).catch(unusable))?.kind))
   const [log = null, ...otherLogs] = logs.filter((_, index) => kinds[index] === 'file')
   const { source, cwd, user, unit, values, isControllerOnly } = node
+  const ownUnit = ownUnitOf(node, { running, known, services })
   const ids = [...new Set(ours.map((one) => one.id))]
   return {
     file: hostPath(broker, settings.serverProperties ?? node.file),
     values,
     isControllerOnly,
     overridden: Object.keys(node.overrides),
-    found: { id: node.id, ids, source, cwd, user, unit, log, otherLogs },
+    found: { id: node.id, ids, source, cwd, user, unit, log, otherLogs, ...(ownUnit !== null && { ownUnit }) },
   }
 }
 
@@ -106,7 +108,10 @@ async function candidatesOf(
 
 /** The service may have been edited since the node ran. Yet only its process showed what a wrapper script adds. */
 function updated(known: Candidate, services: readonly Candidate[]): Candidate {
-  const service = services.find(({ id, file, unit }) => id === known.id && (file === known.file || unit === known.unit))
+  const fitting = services.filter(
+    ({ id, file, unit }) => id === known.id && (file === known.file || unit === known.unit),
+  )
+  const [service] = preferring(fitting, ({ unit }) => unit === known.unit)
   if (service === undefined || service.file !== known.file) return service ?? known
   const overrides = { ...known.overrides, ...service.overrides }
   const values = new Map([...known.values, ...Object.entries(overrides)])

@@ -13,6 +13,8 @@ export const launch = z.object({
   user: z.object({ uid: z.number(), gid: z.number() }).nullable(),
   /** Its systemd unit. */
   unit: z.string().nullable(),
+  /** Set if the unit exists to run this program, and starts no other server. */
+  isMain: z.literal(true).optional(),
 })
 export type Launch = Readonly<z.infer<typeof launch>>
 
@@ -20,19 +22,30 @@ export type Launch = Readonly<z.infer<typeof launch>>
 const NEEDED =
   /^(log\.dirs?|metadata\.log\.dir|process\.roles|(node|broker)\.id|zookeeper\.connect|controller\.quorum\.(voters|bootstrap\.servers)|(advertised\.)?listeners|(controller|inter\.broker)\.listener\.names?|remote\.log\.storage\.system\.enable|confluent\.tier\.feature|unclean\.leader\.election\.enable)=(?<value>.*)/s
 
+/**
+ * The key under which a hold keeps its node's launch in the unit, where systemd ignores it. A stopped unit with a
+ * wrapper script shows no node, so a colleague without the state folder could not find the held node otherwise.
+ */
+export const HELD_LAUNCH_KEY = 'X-KafkaRecoveryLaunch'
+
+const KAFKA_MAIN = /^kafka\.Kafka$|kafka-server-start(\.sh)?$/
+
 async function printed(shell: Shell, script: string): Promise<string> {
   return String((await shell.run(script, { uses: 'hosts/scripts/launches.sh' })).output)
 }
 
 /** The Java processes that are given a properties file. @throws HostError */
 export async function runningLaunches(shell: Shell): Promise<Launch[]> {
-  return (await printed(shell, 'show_java_processes')).split('\0\x01\0').flatMap((process) => {
+  const launches = (await printed(shell, 'show_java_processes')).split('\0\x01\0').flatMap((process) => {
     const [cwd = '', stdout, facts = '', ...argv] = process.split('\0')
     const [uid, gid] = [/^Uid:\t\d+\t(\d+)/m, /^Gid:\t\d+\t(\d+)/m].map((line) => Number(line.exec(facts)?.[1]))
     const user = uid !== undefined && gid !== undefined && uid + gid >= 0 ? { uid, gid } : null
     const unit = /:\/system\.slice\/(?:.*\/)?(.+\.service)$/m.exec(facts)?.[1] ?? null
-    return launchOf(argv, { cwd: cwd || '/', user, unit }, /^LOG_DIR=(.+)/m.exec(facts)?.[1], stdout)
+    const found = launchOf(argv, { cwd: cwd || '/', user, unit }, /^LOG_DIR=(.+)/m.exec(facts)?.[1], stdout)
+    return found.map((one) => ({ one, isMain: /^MainOfUnit$/m.test(facts) }))
   })
+  const isAlone = ({ unit, file }: Launch) => launches.every(({ one }) => one.unit !== unit || one.file === file)
+  return launches.map(({ one, isMain }) => (isMain && isAlone(one) ? { ...one, isMain } : one))
 }
 
 /** The same of the systemd units, whether they run or not. @throws HostError */
@@ -61,20 +74,35 @@ async function launchesOfUnit(shell: Shell, text: string): Promise<Launch[]> {
   ])
   const [uid, gid] = ids.split('\n').map(Number)
   const user = uid === undefined || gid === undefined ? null : { uid, gid }
-  return all('ExecStart').flatMap((line) => {
+  const declared = all('ExecStart').flatMap((line) => {
     const words = wordsOf(line.replace(/\$\{?(\w+)\}?/g, (_, key: string) => environment.get(key) ?? `\${${key}}`))
     const argv = words.flatMap((word, at) => (/^-l?c$/.test(words[at - 1] ?? '') ? wordsOf(word) : word))
     const script = argv.find((word) => word.includes('kafka-server-start'))
     const stdout = /(?<!2)>>? ?(\/\S+)/.exec(argv.join(' '))?.[1] ?? all('StandardOutput').at(-1)?.split(':')[1]
     // Without LOG_DIR, Kafka's script logs to a folder of its installation.
     const logDir = environment.get('LOG_DIR') ?? (script && posix.join(script, '../../logs'))
-    return launchOf(argv, { cwd: all('WorkingDirectory').at(-1) ?? '/', user, unit }, logDir, stdout)
+    const found = launchOf(argv, { cwd: all('WorkingDirectory').at(-1) ?? '/', user, unit }, logDir, stdout)
+    // Any other program that is given the node's settings may as well be a backup job.
+    const servers = argv.filter((word) => KAFKA_MAIN.test(word) || word.includes('zookeeper-server-start'))
+    const isMain = all('ExecStart').length === 1 && servers.length === 1 && argv.some((word) => KAFKA_MAIN.test(word))
+    return found.map((one): Launch => (isMain ? { ...one, isMain } : one))
   })
+  if (declared.some(({ isMain }) => isMain)) return declared
+  const held = heldLaunchIn(all(HELD_LAUNCH_KEY).at(-1))
+  return held?.unit === unit ? [held] : declared
+}
+
+function heldLaunchIn(json = ''): Launch | null {
+  try {
+    return launch.parse(JSON.parse(json))
+  } catch {
+    return null
+  }
 }
 
 function assignmentsIn(text: string): (readonly [key: string, value: string])[] {
   const joined = text.replace(/^\s*[#;].*\n/gm, '').replaceAll('\\\n', ' ')
-  return [...joined.matchAll(/^[ \t]*(\w+)[ \t]*=(.*)/gm)].map(([, key = '', value = '']) => [key, value.trim()])
+  return [...joined.matchAll(/^[ \t]*([\w-]+)[ \t]*=(.*)/gm)].map(([, key = '', value = '']) => [key, value.trim()])
 }
 
 function wordsOf(line: string): string[] {
@@ -85,9 +113,7 @@ function launchOf(argv: string[], how: Pick<Launch, 'cwd' | 'user' | 'unit'>, lo
   const words = argv.filter((word) => word !== '-daemon').flatMap((word) => word.split(/(?<=^--override)=/))
   const after = (before: RegExp): string[] => words.filter((_, at) => before.test(words[at - 1] ?? ''))
   // Vendors have their own main classes. Kafka's tools take the same file, but as the value of an option.
-  const [file = after(/^[^-]/).find((word) => /^[^-].*\.properties$/.test(word))] = after(
-    /^kafka\.Kafka$|kafka-server-start(\.sh)?$/,
-  )
+  const [file = after(/^[^-]/).find((word) => /^[^-].*\.properties$/.test(word))] = after(KAFKA_MAIN)
   if (file === undefined) return []
   const needed = after(/^--override$/).flatMap((word) => {
     const match = NEEDED.exec(word)

@@ -5,6 +5,7 @@ import { hostPath, pathOnHost } from '../lib/files/host-path.js'
 import { InputFileError } from '../lib/input-file-error.js'
 import { errorCode, type Files, readEnd, unreadable } from './files.js'
 import type { Launch } from './launches.js'
+import type { OwnUnit } from './own-unit.js'
 
 /** Where a broker keeps its files, as `hostPath` gives them. */
 export interface Layout {
@@ -73,6 +74,8 @@ export interface FoundNode extends Pick<Launch, 'cwd' | 'user' | 'unit'> {
   readonly log: string | null
   /** Its other log files that exist, such as that of its standard output. */
   readonly otherLogs: readonly string[]
+  /** The unit that runs exactly this node, or a clause that says why its unit is in doubt. Absent if it has none. */
+  readonly ownUnit?: OwnUnit | string
 }
 
 /** What was found and not given, as part of a line. Null: nothing was. */

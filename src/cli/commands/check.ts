@@ -28,7 +28,7 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, o
     const disks = brokerDiskAccess(connected.hosts, assessment)
     const onHosts = (connected.hosts.key === null ? [] : snapshot.brokers).map((broker) => {
       const host = lastKnownHostname(broker.id, assessment.reading, assessment.incident.progress)
-      return checkHost(disks, snapshot, { ...broker, host }, connected.repairCommands)
+      return checkHost(disks, snapshot, { ...broker, host }, connected.repairCommands, connected.hosts.supervisor)
     })
     const hosts = (await context.interruption.whileReading(Promise.all(onHosts))).flat()
     if (output.json) output.document({ ...checkToJson(checked, assessment.reading.alarms), hosts })

@@ -18,11 +18,29 @@ show_java_processes() {
 }
 
 # Prints the status, cgroup and LOG_DIR of a process. Its other variables can hold passwords, and stay on the host.
+# Adds the line "MainOfUnit" if systemd runs the process for its own sake.
 show_process_facts() {
   local process="$1" variable
   cat "$process/status" "$process/cgroup"
   tr '\0' '\n' <"$process/environ" | while read -r variable; do
     case $variable in LOG_DIR=*) echo "$variable" ;; esac
+  done
+  if is_main_of_unit "${process#/proc/}"; then echo MainOfUnit; fi
+}
+
+# Succeeds if a process is the main one of its unit, or descends from that through nothing but shells and changes of
+# the user. A process that cron, sshd or supervisord has started is in their unit too, and fails this test.
+is_main_of_unit() {
+  local pid="$1" unit main program
+  [ -d /run/systemd/system ] || return
+  unit=$(grep -m 1 ':/system[.]slice/.*[.]service$' "/proc/$pid/cgroup") || return
+  main=$(systemctl show -p MainPID -- "${unit##*/}")
+  until [ "$main" = "MainPID=$pid" ]; do
+    pid=$(grep '^PPid:' "/proc/$pid/status") || return
+    pid=${pid##*[!0-9]}
+    program=$(readlink "/proc/$pid/exe")
+    program=${program% (deleted)}
+    case ${program##*/} in sh | bash | dash | su | sudo | runuser) ;; *) return 1 ;; esac
   done
 }
 

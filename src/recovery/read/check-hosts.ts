@@ -7,6 +7,7 @@ import { readEnd } from '../../hosts/files.js'
 import type { Disks } from '../../hosts/hosts.js'
 import { assumedText } from '../../hosts/layout.js'
 import { pathWord } from '../../hosts/shell.js'
+import type { Supervisor } from '../../hosts/supervisor.js'
 import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
@@ -28,6 +29,7 @@ export async function checkHost(
   snapshot: ClusterSnapshot,
   { id: broker, host, state }: Broker,
   commands: RepairCommands | null,
+  supervisor: Supervisor,
 ): Promise<HostCheck[]> {
   const checks: HostCheck[] = []
   const test = async (name: HostCheck['name'], run: () => Promise<Result>): Promise<boolean> => {
@@ -38,7 +40,8 @@ export async function checkHost(
   const shell = async (): Promise<Result> => [true, `user ${(await disks.shellOf(broker).run('id -u')).output}`.trim()]
   const settings = async (): Promise<Result> =>
     disks.layoutOf(broker).then(async () => [true, assumedText(await disks.settingsOf(broker)) ?? 'as given'])
-  if ((await test('shell', shell)) && (await test('settings', settings))) {
+  const isFound = (await test('shell', shell)) && (await test('settings', settings))
+  if (isFound) {
     const { logDirs, serverLog } = await disks.layoutOf(broker)
     await test('directories', () => checkDirectories(disks, snapshot, broker))
     await test('lock', async () => {
@@ -52,10 +55,21 @@ export async function checkHost(
       return [isThere, `${pathOnHost(serverLog)}${isThere ? '' : ' does not exist'}`]
     })
   }
+  const supervised = isFound ? await disks.stateOf(broker).catch(errorText) : null
+  // A change that has to be made by hand is no failure of the check.
+  const bySupervisor = (name: 'start' | 'stop'): Result => {
+    const byHand = `no profile has --repair-${name}, so you would do it by hand`
+    if (typeof supervised === 'string') return [null, `${byHand}. ${supervised}`]
+    const change = supervisor.plan(name === 'stop' ? 'hold' : name, { broker, host, logDir: null })
+    if (change === null) return [null, isFound ? `${byHand}. No systemd unit runs it` : byHand]
+    if (typeof change === 'string') return [null, `${byHand}. ${change}`]
+    const optIn = change.needsPerson ? '; an unattended run needs --systemd' : ''
+    return [true, `through ${supervised?.name ?? 'its supervisor'}${optIn}`]
+  }
   for (const name of ['start', 'stop'] as const) {
     await test(name, async () => {
       const filled = fillCommand(commands, name, { broker, host, logDir: null })
-      if (filled.kind === 'none') return [null, `no profile has --repair-${name}, so you would do it by hand`]
+      if (filled.kind === 'none') return bySupervisor(name)
       if (filled.kind === 'impossible') return [false, filled.reason]
       const [program] = filled.argv
       const dirs = program.includes('/') ? [''] : (process.env.PATH ?? '').split(delimiter)

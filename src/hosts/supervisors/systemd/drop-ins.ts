@@ -1,0 +1,54 @@
+import { HELD_LAUNCH_KEY } from '../../launches.js'
+import { ROLES_MARK } from '../../layout.js'
+import type { OwnUnit } from '../../own-unit.js'
+
+/** systemd applies drop-ins in the order of their names, so these come after the operator's override.conf. */
+export function dropInsOf(unit: string): { readonly hold: string; readonly guard: string } {
+  const stem = `/etc/systemd/system/${unit}.d/zz-kafka-recovery`
+  return { hold: `${stem}-hold.conf`, guard: `${stem}-controller.conf` }
+}
+
+export function removalText(dropIn: string): string {
+  return `Remove ${dropIn}, and run systemctl daemon-reload.`
+}
+
+/**
+ * The drop-in that holds a unit down. A mask would not do: it unloads the unit's ExecStop, fails for a unit file in
+ * /etc, and looks like the operator's own mask.
+ *
+ * With any other KillMode, systemd signals only a wrapper script, and then kills the JVM or leaves it running.
+ */
+export function holdDropIn({ name, launch }: OwnUnit): string {
+  const { hold } = dropInsOf(name)
+  return `# kafka-recovery holds this unit down during a recovery. A start can truncate records that are not saved yet.
+# To continue, run kafka-recovery recover. To undo the hold by hand:
+# ${removalText(hold)}
+[Unit]
+AssertPathExists=!${hold}
+${HELD_LAUNCH_KEY}=${JSON.stringify(launch)}
+[Service]
+TimeoutStopSec=infinity
+KillMode=control-group
+KillSignal=SIGTERM
+`
+}
+
+/**
+ * The drop-in that keeps a unit's scripts from undoing the controller-only settings. If they generated the file again,
+ * the node would start as a broker too, and could truncate records. A script with full privileges ignores
+ * ReadOnlyPaths, so the file is also checked after the unit's own ExecStartPre. The start has no time limit, because an
+ * ExecStartPost may wait for the broker's port.
+ */
+export function guardDropIn({ name, launch }: OwnUnit): string {
+  const file = JSON.stringify(launch.file).replaceAll('%', '%%')
+  return `# kafka-recovery runs this node as a controller only, and keeps the unit from generating its settings again.
+# To continue, run kafka-recovery recover. To undo this by hand, follow the comment at the end of the settings. Then:
+# ${removalText(dropInsOf(name).guard)}
+[Unit]
+${HELD_LAUNCH_KEY}=${JSON.stringify(launch)}
+[Service]
+ReadOnlyPaths=${file}
+ExecStartPre=/bin/grep -qF "${ROLES_MARK}" ${file}
+TimeoutStartSec=infinity
+`
+}
