@@ -107,7 +107,7 @@ async function inspected(
       : startCheckContextFromAssessment(assessment, found.broker, layout)
   const diagnosis = await diagnoseStart(disks, found, expected, unusable, stop)
   const failure = await lastFailureOfStoppedBroker(disks, last, dirs, diagnosis.findings)
-  const lastStart = typeof last === 'string' ? last : failure?.text
+  const lastStart = typeof last === 'string' ? `${failure?.text ?? ''} ${last}`.trim() : failure?.text
   return {
     inspection: { ...withDiagnosis(found, diagnosis), ...(lastStart != null && { lastStart }) },
     isCompared: diagnosis.isCompared,

@@ -1,11 +1,13 @@
 import { count } from '../../lib/text/wording.js'
-import { hasPhrase as has, parseServerLog } from './log-formats.js'
+import { hasPhrase as has, parseServerLog, type ServerLogEntry } from './log-formats.js'
 import {
   EXITED_PATTERN,
   endsWhileLoading,
   failureOfAttempt,
   isFatalEntry,
   KILLED_WHILE_LOADING,
+  LAUNCHED_PATTERN,
+  STARTED,
   STARTING_PATTERN,
   STOPPED_PATTERN,
   type StartFailure,
@@ -13,16 +15,23 @@ import {
 
 /** What the end of a broker's server.log shows about its last start. */
 export interface LastBrokerStart {
-  /** The last characters of the log. Pass them to `lastStartInServerLog` as `after` to read only newer entries. */
-  readonly end: string
+  /** The last characters of each stream. Pass them to `lastStartInServerLog` as `after` to read only newer entries. */
+  readonly end: readonly string[]
   /** Whether the log shows that a process has started. Otherwise its entries may be those of an earlier process. */
   readonly hasBegun: boolean
   /** Whether the log shows that the process has exited. */
   readonly hasExited: boolean
+  /** Whether the log ends in the middle of a start. */
+  readonly isStarting: boolean
   /** The root cause of the failure, with advice if the cause is a known one. Null if nothing has failed. */
   readonly cause: string | null
   /** The failure, given that the broker no longer runs. A process that is killed logs none itself. */
   readonly failureIfStopped: StartFailure | null
+  /**
+   * The failure in a crash loop. If the last attempt is still under way, or a hold has interrupted it, this is the
+   * failure of the attempt before.
+   */
+  readonly failureIfRetried: StartFailure | null
   /** A sentence about the progress of log recovery, or null if the broker is not loading its logs. */
   readonly recovery: string | null
   /** The numbers behind `recovery`. */
@@ -46,28 +55,77 @@ const END_LENGTH = 32_000
 /**
  * Reads what server.log shows about the last start. It skips the text up to `after`, which is the `end` of an earlier
  * result. Returns null if the log format is unknown.
+ * @param log one text, or several streams that grow independently, such as stderr and stdout
  */
-export function lastStartInServerLog(log: string, after = ''): LastBrokerStart | null {
-  const known = after === '' ? -1 : log.lastIndexOf(after)
-  const { entries, output } = parseServerLog(known < 0 ? log : log.slice(known + after.length))
-  const begun = entries.findLastIndex((entry) => entry.isLaunchFailure ?? has(STARTING_PATTERN)(entry))
+export function lastStartInServerLog(
+  log: string | readonly string[],
+  after: readonly string[] = [],
+): LastBrokerStart | null {
+  const streams = [log].flat()
+  const text = streams.map((stream, index) => textAfter(stream, after[index] ?? '')).join('\n')
+  const { entries, output } = parseServerLog(text)
+  const begun = entries.findLastIndex(beginsAttempt)
   // Without INFO lines, nothing marks a start. The last attempt is then taken to begin after the second-to-last exit
   // message, or at the first entry if there are fewer than two exit messages.
   const afterExits = entries.flatMap((entry, index) => (has(EXITED_PATTERN)(entry) ? index + 1 : []))
   const attempt = entries.slice(begun < 0 ? afterExits.at(-2) : begun)
   const failure = failureOfAttempt(attempt, output)
-  if (entries.length === 0 && failure === null && known < 0 && !/^\s*(-- No entries --\s*)?$/.test(log)) return null
-  const hasExited = attempt.some((entry) => isFatalEntry(entry) || has(STOPPED_PATTERN)(entry))
+  const isWhole = text === streams.join('\n')
+  if (entries.length === 0 && failure === null && isWhole && !/^\s*(-- No entries --\s*)?$/.test(text)) return null
+  const hasExited = attempt.some(showsExit)
   const loading = hasExited ? null : loadingIn(attempt.map(({ lines }) => lines[0]).join('\n'))
+  const isUnfinished = begun >= 0 && !attempt.some(has(STARTED))
   return {
-    end: log.slice(-END_LENGTH),
+    end: streams.map((stream) => stream.slice(-END_LENGTH)),
     hasBegun: begun >= 0,
     hasExited,
+    isStarting: loading !== null || (isUnfinished && !hasExited),
     cause: failure?.text ?? null,
-    failureIfStopped: failure ?? (!hasExited && endsWhileLoading(attempt) ? KILLED_WHILE_LOADING : null),
+    failureIfStopped: failure ?? killedIn(attempt),
+    failureIfRetried:
+      isUnfinished && (failure === null || failure.isFromOutside) ? failureBefore(entries, begun) : failure,
     recovery: loading && recoveryText(loading),
     loading,
   }
+}
+
+function beginsAttempt(entry: ServerLogEntry): boolean {
+  return entry.isLaunchFailure ?? has(STARTING_PATTERN)(entry)
+}
+
+function showsExit(entry: ServerLogEntry): boolean {
+  return isFatalEntry(entry) || has(STOPPED_PATTERN)(entry)
+}
+
+function killedIn(attempt: readonly ServerLogEntry[]): StartFailure | null {
+  return !attempt.some(showsExit) && endsWhileLoading(attempt) ? KILLED_WHILE_LOADING : null
+}
+
+/** The failure of the process before the one whose attempt begins at `begun`. One process marks its start twice. */
+function failureBefore(entries: readonly ServerLogEntry[], begun: number): StartFailure | null {
+  const launched = entries.findLastIndex(has(LAUNCHED_PATTERN))
+  const earlier = entries.slice(0, launched < 0 ? begun : launched)
+  const attempt = earlier.slice(Math.max(0, earlier.findLastIndex(beginsAttempt)))
+  return failureOfAttempt(attempt, []) ?? killedIn(attempt)
+}
+
+/**
+ * The part of a log that was written after an earlier reading, which ended with `end`.
+ *
+ * A command such as `tail -n 200` drops old lines as new ones arrive, so its output may no longer contain all of `end`.
+ * The old part then reaches to the last known line with a time, and includes the known lines after that. Lines without
+ * a time cannot mark the place, because a second crash repeats the stack trace of the first.
+ */
+function textAfter(log: string, end: string): string {
+  if (end === '') return log
+  const at = log.indexOf(end)
+  if (at >= 0) return log.slice(at + end.length)
+  // journalctl begins its output with a line that has the time of its newest entry.
+  const lines = log.split('\n').filter((line) => !line.startsWith('-- '))
+  const timed = new Set(end.split('\n').filter((line) => /\d\d:\d\d:\d\d|^\d+ \[/.test(line)))
+  const rest = lines.slice(lines.findLastIndex((line) => timed.has(line)) + 1)
+  const firstNew = rest.findIndex((line) => !end.includes(line))
+  return firstNew < 0 ? '' : rest.slice(firstNew).join('\n')
 }
 
 function loadingIn(text: string): LogLoading | null {

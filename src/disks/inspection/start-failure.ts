@@ -6,19 +6,22 @@ export interface StartFailure {
   /** The root cause, with advice if the cause is a known one. */
   readonly text: string
   readonly scope: StartFailureScope
+  /** Set if the log shows only that the process was stopped or killed, and not why. */
+  readonly isFromOutside?: true
 }
 
-export const STARTING_PATTERN = /Registered .?kafka:type=kafka\.Log4jController|Transition from SHUTDOWN to STARTING/
+export const LAUNCHED_PATTERN = /Registered .?kafka:type=kafka\.Log4jController/
+export const STARTING_PATTERN = new RegExp(`${LAUNCHED_PATTERN.source}|Transition from SHUTDOWN to STARTING`)
 export const EXITED_PATTERN = /Exiting Kafka|Encountered fatal fault|Shutdown broker because/
 export const STOPPED_PATTERN = /App info kafka\.server for \d+ unregistered|^Halting Kafka/
 
-const STARTED = /Kafka ?Server (id=\d+\] )?started/
+export const STARTED = /Kafka ?Server (id=\d+\] )?started/
 const REGISTERED = /Successfully registered broker/
 const FATAL = [EXITED_PATTERN, PROCESS_DEATH_PATTERN, /Fatal error during \w+ startup/]
 /** Matches errors that a broker may survive, although it loses a log directory or a thread. */
 const NON_FATAL_FAILURE = /Error while .*(log dir|in dir|checkpoint file|metadata file)|OutOfMemoryError/
 const SIGNALLED = /Terminating process due to signal/
-const LOADING = /Loading logs from log dirs|(Recovering|Skipping recovery of) \d+ logs from|\d+ completed in \//
+export const LOADING = /Loading logs from log dirs|(Recovering|Skipping recovery of) \d+ logs from|\d+ completed in \//
 const LOADED = /Loaded \d+ logs in/
 /** Shows that output is Kafka's own in an unknown format, where a harmless error looks like a fatal one. */
 const KAFKA_LOGGER = /\bkafka\.(server|log|cluster|clients|raft)\.[A-Z]/
@@ -31,6 +34,7 @@ const ALLOW_MORE_TIME =
 export const KILLED_WHILE_LOADING: StartFailure = {
   text: `It was killed while it loaded its logs, and logged no error. ${ALLOW_MORE_TIME} Also search the kernel log for the OOM killer.`,
   scope: 'deployment',
+  isFromOutside: true,
 }
 
 export function isFatalEntry({ isError, isLaunchFailure, lines: [message = ''] }: ServerLogEntry): boolean {
@@ -77,7 +81,8 @@ function interruptionOf(attempt: readonly ServerLogEntry[]): StartFailure | null
   const isStarting = isLoading || (signal >= 0 && before.some(has(STARTING_PATTERN)))
   if (!isStarting || before.some(has(STARTED))) return null
   const when = isLoading ? 'while it loaded its logs' : 'before it had started'
-  return rootCauseIn(before) ?? { text: `It was stopped from outside ${when}. ${ALLOW_MORE_TIME}`, scope: 'deployment' }
+  const text = `It was stopped from outside ${when}. ${ALLOW_MORE_TIME}`
+  return rootCauseIn(before) ?? { text, scope: 'deployment', isFromOutside: true }
 }
 
 /**

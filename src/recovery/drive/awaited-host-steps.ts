@@ -69,7 +69,9 @@ export class AwaitedHostSteps {
 
   /** Begins to watch a start on its host. Call it right before the start. */
   async watchStart(step: Step, assessment: Assessment, getPorts: GetPorts): Promise<void> {
-    await this.#watchOf(step, assessment, getPorts)?.begin()
+    const { action } = step
+    const isRestart = action.kind !== 'start' || action.isFenced || action.restoreRoles === true
+    await this.#watchOf(step, assessment, getPorts)?.begin(isRestart)
   }
 
   /** The state of a start on its host. Null if the start cannot be watched. */

@@ -1,8 +1,11 @@
 import type { DiagnosedFault } from '../../disks/inspection/diagnose.js'
 import type { LastBrokerStart } from '../../disks/inspection/server-log.js'
 import { deniedTo } from '../../disks/inspection/start-facts.js'
-import { unusable } from '../../hosts/files.js'
+import type { StartFailure } from '../../disks/inspection/start-failure.js'
+import { nullIfUnreadable, unusable } from '../../hosts/files.js'
 import type { Disks } from '../../hosts/hosts.js'
+import { failedExitText } from '../../kafka/cluster/node-exit.js'
+import type { NodeExit } from '../../kafka/cluster/supervision.js'
 import { parseHostPath, pathOnHost } from '../../lib/files/host-path.js'
 
 export interface LastFailure {
@@ -11,25 +14,60 @@ export interface LastFailure {
   readonly isStanding: boolean
 }
 
-/** Weighs the failure in a stopped broker's log against what its log directories show now. */
+/** A log that was written this long after an exit is of a later process, which the supervisor did not start. */
+const LATER_RUN_SECONDS = 60
+
+/**
+ * Joins the failure in a broker's log with the exit that its supervisor recorded. An event explains why the process was
+ * ended from outside, which the log can only guess. A mere status adds nothing to an error that the log names.
+ */
+export function failureWithExit(logged: StartFailure | null, exit: NodeExit | null): StartFailure | null {
+  const text = failedExitText(exit)
+  if (text === null) return logged
+  if (exit?.event == null) return logged ?? { text, scope: 'files' }
+  // A shutdown that timed out does not keep the next start from succeeding.
+  const scope = exit.event === 'stopTimeout' ? 'files' : 'deployment'
+  if (logged === null || (logged.isFromOutside && scope === 'deployment')) return { text, scope }
+  return {
+    text: `${logged.text} ${text}`,
+    scope: scope === 'files' || logged.scope === 'quorum' ? logged.scope : scope,
+  }
+}
+
+/** Weighs the last failure of a stopped broker against what its log directories show now. */
 export async function lastFailureOfStoppedBroker(
   disks: Disks,
   last: LastBrokerStart | string | null,
   dirs: readonly { readonly path: string }[],
   findings: readonly DiagnosedFault[],
 ): Promise<LastFailure | null> {
-  const failure = typeof last === 'string' ? null : last?.failureIfStopped
-  if (failure == null) return null
+  const broker = parseHostPath(dirs[0]?.path ?? '')?.broker
+  const state = broker === undefined ? null : await disks.stateOf(broker).catch(nullIfUnreadable)
+  const log = typeof last === 'string' ? null : last
+  const isHeld = state?.marks.some(({ kind }) => kind === 'held') === true
+  const exit = state?.lastExit ?? null
+  const isOutdated = !isHeld && broker !== undefined && (await hasRunSince(disks, broker, exit))
+  const logged = (isHeld ? log?.failureIfRetried : log?.failureIfStopped) ?? null
+  const failure = failureWithExit(logged, isOutdated ? null : exit)
+  if (failure === null) return null
   const { text, scope } = failure
   if (scope === 'quorum' && findings.some(({ code }) => code === 'noVoters'))
     return { text: 'It found no quorum, because its settings lack controller.quorum.voters.', isStanding: true }
   const hasFaults = findings.some(({ reaction }) => reaction !== 'starts' && reaction !== 'unrecognised')
   if (scope === 'deployment' || scope === 'quorum' || hasFaults) return { text, isStanding: true }
+  if (logged === null) return { text, isStanding: false }
   const denial = scope === 'permission' ? await denialText(disks, dirs) : null
   return {
     text: `${text} ${denial ?? 'Its log directories show no fault now, so this is fixed already or has its cause elsewhere.'}`,
     isStanding: denial !== null,
   }
+}
+
+async function hasRunSince(disks: Disks, broker: number, exit: NodeExit | null): Promise<boolean> {
+  if (exit?.at == null) return false
+  const { serverLog } = await disks.layoutOf(broker)
+  const info = serverLog === null ? null : await disks.stat(serverLog).catch(unusable)
+  return (info?.modifiedAt ?? 0) > exit.at.getTime() / 1000 + LATER_RUN_SECONDS
 }
 
 /**

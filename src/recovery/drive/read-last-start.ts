@@ -20,18 +20,27 @@ export type LogSources = Pick<Layout, 'serverLog' | 'logCommand' | 'otherLogs'>
 export async function readLastStartFromServerLog(
   files: Files,
   { serverLog, logCommand, otherLogs }: LogSources,
-  after?: string,
+  after?: LastBrokerStart['end'],
 ): Promise<LastBrokerStart | string | null> {
-  const [program, ...words] = logCommand ?? []
-  const fileEnd = async (path: string): Promise<Buffer | string> => {
-    const bytes = (await readEnd(files, path, END_BYTES).catch(errorCode)) ?? 'ENOENT'
-    return typeof bytes === 'string' ? `${path} cannot be read (${bytes}).` : bytes
-  }
-  const log = program !== undefined ? await outputOf([program, ...words]) : serverLog && (await fileEnd(serverLog))
+  const log = await readStreams(files, { serverLog, logCommand })
   if (log === null || typeof log === 'string') return log
-  const hasOthers = after === undefined && program === undefined && serverLog !== null && otherLogs !== undefined
-  const text = [log, ...(hasOthers ? await logsNewerThan(files, serverLog, otherLogs) : [])].join('\n')
-  return lastStartInServerLog(text, after) ?? unknownFormatText(text)
+  const hasOthers = after === undefined && logCommand == null && serverLog !== null && otherLogs !== undefined
+  const streams = [log, hasOthers ? await logsNewerThan(files, serverLog, otherLogs) : []].flat().map(String)
+  return lastStartInServerLog(streams, after) ?? unknownFormatText(streams.join('\n'))
+}
+
+/** The end of a broker's server log, a string that says why it cannot be read, or null if no source is configured. */
+export async function readServerLogEnd(files: Files, sources: LogSources): Promise<Buffer | string | null> {
+  const streams = await readStreams(files, sources)
+  return Array.isArray(streams) ? Buffer.concat(streams) : streams
+}
+
+async function readStreams(files: Files, { serverLog, logCommand }: LogSources): Promise<Buffer[] | string | null> {
+  const [program, ...words] = logCommand ?? []
+  if (program !== undefined) return outputOf([program, ...words])
+  if (serverLog === null) return null
+  const bytes = (await readEnd(files, serverLog, END_BYTES).catch(errorCode)) ?? 'ENOENT'
+  return typeof bytes === 'string' ? `${serverLog} cannot be read (${bytes}).` : [bytes]
 }
 
 function unknownFormatText(log: string): string {
@@ -58,13 +67,13 @@ async function logsNewerThan(
     file && readEnd(files, file, END_BYTES).catch(unusable),
     program && outputOf([program, ...words, `--since=@${Math.floor(latest)}`], 'stdout'),
   ])
-  return logs.filter((log) => Buffer.isBuffer(log))
+  return logs.flat().filter((log) => Buffer.isBuffer(log))
 }
 
 async function outputOf(
   argv: readonly [string, ...string[]],
   streams: 'stdout' | 'both' = 'both',
-): Promise<Buffer | string> {
+): Promise<Buffer[] | string> {
   let [stdout, stderr] = [Buffer.alloc(0), Buffer.alloc(0)]
   const result = await runCommand(argv, {
     timeLimitMs: COMMAND_MS,
@@ -73,8 +82,8 @@ async function outputOf(
     onStdout: (chunk) => (stdout = Buffer.concat([stdout, chunk]).subarray(-END_BYTES)),
     onStderr: (chunk) => (stderr = Buffer.concat([stderr, chunk]).subarray(-END_BYTES)),
   })
-  // The true order of stdout and stderr is lost. Joining them in a fixed order lets a later call find where this one ended.
-  if (commandSucceeded(result)) return streams === 'both' ? Buffer.concat([stderr, stdout]) : stdout
+  // The true order of stdout and stderr is lost. They stay apart, so that a later call finds where each one ended.
+  if (commandSucceeded(result)) return streams === 'both' ? [stderr, stdout] : [stdout]
   const said = quotableLogLine(String(stderr).trim().split('\n').at(-1) ?? '')
   return `The log command failed (${commandExitText(result)})${said ? `: "${said}"` : ''}.`
 }
