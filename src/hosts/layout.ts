@@ -47,7 +47,7 @@ export interface NodeConfig {
 }
 
 /** Kafka's own default of log.dir. */
-const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
+export const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
 /** Prints the end of a unit's journal, for a service that logs to no file. */
 const JOURNAL = ['journalctl', '--no-pager', '-n', '5000', '-u']
 
@@ -69,7 +69,8 @@ export interface FoundNode extends Pick<Launch, 'cwd' | 'user' | 'unit'> {
   readonly id: number
   /** Of all nodes that fit the search. */
   readonly ids: readonly number[]
-  readonly source: 'process' | 'memory' | 'service'
+  /** With `container`, the settings file is in the node's own container, where the shell cannot read it. */
+  readonly source: 'process' | 'memory' | 'service' | 'container'
   /** As `hostPath` gives it. Null: it logs to no file, or --server-log names one. */
   readonly log: string | null
   /** Its other log files that exist, such as that of its standard output. */
@@ -87,7 +88,7 @@ export function assumedText({ file, overridden, found }: NodeSettings): string |
     log !== null && `log ${pathOnHost(log)}`,
     user !== null && `user ${user.uid}`,
   ]
-  const from = { process: 'from its process', memory: 'as it last ran', service: `from ${unit}` }[source]
+  const from = source === 'memory' ? 'as it last ran' : `from ${source === 'service' ? unit : `its ${source}`}`
   return `${[pathOnHost(file), ...parts.filter(Boolean)].join(', ')} (${from})`
 }
 
@@ -169,9 +170,12 @@ export async function configIn(files: Files, file: string): Promise<Pick<NodeSet
   if (typeof bytes === 'string') throw unreadable(file, bytes)
   // Kafka reads it as ISO-8859-1, in which every byte is valid.
   const text = bytes.toString('latin1')
-  const { entries } = readJavaProperties(Buffer.from(withOwnRoles(text)), file)
-  const values = new Map([...entries].map(([key, { value }]) => [key, value]))
-  return { values, isControllerOnly: text.includes(ROLES_BLOCK) }
+  return { values: valuesIn(withOwnRoles(text), file), isControllerOnly: text.includes(ROLES_BLOCK) }
+}
+
+/** The settings in the text of a properties file. @param file names it in messages */
+export function valuesIn(text: string, file: string): NodeSettings['values'] {
+  return new Map([...readJavaProperties(Buffer.from(text), file).entries].map(([key, { value }]) => [key, value]))
 }
 
 /** The entries of a list of listeners that are the controller's, or those that are not. */
