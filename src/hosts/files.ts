@@ -31,6 +31,15 @@ export interface Space {
   readonly freeInodes: number | null
   /** Whether it is mounted read-only, as Linux does after an error of the disk. */
   readonly isReadOnly: boolean
+  /** Set if this user may not write the path. */
+  readonly isDenied?: boolean
+  /** Distinguishes two mounts of one file system. Only Linux shows it. */
+  readonly mountId?: string | undefined
+}
+
+/** The id of the mount in the fdinfo of an open file. */
+export function mountIdIn(fdinfo: string | null): string | undefined {
+  return /^mnt_id:\s*(\d+)$/m.exec(fdinfo ?? '')?.[1]
 }
 
 /** Reads the disks of this machine or of a broker's host. A failure rejects with the system's `code`, or with HostError. */
@@ -113,7 +122,7 @@ export async function holderIn(
   const listed = [...locks.matchAll(new RegExp(` (-?\\d+) ([0-9a-f]+):([0-9a-f]+):${inode} `, 'g'))]
   if (listed.length === 0) return null
   const info = (await mountOf().catch(unusable)) ?? ''
-  const mount = /^mnt_id:\s*(\d+)$/m.exec(info)?.[1]
+  const mount = mountIdIn(info)
   const device = new RegExp(`^${mount} \\d+ (\\d+:\\d+) `, 'm').exec(info)?.[1]
   const isOnDevice = ([, , major, minor]: string[]) => device === `${Number(`0x${major}`)}:${Number(`0x${minor}`)}`
   const pid = (device === undefined ? listed[0] : listed.find(isOnDevice))?.[1]

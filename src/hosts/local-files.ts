@@ -4,7 +4,7 @@ import { access, readFile, statfs } from 'node:fs/promises'
 import { constants } from 'node:os'
 import { promisify } from 'node:util'
 import { realPathOf } from '../lib/files/log-directories.js'
-import { errorCode, type Files, holderIn, UnansweredError } from './files.js'
+import { errorCode, type Files, holderIn, mountIdIn, UnansweredError } from './files.js'
 
 /** Linux opens a file with this flag without reading it, and without the permission to. */
 const O_PATH = 0o10000000
@@ -37,8 +37,14 @@ export const localFiles: Files = {
   realPath: async (path) => realPathOf(path),
   async space(path) {
     const { bavail, bsize, files, ffree } = await statfs(path)
-    const isReadOnly = (await access(path, fs.constants.W_OK).catch(errorCode)) === 'EROFS'
-    return { freeBytes: bavail * bsize, freeInodes: files === 0 ? null : ffree, isReadOnly }
+    const refusal = await access(path, fs.constants.W_OK).catch(errorCode)
+    return {
+      freeBytes: bavail * bsize,
+      freeInodes: files === 0 ? null : ffree,
+      isReadOnly: refusal === 'EROFS',
+      isDenied: refusal !== undefined,
+      mountId: mountIdIn(await mountOf(path).catch(() => null)),
+    }
   },
   async lockHolder(path) {
     const found = await stat(path, { bigint: true }).catch(() => null)

@@ -1,6 +1,6 @@
 import { constants } from 'node:fs'
 import { batched } from '../lib/batched.js'
-import { type FileInfo, type Files, holderIn, UnansweredError } from './files.js'
+import { type FileInfo, type Files, holderIn, mountIdIn, UnansweredError } from './files.js'
 import { BATCH, given, quoted, type ScriptOptions, type Shell, type ShellResult } from './shell.js'
 
 /** A command that a signal has ended has a higher exit status. */
@@ -78,16 +78,23 @@ export function shellFiles(shell: Shell, reading: ScriptOptions = {}, isUnchangi
     },
     realPath: async (path) => (await text(`readlink -f ${quoted(path)}`))?.slice(0, -1) || path,
     async space(path) {
-      const [found, mount] = await Promise.all([
+      const [found, mount, writable] = await Promise.all([
         text(`stat -f -c '%a %S %c %d' ${quoted(path)}`),
         text(`show_mount ${quoted(path)}`),
+        text(`test -w ${quoted(path)}`),
       ])
       const numbers = (found ?? (await failure(shell, path))).split(' ').map(Number)
       const [blocks = 0, blockBytes = 0, inodes = 0, freeInodes = 0] = numbers
       // A line of mountinfo has the options of the mount, and ends with those of its file system.
-      const id = /^mnt_id:\s*(\d+)$/m.exec(mount ?? '')?.[1]
-      const isReadOnly = new RegExp(`^${id} (\\S+ ){4}(.* - \\S+ \\S* )?ro\\b`, 'm').test(mount ?? '')
-      return { freeBytes: blocks * blockBytes, freeInodes: inodes === 0 ? null : freeInodes, isReadOnly }
+      const mountId = mountIdIn(mount)
+      const isReadOnly = new RegExp(`^${mountId} (\\S+ ){4}(.* - \\S+ \\S* )?ro\\b`, 'm').test(mount ?? '')
+      return {
+        freeBytes: blocks * blockBytes,
+        freeInodes: inodes === 0 ? null : freeInodes,
+        isReadOnly,
+        isDenied: writable === null,
+        mountId,
+      }
     },
     async lockHolder(path) {
       const [inode, ...locks] = (await text(`show_locks ${quoted(path)}`))?.split('\n') ?? []

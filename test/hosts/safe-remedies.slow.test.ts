@@ -3,13 +3,14 @@ import {
   appendFileSync,
   existsSync,
   mkdirSync,
+  readdirSync,
   renameSync,
   rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { writeJournal } from '../../src/disks/sealed-file.js'
 import { runInProcess } from '../cli/in-process.js'
@@ -176,19 +177,36 @@ describe.runIf(IS_ROOT && process.platform === 'linux')('as root', () => {
     expect((await json('inspect', '--broker', '1')).faults).toMatchObject([{ code: 'noInodes' }])
   })
 
-  test.each(PREFIXES)('with %s, only damaged files leave the root of a volume, and they return', async (_, prefix) => {
-    const { disk, run, open, dirs, remedyFolder } = await onHosts(OUTAGE, prefix())
-    mountOver(disk.b, 'size=64m')
-    for (const name of ['lost+found', 'a zeroed epoch checkpoint']) REMEDIED[name]!.make(disk)
+  function bindOver(dir: string): void {
+    execFileSync('mount', ['--bind', dir, dir])
+    onTestFinished(() => void execFileSync('umount', [dir]))
+  }
+
+  const AS_USER = ['setpriv', '--reuid=1234', '--regid=1234', '--clear-groups']
+  test.each<[string, () => string[], (dir: string) => void]>([
+    ["a volume's root", PREFIXES.at(-1)![1], (dir) => mountOver(dir, 'size=64m')],
+    ["a bind mount of its parent's file system", () => ['env'], bindOver],
+    ["a directory whose parent and lost+found are only root's", () => AS_USER, () => {}],
+  ])('every remedy and its undo stay inside %s', async (_, prefix, place) => {
+    const { night, disk, run, json, open, remedyFolder } = await onHosts(OUTAGE, prefix())
+    const visible = () => Object.entries(contentsOf(disk.b)).filter(([path]) => !path.startsWith('__cluster_metadata'))
+    place(disk.b)
+    const healthy = visible()
+    REMEDIED['a zeroed epoch checkpoint']!.make(disk)
     repeatSegment(disk)
-    const damaged = dirs()
+    execFileSync('chmod', ['-R', 'a+rX', night.folder])
+    execFileSync('chown', ['-R', '1234:1234', disk.a, disk.b])
+    mkdirSync(join(disk.b, 'lost+found'), { mode: 0o700 })
+    writeFileSync(join(disk.b, 'lost+found', '#12'), 'found by fsck')
+    const damaged = visible()
     await run('recover', '--yes', ...ACCEPT)
-    expect(
-      Object.keys(contentsOf(`${disk.b}.aside`)).filter((path) => /\.log$|found$|checkpoint$/.test(path)),
-    ).toHaveLength(2)
-    expect(await open()).toContain('fix-1-records')
-    await run('undo-remedy', remedyFolder(), '--yes')
-    expect(dirs()).toEqual(damaged)
+    expect([visible(), await open(), existsSync(`${disk.b}.aside`)]).toEqual([healthy, ['start-1'], false])
+    expect(Object.values(contentsOf(disk.b))).toEqual(expect.arrayContaining(damaged.map(([, hash]) => hash)))
+    expect(await json('inspect', '--broker', '1')).toMatchObject({ start: 'starts', faults: [] })
+    const folder = dirname(remedyFolder())
+    const remedies = readdirSync(folder).filter((name) => name.startsWith('remedy-'))
+    for (const name of remedies.sort().reverse()) await run('undo-remedy', join(folder, name), '--yes')
+    expect(visible()).toEqual(damaged)
   })
 
   test("a remedy that the broker's user may not make gives the system's error", async () => {
@@ -196,6 +214,7 @@ describe.runIf(IS_ROOT && process.platform === 'linux')('as root', () => {
     REMEDIED['lost+found']!.make(disk)
     execFileSync('chmod', ['-R', 'a+rX', night.folder])
     execFileSync('chown', ['-R', '65534:65534', disk.a, disk.b])
+    execFileSync('chown', ['0:0', join(disk.b, 'lost+found')])
     expect(unwrapped((await run('recover', '--yes')).stdout)).toMatch(
       /Could not move out \S+found: .*Permission denied/,
     )

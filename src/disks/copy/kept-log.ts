@@ -3,6 +3,7 @@ import { dirname, join, resolve } from 'node:path'
 import { bytesAt, unusable } from '../../hosts/files.js'
 import type { Disks } from '../../hosts/hosts.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
+import { parentStateOf } from '../log-dir/aside-folder.js'
 import { forEachIn } from '../log-dir/entries.js'
 import { StoredSegment } from '../log-dir/stored-segment.js'
 import type { JournalledFile } from './journal.js'
@@ -26,13 +27,12 @@ export async function shareFileSystem(disks: Disks, first: string, second: strin
 
 /**
  * A folder beside a log directory, where the copy's folder is on another file system. Null: there is none on the log
- * directory's own. Any other may be a container's, and vanish.
+ * directory's own mount.
  */
 export async function folderBeside(disks: Disks, dir: string, folder: string, id: string): Promise<string | null> {
   const beside = join(dirname(dir), `kafka-recovery-displaced-${id}`)
-  if ((await shareFileSystem(disks, dir, folder)) || !(await shareFileSystem(disks, dir, beside))) return null
-  const { problem } = await machineOf(disks, dir).access((await fileSystemOf(disks, beside)).existing)
-  return problem === null ? beside : null
+  if (await shareFileSystem(disks, dir, folder)) return null
+  return (await parentStateOf(disks, dir)) === 'usable' ? beside : null
 }
 
 /**

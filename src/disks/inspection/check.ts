@@ -68,14 +68,6 @@ export function remedyAutomaticIfProven(isProven: boolean, changes: readonly Cha
   return isProven ? { changes } : { changes, accept: 'unprovenRemedy' }
 }
 
-/**
- * Withholds a remedy that moves records out of a log directory if that directory is the root of a volume. The moved
- * files would land in the parent directory, on another file system, which a container discards when it stops.
- */
-export function remedyUnlessMountPoint({ isMountPoint }: LogDirFacts, remedy: Remedy): Remedy | null {
-  return isMountPoint ? null : remedy
-}
-
 /** Returns a list with one faulty path if `isFound` is true, and an empty list otherwise. */
 export function faultIf(isFound: boolean, path: string, remedy: Remedy | null, reaction?: KafkaReaction): FaultyPath[] {
   return isFound ? [{ path, remedy, ...(reaction && { reaction }) }] : []

@@ -32,7 +32,7 @@ export interface StartDiagnosis {
   /** Worst first. */
   readonly findings: readonly DiagnosedFault[]
   readonly start: NonNullable<Inspection['start']>
-  /** Maps the path of each directory that is not mounted read-only to its real path, with symbolic links resolved. */
+  /** Maps the path of each directory that is not mounted read-only to the folder that takes what a remedy moves. */
   readonly writable: ReadonlyMap<string, string>
   /** Whether the topic ids on disk were compared with a complete list of the cluster's partitions. */
   readonly isCompared: boolean
@@ -88,9 +88,7 @@ export async function diagnoseStart(
   const findings = (held.length > 0 ? held : all).sort(
     (a, b) => KAFKA_REACTIONS.indexOf(a.reaction) - KAFKA_REACTIONS.indexOf(b.reaction),
   )
-  const writable = facts.dirs
-    .filter(({ space }) => !space.isReadOnly)
-    .map(({ path, realPath }) => [path, realPath] as const)
+  const writable = facts.dirs.filter(({ space }) => !space.isReadOnly).map(({ path, aside }) => [path, aside] as const)
   return {
     findings,
     start: predictStart(findings, facts),

@@ -1,6 +1,7 @@
 import { basename, join } from 'node:path'
 import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../lib/text/bytes.js'
+import { asideName } from '../log-dir/aside-folder.js'
 import { isDamagedCheckpoint, LOG_START_CHECKPOINT } from '../log-dir/checkpoints.js'
 import { isLogFolder } from '../log-dir/entries.js'
 import { META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
@@ -12,7 +13,6 @@ import {
   moveAsideChange,
   type Remedy,
   remedyAutomaticIfProven,
-  remedyUnlessMountPoint,
   type StartCheck,
   sameReactionInAllKafkaVariants,
 } from './check.js'
@@ -76,10 +76,7 @@ export const LOG_DIR_CHECKS = {
     is: 'is not the folder of a partition',
     remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
     risk: 'The folder is not empty. If the broker or another program needs its files, they are missing afterwards.',
-    byHand: (_, { missingLogs: [missing] }) =>
-      missing === undefined
-        ? 'Move it out of the log directory, to a file system that lasts. If it is a log or metadata directory of its own, change the setting that names it too.'
-        : `No directory has the log of ${missing}. If this folder is that log, rename it back. Otherwise move it out of the log directory.`,
+    byHand: foreignFolderAdvice,
     find: (dir, facts) =>
       dir.foreign.flatMap((folder) =>
         // Kafka treats any folder whose name ends with a hyphen and a number as a log, so an exit is not certain.
@@ -141,13 +138,24 @@ function moveForeign(
   dir: LogDirFacts,
   facts: BrokerFacts,
 ): Remedy | null {
-  const changes = [moveAsideChange(path)]
   const mayBeLog = facts.missingLogs.length > 0 && names?.some((one) => one.endsWith('.log')) === true
   // The folder may be another volume, a log directory of its own, or a renamed log, so the operator has to decide.
   if (info.device !== dir.device || names?.includes(META_PROPERTIES) === true || mayBeLog) return null
-  return names?.length === 0
-    ? { changes }
-    : remedyUnlessMountPoint(dir, remedyAutomaticIfProven(name === 'lost+found', changes))
+  const isProven = names?.length === 0 || name === 'lost+found'
+  if (names !== null) return remedyAutomaticIfProven(isProven, [moveAsideChange(path)])
+  // This user has no permission on the folder, as on root's lost+found. Linux then refuses a move into another parent,
+  // but allows a new name in place. Kafka 2 would fail to load that folder, and the disks do not show the version.
+  if (facts.kafkaKind === 'zookeeper' || facts.kafkaKind === null) return null
+  const to = join(dir.path, asideName(path, new Set([basename(dir.aside), ...dir.entries.map((entry) => entry.name)])))
+  return remedyAutomaticIfProven(isProven, [{ kind: 'rename', path, to }])
+}
+
+function foreignFolderAdvice({ foreign }: LogDirFacts, { missingLogs: [missing] }: BrokerFacts): string {
+  if (foreign.every(({ names }) => names === null))
+    return 'This user may not read or move it. Remove it with rmdir, which succeeds only if it is empty, or run this again with a host prefix that leads to root.'
+  return missing === undefined
+    ? 'Move it out of the log directory, to a file system that lasts. If it is a log or metadata directory of its own, change the setting that names it too.'
+    : `No directory has the log of ${missing}. If this folder is that log, rename it back. Otherwise move it out of the log directory.`
 }
 
 /**

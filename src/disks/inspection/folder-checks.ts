@@ -11,7 +11,6 @@ import {
   moveAsideChange,
   type Remedy,
   remedyAutomaticIfProven,
-  remedyUnlessMountPoint,
   replaceFileChanges,
   type StartCheck,
   salvageCommandText,
@@ -49,7 +48,7 @@ export const REPLICA_FOLDER_CHECKS = {
     is: 'is also in another log directory',
     remedy: 'Move it out: it is empty, or of a deleted topic, or the other folder has the same records.',
     byHand: 'Save both with salvage take --log-dir, and move the one with the older epoch or the shorter log out.',
-    find: findFaultsInEachLog((log, facts, dir) => {
+    find: findFaultsInEachLog((log, facts) => {
       // Kafka exits if two log directories hold the same partition. The extra folder is moved out only if it is empty,
       // belongs to a deleted topic, or has the same topic id, offsets, size and last epoch as the folder that is kept.
       const [kept, ...others] = logsCheckedForDuplicates(log, facts).toSorted((a, b) => keepingOrder(a, b, facts))
@@ -58,11 +57,10 @@ export const REPLICA_FOLDER_CHECKS = {
         log.topicId === kept.topicId && isDeepStrictEqual(fingerprintOf(log), fingerprintOf(kept)) && isSound(kept)
       const isOld = hasOtherTopicId(log, facts) && hasCurrentTopicId(kept, facts)
       const remedy = { changes: [moveAsideChange(log.path)] }
-      const safe =
-        isEmptyOnDisk(log) && !hasCurrentTopicId(log, facts) === !hasCurrentTopicId(kept, facts) ? remedy : null
+      const isEmpty = isEmptyOnDisk(log) && !hasCurrentTopicId(log, facts) === !hasCurrentTopicId(kept, facts)
       // Kafka notices a duplicate only after it has loaded both folders, so damage in either may stop it earlier.
       const reaction = isSound(kept) && (isSound(log) || isEmptyOnDisk(log)) ? undefined : 'unknown'
-      return faultIf(true, log.path, safe ?? (isSame || isOld ? remedyUnlessMountPoint(dir, remedy) : null), reaction)
+      return faultIf(true, log.path, isEmpty || isSame || isOld ? remedy : null, reaction)
     }),
   },
   damagedTopicId: {

@@ -13,7 +13,6 @@ import {
   moveAsideChange,
   type Remedy,
   remedyAutomaticIfProven,
-  remedyUnlessMountPoint,
   replaceFileChanges,
   type StartCheck,
   salvageCommandText,
@@ -128,13 +127,12 @@ export const SEGMENT_CHECKS = {
         facts,
         dir.logs.filter(({ flaws }) => flaws !== undefined),
       )}, and then go on without this step.`,
-    find: eachFlaw((flaw, path, log, facts, dir) => {
+    find: eachFlaw((flaw, path, log, facts) => {
       const reaction = reactionToDamage(flaw)
       if (reaction === null) return []
       const remedy = truncateAtDamage(flaw, path, log, facts)
       const isSecured = flaw.recovery !== 'none' && (isLedByOtherBroker(log, facts) || isSavedToLogEnd(log, facts))
-      const offered = remedy && remedyUnlessMountPoint(dir, remedy)
-      return faultIf(offered !== null || !isSecured, path, offered, reaction)
+      return faultIf(remedy !== null || !isSecured, path, remedy, reaction)
     }),
   },
   renamedSegment: {
@@ -164,7 +162,6 @@ export const SEGMENT_CHECKS = {
     is: 'has the extension of a segment or an index, but its name is no offset',
     remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
     risk: 'It may hold records that no segment of the log has.',
-    byHand: 'Move it out of the log directory, to a file system that lasts.',
     find: (dir) =>
       foldersIn(dir).flatMap((folder) =>
         folder.oddFiles
@@ -176,12 +173,7 @@ export const SEGMENT_CHECKS = {
             // An exit is not certain for a numeric name, a temporary file or an entry that is not a regular file. For
             // example, versions differ in whether they parse the name of a temporary file.
             const mayParse = /^[+-]?\d+\.|\.(swap|cleaned)$/.test(name) || info.kind !== 'file'
-            return faultIf(
-              true,
-              path,
-              isSegment && !isCopy ? remedyUnlessMountPoint(dir, remedy) : remedy,
-              mayParse ? 'unknown' : undefined,
-            )
+            return faultIf(true, path, remedy, mayParse ? 'unknown' : undefined)
           }),
       ),
   },
@@ -221,10 +213,10 @@ function isRenamedSegment({ name, info, segment }: UnexpectedLogFile): boolean {
 }
 
 function eachFlaw(
-  find: (flaw: SegmentFlaw, path: string, log: LogFacts, facts: BrokerFacts, dir: LogDirFacts) => readonly FaultyPath[],
+  find: (flaw: SegmentFlaw, path: string, log: LogFacts, facts: BrokerFacts) => readonly FaultyPath[],
 ): StartCheck['find'] {
-  return findFaultsInEachLog((log, facts, dir) =>
-    (log.flaws ?? []).flatMap((flaw) => find(flaw, join(log.path, flaw.file), log, facts, dir)),
+  return findFaultsInEachLog((log, facts) =>
+    (log.flaws ?? []).flatMap((flaw) => find(flaw, join(log.path, flaw.file), log, facts)),
   )
 }
 

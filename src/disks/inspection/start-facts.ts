@@ -1,6 +1,7 @@
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { type Files, type Ownership, readEnd, type Space, unusable } from '../../hosts/files.js'
 import type { Layout } from '../../hosts/layout.js'
+import { asideFolderOf, parentStateOf } from '../log-dir/aside-folder.js'
 import {
   type CheckpointState,
   checkpointState,
@@ -10,7 +11,7 @@ import {
   OFFSET_ENTRY,
 } from '../log-dir/checkpoints.js'
 import { CHECKPOINT, type Entry, entriesIn, forEachIn, isLogFolder } from '../log-dir/entries.js'
-import { parseFolder } from '../log-dir/folder-names.js'
+import { isAsideName, parseFolder } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import { type Identity, META_PROPERTIES, metaIn } from '../log-dir/mounted-log-dir.js'
@@ -98,8 +99,8 @@ export interface LogDirFacts {
   readonly oddCachedIndexes: readonly string[]
   readonly space: Space
   readonly device: number
-  /** Whether the directory is the root of a volume, so that its parent is on another file system. */
-  readonly isMountPoint: boolean
+  /** The folder that takes what a remedy moves. */
+  readonly aside: string
   /** If this directory has no records: the unused directories beside it that have this broker's. */
   readonly formerDirs: readonly NearbyLogDir[]
 }
@@ -114,6 +115,8 @@ interface ReadContext {
   readonly inspection: Inspection
   readonly layout: Layout | null
   readonly user: Ownership
+  /** The entries of each log directory. */
+  readonly tops: readonly (readonly Entry[])[]
   readonly stop: AbortSignal | undefined
 }
 
@@ -126,7 +129,7 @@ export async function readDiskFactsForStart(
 ): Promise<DiskFactsForStart> {
   const tops = await Promise.all(inspection.directories.map(({ path }) => entriesIn(files, path)))
   const user = await detectBrokerOsUser(files, tops, layout)
-  const reading = { files, inspection, layout, user, stop }
+  const reading = { files, inspection, layout, user, tops, stop }
   const dirs = await Promise.all(inspection.directories.map((dir, index) => readDir(reading, dir, tops[index] ?? [])))
   return { dirs, user }
 }
@@ -166,7 +169,7 @@ async function readDir(
   directory: InspectedDirectory,
   entries: readonly Entry[],
 ): Promise<LogDirFacts> {
-  const { files, layout, user, stop } = reading
+  const { files, layout, user, tops, stop } = reading
   const { path, logs } = directory
   const [info, realPath, space] = await Promise.all([files.stat(path), files.realPath(path), files.space(path)])
   const has = (name: string): boolean => entries.some((entry) => entry.name === name)
@@ -203,7 +206,11 @@ async function readDir(
   }
   const foreign = entries.filter(
     ({ name, info }) =>
-      isScanned && info.kind === 'directory' && name !== REMOTE_INDEX_CACHE && parseFolder(name) === null,
+      isScanned &&
+      info.kind === 'directory' &&
+      name !== REMOTE_INDEX_CACHE &&
+      !isAsideName(name) &&
+      parseFolder(name) === null,
   )
   const readCache = async (): Promise<string[]> => {
     const cached = await inside(REMOTE_INDEX_CACHE)
@@ -212,7 +219,7 @@ async function readDir(
   }
   // These reads run concurrently so that, on a remote host, they are batched into the same shell commands.
   const [parent, meta, metaText = null, logFacts, folders, metadata, isBootstrapWhole, oddCached] = await Promise.all([
-    files.stat(dirname(realPath)).catch(unusable),
+    parentStateOf(files, realPath),
     metaIn(files, path),
     textIn(files, entries, META_PROPERTIES),
     forEachIn(path, logs, readLog, stop),
@@ -221,7 +228,12 @@ async function readDir(
     !has(BOOTSTRAP_CHECKPOINT_FILE) || isIntactMetadataSnapshot(files, join(path, BOOTSTRAP_CHECKPOINT_FILE)),
     isScanned && has(REMOTE_INDEX_CACHE) ? readCache() : [],
   ])
-  const isMountPoint = parent?.device !== info.device
+  // Kafka 2 loads the folder of moved files as a log, so in ZooKeeper mode the broker's user must be able to use it.
+  for (const aside of /^broker\.id/m.test(metaText ?? '') ? entries.filter(({ name }) => isAsideName(name)) : []) {
+    const loaded = (await entriesIn(files, aside.path)).filter((entry) => entry.info.kind === 'file')
+    denied.push(deniedTo(user, [aside, ...loaded]))
+  }
+  const namesElsewhere = new Set(tops.flatMap((top) => (top === entries ? [] : top.map(({ name }) => name))))
   return {
     path,
     realPath,
@@ -240,9 +252,10 @@ async function readDir(
     denied: denied.flat().sort((a, b) => (a.path < b.path ? -1 : 1)),
     space,
     device: info.device,
-    isMountPoint,
+    aside: asideFolderOf(realPath, parent, namesElsewhere),
     // The siblings of a volume's root are other volumes, and a dead one would hang the inspection.
-    formerDirs: isScanned && !isMountPoint ? await findFormerLogDirs(files, directory, reading.inspection, layout) : [],
+    formerDirs:
+      isScanned && parent !== 'otherMount' ? await findFormerLogDirs(files, directory, reading.inspection, layout) : [],
   }
 }
 

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { type FileInfo, type Files, type Ownership, unusable } from '../../hosts/files.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
-import { withoutSuffix } from './folder-names.js'
+import { isAsideName, withoutSuffix } from './folder-names.js'
 
 /** Logs that are read at once: enough to keep a disk's queue busy, and far below any limit on open files. */
 const AT_ONCE = 16
@@ -63,5 +63,5 @@ export function mostCommonOwner(entries: readonly Entry[]): FileInfo | undefined
 
 /** As UnifiedLog.parseTopicPartitionName decides it, which accepts any topic. */
 export function isLogFolder({ name, info }: Entry): boolean {
-  return info.kind === 'directory' && /^.+-\d{1,9}$/s.test(withoutSuffix(name))
+  return info.kind === 'directory' && /^.+-\d{1,9}$/s.test(withoutSuffix(name)) && !isAsideName(name)
 }

@@ -12,6 +12,11 @@ export function withoutSuffix(folder: string): string {
   return SUFFIXED.exec(folder)?.[1] ?? folder
 }
 
+/** Whether a remedy keeps moved files in a folder of this name; see `asideName`. */
+export function isAsideName(folder: string): boolean {
+  return /^__cluster_metadata-[1-9]\d{5}$/.test(folder)
+}
+
 /** current: the broker's replica. The others are the suffixes of Kafka. */
 export const FOLDER_ROLES = ['current', 'stray', 'future', 'delete'] as const
 
@@ -21,7 +26,7 @@ export function parseFolder(
 ): (TopicPartition & { readonly role: (typeof FOLDER_ROLES)[number] }) | null {
   const [, topic, partition] = /^([\w.-]+)-(\d{1,9})$/.exec(withoutSuffix(folder)) ?? []
   const role = FOLDER_ROLES.find((suffix) => suffix === SUFFIXED.exec(folder)?.[2]) ?? 'current'
-  return topic === undefined ? null : { topic, partition: Number(partition), role }
+  return topic === undefined || isAsideName(folder) ? null : { topic, partition: Number(partition), role }
 }
 
 /** The names of the folders that may hold a log of this partition. */

@@ -1,4 +1,4 @@
-import { dirname, join, relative } from 'node:path'
+import { basename, dirname, join, relative } from 'node:path'
 import { z } from 'zod'
 import { HostError, readEnd, unusable } from '../../hosts/files.js'
 import type { Disks } from '../../hosts/hosts.js'
@@ -10,9 +10,11 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Held, isHeld, releaseHold, throughHold, withHold } from '../copy/held-dirs.js'
-import { ownerWords, run } from '../copy/host-machine.js'
+import { hostMachine, ownerWords, run } from '../copy/host-machine.js'
 import { type BrokerDirs, runningRefusal } from '../copy/request.js'
 import { isInUse } from '../log-dir/broker-lock.js'
+import { ownershipIn } from '../log-dir/entries.js'
+import { isAsideName } from '../log-dir/folder-names.js'
 import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { readJournal, startJournal } from '../sealed-file.js'
 import { type Change, changeSchema, changeWords, draftOf } from './changes.js'
@@ -22,14 +24,16 @@ const JOURNAL = 'remedy.json'
 
 const journalSchema = z
   .strictObject({
-    format: z.literal([1, 2], 'is another format: use the version of this program that applied the remedy'),
+    format: z.literal([1, 2, 3], 'is another format: use the version of this program that applied the remedy'),
     clusterId: z.string(),
     broker: z.int().min(0),
-    /** Names the folders beside the log directories that take what is moved out. */
+    /** Names this remedy's subfolder in each of `asides`. */
     name: z.string().regex(/^\w[\w-]*$/, 'is not the name of a folder'),
     /** By log directory: `lastRunOf` before the remedy. */
     dirs: z.record(z.string(), z.number().nullable()),
-    /** By log directory: its path without links. Format 1 moved files beside the link. */
+    /** By log directory: the folder that takes what is moved. Before format 3, it was always beside the directory. */
+    asides: z.record(z.string(), z.string().regex(/^broker-\d+:\//)).exactOptional(),
+    /** In format 2, by log directory: its path without links. Format 1 moved files beside the link. */
     realDirs: z.record(z.string(), z.string().regex(/^broker-\d+:\//)).exactOptional(),
     changes: z.array(changeSchema),
     /** What they remedy, and an undo brings back. */
@@ -47,7 +51,7 @@ const journalSchema = z
 export type RemedyJournal = z.output<typeof journalSchema>
 
 export interface Remedy extends Pick<RemedyJournal, 'clusterId' | 'broker' | 'name' | 'faults'> {
-  /** By log directory: its path without links. */
+  /** By log directory: the folder that takes what is moved. */
   readonly dirs: ReadonlyMap<string, string>
   readonly changes: readonly Change[]
 }
@@ -62,14 +66,38 @@ function dirOf({ dirs, format }: RemedyJournal, path: string): string {
   return (format === 1 ? above[0] : above.sort().at(-1)) ?? dirname(path)
 }
 
-/** The folder that takes what remedies move out of a log directory. `realDir` has no links, so a move is a rename. */
-export function asideOf(realDir: string): string {
-  return `${realDir}.aside`
+export const asideOf = (folder: string): string => folder
+
+function asideFolder({ asides, realDirs }: RemedyJournal, dir: string): string {
+  return asides?.[dir] ?? `${realDirs?.[dir] ?? dir}.aside`
+}
+
+/**
+ * Makes the folders inside log directories that these changes move files to, for the broker's user. A folder beside a
+ * log directory needs no owner, and is made by the first move. @returns as `applyRemedy` does
+ */
+async function makeInnerAsides(held: Held, journal: RemedyJournal, moves: readonly Change[]): Promise<string | null> {
+  const { disks } = held
+  // Until a remedy has corrected the owner of the logs, they do not show the broker's user.
+  const corrected = journal.changes.find((change) => change.kind === 'own')?.owner
+  for (const [dir, move] of new Map(moves.map((change) => [dirOf(journal, change.path), change]))) {
+    const folder = asideFolder(journal, dir)
+    if (!isAsideName(basename(folder)) || (await exists(disks, folder))) continue
+    try {
+      await held.confirm(dir)
+      const owner = corrected ?? (await ownershipIn(disks, dir))
+      await hostMachine(disks, journal.broker).makeDir(folder, { ...owner, mode: 0o770 })
+    } catch (error) {
+      if (error instanceof HostError) throw error
+      return failureText(move, errorText(error))
+    }
+  }
+  return null
 }
 
 function asidePath(journal: RemedyJournal, path: string, part: 'moved' | 'written' = 'moved'): string {
   const dir = dirOf(journal, path)
-  return join(asideOf(journal.realDirs?.[dir] ?? dir), journal.name, part, relative(pathOnHost(dir), pathOnHost(path)))
+  return join(asideFolder(journal, dir), journal.name, part, relative(pathOnHost(dir), pathOnHost(path)))
 }
 
 /** Changes when a broker has run on the directory, which rewrites this checkpoint. Null: there is none. */
@@ -91,10 +119,11 @@ export async function applyRemedy(
 ): Promise<string | null> {
   const { disks } = held
   const runs = await Promise.all([...dirs.keys()].map(async (dir) => [dir, await lastRunOf(disks, dir)] as const))
-  const places = { dirs: Object.fromEntries(runs), realDirs: Object.fromEntries(dirs) }
-  const journal: RemedyJournal = { format: 2, ...rest, ...places, changes: [...changes] }
+  const places = { dirs: Object.fromEntries(runs), asides: Object.fromEntries(dirs) }
+  const journal: RemedyJournal = { format: 3, ...rest, ...places, changes: [...changes] }
   await startJournal(folder, JOURNAL, journal)
-  const unprepared = await writeDrafts(held, journal)
+  const moves = changes.filter(({ kind }) => kind === 'aside')
+  const unprepared = (await writeDrafts(held, journal)) ?? (await makeInnerAsides(held, journal, moves))
   if (unprepared !== null) return removeDrafts(disks, journal).then(() => unprepared)
   const workOf = (change: Change, path: string): Work => {
     if (change.kind === 'aside') return ['move_out', [path, asidePath(journal, change.path)]]
@@ -210,7 +239,7 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
     if (await isInUse(disks, dir)) throw runningRefusal(broker, dir)
     const now = await lastRunOf(disks, dir)
     if (now === null || now === before) continue
-    const kept = asideOf(journal.realDirs?.[dir] ?? dir)
+    const kept = asideFolder(journal, dir)
     throw new RefusedError(
       'step',
       `Broker ${broker} has run since the remedy, so an undo could lose records. What was moved is in ${kept}.`,
@@ -237,8 +266,8 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
 
 /**
  * An original that is not among the moved files must be in its own place, as after an interrupted remedy or undo. If
- * that place is empty or has the replacement, the original is missing. Example: a log directory is the root of a volume,
- * so the folder beside it belonged to a helper container that no longer exists.
+ * that place is empty or has the replacement, the original is missing. Example: a remedy of format 2 moved it beside
+ * the root of a volume, into a helper container that no longer exists.
  */
 async function refuseMissingOriginals(disks: Disks, journal: RemedyJournal, made: ReadonlySet<Change>): Promise<void> {
   const replaced = new Set(
@@ -277,7 +306,9 @@ export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<
   // A remedy of format 1 could move a whole directory out, with its hold. That hold can end only after its return.
   const before = await target()
   const problem = await withHold(disks, before, async (held) => {
-    const failed = await eachChange(held, journal, await changesToUndo(disks, journal), undo)
+    const made = await changesToUndo(disks, journal)
+    const failed =
+      (await makeInnerAsides(held, journal, made.filter(isNewFile))) ?? (await eachChange(held, journal, made, undo))
     if (failed === null) await removeDrafts(disks, journal)
     return failed
   })

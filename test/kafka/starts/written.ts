@@ -30,7 +30,7 @@ const TIERED = ['remote.storage.enable=true', 'local.retention.bytes=2500', 'loc
 const DELETED_BELOW = 17
 
 /** The clients of the cluster, with the ledger of what it has acknowledged to them. */
-class Workload {
+export class Workload {
   readonly ledger: Written['ledger'] = new Map()
   #count = 0
 
@@ -79,7 +79,7 @@ async function untilServing(stand: Stand, partition?: string): Promise<void> {
   await until('broker 1 to serve its partitions', probe, { deadlineMs: 30_000, everyMs: 20 })
 }
 
-async function format(stand: Stand): Promise<void> {
+export async function format(stand: Stand): Promise<void> {
   const { setup, root, jvm } = stand
   for (const dir of [...configuredDirs(setup), 'remote', OTHERS]) mkdirSync(join(root, dir), { recursive: true })
   for (const [link, dir] of Object.entries(setup.links)) symlinkSync(relative(dirname(link), dir), join(root, link))
@@ -94,7 +94,7 @@ async function format(stand: Stand): Promise<void> {
   }
 }
 
-async function start(stand: Stand): Promise<void> {
+export async function start(stand: Stand): Promise<void> {
   const outcome = await stand.start()
   if (outcome !== 'starts') throw new Error(`broker 1 ${outcome} on healthy disks: ${stand.serverLog().slice(-3_000)}`)
   await untilServing(stand)
