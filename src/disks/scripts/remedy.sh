@@ -59,13 +59,19 @@ own_files() {
   done
 }
 
+# Syncs the file system of a path. Some builds of busybox have no sync -f, and sync all file systems instead.
+sync_file_system() {
+  local path="$1"
+  if sync -f /dev/null 2>/dev/null; then sync -f "$path"; else sync; fi
+}
+
 # Does what own_files does, and syncs the files.
 seal_files() {
   local ownership="$1" first_file="$2"
   shift
   own_files "$ownership" "$@" || return
   # After a sync of the file system, that of each file is quick. Only the latter reports every error.
-  [ $# -lt 16 ] || sync -f "$first_file" || return
+  [ $# -lt 16 ] || sync_file_system "$first_file" || return
   sync "$@"
 }
 
@@ -103,8 +109,8 @@ move_path() {
     mv "$from" "$to"
   else
     # Between two file systems, the source stays until its copy is whole and synced.
-    rm -rf "$partial" && cp -a "$from" "$partial" && sync -f "$partial" &&
-      mv "$partial" "$to" && sync -f "$to" && rm -rf "$from"
+    rm -rf "$partial" && cp -a "$from" "$partial" && sync_file_system "$partial" &&
+      mv "$partial" "$to" && sync_file_system "$to" && rm -rf "$from"
   fi
 }
 
