@@ -10,6 +10,7 @@ import {
   type StartCheck,
   sameReactionInAllKafkaVariants,
 } from './check.js'
+import { lostIdentityAdvice } from './lost-identity.js'
 import {
   type BrokerFacts,
   expectedClusterIdOf,
@@ -91,8 +92,10 @@ export const IDENTITY_CHECKS = {
     remedy: 'Write it again. If you moved it to hold the broker down, this releases the broker.',
     risk: OTHER_DISK,
     cost: (dir, facts) => (facts.kafkaKind === 'kraft' && recoverDirectoryId(dir, facts) === null ? NEW_ID : null),
-    byHand:
-      "If these logs are this broker's, restore the file from a backup. Formatting would change the directory id.",
+    byHand: ({ path, metadata }, facts) =>
+      metadata !== null && expectedClusterIdOf(facts) === null
+        ? `If these logs are this node's, ${lostIdentityAdvice(path, facts.broker, metadata, facts.dirs.length === 1)}.`
+        : "If these logs are this broker's, restore the file from a backup. Formatting would change the directory id.",
     isMetFirst: true,
     find(dir, facts) {
       if (hasValidMeta(dir) || (dir.meta === null && isBlank(dir))) return []
