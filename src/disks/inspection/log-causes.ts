@@ -44,7 +44,7 @@ export const START_FAILURE_CAUSES: readonly (readonly [phrase: RegExp, advice: s
   [/load (PEM )?SSL keystore|NoSuchFile.*\.(p12|jks|pem)\b/, "Check that store's path, owner, type and password."],
   [LOGIN_ERROR_PATTERN, 'Correct its JAAS settings.'],
   [
-    /held-by-kafka-recovery|Stored (node id|broker\.id) \D*-2\b/,
+    /held-by-kafka-recovery|[Ss]tored (node[ .]id|broker\.id) \D*-2\b/,
     'It was started while a copy or a remedy held it down, which does no harm. Leave meta.properties as it is, and run recover to release and start it.',
     'files',
   ],
