@@ -86,7 +86,7 @@ export class NodeChanger {
   /**
    * Stops a node again if it has come up with the broker role.
    *
-   * A start script may write server.properties anew. Example: node 1 is set up as a controller only, and its script
+   * A start script may write server.properties again. Example: node 1 is set up as a controller only, and its script
    * restores both roles. As soon as a second voter ran, broker 1 would register, and could lead with a torn log.
    */
   async #verifyControllerOnly(node: number): Promise<void> {
