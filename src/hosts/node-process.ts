@@ -3,6 +3,9 @@ import { type Files, unusable } from './files.js'
 import { configIn, listenersIn, type NodeSettings } from './layout.js'
 import { pathWord, type Shell } from './shell.js'
 
+/** The settings of a temporary controller in a container. The folder is in memory. */
+export const TWIN_SETTINGS = '/dev/shm/kafka-recovery-controller.properties'
+
 /** What the processes that have one of these lock files open show: their open files, threads and listening sockets. */
 async function holdersOf(shell: Shell, locks: readonly string[]): Promise<string> {
   const script = `show_lock_holders ${locks.map(pathWord).join(' ')}`
@@ -19,12 +22,23 @@ export async function runsAsController(
   settings: NodeSettings | null,
   locks: readonly string[],
 ): Promise<boolean> {
-  // The roles may have been changed since the settings were read.
-  const now = settings?.file == null ? null : await configIn(files, settings.file).catch(unusable)
-  const roles = (settings?.overridden.includes('process.roles') ? settings : now)?.values.get('process.roles')
-  if (now?.isControllerOnly !== true && roles?.trim() !== 'controller') return false
+  const setups = await Promise.all([isSetUpAsController(files, settings), isHeldByTwin(shell, locks)])
+  if (!setups.includes(true)) return false
   const seen = await holdersOf(shell, locks)
   return seen.includes('/.lock') && !/^broker-\d|(?<!\/__cluster_metadata-0)\/\d{20}\.log/m.test(seen)
+}
+
+async function isSetUpAsController(files: Files, settings: NodeSettings | null): Promise<boolean> {
+  if (settings?.file == null) return false
+  // The roles may have been changed since the settings were read.
+  const now = settings.found?.source === 'container' ? settings : await configIn(files, settings.file).catch(unusable)
+  const roles = (settings.overridden.includes('process.roles') ? settings : now)?.values.get('process.roles')
+  return now?.isControllerOnly === true || roles?.trim() === 'controller'
+}
+
+async function isHeldByTwin(shell: Shell, locks: readonly string[]): Promise<boolean> {
+  const script = `has_holder_with_argument ${[TWIN_SETTINGS, ...locks].map(pathWord).join(' ')}`
+  return (await shell.run(script, { uses: 'hosts/scripts/node.sh' })).status === 0
 }
 
 /** What runs on the node's directories. A process in a container that the shell cannot see counts as stopped. */

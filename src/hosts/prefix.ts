@@ -11,7 +11,7 @@ import type { NodeAddress, Supervisor } from './supervisor.js'
  */
 export function prefixSupervisor(settings: HostSettings | null): Supervisor {
   return {
-    key: settings && createHash('sha256').update(JSON.stringify(settings)).digest('hex').slice(0, 16),
+    key: settings && keyOf(settings),
     findNodes: async () => [],
     accessTo: (node) => filledSettings(settings, node),
     settingsOf: async () => null,
@@ -26,7 +26,13 @@ export function prefixSupervisor(settings: HostSettings | null): Supervisor {
   }
 }
 
-function filledSettings(settings: HostSettings | null, { broker, host }: NodeAddress): HostSettings {
+/** A supervisor's `key`. It is a hash, since a command may hold a secret. */
+export function keyOf(settings: object): string {
+  return createHash('sha256').update(JSON.stringify(settings)).digest('hex').slice(0, 16)
+}
+
+/** The settings with the node's id and host in place of {broker} and {host}. @throws HostError */
+export function filledSettings(settings: HostSettings | null, { broker, host }: NodeAddress): HostSettings {
   if (settings === null) {
     throw new HostError(`The host of broker ${broker} cannot be reached: give --host-prefix, or a profile with one.`)
   }

@@ -155,7 +155,7 @@ export function inspectionReport(
   const isRemedied = faults.some(isRemediable)
   const again = ['inspect', '--log-dir', ...directories.map(({ path }) => path), '--output', `broker-${broker}.json`]
   const purpose = isRemedied ? 'preview the remedies, and apply them' : 'go on'
-  const hasCluster = connection.bootstrapServer !== undefined || connection.profile !== undefined
+  const hasCluster = (connection.bootstrapServer ?? connection.profile ?? connection.docker) !== undefined
   const where = 'import it where you run the recovery, with your connection options'
   return [
     ...sentences([

@@ -10,7 +10,9 @@ describe('the shell code for hosts', () => {
   const paths = readdirSync('src', { recursive: true }).map(String)
   const read = (path: string) => readFileSync(`src/${path}`, 'utf8')
   const scripts = paths.filter((path): path is ScriptFile => path.endsWith('.sh'))
-  const callers = paths.filter((path) => /\.tsx?$/.test(path) && /\bShell\b|[sS]hellOf\(|writerOf\(/.test(read(path)))
+  const callers = paths.filter(
+    (path) => /\.tsx?$/.test(path) && /\bShell\b|[sS]hellOf\(|writerOf\(|scriptSource\(/.test(read(path)),
+  )
 
   it('is in scripts, where ShellCheck sees it, and not in strings', () => {
     const texts = callers.flatMap((path) => textsOf(path, read(path)).texts)

@@ -4,8 +4,10 @@ import { formerName, integer, option, repeatable } from './values.js'
 
 /** Whether the options say where some cluster is. */
 export function namesCluster(options: ConnectionOptions): boolean {
-  const { bootstrapServer, commandConfig, bootstrapController, controllerConfig, profile } = options
-  return (bootstrapServer ?? commandConfig ?? bootstrapController ?? controllerConfig ?? profile) !== undefined
+  const { bootstrapServer, commandConfig, bootstrapController, controllerConfig, profile, docker } = options
+  return (
+    (bootstrapServer ?? commandConfig ?? bootstrapController ?? controllerConfig ?? profile ?? docker) !== undefined
+  )
 }
 
 export interface JsonOption {
@@ -53,6 +55,12 @@ export function withConnection(command: Command): Command {
       ),
     )
     .addOption(option('--profile <profile>', 'connect to this saved cluster (see kafka-recovery profiles)'))
+    .addOption(
+      option(
+        '--docker [project]',
+        'find the brokers in Docker, and read, stop and start their containers (default: the Compose project of this folder)',
+      ).conflicts('systemd'),
+    )
     .addOption(
       option(
         '--broker-endpoint <id=host:port>',

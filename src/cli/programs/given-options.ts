@@ -13,7 +13,7 @@ const typed = new WeakSet<Option>()
  * following option for a missing value: `--prefer-rack --dry-run` would elect.
  */
 export function keepEveryValue(command: Command): void {
-  for (const option of command.options.filter(({ required }) => required)) {
+  for (const option of command.options.filter(({ required, optional }) => required || optional)) {
     const parse = option.parseArg?.bind(option)
     option.argParser((text: string): unknown => {
       refuseOptionAsValue(command, option, text)

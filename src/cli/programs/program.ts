@@ -1,6 +1,7 @@
 import { type Command, CommanderError } from 'commander'
 import type { BuildProgram, CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { nameDockerCluster, withDockerAfterCommand } from './docker-option.js'
 import {
   allCommands,
   checkNamedOutputs,
@@ -26,6 +27,7 @@ export async function runProgram(
     for (const warning of ignoredOptionWarnings(command)) context.output.note(warning)
     await checkNamedOutputs(command)
     await takeStandardInput(context, command)
+    await nameDockerCluster(context, command)
   })
   for (const command of allCommands(program)) {
     keepEveryValue(command)
@@ -36,7 +38,7 @@ export async function runProgram(
     })
   }
   try {
-    await program.parseAsync([...argv], { from: 'user' })
+    await program.parseAsync(withDockerAfterCommand(program, argv), { from: 'user' })
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
     if (error.exitCode === 0) return EXIT.done

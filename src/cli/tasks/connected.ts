@@ -1,4 +1,4 @@
-import type { Hosts } from '../../hosts/hosts.js'
+import { Hosts } from '../../hosts/hosts.js'
 import { openHosts } from '../../hosts/supervisors/open.js'
 import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
 import { progressAt } from '../../incident/store.js'
@@ -18,6 +18,7 @@ import { absoluteInput } from '../../lib/standard-input.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
+import { deploymentOf } from './docker.js'
 import {
   type Journals,
   journalsIn,
@@ -105,10 +106,13 @@ export interface Target
   connect(others?: readonly Endpoint[]): Promise<Connected>
 }
 
-/** What the options, the profile and the properties say together. Connects to nothing. */
-export function resolveOptions(options: ConnectionOptions): Promise<ResolvedConnection> {
+/** What the options, the profile and the properties say together. Connects to no broker. */
+export async function resolveOptions(context: CommandContext, options: ConnectionOptions): Promise<ResolvedConnection> {
   const { bootstrapServer, commandConfig, bootstrapController, controllerConfig, profile, requestTimeoutMs } = options
   return resolveConnection({
+    ...(options.docker !== undefined && {
+      findBrokers: (await deploymentOf(context, options.docker, options)).findBrokers,
+    }),
     brokerEndpoints: options.brokerEndpoint ?? [],
     readOnly: options.readOnly === true,
     ...(bootstrapServer === undefined ? {} : { bootstrapServer }),
@@ -132,7 +136,7 @@ export async function resolveTarget(
   journalFolder?: string,
 ): Promise<Target> {
   const { output } = context
-  const { settings, warnings, ignored, profile } = await resolveOptions(options)
+  const { settings, warnings, ignored, profile } = await resolveOptions(context, options)
   for (const warning of warnings) output.note(`warning: ${warning}`)
   const verbose = options.verbose === true
   if (verbose && ignored.length > 0) output.note(`settings without effect here: ${ignored.join(', ')}`)
@@ -142,16 +146,19 @@ export async function resolveTarget(
   const servers = serversOf(settings)
   const name = profile?.label ?? profile?.name ?? null
   const repairCommands = resolveRepairCommands(options, profile)
+  const deployment = options.docker === undefined ? null : await deploymentOf(context, options.docker, options)
   const local = {
     name,
     readOnly: settings.readOnly,
     journals,
     memory: seenEmptyIn(servers, journalFolder),
     repairCommands,
-    hosts: await openHosts(options, profile, settings.readOnly, () => ({
-      folder: journalFolder ?? seenFolder(),
-      servers,
-    })),
+    hosts: deployment
+      ? new Hosts(null, settings.readOnly, null, deployment.supervisor)
+      : await openHosts(options, profile, settings.readOnly, () => ({
+          folder: journalFolder ?? seenFolder(),
+          servers,
+        })),
     servers,
     recordFolder: journalFolder ?? seenFolder(),
   }
@@ -236,7 +243,7 @@ async function connect(
       withinMs = wholeReadMs
       return bounded
     },
-    reportName: local.name ?? bootstrapServer ?? options.bootstrapController ?? null,
+    reportName: local.name ?? options.docker ?? bootstrapServer ?? options.bootstrapController ?? null,
     isFromControllers: () => isFromControllers,
     requestTimeoutMs: settings.requestTimeoutMs,
     // Getters, because commands take these two objects before they read their snapshot.

@@ -26,7 +26,7 @@ export async function candidateClusters(context: CommandContext, options: Incide
   if (!namesCluster(options)) {
     return { clusterIds: named === undefined ? await storedClusterIds(seenFolder()) : [named], servers: [] }
   }
-  const servers = serversOf((await resolveOptions(options)).settings)
+  const servers = serversOf((await resolveOptions(context, options)).settings)
   const answering = await whileConnected(context, options, async ({ cluster }) => {
     const read = cluster.snapshot({ logDirs: false, elr: false, configs: false, quorum: false })
     return (await context.interruption.whileReading(read)).clusterId

@@ -1,34 +1,46 @@
 # shellcheck shell=dash
 # Shows how a node runs, or last ran. Nothing here writes.
 
-# Prints the open files, the threads' names and the listening sockets of each process that has a given lock file open.
+# Prints the open files, the threads' names and the listening sockets of each process that holds a given lock.
 show_lock_holders() {
-  local descriptor lock process
-  for descriptor in /proc/[0-9]*/fd/*; do
-    for lock; do
-      [ "$descriptor" -ef "$lock" ] || continue
-      process=${descriptor%/fd/*}
-      ls -l "$process/fd"
-      cat "$process"/task/*/comm
-      # 0A is the state LISTEN.
-      grep -h ' 0A ' "$process/net/tcp" "$process/net/tcp6"
-      break
-    done
+  local process
+  for process in $(list_lock_holders "$@"); do
+    ls -l "$process/fd"
+    cat "$process"/task/*/comm
+    # 0A is the state LISTEN.
+    grep -h ' 0A ' "$process/net/tcp" "$process/net/tcp6"
   done
+}
+
+# Succeeds if a process with this argument holds one of the locks that follow it.
+has_holder_with_argument() {
+  local argument="$1" process
+  shift
+  for process in $(list_lock_holders "$@"); do
+    tr '\0' '\n' <"$process/cmdline" | grep -qxF "$argument" && return
+  done
+  return 1
 }
 
 # Prints the stat and io files of the first process that holds a given lock, and "segments: N" for its open segments.
 show_activity() {
+  local process
+  for process in $(list_lock_holders "$@"); do
+    cat "$process/stat" "$process/io"
+    # shellcheck disable=SC2010 # A glob does not see the targets of links.
+    echo "segments: $(ls -l "$process/fd" | grep -c '/[0-9]\{20\}\.log$')"
+    return
+  done
+}
+
+# Prints /proc/PID for the holder of each given lock.
+list_lock_holders() {
   local lock pid descriptor
   for lock; do
     for pid in $(list_locking_pids "$lock"); do
       # Files on two devices can have the same inode number, so the process must have this very file open.
       for descriptor in "/proc/$pid"/fd/*; do
-        [ "$descriptor" -ef "$lock" ] || continue
-        cat "/proc/$pid/stat" "/proc/$pid/io"
-        # shellcheck disable=SC2010 # A glob does not see the targets of links.
-        echo "segments: $(ls -l "/proc/$pid/fd" | grep -c '/[0-9]\{20\}\.log$')"
-        return
+        [ "$descriptor" -ef "$lock" ] && echo "/proc/$pid" && break
       done
     done
   done

@@ -29,6 +29,8 @@ export const HOST_FLAGS: Readonly<Record<keyof HostOptions, string>> = {
 
 /** The options that say how nodes are stopped and started. */
 export interface SupervisorOptions {
+  /** The name of a cluster in Docker. A bare --docker gets it before the command runs. */
+  readonly docker?: string
   readonly systemd?: boolean
   readonly repairStop?: string
   readonly repairStart?: string
@@ -36,6 +38,7 @@ export interface SupervisorOptions {
 }
 
 export const SUPERVISOR_FLAGS: Readonly<Record<keyof SupervisorOptions, string>> = {
+  docker: '--docker',
   systemd: '--systemd',
   repairStop: '--repair-stop',
   repairStart: '--repair-start',

@@ -11,6 +11,15 @@ const DEFAULT_CLIENT_ID = 'kafka-recovery'
 /** ms. Kafka's own default of 30 s is too long for someone who waits. */
 export const DEFAULT_REQUEST_TIMEOUT_MS = 10_000
 
+/** A broker as its supervisor shows it. `problem` is a clause that says why this machine cannot reach it. */
+export type FoundBroker = { readonly id: number } & (
+  | { readonly endpoint: Endpoint; readonly isAdvertised: boolean }
+  | { readonly problem: string }
+)
+
+/** Lists the brokers on their listeners of one security protocol. */
+export type FindBrokers = (protocol: string) => readonly FoundBroker[]
+
 /** The connection options of the command line, as parsed; absent ones are left out. */
 export interface ConnectionOptions {
   readonly bootstrapServer?: string
@@ -20,6 +29,8 @@ export interface ConnectionOptions {
   readonly profile?: string
   /** `ID=host:port` */
   readonly brokerEndpoints: readonly string[]
+  /** Used only if nothing else names a bootstrap server. */
+  readonly findBrokers?: FindBrokers
   readonly readOnly: boolean
   /** ms */
   readonly requestTimeoutMs?: number
@@ -73,10 +84,15 @@ export async function resolveConnection(
   const { bootstrapServer } = options
   const parsed = async (text: string | undefined, from: string): Promise<readonly Endpoint[] | null> =>
     text === undefined ? null : attempt(() => parseBootstrapServers(text, from))
-  const bootstrapServers =
+  const namedServers =
     (await parsed(bootstrapServer, '--bootstrap-server')) ??
     config?.bootstrapServers ??
     (await parsed(profile?.bootstrapServers, `profile ${profile?.name}`))
+  const security = commandConfigFile === undefined ? ({ protocol: 'PLAINTEXT' } as const) : (config?.security ?? null)
+  const namedEndpoints = new Map([...(fromProfile ?? []), ...(fromOptions ?? [])])
+  const brokers = namedServers === null && security !== null ? options.findBrokers?.(security.protocol) : undefined
+  const found = routesTo(brokers ?? [], namedEndpoints)
+  const bootstrapServers = namedServers ?? found.servers
   const controllerConfigFile = options.controllerConfigFile ?? profile?.controllerConfig
   const ownConfig =
     controllerConfigFile === undefined
@@ -98,11 +114,10 @@ export async function resolveConnection(
   if (bootstrapServers === null && controllers === null && problems.length === 0) {
     problems.push(
       profile === null
-        ? 'no servers to connect to: give --bootstrap-server, bootstrap.servers in --command-config, or --profile'
+        ? `no servers to connect to: ${found.problems[0] ?? 'give --bootstrap-server, bootstrap.servers in --command-config, or --profile'}`
         : `no servers to connect to: profile ${profile.name} names none; give --bootstrap-server, or bootstrap.servers in ${printable(commandConfigFile ?? '--command-config')}`,
     )
   }
-  const security = commandConfigFile === undefined ? ({ protocol: 'PLAINTEXT' } as const) : (config?.security ?? null)
   const ownSecurity = ownConfig === null ? security : ownConfig.security
   if (problems.length > 0 || security === null || ownSecurity === null) throw new ConfigError([...new Set(problems)])
   const clientId = config?.clientId ?? DEFAULT_CLIENT_ID
@@ -126,17 +141,30 @@ export async function resolveConnection(
       clientId,
       requestTimeoutMs: requestTimeoutMs ?? config?.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS,
       security,
-      brokerEndpoints: new Map([...(fromProfile ?? []), ...(fromOptions ?? [])]),
+      brokerEndpoints: found.endpoints,
       readOnly: options.readOnly || profile?.readOnly === true,
       replicaLogInfoApiKey: config?.replicaLogInfoApiKey ?? null,
     },
     warnings: [
+      ...found.problems,
       ...(prefix === null ? [] : [`--bootstrap-server: ${prefix}`]),
       ...(ownPrefix === null ? [] : [`--bootstrap-controller: ${ownPrefix}`]),
       ...new Set([...(config?.warnings ?? []), ...(ownConfig?.warnings ?? [])]),
     ],
     ignored: [...new Set([...(config?.ignored ?? []), ...(ownConfig?.ignored ?? [])])],
     ...(profile === null ? {} : { profile }),
+  }
+}
+
+/** The operator's endpoints replace the found ones. None is added if every broker is reached at its advertised address. */
+function routesTo(brokers: readonly FoundBroker[], named: ReadonlyMap<number, Endpoint>) {
+  const found = brokers.flatMap((broker) => ('endpoint' in broker ? [[broker.id, broker.endpoint] as const] : []))
+  const all = new Map([...found, ...named])
+  const servers = brokers.flatMap(({ id }) => all.get(id) ?? [])
+  return {
+    servers: servers.length === 0 ? null : servers,
+    endpoints: brokers.every((broker) => 'endpoint' in broker && broker.isAdvertised) ? named : all,
+    problems: brokers.flatMap((broker) => ('problem' in broker && !named.has(broker.id) ? broker.problem : [])),
   }
 }
 

@@ -141,7 +141,10 @@ export class Sources {
       throw new NoBrokerReachableError(attempts, troubleOf(answer) ?? undefined)
     }
     const nodes = 'nodes' in answer ? answer.nodes : []
-    if (!listeners.isTrusted && nodes.some(({ process }) => process === 'serving')) {
+    // Behind published ports or tunnels, the brokers are expected to register other addresses than the given ones.
+    const isRedirected = nodes.length > 0 && image.brokers.every(({ id }) => session.connections.hasEndpoint(id))
+    const isTrusted = listeners.isTrusted || isRedirected
+    if (!isTrusted && nodes.some(({ process }) => process === 'serving')) {
       throw new NoBrokerReachableError(attempts, 'on the hosts, brokers run that have registered other addresses')
     }
     if (attempts.length === 0) {
@@ -156,8 +159,7 @@ export class Sources {
       session.setBrokerState(id, session.connections.link(id) === null ? 'down' : state)
       return { id, host: node?.process == null ? host : node.host, port, rack, state, error: null }
     })
-    const isConfirmed =
-      listeners.isTrusted || this.#brokersId !== undefined || (nodes.length > 0 && listeners.names.length === 0)
+    const isConfirmed = isTrusted || this.#brokersId !== undefined || (nodes.length > 0 && listeners.names.length === 0)
     return { clusterId: answer.clusterId, read: answer, image, brokers, isConfirmed }
   }
 

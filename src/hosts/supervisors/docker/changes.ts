@@ -1,0 +1,140 @@
+import { InputFileError } from '../../../lib/input-file-error.js'
+import type { Argv, ChangeContext, ChangeKind, NodeChange } from '../../supervisor.js'
+import { docker } from './client.js'
+import { type Container, storageOf } from './container.js'
+import { type DockerNode, logDirsOf, noVolumeText } from './node.js'
+import { ownName, ownOptions, POLICY_LABEL } from './own-containers.js'
+import { heldPolicyOf, type NodeContainers } from './state.js'
+import { createTwin, startTwin } from './twin.js'
+
+/** Docker's default of 10 s would kill most brokers during their shutdown. */
+const STOP_SECONDS = 300
+const SIGNAL_AGAIN_MS = 10_000
+
+type CurrentNode = DockerNode & NodeContainers
+
+/** Plans a change, or says why it is not possible. @param readAgain gives the node as it is after the confirmation */
+export function planChange(
+  kind: ChangeKind,
+  node: DockerNode,
+  readAgain: () => Promise<CurrentNode>,
+): NodeChange | string {
+  const perform = async (context: ChangeContext): Promise<void> => {
+    const now = await readAgain()
+    const refusal = refusalOf(kind, now)
+    if (refusal !== null) throw new InputFileError(`${refusal}.`)
+    await CHANGES[kind](now, context)
+  }
+  return refusalOf(kind, node) ?? { ...previewOf(kind, node.container), perform }
+}
+
+function refusalOf(kind: ChangeKind, node: DockerNode): string | null {
+  const { container } = node
+  if (kind === 'start' || kind === 'release') return null
+  if (container.hostConfig.AutoRemove)
+    return `Container ${container.name} was started with --rm, so a stop would remove it`
+  if (logDirsOf(node).some((dir) => storageOf(container, dir) === 'memory'))
+    return `Container ${container.name} keeps its logs in memory, so a stop would delete them`
+  if (kind === 'startController' && noVolumeText(node) !== null)
+    return `The logs of container ${container.name} are on no volume, so no other container can run its controller`
+  return null
+}
+
+function previewOf(kind: ChangeKind, container: Container): Omit<NodeChange, 'perform'> {
+  const { name } = container
+  const [marker, twin] = [ownName(container, 'hold'), ownName(container, 'controller')]
+  const held = `The restart policy of ${name} is "no" until its start. The marker container ${marker} records the old policy.`
+  const released = `If ${name} is held, its restart policy is restored.`
+  const twinRemoved = `If the temporary container ${twin} exists, it is stopped and removed.`
+  const twinCreated = `The temporary container ${twin} is created with the image, volumes and network names of ${name}, and the controller role only.`
+  const previews: Record<ChangeKind, Omit<NodeChange, 'perform'>> = {
+    hold: { argv: stopCommand('stop', container), notes: [held, twinRemoved] },
+    release: { argv: ['docker', 'rm', marker], notes: [released] },
+    start: { argv: ['docker', 'start', name], notes: [released, twinRemoved] },
+    startController: { argv: ['docker', 'start', twin], notes: [twinCreated, held] },
+    restart: { argv: stopCommand('restart', container), notes: [released, twinRemoved] },
+  }
+  return previews[kind]
+}
+
+const CHANGES: Record<ChangeKind, (node: CurrentNode, context: ChangeContext) => Promise<void>> = {
+  async hold(node, context) {
+    await hold(node, context)
+    await removeTwin(node, context)
+  },
+  release,
+  async start(node, context) {
+    await removeTwin(node, context)
+    await release(node)
+    await context.run(['docker', 'start', node.container.name])
+  },
+  async startController(node, context) {
+    await hold(node, context)
+    if (node.twin?.phase !== 'running') {
+      await removeTwin(node, context)
+      await createTwin(node)
+    }
+    await startTwin(node, context)
+  },
+  async restart(node, context) {
+    await removeTwin(node, context)
+    await release(node)
+    await context.run(stopCommand('restart', node.container))
+  },
+}
+
+/**
+ * A stop alone does not hold a container: with `restart: always`, the daemon starts it again after a reboot. The marker
+ * is created first and removed last, so that the old policy is known wherever a run is killed.
+ */
+async function hold(node: NodeContainers, context: ChangeContext): Promise<void> {
+  const { container } = node
+  if (heldPolicyOf(node) === null) {
+    await release(node)
+    const marker = [`--name=${ownName(container, 'hold')}`, `--label=${POLICY_LABEL}=${container.restartPolicy}`]
+    await docker([
+      'create',
+      ...marker,
+      ...ownOptions(container, 'hold'),
+      '--network=none',
+      '--entrypoint=true',
+      container.image,
+    ])
+  }
+  await stop(container, context)
+  if (container.restartPolicy !== 'no') await docker(['update', '--restart=no', container.id])
+}
+
+async function release(node: NodeContainers): Promise<void> {
+  const policy = heldPolicyOf(node)
+  // A policy that someone has set during the hold stays.
+  if (policy !== null && node.container.restartPolicy === 'no')
+    await docker(['update', `--restart=${policy}`, node.container.id])
+  if (node.hold !== null) await docker(['rm', node.hold.id], { mayBeMissing: true })
+}
+
+async function removeTwin({ twin }: NodeContainers, context: ChangeContext): Promise<void> {
+  if (twin === null) return
+  await stop(twin, context)
+  await docker(['rm', twin.id], { mayBeMissing: true })
+}
+
+/**
+ * Docker sends SIGTERM once. An image's start script ignores it, as any first process without a handler does, and then
+ * starts Kafka, which would run until it is killed. So the signal is repeated, which does not disturb a shutdown.
+ */
+async function stop(container: Container, { run }: ChangeContext): Promise<void> {
+  if (container.phase === 'stopped') return
+  let signalled: Promise<unknown> = Promise.resolve()
+  const timer = setInterval(() => {
+    signalled = Promise.allSettled([signalled, docker(['kill', '--signal=TERM', container.id])])
+  }, SIGNAL_AGAIN_MS)
+  await run(stopCommand('stop', container)).finally(() => clearInterval(timer))
+  // A late signal must not reach the next process.
+  await signalled
+}
+
+function stopCommand(verb: 'stop' | 'restart', { name, stopTimeoutSeconds: own }: Container): Argv {
+  // A timeout of -1 means that Docker never kills the container.
+  return ['docker', verb, '-t', String(own === -1 ? own : Math.max(own ?? 0, STOP_SECONDS)), name]
+}

@@ -1,0 +1,112 @@
+import { execa } from 'execa'
+import { z } from 'zod'
+import { HostError } from '../../files.js'
+import { type Container, containerSchema } from './container.js'
+
+const ANSWER_MS = 120_000
+const TAR_HEADER_BYTES = 512
+/** The docker command exits with 1 for every error, so only its message shows that something does not exist. */
+const NOT_FOUND = /no such (container|object|file)|could not find the file/i
+
+interface CallOptions {
+  /** Sent to stdin, where other users of this machine cannot see it. */
+  readonly input?: Buffer
+  /** A container or file that does not exist is no failure. */
+  readonly mayBeMissing?: true
+}
+
+/** Runs the operator's docker command, and returns its stdout, which can hold passwords. @throws HostError */
+export async function docker(args: readonly string[], { input, mayBeMissing }: CallOptions = {}): Promise<Buffer> {
+  const result = await execa('docker', args, {
+    input: input ?? '',
+    encoding: 'buffer',
+    stripFinalNewline: false,
+    reject: false,
+    detached: true,
+    timeout: ANSWER_MS,
+  })
+  if (result.code === 'ENOENT') throw new HostError('--docker needs the docker command, which is not in $PATH.')
+  const errors = String(Buffer.from(result.stderr ?? []))
+    .split('\n')
+    .filter((line) => !/^\s*$|^WARNING|--help/.test(line))
+  const isMissing = result.exitCode !== undefined && errors.length > 0 && errors.every((line) => NOT_FOUND.test(line))
+  if (!result.failed || (mayBeMissing && isMissing)) return Buffer.from(result.stdout)
+  const reason = result.timedOut ? `timed out after ${ANSWER_MS / 1000} s` : errors.at(-1)
+  throw new HostError(
+    `docker ${args[0]} failed: ${reason ?? result.code ?? result.signal ?? `exit ${result.exitCode}`}`,
+  )
+}
+
+function parsed<Value>(schema: z.ZodType<Value>, json: string, command: string): Value {
+  try {
+    return schema.parse(JSON.parse(json))
+  } catch {
+    // The parser's message would quote the output.
+    throw new HostError(`The output of docker ${command} is not understood.`)
+  }
+}
+
+async function linesOf(args: readonly string[]): Promise<string[]> {
+  return String(await docker(args))
+    .split('\n')
+    .filter(Boolean)
+}
+
+/** Those of the containers that exist. */
+export async function inspectContainers(names: readonly string[]): Promise<Container[]> {
+  if (names.length === 0) return []
+  const output = await docker(['inspect', '--type', 'container', ...names], { mayBeMissing: true })
+  return parsed(z.array(containerSchema), String(output), 'inspect')
+}
+
+export async function allContainers(): Promise<Container[]> {
+  return inspectContainers(await linesOf(['ps', '--all', '--quiet']))
+}
+
+/** A file of a container, running or not, as ISO-8859-1. Null if it does not exist. */
+export async function fileIn({ id }: Container, path: string): Promise<string | null> {
+  let tar = (await docker(['cp', '--follow-link', `${id}:${path}`, '-'], { mayBeMissing: true })).toString('latin1')
+  // Entries with extended attributes may precede that of the file, whose type is 0.
+  while (tar.length >= TAR_HEADER_BYTES) {
+    const [size, type] = [Number.parseInt(tar.slice(124, 136), 8) || 0, tar[156]]
+    if (type === '0') return tar.slice(TAR_HEADER_BYTES, TAR_HEADER_BYTES + size)
+    tar = tar.slice(TAR_HEADER_BYTES * (1 + Math.ceil(size / TAR_HEADER_BYTES)))
+  }
+  return null
+}
+
+/** The daemon that the operator's context names. */
+export interface Daemon {
+  /** The machine on which it publishes ports. */
+  readonly host: string
+  /** How far its clock is ahead of ours. */
+  readonly clockOffsetMs: number
+}
+
+export async function findDaemon(): Promise<Daemon> {
+  const [address = ''] = await linesOf(['context', 'inspect', '--format', '{{.Endpoints.docker.Host}}'])
+  const host = /^(tcp|ssh):/.test(address) && URL.canParse(address) ? new URL(address).hostname : ''
+  if (host === '') return { host: 'localhost', clockOffsetMs: 0 }
+  const [time = ''] = await linesOf(['info', '--format', '{{.SystemTime}}'])
+  return { host: host.replace(/[[\]]/g, ''), clockOffsetMs: Date.parse(time) - Date.now() || 0 }
+}
+
+const eventSchema = z.object({
+  Action: z.string(),
+  Actor: z.object({ Attributes: z.object({ exitCode: z.string().optional() }) }),
+})
+
+/** The kernel's kill for lack of memory is reported shortly before the exit. */
+const OOM_LEAD_MS = 5_000
+
+/** How the previous process of a running container ended. Docker clears that at a start, but keeps its last events. */
+export async function previousExitOf({ id, startedAt, finishedAt }: Container): Promise<Container['exit']> {
+  if (startedAt === null || finishedAt === null) return null
+  const since = new Date(finishedAt.getTime() - OOM_LEAD_MS)
+  const span = ['--since', since.toISOString(), '--until', startedAt.toISOString()]
+  const lines = await linesOf(['events', ...span, '--filter', `container=${id}`, '--format', '{{json .}}'])
+  const events = lines.map((line) => parsed(eventSchema, line, 'events'))
+  const status = events.findLast(({ Action }) => Action === 'die')?.Actor.Attributes.exitCode
+  if (status === undefined) return null
+  return { status: Number(status), isOutOfMemory: events.some(({ Action }) => Action === 'oom') }
+}

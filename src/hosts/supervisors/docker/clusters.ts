@@ -1,0 +1,106 @@
+import type { HostSettings } from '../../../kafka/config/host-settings.js'
+import { groupBy } from '../../../lib/groups.js'
+import { imageLayoutOf } from '../../image-layouts.js'
+import { listOf } from '../../layout.js'
+import { type Container, hostNamesOf } from './container.js'
+import { isLoopback } from './endpoints.js'
+import { type DockerNode, readNode } from './node.js'
+import { OWN_LABEL, PROJECT_LABEL } from './own-containers.js'
+
+export interface DockerCluster {
+  /** What --docker takes: the Compose project if this is its only cluster, and else the first container. */
+  readonly name: string
+  readonly nodes: readonly DockerNode[]
+}
+
+/** Swarm and Kubernetes replace a container that is stopped, so theirs cannot be held. */
+const FOREIGN_LABELS = [OWN_LABEL, 'com.docker.swarm.task.id', 'io.kubernetes.pod.name']
+
+const projectOf = ({ labels }: Container): string => labels[PROJECT_LABEL] ?? ''
+
+/**
+ * The clusters that the operator may mean. Only the settings of their projects are read.
+ * @param name a Compose project or a container. Null means the project of `folder`, or else every cluster.
+ */
+export async function findClusters(
+  all: readonly Container[],
+  name: string | null,
+  folder: string,
+  given: Partial<HostSettings>,
+): Promise<DockerCluster[]> {
+  const candidates = all.flatMap((container) => {
+    const { command, environment, labels } = container
+    const isForeign = FOREIGN_LABELS.some((label) => label in labels) || labels['com.docker.compose.oneoff'] === 'True'
+    const layout = isForeign ? null : imageLayoutOf(command, environment)
+    return layout === null ? [] : { container, layout }
+  })
+  const containers = candidates.map(({ container }) => container)
+  const meant =
+    name === null
+      ? nearestTo(folder, containers)
+      : containers.filter((one) => [projectOf(one) || null, one.name].includes(name))
+  const read = candidates
+    .filter(({ container }) => meant.map(projectOf).includes(projectOf(container)))
+    .map(({ container, layout }) => readNode(container, layout, given))
+  const nodes = (await Promise.all(read)).filter((node) => node !== null)
+  const clusters = [...groupBy(nodes, ({ container }) => projectOf(container))].flatMap(([project, members]) =>
+    byQuorum(members.filter((node) => !isJob(node, members))).map((group, _, { length }) => ({
+      name: (length === 1 && project) || (group[0]?.container.name ?? ''),
+      nodes: group,
+    })),
+  )
+  const exact = clusters.filter((cluster) => cluster.name === name)
+  return (exact.length > 0 ? exact : clusters)
+    .filter((cluster) => cluster.nodes.some(({ container }) => meant.includes(container)))
+    .sort((a, b) => a.name.localeCompare(b.name))
+}
+
+/** The containers of the innermost Compose project around a folder, or all if there is none. */
+function nearestTo(folder: string, containers: readonly Container[]): Container[] {
+  const depthOf = ({ labels }: Container): number => {
+    const home = labels[`${PROJECT_LABEL}.working_dir`]
+    return home && `${folder}/`.startsWith(`${home}/`) ? home.length : 0
+  }
+  const deepest = Math.max(...containers.map(depthOf))
+  return containers.filter((container) => depthOf(container) === deepest)
+}
+
+/** A job that formats a disk or creates topics may share a node's variables, but has a command of its own. */
+function isJob(node: DockerNode, others: readonly DockerNode[]): boolean {
+  const runsKafka = ({ container, layout }: DockerNode) => container.command.join(' ').includes(layout.runScript)
+  return !runsKafka(node) && others.some((other) => other.id === node.id && runsKafka(other) && follows(node, other))
+}
+
+/**
+ * Splits a project into clusters, each ordered by id. The cluster id cannot do that: Compose files copy it from one
+ * example, and a wrong one is a fault to report.
+ */
+function byQuorum(nodes: readonly DockerNode[]): DockerNode[][] {
+  let groups: DockerNode[][] = []
+  for (const node of nodes) {
+    const linked = groups.filter((group) => group.some((other) => follows(node, other) || follows(other, node)))
+    groups = [...groups.filter((group) => !linked.includes(group)), [...linked.flat(), node]]
+  }
+  return groups.map((group) => group.sort((a, b) => a.id - b.id))
+}
+
+/** Whether a node names the other one as a controller, or shares a controller or a ZooKeeper path with it. */
+function follows(node: DockerNode, other: DockerNode): boolean {
+  const [own, theirs] = [quorumOf(node), quorumOf(other)]
+  // If a whole project has lost its voters setting, only the distinct ids show that it is one cluster.
+  if (own.length + theirs.length === 0) return node.id !== other.id && projectOf(node.container) !== ''
+  // On the host's network, all containers have the same host name.
+  const names = other.container.hostConfig.NetworkMode === 'host' ? [] : hostNamesOf(other.container)
+  return own.some((address) => theirs.includes(address) || names.includes(address.replace(/:\d+$/, '')))
+}
+
+function quorumOf({ values, container }: DockerNode): string[] {
+  const [, ensemble, root = ''] = /^([^/]*)(.*)$/s.exec(values.get('zookeeper.connect')?.trim() ?? '') ?? []
+  const addresses = [
+    ...listOf(values.get('controller.quorum.voters')).map((voter) => voter.replace(/^\d+@/, '')),
+    ...listOf(values.get('controller.quorum.bootstrap.servers')),
+    ...listOf(ensemble).map((server) => server + root),
+  ]
+  const loopback = container.hostConfig.NetworkMode === 'host' ? 'host' : container.id
+  return addresses.map((address) => (isLoopback(address.replace(/:\d+.*/, '')) ? `${loopback} ${address}` : address))
+}

@@ -1,0 +1,87 @@
+import { type Endpoint, endpointText } from '../../../kafka/config/endpoint.js'
+import type { FoundBroker } from '../../../kafka/config/resolve-connection.js'
+import { listenersIn, listOf } from '../../layout.js'
+import { type Container, hostNamesOf } from './container.js'
+import type { DockerNode } from './node.js'
+
+/** Kafka's default of `listeners`. */
+const DEFAULT_LISTENER = 'PLAINTEXT://:9092'
+
+interface Listener extends Endpoint {
+  readonly name: string
+}
+
+export function isLoopback(host: string): boolean {
+  return /^(localhost|127(\.\d+){3}|::1)$/.test(host)
+}
+
+export function parseListener(text: string): Listener {
+  const [, name = '', host = '', port] = /^(.*?):\/\/\[?(.*?)\]?:(\d+)$/.exec(text) ?? []
+  return { name: name.toUpperCase(), host, port: Number(port) }
+}
+
+/**
+ * Where this machine reaches each broker, whether or not its container runs.
+ * @param protocol the security protocol of the operator's login
+ * @param all every container of the daemon
+ */
+export function brokersOf(
+  nodes: readonly DockerNode[],
+  protocol: string,
+  daemonHost: string,
+  all: readonly Container[],
+): FoundBroker[] {
+  const brokers = nodes.filter(({ values }) => values.get('process.roles')?.trim() !== 'controller')
+  return brokers.map((node) => {
+    const { id, container } = node
+    const routes = routesTo(node, daemonHost)
+    const fitting = routes.filter((route) => route.protocol === protocol)
+    const route = fitting.find(({ isAdvertised }) => isAdvertised) ?? fitting[0]
+    const unreachable = (reason: string): FoundBroker => ({ id, problem: `container ${container.name} ${reason}` })
+    if (routes[0] === undefined)
+      return unreachable(`publishes no fixed port of a listener; give --broker-endpoint ${id}=HOST:PORT`)
+    if (route === undefined)
+      return unreachable(`publishes no ${protocol} listener; give its ${routes[0].protocol} login as --command-config`)
+    const rival = container.phase === 'stopped' ? all.find((other) => occupies(other, route.published)) : undefined
+    if (rival !== undefined)
+      return unreachable(`is stopped, and container ${rival.name} has taken its port ${route.endpoint.port}`)
+    return { id, endpoint: route.endpoint, isAdvertised: route.isAdvertised }
+  })
+}
+
+function occupies({ phase, ports }: Container, { address, outside }: Container['ports'][number]): boolean {
+  const overlaps = (other: string | null): boolean => address === null || other === null || other === address
+  return phase !== 'stopped' && ports.some((port) => port.outside === outside && overlaps(port.address))
+}
+
+/** One route for each published port of a broker's listeners. */
+function routesTo({ container, values }: DockerNode, daemonHost: string) {
+  const [own = [], advertised = []] = ['listeners', 'advertised.listeners'].map((key) =>
+    listenersIn(values, key, false).map(parseListener),
+  )
+  const protocols = listOf(values.get('listener.security.protocol.map')?.toUpperCase()).map((pair) => pair.split(':'))
+  // The images derive missing listeners from the advertised ones.
+  const listeners = [own, advertised].find(({ length }) => length > 0) ?? [parseListener(DEFAULT_LISTENER)]
+  return listeners.flatMap((listener) => {
+    const protocol = protocols.find(([name]) => name === listener.name)?.[1] ?? listener.name
+    const announced = advertised.find(({ name }) => name === listener.name) ?? listener
+    const bound = ['', '0.0.0.0', '::'].includes(listener.host) ? null : listener.host
+    const onHost = { inside: listener.port, outside: listener.port, address: bound }
+    const ports = container.hostConfig.NetworkMode === 'host' ? [onHost] : container.ports
+    return ports
+      .filter(({ inside }) => inside === listener.port)
+      .map((published) => {
+        // The loopback address of a remote daemon must never be taken for that of this machine.
+        const host =
+          published.address === null || (isLoopback(published.address) && !isLoopback(daemonHost))
+            ? daemonHost
+            : published.address
+        // A certificate is issued for the advertised name, so TLS uses that name unless only containers know it.
+        const isSameHost = isLoopback(announced.host)
+          ? ['localhost', '127.0.0.1'].includes(host)
+          : protocol.endsWith('SSL') && !['', ...hostNamesOf(container)].includes(announced.host)
+        const endpoint = { host: isSameHost ? announced.host : host, port: published.outside }
+        return { protocol, published, endpoint, isAdvertised: endpointText(endpoint) === endpointText(announced) }
+      })
+  })
+}

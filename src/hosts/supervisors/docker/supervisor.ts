@@ -1,0 +1,129 @@
+import type { HostSettings } from '../../../kafka/config/host-settings.js'
+import { batched } from '../../../lib/batched.js'
+import { hostPath } from '../../../lib/files/host-path.js'
+import { HostError, nullIfUnreadable, readEnd, unusable } from '../../files.js'
+import type { Disks } from '../../hosts.js'
+import { clusterIdIn } from '../../image-layouts.js'
+import { type FoundNode, listOf } from '../../layout.js'
+import { filledSettings, keyOf } from '../../prefix.js'
+import type { NodeAddress, Supervisor } from '../../supervisor.js'
+import { planChange } from './changes.js'
+import { type Daemon, inspectContainers, previousExitOf } from './client.js'
+import type { DockerCluster } from './clusters.js'
+import type { Container } from './container.js'
+import { type DockerNode, noVolumeText, readNode } from './node.js'
+import { helperPrefix, OWN_LABEL, ownName, scriptCall } from './own-containers.js'
+import { type NodeContainers, runIdOf, supervisedState } from './state.js'
+
+/** The containers of one cluster. @param given the operator's options, which replace what Docker shows */
+export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: Partial<HostSettings>): Supervisor {
+  const nodes = new Map(cluster.nodes.map((node) => [node.id, node]))
+  const inspect = batched(inspectNodes, { isSerial: true })
+  const previousExits = new Map<number, { readonly runId: string | null; readonly exit: Promise<Container['exit']> }>()
+
+  function nodeOf(broker: number): DockerNode {
+    const node = nodes.get(broker)
+    if (node === undefined) throw new HostError(`Node ${broker} has no container in ${cluster.name}.`)
+    return node
+  }
+
+  /** A container is followed by its name, which lasts when the operator recreates it. Each start generates new settings. */
+  async function readAgain(broker: number): Promise<DockerNode & NodeContainers> {
+    const { name } = nodeOf(broker).container
+    const now = await inspect(name)
+    if (now === undefined) throw new HostError(`Container ${name} no longer exists.`)
+    const known = nodeOf(broker)
+    const isSameRun = now.container.id === known.container.id && runIdOf(now.container) === runIdOf(known.container)
+    const read = isSameRun ? known : await readNode(now.container, known.layout, given)
+    // A file that a start is just rewriting names no node.
+    const node = read ?? (now.container.id === known.container.id ? known : null)
+    if (node?.id !== broker) throw new HostError(`Container ${name} no longer runs node ${broker}.`)
+    nodes.set(broker, { ...node, container: now.container })
+    return { ...node, ...now }
+  }
+
+  function accessTo(address: NodeAddress): HostSettings {
+    const own = filledSettings({ hostPrefix: [], ...given }, address)
+    if (given.hostPrefix !== undefined && !nodes.has(address.broker)) return own
+    const node = nodeOf(address.broker)
+    const { container } = node
+    const serverLogCommand = scriptCall('show_container_logs', container.name, ownName(container, 'controller'))
+    const access = { ...(own.serverLog === undefined && { serverLogCommand }), ...own }
+    if (given.hostPrefix !== undefined) return access
+    const problem = noVolumeText(node, own.hostLogDirs === undefined ? undefined : listOf(own.hostLogDirs))
+    if (problem !== null) throw new HostError(problem)
+    return { ...access, hostPrefix: helperPrefix(container) }
+  }
+
+  return {
+    key: keyOf(['docker', daemon.host, cluster.name, given]),
+    findNodes: async () =>
+      [...nodes.keys()].map((broker) => ({ broker, host: given.hostPrefix === undefined ? null : daemon.host })),
+    accessTo,
+    async settingsOf({ broker }, disks) {
+      // Behind the operator's own prefix, the container's paths may lead anywhere.
+      if (given.hostPrefix !== undefined) return null
+      const { container, file, values } = nodeOf(broker)
+      const clusterId = clusterIdIn(container.environment)
+      const user = await userOf(container, broker, disks)
+      return {
+        file: hostPath(broker, file),
+        values: clusterId === undefined ? values : new Map([...values, ['cluster.id', clusterId]]),
+        overridden: [],
+        isControllerOnly: false,
+        found: {
+          id: broker,
+          ids: [broker],
+          source: 'container',
+          cwd: container.workingDir,
+          user,
+          unit: null,
+          log: null,
+          otherLogs: [],
+        },
+      }
+    },
+    async stateOf({ broker }) {
+      if (!nodes.has(broker)) return null
+      const now = await readAgain(broker)
+      const runId = runIdOf(now.container)
+      const wasRestarted = now.container.phase === 'running' && now.container.restarts > 0
+      if (wasRestarted && previousExits.get(broker)?.runId !== runId)
+        previousExits.set(broker, { runId, exit: previousExitOf(now.container).catch(nullIfUnreadable) })
+      const previousExit = wasRestarted ? await previousExits.get(broker)?.exit : null
+      return supervisedState(now, previousExit ?? null, Date.now() + daemon.clockOffsetMs)
+    },
+    plan: (kind, { broker }) => (nodes.has(broker) ? planChange(kind, nodeOf(broker), () => readAgain(broker)) : null),
+    // Each helper is removed when its shell ends.
+    close() {},
+  }
+}
+
+/** Reads the containers of several nodes with one call. */
+async function inspectNodes(names: readonly string[]): Promise<(NodeContainers | undefined)[]> {
+  const wanted = [...new Set(names)].flatMap((name) => [
+    name,
+    ownName({ name }, 'hold'),
+    ownName({ name }, 'controller'),
+  ])
+  const found = await inspectContainers(wanted)
+  return names.map((name) => {
+    const container = found.find((one) => one.name === name)
+    const own = (purpose: 'hold' | 'controller'): Container | null =>
+      found.find((one) => one.name === ownName({ name }, purpose) && one.labels[OWN_LABEL] === purpose) ?? null
+    return container && { container, hold: own('hold'), twin: own('controller') }
+  })
+}
+
+/** Resolves the container's user as Docker does. Null for root, since a start script may switch to another user. */
+async function userOf(container: Container, broker: number, disks: Disks): Promise<FoundNode['user']> {
+  const entryIn = async (table: string, key: string): Promise<string[] | undefined> => {
+    const lines = String((await readEnd(disks, hostPath(broker, table)).catch(unusable)) ?? '').split('\n')
+    return lines.map((line) => line.split(':')).find(([name, , id]) => name === key || id === key)
+  }
+  const [user, group] = container.user.split(':')
+  if (!user) return null
+  const [, , uid = user, ownGid = '0'] = (await entryIn('/etc/passwd', user)) ?? []
+  const gid = group ? ((await entryIn('/etc/group', group))?.[2] ?? group) : ownGid
+  return Number(uid) > 0 && Number(gid) >= 0 ? { uid: Number(uid), gid: Number(gid) } : null
+}
