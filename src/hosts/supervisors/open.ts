@@ -2,6 +2,7 @@ import { type HostOptions, resolveHosts, type SupervisorOptions } from '../../ka
 import type { StoredProfile } from '../../kafka/config/profile-schema.js'
 import { Hosts, type KnownNodesPlace } from '../hosts.js'
 import { prefixSupervisor } from '../prefix.js'
+import { withSystemd } from './systemd/systemd.js'
 
 /** The hosts that the options and the profile name, under their supervisor. The caller closes them. @throws ConfigError */
 export async function openHosts(
@@ -11,5 +12,6 @@ export async function openHosts(
   known: () => KnownNodesPlace,
 ): Promise<Hosts> {
   const settings = resolveHosts(options, profile)
-  return new Hosts(settings, readOnly, settings && known(), prefixSupervisor(settings))
+  if (settings === null) return new Hosts(null, readOnly)
+  return new Hosts(settings, readOnly, known(), withSystemd(prefixSupervisor(settings), options.systemd === true))
 }
