@@ -32,6 +32,10 @@ export const START_FAILURE_CAUSES: readonly (readonly [phrase: RegExp, advice: s
     'files',
   ],
   [
+    /(?<!meta)\.properties\b.{0,4}(Read-only file system|Device or resource busy)/,
+    'Its start script cannot write its settings.',
+  ],
+  [
     /Input\/output error|Structure needs cleaning|Stale file handle|Read-only file system/,
     'Check the mount, and the kernel log for errors of the disk. If the disk is failing, save its records first.',
   ],
