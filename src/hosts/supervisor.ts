@@ -53,6 +53,8 @@ export interface NodeChange {
 export interface Supervisor {
   /** Identifies the way to the disks from run to run. Null if this supervisor gives no shell on them. */
   readonly key: string | null
+  /** How long a shell may take to open, if that needs more time than a login. */
+  readonly shellStartMs?: number
   /** The nodes that it manages, running or not. Empty if it cannot list them. */
   findNodes(): Promise<readonly NodeAddress[]>
   /** The prefix of a shell on the node's disks, and where its last log is. @throws HostError */

@@ -3,7 +3,8 @@ import { z } from 'zod'
 import { HostError } from '../../files.js'
 import { type Container, containerSchema } from './container.js'
 
-const ANSWER_MS = 120_000
+/** A daemon whose machine is busy with crash loops can take a minute to start a container. */
+export const ANSWER_MS = 120_000
 const TAR_HEADER_BYTES = 512
 /** The docker command exits with 1 for every error, so only its message shows that something does not exist. */
 const NOT_FOUND = /no such (container|object|file)|could not find the file/i

@@ -8,7 +8,7 @@ import { type FoundNode, listOf } from '../../layout.js'
 import { filledSettings, keyOf } from '../../prefix.js'
 import type { NodeAddress, Supervisor } from '../../supervisor.js'
 import { planChange } from './changes.js'
-import { type Daemon, inspectContainers, previousExitOf } from './client.js'
+import { ANSWER_MS, type Daemon, inspectContainers, previousExitOf } from './client.js'
 import type { DockerCluster } from './clusters.js'
 import type { Container } from './container.js'
 import { type DockerNode, noVolumeText, readNode } from './node.js'
@@ -57,6 +57,7 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
 
   return {
     key: keyOf(['docker', daemon.host, cluster.name, given]),
+    shellStartMs: ANSWER_MS,
     findNodes: async () =>
       [...nodes.keys()].map((broker) => ({ broker, host: given.hostPrefix === undefined ? null : daemon.host })),
     accessTo,
