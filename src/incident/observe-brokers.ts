@@ -24,6 +24,7 @@ import {
   type Progress,
   type TimelineEntry,
 } from './record.js'
+import { finishedRestartHolds, isRestartHold } from './restart-holds.js'
 
 /** A broker that stops within this time after a step asked for it was stopped for that step. ms */
 const ASKED_FOR_MS = 3_600_000
@@ -38,6 +39,8 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
   const { snapshot } = reading
   const states = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
   const finished = finishedStep(progress, states, at)
+  const held = finishedRestartHolds(progress, reading)
+  const done = [...(finished === null ? [] : [finished]), ...held]
   const stopped = finished?.kind === 'stop' ? finished.broker : restarting(progress, states)
   const failedDirs = failedDirsOf(progress.failedDirs, snapshot, states)
   const isFailed = (broker: number, path: string | null): boolean =>
@@ -75,8 +78,10 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
     .filter(({ broker }) => isUnavailable(broker))
     .map((disk) => (reading.isLive ? toReadAgain(disk) : disk))
   const newlyFailed = failedDirs.filter((dir) => !progress.failedDirs.some((known) => isSameDir(known, dir)))
+  // A start that fails can still change the disks.
+  const hasRun = (broker: number): boolean => ranUnseen.includes(broker) || held.some((step) => step.broker === broker)
   const entries: TimelineEntry[] = [
-    ...(finished === null ? [] : [{ at, text: finished.title, step: { ...finished, result: 'done' as const } }]),
+    ...done.map((step) => ({ at, text: step.title, step: { ...step, result: 'done' as const } })),
     ...startedVoters(progress, snapshot).map((step) => ({ at, text: step.title, step })),
     ...snapshot.brokers.flatMap(({ id, state }) => {
       const before = progress.brokers.find((broker) => broker.id === id)?.state ?? 'up'
@@ -97,11 +102,11 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
         reading.isLive || snapshot.nodes !== undefined ? withKnownAddresses(snapshot, progress) : progress.brokers,
       failedDirs,
       disks,
-      ...(progress.looks && { looks: progress.looks.filter(({ broker }) => !ranUnseen.includes(broker)) }),
+      ...(progress.looks && { looks: progress.looks.filter(({ broker }) => !hasRun(broker)) }),
       ...unreadBrokersOf(progress, reading, { failedDirs, declarations, ranUnseen }),
       ...observeNodes(progress, reading, at),
       silent: silentBrokers(progress, reading, failedDirs, at),
-      asked: finished === null ? progress.asked : null,
+      asked: done.some(({ id }) => id === progress.asked?.step.id) ? null : progress.asked,
       timeline: entries.length === 0 ? progress.timeline : [...progress.timeline, ...entries],
     },
   }
@@ -125,7 +130,7 @@ function finishedStep(
   states: ReadonlyMap<number, BrokerState>,
   at: Date,
 ): NonNullable<Progress['asked']>['step'] | null {
-  if (asked === null || asked.step.broker === null) return null
+  if (asked === null || asked.step.broker === null || isRestartHold(asked.step)) return null
   const state = states.get(asked.step.broker)
   if (asked.step.kind === 'start') return state === 'up' ? asked.step : null
   return !isCountedOn(state) && at.getTime() - asked.at.getTime() < ASKED_FOR_MS ? asked.step : null

@@ -24,6 +24,7 @@ import { recentLossLine } from './incident-summary-parts.js'
 import { plainText, type TextLine, wrapLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
+import { allSupervisedSentences, supervisedSummary } from './supervised-nodes.js'
 import { voterLines, votersText } from './voters.js'
 
 export interface ScreenOptions {
@@ -155,6 +156,7 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
     ['Partitions', isAllDown ? (total === 0 ? 'not known' : `all ${count(total)} OFFLINE`) : partitions.join('; ')],
     ['Offline', isAllDown ? '' : offlineText(offline, width - LABEL_WIDTH, hint)],
     ['Brokers', [...brokers, ...(snapshot.controller === 'none' ? ['NO CONTROLLER'] : [])].join('; ')],
+    ['Nodes', nodesText(assessment, hint)],
     ['Source', fromControllersText(snapshot) ?? ''],
     ['Disks', disks.join('; ')],
     [
@@ -170,6 +172,13 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
     ['Unsure', isAllDown ? '' : (reachability.viewIsOld ?? '')],
   ]
   return rows.flatMap(([label = '', text = '']) => (text === '' ? [] : labelled(label, text, LABEL_WIDTH, width)))
+}
+
+/** While there are steps, they deal with the restarts and marks, and need the room. */
+function nodesText({ reading, steps }: Assessment, hint: string): string {
+  if (steps.length === 0) return allSupervisedSentences(reading).join(' ')
+  const summary = supervisedSummary(reading)
+  return summary && summary + hint
 }
 
 /** The partitions if their names fit into one line of `room` columns. Otherwise as many topics as fit, the worst first. */

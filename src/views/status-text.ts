@@ -23,6 +23,7 @@ import type { TextLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { type OfflineRow, partitionColumns, startsOf } from './partitions.js'
 import { documentText } from './render.js'
+import { allSupervisedSentences } from './supervised-nodes.js'
 import { voterLines } from './voters.js'
 
 export interface StatusTextOptions {
@@ -53,6 +54,7 @@ export function statusText(
     '',
     ...brokerLines(status.snapshot, width),
     ...voterLines(status.snapshot, width),
+    ...allSupervisedSentences(assessment.reading),
     '',
     ...offlineLines(status, assessment, width),
     ...unsureLeaderLines(status),

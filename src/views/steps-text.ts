@@ -1,7 +1,7 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { lastKnownHostname } from '../assessment/steps/inspect-rules.js'
 import type { Action, Step } from '../assessment/steps/step.js'
-import { endsByItself } from '../assessment/steps/step.js'
+import { endsByItself, holdsRestartingNode } from '../assessment/steps/step.js'
 import { worstOutageText } from '../assessment/steps/stop-outage.js'
 import { CONTROLLER_ONLY_INSTRUCTIONS, DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
 import { pathOnHost } from '../lib/files/host-path.js'
@@ -127,6 +127,7 @@ export function hostAdvice(
     const format = isKept ? '' : formatAdvice(action.broker, reading, incident)
     return [accept.includes('repairDisk') ? first : otherwise, format, where].filter(Boolean).join(' ')
   }
+  if (action.cause === 'restarts') return `${where} Stop it through its supervisor (docs/recipes.md).`.trim()
   const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it (docs/recipes.md).'
   const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''
   return `${where} ${hold}${pause}${action.cause === 'leads' || action.cause === 'mayLead' ? ' Start no other broker.' : ''}`.trim()
@@ -193,6 +194,7 @@ function leadToCommand(step: Step, assessment: Assessment): string {
   // `recover` changes the roles in a known settings file itself, or prints the change. Nothing has to be done before it.
   if (action.kind === 'restoreQuorum' && action.held === undefined && action.start?.node.rolesFile)
     return 'This command leads through it:'
+  if (holdsRestartingNode(action)) return 'This command leads through it:'
   if (endsByItself(step)) return 'Run:'
   return `${hostAdvice(step, assessment)} ${args === null ? 'Then run:' : 'Run:'}`.trim()
 }

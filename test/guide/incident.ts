@@ -47,6 +47,8 @@ export interface Incident {
   readonly hasBusyProducers?: boolean
   /** Running brokers that a supervisor starts again after each stop. */
   readonly supervised?: readonly number[]
+  /** Which down brokers a supervisor restarts. Those with a fault are in a crash loop. No seed draws this. */
+  readonly restartsDownBrokers?: 'faulty' | 'all'
   /** auto.leader.rebalance.enable */
   readonly balancesLeaders: boolean
   readonly mishaps: readonly Mishap[]
@@ -194,6 +196,11 @@ export async function played(incident: Incident, world = new World(incident.scen
   world.hasRecordedDirs = world.reachesHosts && (incident.hasRecordedDirs ?? seed % 2 === 1)
   for (const { broker, path, ...fault } of world.reachesHosts ? (incident.faults ?? []) : []) {
     world.disksOf(broker, path)[0]!.fault = fault
+  }
+  for (const { id, isUp } of incident.restartsDownBrokers === undefined ? [] : world.brokers) {
+    if (isUp || world.dead.has(id)) continue
+    if (world.hasFault(id)) world.crashLooping.add(id)
+    else if (incident.restartsDownBrokers === 'all') world.booting.add(id)
   }
   world.story.push('the recovery begins', ...world.describe())
   return world

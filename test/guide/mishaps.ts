@@ -41,6 +41,13 @@ export class Mishaps {
     }
   }
 
+  /** The broker that its supervisor was starting comes up. */
+  async finishRestart(broker: number): Promise<void> {
+    this.keptDown.add(broker)
+    await this.world.play({ brokerUp: broker })
+    await this.noticeRestarts()
+  }
+
   /** Call it wherever time has passed. */
   async noticeRestarts(): Promise<void> {
     const { world } = this

@@ -4,6 +4,7 @@ import { HostError } from '../../src/hosts/files.js'
 import { type Disks, Hosts } from '../../src/hosts/hosts.js'
 import { localFiles } from '../../src/hosts/local-files.js'
 import type { Shell } from '../../src/hosts/shell.js'
+import type { SupervisedState } from '../../src/kafka/cluster/supervision.js'
 import { hostPath, parseHostPath } from '../../src/lib/files/host-path.js'
 import { writeDisk } from '../../src/simulator/write-disk.js'
 import { nameOf } from './records.js'
@@ -28,6 +29,14 @@ const IN_FILES: Record<StartFault, { make(dir: string, log: string): void; isIn(
     },
     full: { make() {}, isIn: () => true },
   }
+
+function supervisedState(world: World, broker: number): SupervisedState {
+  if (world.dead.has(broker)) throw new HostError(`No shell on the host of broker ${broker}: No route to host.`)
+  const unit = { name: 'unit kafka.service', runId: 'first', uptimeMs: null, restarts: 3, lastExit: null, marks: [] }
+  if (world.broker(broker).isUp) return { ...unit, phase: 'running', uptimeMs: 3_600_000 }
+  if (world.booting.has(broker)) return { ...unit, phase: 'running', uptimeMs: 1_000 }
+  return { ...unit, phase: world.crashLooping.has(broker) ? 'restarting' : 'stopped' }
+}
 
 /**
  * The hosts of the model's brokers: real files, written from the model before each step that reads them. The host of a
@@ -86,7 +95,6 @@ export class ModelHosts extends Hosts {
       return { run, append } as Shell
     }
     return {
-      stateOf: async () => null,
       stat: async (path) => localFiles.stat(real(path)),
       list: async (path) => localFiles.list(real(path)),
       open: async (path) => localFiles.open(real(path)),
@@ -115,6 +123,7 @@ export class ModelHosts extends Hosts {
       }),
       settingsOf: async () => ({ file: null, values: new Map(), overridden: [], isControllerOnly: false }),
       processOf: async (broker) => (world.broker(broker).isUp ? 'serving' : 'stopped'),
+      stateOf: async (broker) => supervisedState(world, broker),
       shellOf,
       liveShellOf: (broker) => shellOf(broker!),
       writerOf: shellOf,

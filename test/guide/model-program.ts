@@ -22,6 +22,7 @@ import { performRemedy, planRemedy } from '../../src/recovery/drive/perform-reme
 import type { ConfirmedStepPorts } from '../../src/recovery/drive/performing.js'
 import { assessFromRecord } from '../../src/recovery/read/from-record.js'
 import { type RecordPorts, readAssessment } from '../../src/recovery/read/read-assessment.js'
+import { SupervisionReader } from '../../src/recovery/supervision/supervision-reader.js'
 import { FakeProcesses, MemoryStorage } from '../election/journal/memory-storage.js'
 import { type MemoryStore, memoryStore } from '../memory-store.js'
 import { modelCluster } from './model-cluster.js'
@@ -59,7 +60,10 @@ export async function modelProgram(
   }
   const reports = mkdtempSync(join(tmpdir(), 'robot-'))
   const hosts = new ModelHosts(world, reports)
-  const newPorts = (): StateFolder => ({ ...stateFolder(world, salvages), ...(world.reachesHosts && { hosts }) })
+  const newPorts = (): StateFolder => ({
+    ...stateFolder(world, salvages),
+    ...(world.reachesHosts && { hosts, supervision: new SupervisionReader(hosts, TIMEOUT_MS, clock.monotonicMs) }),
+  })
   const directories = world.disks.map(({ broker, path }) => ({
     broker,
     path,

@@ -154,6 +154,10 @@ class Robot {
 
   async #perform(step: RobotStep, isKilled: boolean): Promise<void> {
     const { kind } = step
+    const { crashLooping, booting } = this.world
+    if (kind === 'stop' && crashLooping.delete(step.broker!) && !this.world.broker(step.broker!).isUp) return
+    if (['inspect', 'remedy', 'fix', 'copy', 'start', 'restoreQuorum'].includes(kind)) this.#guardRestarts(step)
+    if (kind === 'wait' && booting.delete(step.broker!)) await this.mishaps.finishRestart(step.broker!)
     if (step.question === 'copy') {
       const mounted = this.incident.acceptsCopy ? this.world.disksOf(step.broker!) : []
       for (const disk of mounted) this.world.shownDisks.add(disk)
@@ -285,6 +289,12 @@ class Robot {
       step.controllerOnly?.includes(broker) === true ? { controllerOnly: broker } : { brokerDown: broker },
     )
     this.mishaps.keptDown.add(broker)
+  }
+
+  #guardRestarts({ broker, title }: RobotStep): void {
+    const { crashLooping, booting } = this.world
+    if ((crashLooping.has(broker!) || booting.has(broker!)) && !this.world.broker(broker!).isUp)
+      throw new Stuck('works on a node that its supervisor is restarting', title)
   }
 
   /** A stop for a repair or a copy is not urgent, so it must not take a partition offline that a follower will soon keep online. */

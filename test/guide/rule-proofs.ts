@@ -41,6 +41,26 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
     },
     fails: 'cut unsaved by elect',
   },
+  holdRestartingNodes: {
+    incident: {
+      partitions: [[1, 2]],
+      history: [write(5), kill(1)],
+      recovery: {
+        reachesHosts: true,
+        restartsDownBrokers: 'faulty',
+        faults: [{ broker: 1, path: '/a', is: 'foreignFolder', log: '' }],
+      },
+    },
+    fails: 'repeats wait',
+  },
+  awaitRestartedBrokers: {
+    incident: {
+      partitions: [[1, 2]],
+      history: [write(5), kill(1)],
+      recovery: { reachesHosts: true, restartsDownBrokers: 'all' },
+    },
+    fails: 'works on a node that its supervisor is restarting',
+  },
   inspectDisksOnHosts: { incident: 0, fails: 'asks what a look shows' },
   remedyFaults: { incident: 0, fails: 'starts a broker with a fault' },
   declare: { incident: 0, fails: 'starts a broker that cannot start' },

@@ -136,6 +136,9 @@ export class World {
   unfencedImage: MetadataImage | null = null
   /** The brokers that Kafka has unfenced after a blackout, and whose ports are still closed. */
   readonly closedPorts = new Set<number>()
+  /** The down brokers whose supervisor keeps starting them, and those whose next restart has begun and will succeed. */
+  readonly crashLooping = new Set<number>()
+  readonly booting = new Set<number>()
   hasFullStateFolder = false
   #keepsVoters = false
   #staleView: StaleView | null = null

@@ -14,7 +14,17 @@ export interface Case {
   readonly catchUpOffsetsPerSecond?: number
   /** What differs from a quiet recovery with ELR. */
   readonly recovery?: Partial<
-    Pick<Incident, 'mode' | 'mishaps' | 'supervised' | 'mountsOnRequest' | 'ignoresOffers' | 'reachesHosts'>
+    Pick<
+      Incident,
+      | 'mode'
+      | 'mishaps'
+      | 'supervised'
+      | 'mountsOnRequest'
+      | 'ignoresOffers'
+      | 'reachesHosts'
+      | 'faults'
+      | 'restartsDownBrokers'
+    >
   >
 }
 

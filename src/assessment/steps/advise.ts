@@ -20,6 +20,7 @@ import {
 import {
   type Action,
   brokerOfAction,
+  holdsRestartingNode,
   isPartOfLogCopy,
   isPrecaution,
   type LogDirChangedSinceLastRun,
@@ -156,7 +157,12 @@ function freeId(action: Action, used: ReadonlySet<string>): string {
 }
 
 function idWithoutNumber(action: Action): string {
-  if (['wait', 'remedy', 'fix'].includes(action.kind) || isPartOfLogCopy(action) || isPrecaution(action))
+  if (
+    ['wait', 'remedy', 'fix'].includes(action.kind) ||
+    isPartOfLogCopy(action) ||
+    isPrecaution(action) ||
+    holdsRestartingNode(action)
+  )
     return stepKey(action)
   const broker = brokerOfAction(action)
   return broker === null ? action.kind : `${action.kind}-${broker}`
@@ -181,6 +187,7 @@ function stepOf(proposed: ProposedStep, id: string, state: Step['state']): Step 
     isOptional:
       (STEP_TRAITS[kind].isOptional && stepKey(action) !== 'wait-fenced') ||
       isRepair ||
+      holdsRestartingNode(action) ||
       runsInspectCommand(action) ||
       isPartOfLogCopy(action) ||
       isPrecaution(action) ||

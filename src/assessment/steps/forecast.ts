@@ -19,6 +19,7 @@ import {
   type Replica,
   replicaOnBroker,
 } from './partition.js'
+import { worldAfterRestartHold } from './restart-rules.js'
 import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import { type BrokerWithDisks, partitionClassOf, type World } from './world.js'
 
@@ -32,6 +33,7 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
   const settled = (): World => ({ ...world, settled: new Set([...world.settled, stepKey(action)]) })
   switch (action.kind) {
     case 'stop':
+      if (action.cause === 'restarts') return worldAfterRestartHold(world, action.broker)
       return worldAfterStop(action.cause === 'unflushed' ? settled() : world, action.broker)
     case 'start':
       return afterStart(world, action.broker)

@@ -19,6 +19,7 @@ import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { inspectViaMountOrProfileCommand } from './inspect-rules.js'
 import { neededDownOrFencedBrokers, runningBrokersWithFailedLogDirs } from './path.js'
 import { produce } from './replay-rules.js'
+import { awaitRestartedBrokers, holdRestartingNodes } from './restart-rules.js'
 import { saveAtRiskRecordsFirst, saveFromDisk } from './save-rules.js'
 import { type DiskQuestion, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
@@ -35,8 +36,10 @@ const RULES: readonly Rule[] = [
   saveReadableRecordsFirst,
   acknowledgeWiped,
   // These establish the facts about brokers and disks on which the later rules decide.
+  holdRestartingNodes,
   restoreAssignments,
   awaitAnswers,
+  awaitRestartedBrokers,
   inspectDisksOnHosts,
   remedyFaults,
   declare,
@@ -80,6 +83,7 @@ function saveReadableRecordsFirst(world: World): ProposedStep | null {
   const step = saveAtRiskRecordsFirst(world)
   if (step?.action.kind !== 'save' || !isOnlyDamage(world, step.action.records)) return step
   const inquiries = [
+    holdRestartingNodes,
     awaitAnswers,
     inspectDisksOnHosts,
     remedyFaults,

@@ -11,8 +11,9 @@ import {
   voterStoppedByStepThatRestoresQuorum,
   worksOnNodeWithoutQuorum,
 } from './quorum-rules.js'
+import { holdRestartingNodes, nodesWithLaunchedBrokers } from './restart-rules.js'
 import { nextStepsFromRules } from './rules.js'
-import { type Action, mustKeepBrokerDown, type ProposedStep, type Step } from './step.js'
+import { type Action, holdsRestartingNode, mustKeepBrokerDown, type ProposedStep, type Step } from './step.js'
 import { awaitingStartingBroker, quorumRecoverySteps } from './voter-rules.js'
 import type { World } from './world.js'
 
@@ -47,15 +48,20 @@ export function nextStepsWithSafeguards(
 ): readonly ProposedStep[] {
   const guarded = (of: World): ProposedStep[] => {
     const proposals = nextStepsFromRules(of)
+    // The vote of a restarting node comes and goes, so its hold does not try to keep the quorum.
+    if (proposals.some(({ action }) => holdsRestartingNode(action))) return [...proposals]
     const safe = proposals.map((proposed) => adaptedToKeepQuorum(of, voters, keepingHolds(of, unheld, proposed)))
     // Several starts are offered together only if none of them has to wait or changes a voter's roles.
     return proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
   }
-  const { nodes, brokers } = world.reading.snapshot
+  const nodes = nodesWithLaunchedBrokers(world)
+  const isBlackout = nodes !== undefined && world.reading.snapshot.brokers.every(({ state }) => state !== 'up')
   const lost = findActiveAlarm(world, 'noQuorum')
   const alarms = world.reading.alarms.filter((alarm) => alarm !== lost)
   const asIfRestored = lost === undefined ? world : { ...world, reading: { ...world.reading, alarms } }
-  if (nodes !== undefined && brokers.every(({ state }) => state !== 'up')) {
+  const holds = isBlackout || lost !== undefined ? holdRestartingNodes(world) : []
+  if (holds.length > 0) return holds
+  if (isBlackout) {
     const first = quorumRecoverySteps(world, nodes)
     return first.length > 0 ? first : awaitingStartingBroker(world, nodes, guarded(asIfRestored))
   }
@@ -71,6 +77,7 @@ export function nextStepsWithSafeguards(
 export function endsForecast(world: World, action: Action): boolean {
   if (action.kind === 'wait' && (action.until === 'fenced' || action.until === 'started')) return true
   if (action.kind === 'restoreQuorum') return action.start === undefined
+  if (holdsRestartingNode(action)) return false
   const isPreparing = world.reading.snapshot.nodes !== undefined && ['inspect', 'remedy'].includes(action.kind)
   return findActiveAlarm(world, 'noQuorum') !== undefined && !isPreparing
 }
@@ -81,10 +88,13 @@ function isPlainStart({ action }: ProposedStep): boolean {
 
 /**
  * Whether the step stops a broker that must then stay down. If this program can reach the hosts, that is true of every
- * stop, because later steps work on the broker's disks.
+ * stop, because later steps work on the broker's disks. The hold of a restarting node is confirmed on its host instead.
  */
 function isToHold(action: Action, reading: Reading): action is Action & { readonly kind: 'stop' } {
-  return mustKeepBrokerDown(action) || (action.kind === 'stop' && reading.hostsVia !== undefined)
+  return (
+    mustKeepBrokerDown(action) ||
+    (action.kind === 'stop' && action.cause !== 'restarts' && reading.hostsVia !== undefined)
+  )
 }
 
 /** What the incident state must track for these steps: brokers that must stay down, and nodes to run as controllers only. */

@@ -2,10 +2,12 @@ import type { DiskState } from '../../incident/detectors/declarations.js'
 import type { PartitionRanges } from '../../incident/event.js'
 import type { GroupMove } from '../../incident/group-events.js'
 import type { Progress, StepSummary } from '../../incident/record.js'
+import { restartHoldId } from '../../incident/restart-holds.js'
 import { canDestroyRecords, REMEDY_RISK_CODES, type StartFault } from '../../incident/start-faults.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { NodeRestarts } from '../../kafka/cluster/supervised-node.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { ACKNOWLEDGED_CODES } from '../plan/plan.js'
 import type { RecoveryCost } from './cost.js'
@@ -73,8 +75,9 @@ export interface CopiedLog extends TopicPartition {
  * - mayLead: Kafka may elect its emptied or shorter log. leads: it already leads with such a log.
  * - repair: one of its log directories has failed. copy: it receives the logs of a readable disk.
  * - unflushed: it is a killed last leader, and would be elected before a replica that may have more can be read.
+ * - restarts: it does not serve, and its supervisor keeps starting it.
  */
-export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy' | 'unflushed'
+export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy' | 'unflushed' | 'restarts'
 
 /** The partitions that serve their clients before a stop, and do not until the broker returns. */
 export interface StopOutage {
@@ -144,6 +147,8 @@ export type Action =
       readonly controllerOnly?: readonly number[]
       /** How often the broker has come back after this stop although no step started it. Absent if it never has. */
       readonly returns?: number
+      /** What the host shows of the restarts, if they are the cause. */
+      readonly restarts?: NodeRestarts
     }
   | {
       readonly kind: 'start'
@@ -279,6 +284,7 @@ export function stepKey(action: Action): string {
   if (action.kind === 'declare' && action.question === 'copy') return 'copyTarget'
   if (action.kind === 'stop' && action.cause === 'copy') return 'stopForCopy'
   if (action.kind === 'stop' && action.cause === 'unflushed') return `stopAgain-${action.broker}`
+  if (holdsRestartingNode(action)) return restartHoldId(action.broker)
   if (action.kind === 'declare' && action.isEarly) return `offerDisk-${action.broker}`
   if (action.kind === 'declare') return `declare-${action.broker}-${action.logDir ?? action.question}`
   if (action.kind === 'remedy') {
@@ -303,8 +309,15 @@ export function brokerOfAction(action: Action): number | null {
 /** Whether the step stops a broker that must stay down, because it could lead with a short log or disrupt a log copy. */
 export function mustKeepBrokerDown(
   action: Action,
-): action is Action & { readonly kind: 'stop'; readonly cause: Exclude<StopCause, 'repair' | 'unflushed'> } {
-  return action.kind === 'stop' && action.cause !== 'repair' && action.cause !== 'unflushed'
+): action is Action & { readonly kind: 'stop'; readonly cause: 'mayLead' | 'leads' | 'copy' } {
+  return action.kind === 'stop' && ['mayLead', 'leads', 'copy'].includes(action.cause)
+}
+
+/** Whether the step ends the restarts of a node that does not serve. */
+export function holdsRestartingNode(
+  action: Action,
+): action is Action & { readonly kind: 'stop'; readonly cause: 'restarts' } {
+  return action.kind === 'stop' && action.cause === 'restarts'
 }
 
 /** Whether the step guards against a loss for which there is no evidence yet. Skipping it shortens the outage. */

@@ -1,6 +1,7 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
 import { canDestroyRecords, faultCausesText, faultText } from '../../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { restartsText } from '../../kafka/cluster/supervised-node.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { offsetRangesText } from '../../kafka/replication/ranges-text.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/text/wording.js'
@@ -291,7 +292,14 @@ function declareWords(
   }
 }
 
-function stopWords({ broker, cause, endangered }: ActionOf<'stop'>, names: string): Words {
+function stopWords({ broker, cause, endangered, restarts }: ActionOf<'stop'>, names: string): Words {
+  if (cause === 'restarts') {
+    const state = restarts === undefined ? `Node ${broker} has not stopped yet.` : restartsText(broker, restarts)
+    return {
+      title: `Hold node ${broker} down, to end its restarts.`,
+      reason: `${state} It must not start while its disks are read and remedied.`,
+    }
+  }
   if (cause === 'repair') {
     return {
       title: `Stop broker ${broker} for the repair of its disk.`,

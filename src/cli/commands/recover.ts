@@ -7,6 +7,7 @@ import { Driver, type DriverResult, type DriverStopReason } from '../../recovery
 import type { DryRunPreview, Operator } from '../../recovery/drive/operator.js'
 import { takeBackGivingUp } from '../../recovery/drive/perform.js'
 import { GroupFollower } from '../../recovery/read/group-follower.js'
+import { HOST_PATIENCE_MS } from '../../recovery/supervision/supervision-reader.js'
 import { costsNewerValues, leftWrong } from '../../salvage/produce/findings.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { dryRunView } from '../../views/dry-run.js'
@@ -57,7 +58,10 @@ export const recover: CommandHandler<RecoverOptions> = (context, options) => {
   }
   return withOperator(context, options, (operator) => {
     const groups = groupFollowerOf(options, operator)
-    return withSession(context, options, (session) => drive(context, session, operator, options), undefined, { groups })
+    return withSession(context, options, (session) => drive(context, session, operator, options), undefined, {
+      groups,
+      hostPatienceMs: HOST_PATIENCE_MS.performed,
+    })
   })
 }
 

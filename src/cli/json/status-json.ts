@@ -84,6 +84,15 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
         problem,
       })),
     }),
+    supervised: [...(reading.supervised ?? [])].map(([id, { name, phase, restarts, marks }]) => ({
+      id,
+      name,
+      phase,
+      crashLoop: restarts?.isCrashLoop === true,
+      restarts: restarts?.count ?? null,
+      cause: restarts?.cause ?? null,
+      marks,
+    })),
     problems: snapshot.problems,
     readAt: snapshot.readAt.toISOString(),
   }

@@ -17,6 +17,7 @@ import type { DiskDeclarationPorts } from '../../recovery/drive/statement.js'
 import { localPorts } from '../../recovery/local-ports.js'
 import { assessFromRecord } from '../../recovery/read/from-record.js'
 import { type ReadOptions, type RecordPorts, readAssessment } from '../../recovery/read/read-assessment.js'
+import { SupervisionReader } from '../../recovery/supervision/supervision-reader.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
 import { type Connected, resolveTarget, type Target } from './connected.js'
@@ -76,11 +77,11 @@ export async function withSession<T>(
   options: ConnectionOptions,
   use: (session: Session) => Promise<T>,
   stateFolder?: string,
-  own: Partial<RecordPorts> = {},
+  { hostPatienceMs, ...own }: Partial<RecordPorts> & { readonly hostPatienceMs?: number } = {},
 ): Promise<T> {
   const target = await resolveTarget(context, options, stateFolder)
   target.hosts.note = context.output.note
-  const ports = { ...recordPortsOf(target), ...own }
+  const ports = { ...recordPortsOf(target), supervision: new SupervisionReader(target.hosts, hostPatienceMs), ...own }
   const folder = target.recordFolder
   let connected: Connected | null = null
   const readLive = async (others: readonly Endpoint[]): Promise<SessionRead> => {

@@ -5,6 +5,8 @@ export interface ServerLogEntry {
   readonly isError: boolean
   /** Set if a start failed before Kafka ran, so that all earlier entries are of other attempts. */
   readonly isLaunchFailure?: true
+  /** The time since midnight, in whole seconds, if the line has one. Log formats differ too much in their dates. */
+  readonly timeOfDayMs?: number
   /** The message without its time and level, followed by the lines of its stack trace. */
   readonly lines: string[]
 }
@@ -64,11 +66,17 @@ export function parseServerLog(log: string): ParsedServerLog {
 
 function entryBegunBy(line: string, previousOutput: string | undefined): ServerLogEntry | null {
   const [head, level = ''] = HEAD.exec(line) ?? []
-  if (head !== undefined) return { isError: /ERROR|FATAL/.test(level), lines: [line.slice(head.length)] }
+  if (head !== undefined)
+    return { isError: /ERROR|FATAL/.test(level), lines: [line.slice(head.length)], ...timeIn(head) }
   if (NO_JVM.test(line)) return { isError: true, isLaunchFailure: true, lines: [previousOutput ?? [], line].flat() }
   if (LAUNCH_FAILURES.some((phrase) => phrase.test(line)))
     return { isError: true, isLaunchFailure: true, lines: [line] }
   return PROCESS_DEATH_PATTERN.test(line) ? { isError: true, lines: [line] } : null
+}
+
+function timeIn(head: string): Pick<ServerLogEntry, 'timeOfDayMs'> {
+  const time = /\d\d:\d\d:\d\d/.exec(head)?.[0]
+  return time === undefined ? {} : { timeOfDayMs: Date.parse(`1970-01-01T${time}Z`) }
 }
 
 export function hasPhrase(phrase: RegExp): (entry: ServerLogEntry) => boolean {

@@ -45,6 +45,14 @@ import { withStopCosts } from './read-stop-costs.js'
 
 export type ClusterToRead = LogsCluster & DirectoryCluster & GroupsCluster & Pick<Cluster, 'pendingMoves'>
 
+/** What the nodes' supervisors and hosts show, from reading to reading. */
+export interface Supervision {
+  /** Calls `assess` with `Reading.supervised` added, once or twice. */
+  assess(reading: Reading, progress: Progress, assess: (reading: Reading) => Promise<Assessment>): Promise<Assessment>
+  /** Whether the hosts have shown something new since this assessment. Call it regularly: it also asks them again. */
+  hasNewsFor(assessment: Assessment): boolean
+}
+
 /** What the guide needs of this machine. */
 export interface RecordPorts extends IncidentStores {
   /** The addresses at which the cluster is reached. */
@@ -60,6 +68,10 @@ export interface RecordPorts extends IncidentStores {
   readonly groups?: GroupFollower
   /** Absent: no host is reached. */
   readonly hosts?: Hosts
+  /** Adds `foundHosts` to a reading, and remembers the addresses in it. */
+  readonly findHosts?: (reading: Reading, progress: Progress) => Promise<Reading>
+  /** Absent where no node is stopped, started or shown, so that no host is waited for. */
+  readonly supervision?: Supervision
   /** How long a protective stop must be seen to hold. Absent: the default. ms */
   readonly holdMs?: number
 }
@@ -181,33 +193,28 @@ async function configuredVoters(
   return read?.kind === 'read' && read.voters !== undefined ? { configuredVoters: read.voters } : {}
 }
 
+type AssessPorts = IncidentStores &
+  Pick<RecordPorts, 'servers' | 'canInspect' | 'holdMs' | 'choices' | 'hosts' | 'findHosts' | 'supervision'>
+
 /** Notes a view in the record and advises from both. A healthy cluster without an open incident leaves no trace. */
 export async function observeAndAssess(
-  read: Reading,
+  given: Reading,
   before: Incident,
-  ports: IncidentStores & Pick<RecordPorts, 'servers' | 'canInspect' | 'holdMs' | 'choices' | 'hosts'>,
+  ports: AssessPorts,
   trouble: string | null = null,
 ): Promise<Assessment> {
+  const read = (await ports.findHosts?.(given, before.progress)) ?? given
   const at = read.snapshot.readAt
-  const observed = { type: 'observed', reading: read, servers: ports.servers, at } satisfies IncidentEvent
-  const incident = await runInSlices(observing(before, observed), sharedSlices)
-  const alarms = read.isLive ? withRememberedAlarms(read.alarms, incident.remembered) : read.alarms
-  const held: Reading = {
-    ...read,
-    alarms,
-    ...(ports.hosts?.key != null && { hostsVia: ports.hosts.key }),
-    ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }),
-  }
-  const reading = withInspectableBrokers(withDiskLogs(held, incident), incident.progress, ports.canInspect)
-  const saved = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
-  const choices = areChoicesFromEarlierIncident(saved, incident.progress) ? NO_CHOICES : saved
-  const advise = (from: Reading): Promise<Assessment> => runInSlices(assessing(from, incident, choices), sharedSlices)
+  const assess = (from: Reading): Promise<Assessment> => assessUnrecorded(from, before, ports)
+  const advice = await (ports.supervision?.assess(read, before.progress, assess) ?? assess(read))
+  const { reading, incident, choices } = advice
+  const { supervised } = reading
+  const observed = observedEvent({ ...read, ...(supervised && { supervised }) }, ports)
   const troubled = async (text: string): Promise<Assessment> => {
     const alarm: Alarm = { code: 'memoryFails', text, broker: null, partitions: [] }
-    return advise({ ...reading, alarms: [...reading.alarms, alarm] })
+    return runInSlices(assessing({ ...reading, alarms: [...reading.alarms, alarm] }, incident, choices), sharedSlices)
   }
   if (trouble !== null) return troubled(trouble)
-  const advice = await advise(reading)
   if (before.remembered.trouble !== undefined) return advice
   if (advice.steps.length === 0 && !isOpen(before.progress)) {
     return { ...advice, reading, incident: { ...incident, progress: before.progress } }
@@ -223,6 +230,25 @@ export async function observeAndAssess(
     (recorded) => ({ ...advice, reading, incident: recorded }),
     (error: unknown) => troubled(notKept(error)),
   )
+}
+
+function observedEvent(reading: Reading, { servers }: AssessPorts) {
+  return { type: 'observed', reading, servers, at: reading.snapshot.readAt } satisfies IncidentEvent
+}
+
+async function assessUnrecorded(read: Reading, before: Incident, ports: AssessPorts): Promise<Assessment> {
+  const incident = await runInSlices(observing(before, observedEvent(read, ports)), sharedSlices)
+  const alarms = read.isLive ? withRememberedAlarms(read.alarms, incident.remembered) : read.alarms
+  const held: Reading = {
+    ...read,
+    alarms,
+    ...(ports.hosts?.key != null && { hostsVia: ports.hosts.key }),
+    ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }),
+  }
+  const reading = withInspectableBrokers(withDiskLogs(held, incident), incident.progress, ports.canInspect)
+  const saved = (await ports.choices?.(read.snapshot.clusterId)) ?? NO_CHOICES
+  const choices = areChoicesFromEarlierIncident(saved, incident.progress) ? NO_CHOICES : saved
+  return runInSlices(assessing(reading, incident, choices), sharedSlices)
 }
 
 function withDiskLogs(reading: Reading, incident: Incident): Reading {

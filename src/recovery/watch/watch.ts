@@ -128,9 +128,12 @@ export class Watch {
     return () => this.#listeners.delete(listener)
   }
 
-  /** Checks whether another process has changed the incident state, and measures a wait. Call it regularly, since nothing announces either. */
+  /** Checks the incident state and the supervisors for changes, and measures a wait. Call it regularly, since nothing announces these. */
   look(): void {
-    this.#wait.poll(this.#isBusy() || this.#isStopped ? null : this.#advised)
+    const advised = this.#isBusy() || this.#isStopped ? null : this.#advised
+    this.#wait.poll(advised)
+    if (advised !== null && this.sources.ports.supervision?.hasNewsFor(advised))
+      this.#timing.request({ isUrgent: false })
     this.#isRecordDue = true
     this.#wake()
   }

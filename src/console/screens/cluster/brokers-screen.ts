@@ -2,12 +2,14 @@ import { type Alarm, brokersToStopForAlarms } from '../../../incident/detectors/
 import type { Declaration } from '../../../incident/detectors/declarations.js'
 import { type ReplacedDisk, replacedDisks, replacedDiskText } from '../../../incident/detectors/replaced-disks.js'
 import { type Broker, controllerRole, SHOWN_WITH_BROKERS } from '../../../kafka/cluster/snapshot.js'
+import type { SupervisedNode } from '../../../kafka/cluster/supervised-node.js'
 import { groupBy } from '../../../lib/groups.js'
 import { count, counted } from '../../../lib/text/wording.js'
 import { type Document, type Fact, facts, sentences } from '../../../views/document.js'
 import { clockText } from '../../../views/layout/amounts.js'
 import type { Cell, Column } from '../../../views/layout/columns.js'
 import { span } from '../../../views/layout/line.js'
+import { supervisedLabel, supervisedSentences } from '../../../views/supervised-nodes.js'
 import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
@@ -30,6 +32,7 @@ interface BrokerRow extends Broker {
   /** The newest first. */
   readonly replaced: readonly ReplacedDisk[]
   readonly alarms: readonly Alarm[]
+  readonly supervised: SupervisedNode | undefined
   readonly declared: readonly Declaration[]
   /** The number of the step that starts it. Null: none does. */
   readonly start: string | null
@@ -91,6 +94,7 @@ function brokerRows(data: ConsoleData): BrokerRow[] {
       replaced: replaced.filter((disk) => disk.broker === id),
       alarms: (outage?.alarms ?? []).filter((alarm) => alarm.broker === id || brokersToStopForAlarms([alarm]).has(id)),
       declared: declarations.filter((fact) => fact.broker === id && fact.by === 'operator' && fact.phase !== 'past'),
+      supervised: steps.assessment?.reading.supervised?.get(id),
       start: start === undefined ? null : stepNumber(data, start),
       isCurrent: steps.isCurrent,
     }
@@ -120,8 +124,8 @@ const COLUMNS: readonly (Column<BrokerRow> & { readonly has?: (row: BrokerRow) =
   },
 ]
 
-function stateCell({ state, alarms }: BrokerRow): Cell {
-  const word = state === 'up' ? state : state.toUpperCase()
+function stateCell({ state, alarms, supervised }: BrokerRow): Cell {
+  const word = [state === 'up' ? state : state.toUpperCase(), supervisedLabel(supervised)].filter(Boolean).join(', ')
   if (alarms.length > 0) return span('danger', `${word}, ALARM`)
   return span(state === 'up' ? 'ok' : state === 'down' ? 'offline' : 'warning', word)
 }
@@ -172,6 +176,7 @@ function brokerDetails(row: BrokerRow, data: ConsoleData): Document {
       alarms.map(({ text }) => `ALARM: ${text}`),
       'danger',
     ),
+    ...sentences(supervisedSentences(id, row.supervised), 'warning'),
     ...sentences([`${stateText(row)} ${brokerStepsText(data, id, state === 'up')}`]),
     ...sentences(replaced.slice(0, 1).map(replacedDiskText), 'warning'),
     ...sentences([error], 'muted'),

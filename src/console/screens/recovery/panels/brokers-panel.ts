@@ -6,6 +6,7 @@ import { pad } from '../../../../views/layout/cut.js'
 import type { Glyphs } from '../../../../views/layout/glyphs.js'
 import type { Token } from '../../../../views/layout/line.js'
 import { type Line, lineWidth, span } from '../../../../views/layout/line.js'
+import { supervisedLabel } from '../../../../views/supervised-nodes.js'
 import type { AppView } from '../../../app/screen.js'
 import { type PanelProps, panelColumns, panelRows } from '../../../components/panel.js'
 import type { ConsoleData } from '../../../model/console-data.js'
@@ -45,6 +46,8 @@ function standingsOf(data: ConsoleData, glyphs: Glyphs): BrokerStanding[] {
       const text = `${glyphs.failed} ${state === 'up' ? '' : `${state}, `}${paths.join(', ')} failed`
       return { broker, text, token: 'offline', rank: 0 }
     }
+    const label = supervisedLabel(data.steps.assessment?.reading.supervised?.get(broker.id))
+    if (label !== '' && state !== 'up') return { broker, text: `${glyphs.failed} ${label}`, token: 'offline', rank: 2 }
     if (state === 'down') return { broker, text: `${glyphs.failed} down`, token: 'offline', rank: 2 }
     if (state !== 'up') return { broker, text: `${glyphs.warning} ${state}`, token: 'warning', rank: 3 }
     if (alarmed.has(broker.id)) return { broker, text: `${glyphs.warning} up, ALARM`, token: 'danger', rank: 1 }

@@ -1,0 +1,31 @@
+import type { Reading } from './reading.js'
+import type { Progress, StepSummary, TimelineEntry } from './record.js'
+
+/** The id of the step that holds a node down, because its supervisor keeps restarting it. */
+export function restartHoldId(node: number | null): string {
+  return `stopRestarts-${node}`
+}
+
+export function isRestartHold({ id, broker }: Pick<StepSummary, 'id' | 'broker'>): boolean {
+  return id.split('.')[0] === restartHoldId(broker)
+}
+
+/** The timeline's entries about stops and starts of a node. */
+export function stopsAndStartsOf({ timeline }: Progress, node: number): TimelineEntry[] {
+  return timeline.filter(({ step }) => step?.broker === node && ['stop', 'start', 'restoreQuorum'].includes(step.kind))
+}
+
+/** The hold of this node whose command has run, and whose effect has not been seen yet. */
+export function begunRestartHold(progress: Progress, node: number): StepSummary | null {
+  const step = stopsAndStartsOf(progress, node).at(-1)?.step
+  return step?.result === 'begun' && isRestartHold(step) ? step : null
+}
+
+/** The holds whose effect the hosts show for the first time. The cluster cannot show it: these nodes were down all along. */
+export function finishedRestartHolds(progress: Progress, { supervised }: Reading): StepSummary[] {
+  const asked = progress.asked?.step
+  return [...(supervised ?? [])].flatMap(([node, { phase }]) => {
+    if (phase !== 'stopped') return []
+    return begunRestartHold(progress, node) ?? (asked?.broker === node && isRestartHold(asked) ? asked : [])
+  })
+}

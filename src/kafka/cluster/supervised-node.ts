@@ -1,0 +1,36 @@
+import { counted } from '../../lib/text/wording.js'
+import type { SupervisedState } from './supervision.js'
+
+/** The restarts of a node that has exited, and does not serve again yet. */
+export interface NodeRestarts {
+  /** As the supervisor counts them. Without one, as many as the host shows. */
+  readonly count: number
+  /** Whether its starts keep failing. Otherwise the present or the next start may well succeed. */
+  readonly isCrashLoop: boolean
+  /** Whether the present process may be loading its logs, or has loaded them, and has not failed. */
+  readonly isLoading: boolean
+  /** Why the last process ended, in sentences. Null if neither its log nor its supervisor shows that. */
+  readonly cause: string | null
+}
+
+/** What a node's supervisor and its host show together. It has no times, so two readings of a steady node are equal. */
+export interface SupervisedNode extends Pick<SupervisedState, 'marks'> {
+  /** The supervisor's name for the node. Null if the supervisor is unknown. */
+  readonly name: string | null
+  /** `launched` means that a process has run for a few minutes at most, and may not have locked its directories yet. */
+  readonly phase: SupervisedState['phase'] | 'launched'
+  /** Null if the node serves, stays stopped, or was started on request and has not exited since. */
+  readonly restarts: NodeRestarts | null
+}
+
+/** By node id. A node whose host was not asked or has not answered is absent. */
+export type SupervisedNodes = ReadonlyMap<number, SupervisedNode>
+
+/** Says how a node is being restarted, and why. */
+export function restartsText(id: number, { count, isCrashLoop, isLoading, cause }: NodeRestarts): string {
+  const state = isCrashLoop
+    ? `Node ${id} is in a crash loop, with ${counted(count, 'restart')}.`
+    : `The supervisor of node ${id} is starting it by itself.`
+  const loading = isCrashLoop && isLoading && 'It may be loading its logs now, and is left alone.'
+  return [state, loading, cause].filter(Boolean).join(' ')
+}

@@ -1,0 +1,81 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Disks } from '../../hosts/hosts.js'
+import type { Progress } from '../../incident/record.js'
+import { stopsAndStartsOf } from '../../incident/restart-holds.js'
+import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
+import { answeredWithin } from '../../lib/deadline.js'
+import { RestartTracker } from './restart-tracker.js'
+import { sightNode } from './sight-node.js'
+
+/** What a reading knows about a node before its host is asked. */
+export interface NodeQuery {
+  readonly disks: Disks
+  readonly host: string | null
+  readonly progress: Progress
+  readonly isServing: boolean
+}
+
+/** A host that does not answer costs a timeout, so it is not tried at each reading. */
+const RETRY_MS = 30_000
+/** A steady node is left alone for this many times as long as its host took to answer. */
+const REST_FACTOR = 8
+const LONGEST_REST_MS = 30_000
+/** Most crash loops fail within this time after they begin to load their logs. */
+const BRIEF_LOADING_MS = 2_000
+
+/** Asks one node's host in the background, and keeps its last answer. */
+export class NodeFollower {
+  /** Null if the host has not answered, or its last answer was an error. */
+  node: SupervisedNode | null = null
+  readonly #tracker = new RestartTracker()
+  #asking: { readonly done: Promise<void>; readonly sinceMs: number } | null = null
+  #isAwaited = false
+  #answered: { readonly situation: string; readonly restsUntilMs: number } | null = null
+
+  constructor(
+    private readonly id: number,
+    private readonly nowMs: () => number,
+  ) {}
+
+  /** Asks the host, unless it is being asked or may rest. */
+  ask(query: NodeQuery): void {
+    const changes = stopsAndStartsOf(query.progress, this.id)
+    const situation = `${query.isServing} ${query.host} ${changes.length}`
+    const isSame = this.#answered?.situation === situation
+    const isStopping = changes.at(-1)?.step?.kind === 'stop' && changes.at(-1)?.step?.result === 'begun'
+    const hasFailed = isSame && this.node === null
+    const isSteady = isSame && this.node?.restarts == null && !isStopping
+    const overdueMs = this.nowMs() - (this.#answered?.restsUntilMs ?? 0)
+    if ((hasFailed || isSteady) && overdueMs < 0) return
+    this.#isAwaited = !hasFailed && (!isSteady || overdueMs > LONGEST_REST_MS)
+    this.#asking ??= { done: this.#ask(query, situation), sinceMs: performance.now() }
+  }
+
+  /** Waits until the question is `patienceMs` old at most. A recent answer of a steady node stands, and so does an error. */
+  async answer(patienceMs: number): Promise<void> {
+    if (this.#asking === null || !this.#isAwaited) return
+    await answeredWithin(this.#asking.sinceMs + patienceMs - performance.now(), this.#asking.done)
+  }
+
+  async #ask(query: NodeQuery, situation: string): Promise<void> {
+    const begunMs = this.nowMs()
+    // The step that needs this host reports why it cannot be read.
+    this.node = await this.#read(query).catch(() => null)
+    const restMs = this.node === null ? RETRY_MS : Math.min(LONGEST_REST_MS, REST_FACTOR * (this.nowMs() - begunMs))
+    this.#answered = { situation, restsUntilMs: this.nowMs() + restMs }
+    this.#asking = null
+  }
+
+  async #read({ disks, progress, isServing }: NodeQuery): Promise<SupervisedNode> {
+    const request = stopsAndStartsOf(progress, this.id).findLast(
+      ({ step }) => step?.result === (step?.kind === 'stop' ? 'done' : 'begun'),
+    )
+    const sight = async (): Promise<SupervisedNode> =>
+      this.#tracker.after(await sightNode(disks, this.id, isServing), this.nowMs(), request?.at.getTime() ?? null)
+    const node = await sight()
+    if (!node.restarts?.isCrashLoop || !node.restarts.isLoading || this.node?.restarts?.isLoading) return node
+    // Without a second sighting, the hold would come and go with each turn of the loop.
+    await sleep(BRIEF_LOADING_MS, undefined, { ref: false })
+    return sight()
+  }
+}

@@ -1,0 +1,111 @@
+import type { LoggedRun } from '../../disks/inspection/start-history.js'
+import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
+import { failureWithExit } from '../drive/last-failure.js'
+import { LAUNCH_MS, type NodeSighting } from './sight-node.js'
+
+/** One restart may be a person's second try, or follow a single crash. */
+const RESTARTS_OF_A_LOOP = 2
+/** A start that follows a failure later than this is not taken for that of an unknown supervisor. */
+const LONGEST_PAUSE_MS = 60_000
+
+/** How long after an exit the next restart is overdue. Supervisors may double their pause, and times are in whole seconds. */
+function overdueAfter(pauseMs: number): number {
+  return Math.min(LONGEST_PAUSE_MS, 2 * pauseMs + 3_000)
+}
+
+/**
+ * Decides from the sightings of one node whether it is in a crash loop.
+ *
+ * A supervisor's count does not prove one: a broker may have been restarted seven times in a year, and be starting
+ * normally now. So a start must also have failed, as the server log or two sightings show. An unknown supervisor is
+ * recognised by its rhythm. Example: three starts have failed, each 2 s after the last. The node counts as restarting
+ * until 7 s have passed without a process, and a start after that is a person's.
+ */
+export class RestartTracker {
+  #lastRun: { readonly id: string; readonly seenAtMs: number; readonly isYoung: boolean } | null = null
+  /** How often a young process was seen to be replaced, and the longest time for which none was seen in between. */
+  #seen = { restarts: 0, pauseMs: 0 }
+  /** For how long no process had been seen at the last sighting. */
+  #idleMs = 0
+  #requestedAtMs: number | null = null
+  #last: SupervisedNode['restarts'] = null
+
+  /** @param requestedAtMs when a step last started or held the node. Earlier restarts no longer count. */
+  after(sighting: NodeSighting, nowMs: number, requestedAtMs: number | null): SupervisedNode {
+    const { state, marks, run, process, logged } = sighting
+    this.#countRestarts(sighting, nowMs, requestedAtMs)
+    const ended = endedRunsOf(sighting)
+    const failed = ended.slice(ended.findLastIndex(({ stage }) => stage === 'started') + 1)
+    const inLog = restartsInLog(sighting, failed, nowMs - (requestedAtMs ?? Number.NEGATIVE_INFINITY))
+    const count = state?.restarts ?? Math.max(inLog.restarts, this.#seen.restarts, this.#last?.count ?? 0)
+    const isCrashLoop =
+      count >= RESTARTS_OF_A_LOOP && (failed.length + this.#seen.restarts > 0 || this.#last?.isCrashLoop === true)
+
+    const quietMs = Math.min(sighting.logAgeMs ?? LAUNCH_MS, nowMs - (this.#lastRun?.seenAtMs ?? nowMs - LAUNCH_MS))
+    const isRestartDue = isCrashLoop && quietMs < overdueAfter(Math.max(inLog.pauseMs, this.#seen.pauseMs))
+    const isServing = (process === 'serving' || process === 'controller') && logged.at(-1)?.stage !== 'failed'
+    const whileRunning = run !== null && run.uptimeMs < LAUNCH_MS && !isServing ? 'launched' : 'running'
+    const otherwise = state?.phase ?? (isRestartDue ? 'restarting' : 'stopped')
+    const phase = run !== null || isServing ? whileRunning : otherwise
+
+    const isRestarted = isCrashLoop || (phase === 'launched' && (state?.restarts ?? inLog.restarts) > 0)
+    const isShown = phase === 'restarting' || (isRestarted && phase !== 'running' && phase !== 'stopped')
+    const cause =
+      failureWithExit(ended.at(-1)?.failure ?? null, state?.lastExit ?? null)?.text ?? this.#last?.cause ?? null
+    this.#last = isShown ? { count, isCrashLoop, isLoading: mayBeLoading(sighting), cause } : null
+    return { name: state?.name ?? null, phase, marks, restarts: this.#last }
+  }
+
+  #countRestarts({ run, process, state }: NodeSighting, nowMs: number, requestedAtMs: number | null): void {
+    const last = this.#lastRun
+    const isOver = (run === null && process === 'serving') || state?.restarts === 0 || (run?.uptimeMs ?? 0) >= LAUNCH_MS
+    const pauseMs = last === null ? 0 : nowMs - last.seenAtMs
+    if (isOver || requestedAtMs !== this.#requestedAtMs || (run === null && pauseMs > LONGEST_PAUSE_MS)) {
+      this.#seen = { restarts: 0, pauseMs: 0 }
+      this.#lastRun = null
+      this.#last = null
+    } else if (run !== null && last?.isYoung && last.id !== run.id) {
+      this.#seen = { restarts: this.#seen.restarts + 1, pauseMs: Math.max(this.#seen.pauseMs, this.#idleMs) }
+    }
+    this.#requestedAtMs = requestedAtMs
+    this.#idleMs = run === null ? pauseMs : 0
+    if (run !== null) this.#lastRun = { id: run.id, seenAtMs: nowMs, isYoung: run.uptimeMs < LAUNCH_MS }
+  }
+}
+
+/** Whether the end of the log was written by the present process. A JVM needs a while before its first entry. */
+function hasLogged({ run, process, logged, logAgeMs }: NodeSighting): boolean {
+  if (run === null) return false
+  if (process !== 'stopped') return true
+  return logged.at(-1)?.stage === 'begun' && (logAgeMs ?? 0) <= run.uptimeMs + 1_000
+}
+
+function endedRunsOf(sighting: NodeSighting): readonly LoggedRun[] {
+  const { logged } = sighting
+  return hasLogged(sighting) && logged.at(-1)?.stage !== 'failed' ? logged.slice(0, -1) : logged
+}
+
+/** A broker locks its directories before it loads them. Without a log, nothing shows what it does from then on. */
+function mayBeLoading({ run, process, logged }: NodeSighting): boolean {
+  const stage = logged.at(-1)?.stage
+  return run !== null && process !== 'stopped' && stage !== 'begun' && stage !== 'failed'
+}
+
+/** Counts the last starts that each followed a failed one in a steady rhythm, within the last `sinceMs`. */
+function restartsInLog(sighting: NodeSighting, failed: readonly LoggedRun[], sinceMs: number) {
+  const { logged, run, logAgeMs } = sighting
+  let [restarts, pauseMs] = [0, 0]
+  for (const one of failed) {
+    const next = logged[logged.indexOf(one) + 1]
+    if (next === undefined) break
+    const [own, nextMs] = [one.beforeEndMs, next.beforeEndMs?.first]
+    const isCounted = own !== null && nextMs !== undefined && own.first + (logAgeMs ?? 0) <= sinceMs
+    const gapMs = isCounted ? own.last - nextMs : Number.POSITIVE_INFINITY
+    const isInRhythm = gapMs >= 0 && gapMs <= (restarts === 0 ? LONGEST_PAUSE_MS : overdueAfter(pauseMs))
+    restarts = isInRhythm ? restarts + 1 : 0
+    pauseMs = isInRhythm ? Math.max(pauseMs, gapMs) : 0
+  }
+  // The loop in the log may have ended long before the present process began.
+  const idleMs = run === null || hasLogged(sighting) ? 0 : (logAgeMs ?? LAUNCH_MS) - run.uptimeMs
+  return { restarts: idleMs > overdueAfter(pauseMs) ? 0 : restarts, pauseMs }
+}

@@ -1,0 +1,67 @@
+import { type LoggedRun, runsInServerLog } from '../../disks/inspection/start-history.js'
+import { nullIfUnreadable, unusable } from '../../hosts/files.js'
+import type { Disks } from '../../hosts/hosts.js'
+import { activityOn } from '../../hosts/process-activity.js'
+import { pathWord } from '../../hosts/shell.js'
+import type { NodeProcess } from '../../kafka/cluster/nodes.js'
+import type { SupervisedState } from '../../kafka/cluster/supervision.js'
+import { readServerLogEnd } from '../drive/read-last-start.js'
+
+/** What a node's supervisor and its host show at one moment. */
+export interface NodeSighting {
+  /** Null if the supervisor is unknown. */
+  readonly state: SupervisedState | null
+  readonly marks: SupervisedState['marks']
+  /** The node's present process. Null if none runs. */
+  readonly run: { readonly id: string; readonly uptimeMs: number } | null
+  /** What the locks of its directories show. This and `logged` are read only if the node may be restarting. */
+  readonly process: NodeProcess | null
+  readonly logged: readonly LoggedRun[]
+  /** How long ago its server log was written, by the host's clock. Null if that is unknown. */
+  readonly logAgeMs: number | null
+}
+
+/** A process that has run for longer is no longer part of a crash loop. */
+export const LAUNCH_MS = 300_000
+/** /proc counts in hundredths of a second, whatever the kernel's own tick is. */
+const TICK_MS = 10
+const NOTHING_READ = { process: null, logged: [], logAgeMs: null } as const
+
+/** Asks the supervisor about a node, and reads its host as far as that leaves a doubt. @throws InputFileError */
+export async function sightNode(disks: Disks, node: number, isServing: boolean): Promise<NodeSighting> {
+  const reported = await disks.stateOf(node)
+  const marks = reported?.marks ?? []
+  // A state that neither counts nor identifies processes only carries marks.
+  const state = reported?.restarts == null && reported?.runId == null ? null : reported
+  if (isServing) return { state, marks, run: null, ...NOTHING_READ, process: 'serving' }
+  if (state === null) {
+    const { run, logAgeMs } = await readWithoutSupervisor(disks, node)
+    const isRecent = (run?.uptimeMs ?? logAgeMs ?? LAUNCH_MS) < LAUNCH_MS
+    return { state, marks, run, ...(isRecent ? await readProgress(disks, node) : NOTHING_READ), logAgeMs }
+  }
+  const run = state.phase === 'running' ? { id: state.runId ?? '', uptimeMs: state.uptimeMs ?? 0 } : null
+  const isRestarted = state.phase !== 'stopped' && state.restarts !== 0 && (run?.uptimeMs ?? 0) < LAUNCH_MS
+  const progress =
+    isRestarted || state.phase === 'restarting' ? await readProgress(disks, node).catch(nullIfUnreadable) : null
+  return { state, marks, run, ...NOTHING_READ, ...progress }
+}
+
+/** The locks are read first, so that the log has the entries of the process that holds them. */
+async function readProgress(disks: Disks, node: number): Promise<Pick<NodeSighting, 'process' | 'logged'>> {
+  const process = await disks.processOf(node)
+  const log = await readServerLogEnd(disks, await disks.layoutOf(node))
+  return { process, logged: Buffer.isBuffer(log) ? runsInServerLog(String(log)) : [] }
+}
+
+async function readWithoutSupervisor(disks: Disks, node: number): Promise<Pick<NodeSighting, 'run' | 'logAgeMs'>> {
+  const [{ file }, { logDirs, serverLog }] = [await disks.settingsOf(node), await disks.layoutOf(node)]
+  const script = `show_jvms ${pathWord(file ?? '/')}`
+  const output = String((await disks.shellOf(node).run(script, { uses: 'hosts/scripts/jvm.sh' })).output)
+  const [now = 0, uptime = 0] = output.split('\n', 2).map((line) => Number.parseFloat(line))
+  const ticks = /\) (?:\S+ ){19}(\d+) /.exec(output)?.[1] ?? (await activityOn(disks, logDirs))?.startTime
+  const log = serverLog === null ? null : await disks.stat(serverLog).catch(unusable)
+  return {
+    run: ticks === undefined ? null : { id: String(ticks), uptimeMs: uptime * 1_000 - Number(ticks) * TICK_MS },
+    logAgeMs: log === null || Number.isNaN(now) ? null : Math.max(0, now - log.modifiedAt) * 1_000,
+  }
+}

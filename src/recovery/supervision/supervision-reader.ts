@@ -1,0 +1,121 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { Assessment } from '../../assessment/assessment.js'
+import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
+import type { Step } from '../../assessment/steps/step.js'
+import type { Hosts } from '../../hosts/hosts.js'
+import type { Reading } from '../../incident/reading.js'
+import type { Progress } from '../../incident/record.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import type { SupervisedNodes } from '../../kafka/cluster/supervised-node.js'
+import { answeredWithin } from '../../lib/deadline.js'
+import type { Supervision } from '../read/read-assessment.js'
+import { NodeFollower } from './node-follower.js'
+
+/** How long a host is waited for by a reading that is only shown, and by one whose steps are performed. */
+export const HOST_PATIENCE_MS = { shown: 8_000, performed: 60_000 } as const
+/** Most hosts answer within this time, which saves assessing the cluster twice. */
+const QUICK_ANSWER_MS = 300
+/** The shortest time between two questions that no reading has prompted. */
+const POLL_MS = 5_000
+
+/** Adds to each reading what the supervisors and hosts show of the nodes that do not serve, or that a step changes. */
+export class SupervisionReader implements Supervision {
+  readonly #followers = new Map<number, NodeFollower>()
+  #listed: Promise<readonly number[]> | undefined
+  #askedAtMs = 0
+
+  constructor(
+    private readonly hosts: Hosts,
+    private readonly patienceMs: number = HOST_PATIENCE_MS.shown,
+    private readonly nowMs: () => number = Date.now,
+  ) {}
+
+  /**
+   * Assesses a reading together with the hosts' answers. Only the steps show which running nodes matter, and whether
+   * there is time to wait for a slow host. So `assess` is called again if late answers can change the steps.
+   */
+  async assess(
+    reading: Reading,
+    progress: Progress,
+    assess: (reading: Reading) => Promise<Assessment>,
+  ): Promise<Assessment> {
+    if (this.hosts.key === null) return assess(reading)
+    const { snapshot } = reading
+    // A node that serves can have a mark left, too. That is read once, where the supervisor lists its nodes.
+    this.#listed ??= this.hosts.supervisor.findNodes().then((nodes) => nodes.map(({ broker }) => broker))
+    const listed = (await answeredWithin(QUICK_ANSWER_MS, this.#listed)) ?? []
+    const isNew = (id: number): boolean => this.#followers.get(id)?.node == null
+    const asked = [...this.#unsteadyNodes(snapshot), ...listed.filter(isNew)]
+    this.#ask(asked, reading, progress)
+    await this.#answers(asked, QUICK_ANSWER_MS)
+    const early = this.#known(snapshot)
+    const first = await assess({ ...reading, supervised: early })
+
+    const changed = first.steps.flatMap(nodesChangedBy)
+    this.#ask(changed.filter(isNew), reading, progress)
+    const urgent = first.steps.filter(({ isUrgent }) => isUrgent)
+    // An urgent stop waits only for its own host, since its command may be the supervisor's.
+    if (urgent.length > 0) await this.#answers(urgent.flatMap(nodesChangedBy).filter(isNew), HOST_PATIENCE_MS.shown)
+    else await this.#answers([...asked, ...changed], this.patienceMs)
+    const supervised = this.#known(snapshot)
+    if (isDeepStrictEqual(supervised, early)) return first
+    const second = await assess({ ...reading, supervised })
+    const more = urgent.length > 0 ? [] : second.steps.flatMap(nodesChangedBy).filter(isNew)
+    this.#ask(more, reading, progress)
+    await this.#answers(more, this.patienceMs)
+    return second
+  }
+
+  hasNewsFor({ reading, incident }: Assessment): boolean {
+    if (reading.supervised === undefined) return false
+    if (this.nowMs() - this.#askedAtMs >= POLL_MS)
+      this.#ask(this.#unsteadyNodes(reading.snapshot), reading, incident.progress)
+    return !isDeepStrictEqual(this.#known(reading.snapshot), reading.supervised)
+  }
+
+  /** The nodes that do not serve, and those whose last answer has to be revised now that they do. */
+  #unsteadyNodes(snapshot: ClusterSnapshot): number[] {
+    const ids = [...snapshot.brokers, ...(snapshot.nodes ?? [])].map(({ id }) => id)
+    return [...new Set([...ids, ...this.#followers.keys()])].filter((id) => {
+      const node = this.#followers.get(id)?.node
+      return !isServing(id, snapshot) || (node != null && (node.phase !== 'running' || node.marks.length > 0))
+    })
+  }
+
+  #ask(ids: readonly number[], reading: Reading, progress: Progress): void {
+    this.#askedAtMs = this.nowMs()
+    for (const id of ids) {
+      const follower = this.#followers.get(id) ?? new NodeFollower(id, this.nowMs)
+      this.#followers.set(id, follower)
+      const host = lastKnownHostname(id, reading, progress)
+      const disks = this.hosts.disks(() => host, reading.snapshot.clusterId)
+      follower.ask({ disks, host, progress, isServing: isServing(id, reading.snapshot) })
+    }
+  }
+
+  async #answers(ids: readonly number[], patienceMs: number): Promise<void> {
+    await Promise.all(ids.map((id) => this.#followers.get(id)?.answer(patienceMs)))
+  }
+
+  /** Of a node that serves, only marks are of interest, and an answer from before its start is outdated. */
+  #known(snapshot: ClusterSnapshot): SupervisedNodes {
+    const nodes = [...this.#followers].flatMap(([id, { node }]) =>
+      node === null || (isServing(id, snapshot) && (node.phase !== 'running' || node.marks.length === 0))
+        ? []
+        : [[id, node] as const],
+    )
+    return new Map(nodes.sort(([a], [b]) => a - b))
+  }
+}
+
+/** Whether the node answers as a broker, or votes as a controller that is no broker. */
+function isServing(node: number, { brokers, quorum }: ClusterSnapshot): boolean {
+  const state = brokers.find(({ id }) => id === node)?.state
+  if (state !== undefined) return state === 'up' || state === 'fenced'
+  return quorum?.leader != null && quorum.voters.some(({ id, caughtUp }) => id === node && caughtUp)
+}
+
+function nodesChangedBy({ action }: Step): number[] {
+  if (action.kind === 'restoreQuorum') return action.start ? [action.start.node.id, ...action.start.stops] : []
+  return action.kind === 'stop' || action.kind === 'start' ? [action.broker] : []
+}

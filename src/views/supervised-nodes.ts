@@ -1,0 +1,38 @@
+import type { Reading } from '../incident/reading.js'
+import { restartsText, type SupervisedNode } from '../kafka/cluster/supervised-node.js'
+import type { NodeMark } from '../kafka/cluster/supervision.js'
+import { groupBy } from '../lib/groups.js'
+import { counted } from '../lib/text/wording.js'
+
+const MARK_WORDS: Readonly<Record<NodeMark['kind'], { readonly label: string; readonly text: string }>> = {
+  held: { label: 'held', text: 'has a hold by this program' },
+  controllerOnly: { label: 'controller only', text: 'was set to run as a controller only by this program' },
+}
+
+/** A node's restarts and marks in a few words. Empty if it has neither. */
+export function supervisedLabel({ restarts = null, marks = [] }: Partial<SupervisedNode> = {}): string {
+  const restarting = restarts?.isCrashLoop ? `CRASH LOOP (${counted(restarts.count, 'restart')})` : 'restarting'
+  return [...(restarts === null ? [] : [restarting]), ...marks.map(({ kind }) => MARK_WORDS[kind].label)].join(', ')
+}
+
+/** A node's restarts with their cause, and its marks with the way to undo each. */
+export function supervisedSentences(
+  id: number,
+  { restarts = null, marks = [] }: Partial<SupervisedNode> = {},
+): string[] {
+  return [
+    ...(restarts === null ? [] : [restartsText(id, restarts)]),
+    ...marks.map(({ kind, undo }) => `Node ${id} ${MARK_WORDS[kind].text}. ${undo}`),
+  ]
+}
+
+export function allSupervisedSentences({ supervised }: Reading): string[] {
+  return [...(supervised ?? [])].flatMap(([id, node]) => supervisedSentences(id, node))
+}
+
+/** The labels of all nodes in one phrase, such as "2, 3: held". Empty if no node has one. */
+export function supervisedSummary({ supervised }: Reading): string {
+  return [...groupBy([...(supervised ?? [])], ([, node]) => supervisedLabel(node))]
+    .flatMap(([label, nodes]) => (label === '' ? [] : `${nodes.map(([id]) => id).join(', ')}: ${label}`))
+    .join('; ')
+}
