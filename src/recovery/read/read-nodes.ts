@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { throughHold } from '../../disks/copy/held-dirs.js'
+import { lostIdentityAdvice } from '../../disks/inspection/lost-identity.js'
 import { METADATA_FOLDER, type MetadataLog, readMetadataLog } from '../../disks/inspection/metadata-log.js'
 import { lacksStaticVoters } from '../../disks/inspection/settings-checks.js'
 import { type Identity, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
@@ -21,6 +22,7 @@ interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir'> {
   readonly disks: Disks
   readonly settings: NodeSettings
   readonly config: NodeConfig | null
+  readonly hasOneDir: boolean
   readonly process: NonNullable<NodeOnHost['process']>
   /** Of the directory of its metadata log, or else of another one. */
   readonly meta: Identity | null
@@ -112,7 +114,10 @@ async function idOf(disks: Disks, node: number): Promise<number> {
   if (given !== undefined) return given
   const { logDirs } = await disks.layoutOf(node)
   const meta = (await Promise.all(logDirs.map((dir) => metaIn(disks, dir)))).find((one) => one !== null)
-  if (meta === undefined) throw new InputFileError(`${file ?? logDirs.join(', ')}: names no node`)
+  if (meta === undefined)
+    throw new InputFileError(
+      `${file ?? logDirs.join(', ')}: names no node; give --server-properties with its id, or run inspect --broker ID for the remedy`,
+    )
   return meta.broker
 }
 
@@ -137,8 +142,19 @@ async function readNode(disks: Disks, id: number, host: string | null): Promise<
     metadataDir,
     process,
     log,
-    meta: metas.find((one) => one !== null) ?? null,
+    hasOneDir: dirs.length === 1,
+    meta: metas.find((one) => one !== null) ?? deployedIdentity(id, settings, log),
   }
+}
+
+/** An only voter that has lost its meta.properties belongs to the cluster with whose id its deployment formats. */
+function deployedIdentity(broker: number, settings: NodeSettings, log: MetadataLog): Identity | null {
+  const clusterId = settings.values.get('cluster.id')?.trim()
+  const isOnlyVoter =
+    votersOf({ log, settings })
+      .map(({ id }) => id)
+      .join() === String(broker)
+  return clusterId && isOnlyVoter && isWhole(log) ? { broker, clusterId, directoryId: null } : null
 }
 
 function readRecent({ disks, metadataDir }: Pick<Found, 'disks' | 'metadataDir'>) {
@@ -146,7 +162,7 @@ function readRecent({ disks, metadataDir }: Pick<Found, 'disks' | 'metadataDir'>
 }
 
 /** Those in its metadata log come first: a dynamic quorum ignores controller.quorum.voters. Empty: it names none. */
-function votersOf({ log, settings }: Found): NonNullable<MetadataLog['voters']> {
+function votersOf({ log, settings }: Pick<Found, 'log' | 'settings'>): NonNullable<MetadataLog['voters']> {
   const configured = listOf(settings.values.get('controller.quorum.voters')).flatMap((entry) => {
     const [, id, host = null] = /^(\d+)@\[?(.*?)\]?:\d+$/.exec(entry) ?? []
     return id === undefined ? [] : { id: Number(id), host, directoryId: null }
@@ -216,6 +232,9 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
     const unlisted = found.find(({ config, log }) => lacksStaticVoters(config, log))
     if (unlisted !== undefined)
       return `node ${unlisted.id} has the disk of a static quorum, but its settings name no voters; restore controller.quorum.voters, and do not format the disk`
+    const lost = named.length === 0 ? bestOf(found) : undefined
+    if (lost?.metadataDir != null)
+      return `node ${lost.id} has its logs, but no meta.properties that names its cluster; ${lostIdentityAdvice(lost.metadataDir, lost.id, lost.log, lost.hasOneDir)}`
     return 'the disks on the hosts name no KRaft quorum; in ZooKeeper mode, run inspect --broker ID for each broker'
   }
   const problemOf = (node: Found): string | null => {
