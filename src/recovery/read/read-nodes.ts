@@ -40,6 +40,8 @@ const RECENT_MS = 60_000
 export class NodeReader {
   /** By id and host. */
   readonly #unreachable = new Map<string, { readonly error: Error; readonly at: number }>()
+  /** The processes and log ends with which `runsUnseen` last found nothing. Logs that still end there have not grown. */
+  #idleState = ''
 
   constructor(private readonly hosts: Hosts) {}
 
@@ -62,7 +64,9 @@ export class NodeReader {
     }
     if (found.size === 0)
       return `no node was found on the hosts: ${[...new Set(problems.values())][0] ?? 'none is named'}`
-    const unseen = await runsUnseen([...found.values()])
+    const state = JSON.stringify([...found.values()].map(({ id, process, log }) => [id, process, log.end]).sort())
+    const unseen = state === this.#idleState ? undefined : await runsUnseen([...found.values()])
+    if (unseen === undefined) this.#idleState = state
     if (unseen === undefined) return clusterOf(await withLateStarts(await caughtUp([...found.values()])), problems)
     return `node ${unseen.id} writes its metadata log, so it runs where the host prefix cannot see it; name the controllers with --bootstrap-controller`
   }
