@@ -112,7 +112,8 @@ function placeOf(
   profile: Profile | null,
 ): Place {
   return {
-    name: name ?? (options.bootstrapServer ?? options.bootstrapController)?.split(',')[0] ?? 'cluster',
+    name:
+      name ?? options.docker ?? (options.bootstrapServer ?? options.bootstrapController)?.split(',')[0] ?? 'cluster',
     savedAs: name,
     readOnly,
     colour: profile?.colour ?? null,
