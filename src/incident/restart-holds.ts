@@ -21,6 +21,12 @@ export function begunRestartHold(progress: Progress, node: number): StepSummary 
   return step?.result === 'begun' && isRestartHold(step) ? step : null
 }
 
+/** Whether a hold has ended the node's last process. Its log then shows that stop, and not why the node kept failing. */
+export function wasHeldLast(progress: Progress, node: number): boolean {
+  const step = stopsAndStartsOf(progress, node).at(-1)?.step
+  return step?.result === 'done' && isRestartHold(step)
+}
+
 /** The holds whose effect the hosts show for the first time. The cluster cannot show it: these nodes were down all along. */
 export function finishedRestartHolds(progress: Progress, { supervised }: Reading): StepSummary[] {
   const asked = progress.asked?.step

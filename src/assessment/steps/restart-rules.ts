@@ -1,5 +1,6 @@
 import { begunRestartHold, restartHoldId, stopsAndStartsOf } from '../../incident/restart-holds.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
+import { isBlackout } from '../../kafka/cluster/snapshot.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
 
@@ -9,13 +10,15 @@ import type { World } from './world.js'
  * Such a node looks stopped for most of the time, but nothing may rely on that. Example: broker 2 exits on a damaged
  * checkpoint, and has a torn log. A remedy removes the checkpoint, the next restart succeeds, and Kafka elects broker 2
  * before the steps have compared any logs. A node that is loading its logs is left alone, since that start may succeed.
+ * In a blackout, one restart is enough, because each can give another broker the quorum with which it becomes leader.
  */
 export function holdRestartingNodes({ reading, incident, settled, hosts }: World): ProposedStep[] {
+  const isAllDown = isBlackout(reading.snapshot) && hosts.size > 1
   return [...(reading.supervised ?? [])].flatMap(([broker, { phase, restarts }]): ProposedStep | [] => {
     if (phase === 'stopped' || hosts.get(broker)?.state === 'up' || settled.has(restartHoldId(broker))) return []
     const last = stopsAndStartsOf(incident.progress, broker).at(-1)?.step
     const isFailing = restarts?.isCrashLoop === true || (last?.kind !== 'stop' && last?.result === 'failed')
-    const isDue = phase === 'restarting' || (isFailing && restarts?.isLoading === false)
+    const isDue = phase === 'restarting' || ((isFailing || isAllDown) && restarts?.isLoading === false)
     const isUnderWay =
       (phase === 'stopping' || restarts !== null) && begunRestartHold(incident.progress, broker) !== null
     if (!isDue && !isUnderWay) return []

@@ -1,6 +1,7 @@
 import type { AdvisedNodes } from '../../incident/event.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Hold } from '../../incident/record.js'
+import { isBlackout } from '../../kafka/cluster/snapshot.js'
 import { findActiveAlarm, startBlockersOf } from './check-start.js'
 import {
   adaptedToKeepQuorum,
@@ -55,13 +56,13 @@ export function nextStepsWithSafeguards(
     return proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
   }
   const nodes = nodesWithLaunchedBrokers(world)
-  const isBlackout = nodes !== undefined && world.reading.snapshot.brokers.every(({ state }) => state !== 'up')
+  const isAllDown = nodes !== undefined && isBlackout(world.reading.snapshot)
   const lost = findActiveAlarm(world, 'noQuorum')
   const alarms = world.reading.alarms.filter((alarm) => alarm !== lost)
   const asIfRestored = lost === undefined ? world : { ...world, reading: { ...world.reading, alarms } }
-  const holds = isBlackout || lost !== undefined ? holdRestartingNodes(world) : []
+  const holds = isAllDown || lost !== undefined ? holdRestartingNodes(world) : []
   if (holds.length > 0) return holds
-  if (isBlackout) {
+  if (isAllDown) {
     const first = quorumRecoverySteps(world, nodes)
     return first.length > 0 ? first : awaitingStartingBroker(world, nodes, guarded(asIfRestored))
   }

@@ -30,7 +30,7 @@ export type SupervisedNodes = ReadonlyMap<number, SupervisedNode>
 export function restartsText(id: number, { count, isCrashLoop, isLoading, cause }: NodeRestarts): string {
   const state = isCrashLoop
     ? `Node ${id} is in a crash loop, with ${counted(count, 'restart')}.`
-    : `The supervisor of node ${id} is starting it by itself.`
+    : `Node ${id} is being restarted.`
   const loading = isCrashLoop && isLoading && 'It may be loading its logs now, and is left alone.'
   return [state, loading, cause].filter(Boolean).join(' ')
 }

@@ -42,13 +42,15 @@ export class RestartTracker {
       count >= RESTARTS_OF_A_LOOP && (failed.length + this.#seen.restarts > 0 || this.#last?.isCrashLoop === true)
 
     const quietMs = Math.min(sighting.logAgeMs ?? LAUNCH_MS, nowMs - (this.#lastRun?.seenAtMs ?? nowMs - LAUNCH_MS))
-    const isRestartDue = isCrashLoop && quietMs < overdueAfter(Math.max(inLog.pauseMs, this.#seen.pauseMs))
+    const isRestartDue =
+      (isCrashLoop || this.#last !== null) && quietMs < overdueAfter(Math.max(inLog.pauseMs, this.#seen.pauseMs))
     const isServing = (process === 'serving' || process === 'controller') && logged.at(-1)?.stage !== 'failed'
     const whileRunning = run !== null && run.uptimeMs < LAUNCH_MS && !isServing ? 'launched' : 'running'
     const otherwise = state?.phase ?? (isRestartDue ? 'restarting' : 'stopped')
     const phase = run !== null || isServing ? whileRunning : otherwise
 
-    const isRestarted = isCrashLoop || (phase === 'launched' && (state?.restarts ?? inLog.restarts) > 0)
+    const isRestarted =
+      isCrashLoop || this.#last !== null || (phase === 'launched' && (state?.restarts ?? inLog.restarts) > 0)
     const isShown = phase === 'restarting' || (isRestarted && phase !== 'running' && phase !== 'stopped')
     const cause =
       failureWithExit(ended.at(-1)?.failure ?? null, state?.lastExit ?? null)?.text ?? this.#last?.cause ?? null

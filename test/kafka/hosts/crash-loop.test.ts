@@ -10,7 +10,8 @@ import { BUSY_LOGS } from '../harness/busy-logs.js'
 import { tear } from '../harness/torn-segment.js'
 
 const ALL = [1, 2, 3]
-const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic'
+/** Broker 1 may come up with the brief votes of the others. The restart of a later voter then interrupts the quorum. */
+const RISKS = 'committedLoss,endQuorum,unread,unknownEpoch,contested,betterMissing,internalTopic'
 const RESTART_MS = 100
 
 /** A supervisor that the program does not know. It restarts each started node whenever that exits, until it is stopped. */
@@ -60,7 +61,7 @@ test('one recover ends a blackout in which two nodes are in a crash loop', async
   try {
     await Promise.all(ALL.map(supervisor.start))
     const output = unwrapped(await robot.succeed('recover', '--yes', '--accept', RISKS))
-    expect(output).toMatch(/Node [23] is in a crash loop, with \d+ restarts. server.log says/)
+    expect(output).toMatch(/Hold node [23] down, to end its restarts. Node [23] is [^.]+\. server.log says/)
     expect(output).not.toContain('Node 1 is in a crash loop')
   } finally {
     supervisor.end()
