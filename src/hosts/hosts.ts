@@ -1,13 +1,12 @@
-import type { NodeProcess } from '../kafka/cluster/nodes.js'
-import type { SupervisedState } from '../kafka/cluster/supervision.js'
 import type { HostSettings } from '../kafka/config/host-settings.js'
 import { hostPath, parseHostPath } from '../lib/files/host-path.js'
 import { RefusedError } from '../lib/refused.js'
 import { readOnlyText } from '../lib/text/wording.js'
+import type { Disks, ShellLine } from './disks.js'
 import { type Files, unusable } from './files.js'
 import { findSettings } from './find-node.js'
 import { knownNodesFile } from './known-nodes.js'
-import { assumedText, type Layout, layoutOf, type NodeSettings } from './layout.js'
+import { assumedText, layoutOf, type NodeSettings } from './layout.js'
 import { localFiles } from './local-files.js'
 import { processOf, runsAsController } from './node-process.js'
 import { prefixSupervisor } from './prefix.js'
@@ -15,30 +14,7 @@ import { Shell } from './shell.js'
 import { shellFiles } from './shell-files.js'
 import type { NodeAddress, Supervisor } from './supervisor.js'
 
-/**
- * The disks of this machine and of the brokers' hosts, for one piece of work. In it a connection that is lost stays
- * lost, and a layout is read once. On a host, the lock of a node that runs as a controller only does not count.
- */
-export interface Disks extends Files {
-  layoutOf(broker: number): Promise<Layout>
-  settingsOf(broker: number): Promise<NodeSettings>
-  processOf(broker: number): Promise<NodeProcess>
-  /** What the node's supervisor reports, or null if none does. */
-  stateOf(broker: number): Promise<SupervisedState | null>
-  /** The shell on a broker's host, for scripts that only read. */
-  shellOf(broker: number): Shell
-  /** The same, connected again if it was lost. Reads that may hang use the spare one. `broker` null: this machine. */
-  liveShellOf(broker: number | null, line: ShellLine): Shell
-  /** The shell for scripts that write. @throws RefusedError if nothing may be changed */
-  writerOf(broker: number): Shell
-  /**
-   * Runs one reading of a stopped broker's disks, in which its host is asked only once for each listing and each file's
-   * size and owner. Contents and locks are read each time, and so is the metadata log, which a controller may be writing.
-   */
-  inOneReading<Result>(read: () => Promise<Result>): Promise<Result>
-}
-
-type ShellLine = 'main' | 'spare'
+export type { Disks }
 
 /** Stands for the node at an address until its settings or its disks name it. No node has so high an id. */
 export const UNNAMED_NODE = 2 ** 31

@@ -1,5 +1,5 @@
 import { parseHostPath } from '../lib/files/host-path.js'
-import type { Disks } from './hosts.js'
+import type { Disks } from './disks.js'
 import { pathWord } from './shell.js'
 
 /** What /proc shows of a broker's process. */

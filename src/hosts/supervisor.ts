@@ -1,7 +1,7 @@
 import type { CommandPlace } from '../assessment/repair/repair-commands.js'
 import type { SupervisedState } from '../kafka/cluster/supervision.js'
 import type { HostSettings } from '../kafka/config/host-settings.js'
-import type { Disks } from './hosts.js'
+import type { Disks } from './disks.js'
 import type { NodeSettings } from './layout.js'
 
 export type Argv = readonly [program: string, ...args: string[]]

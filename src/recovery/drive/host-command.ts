@@ -38,7 +38,7 @@ export function hostCommandOf(
     broker: id,
     host: lastKnownHostname(id, reading, progress),
     logDir: onlyDirectoryOf(action, progress),
-    isControllerOnly: id === broker && roles === 'own',
+    isControllerOnly: (id === broker && roles === 'own') || isMarkedAsController(id, reading),
   })
   if (name === 'inspect') {
     const filled = fillCommand(repairCommands, name, placeOf(broker))
@@ -93,8 +93,8 @@ function nodesToStopFirst(action: Action): readonly number[] {
 
 /**
  * How the step changes the node's roles. A combined node is switched to the controller role alone, provided that the
- * program can edit its server.properties. The broker role is restored only if the timeline shows that this program
- * removed it.
+ * program can edit its server.properties. The broker role is restored only if this program removed it, as the
+ * node's mark or the timeline shows. The mark is all that a colleague with another state folder has.
  */
 function rolesOf(
   action: Action,
@@ -104,6 +104,7 @@ function rolesOf(
   if (action.kind === 'restoreQuorum')
     return action.start?.node.isBroker && action.start.node.rolesFile ? 'controller' : null
   if (action.kind !== 'start' || reading.hostsVia === undefined) return null
+  if (isMarkedAsController(action.broker, reading)) return 'own'
   const last = timeline.findLast(
     ({ step }) =>
       step?.broker === action.broker &&
@@ -111,6 +112,10 @@ function rolesOf(
       ['start', 'restoreQuorum'].includes(step.kind),
   )
   return last?.step?.kind === 'restoreQuorum' ? 'own' : null
+}
+
+function isMarkedAsController(node: number, { supervised }: Assessment['reading']): boolean {
+  return supervised?.get(node)?.marks.some(({ kind }) => kind === 'controllerOnly') === true
 }
 
 function commandNameOf(action: Action): Exclude<HostCommand['name'], 'checkDisk'> | null {

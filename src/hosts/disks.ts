@@ -1,0 +1,30 @@
+import type { NodeProcess } from '../kafka/cluster/nodes.js'
+import type { SupervisedState } from '../kafka/cluster/supervision.js'
+import type { Files } from './files.js'
+import type { Layout, NodeSettings } from './layout.js'
+import type { Shell } from './shell.js'
+
+/**
+ * The disks of this machine and of the brokers' hosts, for one piece of work. In it a connection that is lost stays
+ * lost, and a layout is read once. On a host, the lock of a node that runs as a controller only does not count.
+ */
+export interface Disks extends Files {
+  layoutOf(broker: number): Promise<Layout>
+  settingsOf(broker: number): Promise<NodeSettings>
+  processOf(broker: number): Promise<NodeProcess>
+  /** What the node's supervisor reports, or null if none does. */
+  stateOf(broker: number): Promise<SupervisedState | null>
+  /** The shell on a broker's host, for scripts that only read. */
+  shellOf(broker: number): Shell
+  /** The same, connected again if it was lost. Reads that may hang use the spare one. `broker` null: this machine. */
+  liveShellOf(broker: number | null, line: ShellLine): Shell
+  /** The shell for scripts that write. @throws RefusedError if nothing may be changed */
+  writerOf(broker: number): Shell
+  /**
+   * Runs one reading of a stopped broker's disks, in which its host is asked only once for each listing and each file's
+   * size and owner. Contents and locks are read each time, and so is the metadata log, which a controller may be writing.
+   */
+  inOneReading<Result>(read: () => Promise<Result>): Promise<Result>
+}
+
+export type ShellLine = 'main' | 'spare'
