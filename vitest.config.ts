@@ -43,7 +43,7 @@ const unit = {
   hookTimeout: 90_000,
 }
 const SLOW_BY_NAME = 'test/**/*.slow.test.ts'
-const NOT_UNIT = ['test/kafka/**', 'test/packages/**', 'test/ssh/**', 'test/**/*.long.test.ts']
+const NOT_UNIT = ['test/kafka/**', 'test/guest/**', 'test/packages/**', 'test/ssh/**', 'test/**/*.long.test.ts']
 
 export default defineConfig({
   test: {
@@ -150,6 +150,20 @@ export default defineConfig({
       },
       {
         test: {
+          // Real systemd and Docker, in an emulated machine.
+          name: 'guest',
+          expect,
+          chaiConfig,
+          globalSetup: ['test/build.ts', 'test/guest/setup.ts'],
+          include: ['test/guest/*.test.ts'],
+          disableConsoleIntercept: true,
+          testTimeout: 1_500_000,
+          hookTimeout: 300_000,
+          fileParallelism: false,
+        },
+      },
+      {
+        test: {
           // These files measure or write something, and are run by name.
           name: 'tools',
           expect,
@@ -161,6 +175,7 @@ export default defineConfig({
             'test/screenshots/*.shots.ts',
             'test/soak/*.soak.ts',
             'test/contract/record.ts',
+            'test/guest/by-hand.ts',
           ],
           disableConsoleIntercept: true,
           testTimeout: 900_000,

@@ -23,8 +23,15 @@ export interface LiveLoad {
   finish(): Promise<Verdict>
 }
 
-/** Starts the clients on topics that exist, and returns when records flow. They end with the test. */
-export async function startLoad(kafka: TestCluster, topics: readonly TopicToCreate[]): Promise<LiveLoad> {
+/**
+ * Starts the clients on topics that exist, and returns when records flow. They end with the test.
+ * @param slowdown divides the rate of their requests, for emulated brokers
+ */
+export async function startLoad(
+  kafka: Pick<TestCluster, 'bootstrapServers' | 'consume'>,
+  topics: readonly TopicToCreate[],
+  slowdown = 1,
+): Promise<LiveLoad> {
   const partitions = topics.flatMap(({ name, assignment, config }) =>
     assignment.map((_, index) => ({ name, index, config })),
   )
@@ -36,8 +43,8 @@ export async function startLoad(kafka: TestCluster, topics: readonly TopicToCrea
 
   const { classpath } = await kafkaJars(CLIENT_VERSION)
   const sizes = topics.map(({ name, assignment }) => `${name}:${assignment.length}`)
-  const quiet = '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'
-  const java = execa('java', [...JVM_OPTIONS, quiet, '-cp', classpath, SOURCE, kafka.bootstrapServers, ...sizes], {
+  const options = [...JVM_OPTIONS, '-Dorg.slf4j.simpleLogger.defaultLogLevel=off', `-Dslowdown=${slowdown}`]
+  const java = execa('java', [...options, '-cp', classpath, SOURCE, kafka.bootstrapServers, ...sizes], {
     buffer: false,
     reject: false,
     stderr: 'inherit',

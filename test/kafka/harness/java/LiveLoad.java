@@ -21,7 +21,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
  */
 public final class LiveLoad {
     private static final int KEYS = 5;
-    private static final int PAUSE_MS = 20;
+    private static final int SLOWDOWN = Integer.getInteger("slowdown", 1);
+    private static final int PAUSE_MS = 20 * SLOWDOWN;
     /** Longer than any incident, so that the clients never give up. */
     private static final int PATIENCE_MS = 900_000;
 
@@ -33,7 +34,8 @@ public final class LiveLoad {
             String[] parts = topic.split(":");
             for (int index = 0; index < Integer.parseInt(parts[1]); index++) partitions.add(new TopicPartition(parts[0], index));
         }
-        Map<String, Object> common = Map.of("bootstrap.servers", args[0], "reconnect.backoff.max.ms", 500, "request.timeout.ms", 10_000);
+        Map<String, Object> common = Map.of("bootstrap.servers", args[0], "reconnect.backoff.max.ms", 500, "request.timeout.ms", 10_000,
+            "retry.backoff.ms", Math.min(100 * SLOWDOWN, 1_000));
         new Thread(() -> produce(new HashMap<>(common), partitions)).start();
         new Thread(() -> consume(new HashMap<>(common), partitions)).start();
         while (System.in.read() >= 0) producing = false;
@@ -62,8 +64,8 @@ public final class LiveLoad {
     private static void consume(Map<String, Object> config, List<TopicPartition> partitions) {
         // The member keeps its partitions while the coordinator is away, so only a truncation makes it read a record twice.
         config.putAll(Map.of("group.id", "load-" + partitions.get(0).topic(), "auto.offset.reset", "earliest",
-            "auto.commit.interval.ms", 200, "session.timeout.ms", PATIENCE_MS, "max.poll.interval.ms", PATIENCE_MS,
-            "heartbeat.interval.ms", 1_000, "fetch.max.wait.ms", 100));
+            "auto.commit.interval.ms", 200 * SLOWDOWN, "session.timeout.ms", PATIENCE_MS, "max.poll.interval.ms", PATIENCE_MS,
+            "heartbeat.interval.ms", 1_000, "fetch.max.wait.ms", 100 * SLOWDOWN));
         var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(partitions.stream().map(TopicPartition::topic).distinct().toList());
         while (true) {

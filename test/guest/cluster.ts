@@ -1,0 +1,73 @@
+import { FetchRecords } from '../../src/kafka/protocol/rpc/fetch.js'
+import { Metadata } from '../../src/kafka/protocol/rpc/metadata.js'
+import type { AnyRpc, RequestInput, ResponseOf } from '../../src/kafka/protocol/schema/rpc.js'
+import { commonVersion } from '../../src/kafka/protocol/transport/versions.js'
+import { type LiveLoad, startLoad } from '../kafka/harness/live-load.js'
+import { type StoredRecord, storedRecords } from '../kafka/harness/records.js'
+import { CreateTopics } from '../kafka/harness/rpcs.js'
+import { until } from '../kafka/harness/until.js'
+import { WireClient } from '../kafka/harness/wire.js'
+import { PATIENTLY } from './guest.js'
+import { BOOTSTRAP_SERVERS, clientPort, NODES } from './nodes.js'
+
+/** Node 2, which every incident damages, leads partition 0. */
+const ASSIGNMENT = [
+  [2, 3, 1],
+  [1, 2, 3],
+]
+/** The clients write two records a second to each partition. */
+const SLOWDOWN = 25
+
+async function ask<R extends AnyRpc>(node: number, rpc: R, body: RequestInput<R>): Promise<ResponseOf<R>> {
+  const client = await WireClient.connect(clientPort(node))
+  try {
+    return await client.send(rpc, commonVersion(await client.versions(), rpc)!, body)
+  } finally {
+    client.close()
+  }
+}
+
+/** Waits until every node reports all brokers, and a leader and a whole ISR for each partition. */
+export async function untilHealthy(deadlineMs = PATIENTLY.deadlineMs): Promise<void> {
+  for (const node of NODES) {
+    const probe = async () => {
+      const { brokers, topics } = await ask(node, Metadata, { topics: null })
+      const degraded = topics.filter(({ partitions }) =>
+        partitions.some(({ leaderId, isrNodes }) => leaderId < 0 || isrNodes.length < NODES.length),
+      )
+      return brokers.length === NODES.length && degraded.length === 0 ? { done: null } : { seen: { brokers, degraded } }
+    }
+    await until(`node ${node} to report a healthy cluster`, probe, { ...PATIENTLY, deadlineMs })
+  }
+}
+
+async function consume(topic: string, partition: number): Promise<StoredRecord[]> {
+  const { topics } = await ask(1, Metadata, { topics: [{ name: topic }] })
+  const { leaderId } = topics[0]!.partitions.find(({ partitionIndex }) => partitionIndex === partition)!
+  const found: StoredRecord[] = []
+  for (;;) {
+    const fetchOffset = BigInt((found.at(-1)?.offset ?? -1) + 1)
+    const { responses } = await ask(leaderId, FetchRecords, {
+      maxWaitMs: 0,
+      minBytes: 0,
+      topics: [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: 1_000_000 }] }],
+    })
+    const { errorCode, records } = responses[0]!.partitions[0]!
+    if (errorCode !== 0) throw new Error(`reading ${topic}-${partition} failed with error ${errorCode}`)
+    if (records === null || records.length === 0) return found
+    found.push(...(await storedRecords(records)))
+  }
+}
+
+/** Creates the topic, and starts a producer and a consumer group on it outside the guest. */
+export async function startClients(name: string): Promise<LiveLoad> {
+  const assignments = ASSIGNMENT.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
+  const { topics } = await ask(1, CreateTopics, {
+    topics: [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }],
+  })
+  if (topics[0]!.errorCode !== 0) throw new Error(`creating ${name} failed: ${topics[0]!.errorMessage}`)
+  const cluster = { bootstrapServers: BOOTSTRAP_SERVERS, consume }
+  const load = await startLoad(cluster, [{ name, assignment: ASSIGNMENT }], SLOWDOWN)
+  await untilHealthy()
+  return load
+}

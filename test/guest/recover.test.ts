@@ -1,0 +1,69 @@
+import { afterAll, describe, expect, test } from 'vitest'
+import { until } from '../kafka/harness/until.js'
+import { startClients, untilHealthy } from './cluster.js'
+import { DEPLOYMENTS, deploy, removeDeployments } from './deployments/all.js'
+import { inGuest, PATIENTLY } from './guest.js'
+import { crashLoop, powerLoss } from './incidents.js'
+import { Operator } from './operator.js'
+
+/** Neither a disk nor metadata may be given up. */
+const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic'
+const RECOVER = ['recover', '--yes', '--accept', RISKS]
+/** After the program has finished, a node may still have to hear of the last change, and a helper container to exit. */
+const SETTLING_MS = 60_000
+
+/** Whether a Kafka process in the guest has the settings of a controller only. Its last argument names them. */
+async function hasControllerOnly(): Promise<boolean> {
+  const roles = await inGuest(
+    'for pid in $(pidof java); do',
+    '  grep -s ^process.roles "/proc/$pid/root$(tail -zn 1 /proc/$pid/cmdline)" || :',
+    'done',
+  )
+  return roles.split('\n').includes('process.roles=controller')
+}
+
+describe.each(DEPLOYMENTS.map((one) => [one.name, one] as const))('%s', (_, deployment) => {
+  // A test that passes hands its cluster on, since a start takes minutes.
+  let isHealthy = false
+  afterAll(removeDeployments)
+
+  async function expectRecovery(topic: string, incident: (operator: Operator) => Promise<void>): Promise<void> {
+    const operator = new Operator(deployment, topic)
+    if (!isHealthy) await deploy(deployment)
+    isHealthy = false
+    operator.note('The cluster is healthy.')
+    const before = await deployment.describe()
+    const load = await startClients(topic)
+    operator.note('Records flow, and the incident begins.')
+    await incident(operator)
+
+    const { exitCode, all } = await operator.run(...RECOVER)
+    operator.note(`The exit code is ${exitCode}.`)
+    expect(exitCode, all).toBe(0)
+    await untilHealthy(SETTLING_MS)
+    const verdict = await load.finish()
+    const acknowledged = [...load.ledgers.values()].flatMap((ledger) => ledger.acknowledged).length
+    operator.note(JSON.stringify({ acknowledged, ...verdict }))
+    expect(verdict).toMatchObject({ missing: 0, moved: 0, duplicated: 0, outOfOrder: 0, unprocessed: 0 })
+    await expect.poll(deployment.describe, { timeout: SETTLING_MS, interval: PATIENTLY.everyMs }).toEqual(before)
+    isHealthy = true
+  }
+
+  test('crash loop of one broker ends with every record', () => expectRecovery('loop', () => crashLoop(deployment)))
+
+  test('power loss of all nodes ends with every record', () =>
+    expectRecovery('power', () => powerLoss(deployment, 'power')))
+
+  test('killed run is finished with a fresh state folder', () =>
+    expectRecovery('killed', async (operator) => {
+      await powerLoss(deployment, 'killed')
+      const first = operator.run(...RECOVER)
+      // At this point the run has changed the deployment most.
+      const probe = async () =>
+        first.exitCode !== null || (await hasControllerOnly()) ? { done: null } : { seen: 'none' }
+      await until('a node to run as a controller only', probe, PATIENTLY)
+      first.kill('SIGKILL')
+      const { signal, all } = await first
+      expect(signal, all).toBe('SIGKILL')
+    }))
+})
