@@ -1,7 +1,6 @@
 import type { AdvisedNodes } from '../../incident/event.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Hold } from '../../incident/record.js'
-import { isBlackout } from '../../kafka/cluster/snapshot.js'
 import { findActiveAlarm, startBlockersOf } from './check-start.js'
 import {
   adaptedToKeepQuorum,
@@ -56,7 +55,7 @@ export function nextStepsWithSafeguards(
     return proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
   }
   const nodes = nodesWithLaunchedBrokers(world)
-  const isAllDown = nodes !== undefined && isBlackout(world.reading.snapshot)
+  const isAllDown = nodes !== undefined && world.reading.snapshot.brokers.every(({ state }) => state !== 'up')
   const lost = findActiveAlarm(world, 'noQuorum')
   const alarms = world.reading.alarms.filter((alarm) => alarm !== lost)
   const asIfRestored = lost === undefined ? world : { ...world, reading: { ...world.reading, alarms } }
