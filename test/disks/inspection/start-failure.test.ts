@@ -26,7 +26,14 @@ describe.each([
   [/A newer Kafka/, entries(BEGIN, `${EXIT}\na.BadException: No MetadataVersion with feature level 41. Valid`)],
   [
     /held it down/,
-    'Exception in thread "main" a.B: Invalid cluster.id in: /m. Expected x, but read held-by-kafka-recovery\n',
+    `Exception in thread "main" a.B: Invalid cluster.id in: /m. Expected x, but read held-by-kafka-recovery\n${'\tat a.B.c(B.java:1)\n'.repeat(7)}`,
+  ],
+  [
+    /held it down/,
+    entries(
+      BEGIN,
+      `${EXIT}\na.BadException: Configured node.id \`1\` doesn't match stored node.id \`-2' in meta.properties`,
+    ),
   ],
   [/\/logs\/gc\.log.*LOG_DIR/, `Invalid -Xlog option '-Xlog:gc*:file=/logs/gc.log', see error log.\n${NO_JVM}`],
   [/Invalid maximum heap size: -Xmx1Q/, `Invalid maximum heap size: -Xmx1Q\n${NO_JVM}`],
