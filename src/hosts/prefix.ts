@@ -39,7 +39,9 @@ export function filledSettings(settings: HostSettings | null, { broker, host }: 
   const fill = (text: string): string =>
     text.replaceAll('{broker}', String(broker)).replaceAll('{host}', () => {
       if (host !== null && SAFE_HOST.test(host)) return host
-      throw new HostError(`The host name of broker ${broker} is not known: write it, or {broker}, in place of {host}.`)
+      throw new HostError(
+        `The host name of broker ${broker} is not known: give --broker-endpoint ${broker}=HOST:PORT, or write the name in place of {host}.`,
+      )
     })
   const entries = Object.entries(settings)
   const filled = entries.map(([key, value]) => [key, typeof value === 'string' ? fill(value) : value.map(fill)])

@@ -11,6 +11,7 @@ import { nodeProgressStore } from '../incident/store.js'
 import { MANIFEST_NAME } from '../salvage/manifest-file.js'
 import { brokerDiskAccess } from './drive/performing.js'
 import type { DiskDeclarationPorts } from './drive/statement.js'
+import { HostFinder } from './read/host-finder.js'
 import type { RecordPorts } from './read/read-assessment.js'
 
 /** What a front end has of a cluster before it is connected. */
@@ -32,6 +33,7 @@ export function localPorts({
   servers,
   hosts,
 }: LocalState): RecordPorts & DiskDeclarationPorts {
+  const finder = hosts && HostFinder.of(hosts, folder)
   return {
     memory,
     progress: nodeProgressStore(folder),
@@ -39,6 +41,7 @@ export function localPorts({
     runs: nodeRunRecords(folder),
     servers,
     ...(hosts && { hosts }),
+    ...(finder && { findHosts: finder.complete.bind(finder), nameHost: finder.name.bind(finder) }),
     async leftByElections(clusterId) {
       // That the journals cannot be read is said when a command starts, and refuses every election.
       const found = unfinishedOn(await findRestorable(journals.storage, journals.processes).catch(() => []), clusterId)

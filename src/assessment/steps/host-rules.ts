@@ -57,7 +57,7 @@ function isToLookAt(world: World, { id, disks, isAssumedRead }: BrokerWithDisks)
   const isReadElsewhere =
     (pending.some((fact) => fact.disks === 'readable') || dirsOfTarget(progress, id) !== null) &&
     (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
-  if (isAssumedRead || isGone || isReadElsewhere) return false
+  if (isAssumedRead || isGone || isReadElsewhere || world.reading.foundHosts?.get(id) === null) return false
   const last = lastLook(world, id, null)
   const isSettled = !awaitsFencing(world.reading.snapshot.nodes)
   return last === undefined || (last.isProvisional === true && isSettled) || pending.some(({ at }) => at > last.at)

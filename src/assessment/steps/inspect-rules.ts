@@ -47,8 +47,17 @@ export function withInspectableBrokers(
   return brokers.length === 0 ? reading : { ...reading, inspectable: new Set(brokers.map(({ id }) => id)) }
 }
 
-/** A broker's host name, or null. Older clusters report none while it is down, so the incident state is searched too. */
-export function lastKnownHostname(broker: number, { snapshot }: Reading, progress: Progress): string | null {
+/**
+ * A broker's host name, or null. Older clusters report none while it is down. If the hosts were searched for it, that
+ * result counts, since they may have shown that the address in the incident state is another node's by now.
+ */
+export function lastKnownHostname(
+  broker: number,
+  { snapshot, foundHosts }: Reading,
+  progress: Progress,
+): string | null {
+  const found = foundHosts?.get(broker)
+  if (found !== undefined) return found
   return (
     [...snapshot.brokers, ...progress.brokers, ...(snapshot.nodes ?? [])].find(
       ({ id, host }) => id === broker && host !== null,

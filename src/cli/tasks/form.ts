@@ -36,6 +36,12 @@ export async function askForm(
   return replies
 }
 
+export async function askHost(context: CommandContext, broker: number, reason: string): Promise<string | null> {
+  const { output } = context
+  documentText(sentences([reason]), { width: screenWidth(output.stderrColumns), all: true }).forEach(output.note)
+  return (await ask(context, `Host of broker ${broker}: `)).trim() || null
+}
+
 /** Questions of one kind share their explanation. */
 function formView(questions: readonly StepQuestion[]): Document {
   const kinds = [...new Set(questions.map(({ action }) => action.question))]

@@ -25,7 +25,7 @@ import { hostAdvice, labelled, screenWidth } from '../../views/steps-text.js'
 import { ask, confirm } from '../process/confirm.js'
 import type { CommandContext } from '../process/context.js'
 import type { Output } from '../process/output.js'
-import { askForm } from './form.js'
+import { askForm, askHost } from './form.js'
 import { askOptions } from './options-form.js'
 import { type Progress, startProgress } from './progress.js'
 
@@ -59,6 +59,7 @@ export async function withOperator<T>(
       stop: context.interruption.signal,
       ask: async (questions) => (isAsked ? askForm(context, questions) : null),
       ...(isAsked && { askOptions: (question) => askOptions(context, question) }),
+      ...(isAsked && { askHost: (broker, reason) => askHost(context, broker, reason) }),
       async confirm(request) {
         printer.endWait()
         const answer = await decide(context, request, options, isAsked, printer.numbers)

@@ -26,6 +26,16 @@ export async function askForm(
   )
 }
 
+export async function askHost(
+  control: ConsoleControl<ConsoleData>,
+  broker: number,
+  reason: string,
+): Promise<string | null> {
+  const fields = [{ id: 'host', label: 'Host', help: [], initial: '', isRequired: false }]
+  const answers = await control.form({ title: `Where is broker ${broker}?`, body: sentences([reason]), fields })
+  return answers?.host?.trim() || null
+}
+
 function fieldsOf(question: StepQuestion, index: number, demo: DemoHands | null): Field[] {
   const { step, subject, choices, paths, advice, refused } = question
   const hasStates = Object.keys(choices).length > 0

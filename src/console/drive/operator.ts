@@ -34,7 +34,7 @@ import { OFFLINE_LIST, RECOVERY_SCREEN } from '../screens/listing/open-recovery.
 import { newList } from '../state/list-state.js'
 import { type Question as Asked, topView } from '../state/ui-state.js'
 import { waitText } from '../steps/wait-text.js'
-import { askForm } from './form.js'
+import { askForm, askHost } from './form.js'
 import { askOptions, OPTIONS_KEY } from './options-form.js'
 import { inShift, type Shift } from './shift.js'
 
@@ -76,6 +76,7 @@ export function drive(
       stop: shift.stop,
       ask: (questions) => dialogs.ask(questions),
       askOptions: (question) => dialogs.askOptions(question),
+      askHost: (broker, reason) => dialogs.askHost(broker, reason),
       confirm: (request) => dialogs.confirm(request),
       progress: (event) => dialogs.progress(event),
       ...(demo && { onHost: demo.onHost }),
@@ -141,6 +142,11 @@ class Dialogs {
   askOptions(question: OptionsQuestion): Promise<OptionsReply | null> {
     this.#pause()
     return askOptions(this.control, question)
+  }
+
+  askHost(broker: number, reason: string): Promise<string | null> {
+    this.#pause()
+    return askHost(this.control, broker, reason)
   }
 
   async confirm(request: ConfirmationRequest): Promise<ConfirmationAnswer> {

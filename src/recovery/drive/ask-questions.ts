@@ -1,5 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
+import { untilStopped } from '../../lib/deadline.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { recordDiskDeclaration } from './declare.js'
@@ -15,6 +16,12 @@ export async function askQuestions(
   current: (mustReadAgain: boolean) => Promise<{ assessment: Assessment; ports: DiskDeclarationPorts }>,
 ): Promise<boolean> {
   const due = [first, ...steps.filter((step) => step !== first && belongsInForm(step, steps))]
+  const hostless = [...new Set(due.flatMap(({ broker }) => broker ?? []))].filter(
+    (broker) => assessment.reading.foundHosts?.get(broker) === null,
+  )
+  // With its host, a broker's disks are read, and the questions about them may no longer be needed.
+  for (const broker of hostless)
+    if (await askForHost(operator, broker, assessment, (await current(false)).ports)) return true
   let questions = due.flatMap((step) => questionOfStep(step, assessment) ?? [])
   while (questions.length > 0) {
     const replies = await operator.ask(questions)
@@ -38,6 +45,27 @@ export async function askQuestions(
       }
     }
     questions = refused
+  }
+  return true
+}
+
+/** Asks until a host is usable. Returns false if the operator gives none. */
+async function askForHost(
+  { askHost, stop }: Operator,
+  broker: number,
+  { reading }: Assessment,
+  { nameHost }: DiskDeclarationPorts,
+): Promise<boolean> {
+  if (askHost === undefined || nameHost === undefined) return false
+  let reason: string | null =
+    `The cluster reports no address for broker ${broker} while it is down, and the host prefix needs one.`
+  while (reason !== null) {
+    const host: string | null = await askHost(
+      broker,
+      `${reason} Give its host name, or leave it empty if the host cannot be reached.`,
+    )
+    if (host === null) return false
+    reason = await untilStopped(nameHost(broker, host, reading.snapshot.clusterId), stop)
   }
   return true
 }

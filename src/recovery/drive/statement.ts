@@ -21,6 +21,8 @@ export interface DiskStatement {
 }
 
 export interface DiskDeclarationPorts extends IncidentStores {
+  /** Takes the host that the operator names for a broker. Resolves to why it is not used, or to null. */
+  readonly nameHost?: (broker: number, host: string, clusterId: string) => Promise<string | null>
   /** Returns a directory's broker and cluster. Rejects if it is no log directory, or its broker runs and `mayRun` is false. */
   identify(
     path: string,

@@ -5,10 +5,10 @@ import { fromLastEntry } from '../../disks/log-dir/segment-index.js'
 import type { Disks, Hosts } from '../../hosts/hosts.js'
 import type { UncleanElection } from '../../kafka/cluster/controllers/facts.js'
 import { uncleanElectionsIn } from '../../kafka/cluster/controllers/replay/unclean-election.js'
-import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { batchesIn } from '../../kafka/records/read-batches.js'
-import { answeredWithin } from '../../lib/deadline.js'
 import { sharedSlices } from '../../lib/slices.js'
+import { readMetadataOnAnyHost } from './on-any-host.js'
 
 /** The end of the metadata log that is searched. An idle quorum writes this much in 14 hours. */
 const SEARCHED_BYTES = 7 * 1024 * 1024
@@ -25,27 +25,12 @@ export function electionsOnHosts(hosts: Hosts): (snapshot: ClusterSnapshot) => P
   let last: { readonly epochs: number; readonly read: Promise<Elections> } = { epochs: 0, read: Promise.resolve([]) }
   return (snapshot) => {
     const epochs = snapshot.partitions.reduce((sum, one) => sum + (one.replicas.length > 1 ? one.leaderEpoch : 0), 0)
-    if (epochs !== last.epochs) last = { epochs, read: readOnAnyHost(hosts, snapshot) }
+    if (epochs !== last.epochs) last = { epochs, read: readMetadataOnAnyHost(hosts, snapshot, PATIENCE_MS, readOnHost) }
     return last.read
   }
 }
 
-async function readOnAnyHost(shared: Hosts, { brokers, clusterId }: ClusterSnapshot): Promise<Elections> {
-  const deadline = performance.now() + PATIENCE_MS
-  for (const broker of brokers) {
-    // A shell of its own can be closed in the middle of a read, and holds up no step.
-    const hosts = shared.withOwnShells()
-    const disks = hosts.disks(() => broker.host, clusterId)
-    const found = await answeredWithin(deadline - performance.now(), readOnHost(disks, broker))
-    hosts.closeShells()
-    if (found !== null || performance.now() >= deadline) return found
-  }
-  return null
-}
-
-async function readOnHost(disks: Disks, { id }: Broker): Promise<Elections> {
-  const dir = (await disks.layoutOf(id)).config?.metadataDir
-  if (dir == null) return null
+async function readOnHost(disks: Disks, dir: string): Promise<Elections> {
   const folder = join(dir, METADATA_FOLDER)
   const segments = (await disks.list(folder)).filter((name) => name.endsWith('.log'))
   const found: UncleanElection[] = []

@@ -19,6 +19,7 @@ import {
 } from '../snapshot.js'
 import { ControllerReads, type ControllersAnswer, troubleOf } from './controller-reads.js'
 import { fromDisksText, type ReadElections, type ReadNodes } from './from-hosts.js'
+import { withRegisteredAddresses } from './registered-address.js'
 import { type Outage, Sources } from './sources.js'
 
 /**
@@ -194,6 +195,7 @@ export function withFacts(snapshot: ClusterSnapshot, answer: ControllersAnswer |
   const read = confirmed(answer)
   return {
     ...rest,
+    brokers: withRegisteredAddresses(snapshot.brokers, read?.image?.brokers ?? []),
     ...(read && { controllers: read.facts }),
     ...(read?.uncleanElections && { uncleanElections: read.uncleanElections }),
     topicConfigs: withOwnUnclean(snapshot.topicConfigs, read),
