@@ -15,7 +15,7 @@ export function observeNodes(progress: Progress, reading: Reading, at: Date): No
   const starting = progress.asked?.step.kind === 'start' ? progress.asked.step.broker : null
   const known = progress.voters ?? reading.configuredVoters?.map((id): Voter => ({ id }))
   const voters = (snapshot.quorum?.voters ?? known)?.map(({ id }) =>
-    observeVoter(known?.find((voter) => voter.id === id) ?? { id }, snapshot, id === starting, at),
+    observeVoter(known?.find((voter) => voter.id === id) ?? { id }, reading, id === starting, at),
   )
   const holds = progress.holds?.flatMap((hold): Hold[] => {
     const state = snapshot.brokers.find(({ id }) => id === hold.broker)?.state
@@ -33,15 +33,27 @@ export function observeNodes(progress: Progress, reading: Reading, at: Date): No
   return { ...(voters === undefined ? {} : { voters }), ...(holds === undefined ? {} : { holds }) }
 }
 
-function observeVoter(voter: Voter, snapshot: ClusterSnapshot, isStarting: boolean, at: Date): Voter {
+function observeVoter(voter: Voter, reading: Reading, isStarting: boolean, at: Date): Voter {
+  const { snapshot } = reading
   const { aloneSince = at, ...silent } = voter
   const state = snapshot.brokers.find(({ id }) => id === voter.id)?.state
   if (state === 'up') return { id: voter.id }
+  if (voter.isAsked !== true && isShownNotToRunAlone(voter.id, reading)) return silent
   if (snapshot.quorum === null) return hasNoQuorum(snapshot) ? silent : voter
   const votes = snapshot.quorum.voters.some(({ id, caughtUp }) => id === voter.id && caughtUp)
   // A combined node votes before its broker answers, too.
   const isBooting = isStarting && voter.isAsked !== true && voter.aloneSince === undefined
   return votes && state === 'down' && !isBooting ? { ...voter, aloneSince } : silent
+}
+
+/**
+ * Whether the node's supervisor or its restarts rule out that it runs as a controller only. The quorum reports a voter
+ * as caught up for a while after each exit. A host without a supervisor may just not see the process.
+ */
+function isShownNotToRunAlone(id: number, { supervised }: Reading): boolean {
+  const node = supervised?.get(id)
+  if (node === undefined || node.marks.some(({ kind }) => kind === 'controllerOnly')) return false
+  return node.restarts !== null || (node.name !== null && node.phase === 'stopped')
 }
 
 /** A starting broker fetches the metadata log and registers long before its port opens, and both raise this offset. */

@@ -6,7 +6,7 @@ import { logOn } from './on-hosts.js'
 
 const STOPPED = [1, 2, 3]
 
-/** The shell of a host starts only once so many hosts have been asked for one. */
+/** A host answers a request about a partition only once so many hosts have had one. */
 async function threeStopped(together: number) {
   const partitions = STOPPED.map((id, partition) => {
     return { partition, assignment: [id], leader: -1, leaderEpoch: 1, isr: [id], logs: { [id]: logOn('/a', 9) } }
@@ -18,7 +18,8 @@ async function threeStopped(together: number) {
   for (const id of STOPPED) await night.simulator.writeDisk(id, '/a', join(night.folder, `disk-${id}`))
   const wait = `until [ $(ls ${asked} | wc -l) -ge ${together} ]; do sleep 0.02; done`
   const prefix = join(night.folder, 'prefix')
-  writeFileSync(prefix, `: >${asked}/$1; ${wait}; exec sh`)
+  const relay = `case $line in */orders-*) : >${asked}/$1; ${wait};; esac; printf '%s\\n' "$line"`
+  writeFileSync(prefix, `while IFS= read -r line; do ${relay}; done | sh`)
   const hosts = ['--host-prefix', `sh ${prefix} {broker}`, '--host-log-dirs', join(night.folder, 'disk-{broker}')]
   const json = async (...args: string[]) => JSON.parse((await night.run(...args, '--json', ...hosts)).stdout)
   return { json, asked: () => readdirSync(asked) }
@@ -32,7 +33,7 @@ test('all stopped brokers are looked at together, and each in a step of its own'
   expect(steps.slice(0, 3)).toMatchObject(looks.map(({ id }) => ({ id, state: 'done' })))
 })
 
-test('a look that is named reaches no other host', async () => {
+test('a look that is named reads the logs of no other host', async () => {
   const { json, asked } = await threeStopped(1)
   expect((await json('recover', '--step', 'inspect-2')).performed).toMatchObject([{ id: 'inspect-2', done: true }])
   expect(asked()).toEqual(['2'])

@@ -225,18 +225,17 @@ export const CONTROLLER_ONLY_INSTRUCTIONS =
   'To run a node as a controller only, back up its settings, set process.roles=controller and keep only the controller listener in listeners and advertised.listeners. If a log directory has failed or is not formatted, list only the metadata directory in log.dirs.'
 
 /**
- * Why the profile's commands cannot do this step, or null if they can. `setsRoles` is true if this program can change
+ * Why the stop and start commands cannot do this step, or null if they can. `setsRoles` is true if this program can change
  * the node's process.roles itself.
  */
 export function manualStepReason(action: Action, setsRoles: boolean): string | null {
-  if (action.kind === 'stop' && (action.returns ?? 0) > 1)
-    return "The profile's stop command has not kept the broker down"
+  if (action.kind === 'stop' && (action.returns ?? 0) > 1) return 'The stop command has not kept the broker down'
   const isOwn =
     action.kind === 'start'
       ? action.restoreRoles === true
       : action.kind === 'restoreQuorum' && action.controllerOnly.length > 0
   const changesRoles = (isOwn && !setsRoles) || (action.kind === 'start' && action.controllerOnly !== undefined)
-  return changesRoles ? "The profile's commands cannot change process.roles" : null
+  return changesRoles ? "This program cannot change the node's process.roles" : null
 }
 
 function remedyWords({ broker, faults }: Action & { readonly kind: 'remedy' }): Words {

@@ -56,7 +56,11 @@ export class SupervisionReader implements Supervision {
     const urgent = first.steps.filter(({ isUrgent }) => isUrgent)
     // An urgent stop waits only for its own host, since its command may be the supervisor's.
     if (urgent.length > 0) await this.#answers(urgent.flatMap(nodesChangedBy).filter(isNew), HOST_PATIENCE_MS.shown)
-    else await this.#answers([...asked, ...changed], this.patienceMs)
+    else
+      await this.#answers(
+        [...asked, ...changed],
+        mayProtectRecords(first.steps[0]) ? HOST_PATIENCE_MS.shown : this.patienceMs,
+      )
     const supervised = this.#known(snapshot)
     if (isDeepStrictEqual(supervised, early)) return first
     const second = await assess({ ...reading, supervised })
@@ -113,6 +117,11 @@ function isServing(node: number, { brokers, quorum }: ClusterSnapshot): boolean 
   const state = brokers.find(({ id }) => id === node)?.state
   if (state !== undefined) return state === 'up' || state === 'fenced'
   return quorum?.leader != null && quorum.voters.some(({ id, caughtUp }) => id === node && caughtUp)
+}
+
+/** Whether the step saves records from running brokers, or asks a question whose answer can make a stop urgent. */
+function mayProtectRecords({ action }: Partial<Step> = {}): boolean {
+  return action?.kind === 'save' ? action.disk === null : action?.kind === 'declare' && action.question === 'returned'
 }
 
 function nodesChangedBy({ action }: Step): number[] {

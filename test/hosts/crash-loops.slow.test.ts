@@ -1,0 +1,48 @@
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import { expect, onTestFinished, test } from 'vitest'
+import { runInProcess } from '../cli/in-process.js'
+import { unwrapped } from '../cli/played.js'
+import { fakeHost } from './fake-nodes.js'
+import { onHosts } from './on-hosts.js'
+
+const FAILING_START = [
+  'echo "[$(date +%T)] INFO Transition from SHUTDOWN to STARTING"',
+  'sleep 0.3',
+  'echo "[$(date +%T)] ERROR Exiting Kafka due to fatal exception during startup."',
+  'echo "java.net.BindException: Address already in use"',
+].join('; ')
+
+test('a crash loop is shown, held before the remedy, and held again after the failed start', async () => {
+  const { night, host, hosts, disk, run, json } = await onHosts()
+  mkdirSync(join(disk.a, 'backup'))
+  const [enabled, alive] = [join(host, 'enabled'), join(host, 'alive')]
+  for (const file of [enabled, alive]) writeFileSync(file, '')
+  const loop =
+    'while [ -e alive ]; do [ ! -e enabled ] || "$0" -c "$1" kafka.Kafka server.properties >>server.log; sleep 0.1; done'
+  const supervisor = execa('sh', ['-c', loop, join(fakeHost().root, 'java'), FAILING_START], { cwd: host })
+  onTestFinished(async () => {
+    rmSync(alive, { force: true })
+    await supervisor
+  })
+  const looping = { id: 1, crashLoop: true, cause: expect.stringContaining('Address already in use') }
+  await expect.poll(async () => (await json('status')).supervised, { timeout: 20_000 }).toMatchObject([looping])
+  expect(unwrapped((await run('status')).stdout)).toMatch(/Nodes +1: CRASH LOOP \(\d+ restarts\).*Hold node 1 down/)
+
+  await night.run(
+    'profiles',
+    'add',
+    'site',
+    '--repair-start',
+    `touch ${enabled}`,
+    '--repair-stop',
+    `rm -f ${enabled}`,
+    ...hosts,
+  )
+  const { exit, stdout } = await runInProcess(['kafka-recovery', 'recover', '--yes', '--profile', 'site'])
+  const { steps } = await json('status')
+  const done = steps.flatMap(({ id, state }: { id: string; state: string }) => (state === 'done' ? id : []))
+  expect(done.join(' '), stdout).toMatch(/stopRestarts-1 inspect-1 .*remedy-1.* stopRestarts-1.2$/)
+  expect([exit, existsSync(enabled), stdout.match(/The start command: /g)?.length]).toEqual([1, false, 1])
+}, 90_000)
