@@ -33,6 +33,8 @@ show_process_facts() {
 is_main_of_unit() {
   local pid="$1" unit main program
   [ -d /run/systemd/system ] || return
+  # From version 248 on, systemd marks the process that it has started, which saves asking it.
+  grep -qzx "SYSTEMD_EXEC_PID=$pid" "/proc/$pid/environ" && return
   unit=$(grep -m 1 ':/system[.]slice/.*[.]service$' "/proc/$pid/cgroup") || return
   main=$(systemctl show -p MainPID -- "${unit##*/}")
   until [ "$main" = "MainPID=$pid" ]; do

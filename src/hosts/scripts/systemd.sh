@@ -11,7 +11,7 @@ show_unit_state() {
   [ "$(id -u)" = 0 ] && [ -w /etc/systemd/system ] && echo MayManage=yes
   [ -e "$hold_file" ] && echo HasHold=yes
   [ -e "$guard_file" ] && echo HasGuard=yes
-  timeout 5 journalctl --quiet --no-pager -o json -n 40 _PID=1 "UNIT=$unit" || :
+  timeout 15 journalctl --quiet --no-pager -o json -n 40 _PID=1 "UNIT=$unit" || :
 }
 
 # Writes a drop-in so that it survives a power loss, and makes systemd load it.

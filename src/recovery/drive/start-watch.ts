@@ -134,10 +134,12 @@ export class BrokerStartWatch {
     const logged = typeof log === 'string' ? null : isReplaced ? log.failureIfRetried : log.failureIfStopped
     const failure = failureWithExit(logged, ended?.lastExit ?? null)
     const noCause = isReplaced ? 'Read its server.log for the cause.' : 'Its server.log has no error.'
+    const mark = ended?.marks.find(({ kind }) => kind === 'controllerOnly')
     const sentences = [
       `Broker ${this.broker} has exited${isReplaced ? ' during its start, and was started again' : ''}.`,
       failure?.text ?? [],
       typeof log === 'string' ? log : failure === null ? noCause : [],
+      mark === undefined ? [] : `It is still set up as a controller only, which you can undo by hand. ${mark.undo}`,
     ]
     return { kind: 'failed', text: sentences.flat().join(' ') }
   }

@@ -4,7 +4,8 @@ import type { NodeExit } from '../../../kafka/cluster/supervision.js'
 
 const entrySchema = z.object({
   __REALTIME_TIMESTAMP: z.string(),
-  INVOCATION_ID: z.string(),
+  /** Empty for a start that an assertion has refused, which is no run. */
+  INVOCATION_ID: z.string().min(1),
   MESSAGE_ID: z.string(),
   COMMAND: z.string().optional(),
   EXIT_CODE: z.string().optional(),

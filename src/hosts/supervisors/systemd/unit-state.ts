@@ -93,7 +93,10 @@ function shownExitOf({ get }: UnitFacts): NodeExit | null {
 
 function marksOf({ name, get }: UnitFacts, settings: NodeSettings): NodeMark[] {
   const { hold, guard } = dropInsOf(name)
-  const roles = [...rolesMarksOf(settings).map(({ undo }) => undo), ...(get('HasGuard') ? [removalText(guard)] : [])]
+  const roles = [
+    ...rolesMarksOf(settings).map(({ undo }) => undo),
+    ...(get('HasGuard') ? [`${removalText(guard)} Until then, a start that generates the settings fails.`] : []),
+  ]
   return [
     ...(get('HasHold') ? [{ kind: 'held', undo: removalText(hold) } as const] : []),
     ...(roles.length > 0 ? [{ kind: 'controllerOnly', undo: roles.join(' ') } as const] : []),
