@@ -17,12 +17,14 @@ import { NOTHING_REMEMBERED, type RememberedFacts, withReplacedDisks } from '../
 import type { FactEvent } from '../../incident/event.js'
 import { updateFacts } from '../../incident/update.js'
 import { type Cluster, type LogReadProgress, takeSnapshot } from '../../kafka/cluster/cluster.js'
+import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { byPartition, findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence, ReplicaLog, ReplicaRead } from '../../kafka/cluster/replica-log.js'
 import { sameState } from '../../kafka/cluster/same-reads.js'
 import {
   type BrokerState,
   type ClusterSnapshot,
+  isBlackout,
   isCountedOn,
   type PartitionState,
   partitionName,
@@ -108,9 +110,9 @@ export async function readLogs(
       const shown = { alarms: [], doubtful: [] }
       remembered = await facts.add(remembered, { type: 'sighted', shown, snapshot, logs: logsOf(proofs) })
     }
-    const again =
-      reads < MAX_READS &&
-      (overtaken.size > 0 || hasUnlistedLeader(snapshot) || haveBrokersChanged(snapshot, brokersUp))
+    const hasMissedBroker =
+      !hasNoBrokerProcess(snapshot) && (hasUnlistedLeader(snapshot) || haveBrokersChanged(snapshot, brokersUp))
+    const again = reads < MAX_READS && (overtaken.size > 0 || hasMissedBroker)
     const next = again ? await takeSnapshot(cluster, snapshot.logDirs !== null, snapshot).catch(() => null) : null
     if (next !== null) {
       const returned = brokersReturned(snapshot, next, (was) => was !== 'up')
@@ -134,6 +136,12 @@ export async function readAlarms(cluster: LogsCluster, durationMs: number): Prom
   const facts: Facts = { before: NOTHING_REMEMBERED, add: async (last, event) => updateFacts(last, event) }
   const { examined, remembered } = await readLogs(cluster, await takeSnapshot(cluster, false), facts, { durationMs })
   return alarmsAndPossiblyEmptiedLeaders(examined, remembered).alarms
+}
+
+/** Whether every host shows that its broker is not even starting, so that a leader in the metadata is a dead one. */
+function hasNoBrokerProcess(snapshot: ClusterSnapshot): boolean {
+  const isAbsent = ({ process }: NodeOnHost): boolean => process === 'stopped' || process === 'controller'
+  return isBlackout(snapshot) && snapshot.nodes?.every(isAbsent) === true
 }
 
 /** Whether a broker returned, and became a leader, after the snapshot listed the brokers. */
