@@ -12,7 +12,7 @@ import {
 } from '../../kafka/cluster/nodes.js'
 import { inspectDisksOnHosts, knownStartFaults, manualFixBeforeStart, remedyFaults } from './host-rules.js'
 import { brokerOfAction, type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
-import type { World } from './world.js'
+import { skippedStepBaseIds, type World } from './world.js'
 
 /** The faults of a metadata directory that also keep a controller from starting. Faults of partition logs do not. */
 const CONTROLLER_FAULTS: readonly string[] = [
@@ -35,14 +35,14 @@ const CONTROLLER_FAULTS: readonly string[] = [
  * with both roles.
  */
 export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
-  const nodes = found.map((node) => (world.settled.has(`restoreQuorum-${node.id}`) ? asStarted(node) : node))
+  const nodes = nodesAfterForecastStarts(world, found)
   const asked = world.incident.progress.asked?.step
   // `atWork` is the node that a step is restarting as a broker. The restart interrupts its vote for a moment, so it
   // still counts as a running voter, and no other step deals with it meanwhile.
   const isAtWork = ({ id, process }: NodeOnHost): boolean =>
     asked?.kind === 'start' && asked.broker === id && !(process === 'stopped' && awaitsFencing(nodes))
   const atWork = nodes.length === 1 ? nodes[0] : nodes.find(isAtWork)
-  const isStarting = (node: NodeOnHost): boolean => node.process === 'starting' && asked?.broker !== node.id
+  const isStarting = (node: NodeOnHost): boolean => startsUnasked(world.incident, node)
   const hasMajority = hasMajorityRunning(nodes)
   const waitForBroker = hasMajority ? waitUntilStarted(world, nodes.find(isStarting)) : null
   if (waitForBroker !== null) return [waitForBroker]
@@ -112,9 +112,21 @@ function waitUntilStarted({ settled }: World, node: NodeOnHost | undefined): Pro
   return { action: { kind: 'wait', until: 'started', broker: node.id }, partitions: [] }
 }
 
-/** The node as the forecast expects it after its start: it runs as a controller, and has caught up with the metadata. */
-function asStarted(node: NodeOnHost): NodeOnHost {
-  return { ...node, process: 'controller', isCurrent: true }
+/**
+ * The nodes as the forecast expects them. A started voter runs as a controller, and has caught up with the metadata.
+ * The first such start has stopped the brokers that were waiting for a quorum.
+ */
+function nodesAfterForecastStarts({ settled, incident }: World, found: readonly NodeOnHost[]): readonly NodeOnHost[] {
+  const isStarted = ({ id }: NodeOnHost): boolean => settled.has(`restoreQuorum-${id}`)
+  const hasStoppedBrokers = found.some(isStarted) && !hasMajorityRunning(found)
+  return found.map((node): NodeOnHost => {
+    if (isStarted(node)) return { ...node, process: 'controller', isCurrent: true }
+    return hasStoppedBrokers && startsUnasked(incident, node) ? { ...node, process: 'stopped' } : node
+  })
+}
+
+function startsUnasked({ progress }: World['incident'], { id, process }: NodeOnHost): boolean {
+  return process === 'starting' && progress.asked?.step.broker !== id
 }
 
 /** The result of the last step that started this node as a voter. Undefined if there was none. */
@@ -136,7 +148,14 @@ function holdForMetadata(world: World, id: number): ProposedStep | null {
 function obstaclesOf(world: World, { id, metadataDir }: NodeOnHost): readonly StartFault[] {
   const host = world.hosts.get(id)
   const faults = host === undefined ? [] : knownStartFaults(world, host)
-  return faults.filter(({ code, directory }) => directory === metadataDir && CONTROLLER_FAULTS.includes(code))
+  const isRemediedInForecast = (fault: StartFault): boolean => {
+    const key = stepKey({ kind: 'remedy', broker: id, faults: [fault] })
+    return isRemediable(fault) && world.settled.has(key) && !skippedStepBaseIds(world.incident).has(key)
+  }
+  return faults.filter(
+    (fault) =>
+      fault.directory === metadataDir && CONTROLLER_FAULTS.includes(fault.code) && !isRemediedInForecast(fault),
+  )
 }
 
 /**
