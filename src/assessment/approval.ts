@@ -2,6 +2,7 @@ import { PartitionMap } from '../kafka/cluster/partition-map.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { ForecastStep, PartitionEffect } from './dry-run.js'
+import { endsAtQuorum } from './steps/phases.js'
 import type { Step, StepRiskCode } from './steps/step.js'
 import { STEP_TRAITS } from './steps/traits.js'
 
@@ -27,6 +28,7 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
     case 'recreate':
     case 'reassign':
       return action.moves.map((move) => `${partitionName(move)} ${move.to.toSorted().join()}`)
+    case 'remedy':
     case 'fix':
       return [`${broker}`]
     case 'restoreQuorum':
@@ -67,12 +69,14 @@ export class Approval {
   /** By broker: its last stop or start. Both outcomes may list the same one, and it is still approved once. */
   readonly #lastDone = new Map<number | null, Step['kind']>()
   readonly #hasCommittedLoss: boolean
+  readonly #endsAtQuorum: boolean
   readonly #allowances = new PartitionMap<Allowance>()
 
   /** `ifKilled`: the other outcome that the dry run showed. Each partition may lose as much as in either. */
   constructor(steps: readonly ForecastStep[], ifKilled: readonly ForecastStep[] = []) {
     this.#steps = [...steps, ...ifKilled]
     this.#hasCommittedLoss = this.#steps.some(({ risks }) => risks.includes('committedLoss'))
+    this.#endsAtQuorum = endsAtQuorum(steps.at(-1)?.step)
     for (const path of [steps, ifKilled]) {
       const sums = new PartitionMap<Allowance>()
       const add = (partition: TopicPartition, key: 'truncated' | 'lost' | 'replayed', offsets: number): void => {
@@ -101,12 +105,12 @@ export class Approval {
   exceededBy(fresh: ForecastStep): string | null {
     const { step, risks, effects } = fresh
     const { action } = step
-    const isFree = ['wait', 'inspect', 'save'].includes(step.kind) && risks.length === 0
-    if (isFree) return null
+    // A fix is the operator's own work, and is confirmed when it is finished. The program only checks it.
+    if (['wait', 'inspect', 'fix'].includes(step.kind) && risks.length === 0) return null
     const alike = this.#steps.filter((approved) => approved.step.kind === step.kind)
-    // The dry run does not show the files that a remedy changes.
-    if (step.kind === 'declare' || step.kind === 'remedy' || !this.#covers(alike, step))
-      return 'the dry run did not have this step'
+    if (this.#endsAtQuorum && alike.length === 0) return 'the first dry run had only the steps that restore the quorum'
+    if (step.kind === 'save' && risks.length === 0) return null
+    if (step.kind === 'declare' || !this.#covers(alike, step)) return 'the dry run did not have this step'
     // Offsets count where a partition gets its leader, and are truncated again at the start of each replica.
     const isShown = (code: StepRiskCode): boolean =>
       code === 'committedLoss'

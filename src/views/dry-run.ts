@@ -1,6 +1,6 @@
 import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
-import { type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
+import { endsAtQuorum, type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
 import { STEP_RISK_CODES, type Step } from '../assessment/steps/step.js'
 import { DISK_STATE_ANSWERS, notComparedText, partitionsText } from '../assessment/steps/text.js'
 import type { StepPhase } from '../assessment/steps/traits.js'
@@ -14,8 +14,10 @@ import { type Document, type ExplainedTable, facts, section, sentences, table, t
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 import { outageSection, outageSentences, replayChoiceSentences, replaySection, saveRoomText } from './recovery-costs.js'
+import { remedyDetails, remedySummary } from './remedy-plan.js'
 import { RISK_WORDS, riskSentences, stepRiskText } from './risks.js'
 import { type KeptNumbers, stepNumbers } from './step-numbers.js'
+import { votersTable } from './voters.js'
 
 /**
  * What is to be confirmed. The console keeps the summary on screen above the details; a terminal prints it last, next
@@ -67,11 +69,18 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     const text = `${step.title} ${step.reason}${onHosts.get(step.id) === 'hand' ? ' You do this by hand.' : ''}`
     return facts([numberOf(step), text, step.isUrgent ? 'danger' : 'plain'])
   }
+  const remedyOf = ({ step }: ForecastStep): Document => {
+    const plan = path.remedies?.get(step.id)
+    return plan === undefined ? [] : remedySummary(plan, `The remedy of step ${numberOf(step)}`)
+  }
+  const changesOf = ({ step }: ForecastStep): Document => {
+    const plan = path.remedies?.get(step.id)
+    return plan === undefined ? [] : section(`Changes of step ${numberOf(step)}`, remedyDetails(plan))
+  }
   const effects = steps.flatMap((forecast) => forecast.effects).sort(worstFirst)
   const stepColumn: Column<PartitionEffect> = { title: 'STEP', align: 'right', cell: ({ step }) => numberOf(step) }
   const isOpen = steps.some(({ step: { action } }) => action.kind === 'declare' && action.question !== 'copy')
-  const last = steps.at(-1)?.step
-  const isCutShort = last?.kind === 'restoreQuorum' || last?.id.startsWith('wait-fenced') === true
+  const isCutShort = endsAtQuorum(steps.at(-1)?.step)
   const obstacles = path.preflight?.obstacles ?? []
   const noAmount = isCutShort ? 'not known yet' : undecidedText(dryRun)
   const amounts = [
@@ -99,12 +108,14 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ...risksOf(steps),
     ...consumerSentences(consumers),
     ...replayChoiceSentences(path),
+    ...steps.flatMap(remedyOf),
     ...steps.flatMap(commandsOf),
     ...afterKill.summary,
   ]
   const details = [
     ...afterKill.details,
     ...section('Partitions, worst first', table([stepColumn, ...EFFECT_COLUMNS], effects)),
+    ...steps.flatMap(changesOf),
     ...outageSection(steps),
     ...replaySection(path),
     ...consumerSection(consumers),
@@ -119,11 +130,14 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
       ...(step.kind === 'save' ? room : []),
       ...(step.kind === 'produce' ? replayChoiceSentences(path) : []),
       ...risksOf(own),
+      ...own.flatMap(remedyOf),
       ...own.flatMap(commandsOf),
     ]
     const title = `${own.length === 1 ? 'Step' : 'Steps'} ${number}`
     const tables = [
       ...section('Partitions', table(EFFECT_COLUMNS, ofPartitions)),
+      ...(step.kind === 'restoreQuorum' ? votersTable(assessment.reading.snapshot.nodes) : []),
+      ...own.flatMap(changesOf),
       ...outageSection(own),
       ...(step.kind === 'produce' ? replaySection(path) : []),
     ]

@@ -1,25 +1,22 @@
-import { basename } from 'node:path'
 import type { Assessment } from '../assessment/assessment.js'
 import type { AssignmentChange, CopiedLog, Step } from '../assessment/steps/step.js'
 import { electionAlternativeText } from '../assessment/steps/text.js'
 import { brokerDisksLookup } from '../incident/disks.js'
-import { faultCausesByUrgency, MAX_CAUSES_SHOWN } from '../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { offsetRangesText } from '../kafka/replication/ranges-text.js'
-import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
-import { brokerList, count, counted } from '../lib/text/wording.js'
-import type { RemedyPlan, StepPreview } from '../recovery/drive/operator.js'
+import { brokerList, count } from '../lib/text/wording.js'
+import type { StepPreview } from '../recovery/drive/operator.js'
 import { commandNotesOf } from '../recovery/drive/operator.js'
 import { skipWarningText } from '../recovery/drive/perform.js'
 import { rewindTable, rewindTexts } from './consumers.js'
 import { type Document, section, sentences, table } from './document.js'
 import { type Confirmable, EFFECT_COLUMNS, totalSentences } from './dry-run.js'
-import { changesTable } from './inspection.js'
 import type { Column } from './layout/columns.js'
 import { replayPreview } from './produce-text.js'
 import { duplicateOutputText } from './recovery-costs.js'
+import { remedyDetails, remedySummary } from './remedy-plan.js'
 import { riskSentences, stepRiskText } from './risks.js'
 import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 import { nodeAdvice } from './steps-text.js'
@@ -52,24 +49,6 @@ export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers |
       ...(hasTotals && step.kind !== 'recreate' ? table(EFFECT_COLUMNS, effects) : []),
     ],
   }
-}
-
-function remedySummary({ findings, changes, asides }: RemedyPlan): Document {
-  const kept = asides.length === 0 ? '' : ` What is moved goes to ${asides.join(', ')}.`
-  const costs = [...groupBy(findings, ({ cost }) => cost)].flatMap(([cost, same]) =>
-    cost === null ? [] : `${[...new Set(same.map(({ paths }) => basename(paths[0] ?? '')))].join(', ')}: ${cost}`,
-  )
-  return [
-    ...riskSentences(costs),
-    ...sentences([
-      `The remedy makes ${counted(changes.length, 'change')}. Nothing is deleted, and undo-remedy reverses it until the broker starts.${kept}`,
-    ]),
-  ]
-}
-
-/** The step's reason has the first causes. */
-function remedyDetails({ findings, changes }: RemedyPlan): Document {
-  return [...sentences(faultCausesByUrgency(findings).slice(MAX_CAUSES_SHOWN)), ...changesTable(changes)]
 }
 
 /** A write that truncates records reads as their loss, unless the steps that save them are named. */

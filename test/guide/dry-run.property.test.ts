@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Approval } from '../../src/assessment/approval.js'
 import type { Assessment } from '../../src/assessment/assessment.js'
 import { type DryRun, dryRunning, dryRunningIfKilled } from '../../src/assessment/dry-run.js'
-import { diskStepsDueNow } from '../../src/assessment/steps/phases.js'
+import { diskStepsDueNow, precedesDryRun } from '../../src/assessment/steps/phases.js'
 import { worldOf } from '../../src/assessment/steps/world.js'
 import { totalsOf } from '../../src/incident/totals.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
@@ -51,8 +51,7 @@ function secondApprovals(runs: readonly DryRun[]): { needless: string[]; due: nu
   let wasAsked = false
   for (const run of runs) {
     const [first] = run.steps
-    const next = run.assessment.steps.find(({ kind }) => kind !== 'save')
-    if (first === undefined || next?.isUrgent || next?.kind === 'restoreQuorum' || first.step.kind === 'wait') continue
+    if (first === undefined || precedesDryRun(run.assessment) || first.step.kind === 'wait') continue
     const beyond = approved?.approval.exceededBy(first)
     if (beyond !== null && diskStepsDueNow(run.assessment).length > 0) {
       wasAsked ||= approved !== null && first.step.kind === 'declare'

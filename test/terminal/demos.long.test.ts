@@ -25,6 +25,20 @@ const others = listNamedScenarios()
     name === DEFAULT_SCENARIO_NAME ? [] : [[name, 'Auto'] as const, [name, 'single steps'] as const],
   )
   .filter(([name, way]) => name !== 'save-first' || way === 'Auto')
+  .filter(([name, way]) => name !== 'blackout' || way !== 'Auto')
+
+it('Auto finishes a blackout with two approvals', async () => {
+  const { screen, progress, outcome } = await startDemo('blackout')
+  const sent: string[] = []
+  const press = async (keys: string) => {
+    sent.push(keys)
+    screen.send(keys)
+  }
+  await pressOn(screen, progress, { isAuto: true, press })
+  await screen.waitFor('Recovered')
+  expect(sent.filter((keys) => keys !== 'u')).toEqual(['y', 'recover demo\r'])
+  expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: [] })
+})
 
 it.each(others)('the demo %s is finished by %s', async (name, way) => {
   const { screen, progress, outcome } = await startDemo(name)

@@ -5,7 +5,8 @@ import { STEP_PHASES, STEP_TRAITS, type StepPhase } from './traits.js'
 
 /** The phase of a step. It uses only the fields that the incident state stores, so a finished step keeps its phase. */
 export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhase {
-  // A stop belongs to 'contain' only if its broker leads or may lead with a short log. The other stops are recognized
+  if (isCrashLoopHold(id)) return 'contain'
+  // Any other stop belongs to 'contain' only if its broker leads or may lead with a short log. The other stops are recognized
   // as follows: a stop for a repair names no partition, and the rest have ids that do not begin with "stop-".
   if (kind === 'stop' && (partitions.length === 0 || !id.startsWith('stop-'))) return 'restore'
   if (kind === 'wait' && id.startsWith(`wait-${broker}`)) return 'ask'
@@ -13,6 +14,21 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhas
   // The incident state may have been written by a later release, with kinds that this one does not know.
   const traits: Readonly<Record<string, { readonly phase: StepPhase }>> = STEP_TRAITS
   return traits[kind]?.phase ?? 'restore'
+}
+
+function isCrashLoopHold(stepId: string): boolean {
+  return stepId.startsWith('stopRestarts-')
+}
+
+/** Whether a forecast with this last step leaves out all that follows the return of the quorum. */
+export function endsAtQuorum(last: Step | undefined): boolean {
+  return last?.kind === 'restoreQuorum' || (last?.action.kind === 'wait' && last.action.until === 'fenced')
+}
+
+/** Whether Auto takes the next step without a form or a dry run: it is urgent, or no dry run leads to a quorum. */
+export function precedesDryRun({ steps }: RecoveryAdvice): boolean {
+  const first = steps.find(({ kind }) => kind !== 'save')
+  return first?.isUrgent === true || (first?.action.kind === 'restoreQuorum' && first.action.start === undefined)
 }
 
 export interface PhaseSteps {
@@ -36,12 +52,16 @@ export function phasesOf({ done, steps }: RecoveryAdvice): PhaseSteps[] {
 const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
 
 /**
- * The questions, disk inspections and remedies that can be dealt with now: those before the first step of the restore
- * or replay phase. Later ones depend on a forecast. The question that prepares a log copy is included even if it comes
- * later, so that the first dry run shows the copy, unless an earlier start involves one of the copy's partitions.
+ * The questions, disk inspections and remedies that can be dealt with now: those before the first hold, start of a
+ * voter, or step of the restore or replay phase. Later ones depend on a forecast. The question that prepares a log copy
+ * is included even if it comes later, so that the first dry run shows the copy, unless an earlier start involves one of
+ * the copy's partitions.
  */
 export function diskStepsDueNow({ steps }: RecoveryAdvice): Step[] {
-  const end = steps.findIndex((step) => phaseOf(step) === 'restore' || phaseOf(step) === 'replay')
+  const end = steps.findIndex(
+    (step) =>
+      isCrashLoopHold(step.id) || step.kind === 'restoreQuorum' || ['restore', 'replay'].includes(phaseOf(step)),
+  )
   const first = steps.slice(0, end < 0 ? undefined : end).filter(({ kind }) => INQUIRIES.includes(kind))
   const copy = steps.find(({ action }) => isPartOfLogCopy(action))
   if (copy?.kind !== 'declare' || first.includes(copy)) return first

@@ -219,6 +219,11 @@ export function fromControllersText({ problems }: Pick<ClusterSnapshot, 'problem
   return problems.find(({ code }) => code === 'fromControllers')?.text ?? null
 }
 
+/** Unlike `isBlackout`, this also holds once the controllers answer, and the hosts are no longer read. */
+export function isNoBrokerUp({ brokers }: Pick<ClusterSnapshot, 'brokers'>): boolean {
+  return brokers.every(({ state }) => state !== 'up')
+}
+
 /**
  * The state without those offline replicas that are on a broker which serves and has no address on this listener: the metadata lists each of them,
  * whatever it is (measured on 4.4.0). Whether its directory failed is unknown then, and it may be elected.

@@ -1,11 +1,11 @@
 import { Approval } from '../../assessment/approval.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
-import { diskStepsDueNow } from '../../assessment/steps/phases.js'
+import { diskStepsDueNow, precedesDryRun } from '../../assessment/steps/phases.js'
 import { needsShutdownAcknowledgement, type Step } from '../../assessment/steps/step.js'
 import { stopOutageText } from '../../assessment/steps/stop-outage.js'
 import { partitionsText } from '../../assessment/steps/text.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { isNoBrokerUp, partitionName } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
 import { readOnlyText } from '../../lib/text/wording.js'
 import { askQuestions } from './ask-questions.js'
@@ -13,6 +13,7 @@ import { AutoApproval } from './auto-approval.js'
 import { AwaitedHostSteps } from './awaited-host-steps.js'
 import { canDemoPerform, forecastOfStep, stepConfirmationPhrase } from './ceremony.js'
 import { type HostCommandSettings, hostCommandOf } from './host-command.js'
+import { InspectedLogCache } from './inspected-logs.js'
 import { isHostInspectionStep, type PrefetchedHostInspections, prefetchHostInspections } from './look.js'
 import type { DriveEvent, StepOutcome } from './operator.js'
 import { type HostCommand, type Operator, type StepPreview, untilStopped } from './operator.js'
@@ -78,6 +79,7 @@ export class Driver<R extends AssessedCluster> {
   readonly #waits = new StepWaits()
   readonly #approval = new AutoApproval()
   readonly #prefetchedLooks: PrefetchedHostInspections = new Map()
+  readonly #inspectedLogs = new InspectedLogCache()
   #isAuto = false
   #lastReadMs = 0
 
@@ -121,19 +123,20 @@ export class Driver<R extends AssessedCluster> {
       this.#announce(step, assessment)
       return 'byHand'
     }
-    // An urgent step must not wait for a form or a dry run, and no dry run can be made without a quorum.
-    const first = assessment.steps.find(({ kind }) => kind !== 'save')
-    const cannotWait = first?.isUrgent === true || first?.kind === 'restoreQuorum'
-    if (cannotWait || step.kind === 'wait' || this.#awaited.has(step)) return this.takeStep(step, assessed, false)
+    if (precedesDryRun(assessment) || step.kind === 'wait' || this.#awaited.has(step))
+      return this.takeStep(step, assessed, false)
     if (step.kind === 'rewind') return this.takeStep(step, assessed, false)
-    const ports = this.session.portsAt(assessed)
+    const ports = this.#stepPortsAt(assessed)
     const beyond = await this.#approval.exceededBy(step, assessment, ports)
     if (this.#approval.isGiven && beyond === null) return this.takeStep(step, assessed, false)
     // Questions and disk readings come before a dry run, because its forecast depends on their results.
     const inquiries = diskStepsDueNow(assessment)
     const [inquiry] = inquiries
     if (inquiry?.kind === 'declare') return this.#ask(inquiry, inquiries, assessed)
-    if (inquiry !== undefined) return this.takeStep(inquiry, assessed, false)
+    // After a power loss most nodes need a remedy, so the dry run shows them all, unless a question depends on them.
+    const areRemediesInDryRun =
+      isNoBrokerUp(assessment.reading.snapshot) && inquiries.every(({ kind }) => kind === 'remedy')
+    if (inquiry !== undefined && !areRemediesInDryRun) return this.takeStep(inquiry, assessed, false)
     const why = beyond === null ? null : `${step.title} That needs your approval: ${beyond}.`
     const answer = await this.#approval.request(this.operator, assessment, this.session, ports, why)
     this.#isAuto = answer !== 'skip'
@@ -163,7 +166,7 @@ export class Driver<R extends AssessedCluster> {
   }
 
   #isResting(step: Step, { assessment }: R): boolean {
-    const hasBroker = assessment.reading.snapshot.brokers.some(({ state }) => state === 'up')
+    const hasBroker = !isNoBrokerUp(assessment.reading.snapshot)
     return step.kind === 'start' && this.#awaited.has(step) && hasBroker && restDuringStart(this.#lastReadMs) > 0
   }
 
@@ -192,7 +195,10 @@ export class Driver<R extends AssessedCluster> {
     const isOver = session.timeLimitMs === undefined ? progress.stall !== null : waitedMs > session.timeLimitMs
     if (isOver && !operator.takesTimeToAnswer) return 'timedOut'
     const readMs = (isResting ? 0 : this.#lastReadMs) + performance.now() - begunMs
-    const pauseMs = pauseAfterReading(session.pollMs, readMs)
+    // In a blackout a reading loads no broker, and each pause prolongs the outage.
+    const pauseMs = isNoBrokerUp(assessment.reading.snapshot)
+      ? session.pollMs
+      : pauseAfterReading(session.pollMs, readMs)
     await untilStopped(ports.clock.sleep(pauseMs), operator.stop)
     return 'next'
   }
@@ -207,8 +213,7 @@ export class Driver<R extends AssessedCluster> {
   async preview(step: Step, assessed: R, command: HostCommand | null = null): Promise<StepPreview> {
     const { operator } = this
     const { assessment } = assessed
-    const onEvent = (event: DriveEvent): void => operator.progress(event)
-    const ports = { ...this.session.portsAt(assessed), stop: operator.stop, onEvent }
+    const ports = this.#stepPortsAt(assessed)
     if (step.kind === 'produce') {
       operator.progress({ type: 'reading', text: 'Comparing the saved records with the leaders. Nothing is sent yet.' })
     }
@@ -230,6 +235,12 @@ export class Driver<R extends AssessedCluster> {
     const text = `Failed: another broker than the intended one became the leader of ${partitionsText(wrong)}.`
     this.operator.progress({ type: 'alert', text })
     return 'failed'
+  }
+
+  #stepPortsAt(assessed: R): StepPortsWithOptionalCluster {
+    const { operator, session } = this
+    const onEvent = (event: DriveEvent): void => operator.progress(event)
+    return { ...session.portsAt(assessed), inspectedLogs: this.#inspectedLogs, stop: operator.stop, onEvent }
   }
 
   #note(text: string): void {
@@ -394,18 +405,17 @@ export class Driver<R extends AssessedCluster> {
     )
     if (typeof confirmed === 'string') return confirmed
     const { step, assessed } = confirmed
-    const ports = session.portsAt(assessed)
+    const ports = this.#stepPortsAt(assessed)
     if (ports.cluster === null && !canRunWhileNoBrokerAnswers(step)) {
       throw assessed.error ?? new RefusedError('step', 'No broker answers, and nothing was sent.')
     }
+    this.#approval.spend(step)
     operator.progress({ type: 'performing', step })
     const performer: StepPortsWithOptionalCluster = {
       ...ports,
       previewed: replay,
       shown: shown.action,
       remedy: preview.remedy,
-      stop: operator.stop,
-      onEvent: (event) => operator.progress(event),
     }
     const looked = isNamed
       ? undefined

@@ -22,7 +22,7 @@ import type { Disks } from '../../hosts/hosts.js'
 import type { Layout } from '../../hosts/layout.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import { needsRemedyBeforeStart } from '../../incident/start-faults.js'
-import { hasRole, isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
+import { hasRole, isNoBrokerUp, isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
@@ -55,7 +55,7 @@ export interface DiskExamination extends Pick<StartDiagnosis, 'writable'> {
 
 export type DiskExaminationPorts = Pick<
   StepPortsWithOptionalCluster,
-  'cluster' | 'clock' | 'requestTimeoutMs' | 'stop'
+  'cluster' | 'clock' | 'requestTimeoutMs' | 'stop' | 'inspectedLogs'
 > &
   Partial<Pick<StepPortsWithOptionalCluster, 'onEvent'>>
 
@@ -165,7 +165,7 @@ async function examineStoppedDisks(
   const { clock, stop } = ports
   const dirs = await openLogDirs(mounts, { disks, broker, ifRunning: 'go on once it is up or has stopped' })
   const layout = isOnHost ? await disks.layoutOf(broker) : null
-  const inspection = await inspectDirs(dirs, {
+  const options: InspectOptions = {
     config: layout?.config ?? null,
     now: clock.now(),
     broker,
@@ -173,7 +173,9 @@ async function examineStoppedDisks(
     unchanged,
     stop,
     onCount: partitionCountReporter(ports.onEvent, 'read disk'),
-  })
+  }
+  const cache = isOnHost && isNoBrokerUp(reading.snapshot) ? ports.inspectedLogs : undefined
+  const inspection = await (cache?.inspect(dirs, options) ?? inspectDirs(dirs, options))
   const joined = await compareDiskWithLeaders(assessment, inspection, mounts, ports)
   const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
   const expected = startCheckContextFromAssessment(assessment, broker, layout)

@@ -6,7 +6,7 @@ import { MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-rea
 import { brokerDisksLookup } from '../../incident/disks.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import { faultHidesRecords, isRemediable, type StartFault } from '../../incident/start-faults.js'
-import { lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isNoBrokerUp, lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { whyLogDirsMayBeWrong } from './doubt-of-place.js'
 import { type DiskExamination, type DiskExaminationRequest, mayHaveRecords } from './examine.js'
 
@@ -43,7 +43,9 @@ export async function judgeDisks(
   if (doubt !== null) return { ...undecided, doubt }
   const state = diskStateOf(assessment, examined, pending)
   // A log that Kafka would not load reads as an empty one, so no log is recorded until such faults are remedied.
-  const mayHideLogs = logDir === null && faults.some((fault) => isRemediable(fault) || faultHidesRecords(fault))
+  // In a blackout the dry run precedes the remedies and needs the logs, which a damaged checkpoint does not change.
+  const ofLogs = isNoBrokerUp(assessment.reading.snapshot) ? faults.filter(({ code }) => code !== 'checkpoint') : faults
+  const mayHideLogs = logDir === null && ofLogs.some((fault) => isRemediable(fault) || faultHidesRecords(fault))
   return { state, doubt, pending, areLogsUsable: state === 'intact' && !mayHideLogs }
 }
 

@@ -4,7 +4,8 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { releaseHold, throughHold, withHold } from '../../disks/copy/held-dirs.js'
 import { orderedRemedyChanges, toStartFault } from '../../disks/inspection/diagnose.js'
-import { applyRemedy, asideOf } from '../../disks/remedy/remedy.js'
+import { applyRemedy } from '../../disks/remedy/remedy.js'
+import { nullIfUnreadable } from '../../hosts/files.js'
 import { isRemediable } from '../../incident/start-faults.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { counted } from '../../lib/text/wording.js'
@@ -25,11 +26,23 @@ import {
   suggestedCommandLine,
 } from './performing.js'
 
+export type RemedyPlanPorts = DiskExaminationPorts & Pick<StepPortsWithOptionalCluster, 'hosts'>
+
+/** Plans all remedy steps, by their ids. One whose disks cannot be read is left out, and is previewed when it is due. */
+export async function planRemedies(assessment: Assessment, ports: RemedyPlanPorts): Promise<Map<string, RemedyPlan>> {
+  const plans = new Map<string, RemedyPlan>()
+  for (const step of assessment.steps) {
+    const plan = await planRemedy(assessment, step, ports).catch(nullIfUnreadable)
+    if (plan != null) plans.set(step.id, plan)
+  }
+  return plans
+}
+
 /** Works out what a remedy step would change on the broker's disks. It only reads. Undefined for any other kind of step. */
 export async function planRemedy(
   assessment: Assessment,
   { action }: Step,
-  ports: DiskExaminationPorts & Pick<StepPortsWithOptionalCluster, 'hosts'>,
+  ports: RemedyPlanPorts,
 ): Promise<RemedyPlan | undefined> {
   if (action.kind !== 'remedy') return undefined
   const place = await findLogDirsOnHost(assessment, action.broker, brokerDiskAccess(ports.hosts, assessment))
@@ -52,8 +65,14 @@ function remedyPlanOf(
     dirs: writable,
     findings,
     changes: orderedRemedyChanges(findings),
-    asides: [...new Set(moving.map(({ directory }) => asideOf(pathOnHost(writable.get(directory) ?? directory))))],
+    asides: [...new Set(moving.map(({ directory }) => pathOnHost(writable.get(directory) ?? directory)))],
   }
+}
+
+type PlannedChanges = Pick<RemedyPlan, 'dirs' | 'changes'>
+
+export function makesSameChanges(first: PlannedChanges, second: PlannedChanges): boolean {
+  return isDeepStrictEqual([first.dirs, first.changes], [second.dirs, second.changes])
 }
 
 /** Keeps the broker from starting, makes the previewed changes if the disks still need exactly these, and reads them again. */
@@ -74,8 +93,9 @@ export async function performRemedy(
   return withHold(disks, target, async (held) => {
     const place = await findLogDirsOnHost(assessment, broker, throughHold(disks))
     const examined = await examineBrokerDisks(assessment, place, performer)
-    const { findings, ...now } = remedyPlanOf(examined, action)
-    if (!isDeepStrictEqual([now.dirs, now.changes], [dirs, changes])) {
+    const now = remedyPlanOf(examined, action)
+    const { findings } = now
+    if (!makesSameChanges(now, { dirs, changes })) {
       return { isDone: false, text: 'The disks have changed since the preview, and nothing was changed.', notes: [] }
     }
     const folder = timestampedFolderPath(performer.folders.salvages, 'remedy', performer.clock.now())
@@ -84,7 +104,7 @@ export async function performRemedy(
       performer.onEvent({ type: 'count', done, total: changes.length, unit: 'file' })
     const plan = { clusterId, broker, name: basename(folder), dirs, changes, faults: findings.map(toStartFault) }
     const problem = await applyRemedy(held, plan, folder, onProgress)
-    const unchanged = problem === null ? unchangedBy(changes, examined) : undefined
+    const unchanged = problem === null ? unchangedBy(changes, examined) : new Map<string, never>()
     const after = await inspectAndDeclareHostDisks(assessment, broker, null, performer, { ...place, unchanged })
     const isLeft = after.faults.some((left) => findings.some(({ cause }) => cause === left.cause))
     const made = problem ?? `Made ${counted(changes.length, 'change')} on broker ${broker}`
@@ -106,7 +126,7 @@ function unchangedBy(
   changes: RemedyPlan['changes'],
   { inspection }: DiskExamination,
 ): DiskExaminationRequest['unchanged'] {
-  if (changes.some(({ kind }) => kind === 'own')) return undefined
+  if (changes.some(({ kind }) => kind === 'own')) return new Map()
   const changed = new Set(changes.flatMap(({ path }) => [path, dirname(path)]))
   const all = inspection.directories.flatMap(({ path, logs }) =>
     logs.map((log) => [join(path, log.folder), log] as const),
@@ -119,6 +139,7 @@ export async function verifyManualFix(
   { assessment, action }: StepJob<'fix'>,
   performer: StepPortsWithOptionalCluster,
 ): Promise<StepOutcome> {
+  performer.inspectedLogs?.clear()
   const looked = await inspectAndDeclareHostDisks(assessment, action.broker, null, performer)
   const isLeft = looked.faults.some(
     (left) => !isRemediable(left) || action.faults.some(({ cause }) => cause === left.cause),

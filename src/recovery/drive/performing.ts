@@ -10,6 +10,7 @@ import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 import type { ClusterToProduce } from '../../salvage/produce/target.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
 import type { GroupFollower } from '../read/group-follower.js'
+import type { InspectedLogCache } from './inspected-logs.js'
 import type { DriveEvent, RemedyPlan, StepOutcome } from './operator.js'
 
 /** Everything outside this program that steps and elections use: the cluster, the hosts, local files and the clock. */
@@ -71,6 +72,8 @@ export interface ConfirmedStepPorts extends DrivePorts {
   readonly remedy?: RemedyPlan | undefined
   /** The prefetched reading of this step's host. It resolves to null if it failed and has to be repeated. */
   readonly looked?: Promise<StepOutcome | null> | undefined
+  /** Absent if every log has to be read. */
+  readonly inspectedLogs?: InspectedLogCache
   readonly stop: AbortSignal
   readonly onEvent: (event: DriveEvent) => void
 }

@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { unwrapped } from '../../cli/played.js'
+import { countLogReads } from '../../hosts/log-reads.js'
+import { autoWithPerson } from '../guided/auto.js'
 import { type Stage, sharedCluster } from '../guided/stage.js'
 import { expectTrueSummary } from '../guided/summary.js'
 import type { TestBroker } from '../harness/broker.js'
@@ -64,7 +65,13 @@ describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => 
     const processes = async () => JSON.parse((await robot.run('status', '--json')).stdout).nodes[0].process
     await expect.poll(processes, { timeout: 60_000 }).toBe('starting')
 
-    expect(unwrapped(await fresh.succeed('recover', '--yes', '--accept', RISKS))).toContain('Stop broker 1, and start')
+    const logReads = countLogReads()
+    const { confirmed, said } = await autoWithPerson(stage, fresh.home)
+    expect(said).toContain('Stop broker 1, and start')
+    expect(confirmed).toEqual(['dry run', expect.stringContaining('only the steps that restore the quorum')])
+    const soundLogs = Object.entries(logReads()).filter(([path]) => !/broker[23]\/.*\/torn-\d$/.test(path))
+    expect(soundLogs.length).toBeGreaterThan(20)
+    expect(soundLogs.filter(([, reads]) => reads > 1)).toEqual([])
     const verdict = await load.finish()
     expect(verdict).toMatchObject({ unprocessed: 0, moved: 0 })
     // An index shows that a log has lost records, but broker 1 was in sync and has them all.

@@ -1,0 +1,26 @@
+import { basename } from 'node:path'
+import { faultCausesByUrgency, MAX_CAUSES_SHOWN } from '../incident/start-faults.js'
+import { groupBy } from '../lib/groups.js'
+import { counted } from '../lib/text/wording.js'
+import type { RemedyPlan } from '../recovery/drive/operator.js'
+import { type Document, sentences } from './document.js'
+import { changesTable } from './inspection.js'
+import { riskSentences } from './risks.js'
+
+export function remedySummary({ findings, changes, asides }: RemedyPlan, subject = 'The remedy'): Document {
+  const kept = asides.length === 0 ? '' : ` What is moved goes to ${asides.join(', ')}.`
+  const costs = [...groupBy(findings, ({ cost }) => cost)].flatMap(([cost, same]) =>
+    cost === null ? [] : `${[...new Set(same.map(({ paths }) => basename(paths[0] ?? '')))].join(', ')}: ${cost}`,
+  )
+  return [
+    ...riskSentences(costs),
+    ...sentences([
+      `${subject} makes ${counted(changes.length, 'change')}. Nothing is deleted, and undo-remedy reverses it until the broker starts.${kept}`,
+    ]),
+  ]
+}
+
+/** The step's reason has the first causes. */
+export function remedyDetails({ findings, changes }: RemedyPlan): Document {
+  return [...sentences(faultCausesByUrgency(findings).slice(MAX_CAUSES_SHOWN)), ...changesTable(changes)]
+}
