@@ -1,6 +1,6 @@
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { systemClock } from '../../lib/clock.js'
-import type { DriveSession } from '../../recovery/drive/driver.js'
+import type { DriveSession } from '../../recovery/drive/drive-session.js'
 import { type SavePorts, saveRecordsToBeTruncated } from '../../recovery/drive/election.js'
 import type { DrivePorts } from '../../recovery/drive/performing.js'
 import type { SalvageReport } from '../../salvage/events.js'

@@ -1,0 +1,91 @@
+import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
+import { needsShutdownAcknowledgement, type Step } from '../../assessment/steps/step.js'
+import { stopOutageText } from '../../assessment/steps/stop-outage.js'
+import { canDemoPerform } from './ceremony.js'
+import { confirmAndRecheck, followsRepair, previewStep } from './confirm-step.js'
+import type { DriveRun } from './drive-run.js'
+import type { AssessedCluster, StepAttemptResult } from './drive-session.js'
+import { hostCommandOf } from './host-command.js'
+import { untilStopped } from './operator.js'
+import { runHostStep } from './run-host-command.js'
+import { isStartUnderWay } from './starts-under-way.js'
+
+/** Has a step on a host confirmed, and then runs its command or asks the operator to do it. */
+export async function beginOnHost<R extends AssessedCluster>(
+  run: DriveRun<R>,
+  step: Step,
+  first: R,
+  isNamed: boolean,
+): Promise<StepAttemptResult> {
+  const { operator, session } = run
+  const { assessment } = first
+  run.waits.reset()
+  if (await isStarting(run, step, first, isNamed)) {
+    run.awaited.add(step)
+    return 'next'
+  }
+  const play = canDemoPerform(step) ? operator.onHost : undefined
+  const found = play === undefined ? hostCommandOf(step, assessment, session) : null
+  if (typeof found === 'string') run.note(found)
+  const command = typeof found === 'string' ? null : found
+  const outage = step.action.kind === 'stop' ? stopOutageText(step.action.broker, step.action.outage) : null
+  if (outage !== null) run.note(outage)
+  const awaitsRepair = followsRepair(step) && run.performed.some(({ step: done }) => isStopForRepair(step.broker, done))
+  if (!operator.isPresent && (command === null || awaitsRepair)) return 'byHand'
+  const changes = command !== null || (play !== undefined && operator.takesTimeToAnswer)
+  let assessed = first
+  if (changes || needsShutdownAcknowledgement(step)) {
+    const confirmed = await confirmAndRecheck(run, await previewStep(run, step, first, command), first, changes)
+    if (typeof confirmed === 'string') return confirmed
+    assessed = confirmed.assessed
+  }
+  run.approval.spend(step)
+  run.awaited.forgetStart(step)
+  const beforeStart = (): Promise<void> =>
+    run.awaited.watchStart(step, assessed.assessment, () => session.portsAt(assessed))
+  if (command === null) await beforeStart()
+  else {
+    const startProbe = () => run.awaited.stateOfStart(step, assessed.assessment, () => session.portsAt(assessed))
+    const job = {
+      step,
+      assessment: assessed.assessment,
+      command,
+      timeLimitMs: session.timeLimitMs,
+      beforeStart,
+      startProbe,
+    }
+    const outcome = await runHostStep(job, session.portsAt(assessed), operator)
+    run.performed.push({ step, outcome })
+    if (step.kind === 'start') run.awaited.forgetControllerStart(step)
+    operator.progress(runsInspectCommand(step.action) ? { type: 'performed', outcome } : { type: 'result', ...outcome })
+    operator.stop.throwIfAborted()
+    // An inspect command changes nothing that could be awaited, and the recovery continues even if it has failed.
+    if (runsInspectCommand(step.action)) return 'next'
+    if (!outcome.isDone) return 'failed'
+  }
+  await play?.(step)
+  operator.progress({ type: 'awaiting', step, assessment, by: play ? 'demo' : command ? 'command' : 'hand' })
+  run.awaited.add(step)
+  run.announced = { step, sinceMs: performance.now() }
+  return 'next'
+}
+
+/** Whether the step's broker is starting already, so that another start could only repeat the recovery of its logs. */
+async function isStarting<R extends AssessedCluster>(
+  run: DriveRun<R>,
+  step: Step,
+  assessed: R,
+  isNamed: boolean,
+): Promise<boolean> {
+  const { operator, session } = run
+  const isRestart = step.action.kind === 'start' && step.action.isFenced
+  const isDemanded = isNamed && (operator.takesTimeToAnswer || session.timeLimitMs !== undefined)
+  // If this run has worked on the stopped broker's disks, another look at its host would only delay the start.
+  const wasStopped = run.performed.some((done) => done.step.broker === step.broker && done.outcome.isDone)
+  if (step.kind !== 'start' || (!isRestart && (isDemanded || wasStopped))) return false
+  return untilStopped(isStartUnderWay(step, assessed.assessment, session.portsAt(assessed).hosts), operator.stop)
+}
+
+function isStopForRepair(broker: number | null, { action }: Step): boolean {
+  return action.kind === 'stop' && action.cause === 'repair' && action.broker === broker
+}

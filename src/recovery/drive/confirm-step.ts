@@ -1,0 +1,86 @@
+import { Approval } from '../../assessment/approval.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { forecastOfStep, stepConfirmationPhrase } from './ceremony.js'
+import type { DriveRun } from './drive-run.js'
+import type { AssessedCluster, StepAttemptResult } from './drive-session.js'
+import { type HostCommand, type StepPreview, untilStopped } from './operator.js'
+import { previewOfCopy } from './perform-copy.js'
+import { previewOfReplay } from './perform-produce.js'
+import { planRemedy } from './perform-remedy.js'
+import { salvageFolderOf } from './performing.js'
+
+/** Shows what the step would change. Sends nothing that writes. */
+export async function previewStep<R extends AssessedCluster>(
+  run: DriveRun<R>,
+  step: Step,
+  assessed: R,
+  command: HostCommand | null = null,
+): Promise<StepPreview> {
+  const { operator } = run
+  const { assessment } = assessed
+  const ports = run.stepPortsAt(assessed)
+  if (step.kind === 'produce') {
+    operator.progress({ type: 'reading', text: 'Comparing the saved records with the leaders. Nothing is sent yet.' })
+  }
+  const replay = await untilStopped(previewOfReplay(assessment, step, ports), operator.stop)
+  const copying = await previewOfCopy(assessment, step, salvageFolderOf(assessment, ports), ports.hosts)
+  const remedy = await untilStopped(planRemedy(assessment, step, ports), operator.stop)
+  const forecast = await forecastOfStep(assessment, step)
+  const preview = { step, assessment, forecast, replay, remedy, copying, command }
+  operator.progress({ type: 'preview', ...preview })
+  return preview
+}
+
+/**
+ * Asks the operator to confirm a previewed step. If Auto's approval covers the step, it asks only if manual work must
+ * be confirmed. If `changes` is set or the operator is interactive (`takesTimeToAnswer`), the cluster is then read
+ * again, and the step must not exceed what its preview showed. Returns the step to perform, or a `StepAttemptResult`
+ * if the step must not run.
+ */
+export async function confirmAndRecheck<R extends AssessedCluster>(
+  run: DriveRun<R>,
+  preview: StepPreview,
+  assessed: R,
+  changes: boolean,
+): Promise<StepAttemptResult | { step: Step; assessed: R }> {
+  const { operator, session } = run
+  const { step, forecast, command } = preview
+  const isApproved = run.approval.covers(preview)
+  // Auto's approval accepts the risks, but only the operator can confirm that manual work on a host is finished.
+  const followsManualWork =
+    step.kind === 'fix' || (command !== null && (step.accept.includes('supervised') || followsRepair(step)))
+  const answer =
+    isApproved && !followsManualWork
+      ? 'yes'
+      : await operator.confirm({
+          kind: 'step',
+          step,
+          phrase: isApproved ? null : stepConfirmationPhrase(preview, session.savedAs),
+          changes,
+        })
+  if (answer !== 'yes') return answer === 'skip' ? run.skip(step, assessed) : 'decision'
+  if (!changes && !operator.takesTimeToAnswer) return { step, assessed }
+  const fresh = await run.read()
+  // The step must still be ready. Reading or remedying a stopped broker's disk affects no other step, so it may run out of
+  // turn.
+  const still = fresh.assessment.steps.find(
+    ({ id, state, kind }) => id === step.id && (state === 'ready' || kind === 'inspect' || kind === 'remedy'),
+  )
+  if (
+    still !== undefined &&
+    // A remedy skips this comparison: `performRemedy` checks its changes against the preview itself.
+    (still.kind === 'remedy' ||
+      new Approval([forecast]).exceededBy(await forecastOfStep(fresh.assessment, still)) === null)
+  ) {
+    return { step: still, assessed: fresh }
+  }
+  const text = 'The cluster has changed since the preview, and nothing was sent.'
+  operator.progress({ type: 'result', isDone: false, text })
+  run.announced = null
+  return 'next'
+}
+
+/** Whether this start follows the repair of a disk, which someone has to do by hand while the broker is stopped. */
+export function followsRepair({ kind, accept }: Step): boolean {
+  return kind === 'start' && accept.includes('repairDisk')
+}

@@ -1,0 +1,66 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import type { Step } from '../../assessment/steps/step.js'
+import { AutoApproval } from './auto-approval.js'
+import { AwaitedHostSteps } from './awaited-host-steps.js'
+import type { AssessedCluster, DriveSession, PerformedStep, StepAttemptResult } from './drive-session.js'
+import { InspectedLogCache } from './inspected-logs.js'
+import { isHostInspectionStep, type PrefetchedHostInspections } from './look.js'
+import type { DriveEvent } from './operator.js'
+import { type Operator, untilStopped } from './operator.js'
+import { skipStep } from './perform.js'
+import type { StepPortsWithOptionalCluster } from './performing.js'
+import { StepWaits } from './step-waits.js'
+
+/** What the driver remembers from one step to the next, with its session and its operator. */
+export class DriveRun<R extends AssessedCluster> {
+  readonly performed: PerformedStep[] = []
+  /** The step that was last announced to the operator, and the time from which a wait for it is measured. */
+  announced: { readonly step: Step; readonly sinceMs: number } | null = null
+  readonly awaited: AwaitedHostSteps
+  readonly waits = new StepWaits()
+  readonly approval = new AutoApproval()
+  readonly prefetchedLooks: PrefetchedHostInspections = new Map()
+  readonly #inspectedLogs = new InspectedLogCache()
+  lastReadMs = 0
+
+  constructor(
+    readonly session: DriveSession<R>,
+    readonly operator: Operator,
+  ) {
+    this.awaited = new AwaitedHostSteps(operator, this.performed)
+  }
+
+  async read(): Promise<R> {
+    this.operator.progress({ type: 'reading', text: 'Reading the cluster again.' })
+    const begunMs = performance.now()
+    const assessed = await untilStopped(this.session.read(), this.operator.stop)
+    this.lastReadMs = performance.now() - begunMs
+    return assessed
+  }
+
+  stepPortsAt(assessed: R): StepPortsWithOptionalCluster {
+    const { operator, session } = this
+    const onEvent = (event: DriveEvent): void => operator.progress(event)
+    return { ...session.portsAt(assessed), inspectedLogs: this.#inspectedLogs, stop: operator.stop, onEvent }
+  }
+
+  announce(step: Step, assessment: Assessment): void {
+    // Any other step may change a disk or take long, which outdates the disk readings that were prefetched.
+    if (!isHostInspectionStep(step)) this.prefetchedLooks.clear()
+    const last = this.announced?.step
+    if (last?.id === step.id) return
+    if (last !== undefined) this.awaited.stopAwaiting(last, assessment)
+    this.announced = { step, sinceMs: performance.now() }
+    this.operator.progress({ type: 'step', step, assessment })
+  }
+
+  note(text: string): void {
+    this.operator.progress({ type: 'note', text })
+  }
+
+  async skip(step: Step, assessed: R): Promise<StepAttemptResult> {
+    await skipStep(assessed.assessment, step, this.session.portsAt(assessed))
+    this.operator.progress({ type: 'result', isDone: true, text: `Skipped: ${step.title}` })
+    return 'next'
+  }
+}

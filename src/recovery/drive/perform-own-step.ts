@@ -1,0 +1,60 @@
+import type { Step } from '../../assessment/steps/step.js'
+import { RefusedError } from '../../lib/refused.js'
+import { readOnlyText } from '../../lib/text/wording.js'
+import { confirmAndRecheck, previewStep } from './confirm-step.js'
+import type { DriveRun } from './drive-run.js'
+import type { AssessedCluster, StepAttemptResult } from './drive-session.js'
+import { isHostInspectionStep, prefetchHostInspections } from './look.js'
+import { canRunWhileNoBrokerAnswers, performStep, writesToClusterOrBrokerDisk } from './perform.js'
+import type { StepPortsWithOptionalCluster } from './performing.js'
+
+/** Previews a step that this program does itself, has it confirmed, and performs it. */
+export async function performOwnStep<R extends AssessedCluster>(
+  run: DriveRun<R>,
+  shown: Step,
+  first: R,
+  isNamed: boolean,
+): Promise<StepAttemptResult> {
+  const { operator, session } = run
+  run.waits.reset()
+  const preview = await previewStep(run, shown, first)
+  const { replay } = preview
+  if (writesToClusterOrBrokerDisk(shown) && session.readOnly) {
+    throw new RefusedError('readOnly', readOnlyText('nothing is changed'))
+  }
+  const awaitsWork = shown.kind === 'fix' && operator.takesTimeToAnswer
+  const confirmed = await confirmAndRecheck(
+    run,
+    preview,
+    first,
+    awaitsWork || (writesToClusterOrBrokerDisk(shown) && replay?.records !== 0),
+  )
+  if (typeof confirmed === 'string') return confirmed
+  const { step, assessed } = confirmed
+  const ports = run.stepPortsAt(assessed)
+  if (ports.cluster === null && !canRunWhileNoBrokerAnswers(step)) {
+    throw assessed.error ?? new RefusedError('step', 'No broker answers, and nothing was sent.')
+  }
+  run.approval.spend(step)
+  operator.progress({ type: 'performing', step })
+  const performer: StepPortsWithOptionalCluster = {
+    ...ports,
+    previewed: replay,
+    shown: shown.action,
+    remedy: preview.remedy,
+  }
+  const looked = isNamed
+    ? undefined
+    : prefetchHostInspections(run.prefetchedLooks, assessed.assessment, step, performer)
+  const outcome = await performStep(assessed.assessment, step, { ...performer, looked })
+  run.performed.push({ step, outcome })
+  operator.progress({ type: 'performed', outcome })
+  operator.stop.throwIfAborted()
+  // If a host's disks could not be read, the next step asks the operator about them instead.
+  if (outcome.isDone || isHostInspectionStep(step)) return 'next'
+  if (step.kind === 'fix' && !operator.takesTimeToAnswer) return 'byHand'
+  // A failure may only mean that a partition changed meanwhile, so the driver reads again. It stops instead if this
+  // run has performed the same step before, with any result.
+  run.announced = null
+  return run.performed.filter((earlier) => earlier.step.id === step.id).length > 1 ? 'failed' : 'next'
+}
