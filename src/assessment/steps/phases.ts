@@ -1,11 +1,12 @@
 import type { StepSummary } from '../../incident/record.js'
+import { isRestartHold } from '../../incident/restart-holds.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { isPartOfLogCopy, type RecoveryAdvice, type Step } from './step.js'
 import { STEP_PHASES, STEP_TRAITS, type StepPhase } from './traits.js'
 
 /** The phase of a step. It uses only the fields that the incident state stores, so a finished step keeps its phase. */
 export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhase {
-  if (isCrashLoopHold(id)) return 'contain'
+  if (isRestartHold({ id, broker })) return 'contain'
   // Any other stop belongs to 'contain' only if its broker leads or may lead with a short log. The other stops are recognized
   // as follows: a stop for a repair names no partition, and the rest have ids that do not begin with "stop-".
   if (kind === 'stop' && (partitions.length === 0 || !id.startsWith('stop-'))) return 'restore'
@@ -14,10 +15,6 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhas
   // The incident state may have been written by a later release, with kinds that this one does not know.
   const traits: Readonly<Record<string, { readonly phase: StepPhase }>> = STEP_TRAITS
   return traits[kind]?.phase ?? 'restore'
-}
-
-function isCrashLoopHold(stepId: string): boolean {
-  return stepId.startsWith('stopRestarts-')
 }
 
 /** Whether a forecast with this last step leaves out all that follows the return of the quorum. */
@@ -59,8 +56,7 @@ const INQUIRIES: readonly Step['kind'][] = ['declare', 'inspect', 'remedy']
  */
 export function diskStepsDueNow({ steps }: RecoveryAdvice): Step[] {
   const end = steps.findIndex(
-    (step) =>
-      isCrashLoopHold(step.id) || step.kind === 'restoreQuorum' || ['restore', 'replay'].includes(phaseOf(step)),
+    (step) => isRestartHold(step) || step.kind === 'restoreQuorum' || ['restore', 'replay'].includes(phaseOf(step)),
   )
   const first = steps.slice(0, end < 0 ? undefined : end).filter(({ kind }) => INQUIRIES.includes(kind))
   const copy = steps.find(({ action }) => isPartOfLogCopy(action))

@@ -1,5 +1,6 @@
 import { Approval } from '../../assessment/approval.js'
 import type { Step } from '../../assessment/steps/step.js'
+import { isRestartHold } from '../../incident/restart-holds.js'
 import { forecastOfStep, stepConfirmationPhrase } from './ceremony.js'
 import type { DriveRun } from './drive-run.js'
 import type { AssessedCluster, StepAttemptResult } from './drive-session.js'
@@ -62,10 +63,10 @@ export async function confirmAndRecheck<R extends AssessedCluster>(
   if (!changes && !operator.takesTimeToAnswer) return { step, assessed }
   const fresh = await run.read()
   // The step must still be ready. Reading or remedying a stopped broker's disk affects no other step, so it may run out of
-  // turn.
-  const still = fresh.assessment.steps.find(
-    ({ id, state, kind }) => id === step.id && (state === 'ready' || kind === 'inspect' || kind === 'remedy'),
-  )
+  // turn, unless the broker has to be held first.
+  const awaitsHold = fresh.assessment.steps.some((other) => other.broker === step.broker && isRestartHold(other))
+  const mayRunEarly = (step.kind === 'inspect' || step.kind === 'remedy') && !awaitsHold
+  const still = fresh.assessment.steps.find(({ id, state }) => id === step.id && (state === 'ready' || mayRunEarly))
   if (
     still !== undefined &&
     // A remedy skips this comparison: `performRemedy` checks its changes against the preview itself.

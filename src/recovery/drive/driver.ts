@@ -7,7 +7,8 @@ import { askQuestions } from './ask-questions.js'
 import { beginOnHost } from './begin-on-host.js'
 import { DriveRun } from './drive-run.js'
 import type { AssessedCluster, DriverResult, DriveSession, PerformedStep, StepAttemptResult } from './drive-session.js'
-import type { Operator } from './operator.js'
+import { holdAfterFailedStart, startsNode, undoesOwnStart } from './failed-start.js'
+import { type Operator, untilStopped } from './operator.js'
 import { performOwnStep } from './perform-own-step.js'
 import { isRestingDuring, restUntilChange, waitForStep } from './wait-for-step.js'
 
@@ -47,13 +48,27 @@ export class Driver<R extends AssessedCluster> {
     for (let assessed = first; ; assessed = await this.#run.read()) {
       const [step] = assessed.assessment.steps
       if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
+      if (undoesOwnStart(step, this.performed)) return this.#endAfterFailedStart(step, assessed)
       const attempt = await turnAt(step, assessed)
       const turn =
         attempt === 'next' && isRestingDuring(this.#run, step, assessed)
           ? await restUntilChange(this.#run, step, assessed)
           : attempt
+      if (turn === 'failed' && startsNode(step)) return this.#endAfterFailedStart(step, assessed)
       if (turn !== 'next') return { lastAssessed: assessed, turn }
     }
+  }
+
+  async #endAfterFailedStart(step: Step, first: R): Promise<DriverResult<R>> {
+    const { operator, session } = this.#run
+    if (!startsNode(step))
+      operator.progress({ type: 'result', isDone: false, text: `Node ${step.broker} has exited after its start.` })
+    const pause = () => untilStopped(session.portsAt(first).clock.sleep(session.pollMs), operator.stop)
+    const lastAssessed = await holdAfterFailedStart(step.broker, first, {
+      read: () => pause().then(() => this.#run.read()),
+      take: async (hold, assessed) => (await this.takeStep(hold, assessed, false)) === 'next',
+    })
+    return { lastAssessed, turn: 'failed' }
   }
 
   async #autoTurn(step: Step, assessed: R): Promise<StepAttemptResult> {

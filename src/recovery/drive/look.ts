@@ -9,6 +9,7 @@ import type { Declaration } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { lookAt } from '../../incident/host-reads.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
+import { wasHeldLast } from '../../incident/restart-holds.js'
 import { faultCausesText, faultText, needsRemedyBeforeStart, type StartFault } from '../../incident/start-faults.js'
 import { awaitsFencing } from '../../kafka/cluster/nodes.js'
 import { untilStopped } from '../../lib/deadline.js'
@@ -107,8 +108,13 @@ export async function inspectAndDeclareHostDisks(
   if (examined === null)
     return { isDone: true, text: `${subject} have no record to save.`, notes: [], events: [looked], faults }
   // A later look follows a remedy or a fix, and would repeat a failure that this work has removed.
+  // A hold has quoted the failure already, and the server log now ends with that stop.
+  const { progress } = assessment.incident
   const isFirst =
-    logDir === null && held === undefined && lookAt(assessment.incident.progress, broker, null) === undefined
+    logDir === null &&
+    held === undefined &&
+    lookAt(progress, broker, null) === undefined &&
+    !wasHeldLast(progress, broker)
   const failure =
     (isFirst && (await untilStopped(failureNotes(examined), performer.stop).catch(nullIfUnreadable))) || []
   if (isProvisional) {
