@@ -25,6 +25,7 @@ async function blackout() {
       } else if (request.kind === 'step' && request.changes) asked.push(request.step.id)
       else return 'yes'
       meanwhile(asked.length)
+      if (asked.length > 4) return 'no'
       return 'yes'
     }
     const { turn, said } = await night.auto({ takesTimeToAnswer: true, confirm })
