@@ -1,14 +1,13 @@
 import { InputFileError } from '../../../lib/input-file-error.js'
+import { nullIfUnreadable } from '../../files.js'
 import type { Argv, ChangeContext, ChangeKind, NodeChange } from '../../supervisor.js'
 import { docker } from './client.js'
 import { type Container, storageOf } from './container.js'
-import { type DockerNode, logDirsOf, noVolumeText } from './node.js'
+import { type DockerNode, logDirsOf } from './node.js'
 import { ownName, ownOptions, POLICY_LABEL } from './own-containers.js'
 import { heldPolicyOf, type NodeContainers } from './state.js'
-import { createTwin, startTwin } from './twin.js'
+import { createTwin, pathThatTwinLacks, startTwin } from './twin.js'
 
-/** Docker's default of 10 s would kill most brokers during their shutdown. */
-const STOP_SECONDS = 300
 const SIGNAL_AGAIN_MS = 10_000
 
 type CurrentNode = DockerNode & NodeContainers
@@ -35,9 +34,9 @@ function refusalOf(kind: ChangeKind, node: DockerNode): string | null {
     return `Container ${container.name} was started with --rm, so a stop would remove it`
   if (logDirsOf(node).some((dir) => storageOf(container, dir) === 'memory'))
     return `Container ${container.name} keeps its logs in memory, so a stop would delete them`
-  if (kind === 'startController' && noVolumeText(node) !== null)
-    return `The logs of container ${container.name} are on no volume, so no other container can run its controller`
-  return null
+  const lacking = kind === 'startController' ? pathThatTwinLacks(node) : undefined
+  if (lacking === undefined) return null
+  return `${lacking} of container ${container.name} is on no volume, so no other container can run its controller`
 }
 
 function previewOf(kind: ChangeKind, container: Container): Omit<NodeChange, 'perform'> {
@@ -48,11 +47,11 @@ function previewOf(kind: ChangeKind, container: Container): Omit<NodeChange, 'pe
   const twinRemoved = `If the temporary container ${twin} exists, it is stopped and removed.`
   const twinCreated = `The temporary container ${twin} is created with the image, volumes and network names of ${name}, and the controller role only.`
   const previews: Record<ChangeKind, Omit<NodeChange, 'perform'>> = {
-    hold: { argv: stopCommand('stop', container), notes: [held, twinRemoved] },
+    hold: { argv: stopCommand(container), notes: [held, twinRemoved] },
     release: { argv: ['docker', 'rm', marker], notes: [released] },
     start: { argv: ['docker', 'start', name], notes: [released, twinRemoved] },
     startController: { argv: ['docker', 'start', twin], notes: [twinCreated, held] },
-    restart: { argv: stopCommand('restart', container), notes: [released, twinRemoved] },
+    restart: { argv: stopCommand(container), notes: [`Then ${name} is started again.`, released, twinRemoved] },
   }
   return previews[kind]
 }
@@ -77,9 +76,8 @@ const CHANGES: Record<ChangeKind, (node: CurrentNode, context: ChangeContext) =>
     await startTwin(node, context)
   },
   async restart(node, context) {
-    await removeTwin(node, context)
-    await release(node)
-    await context.run(stopCommand('restart', node.container))
+    await stop(node.container, context)
+    await CHANGES.start(node, context)
   },
 }
 
@@ -101,8 +99,11 @@ async function hold(node: NodeContainers, context: ChangeContext): Promise<void>
       container.image,
     ])
   }
+  const disableRestarts = () => docker(['update', '--restart=no', container.id])
+  // A shutdown may outlast this run, so the policy comes first. The update can fail if the process exits just then.
+  const isDisabled = container.restartPolicy === 'no' || (await disableRestarts().catch(nullIfUnreadable)) !== null
   await stop(container, context)
-  if (container.restartPolicy !== 'no') await docker(['update', '--restart=no', container.id])
+  if (!isDisabled) await disableRestarts()
 }
 
 async function release(node: NodeContainers): Promise<void> {
@@ -129,12 +130,12 @@ async function stop(container: Container, { run }: ChangeContext): Promise<void>
   const timer = setInterval(() => {
     signalled = Promise.allSettled([signalled, docker(['kill', '--signal=TERM', container.id])])
   }, SIGNAL_AGAIN_MS)
-  await run(stopCommand('stop', container)).finally(() => clearInterval(timer))
+  await run(stopCommand(container)).finally(() => clearInterval(timer))
   // A late signal must not reach the next process.
   await signalled
 }
 
-function stopCommand(verb: 'stop' | 'restart', { name, stopTimeoutSeconds: own }: Container): Argv {
-  // A timeout of -1 means that Docker never kills the container.
-  return ['docker', verb, '-t', String(own === -1 ? own : Math.max(own ?? 0, STOP_SECONDS)), name]
+/** With a timeout of -1, Docker never kills a broker during its shutdown. By default it does so after 10 s. */
+function stopCommand({ name }: Container): Argv {
+  return ['docker', 'stop', '-t', '-1', name]
 }

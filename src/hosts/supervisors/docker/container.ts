@@ -41,7 +41,6 @@ const inspected = z.object({
     WorkingDir: z.string(),
     Env: list(z.string()),
     Labels: map(z.string()),
-    StopTimeout: z.number().nullish(),
   }),
   HostConfig: z.object({
     AutoRemove: z.boolean(),
@@ -82,7 +81,6 @@ export const containerSchema = inspected.transform(({ State, Config, HostConfig,
     user: Config.User,
     workingDir: Config.WorkingDir || '/',
     appArmorProfile: top.AppArmorProfile ?? '',
-    stopTimeoutSeconds: Config.StopTimeout ?? null,
     /** As `--restart` takes it. */
     restartPolicy: retries > 0 ? `${policy}:${retries}` : policy || 'no',
     phase: hasProcess ? ('running' as const) : State.Running ? ('restarting' as const) : ('stopped' as const),

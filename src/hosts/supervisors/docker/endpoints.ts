@@ -20,6 +20,11 @@ export function parseListener(text: string): Listener {
   return { name: name.toUpperCase(), host, port: Number(port) }
 }
 
+export function protocolOf({ name }: Listener, values: DockerNode['values']): string {
+  const pairs = listOf(values.get('listener.security.protocol.map')?.toUpperCase()).map((pair) => pair.split(':'))
+  return pairs.find(([listener]) => listener === name)?.[1] ?? name
+}
+
 /**
  * Where this machine reaches each broker, whether or not its container runs.
  * @param protocol the security protocol of the operator's login
@@ -59,11 +64,10 @@ function routesTo({ container, values }: DockerNode, daemonHost: string) {
   const [own = [], advertised = []] = ['listeners', 'advertised.listeners'].map((key) =>
     listenersIn(values, key, false).map(parseListener),
   )
-  const protocols = listOf(values.get('listener.security.protocol.map')?.toUpperCase()).map((pair) => pair.split(':'))
   // The images derive missing listeners from the advertised ones.
   const listeners = [own, advertised].find(({ length }) => length > 0) ?? [parseListener(DEFAULT_LISTENER)]
   return listeners.flatMap((listener) => {
-    const protocol = protocols.find(([name]) => name === listener.name)?.[1] ?? listener.name
+    const protocol = protocolOf(listener, values)
     const announced = advertised.find(({ name }) => name === listener.name) ?? listener
     const bound = ['', '0.0.0.0', '::'].includes(listener.host) ? null : listener.host
     const onHost = { inside: listener.port, outside: listener.port, address: bound }

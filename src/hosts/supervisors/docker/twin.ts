@@ -5,10 +5,24 @@ import { TWIN_SETTINGS } from '../../node-process.js'
 import { quoted } from '../../shell.js'
 import type { ChangeContext } from '../../supervisor.js'
 import { docker } from './client.js'
-import type { Container } from './container.js'
-import { parseListener } from './endpoints.js'
+import { type Container, storageOf } from './container.js'
+import { parseListener, protocolOf } from './endpoints.js'
 import { type DockerNode, logDirsOf } from './node.js'
 import { ownName, ownOptions, scriptCall } from './own-containers.js'
+
+/** A log directory, or a key or trust store of the controller, that may exist only in the node's own container. */
+export function pathThatTwinLacks(node: DockerNode): string | undefined {
+  const { values, container } = node
+  const stores = listenersIn(values, 'listeners', true)
+    .map(parseListener)
+    .filter((listener) => protocolOf(listener, values).endsWith('SSL'))
+    .flatMap(({ name }) =>
+      ['ssl.keystore.location', 'ssl.truststore.location'].flatMap(
+        (key) => values.get(`listener.name.${name.toLowerCase()}.${key}`) ?? values.get(key) ?? [],
+      ),
+    )
+  return [...logDirsOf(node), ...stores].find((path) => storageOf(container, path) !== 'volume')
+}
 
 /**
  * Creates a twin, which runs a node as a controller only. The node's own container cannot: it generates its settings at
