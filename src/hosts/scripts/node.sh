@@ -2,9 +2,11 @@
 # Shows how a node runs, or last ran. Nothing here writes.
 
 # Prints the open files, the threads' names and the listening sockets of each process that holds a given lock.
+# If no holder is listed, as for a lock that a process has inherited, it searches all processes, which takes far longer.
 show_lock_holders() {
-  local process
-  for process in $(list_lock_holders "$@"); do
+  local process holders
+  holders=$(list_lock_holders "$@")
+  for process in ${holders:-$(list_openers "$@")}; do
     ls -l "$process/fd"
     cat "$process"/task/*/comm
     # 0A is the state LISTEN.
@@ -42,6 +44,16 @@ list_lock_holders() {
       for descriptor in "/proc/$pid"/fd/*; do
         [ "$descriptor" -ef "$lock" ] && echo "/proc/$pid" && break
       done
+    done
+  done
+}
+
+# Prints /proc/PID for each process that has a given file open.
+list_openers() {
+  local descriptor file
+  for descriptor in /proc/[0-9]*/fd/*; do
+    for file; do
+      [ "$descriptor" -ef "$file" ] && echo "${descriptor%/fd/*}" && break
     done
   done
 }
