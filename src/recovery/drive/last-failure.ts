@@ -44,10 +44,11 @@ export async function lastFailureOfStoppedBroker(
   const broker = parseHostPath(dirs[0]?.path ?? '')?.broker
   const state = broker === undefined ? null : await disks.stateOf(broker).catch(nullIfUnreadable)
   const log = typeof last === 'string' ? null : last
-  const isHeld = state?.marks.some(({ kind }) => kind === 'held') === true
+  // In a crash loop, the log may end with one more start, which is under way or was interrupted by the hold.
+  const isRetried = state?.phase === 'running' || state?.marks.some(({ kind }) => kind === 'held') === true
   const exit = state?.lastExit ?? null
-  const isOutdated = !isHeld && broker !== undefined && (await hasRunSince(disks, broker, exit))
-  const logged = (isHeld ? log?.failureIfRetried : log?.failureIfStopped) ?? null
+  const isOutdated = !isRetried && broker !== undefined && (await hasRunSince(disks, broker, exit))
+  const logged = (isRetried ? log?.failureIfRetried : log?.failureIfStopped) ?? null
   const failure = failureWithExit(logged, isOutdated ? null : exit)
   if (failure === null) return null
   const { text, scope } = failure

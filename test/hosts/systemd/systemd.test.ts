@@ -68,6 +68,7 @@ test.each([
   ['start-limit', /^server.log says.*correct listeners\.$/, CRASHED],
   ['held-loop', /BindException/, CRASHED + STOPPED],
   ['held-loop', /BindException/, CRASHED + LAUNCH],
+  ['restarted', /BindException/, CRASHED + LAUNCH],
   ['held', /^none$/, STOPPED],
   ['held', /^none$/, `${CRASHED}${LAUNCH}INFO Kafka Server started\n`],
 ])('the last failure joins the exit and the log (%s, %s)', async (name, text, log) => {
