@@ -66,8 +66,6 @@ function dirOf({ dirs, format }: RemedyJournal, path: string): string {
   return (format === 1 ? above[0] : above.sort().at(-1)) ?? dirname(path)
 }
 
-export const asideOf = (folder: string): string => folder
-
 function asideFolder({ asides, realDirs }: RemedyJournal, dir: string): string {
   return asides?.[dir] ?? `${realDirs?.[dir] ?? dir}.aside`
 }
