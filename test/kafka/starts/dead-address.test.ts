@@ -45,6 +45,6 @@ test.each(['3.9.2-broker-two-controller', '2.8.2-zookeeper-one'])(
     }
     expect(await inspect('survivor', ...settings)).toContain('Kafka will start')
     const { stdout } = await run('controllers', 'status', '--json', '--bootstrap-controller', `127.0.0.1:${controller}`)
-    expect(JSON.parse(stdout).brokers[0]).toMatchObject({ id: 1, host: '127.0.0.1', port: stand.ports.broker })
+    expect(JSON.parse(stdout).cluster.brokers[0]).toMatchObject({ id: 1, host: '127.0.0.1', port: stand.ports.broker })
   },
 )
