@@ -57,7 +57,7 @@ function startByCommand(
       if (roles !== null) await setRoles(context.disks, broker, roles)
       if (isChange(release)) {
         const state = await context.disks.stateOf(broker).catch(nullIfUnreadable)
-        if (state?.marks.some(({ kind }) => kind === 'held')) await release.perform(context)
+        if (state !== null && state.marks.length > 0) await release.perform(context)
       }
       await context.run(argv)
     },

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest'
 import { lastStartInServerLog } from '../../../src/disks/inspection/server-log.js'
 import { type Disks, localDisks } from '../../../src/hosts/hosts.js'
+import { ROLES_BLOCK } from '../../../src/hosts/layout.js'
+import type { NodeChange } from '../../../src/hosts/supervisor.js'
 import { lastFailureOfStoppedBroker } from '../../../src/recovery/drive/last-failure.js'
+import { fakeHost } from '../fake-nodes.js'
 import { recorded, unitShowing } from './recorded-unit.js'
 
 const CHANGES = ['hold', 'start', 'startController', 'restart'] as const
@@ -53,6 +56,13 @@ test.each([
 test('--override of the listeners rules out only the start as a controller', async () => {
   const { plan } = await unitShowing(recorded('running'), { overridden: ['listeners'] })
   expect(CHANGES.filter((kind) => typeof plan(kind) === 'string')).toEqual(['startController'])
+})
+
+test.each([true, false])("a release removes a controller's guard once the roles are restored (%s)", async (isOwn) => {
+  const file = fakeHost().write('server.properties', isOwn ? '' : ROLES_BLOCK)
+  const { plan, disks, writes } = await unitShowing(`${recorded('held')}HasGuard=yes`, { file })
+  await (plan('release') as NodeChange).perform({ disks, run: async () => {} })
+  expect(['hold.conf', 'controller.conf'].map((name) => writes.join().includes(name))).toEqual([true, isOwn])
 })
 
 const LAUNCH = 'INFO Registered kafka:type=kafka.Log4jController MBean\nINFO Transition from SHUTDOWN to STARTING\n'

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { setRoles } from '../../controller-only.js'
+import { configIn } from '../../layout.js'
 import { quoted } from '../../shell.js'
 import type { Argv, ChangeContext, ChangeKind } from '../../supervisor.js'
 import { dropInsOf, guardDropIn, holdDropIn } from './drop-ins.js'
@@ -68,7 +69,10 @@ export class UnitChange {
     // Without the hold, the unit's own timeout would apply again, and kill the shutdown.
     if (phaseOf(this.#unit) === 'stopping')
       throw new InputFileError(`The unit ${name} is still shutting down. Release it once it has stopped.`)
-    await this.#remove(['hold'])
+    // The roles may just have been restored for the operator's own start command, which the guard would then refuse.
+    const { file } = this.node.settings
+    const isControllerOnly = file !== null && (await configIn(this.context.disks, file)).isControllerOnly
+    await this.#remove(isControllerOnly ? ['hold'] : ['guard', 'hold'])
   }
 
   async #start(roles: 'controller' | 'own'): Promise<void> {
