@@ -19,10 +19,11 @@ export const NODE_SETTINGS: Settings = {
   'group.initial.rebalance.delay.ms': '0',
 
   'initial.broker.registration.timeout.ms': '600000',
-  'broker.session.timeout.ms': '18000',
+  'broker.session.timeout.ms': '24000',
+  'broker.heartbeat.interval.ms': '4000',
   'controller.quorum.fetch.timeout.ms': '10000',
-  'controller.quorum.election.timeout.ms': '5000',
-  'controller.quorum.request.timeout.ms': '10000',
+  'controller.quorum.election.timeout.ms': '10000',
+  'controller.quorum.request.timeout.ms': '30000',
   'offsets.commit.timeout.ms': '20000',
 
   'controller.quorum.retry.backoff.ms': '500',
@@ -34,3 +35,12 @@ export const NODE_SETTINGS: Settings = {
   'group.coordinator.threads': '1',
   'log.cleaner.dedupe.buffer.size': '2097152',
 }
+
+/** These loggers write ten lines a second while there is no quorum, or a thousand at each start. */
+const BUSY_LOGGERS = ['image.loader.MetadataLoader', 'clients.NetworkClient', 'common.config.AbstractConfig']
+
+/** The emulator must translate whatever the JVM compiles, so the JVM compiles only the hottest methods. */
+export const KAFKA_OPTS = [
+  '-XX:CompileThresholdScaling=10',
+  ...BUSY_LOGGERS.map((name) => `-Dorg.slf4j.simpleLogger.log.org.apache.kafka.${name}=error`),
+].join(' ')

@@ -6,8 +6,8 @@ import { inGuest, PATIENTLY } from './guest.js'
 import { crashLoop, powerLoss } from './incidents.js'
 import { Operator } from './operator.js'
 
-/** Neither a disk nor metadata may be given up. */
-const RISKS = 'committedLoss,unread,unknownEpoch,contested,betterMissing,internalTopic'
+/** Neither a disk nor metadata may be given up. Node 1 can come up with the brief votes of the others, whose restart then ends the quorum. */
+const RISKS = 'committedLoss,endQuorum,unread,unknownEpoch,contested,betterMissing,internalTopic'
 const RECOVER = ['recover', '--yes', '--accept', RISKS]
 /** After the program has finished, a node may still have to hear of the last change, and a helper container to exit. */
 const SETTLING_MS = 60_000

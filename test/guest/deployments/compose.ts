@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { docker, RUN_FOLDER } from '../guest.js'
-import { CLUSTER_ID, clientPort, NODE_SETTINGS, NODES } from '../nodes.js'
+import { CLUSTER_ID, clientPort, KAFKA_OPTS, NODE_SETTINGS, NODES } from '../nodes.js'
 import type { Deployment } from './deployment.js'
 
 const PROJECT = 'shop'
@@ -30,7 +30,7 @@ function serviceOf(node: number): object {
     restart: 'always',
     ports: [`${clientPort(node)}:9092`],
     volumes: [`data-${node}:${LOG_DIR}`],
-    environment: [`CLUSTER_ID=${CLUSTER_ID}`, ...settings],
+    environment: [`CLUSTER_ID=${CLUSTER_ID}`, `KAFKA_OPTS=${KAFKA_OPTS}`, ...settings],
   }
 }
 

@@ -1,7 +1,7 @@
 import { properties, type Settings } from '../../kafka/harness/server-properties.js'
 import { formatDisk } from '../formatted-disk.js'
 import { inGuest, RUN_FOLDER } from '../guest.js'
-import { BOOTSTRAP_SERVERS, clientPort, controllerPort, NODE_SETTINGS, NODES } from '../nodes.js'
+import { BOOTSTRAP_SERVERS, clientPort, controllerPort, KAFKA_OPTS, NODE_SETTINGS, NODES } from '../nodes.js'
 import type { Deployment } from './deployment.js'
 
 const unitOf = (node: number): string => `kafka-${node}.service`
@@ -23,6 +23,7 @@ const settingsOf = (node: number): Settings => ({
 
 const serviceOf = (node: number): string => `[Service]
 User=kafka
+Environment="KAFKA_OPTS=${KAFKA_OPTS}"
 ExecStart=/opt/kafka/bin/kafka-server-start.sh ${settingsFileOf(node)}
 Restart=always
 SuccessExitStatus=143
