@@ -1,20 +1,46 @@
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
+import { connectCluster } from '../../src/kafka/cluster/connect.js'
+import { sessionOptions } from '../../src/kafka/cluster/session-options.js'
+import { resolveConnection } from '../../src/kafka/config/resolve-connection.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
+import { ownFolder } from '../cli/harness.js'
 import { runInProcess } from '../cli/in-process.js'
 import { played } from '../cli/played.js'
+
+const { path } = ownFolder()
+
+/** Like Docker's proxy for a port on which the container does not listen, it accepts a connection and closes it. */
+async function proxyPort(): Promise<number> {
+  const proxy = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
+  onTestFinished(() => void proxy.close())
+  await once(proxy, 'listening')
+  return (proxy.address() as AddressInfo).port
+}
+
+test.each(['PLAINTEXT', 'SSL'])('a published %s port without a listener counts as down', async (protocol) => {
+  const endpoint = { host: '127.0.0.1', port: await proxyPort() }
+  writeFileSync(path(protocol), `security.protocol=${protocol}`)
+  const findBrokers = () => [{ id: 1, endpoint, isAdvertised: true }]
+  const { settings } = await resolveConnection({
+    commandConfigFile: path(protocol),
+    brokerEndpoints: [],
+    readOnly: true,
+    findBrokers,
+  })
+  await expect(connectCluster(sessionOptions(settings))).rejects.toMatchObject({
+    attempts: [{ isDown: true, reason: expect.stringContaining('no broker listens behind it') }],
+  })
+})
 
 test.each([
   { redirected: [1, 2, 3], isDoubted: false },
   { redirected: [1, 2], isDoubted: true },
 ])('in a blackout, endpoints for $redirected leave the cluster in doubt: $isDoubted', async (given) => {
   const { server } = await played(loadNamedScenario('blackout'))
-  // Docker's proxy accepts a connection to a port on which the container does not listen, and then closes it.
-  const proxy = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
-  onTestFinished(() => void proxy.close())
-  await once(proxy, 'listening')
-  const address = `127.0.0.1:${(proxy.address() as AddressInfo).port}`
+  const address = `127.0.0.1:${await proxyPort()}`
   const endpoints = given.redirected.map((id) => `--broker-endpoint=${id}=${address}`)
   const { stdout } = await runInProcess([
     'kafka-recovery',

@@ -27,6 +27,7 @@ export function sessionOptions(settings: ConnectionSettings, { onExchange }: Con
       tls: 'tls' in security ? tlsConnectionOptions(security.tls) : null,
       sasl: 'sasl' in security ? saslLogin(security.sasl) : null,
       readOnly: settings.readOnly,
+      ...(settings.hasPublishedPorts && { hasPublishedPorts: true }),
       ...(onExchange === undefined ? {} : { onExchange }),
     },
   }

@@ -34,6 +34,8 @@ export interface ConnectionSettings {
   readonly security: SecuritySettings
   /** Brokers that are reached elsewhere than at their advertised address, by id. */
   readonly brokerEndpoints: ReadonlyMap<number, Endpoint>
+  /** Set if the servers were chosen from the brokers' own settings and published ports. */
+  readonly hasPublishedPorts?: true
   /** Every writing request is refused. */
   readonly readOnly: boolean
   /** GetReplicaLogInfo's api key, where a broker offers KIP-1275 at another one. Null: as the KIP's branch had it. */

@@ -142,6 +142,7 @@ export async function resolveConnection(
       requestTimeoutMs: requestTimeoutMs ?? config?.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS,
       security,
       brokerEndpoints: found.endpoints,
+      ...(found.servers !== null && { hasPublishedPorts: true }),
       readOnly: options.readOnly || profile?.readOnly === true,
       replicaLogInfoApiKey: config?.replicaLogInfoApiKey ?? null,
     },

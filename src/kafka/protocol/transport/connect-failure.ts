@@ -28,6 +28,9 @@ const NETWORK_CAUSES: Readonly<Record<string, string>> = {
   EACCES: 'not permitted by this machine',
 }
 
+/** Docker's proxy accepts a connection while the broker is still starting, and then closes it. */
+const NOT_LISTENING = 'the port is published, but no broker listens behind it'
+
 /** Turns whatever ended an attempt to connect into one line that names the cause. Never carries the login. */
 export function describeConnectFailure(
   error: unknown,
@@ -55,6 +58,7 @@ export function describeConnectFailure(
     settings.tls !== null &&
     /before secure TLS connection/.test(closedReason?.message ?? '')
   ) {
+    if (settings.hasPublishedPorts) return failed('connection', NOT_LISTENING)
     return failed('tls', 'it closed the connection when TLS was begun: a listener without TLS? Check security.protocol')
   }
   if (closedReason !== null || code === 'ECONNRESET' || /clos/i.test(cause.message)) {
@@ -144,6 +148,7 @@ export function loginHints(sasl: SaslLogin): LoginHints {
 function closedHint(settings: TransportSettings): string {
   if (settings.sasl !== null)
     return 'the broker closed the connection during the login: check sasl.* and security.protocol'
+  if (settings.tls === null && settings.hasPublishedPorts) return NOT_LISTENING
   return settings.tls === null
     ? 'the broker closed the connection: does this listener want TLS or a login? Check security.protocol'
     : 'the broker closed the connection: does it want a client certificate or a login? Check ssl.keystore.* and security.protocol'

@@ -42,6 +42,8 @@ export interface TransportSettings {
   /** Null: no TLS. `servername` is set for each connection. */
   readonly tls: ConnectionOptions | null
   readonly sasl: SaslLogin | null
+  /** The ports are published by a proxy, and their listeners are known to have this security protocol. */
+  readonly hasPublishedPorts?: true
   /** Every writing RPC is refused here, whatever asks for it. */
   readonly readOnly: boolean
   /** Called after each exchange: for --verbose, counters and benchmarks. Never sees a login or a body. */
