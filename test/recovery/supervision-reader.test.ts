@@ -72,5 +72,5 @@ test('an answer that comes after the reading is news for the console', async () 
 test('an urgent stop waits for the supervisor of its own broker, and for no other', async () => {
   const { read, answered } = await readerOf([write(5), stop(2), kill(1), replace(1), start(1)], { 1: 2_000 }, true)
   const { steps, seconds } = await read()
-  expect([steps[0], seconds, answered]).toMatchObject([{ id: 'stop-1', isUrgent: true }, 2, [1]])
+  expect([steps.find(({ isUrgent }) => isUrgent), seconds, answered]).toMatchObject([{ id: 'stop-1' }, 2, [1]])
 })

@@ -1,3 +1,5 @@
+import { lastStartInServerLog } from '../../disks/inspection/server-log.js'
+import type { StartFailure } from '../../disks/inspection/start-failure.js'
 import { type LoggedRun, runsInServerLog } from '../../disks/inspection/start-history.js'
 import { nullIfUnreadable, unusable } from '../../hosts/files.js'
 import type { Disks } from '../../hosts/hosts.js'
@@ -17,6 +19,8 @@ export interface NodeSighting {
   /** What the locks of its directories show. This and `logged` are read only if the node may be restarting. */
   readonly process: NodeProcess | null
   readonly logged: readonly LoggedRun[]
+  /** The last failure in a log that marks no starts. Its age is unknown, so it is no evidence of a loop. */
+  readonly undatedFailure?: StartFailure | null
   /** How long ago its server log was written, by the host's clock. Null if that is unknown. */
   readonly logAgeMs: number | null
 }
@@ -47,10 +51,19 @@ export async function sightNode(disks: Disks, node: number, isServing: boolean):
 }
 
 /** The locks are read first, so that the log has the entries of the process that holds them. */
-async function readProgress(disks: Disks, node: number): Promise<Pick<NodeSighting, 'process' | 'logged'>> {
+async function readProgress(
+  disks: Disks,
+  node: number,
+): Promise<Pick<NodeSighting, 'process' | 'logged' | 'undatedFailure'>> {
   const process = await disks.processOf(node)
   const log = await readServerLogEnd(disks, await disks.layoutOf(node))
-  return { process, logged: Buffer.isBuffer(log) ? runsInServerLog(String(log)) : [] }
+  const text = Buffer.isBuffer(log) ? String(log) : ''
+  const logged = runsInServerLog(text)
+  return {
+    process,
+    logged,
+    undatedFailure: logged.length > 0 ? null : (lastStartInServerLog(text)?.failureIfRetried ?? null),
+  }
 }
 
 async function readWithoutSupervisor(disks: Disks, node: number): Promise<Pick<NodeSighting, 'run' | 'logAgeMs'>> {
