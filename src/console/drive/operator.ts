@@ -1,4 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { endsAtQuorum } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { commandText } from '../../lib/text/command-text.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -164,7 +165,8 @@ class Dialogs {
       const table = { ...view, head: [...beyond, ...view.head], explanations }
       const shortcut = { key: OPTIONS_KEY, answer: 'options' }
       const answer = await this.#asked({ title: `Dry run: ${view.title}`, table, shortcut }, request.phrase)
-      if (answer === 'yes') this.#keepNumbers(request.dryRun.assessment)
+      const { assessment } = request.dryRun
+      if (answer === 'yes' && !endsAtQuorum(assessment.steps.at(-1))) this.#keepNumbers(assessment)
       return answer
     }
     const preview = this.#preview
