@@ -51,11 +51,18 @@ export async function runningLaunches(shell: Shell): Promise<Launch[]> {
 /** The same of the systemd units, whether they run or not. @throws HostError */
 export async function serviceLaunches(shell: Shell): Promise<Launch[]> {
   const units = (await printed(shell, 'show_units')).split('\0').slice(0, -1)
-  return (await Promise.all(units.map((text) => launchesOfUnit(shell, text)))).flat()
+  // The units of one host mostly share their user and their environment files.
+  const answers = new Map<string, Promise<string>>()
+  const ask = (script: string): Promise<string> => {
+    const answer = answers.get(script) ?? printed(shell, script)
+    answers.set(script, answer)
+    return answer
+  }
+  return (await Promise.all(units.map((text) => launchesOfUnit(ask, text)))).flat()
 }
 
 /** @param text the unit's name, and then the lines of its file and its drop-ins */
-async function launchesOfUnit(shell: Shell, text: string): Promise<Launch[]> {
+async function launchesOfUnit(ask: (script: string) => Promise<string>, text: string): Promise<Launch[]> {
   const [unit = ''] = text.split('\n', 1)
   const lines = assignmentsIn(text.replaceAll('%i', /@(.*)\.service$/.exec(unit)?.[1] ?? ''))
   const all = (key: string): string[] => {
@@ -65,8 +72,8 @@ async function launchesOfUnit(shell: Shell, text: string): Promise<Launch[]> {
   }
   const name = all('User').at(-1)
   const [files, ids] = await Promise.all([
-    printed(shell, `show_environment_files ${all('EnvironmentFile').map(quoted).join(' ')}`),
-    name === undefined ? '' : printed(shell, `show_user_ids ${quoted(name)}`),
+    ask(`show_environment_files ${all('EnvironmentFile').map(quoted).join(' ')}`),
+    name === undefined ? '' : ask(`show_user_ids ${quoted(name)}`),
   ])
   const environment = new Map([
     ...assignmentsIn(all('Environment').flatMap(wordsOf).join('\n')),

@@ -61,7 +61,7 @@ show_units() {
     # A mask is empty, so the unit behind it is taken.
     show_first_unit_file "$unit_dirs" -s "$unit" "$template"
     for drop_in in $(list_drop_ins "$unit_dirs" "$unit" "$template"); do
-      case $drop_in in *.conf) show_first_unit_file "$unit_dirs" -e "$unit.d/$drop_in" "$template.d/$drop_in" ;; esac
+      show_first_unit_file "$unit_dirs" -e "$unit.d/$drop_in" "$template.d/$drop_in"
     done
     printf '\0'
   done
@@ -79,9 +79,13 @@ list_unit_dirs() {
 # Prints a line with the name of each unit whose file or drop-in mentions Kafka or a properties file.
 list_kafka_units() {
   local unit_dirs="$1" dir file
+  set --
   for dir in $unit_dirs; do
-    grep -ilE 'kafka|[.]properties' "$dir"/*.service "$dir"/*.service.d/*.conf "$dir"/*.wants/*@*.service
-  done | while read -r file; do
+    # Where /lib is a link to /usr/lib, its units need no second search.
+    [ "$dir" -ef "/usr$dir" ] && [ "${unit_dirs#*"/usr$dir"}" != "$unit_dirs" ] && continue
+    set -- "$@" "$dir"/*.service "$dir"/*.service.d/*.conf "$dir"/*.wants/*@*.service
+  done
+  grep -ilE 'kafka|[.]properties' "$@" | while read -r file; do
     file=${file%.d/*}
     echo "${file##*/}"
   done | sort -u
@@ -89,11 +93,14 @@ list_kafka_units() {
 
 # Prints the names of a unit's drop-ins, in the order in which systemd applies them.
 list_drop_ins() {
-  local unit_dirs="$1" unit="$2" template="$3" dir
+  local unit_dirs="$1" unit="$2" template="$3" dir file
+  set --
   for dir in $unit_dirs; do
-    ls "$dir/$unit.d"
-    ls "$dir/$template.d"
-  done | sort -u
+    for file in "$dir/$unit.d"/*.conf "$dir/$template.d"/*.conf; do
+      [ ! -e "$file" ] || set -- "$@" "${file##*/}"
+    done
+  done
+  [ $# = 0 ] || printf '%s\n' "$@" | sort -u
 }
 
 # Prints the first file of either name that meets a condition of test, such as -s, and a newline.
