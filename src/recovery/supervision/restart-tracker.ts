@@ -52,7 +52,9 @@ export class RestartTracker {
     const isRestarted =
       isCrashLoop || this.#last !== null || (phase === 'launched' && (state?.restarts ?? inLog.restarts) > 0)
     const isShown = phase === 'restarting' || (isRestarted && phase !== 'running' && phase !== 'stopped')
-    const failure = ended.at(-1)?.failure ?? (isCrashLoop ? sighting.undatedFailure : null)
+    const failure =
+      (failed.findLast((one) => one.failure !== null) ?? ended.at(-1))?.failure ??
+      (isCrashLoop ? sighting.undatedFailure : null)
     const cause = failureWithExit(failure ?? null, state?.lastExit ?? null)?.text ?? this.#last?.cause ?? null
     this.#last = isShown ? { count, isCrashLoop, isLoading: mayBeLoading(sighting), cause } : null
     return { name: state?.name ?? null, phase, marks, restarts: this.#last }

@@ -55,10 +55,12 @@ async function readProgress(
   disks: Disks,
   node: number,
 ): Promise<Pick<NodeSighting, 'process' | 'logged' | 'undatedFailure'>> {
-  const process = await disks.processOf(node)
+  const before = await disks.processOf(node)
   const log = await readServerLogEnd(disks, await disks.layoutOf(node))
   const text = Buffer.isBuffer(log) ? String(log) : ''
   const logged = runsInServerLog(text)
+  // A broker that began to load while its log was read would pass for one that was killed while it loaded.
+  const process = before === 'stopped' && logged.at(-1)?.stage === 'loading' ? await disks.processOf(node) : before
   return {
     process,
     logged,
