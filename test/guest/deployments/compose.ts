@@ -28,6 +28,8 @@ function serviceOf(node: number): object {
     pull_policy: 'never',
     hostname: `kafka-${node}`,
     restart: 'always',
+    // Starting nodes take all processors, which must not starve the engine and the helpers.
+    cpu_shares: 256,
     ports: [`${clientPort(node)}:9092`],
     volumes: [`data-${node}:${LOG_DIR}`],
     environment: [`CLUSTER_ID=${CLUSTER_ID}`, `KAFKA_OPTS=${KAFKA_OPTS}`, ...settings],

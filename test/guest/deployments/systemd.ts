@@ -26,6 +26,8 @@ User=kafka
 Environment="KAFKA_OPTS=${KAFKA_OPTS}"
 ExecStart=/opt/kafka/bin/kafka-server-start.sh ${settingsFileOf(node)}
 Restart=always
+# Starting nodes take all processors, which must not starve the operator's shell.
+CPUWeight=10
 SuccessExitStatus=143
 TimeoutStopSec=180
 
@@ -63,6 +65,7 @@ export const systemd: Deployment = {
       `for verb in 'stop --no-block' 'kill -s KILL' 'disable --now' reset-failed; do systemctl $verb ${UNITS} || :; done`,
       `rm -rf ${UNIT_FILES} /etc/kafka/[123] /var/lib/kafka/[123]`,
       'systemctl daemon-reload',
+      'journalctl --rotate --vacuum-time=1s',
     )
   },
 
