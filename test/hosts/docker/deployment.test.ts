@@ -165,6 +165,15 @@ describe('the supervisor', () => {
     expect(typeof (await find()).supervisor.plan('startController', place(72))).toBe(planned)
   })
 
+  it('reports no new run when a twin is removed', async () => {
+    const { all, a } = recorded()
+    replay(all)
+    const { supervisor } = await find()
+    const before = await supervisor.stateOf(place(71), localDisks)
+    replay([a])
+    expect(await supervisor.stateOf(place(71), localDisks)).toMatchObject({ phase: 'stopped', runId: before?.runId })
+  })
+
   it('puts no password on a command line', async () => {
     const calls = replay([recorded().a])
     const change = (await find()).supervisor.plan('startController', place(71))

@@ -39,8 +39,9 @@ export function supervisedState(
   }
 }
 
+/** Run ids sort by the time of their start. */
 export function runIdOf({ id, startedAt }: Container): string | null {
-  return startedAt && `${id.slice(0, 12)} ${startedAt.toISOString()}`
+  return startedAt && `${startedAt.toISOString()} ${id.slice(0, 12)}`
 }
 
 function marksOf(now: NodeContainers): NodeMark[] {

@@ -19,6 +19,7 @@ import { type NodeContainers, runIdOf, supervisedState } from './state.js'
 export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: Partial<HostSettings>): Supervisor {
   const nodes = new Map(cluster.nodes.map((node) => [node.id, node]))
   const inspect = batched(inspectNodes, { isSerial: true })
+  const lastRunIds = new Map<number, string | null>()
   const previousExits = new Map<number, { readonly runId: string | null; readonly exit: Promise<Container['exit']> }>()
 
   function nodeOf(broker: number): DockerNode {
@@ -92,7 +93,11 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
       if (wasRestarted && previousExits.get(broker)?.runId !== runId)
         previousExits.set(broker, { runId, exit: previousExitOf(now.container).catch(nullIfUnreadable) })
       const previousExit = wasRestarted ? await previousExits.get(broker)?.exit : null
-      return supervisedState(now, previousExit ?? null, Date.now() + daemon.clockOffsetMs)
+      const state = supervisedState(now, previousExit ?? null, Date.now() + daemon.clockOffsetMs)
+      // Once a twin is removed, the node's older run shows again. It must not look like a new start that has failed.
+      const isOlder = state.phase === 'stopped' && (state.runId ?? '') < (lastRunIds.get(broker) ?? '')
+      if (!isOlder) lastRunIds.set(broker, state.runId)
+      return { ...state, runId: lastRunIds.get(broker) ?? null }
     },
     plan: (kind, { broker }) => (nodes.has(broker) ? planChange(kind, nodeOf(broker), () => readAgain(broker)) : null),
     // Each helper is removed when its shell ends.
