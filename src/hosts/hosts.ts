@@ -14,8 +14,6 @@ import { Shell } from './shell.js'
 import { shellFiles } from './shell-files.js'
 import type { NodeAddress, Supervisor } from './supervisor.js'
 
-export type { Disks }
-
 /** Stands for the node at an address until its settings or its disks name it. No node has so high an id. */
 export const UNNAMED_NODE = 2 ** 31
 

@@ -2,7 +2,8 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { type Disks, localDisks } from '../../src/hosts/hosts.js'
+import type { Disks } from '../../src/hosts/disks.js'
+import { localDisks } from '../../src/hosts/hosts.js'
 import { BrokerStartWatch } from '../../src/recovery/drive/start-watch.js'
 import { recorded, unitShowing } from '../hosts/systemd/recorded-unit.js'
 

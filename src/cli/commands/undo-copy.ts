@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { readHeader } from '../../disks/copy/journal.js'
 import { checkUndo } from '../../disks/copy/undo-copy.js'
-import type { Disks } from '../../hosts/hosts.js'
+import type { Disks } from '../../hosts/disks.js'
 import { RefusedError } from '../../lib/refused.js'
 import { counted, readOnlyText, shareText } from '../../lib/text/wording.js'
 import { copyProblemLines, undoLogCopyAndUpdateIncident } from '../../recovery/drive/perform-copy.js'

@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import type { Disks } from '../../hosts/hosts.js'
+import type { Disks } from '../../hosts/disks.js'
 import { openHosts } from '../../hosts/supervisors/open.js'
 import { onlyIfAllDown } from '../../kafka/cluster/connections.js'
 import { parseHostPath } from '../../lib/files/host-path.js'

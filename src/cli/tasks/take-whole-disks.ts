@@ -1,5 +1,5 @@
 import { type MountedLogDir, openLogDirs } from '../../disks/log-dir/mounted-log-dir.js'
-import type { Disks } from '../../hosts/hosts.js'
+import type { Disks } from '../../hosts/disks.js'
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
 import { systemClock } from '../../lib/clock.js'
 import { systemProcesses } from '../../lib/files/process-table.js'

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises'
+import type { Disks } from '../../hosts/disks.js'
 import { errorCode, HostError } from '../../hosts/files.js'
-import type { Disks } from '../../hosts/hosts.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { refuseInLogDir } from '../../lib/files/log-directories.js'
 import { groupBy } from '../../lib/groups.js'

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
-import { type Disks, localDisks } from '../../hosts/hosts.js'
+import type { Disks } from '../../hosts/disks.js'
+import { localDisks } from '../../hosts/hosts.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'

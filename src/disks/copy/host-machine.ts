@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { basename, dirname, join } from 'node:path'
+import type { Disks } from '../../hosts/disks.js'
 import { HostError, type Ownership } from '../../hosts/files.js'
-import type { Disks } from '../../hosts/hosts.js'
 import { pathWord, quoted, type ScriptOptions, type Shell } from '../../hosts/shell.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'

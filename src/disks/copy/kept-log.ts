@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { dirname, join, resolve } from 'node:path'
+import type { Disks } from '../../hosts/disks.js'
 import { bytesAt, unusable } from '../../hosts/files.js'
-import type { Disks } from '../../hosts/hosts.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { parentStateOf } from '../log-dir/aside-folder.js'
 import { forEachIn } from '../log-dir/entries.js'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
+import type { Disks } from '../../hosts/disks.js'
 import { type Files, unusable } from '../../hosts/files.js'
-import type { Disks } from '../../hosts/hosts.js'
 import { checkpointText, readOffsetCheckpoint } from '../log-dir/checkpoints.js'
 import { ownershipIn } from '../log-dir/entries.js'
 import { machineOf, writeText } from './owned-files.js'

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
+import type { Disks } from '../../hosts/disks.js'
 import type { Ownership } from '../../hosts/files.js'
-import type { Disks } from '../../hosts/hosts.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { CHUNK_BYTES, Chunks } from './chunks.js'
 import { hostMachine } from './host-machine.js'

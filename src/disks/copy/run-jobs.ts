@@ -1,4 +1,4 @@
-import type { Disks } from '../../hosts/hosts.js'
+import type { Disks } from '../../hosts/disks.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
 import { bytesText } from '../../lib/text/bytes.js'

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
+import type { Disks } from '../../hosts/disks.js'
 import { unusable } from '../../hosts/files.js'
-import { type Disks, localDisks } from '../../hosts/hosts.js'
+import { localDisks } from '../../hosts/hosts.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 import { openBrokerDirs, refuseFolderInLogDir, refuseUnwritable } from './broker-dirs.js'

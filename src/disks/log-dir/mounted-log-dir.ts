@@ -1,6 +1,7 @@
 import { join } from 'node:path'
+import type { Disks } from '../../hosts/disks.js'
 import { errorCode, type Files, readEnd, unreadable, unusable } from '../../hosts/files.js'
-import { type Disks, localDisks } from '../../hosts/hosts.js'
+import { localDisks } from '../../hosts/hosts.js'
 import { partitionName, someNames, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { readJavaProperties } from '../../kafka/config/java-properties.js'
 import { parseHostPath } from '../../lib/files/host-path.js'

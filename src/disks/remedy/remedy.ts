@@ -1,7 +1,7 @@
 import { basename, dirname, join, relative } from 'node:path'
 import { z } from 'zod'
+import type { Disks } from '../../hosts/disks.js'
 import { HostError, readEnd, unusable } from '../../hosts/files.js'
-import type { Disks } from '../../hosts/hosts.js'
 import { BATCH, given } from '../../hosts/shell.js'
 import { startFaultSchema } from '../../incident/start-faults.js'
 import { pathOnHost } from '../../lib/files/host-path.js'

@@ -17,8 +17,8 @@ import {
   sortOutUnusable,
   type UnusableDir,
 } from '../../disks/log-dir/mounted-log-dir.js'
+import type { Disks } from '../../hosts/disks.js'
 import { unusable } from '../../hosts/files.js'
-import type { Disks } from '../../hosts/hosts.js'
 import type { Layout } from '../../hosts/layout.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import { needsRemedyBeforeStart } from '../../incident/start-faults.js'

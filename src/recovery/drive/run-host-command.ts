@@ -9,7 +9,7 @@ import { type ChangeJob, NodeChanger } from './change-nodes.js'
 import { type InspectionImportPorts, importInspectionIntoIncident } from './join-inspection.js'
 import type { ConfirmationRequest, Operator, StepOutcome } from './operator.js'
 import { commandNotesOf } from './operator.js'
-import { type DrivePorts } from './performing.js'
+import type { DrivePorts } from './performing.js'
 import { type HostProbe, runWatchedCommand } from './watched-command.js'
 
 /** A host command that runs outside the steps, with the details that its confirmation shows. */

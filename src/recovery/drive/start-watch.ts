@@ -1,7 +1,7 @@
 import { type LastBrokerStart, type LogLoading, loadedLogsIn } from '../../disks/inspection/server-log.js'
 import { isAnyInUse } from '../../disks/log-dir/broker-lock.js'
+import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable } from '../../hosts/files.js'
-import type { Disks } from '../../hosts/hosts.js'
 import { activityOn, type ProcessActivity } from '../../hosts/process-activity.js'
 import { failedExitText } from '../../kafka/cluster/node-exit.js'
 import type { SupervisedState } from '../../kafka/cluster/supervision.js'

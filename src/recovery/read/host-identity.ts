@@ -1,8 +1,9 @@
 import { throughHold } from '../../disks/copy/held-dirs.js'
 import { metaIn } from '../../disks/log-dir/mounted-log-dir.js'
+import type { Disks } from '../../hosts/disks.js'
 import { HostError, nullIfUnreadable } from '../../hosts/files.js'
 import { nodeIdIn } from '../../hosts/find-node.js'
-import { type Disks, UNNAMED_NODE } from '../../hosts/hosts.js'
+import { UNNAMED_NODE } from '../../hosts/hosts.js'
 import { errorText } from '../../lib/text/error-text.js'
 
 /**

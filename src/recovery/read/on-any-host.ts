@@ -1,4 +1,5 @@
-import type { Disks, Hosts } from '../../hosts/hosts.js'
+import type { Disks } from '../../hosts/disks.js'
+import type { Hosts } from '../../hosts/hosts.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { answeredWithin } from '../../lib/deadline.js'
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Disks } from '../../hosts/hosts.js'
+import type { Disks } from '../../hosts/disks.js'
 import type { Progress } from '../../incident/record.js'
 import { stopsAndStartsOf } from '../../incident/restart-holds.js'
 import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'

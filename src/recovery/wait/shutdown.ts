@@ -1,5 +1,5 @@
+import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable } from '../../hosts/files.js'
-import type { Disks } from '../../hosts/hosts.js'
 import { activityOn } from '../../hosts/process-activity.js'
 import { configuredStallMs } from '../../kafka/config/hold-time.js'
 import type { Clock } from '../../lib/clock.js'

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { foldersOf } from '../../disks/log-dir/folder-names.js'
 import type { MountedLogDir } from '../../disks/log-dir/mounted-log-dir.js'
-import type { Disks } from '../../hosts/hosts.js'
+import type { Disks } from '../../hosts/disks.js'
 import { DEFAULT_REQUEST_TIMEOUT_MS } from '../../kafka/config/resolve-connection.js'
 import { ResumingDisks, type ResumingOptions } from './resuming-disks.js'
 

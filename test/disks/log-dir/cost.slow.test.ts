@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
+import type { Disks } from '../../../src/hosts/disks.js'
 import { HostError } from '../../../src/hosts/files.js'
-import { type Disks, localDisks } from '../../../src/hosts/hosts.js'
+import { localDisks } from '../../../src/hosts/hosts.js'
 import { Shell } from '../../../src/hosts/shell.js'
 import { systemClock } from '../../../src/lib/clock.js'
 import { hostPath } from '../../../src/lib/files/host-path.js'

@@ -5,7 +5,7 @@ services:
     image: guest/kafka
     pull_policy: never
     restart: always
-    ports: ['17071:9092']
+    ports: ["17071:9092"]
     networks: { default: {}, quorum: { aliases: [voter-a] } }
     volumes:
       - &run /srv/stand-in/run.sh:/etc/kafka/docker/run:ro
@@ -24,11 +24,11 @@ services:
   b:
     <<: *node
     restart: on-failure:50
-    user: '1000:0'
-    ports: ['127.0.0.1:17072:9092']
+    user: "1000:0"
+    ports: ["127.0.0.1:17072:9092"]
     networks: [default]
-    volumes: [*run, *server, *flock, 'data:/var/lib/kafka/data']
-    environment: { <<: *settings, KAFKA_NODE_ID: 72, KAFKA_ADVERTISED_LISTENERS: 'OUTSIDE://b:9092' }
+    volumes: [*run, *server, *flock, "data:/var/lib/kafka/data"]
+    environment: { <<: *settings, KAFKA_NODE_ID: 72, KAFKA_ADVERTISED_LISTENERS: "OUTSIDE://b:9092" }
   c:
     <<: *node
     ports: []

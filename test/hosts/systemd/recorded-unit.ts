@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { type Disks, localDisks } from '../../../src/hosts/hosts.js'
+import type { Disks } from '../../../src/hosts/disks.js'
+import { localDisks } from '../../../src/hosts/hosts.js'
 import type { OwnUnit } from '../../../src/hosts/own-unit.js'
 import { prefixSupervisor } from '../../../src/hosts/prefix.js'
 import type { ChangeKind } from '../../../src/hosts/supervisor.js'

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { lastStartInServerLog } from '../../../src/disks/inspection/server-log.js'
-import { type Disks, localDisks } from '../../../src/hosts/hosts.js'
+import type { Disks } from '../../../src/hosts/disks.js'
+import { localDisks } from '../../../src/hosts/hosts.js'
 import { ROLES_BLOCK } from '../../../src/hosts/layout.js'
 import type { NodeChange } from '../../../src/hosts/supervisor.js'
 import { lastFailureOfStoppedBroker } from '../../../src/recovery/drive/last-failure.js'

@@ -1,6 +1,6 @@
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { ROLE_CHANGE_TEXT } from '../../controller-only.js'
-import type { Disks } from '../../hosts.js'
+import type { Disks } from '../../disks.js'
 import type { Shell } from '../../shell.js'
 import type { ChangeKind, NodePlace, Supervisor } from '../../supervisor.js'
 import { hasStartScripts, UnitChange, unitCommands } from './changes.js'
