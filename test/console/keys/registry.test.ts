@@ -58,7 +58,7 @@ describe('the registry', () => {
   it('hints are what can be done now', () => {
     expect(ids(registry.hints(scopes, { marked: 0 }))).toEqual(['open', 'back', 'quit'])
     expect(ids(registry.hints(scopes, { marked: 1 }))).toEqual(['open', 'back', 'quit', 'plan'])
-    expect(plainText(hintLine(registry.hints(scopes, { marked: 0 }), 80))).toBe(' enter open  esc back  q quit  ')
+    expect(plainText(hintLine(registry.hints(scopes, { marked: 0 }), 29))).toBe(' enter open  esc back  q quit')
   })
 
   it('the palette finds by name, by words, and with an argument; never by what only keys do', () => {

@@ -21,7 +21,7 @@ import { readEntry, readHeader, writeEntry } from '../../../src/disks/copy/journ
 import type { CopyRequest } from '../../../src/disks/copy/request.js'
 import { systemCalls } from '../../../src/disks/copy/system-calls.js'
 import { writeJournal } from '../../../src/disks/sealed-file.js'
-import type { Disks as Files } from '../../../src/hosts/hosts.js'
+import type { Disks as Files } from '../../../src/hosts/disks.js'
 import { AT } from '../../../src/kafka/records/layout.js'
 import { canMount } from '../../crash/small-disk.js'
 import {
