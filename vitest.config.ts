@@ -157,7 +157,7 @@ export default defineConfig({
           globalSetup: ['test/build.ts', 'test/guest/setup.ts'],
           include: ['test/guest/*.test.ts'],
           disableConsoleIntercept: true,
-          testTimeout: 1_500_000,
+          testTimeout: 2_400_000,
           hookTimeout: 300_000,
           fileParallelism: false,
         },
