@@ -8,7 +8,11 @@ import type { Operated } from '../guided/stage.js'
 /** The brokers' user, who is neither root nor the login. */
 export const BROKER_USER = 65_534
 
-export type OperatorOverSsh = (stage: Operated, withControllers?: boolean) => Promise<Robot>
+export type OperatorOverSsh = (
+  stage: Operated,
+  withControllers?: boolean,
+  beforeStart?: (id: number) => void,
+) => Promise<Robot>
 
 /** Gives the suite an sshd, and makes operators who reach the hosts through it and whose profile stops and starts brokers. */
 export function operatorsOverSsh(): OperatorOverSsh {
@@ -17,10 +21,16 @@ export function operatorsOverSsh(): OperatorOverSsh {
     ssh = await startSshServer()
   })
   afterAll(() => ssh?.stop())
-  return async (stage, withControllers = false) => {
+  return async (stage, withControllers = false, beforeStart = () => {}) => {
     const { kafka } = stage
     const robot = await stage.robot(['--profile', 'site'])
-    const handlers = { stop: (id: number) => kafka.broker(id).stop(), start: (id: number) => kafka.broker(id).launch() }
+    const handlers = {
+      stop: (id: number) => kafka.broker(id).stop(),
+      async start(id: number) {
+        beforeStart(id)
+        await kafka.broker(id).launch()
+      },
+    }
     // Nothing tells the id of an only node that is down, so its paths have no placeholder.
     const isOnlyNode = kafka.controllers.length === 0 && kafka.brokers.length === 1
     const home = join(kafka.folder, isOnlyNode ? 'broker1' : 'broker{broker}')
