@@ -16,6 +16,7 @@ type CurrentNode = DockerNode & NodeContainers
 export function planChange(
   kind: ChangeKind,
   node: DockerNode,
+  isControllerOnly: boolean,
   readAgain: () => Promise<CurrentNode>,
 ): NodeChange | string {
   const perform = async (context: ChangeContext): Promise<void> => {
@@ -24,7 +25,7 @@ export function planChange(
     if (refusal !== null) throw new InputFileError(`${refusal}.`)
     await CHANGES[kind](now, context)
   }
-  return refusalOf(kind, node) ?? { ...previewOf(kind, node.container), perform }
+  return refusalOf(kind, node) ?? { ...previewOf(kind, node.container, isControllerOnly), perform }
 }
 
 function refusalOf(kind: ChangeKind, node: DockerNode): string | null {
@@ -39,7 +40,7 @@ function refusalOf(kind: ChangeKind, node: DockerNode): string | null {
   return `${lacking} of container ${container.name} is on no volume, so no other container can run its controller`
 }
 
-function previewOf(kind: ChangeKind, container: Container): Omit<NodeChange, 'perform'> {
+function previewOf(kind: ChangeKind, container: Container, isControllerOnly: boolean): Omit<NodeChange, 'perform'> {
   const { name } = container
   const [marker, twin] = [ownName(container, 'hold'), ownName(container, 'controller')]
   const held = `The restart policy of ${name} is "no" until its start. The marker container ${marker} records the old policy.`
@@ -47,7 +48,7 @@ function previewOf(kind: ChangeKind, container: Container): Omit<NodeChange, 'pe
   const twinRemoved = `If the temporary container ${twin} exists, it is stopped and removed.`
   const twinCreated = `The temporary container ${twin} is created with the image, volumes and network names of ${name}, and the controller role only.`
   const previews: Record<ChangeKind, Omit<NodeChange, 'perform'>> = {
-    hold: { argv: stopCommand(container), notes: [held, twinRemoved] },
+    hold: { argv: stopCommand({ name: isControllerOnly ? twin : name }), notes: [held, twinRemoved] },
     release: { argv: ['docker', 'rm', marker], notes: [released] },
     start: { argv: ['docker', 'start', name], notes: [released, twinRemoved] },
     startController: { argv: ['docker', 'start', twin], notes: [twinCreated, held] },
@@ -136,6 +137,6 @@ async function stop(container: Container, { run }: ChangeContext): Promise<void>
 }
 
 /** With a timeout of -1, Docker never kills a broker during its shutdown. By default it does so after 10 s. */
-function stopCommand({ name }: Container): Argv {
+function stopCommand({ name }: Pick<Container, 'name'>): Argv {
   return ['docker', 'stop', '-t', '-1', name]
 }

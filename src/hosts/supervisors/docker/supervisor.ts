@@ -99,7 +99,8 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
       if (!isOlder) lastRunIds.set(broker, state.runId)
       return { ...state, runId: lastRunIds.get(broker) ?? null }
     },
-    plan: (kind, { broker }) => (nodes.has(broker) ? planChange(kind, nodeOf(broker), () => readAgain(broker)) : null),
+    plan: (kind, { broker, isControllerOnly = false }) =>
+      nodes.has(broker) ? planChange(kind, nodeOf(broker), isControllerOnly, () => readAgain(broker)) : null,
     // Each helper is removed when its shell ends.
     close() {},
   }
