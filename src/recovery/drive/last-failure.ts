@@ -34,18 +34,22 @@ export function failureWithExit(logged: StartFailure | null, exit: NodeExit | nu
   }
 }
 
-/** Weighs the last failure of a stopped broker against what its log directories show now. */
+/**
+ * Weighs the last failure of a stopped broker against what its log directories show now.
+ * @param wasHeld whether a step has ended its restarts. A stop command leaves no mark that would show this.
+ */
 export async function lastFailureOfStoppedBroker(
   disks: Disks,
   last: LastBrokerStart | string | null,
   dirs: readonly { readonly path: string }[],
   findings: readonly DiagnosedFault[],
+  wasHeld = false,
 ): Promise<LastFailure | null> {
   const broker = parseHostPath(dirs[0]?.path ?? '')?.broker
   const state = broker === undefined ? null : await disks.stateOf(broker).catch(nullIfUnreadable)
   const log = typeof last === 'string' ? null : last
   // In a crash loop, the log may end with one more start, which is under way or was interrupted by the hold.
-  const isRetried = state?.phase === 'running' || state?.marks.some(({ kind }) => kind === 'held') === true
+  const isRetried = wasHeld || state?.phase === 'running' || state?.marks.some(({ kind }) => kind === 'held') === true
   const exit = state?.lastExit ?? null
   const isOutdated = !isRetried && broker !== undefined && (await hasRunSince(disks, broker, exit))
   const logged = (isRetried ? log?.failureIfRetried : log?.failureIfStopped) ?? null

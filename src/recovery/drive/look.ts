@@ -108,15 +108,14 @@ export async function inspectAndDeclareHostDisks(
   if (examined === null)
     return { isDone: true, text: `${subject} have no record to save.`, notes: [], events: [looked], faults }
   // A later look follows a remedy or a fix, and would repeat a failure that this work has removed.
-  // A hold has quoted the failure already, and the server log now ends with that stop.
   const { progress } = assessment.incident
-  const isFirst =
-    logDir === null &&
-    held === undefined &&
-    lookAt(progress, broker, null) === undefined &&
-    !wasHeldLast(progress, broker)
+  const isFirst = logDir === null && held === undefined && lookAt(progress, broker, null) === undefined
   const failure =
-    (isFirst && (await untilStopped(failureNotes(examined), performer.stop).catch(nullIfUnreadable))) || []
+    (isFirst &&
+      (await untilStopped(failureNotes(examined, wasHeldLast(progress, broker)), performer.stop).catch(
+        nullIfUnreadable,
+      ))) ||
+    []
   if (isProvisional) {
     const found = faults.length === 0 ? 'show no fault.' : `have faults: ${faultCausesText(faults)}`
     return {
@@ -142,14 +141,12 @@ export async function inspectAndDeclareHostDisks(
   }
 }
 
-async function failureNotes({
-  broker,
-  disks,
-  dirs,
-  findings,
-}: DiskExamination & DiskExaminationRequest): Promise<string[]> {
+async function failureNotes(
+  { broker, disks, dirs, findings }: DiskExamination & DiskExaminationRequest,
+  wasHeld: boolean,
+): Promise<string[]> {
   const last = await readLastStartFromServerLog(disks, await disks.layoutOf(broker))
-  const failure = await lastFailureOfStoppedBroker(disks, last, dirs, findings)
+  const failure = await lastFailureOfStoppedBroker(disks, last, dirs, findings, wasHeld)
   return failure === null ? [] : [`The last run of broker ${broker} failed. ${failure.text}`]
 }
 
