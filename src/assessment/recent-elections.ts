@@ -21,14 +21,18 @@ export function recentUncleanElections({ reading, incident, done }: Assessment):
   if (recent.length === 0) return []
   recent.sort((a, b) => a.at.getTime() - b.at.getTime())
   const last = new Map(recent.map((one) => [`${one.topicId} ${one.partition}`, one]))
-  const { id: began, finishedAt, partitions: watched } = incident.progress
-  const guided = new Set(done.length === 0 ? [] : watched.map(partitionName))
+  const { id: began, finishedAt, partitions: watched, ledAgain = [] } = incident.progress
+  const watchedUntil = new Map([
+    ...ledAgain.flatMap(({ at, partitions: names }) => names.map((name) => [name, at.getTime()] as const)),
+    ...watched.map((one) => [partitionName(one), Number.POSITIVE_INFINITY] as const),
+  ])
   const isInIncident = (at: Date): boolean => began !== null && at >= new Date(began) && at <= (finishedAt ?? at)
   return partitions.flatMap(({ topic, topicId, partition, replicas }) => {
     const election = last.get(`${topicId} ${partition}`)
     if (election === undefined || replicas.length < 2) return []
     const { leader, at } = election
-    return guided.has(partitionName({ topic, partition })) && isInIncident(at) ? [] : { topic, partition, leader, at }
+    const wasWatched = at.getTime() <= (watchedUntil.get(partitionName({ topic, partition })) ?? 0)
+    return done.length > 0 && wasWatched && isInIncident(at) ? [] : { topic, partition, leader, at }
   })
 }
 

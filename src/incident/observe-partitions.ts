@@ -20,7 +20,7 @@ import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from '.
 import { compactedGaps, cutFrom, missingFrom, rangesOf } from './log-ranges.js'
 import { withTruncations } from './observe-truncations.js'
 import type { Reading } from './reading.js'
-import type { Incident, SeenLog, WatchedPartition } from './record.js'
+import type { Incident, Progress, SeenLog, WatchedPartition } from './record.js'
 import { brokersWithHarmlessTears } from './torn-logs.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
 import { emptiedLeaders, isUnwritten, type Knowledge, knowledgeOf, passedOver } from './unknown-losses.js'
@@ -50,6 +50,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
   const knowledge = knowledgeOf(incident, reading)
   const owed: UnreadDisk[] = []
   const wiped: WipedPartition[] = []
+  const ledAgain: string[] = []
   const unused = new Set<string>()
   const watched = new Map<string, WatchedPartition>()
   for (const before of toWatch(progress.partitions, reading)) {
@@ -62,6 +63,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     }
     const kept = before.state === null || sameTopic(before.state, state.topicId) ? before : newlyWatched(state)
     const name = partitionName(state)
+    if (kept.state?.leader === null && state.leader !== null) ledAgain.push(name)
     const evidence = reading.logs.get(name)
     const unwritten = isUnwritten(kept, state, evidence, knowledge)
     // The record shows an election that follows an outage which it has seen, and the controllers show any other.
@@ -120,8 +122,16 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
   })
   return {
     remembered: withWipedPartitions({ ...remembered, unreadDisks }, wiped, unused),
-    progress: { ...progress, partitions: [...watched.values()].sort(byTopicPartition) },
+    progress: {
+      ...withLedAgain(progress, ledAgain, reading),
+      partitions: [...watched.values()].sort(byTopicPartition),
+    },
   }
+}
+
+function withLedAgain(progress: Progress, partitions: readonly string[], { snapshot }: Reading): Progress {
+  if (partitions.length === 0 || (snapshot.uncleanElections ?? snapshot.nodes) === undefined) return progress
+  return { ...progress, ledAgain: [...(progress.ledAgain ?? []), { at: snapshot.readAt, partitions }] }
 }
 
 /** Whether the operator has given the log up, and its disk has not appeared since. */

@@ -224,6 +224,7 @@ const progressFields = {
   settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
   isUncleanOffByDefault: flag,
   isBlackout: flag,
+  ledAgain: z.array(z.object({ at: date, partitions: z.array(z.string()) })).exactOptional(),
   voters: z.array(voter).exactOptional(),
   holds: z.array(hold).exactOptional(),
   looks: z.array(look).exactOptional(),

@@ -54,6 +54,11 @@ export interface Progress {
   readonly isUncleanOffByDefault?: true
   /** No broker has answered since the cluster was read on its hosts, so the record alone cannot order the starts. */
   readonly isBlackout?: true
+  /**
+   * When offline partitions were first seen with a leader again, oldest first. A partition that has lost nothing leaves
+   * `partitions`, and only this then shows that its election was accounted for. Kept only where elections can be read.
+   */
+  readonly ledAgain?: readonly { readonly at: Date; readonly partitions: readonly string[] }[]
   /** The voters of the controller quorum. Absent: unknown, or ZooKeeper mode. */
   readonly voters?: readonly Voter[]
   /** The protective stops that were advised. Absent: none. */

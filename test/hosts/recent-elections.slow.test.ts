@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { unwrapped } from '../cli/played.js'
+import { played, unwrapped } from '../cli/played.js'
 import { logOn, OUTAGE, onHosts } from './on-hosts.js'
 
 /** Broker 2 leads alone and dies. Broker 1 starts, and only `orders` lets Kafka elect it. Then broker 2 returns. */
@@ -48,4 +48,27 @@ test('elections that no host gives are unknown, and the cluster stays healthy', 
     0,
     { recentUncleanElections: null, problems: [{ code: 'controllers' }] },
   ])
+})
+
+test('an election that ends a watched outage without a loss is no warning, but a later one is', async () => {
+  const logs = { 1: logOn('/a', 60), 2: logOn('/a', 60) }
+  const partitions = [{ partition: 0, assignment: [1, 2], leader: -1, leaderEpoch: 1, isr: [1], logs }]
+  const topics = [{ name: 'orders', config: { 'unclean.leader.election.enable': 'true' }, partitions }]
+  const brokers = [1, 2].map((id) => ({ id, state: 'down', logDirs: ['/a'], startFaults: [] }))
+  const { simulator, run } = await played({
+    ...OUTAGE,
+    bootstrapController: true,
+    brokers: [...brokers, { id: 3, logDirs: ['/a'] }],
+    topics,
+  })
+  const listedAfter = async (...events: object[]) => {
+    for (const event of events) await simulator.apply(event as never)
+    await expect.poll(() => simulator.inspect().partition('orders', 0)?.isr.length, { timeout: 20_000 }).toBe(2)
+    return JSON.parse((await run('status', '--json')).stdout).recentUncleanElections
+  }
+  await run('recover', '--yes', '--step', 'disableUnclean', '--skip')
+  for (const id of [1, 2]) await run('recover', '--yes', '--step', `inspect-${id}`)
+  expect(await listedAfter({ brokerUp: 2 }, { brokerUp: 1 })).toEqual([])
+  const unseen = [{ brokerDown: 1 }, { brokerDown: 2 }, { brokerUp: 1 }, { brokerUp: 2 }]
+  expect(await listedAfter(...unseen)).toMatchObject([{ topic: 'orders', leader: 1 }])
 })
