@@ -14,7 +14,7 @@ it.each(['status --docker', '--docker status', '--docker shop status'])(
     Object.assign(node.HostConfig, { PortBindings: { '9092/tcp': [{ HostIp: '', HostPort: port }] } })
     replay([node])
     const { stdout, stderr } = await recovery(...line.split(' '))
-    expect(stdout).toContain('recover --docker shop')
+    expect(stdout).toMatch(/recover[\s\\]+--docker[\s\\]+shop/)
     expect(stdout + stderr).not.toContain('secret-of')
   },
 )
