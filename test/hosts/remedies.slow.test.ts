@@ -15,9 +15,10 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { HOLDING_META } from '../../src/disks/log-dir/mounted-log-dir.js'
 import type { Operator } from '../../src/recovery/drive/operator.js'
+import { NodeFollower } from '../../src/recovery/supervision/node-follower.js'
 import { runInProcess } from '../cli/in-process.js'
 import { played, unwrapped } from '../cli/played.js'
 import { salvageFolder } from '../salvage/take/salvage-bench.js'
@@ -198,6 +199,9 @@ test('a disk that changes after the preview is previewed again', async () => {
 })
 
 test('the result of a remedy is read only from the logs that it has changed', async () => {
+  // The watch for restarts reads the settings too, at intervals that depend on time. Only the remedy's reads are counted.
+  const watch = vi.spyOn(NodeFollower.prototype, 'ask').mockReturnValue()
+  onTestFinished(() => watch.mockRestore())
   const sent = `${salvageFolder()}-sent`
   mkdirSync(join(sent, '..'), { recursive: true })
   const { disk, run, open } = await onHosts(OUTAGE, ['sh', '-c', `tee ${sent} | "$0"`])
