@@ -26,7 +26,7 @@ User=kafka
 Environment="KAFKA_OPTS=${KAFKA_OPTS}"
 ExecStart=/opt/kafka/bin/kafka-server-start.sh ${settingsFileOf(node)}
 Restart=always
-# Starting nodes take all processors, which must not starve the operator's shell.
+# Starting nodes take all processors, which must not starve sshd.
 CPUWeight=10
 SuccessExitStatus=143
 TimeoutStopSec=180
