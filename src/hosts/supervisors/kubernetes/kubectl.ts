@@ -1,0 +1,76 @@
+import { execa } from 'execa'
+import type { z } from 'zod'
+import { HostError } from '../../files.js'
+import type { Argv } from '../../supervisor.js'
+
+const ANSWER_MS = 60_000
+
+/** Where every call goes. The context is named each time, since the operator may switch it in another terminal. */
+export interface Scope {
+  /** Null if kubectl has none, as in a pod, where it uses the service account. */
+  readonly context: string | null
+  readonly namespace: string
+}
+
+export class KubectlError extends HostError {
+  /** The API server's code for the failure, such as `NotFound`, `Forbidden` or `Conflict`. Null if it gave none. */
+  readonly reason: string | null
+
+  constructor(message: string, reason: string | null) {
+    super(message)
+    this.reason = reason
+  }
+}
+
+interface CallOptions {
+  /** Sent to stdin, where other users of this machine cannot see it. */
+  readonly input?: string
+  readonly timeoutMs?: number
+}
+
+export function kubectlArgv({ context, namespace }: Scope, ...args: readonly string[]): Argv {
+  return ['kubectl', ...(context === null ? [] : ['--context', context]), '-n', namespace, ...args]
+}
+
+/** Runs the operator's kubectl, and returns its stdout, which can hold passwords. @throws KubectlError */
+export async function kubectl(scope: Scope, args: readonly string[], options: CallOptions = {}): Promise<Buffer> {
+  const { input = '', timeoutMs = ANSWER_MS } = options
+  const [program, ...all] = kubectlArgv(scope, ...args)
+  const result = await execa(program, all, {
+    input,
+    encoding: 'buffer',
+    stripFinalNewline: false,
+    reject: false,
+    detached: true,
+    timeout: timeoutMs,
+  })
+  if (!result.failed) return Buffer.from(result.stdout)
+  if (result.code === 'ENOENT')
+    throw new KubectlError('--kubernetes needs the kubectl command, which is not in $PATH.', null)
+  const errors = result.timedOut ? `timed out after ${timeoutMs / 1000} s` : String(Buffer.from(result.stderr ?? []))
+  throw failureOf(args[0] ?? '', errors || (result.code ?? result.signal ?? `exit ${result.exitCode}`))
+}
+
+/** kubectl exits with 1 for every error, and prints the server's code in parentheses. */
+export function failureOf(verb: string, stderr: string): KubectlError {
+  const lines = stderr.split('\n').filter((line) => !/^\s*$|^Warning:|^[EWI]\d{4} /.test(line))
+  const line = lines.find((one) => /^error/i.test(one)) ?? lines[0] ?? 'no message'
+  const [, reason = null, text] = /^(?:Error from server(?: \((\w+)\))?: |error: )?(.*)/.exec(line) ?? []
+  return new KubectlError(`kubectl ${verb} failed: ${text}`, reason)
+}
+
+/** Runs a command with `-o json`. Empty output, as with --ignore-not-found, is parsed as null. @throws HostError */
+export async function kubectlJson<Value>(
+  scope: Scope,
+  args: readonly string[],
+  schema: z.ZodType<Value>,
+  options?: CallOptions,
+): Promise<Value> {
+  const output = String(await kubectl(scope, [...args, '-o', 'json'], options))
+  try {
+    return schema.parse(JSON.parse(output.trim() || 'null'))
+  } catch {
+    // The parser's message would quote the output.
+    throw new HostError(`The output of kubectl ${args.slice(0, 2).join(' ')} is not understood.`)
+  }
+}
