@@ -84,36 +84,43 @@ export class NodeChanger {
   }
 
   /**
-   * Stops a node again if it has come up with the broker role.
+   * Stops a node again unless it has come up as a controller only, or its start has failed.
    *
    * A start script may write server.properties again. Example: node 1 is set up as a controller only, and its script
    * restores both roles. As soon as a second voter ran, broker 1 would register, and could lead with a torn log.
    */
   async #verifyControllerOnly(node: number): Promise<void> {
-    if (!(await this.#comesUpAsBroker(node))) return
+    const roles = await this.#rolesAfterStart(node)
+    // The driver's wait for the start reports why it has failed.
+    if (roles === 'controller' || roles === 'failed') return
     const { stopIfBroker } = this.job.command
     if (stopIfBroker !== undefined) await this.#perform('stop', stopIfBroker)
     const result = stopIfBroker === undefined ? 'Stop it now.' : 'It was stopped again.'
+    if (roles === 'unknown')
+      throw new InputFileError(
+        `The host of node ${node} has not shown that it runs as a controller only. ${result} Check its host and its log, and run this again.`,
+      )
     throw new InputFileError(
       `Node ${node} has started with the broker role, so its start does not use the edited settings. ${result} Set process.roles=controller and only the controller's listener where its settings come from, start it, and run this again.`,
     )
   }
 
-  /** False if no process appears. The driver's wait for the start then reports why. */
-  async #comesUpAsBroker(node: number): Promise<boolean> {
+  /** A host that cannot be read is asked again until the time limit, since a connection may drop at any moment. */
+  async #rolesAfterStart(node: number): Promise<'controller' | 'broker' | 'failed' | 'unknown'> {
     const { clock } = this.ports
     const deadlineMs = clock.monotonicMs() + (this.job.timeLimitMs ?? configuredStallMs())
     this.operator.progress({ type: 'reading', text: `Checking that node ${node} starts as a controller only.` })
     const disks = this.#disks()
     // A controller that exits during one reading can look like a broker, so two readings have to agree.
-    for (let seenAsBroker = 0; clock.monotonicMs() < deadlineMs && !this.operator.stop.aborted; ) {
+    for (let seenAsBroker = 0; clock.monotonicMs() < deadlineMs; ) {
+      this.operator.stop.throwIfAborted()
       const process = await disks.processOf(node).catch(nullIfUnreadable)
-      if (process === null || process === 'controller') return false
-      seenAsBroker = process === 'stopped' ? 0 : seenAsBroker + 1
-      if (seenAsBroker === 2) return true
-      if (process === 'stopped' && (await this.job.startProbe())?.kind === 'failed') return false
+      if (process === 'controller') return 'controller'
+      if (process !== null) seenAsBroker = process === 'stopped' ? 0 : seenAsBroker + 1
+      if (seenAsBroker === 2) return 'broker'
+      if (process === 'stopped' && (await this.job.startProbe())?.kind === 'failed') return 'failed'
       await clock.sleep(ROLES_POLL_MS)
     }
-    return false
+    return 'unknown'
   }
 }
