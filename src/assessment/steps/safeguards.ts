@@ -52,7 +52,9 @@ export function nextStepsWithSafeguards(
     if (proposals.some(({ action }) => holdsRestartingNode(action))) return [...proposals]
     const safe = proposals.map((proposed) => adaptedToKeepQuorum(of, voters, keepingHolds(of, unheld, proposed)))
     // Several starts are offered together only if none of them has to wait or changes a voter's roles.
-    return proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart) ? safe : safe.slice(0, 1)
+    if (proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart)) return safe
+    // Their order is free, so a stopped voter goes before one whose restart would end the quorum.
+    return safe.toSorted((a, b) => Number(endsQuorum(a)) - Number(endsQuorum(b))).slice(0, 1)
   }
   const nodes = nodesWithLaunchedBrokers(world)
   const isAllDown = nodes !== undefined && world.reading.snapshot.brokers.every(({ state }) => state !== 'up')
@@ -80,6 +82,10 @@ export function endsForecast(world: World, action: Action): boolean {
   if (holdsRestartingNode(action)) return false
   const isPreparing = world.reading.snapshot.nodes !== undefined && ['inspect', 'remedy'].includes(action.kind)
   return findActiveAlarm(world, 'noQuorum') !== undefined && !isPreparing
+}
+
+function endsQuorum({ accept = [] }: ProposedStep): boolean {
+  return accept.includes('endQuorum')
 }
 
 function isPlainStart({ action }: ProposedStep): boolean {

@@ -83,3 +83,23 @@ test.each([
     expect(stopEndsQuorum(voterRunModesOf(snapshotOf({ quorum }), known), 1)).toBe(ends)
   },
 )
+
+test.each([
+  { controller: 2, stopped: 3 },
+  { controller: 3, stopped: 2 },
+])('endsQuorum: stopped voter $stopped starts before controller $controller restarts', async (voters) => {
+  const incident = incidentOfCase({ partitions: [[1, 2, 3]], history: [write(5), stop(voters.controller)] })
+  const world = await played({ ...incident, scenario: { ...incident.scenario, quorum: { voters: [1, 2, 3] } } })
+  const program = await modelProgram(world, async () => {})
+  onTestFinished(program.close)
+  await world.play({ controllerOnly: voters.controller })
+  await world.play(stop(voters.stopped))
+  for (const broker of [2, 3]) await program.declare({ broker, disks: 'intact', logDir: null, mounted: [] })
+  const { reading, incident: known } = await program.read()
+  const asked = known.progress.voters!.map((voter) => ({ ...voter, isAsked: voter.id === voters.controller }))
+  const { steps } = assess(reading, { ...known, progress: { ...known.progress, voters: asked } })
+  expect(steps.filter(({ kind }) => kind === 'start')).toMatchObject([
+    { broker: voters.stopped, accept: [] },
+    { broker: voters.controller, accept: [] },
+  ])
+})
