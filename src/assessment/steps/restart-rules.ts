@@ -1,33 +1,67 @@
 import { begunRestartHold, restartHoldId, stopsAndStartsOf } from '../../incident/restart-holds.js'
-import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
+import { hasMajorityRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { isBlackout } from '../../kafka/cluster/snapshot.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
 
+/** Holds the restarting nodes, and before them any broker to which their votes could give a quorum. */
+export function holdRestartingNodes(world: World): ProposedStep[] {
+  const restarting = restartingNodesToHold(world)
+  const waiting = restarting.length === 0 ? [] : brokersAwaitingVotesOf(world, restarting)
+  return [...new Set([...waiting, ...restarting])].map((broker) => {
+    const restarts = world.reading.supervised?.get(broker)?.restarts
+    const endangered = { brokers: [], offsets: 0, isEmpty: false }
+    const outage = { offline: [], unwritable: [], minIsrUnknown: [] }
+    const why = { ...(restarts && { restarts }), ...(waiting.includes(broker) && { awaitsQuorum: true }) }
+    return { action: { kind: 'stop', broker, cause: 'restarts', endangered, outage, ...why }, partitions: [] }
+  })
+}
+
 /**
- * Holds the nodes that are in a crash loop, that retry a step's failed start, or that are about to be restarted.
+ * The nodes that are in a crash loop, that retry a step's failed start, or that are about to be restarted.
  *
  * Such a node looks stopped for most of the time, but nothing may rely on that. Example: broker 2 exits on a damaged
  * checkpoint, and has a torn log. A remedy removes the checkpoint, the next restart succeeds, and Kafka elects broker 2
  * before the steps have compared any logs. A node that is loading its logs is left alone, since that start may succeed.
  * In a blackout, one restart is enough, because each can give another broker the quorum with which it becomes leader.
  */
-export function holdRestartingNodes({ reading, incident, settled, hosts }: World): ProposedStep[] {
+function restartingNodesToHold({ reading, incident, settled, hosts }: World): number[] {
   const isAllDown = isBlackout(reading.snapshot) && hosts.size > 1
-  return [...(reading.supervised ?? [])].flatMap(([broker, { phase, restarts }]): ProposedStep | [] => {
+  return [...(reading.supervised ?? [])].flatMap(([broker, { phase, restarts }]) => {
     if (phase === 'stopped' || hosts.get(broker)?.state === 'up' || settled.has(restartHoldId(broker))) return []
     const last = stopsAndStartsOf(incident.progress, broker).at(-1)?.step
     const isFailing = restarts?.isCrashLoop === true || (last?.kind !== 'stop' && last?.result === 'failed')
     const isDue = phase === 'restarting' || ((isFailing || isAllDown) && restarts?.isLoading === false)
     const isUnderWay =
       (phase === 'stopping' || restarts !== null) && begunRestartHold(incident.progress, broker) !== null
-    if (!isDue && !isUnderWay) return []
-    const endangered = { brokers: [], offsets: 0, isEmpty: false }
-    const outage = { offline: [], unwritable: [], minIsrUnknown: [] }
-    return {
-      action: { kind: 'stop', broker, cause: 'restarts', endangered, outage, ...(restarts && { restarts }) },
-      partitions: [],
-    }
+    return isDue || isUnderWay ? broker : []
+  })
+}
+
+/**
+ * The brokers that have started by themselves in a blackout, and have no quorum without the votes of `restarting`.
+ *
+ * A voter in a crash loop votes for a few seconds at each start. Example: power returns, nodes 1 and 2 exit on damaged
+ * checkpoints, and broker 3 has a torn log. While node 1 is being held, the vote of node 2 lets Kafka elect broker 3.
+ * So broker 3 is held first, even while it loads its logs. The other two cannot lead in the meantime.
+ */
+function brokersAwaitingVotesOf(world: World, restarting: readonly number[]): number[] {
+  const { reading, incident, settled } = world
+  const nodes = (isBlackout(reading.snapshot) && nodesWithLaunchedBrokers(world)) || []
+  const steady = nodes.map(
+    (node): NodeOnHost => (restarting.includes(node.id) ? { ...node, process: 'stopped' } : node),
+  )
+  if (hasMajorityRunning(steady)) return []
+  return nodes.flatMap(({ id, process }) => {
+    const supervised = reading.supervised?.get(id)
+    if (process !== 'starting' || supervised === undefined || settled.has(restartHoldId(id))) return []
+    const last = stopsAndStartsOf(incident.progress, id).at(-1)?.step
+    const asked = incident.progress.asked?.step
+    const isByStep = (last !== undefined && last.kind !== 'stop') || (asked?.broker === id && asked.kind !== 'stop')
+    const isAnotherRestarting = restarting.some((other) => other !== id)
+    return !isByStep && isAnotherRestarting && supervised.phase !== 'stopped' && !supervised.restarts?.isCrashLoop
+      ? id
+      : []
   })
 }
 

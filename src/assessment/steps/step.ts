@@ -149,6 +149,8 @@ export type Action =
       readonly returns?: number
       /** What the host shows of the restarts, if they are the cause. */
       readonly restarts?: NodeRestarts
+      /** Set if this broker is held because the votes of other restarting nodes could make it leader. */
+      readonly awaitsQuorum?: boolean
     }
   | {
       readonly kind: 'start'

@@ -291,7 +291,13 @@ function declareWords(
   }
 }
 
-function stopWords({ broker, cause, endangered, restarts }: ActionOf<'stop'>, names: string): Words {
+function stopWords({ broker, cause, endangered, restarts, awaitsQuorum }: ActionOf<'stop'>, names: string): Words {
+  if (awaitsQuorum) {
+    return {
+      title: `Hold node ${broker} down, before it gets a quorum.`,
+      reason: `Other nodes are being restarted, and their votes could make broker ${broker} leader before its logs are compared with theirs.`,
+    }
+  }
   if (cause === 'restarts') {
     const state = restarts === undefined ? `Node ${broker} has not stopped yet.` : restartsText(broker, restarts)
     return {

@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest'
+import { holdRestartingNodes } from '../../../src/assessment/steps/restart-rules.js'
+import { worldOf } from '../../../src/assessment/steps/world.js'
+import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
+import { NO_PROGRESS } from '../../../src/incident/record.js'
+import { snapshotOf } from '../../repair/night.js'
+import { observedNight } from '../../repair/night-guide.js'
+
+const once = { count: 1, isCrashLoop: false, isLoading: false, cause: null }
+const NODES = {
+  looping: { process: 'starting', phase: 'launched', restarts: { ...once, count: 5, isCrashLoop: true } },
+  booted: { process: 'starting', phase: 'running', restarts: null },
+  launched: { process: 'stopped', phase: 'launched', restarts: null },
+  restarted: { process: 'starting', phase: 'launched', restarts: once },
+  loading: { process: 'starting', phase: 'launched', restarts: { ...once, isLoading: true } },
+  controller: { process: 'controller', phase: 'running', restarts: null },
+} as const
+
+/** The nodes that are held in a blackout of combined nodes, in order. */
+function heldOf(...kinds: (keyof typeof NODES)[]) {
+  const nodes = kinds.map((kind, index) => ({
+    ...NODES[kind],
+    id: index + 1,
+    host: null,
+    name: null,
+    marks: [],
+    isVoter: true,
+    isBroker: true,
+    isUnfenced: true,
+    isFencedSoon: true,
+    isCurrent: true,
+    log: { epoch: 1, offset: 9, isDamaged: false },
+    problem: null,
+    metadataDir: null,
+    rolesFile: null,
+  }))
+  const snapshot = { ...snapshotOf({ brokers: nodes.map(({ id }) => [id, 'down']) }), nodes }
+  const reading = { ...observedNight(snapshot, []).reading, supervised: new Map(nodes.map((node) => [node.id, node])) }
+  const world = worldOf(reading, { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS })
+  return holdRestartingNodes(world).map(({ action }) => action.kind === 'stop' && action.broker)
+}
+
+test.each(['booted', 'launched', 'restarted', 'loading'] as const)(
+  'a %s broker is held before the crash loops whose votes could make it leader',
+  (kind) => {
+    expect(heldOf('looping', 'looping', kind)).toEqual([3, 1, 2])
+    expect(heldOf('looping', kind, 'looping')).toEqual([2, 1, 3])
+  },
+)
+
+test('a starting broker is left alone if it has a quorum without the crash loop', () => {
+  expect(heldOf('looping', 'loading', 'loading')).toEqual([1])
+  expect(heldOf('controller', 'looping', 'booted')).toEqual([2])
+})
+
+test('a controller is not held for the crash loops of others', () => {
+  expect(heldOf('looping', 'looping', 'controller')).toEqual([1, 2])
+})
