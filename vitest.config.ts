@@ -1,8 +1,8 @@
 import { defineConfig } from 'vitest/config'
 import { importingBuild } from './test/build.js'
 import { FileOrder } from './test/file-order.js'
+import { SAMPLED_FILES } from './test/runs.js'
 import { scratchInMemory } from './test/scratch.js'
-import { SAMPLED_FILES, SLOW_FILES } from './test/slow-files.js'
 
 // CONTRIBUTING.md names the command of each project. Real-broker files run one after the other: two cores.
 
@@ -42,8 +42,8 @@ const unit = {
   // Ending a pty's program can take as long as a test on a busy machine.
   hookTimeout: 90_000,
 }
-const SLOW_BY_NAME = 'test/**/*.slow.test.ts'
-const NOT_UNIT = ['test/kafka/**', 'test/guest/**', 'test/packages/**', 'test/ssh/**', 'test/**/*.long.test.ts']
+const SLOW_FILES = 'test/**/*.slow.test.ts'
+const NOT_UNIT = ['test/real-brokers/**', 'test/guest/**', 'test/system/**', 'test/**/*.long.test.ts']
 
 export default defineConfig({
   test: {
@@ -60,7 +60,7 @@ export default defineConfig({
           experimental: {},
           server: { deps: { external: [/\/test-builds\//] } },
           globalSetup: ['test/build.ts'],
-          exclude: [...NOT_UNIT, SLOW_BY_NAME, ...SLOW_FILES],
+          exclude: [...NOT_UNIT, SLOW_FILES],
           env: { ...unit.env, TEST_SAMPLE: '1' },
         },
       },
@@ -69,7 +69,7 @@ export default defineConfig({
           ...unit,
           name: 'slow',
           globalSetup: ['test/build.ts'],
-          include: [SLOW_BY_NAME, ...SLOW_FILES, ...SAMPLED_FILES],
+          include: [SLOW_FILES, ...SAMPLED_FILES],
           env: { ...unit.env, FC_RUNS: process.env.FC_RUNS ?? '0.25' },
         },
       },
@@ -101,14 +101,15 @@ export default defineConfig({
           setupFiles: ['test/seed.ts', 'test/restore-environment.ts'],
           include: [
             'test/**/*.property.test.ts',
-            'test/console/screens/views.test.ts',
-            'test/crash/damaged-journal.test.ts',
-            'test/hostile/files.test.ts',
-            'test/assessment/plan/loss.test.ts',
+            'test/**/*.property.slow.test.ts',
+            'test/console/screens/views.slow.test.ts',
+            'test/safety/crash/damaged-journal.slow.test.ts',
+            'test/safety/hostile/files.slow.test.ts',
+            'test/kafka/replication/loss.test.ts',
             'test/election/apply/measured-loss.test.ts',
-            'test/recovery/read/one-diagnosis.test.ts',
-            'test/rehearsal/capture/captured-cluster.test.ts',
-            'test/repair/both-front-ends.test.ts',
+            'test/recovery/read/one-diagnosis.slow.test.ts',
+            'test/recovery/rehearsal/capture/captured-cluster.slow.test.ts',
+            'test/assessment/repair/both-front-ends.slow.test.ts',
             'test/election/files/plan-file.test.ts',
             'test/simulator/invariants.test.ts',
           ],
@@ -124,11 +125,11 @@ export default defineConfig({
           expect,
           chaiConfig,
           env: EXECUTABLES,
-          globalSetup: ['test/build.ts', 'test/kafka/harness/class-archive.ts'],
-          // One process, so that files can hand a cluster on (test/kafka/harness/reused-cluster.ts).
+          globalSetup: ['test/build.ts', 'test/real-brokers/harness/class-archive.ts'],
+          // One process, so that files can hand a cluster on (test/real-brokers/harness/reused-cluster.ts).
           isolate: false,
           setupFiles: ['test/restore-environment.ts'],
-          include: ['test/kafka/**/*.test.ts'],
+          include: ['test/real-brokers/**/*.test.ts'],
           testTimeout: 900_000,
           hookTimeout: 600_000,
           fileParallelism: false,
@@ -142,8 +143,8 @@ export default defineConfig({
           expect,
           chaiConfig,
           env: EXECUTABLES,
-          globalSetup: ['test/build.ts', 'test/packages/make.ts'],
-          include: ['test/packages/*.test.ts', 'test/ssh/*.test.ts'],
+          globalSetup: ['test/build.ts', 'test/system/packages/make.ts'],
+          include: ['test/system/**/*.test.ts'],
           testTimeout: 300_000,
           hookTimeout: 300_000,
         },
@@ -172,8 +173,8 @@ export default defineConfig({
           globalSetup: ['test/build.ts'],
           include: [
             'test/bench/**/*.bench.ts',
-            'test/screenshots/*.shots.ts',
-            'test/soak/*.soak.ts',
+            'test/docs/screenshots/*.shots.ts',
+            'test/bench/soak/*.soak.ts',
             'test/contract/record.ts',
             'test/guest/by-hand.ts',
           ],

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 /** These take minutes each. On a clean checkout Vitest knows no times, and a late one would keep a single worker busy. */
-const LONGEST = ['crash/kill', 'faults/campaign', 'terminal/fuzz', 'guide/robot', 'crash/disk', 'secrets/secrets']
+const LONGEST = ['crash/kill', 'faults/campaign', 'terminal/fuzz', 'robot/robot', 'crash/disk', 'secrets/secrets']
 
 /** Files that share a process are ordered by what they leave to the next one. */
 export class FileOrder extends BaseSequencer {

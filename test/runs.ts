@@ -14,6 +14,9 @@ export function someOf<T>(cases: readonly T[]): readonly T[] {
   return cases.filter((_, index) => RUNS > 1 || index % 3 === 0)
 }
 
+/** `npm test` runs a sample of these files' cases, and `npm run test:slow` runs all of them. */
+export const SAMPLED_FILES: readonly string[] = ['test/robot/robot.property.test.ts']
+
 /** In `npm test` every third case; all elsewhere. Its file belongs in SAMPLED_FILES. */
 export function sampleOf<T>(cases: readonly T[]): readonly T[] {
   return cases.filter((_, index) => process.env.TEST_SAMPLE !== '1' || index % 3 === 0)

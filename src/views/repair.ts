@@ -271,7 +271,7 @@ export function hostAction(action: HostAction, program: Program): Document[numbe
   return { command: action.kind === 'program' ? program(action.words) : action.words }
 }
 
-/** Measured on 4.4.0 (test/kafka/log-dirs-wiped.test.ts): renamed while all replicas are down, they are read again. */
+/** Measured on 4.4.0 (test/real-brokers/log-dirs-wiped.test.ts): renamed while all replicas are down, they are read again. */
 const DELETED_SEGMENTS = [
   `AT ONCE: ${TRUNCATED_SEGMENTS_ADVICE}`,
   'Only if you kept such files: stop all replicas, rename the files in one folder back (to end in .log; copy the folder first), start that broker ALONE, elect it by name (kafka-recovery elect --leader TOPIC-PARTITION=BROKER), consume and check, then start the others: they copy from it',

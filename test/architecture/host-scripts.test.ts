@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { type ScriptFile, scriptSource } from '../../src/hosts/script-source.js'
-import { textsOf } from '../words/source-texts.js'
+import { textsOf } from '../docs/words/source-texts.js'
 
 /** A substitution, a loop, a branch, a function, a pipe or a condition. A request may only call commands. */
 const SHELL_PROGRAM = /\$\(|[;\n]\s*(done|fi)\b|\besac\b|\(\) \{|\S (\|\|?|&&) \S/

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { it, onTestFinished } from 'vitest'
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'
 import { seenLog, segmentName } from '../disks/copy/disks.js'
-import { startSshServer } from '../ssh/ssh-server.js'
+import { startSshServer } from '../system/ssh/ssh-server.js'
 
 const [BATCHES, RECORDS, VALUE_BYTES, RUNS] = [31_000, 16, 1_000, 3]
 const END = BATCHES * RECORDS

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { copyOf, recorded, replay } from '../hosts/docker/replay.js'
+import { copyOf, recorded, replay } from '../hosts/supervisors/docker/replay.js'
 import { ownFolder, recovery, simulators } from './harness.js'
 
 ownFolder()

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { repair } from '../../src/cli/commands/repair.js'
 import { seenEmptyIn } from '../../src/cli/tasks/journals.js'
 import { loadNamedScenario } from '../../src/simulator/scenarios/named.js'
-import { scriptContext } from '../assessment/policy/front-ends.js'
+import { scriptContext } from '../assessment/plan/front-ends.js'
 import { ownFolder, simulators } from './harness.js'
 
 ownFolder()

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { recordsOf } from '../../src/kafka/records/read-records.js'
 import type { RunningSimulator } from '../../src/simulator/simulator.js'
-import { replicaBatches } from '../kafka/harness/replica-records.js'
+import { replicaBatches } from '../real-brokers/harness/replica-records.js'
 import { connectTo, documentOf, ownFolder, recovery, simulators } from './harness.js'
 
 const folder = ownFolder()

@@ -3,7 +3,7 @@ import { plan } from '../../src/cli/commands/plan.js'
 import { uncleanRecovery } from '../../src/cli/commands/unclean-recovery.js'
 import { RECOVERY_DEFAULTS } from '../../src/cli/options/recovery.js'
 import { EXIT } from '../../src/cli/process/exit.js'
-import { scriptContext } from '../assessment/policy/front-ends.js'
+import { scriptContext } from '../assessment/plan/front-ends.js'
 import { ownFolder, simulators } from './harness.js'
 
 ownFolder()

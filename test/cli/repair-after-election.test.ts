@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { elect } from '../../src/cli/commands/elect.js'
 import { repair } from '../../src/cli/commands/repair.js'
 import { RECOVERY_DEFAULTS } from '../../src/cli/options/recovery.js'
-import { scriptContext } from '../assessment/policy/front-ends.js'
+import { scriptContext } from '../assessment/plan/front-ends.js'
 import { ownFolder, simulators } from './harness.js'
 
 // Proves that a repair calls nothing wiped that an election of this program has chosen, also where another log was longer.

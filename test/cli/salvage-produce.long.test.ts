@@ -9,7 +9,7 @@ import { systemClock } from '../../src/lib/clock.js'
 import { JOURNAL_NAME } from '../../src/salvage/produce/produce-journal.js'
 import { replicaBatches } from '../../src/salvage/reading/replica-batches.js'
 import type { RunningSimulator } from '../../src/simulator/simulator.js'
-import { canMount, onSmallDisk } from '../crash/small-disk.js'
+import { canMount, onSmallDisk } from '../safety/crash/small-disk.js'
 import { ACCEPT_ALL, connectTo, documentOf, ownFolder, recovery, simulators, start } from './harness.js'
 
 const own = ownFolder()

@@ -13,7 +13,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { parseReportFile } from '../../src/election/files/report-file.js'
 import { readManifest } from '../../src/salvage/manifest-file.js'
-import { canMount, onSmallDisk } from '../crash/small-disk.js'
+import { canMount, onSmallDisk } from '../safety/crash/small-disk.js'
 import { batch } from '../salvage/made-salvage.js'
 import {
   ACCEPT_ALL,

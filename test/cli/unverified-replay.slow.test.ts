@@ -15,7 +15,7 @@ test('offsets that a killed replay could not check reach the summary and every e
     return kind !== 'produce'
   })
   const folder = join(night.folder, 'saved', ...(await readdir(join(night.folder, 'saved'))))
-  // The simulator has no log cleaner; test/kafka/salvage-cleaner.test.ts has a real one cause this entry.
+  // The simulator has no log cleaner; test/real-brokers/salvage-cleaner.test.ts has a real one cause this entry.
   const route = { clusterId: (await openSalvage(folder)).manifest.clusterId, from: 'orders-0', to: 'orders-0' }
   const facts = { kept: [], settled: [], closed: [], unverified: [{ epoch: 9, from: 7, to: 8 }] }
   const entry = { type: 'followed', route, ...facts }

@@ -15,11 +15,11 @@ function promises(): { promise: string; tests: string[] }[] {
 
 const files = readdirSync('test', { recursive: true }).map((name) => String(name))
 
-// `crash/kill(.long)` is two files; two asterisks are any folder or, at the end, any file.
+// `cli/confirm(.long)` is two files; two asterisks are any folder or, at the end, any file.
 function expected(name: string): RegExp[] {
   const base = name.replace(/\(\.long\)$/, '')
   const path = base.replace(/[.]/g, '\\.').replace('/**/', '/(?:.+/)?').replace(/\*\*$/, '.+')
-  const endings = base === name ? [''] : ['', '\\.long']
+  const endings = base === name ? [''] : ['(\\.slow)?', '\\.long']
   return endings.map((ending) => new RegExp(`^${path}${ending}\\.test\\.tsx?$`))
 }
 

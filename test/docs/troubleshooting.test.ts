@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { textsBelow } from '../words/source-texts.js'
+import { textsBelow } from './words/source-texts.js'
 
 /** The messages in the first column of each table. */
 function messagesOf(page: string): string[] {

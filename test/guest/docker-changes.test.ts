@@ -34,7 +34,7 @@ async function change(on: Hosts, kind: ChangeKind, broker: number, isKilled = fa
 /** With RECORD=1, writes the output that the quick tests replay. */
 async function record(): Promise<void> {
   if (process.env.RECORD !== '1') return
-  const folder = 'test/hosts/docker/recorded'
+  const folder = 'test/hosts/supervisors/docker/recorded'
   const inspected = await docker('inspect', '--format={{json .}}', ...(await listed('')))
   await writeFile(`${folder}/inspect.jsonl`, `${inspected.replaceAll(process.cwd(), '/srv')}\n`)
   await writeFile(`${folder}/settings.tar`, await docker('cp', `${A}:/opt/kafka/config/server.properties`, '-'))

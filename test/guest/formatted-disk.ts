@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { kafkaJars } from '../kafka/harness/jars.js'
-import { properties, type Settings } from '../kafka/harness/server-properties.js'
+import { kafkaJars } from '../real-brokers/harness/jars.js'
+import { properties, type Settings } from '../real-brokers/harness/server-properties.js'
 import { inGuest, KAFKA_VERSION, RUN_FOLDER } from './guest.js'
 import { CLUSTER_ID } from './nodes.js'
 

@@ -2,7 +2,7 @@ import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import { kafkaJars } from '../kafka/harness/jars.js'
+import { kafkaJars } from '../real-brokers/harness/jars.js'
 
 const SCRIPT = fileURLToPath(new URL('machine/guest.sh', import.meta.url))
 const CACHE = process.env.KAFKA_RECOVERY_GUEST_CACHE ?? join(homedir(), '.cache', 'kafka-recovery-guest')

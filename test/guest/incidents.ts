@@ -1,4 +1,4 @@
-import { until } from '../kafka/harness/until.js'
+import { until } from '../real-brokers/harness/until.js'
 import type { Deployment } from './deployments/deployment.js'
 import { inGuest, PATIENTLY } from './guest.js'
 import { NODES } from './nodes.js'

@@ -1,4 +1,4 @@
-import type { Settings } from '../kafka/harness/server-properties.js'
+import type { Settings } from '../real-brokers/harness/server-properties.js'
 
 export const NODES = [1, 2, 3]
 export const CLUSTER_ID = 'a2Fma2EtaW4tYS1ndWVzdA'

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test } from 'vitest'
-import { until } from '../kafka/harness/until.js'
+import { until } from '../real-brokers/harness/until.js'
 import { startClients, untilHealthy } from './cluster.js'
 import { DEPLOYMENTS, deploy, removeDeployments } from './deployments/all.js'
 import { inGuest, PATIENTLY } from './guest.js'

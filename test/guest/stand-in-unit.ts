@@ -59,7 +59,7 @@ export function operator(sudo = ['sudo', '-n']) {
       const text = String(output)
         .replace(/stand-in-\d+/g, 'kafka')
         .replace(/^\{.*/gm, withoutOrigin)
-      writeFileSync(new URL(`../hosts/systemd/recorded/${recording}.txt`, import.meta.url), text)
+      writeFileSync(new URL(`../hosts/supervisors/systemd/recorded/${recording}.txt`, import.meta.url), text)
       return state
     },
     async change(kind: ChangeKind) {

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { blackoutOf, played } from '../guide/incident.js'
-import { modelProgram } from '../guide/model-program.js'
-import { start } from '../guide/written-incident.js'
+import { blackoutOf, played } from '../robot/incident.js'
+import { modelProgram } from '../robot/model-program.js'
+import { start } from '../robot/written-incident.js'
 
 /** The blackouts below seed 30 in which no question to the operator comes before the first start. */
 const SEEDS = [3, 7, 9, 10, 14, 16, 17, 19, 23]

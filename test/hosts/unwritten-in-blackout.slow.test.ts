@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { totalsOf } from '../../src/incident/totals.js'
-import { played } from '../guide/incident.js'
-import { modelProgram } from '../guide/model-program.js'
-import type { World } from '../guide/world.js'
-import { incidentOfCase, start, write } from '../guide/written-incident.js'
+import { played } from '../robot/incident.js'
+import { modelProgram } from '../robot/model-program.js'
+import type { World } from '../robot/world.js'
+import { incidentOfCase, start, write } from '../robot/written-incident.js'
 
 const FENCING_ORDERS = [
   [1, 2, 3],

@@ -1,4 +1,4 @@
-import { Random } from '../guide/random.js'
+import { Random } from '../robot/random.js'
 
 export const BROKERS = [1, 2, 3]
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { log, scenarioOf, start } from './client.js'
 import { elect, endOfEpoch, listOffset, reassign, UNCLEAN } from './requests.js'
 
-/** DeleteRecords and kill -9 before the log start is checkpointed: held against test/kafka/log-start.test.ts (measured on 4.4.0). */
+/** DeleteRecords and kill -9 before the log start is checkpointed: held against test/real-brokers/log-start.test.ts (measured on 4.4.0). */
 
 const EARLIEST = -2n
 

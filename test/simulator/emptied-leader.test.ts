@@ -182,7 +182,7 @@ describe('how one gets there', () => {
   })
 })
 
-describe('the emptied broker is stopped before anybody touches the partition (as test/kafka/repair-emptied-leader.test.ts measures it)', () => {
+describe('the emptied broker is stopped before anybody touches the partition (as test/real-brokers/repair-emptied-leader.test.ts measures it)', () => {
   const partition = (running: RunningSimulator) => running.inspect().partition('ledger', 0)!
 
   test('SIGTERM: no touch makes it leader any more', async () => {

@@ -12,7 +12,7 @@ import type { RunningSimulator } from '../../src/simulator/simulator.js'
 import { ask, log, scenarioOf, start } from './client.js'
 import { listOffset } from './requests.js'
 
-/** Records of simulated logs, fetched and produced as from real brokers (test/kafka/record-batches.test.ts). */
+/** Records of simulated logs, fetched and produced as from real brokers (test/real-brokers/record-batches.test.ts). */
 
 const scenario = scenarioOf({
   topics: [

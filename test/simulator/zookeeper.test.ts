@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { ZOOKEEPER } from '../rehearsal/zookeeper.js'
+import { ZOOKEEPER } from '../recovery/rehearsal/zookeeper.js'
 import { start } from './client.js'
 import { elect, UNCLEAN } from './requests.js'
 
-// ZooKeeper mode as test/kafka/twin/zookeeper.test.ts measures it on real brokers.
+// ZooKeeper mode as test/real-brokers/twin/zookeeper.test.ts measures it on real brokers.
 
 it('the controller alone takes writes; another one raises epochs; an emptied last leader leads at once', async () => {
   const running = await start(ZOOKEEPER)

@@ -19,7 +19,7 @@ it('single steps finish the default demo with at most 30 keys besides confirmati
   expect(await outcome()).toEqual({ offline: [], failedDirs: [], lostUnsaved: [] })
 })
 
-// demo.test.ts plays save-first by single steps, and demo-auto.slow.test.ts the default demo by Auto.
+// demo.slow.test.ts plays save-first by single steps, and demo-auto.slow.test.ts the default demo by Auto.
 const others = listNamedScenarios()
   .flatMap(({ name }) =>
     name === DEFAULT_SCENARIO_NAME ? [] : [[name, 'Auto'] as const, [name, 'single steps'] as const],

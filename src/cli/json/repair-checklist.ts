@@ -205,7 +205,7 @@ function gateStep(input: StepsInput, isDone: boolean): PartialChecklistStep {
 
 /**
  * Measured on 4.4.0, 12 partitions in an emptied leader for each signal: neither signal alone touched any. Touched after the end of the process, before the session
- * had run out: 12 of 12 led by the dead broker after SIGKILL, none after SIGTERM (test/kafka/repair-emptied-leader.test.ts).
+ * had run out: 12 of 12 led by the dead broker after SIGKILL, none after SIGTERM (test/real-brokers/repair-emptied-leader.test.ts).
  */
 const WHY_SIGTERM =
   'After SIGTERM the controller knows at once. After SIGKILL it counts the broker as alive until its session runs out (broker.session.timeout.ms, 9 s), and may still make it leader. Only if SIGTERM does not stop it within seconds: SIGKILL, and start nothing before it is fenced'

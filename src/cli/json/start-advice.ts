@@ -197,7 +197,7 @@ function examine(
 
 /**
  * Unread replicas with a role that lose their records because this start has another broker elected uncleanly: most often the started one itself, which
- * leaves the ELR when it registers (measured on 4.4.0: test/kafka/twin/unclean-topics.test.ts).
+ * leaves the ELR when it registers (measured on 4.4.0: test/real-brokers/twin/unclean-topics.test.ts).
  */
 function overruled(effect: LeaderEffect, broker: number, evidence: PartitionEvidence): number[] {
   return effect.kind === 'leads' && effect.broker !== broker ? passedOver(effect, evidence) : []

@@ -7,7 +7,7 @@ import { allCommands, fullName } from './given-options.js'
 const SERVER = '--bootstrap-server kafka-1:9092'
 const SSH = "--host-prefix 'ssh {host} sudo -n'"
 
-/** The arguments of each command's examples. A usage error quotes the first. test/cli/help.test.ts checks them. */
+/** The arguments of each command's examples. A usage error quotes the first. test/cli/programs/help.test.ts checks them. */
 const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'kafka-recovery': ['demo', `status ${SERVER}`, `recover ${SERVER}`, SERVER],
   status: [SERVER, '--all --profile prod'],

@@ -24,7 +24,7 @@ export interface FaultyPath {
 
 type MessageText = string | ((dir: LogDirFacts, facts: BrokerFacts) => string | null)
 
-/** A check for one kind of fault. Trust its reactions only where test/kafka/starts confirms them on a real broker. */
+/** A check for one kind of fault. Trust its reactions only where test/real-brokers/starts confirms them on a real broker. */
 export interface StartCheck {
   /** How each kind of Kafka reacts to the fault. Null means that it is no fault for that kind. */
   readonly reactions: Readonly<Record<KafkaVariant, KafkaReaction | null>>

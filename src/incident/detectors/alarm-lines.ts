@@ -74,7 +74,7 @@ function heldText({ held, seenAt }: WipedPartition): string {
 /**
  * Advice on keeping the segments that followers have truncated. No Kafka API lists segments, so only the disk shows
  * whether any are left. A hard link outlives both Kafka's delayed deletion and a restart, so no broker has to stop
- * (measured on 4.4.0 by test/kafka/log-dirs-wiped.test.ts).
+ * (measured on 4.4.0 by test/real-brokers/log-dirs-wiped.test.ts).
  */
 export const TRUNCATED_SEGMENTS_ADVICE: string = [
   'Look for *.log.deleted files in the partition folders on every follower, and hard-link each (ln FILE FILE.keep).',

@@ -70,7 +70,7 @@ export function predictElection(evidence: PartitionEvidence, context: AlarmConte
 
 /**
  * Finds the running replica that becomes leader when a killed ELR member starts. The killed broker leaves the ELR as it
- * registers, and Kafka then elects the last known leader (measured on 4.4.0: test/kafka/emptied-leader.test.ts).
+ * registers, and Kafka then elects the last known leader (measured on 4.4.0: test/real-brokers/emptied-leader.test.ts).
  * Example: the ELR is [2], broker 2 was killed with 13 records, and the last known leader 1 is up with an empty log.
  * Starting broker 2 elects broker 1, and broker 2 truncates to 0. Returns null if no such election can do harm.
  */

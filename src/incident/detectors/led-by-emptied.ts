@@ -48,7 +48,7 @@ export const NO_LEADER_LOGS: EmptiedLeaderEvidence = { suspects: [], records: []
 /**
  * A broker that leads partitions with an emptied log while other replicas are unavailable. Example: broker 1 returns
  * with a new disk and leads at offset 0, while broker 2 is down with 13 records. If broker 2 starts now, it truncates
- * all 13 (measured on 4.4.0: test/kafka/emptied-leader.test.ts).
+ * all 13 (measured on 4.4.0: test/real-brokers/emptied-leader.test.ts).
  */
 export interface EmptiedLeader {
   readonly broker: number

@@ -54,7 +54,7 @@ export interface SeenEmptyLogsUpdate {
  * - Another replica's log shows that the broker has led with the old records.
  *
  * A place in the ISR, ELR or last known ELR of an offline partition does not end the danger, because an empty log that
- * led for a moment is listed there too (test/kafka/emptied-leader.test.ts). Nor do newly written records.
+ * led for a moment is listed there too (test/real-brokers/emptied-leader.test.ts). Nor do newly written records.
  */
 export function updateSeenEmptyLogs(
   before: readonly BrokerSeenEmpty[],

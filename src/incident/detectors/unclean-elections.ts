@@ -18,7 +18,7 @@ import type { PossiblyEmptiedLeaders } from './led-by-emptied.js'
 
 /**
  * With this setting, the controller elects any live replica of an offline partition whenever a broker starts, and on a
- * timer (every 5 minutes by default). Measured on 4.4.0: test/kafka/twin/unclean-topics.test.ts.
+ * timer (every 5 minutes by default). Measured on 4.4.0: test/real-brokers/twin/unclean-topics.test.ts.
  */
 const SETTING = 'unclean.leader.election.enable'
 

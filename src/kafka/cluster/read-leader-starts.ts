@@ -14,7 +14,7 @@ import type { PartitionState } from './snapshot.js'
  * was not read. Never fails as a whole.
  *
  * A leader notes its epoch at its log end when it takes over, so that a log that was empty then begins with that epoch, whether or not anything was written
- * since (UnifiedLog.assignEpochStartOffset; measured on 4.4.0: test/kafka/emptied-leader.test.ts).
+ * since (UnifiedLog.assignEpochStartOffset; measured on 4.4.0: test/real-brokers/emptied-leader.test.ts).
  * @param durationMs for each leader. ms
  */
 export function readLeaderStarts(

@@ -95,7 +95,7 @@ export interface TopicConfig {
   readonly uncleanLeaderElection: boolean | null
   /**
    * It is set neither for the topic nor for the whole cluster, but is the own value of the broker that was asked. A controller elects by its own
-   * (measured on 4.4.0: test/kafka/unclean-controller.test.ts). Absent: it is set, or unknown.
+   * (measured on 4.4.0: test/real-brokers/unclean-controller.test.ts). Absent: it is set, or unknown.
    */
   readonly uncleanLeaderElectionOfBroker?: true
   readonly cleanupPolicy: string | null

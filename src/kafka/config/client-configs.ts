@@ -40,7 +40,7 @@ const JAVA_ONLY = refused(
 
 /**
  * Every setting of the admin client of Kafka 4.4.0, as AdminClientConfig.configDef() of its kafka-clients jar lists them
- * (test/config/fixtures/admin-client-configs.json), types and ranges from there.
+ * (test/kafka/config/fixtures/admin-client-configs.json), types and ranges from there.
  */
 export const CLIENT_CONFIGS: Readonly<Record<string, ClientConfig>> = {
   'bootstrap.controllers': { type: 'list', use: HONOURED },

@@ -32,7 +32,7 @@ export function isJaasOption(name: string): boolean {
 
 /**
  * Reads a sasl.jaas.config (`LoginModule required key="value" ...;`) as Kafka's JaasContext and JaasConfig do: what they
- * take is taken with the same result, what they refuse is refused (measured on 4.4.0, see test/config/fixtures).
+ * take is taken with the same result, what they refuse is refused (measured on 4.4.0, see test/kafka/config/fixtures).
  */
 export function parseJaasConfig(text: string): JaasResult {
   return parseEntry(tokenizeJaas(text))

@@ -19,7 +19,7 @@ export interface JavaProperties {
 }
 
 /**
- * Reads a .properties file as java.util.Properties does (measured against Java 17, see test/config/fixtures). Two things
+ * Reads a .properties file as java.util.Properties does (measured against Java 17, see test/kafka/config/fixtures). Two things
  * are not Java's: a UTF-8 byte order mark is taken away (Java would make it part of the first key), and the file is UTF-8
  * (Kafka's tools read command configs as ISO-8859-1, so a raw non-ASCII character gets a warning).
  *

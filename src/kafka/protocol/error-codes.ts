@@ -1,5 +1,5 @@
 /**
- * Kafka's error codes by name, as of 4.4.0 (org.apache.kafka.common.protocol.Errors; test/kafka compares the whole table with
+ * Kafka's error codes by name, as of 4.4.0 (org.apache.kafka.common.protocol.Errors; test/real-brokers compares the whole table with
  * the jar's). A code never changes its meaning; later versions only add some.
  */
 export const ErrorCode = {

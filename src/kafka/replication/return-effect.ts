@@ -111,7 +111,7 @@ const NOBODY: PredictedWinner = { kind: 'none' }
 
 /**
  * Registering touches the partitions of which the broker is in the ISR; after an unclean stop also those of which it is in the ELR
- * (ReplicationControlManager.handleBrokerShutdown). Measured on 4.4.0 and 4.0.2 (test/kafka/twin/unclean-topics.test.ts, without-elr.test.ts). An ELR
+ * (ReplicationControlManager.handleBrokerShutdown). Measured on 4.4.0 and 4.0.2 (test/real-brokers/twin/unclean-topics.test.ts, without-elr.test.ts). An ELR
  * that was not reported may name it.
  */
 function isTouchedAtRegistration(

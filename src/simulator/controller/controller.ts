@@ -166,7 +166,7 @@ export class Controller {
 
   /**
    * The timer unclean.leader.election.interval.ms: elects any live replica where there is no leader, of topics that allow it (measured on 4.4.0,
-   * test/kafka/twin/unclean-topics.test.ts).
+   * test/real-brokers/twin/unclean-topics.test.ts).
    */
   electUncleanly(): void {
     for (const partition of this.cluster.partitions()) {

@@ -1,8 +1,8 @@
 import type { Assessment } from '../../../src/assessment/assessment.js'
-import { played } from '../../guide/incident.js'
-import { modelProgram } from '../../guide/model-program.js'
-import type { Fate } from '../../guide/world.js'
-import { type Case, incidentOfCase, LAGGING, start } from '../../guide/written-incident.js'
+import { played } from '../../robot/incident.js'
+import { modelProgram } from '../../robot/model-program.js'
+import type { Fate } from '../../robot/world.js'
+import { type Case, incidentOfCase, LAGGING, start } from '../../robot/written-incident.js'
 
 export interface Outage extends Case {
   /** What the operator has declared, by broker. */

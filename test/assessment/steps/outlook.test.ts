@@ -3,7 +3,7 @@ import { truncatedOffsetsIn } from '../../../src/assessment/steps/cost.js'
 import { electOrWaitCostsOf } from '../../../src/assessment/steps/outlook.js'
 import { partitionWith } from '../../../src/assessment/steps/partition.js'
 import { partitionClassOf, worldOf } from '../../../src/assessment/steps/world.js'
-import { kill, start, stop, write } from '../../guide/written-incident.js'
+import { kill, start, stop, write } from '../../robot/written-incident.js'
 import { assessed } from './assessed.js'
 
 test('where the best running replica is suspect, each partition has the cost of electing another one', async () => {

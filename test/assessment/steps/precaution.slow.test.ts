@@ -8,10 +8,10 @@ import { importInspectionIntoIncident } from '../../../src/recovery/drive/join-i
 import { readAssessment } from '../../../src/recovery/read/read-assessment.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { broker, log, offline } from '../../../src/simulator/scenarios/parts.js'
-import { modelCluster } from '../../guide/model-cluster.js'
-import { inspectionOf } from '../../guide/model-inspection.js'
-import { World } from '../../guide/world.js'
 import { memoryStore } from '../../memory-store.js'
+import { modelCluster } from '../../robot/model-cluster.js'
+import { inspectionOf } from '../../robot/model-inspection.js'
+import { World } from '../../robot/world.js'
 
 /** Broker 3 led last and was killed. Broker 1 has 100 records of zz-0, and one of each of the `others`. */
 function outage({ others = 0, recordBytes = 1_000, endOnKilled = 100 }) {

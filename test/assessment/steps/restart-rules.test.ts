@@ -3,8 +3,8 @@ import { holdRestartingNodes } from '../../../src/assessment/steps/restart-rules
 import { worldOf } from '../../../src/assessment/steps/world.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../../src/incident/record.js'
-import { snapshotOf } from '../../repair/night.js'
-import { observedNight } from '../../repair/night-guide.js'
+import { snapshotOf } from '../repair/night.js'
+import { observedNight } from '../repair/night-guide.js'
 
 const once = { count: 1, isCrashLoop: false, isLoading: false, cause: null }
 const NODES = {

@@ -4,7 +4,7 @@ import { startBlockersAssumingDisks } from '../../../src/assessment/steps/advise
 import type { WipedPartition } from '../../../src/incident/detectors/seen-partition.js'
 import type { Reading } from '../../../src/incident/reading.js'
 import { update } from '../../../src/incident/update.js'
-import { elect, fate, kill, LAGGING, replace, start, stop, write } from '../../guide/written-incident.js'
+import { elect, fate, kill, LAGGING, replace, start, stop, write } from '../../robot/written-incident.js'
 import { assessed, type Outage, pathOf, USUAL } from './assessed.js'
 
 const ONLY_COPY = { partitions: [[1], [2]], history: [write(5), kill(1)] }

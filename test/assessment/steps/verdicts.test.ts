@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { type Assessment, assess } from '../../../src/assessment/assessment.js'
 import { chooseLeader, type Draft, emptyDraft, takeOut } from '../../../src/assessment/plan/draft.js'
 import { nodeDraftStorage, savedChoices } from '../../../src/recovery/draft-store.js'
-import { kill, replace, start, stop, write } from '../../guide/written-incident.js'
+import { kill, replace, start, stop, write } from '../../robot/written-incident.js'
 import { assessed, pathOf, USUAL } from './assessed.js'
 
 const T0 = { topic: 't', partition: 0 }

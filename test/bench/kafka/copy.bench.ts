@@ -6,8 +6,8 @@ import { copyLogs } from '../../../src/disks/copy/copy-logs.js'
 import { LATEST_TIMESTAMP } from '../../../src/kafka/protocol/rpc/list-offsets.js'
 import { encodeBatch } from '../../../src/kafka/records/encode-batch.js'
 import { outcomes, seenLog, segmentName } from '../../disks/copy/disks.js'
-import { startCluster } from '../../kafka/harness/cluster.js'
-import { listOffset } from '../../kafka/harness/raw-reads.js'
+import { startCluster } from '../../real-brokers/harness/cluster.js'
+import { listOffset } from '../../real-brokers/harness/raw-reads.js'
 
 // How long a copy of one gigabyte takes, and what the recovery of its segments adds to the broker's start.
 

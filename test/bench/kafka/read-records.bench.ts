@@ -2,9 +2,9 @@ import { loadavg } from 'node:os'
 import { execa } from 'execa'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { batchesIn, isIntact } from '../../../src/kafka/records/read-batches.js'
-import { startCluster, type TestCluster } from '../../kafka/harness/cluster.js'
-import { kafkaJars } from '../../kafka/harness/jars.js'
-import { connectTo } from '../../kafka/harness/replica-records.js'
+import { startCluster, type TestCluster } from '../../real-brokers/harness/cluster.js'
+import { kafkaJars } from '../../real-brokers/harness/jars.js'
+import { connectTo } from '../../real-brokers/harness/replica-records.js'
 
 // How fast the records of a replica are read and checked, beside kafka-consumer-perf-test, which reads the same as a consumer.
 

@@ -5,9 +5,9 @@ import { execa } from 'execa'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { LATEST_TIMESTAMP } from '../../../src/kafka/protocol/rpc/list-offsets.js'
 import { bin, ownFolder } from '../../cli/harness.js'
-import { startCluster, type TestCluster } from '../../kafka/harness/cluster.js'
-import { kafkaJars } from '../../kafka/harness/jars.js'
-import { listOffset } from '../../kafka/harness/raw-reads.js'
+import { startCluster, type TestCluster } from '../../real-brokers/harness/cluster.js'
+import { kafkaJars } from '../../real-brokers/harness/jars.js'
+import { listOffset } from '../../real-brokers/harness/raw-reads.js'
 import { clonedBatches, keyedBatches, keyOf, writeSalvage } from './large-salvage.js'
 
 // How long `salvage produce --yes` takes, from its start to its exit, beside kafka-producer-perf-test, which wrote the

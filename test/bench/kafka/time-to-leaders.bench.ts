@@ -10,9 +10,9 @@ import { AT } from '../../../src/kafka/records/layout.js'
 import { batchesIn } from '../../../src/kafka/records/read-batches.js'
 import { count } from '../../../src/lib/text/wording.js'
 import { ownFolder } from '../../cli/harness.js'
-import { saveProfile } from '../../kafka/guided/host-commands.js'
-import type { TestCluster } from '../../kafka/harness/cluster.js'
-import { until } from '../../kafka/harness/until.js'
+import { saveProfile } from '../../real-brokers/guided/host-commands.js'
+import type { TestCluster } from '../../real-brokers/harness/cluster.js'
+import { until } from '../../real-brokers/harness/until.js'
 import {
   causeIncident,
   LAST_LEADER,

@@ -5,8 +5,8 @@ import { execa } from 'execa'
 import { afterAll, beforeAll, expect, inject, it } from 'vitest'
 import { count } from '../../../src/lib/text/wording.js'
 import { ownFolder } from '../../cli/harness.js'
-import type { TestCluster } from '../../kafka/harness/cluster.js'
-import { kafkaJars } from '../../kafka/harness/jars.js'
+import type { TestCluster } from '../../real-brokers/harness/cluster.js'
+import { kafkaJars } from '../../real-brokers/harness/jars.js'
 import { causeIncident, PARTITIONS, startHealthy, TOPICS, untilInSync, untilServed, VERSION } from './usual-incident.js'
 
 // This program beside Kafka's own tools, in turns on the same real cluster (npm run bench:kafka).

@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs'
 import { vi } from 'vitest'
 import { LATEST_TIMESTAMP, ListOffsets } from '../../../src/kafka/protocol/rpc/list-offsets.js'
 import { Produce } from '../../../src/kafka/protocol/rpc/produce.js'
-import { startCluster, type TestCluster } from '../../kafka/harness/cluster.js'
-import { recordBatch } from '../../kafka/harness/records.js'
-import { until } from '../../kafka/harness/until.js'
+import { startCluster, type TestCluster } from '../../real-brokers/harness/cluster.js'
+import { recordBatch } from '../../real-brokers/harness/records.js'
+import { until } from '../../real-brokers/harness/until.js'
 
 export const VERSION = '4.4.0'
 export const PARTITIONS: readonly number[] = Array.from({ length: 300 }, (_, partition) => partition)

@@ -6,9 +6,9 @@ import { openEarlierRun, openEarlierRuns } from '../../../src/console/screens/pl
 import { NOTHING_REMEMBERED, type RememberedFacts } from '../../../src/incident/detectors/remembered.js'
 import { keepRun } from '../../../src/recovery/history/kept-run.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
-import { elected, reportsFolder } from '../../history/elected.js'
-import { journalsAfter } from '../../history/journals.js'
 import { memoryStore } from '../../memory-store.js'
+import { elected, reportsFolder } from '../../recovery/history/elected.js'
+import { journalsAfter } from '../../recovery/history/journals.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
 const folder = reportsFolder()

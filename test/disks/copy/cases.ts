@@ -23,7 +23,7 @@ import { systemCalls } from '../../../src/disks/copy/system-calls.js'
 import { writeJournal } from '../../../src/disks/sealed-file.js'
 import type { Disks as Files } from '../../../src/hosts/disks.js'
 import { AT } from '../../../src/kafka/records/layout.js'
-import { canMount } from '../../crash/small-disk.js'
+import { canMount } from '../../safety/crash/small-disk.js'
 import {
   batches,
   checkpoint,

@@ -20,7 +20,7 @@ import {
   zeros,
 } from './judged-disk.js'
 
-// Each expectation is what real brokers did in test/kafka/starts.
+// Each expectation is what real brokers did in test/real-brokers/starts.
 
 type Row = readonly [name: string, given: Case, start: string, ...faults: string[]]
 

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 import { systemCalls } from '../../../src/disks/copy/system-calls.js'
 import { isInUse } from '../../../src/disks/log-dir/broker-lock.js'
 import { localFiles } from '../../../src/hosts/local-files.js'
-import { canMount } from '../../crash/small-disk.js'
+import { canMount } from '../../safety/crash/small-disk.js'
 
 it.runIf(canMount())('tells the lock files of two disks apart, although their inode is the same', async () => {
   const disks = [0, 1].map(() => mkdtempSync(join(tmpdir(), 'lock-')))

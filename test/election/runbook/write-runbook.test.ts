@@ -7,7 +7,7 @@ import { plan } from '../../../src/cli/commands/plan.js'
 import { RECOVERY_DEFAULTS } from '../../../src/cli/options/recovery.js'
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { startSimulator } from '../../../src/simulator/simulator.js'
-import { scriptContext } from '../../assessment/policy/front-ends.js'
+import { scriptContext } from '../../assessment/plan/front-ends.js'
 import { runInProcess } from '../../cli/in-process.js'
 import { logsOf, simulated, T0 } from '../apply/simulated.js'
 

@@ -1,4 +1,4 @@
-import { properties, type Settings } from '../../kafka/harness/server-properties.js'
+import { properties, type Settings } from '../../real-brokers/harness/server-properties.js'
 import { formatDisk } from '../formatted-disk.js'
 import { inGuest, RUN_FOLDER } from '../guest.js'
 import { BOOTSTRAP_SERVERS, clientPort, controllerPort, KAFKA_OPTS, NODE_SETTINGS, NODES } from '../nodes.js'

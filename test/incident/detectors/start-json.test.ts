@@ -11,9 +11,9 @@ import type { PartitionEvidence } from '../../../src/kafka/cluster/replica-log.j
 import type { BrokerState, ClusterSnapshot } from '../../../src/kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../../src/kafka/replication/planning-context.js'
 import { runAtOnce } from '../../../src/lib/slices.js'
+import { observedNight } from '../../assessment/repair/night-guide.js'
 import { offlinePartitions } from '../../recovery/evidences.js'
 import { notRead, planningContext, replicaLog } from '../../recovery/scenario-evidence.js'
-import { observedNight } from '../../repair/night-guide.js'
 
 function snapshotOf(
   evidences: readonly PartitionEvidence[],

@@ -1,7 +1,7 @@
 /**
  * The vocabulary in which a message is described, once: `rpc({ request: { topics: nullable(array({ topic: string })) } })`.
  * From that one description follow the TypeScript types (here), encoder and decoder (codec.ts), and the comparison with the
- * message definitions of a kafka-clients jar (test/kafka).
+ * message definitions of a kafka-clients jar (test/real-brokers).
  */
 
 export type Primitive = 'int8' | 'int16' | 'uint16' | 'int32' | 'int64' | 'bool' | 'string' | 'uuid' | 'bytes'

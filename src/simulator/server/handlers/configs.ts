@@ -217,7 +217,7 @@ export const incrementalAlterConfigs = api({
       if (!request.validateOnly) {
         for (const { name, configOperation, value } of configs) applyOperation(target, name, configOperation, value)
         cluster.metadataLog.settingsChanged()
-        // KRaft waits for its timer, or for a broker to start (measured on 3.9.2, test/kafka/twin/zookeeper.test.ts).
+        // KRaft waits for its timer, or for a broker to start (measured on 3.9.2, test/real-brokers/twin/zookeeper.test.ts).
         if (cluster.usesZookeeper) controller.electUncleanly()
       }
       return result({ code: ErrorCode.NONE, message: null })

@@ -1,0 +1,37 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { SAMPLED_FILES } from '../runs.js'
+
+/** The suites that test several folders of src/ at once. CONTRIBUTING.md describes them. */
+const CROSSING_SUITES = [
+  'architecture',
+  'bench',
+  'contract',
+  'docs',
+  'guest',
+  'real-brokers',
+  'robot',
+  'safety',
+  'system',
+  'terminal',
+]
+
+const modules = readdirSync('test', { recursive: true, encoding: 'utf8' }).filter((path) => /\.tsx?$/.test(path))
+const testFiles = modules.filter((path) => /\.test\.tsx?$/.test(path)).map((path) => join('test', path))
+
+describe('the layout of test/', () => {
+  it('mirrors the folders of src/, except in the crossing suites', () => {
+    const mirroring = modules.filter((path) => !CROSSING_SUITES.some((suite) => path.startsWith(`${suite}/`)))
+    expect(mirroring.filter((path) => !existsSync(join('src', dirname(path))))).toEqual([])
+  })
+
+  it('marks slow and long files with the endings that the projects select', () => {
+    expect(testFiles.filter((path) => !/^[^.]+(\.property)?(\.slow|\.long)?\.test\.ts$/.test(path))).toEqual([])
+  })
+
+  it('lists every file that samples its cases, so that test:slow runs all of them', () => {
+    const sampled = testFiles.filter((path) => /\bsampleOf\(/.test(readFileSync(path, 'utf8')))
+    expect(sampled.sort()).toEqual(SAMPLED_FILES)
+  })
+})

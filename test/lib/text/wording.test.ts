@@ -1,0 +1,12 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { count } from '../../../src/lib/text/wording.js'
+
+test('whole numbers are grouped as the platform does it in English', () => {
+  const inEnglish = new Intl.NumberFormat('en-US')
+  fc.assert(
+    fc.property(fc.maxSafeInteger(), (number) => {
+      expect(count(number)).toBe(inEnglish.format(number))
+    }),
+  )
+})

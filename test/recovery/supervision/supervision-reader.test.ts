@@ -1,0 +1,76 @@
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { assess } from '../../../src/assessment/assessment.js'
+import { Hosts } from '../../../src/hosts/hosts.js'
+import { prefixSupervisor } from '../../../src/hosts/prefix.js'
+import type { SupervisedState } from '../../../src/kafka/cluster/supervision.js'
+import { SupervisionReader } from '../../../src/recovery/supervision/supervision-reader.js'
+import { allSupervisedSentences, supervisedSummary } from '../../../src/views/supervised-nodes.js'
+import { played } from '../../robot/incident.js'
+import { modelProgram } from '../../robot/model-program.js'
+import { type Case, incidentOfCase, kill, replace, start, stop, write } from '../../robot/written-incident.js'
+
+const PATIENCE_MS = 60_000
+const HELD: SupervisedState = {
+  name: 'unit kafka.service',
+  phase: 'stopped',
+  runId: 'a',
+  uptimeMs: null,
+  restarts: 0,
+  lastExit: null,
+  marks: [{ kind: 'held', undo: 'Delete its drop-in.' }],
+}
+
+/** Reads an incident whose hosts answer after these times. The others never answer. */
+async function readerOf(history: Case['history'], answerMs: Record<number, number>, isEmptied = false) {
+  const program = await modelProgram(
+    await played(await incidentOfCase({ partitions: [[1, 2]], history })),
+    async () => {},
+  )
+  if (isEmptied) await program.declare({ broker: 1, disks: 'emptied', logDir: null, mounted: [] })
+  const { reading, incident } = await program.read()
+  await program.close()
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const answered: number[] = []
+  const hosts = new Hosts(null, true, null, {
+    ...prefixSupervisor({ hostPrefix: ['env'] }),
+    async stateOf({ broker }) {
+      await new Promise((resolve) => broker in answerMs && setTimeout(resolve, answerMs[broker]))
+      answered.push(broker)
+      return HELD
+    },
+  })
+  const reader = new SupervisionReader(hosts, PATIENCE_MS)
+  const read = async () => {
+    const begunMs = Date.now()
+    const done = reader
+      .assess(reading, incident.progress, async (supervised) => assess(supervised, incident))
+      .then((assessment) => ({ ...assessment, seconds: Math.floor((Date.now() - begunMs) / 1_000) }))
+    await vi.runAllTimersAsync()
+    return done
+  }
+  return { reader, read, answered }
+}
+
+test('a slow host is waited for once, and its mark is shown with the way to undo it', async () => {
+  const { read } = await readerOf([write(5), kill(1)], { 1: 20_000 })
+  const [first, second] = [await read(), await read()]
+  expect([first.seconds, second.seconds, supervisedSummary(first.reading)]).toEqual([20, 0, '1: held'])
+  expect(allSupervisedSentences(second.reading)).toEqual(['Node 1 has a hold by this program. Delete its drop-in.'])
+})
+
+test('a host that never answers delays only the first reading', async () => {
+  const { read } = await readerOf([write(5), kill(1)], {})
+  expect([(await read()).seconds, (await read()).seconds]).toEqual([60, 0])
+})
+
+test('an answer that comes after the reading is news for the console', async () => {
+  const { read, reader } = await readerOf([write(5), kill(1)], { 1: 2 * PATIENCE_MS })
+  expect([reader.hasNewsFor(await read()), reader.hasNewsFor(await read())]).toEqual([true, false])
+})
+
+test('an urgent stop waits for the supervisor of its own broker, and for no other', async () => {
+  const { read, answered } = await readerOf([write(5), stop(2), kill(1), replace(1), start(1)], { 1: 2_000 }, true)
+  const { steps, seconds } = await read()
+  expect([steps.find(({ isUrgent }) => isUrgent), seconds, answered]).toMatchObject([{ id: 'stop-1' }, 2, [1]])
+})

@@ -1,0 +1,133 @@
+import { marked } from 'marked'
+import { expect, test } from 'vitest'
+import { NO_PROGRESS, type Progress, type StepResult } from '../../src/incident/record.js'
+import type { KeptReport } from '../../src/recovery/history/list-runs.js'
+import { incidentSummaryOf } from '../../src/views/incident-summary.js'
+import { summaryDocument, summaryLines } from '../../src/views/incident-summary-parts.js'
+import { documentMarkdown, documentText } from '../../src/views/render.js'
+import { BEGAN, minutesIn, SAMPLE_PROGRESS, START_STEP, watchedPartition } from '../incident/sample-progress.js'
+import { elected } from '../recovery/history/elected.js'
+
+const OPEN: Progress = { ...NO_PROGRESS, id: BEGAN.toISOString() }
+
+const CUT = [{ from: 80, to: 99, epoch: 2 }]
+
+/** An election that left broker 1 unread, and cut 20 offsets from broker 2, all saved. */
+async function reportAt(minutes: number): Promise<KeptReport> {
+  const run = await elected()
+  const loss = { known: null, atLeast: 20, perReplica: [{ broker: 2, offsets: 20, ranges: CUT }] }
+  const plan = { ...run.plan, partitions: run.plan.partitions.map((planned) => ({ ...planned, loss })) }
+  return { path: `/reports/${minutes}.json`, run: { ...run, plan, by: null, endedAt: minutesIn(minutes) } }
+}
+
+test('the summary gives the totals, what is unknown and where records are saved', () => {
+  const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
+  expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
+    'Truncated: at least 20 offsets in 2 partitions, 12 of them saved. Replayed: 8 records.',
+    'NOT SAVED: 8 offsets of orders-0 payments-0, which no one has given up.',
+    'Not replayed: 4 saved offsets of orders-0 payments-0 ("salvage produce FOLDER" replays them, or says why not).',
+    'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read, or is damaged.',
+    'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
+    'Saved in /salvages/first',
+  ])
+  expect(summaryLines(incidentSummaryOf(OPEN))).toEqual(['Truncated: nothing. Replayed: 0 records.'])
+})
+
+test('an unknown loss names the lost disk, and is not shown as a number', () => {
+  const partitions = [watchedPartition('ledger', { cut: [], unknownOn: [6], lostOn: [6] })]
+  const text = documentText(summaryDocument('c', incidentSummaryOf({ ...OPEN, partitions })), {
+    width: null,
+    all: true,
+  })
+  expect(text).toContainEqual(
+    expect.stringMatching(/ledger-0 may have lost its newest records when broker 6 lost its disk$/),
+  )
+  expect(text).toContainEqual(expect.stringMatching(/^ledger-0 +unknown .* broker 6: disk lost$/))
+})
+
+test('saved offsets that were not replayed are named, with the command where there is one', () => {
+  const partitions = ['orders', '__consumer_offsets'].map((topic) =>
+    watchedPartition(topic, { producedRecords: 0, produced: [] }),
+  )
+  expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }))).toContain(
+    'Not replayed: 6 saved offsets of orders-0 ("salvage produce FOLDER" replays them, or says why not); 6 offsets of internal topics, so consumers may read records again.',
+  )
+})
+
+test('elections and repair commands of its time join the timeline in order', async () => {
+  const reports = await Promise.all([-1, 7, 21].map(reportAt))
+  const repairs = [-1, 3, 21].map((minutes) => ({ at: minutesIn(minutes), text: 'Repair.' }))
+  const { timeline } = incidentSummaryOf({ ...SAMPLE_PROGRESS, finishedAt: minutesIn(20) }, { reports, repairs })
+  expect(timeline.map(({ source }) => source)).toEqual(['observed', 'repair', 'election', 'step'])
+  expect(timeline[2]).toMatchObject({ report: '/reports/7.json', text: expect.stringContaining('1 elected') })
+})
+
+test('saved offsets that a finished replay had no need to send are not called unreplayed', () => {
+  const partitions = [watchedPartition('orders', { producedRecords: 0, produced: CUT, cut: CUT })]
+  const { totals } = incidentSummaryOf({ ...OPEN, partitions })
+  expect(totals.partitions).toEqual([expect.not.objectContaining({ unreplayed: expect.anything() })])
+  expect(summaryLines(incidentSummaryOf({ ...OPEN, partitions })).join(' ')).not.toContain('Not replayed')
+})
+
+test('what a replay has withheld or left overwritten stays in the summary', () => {
+  const leftWrong = { withheld: 2, overwritten: 4, maybeOverwritten: 3 }
+  const partitions = [watchedPartition('orders', { produced: CUT, cut: CUT, leftWrong })]
+  const text = summaryLines(incidentSummaryOf({ ...OPEN, partitions })).join(' ')
+  expect(text).toMatch(
+    /Overwritten: .* 4 keys of orders-0.* may have .* 3 keys of orders-0.* Not replayed: 2 saved offsets/,
+  )
+})
+
+test('an election that the record has not seen counts, and one that it has seen counts once', async () => {
+  const report = await reportAt(7)
+  const { evidence } = report.run.plan.partitions[0]!
+  expect(incidentSummaryOf(OPEN, { reports: [report] }).totals.partitions).toEqual([
+    {
+      topic: 't',
+      partition: 0,
+      cut: 20,
+      saved: 20,
+      produced: 0,
+      safety: 'notRead',
+      unknownOn: [1],
+      unreplayed: 20,
+      folders: ['/saved'],
+    },
+  ])
+  const state = { ...evidence.state, leaderEpoch: evidence.state.leaderEpoch + 1 }
+  const seen = watchedPartition('t', { state, cut: CUT, saved: [{ folder: '/saved', leaderEpoch: 1, ranges: CUT }] })
+  const { totals } = incidentSummaryOf({ ...OPEN, partitions: [seen] }, { reports: [report] })
+  expect(totals).toMatchObject({ cut: 20, saved: 20, unknown: 0 })
+})
+
+test("a disk that a step has read whole answers what an election's report left unknown", async () => {
+  const reports = [await reportAt(7)]
+  const step = { ...START_STEP, kind: 'inspect', broker: 1, result: 'done' as const }
+  const read = { ...OPEN, timeline: [{ at: minutesIn(5), text: '', step }] }
+  expect(incidentSummaryOf(read, { reports }).totals.unknown).toBe(0)
+  expect(incidentSummaryOf({ ...read, unreadBrokers: [1] }, { reports }).totals.unknown).toBe(1)
+})
+
+test('the beginning of a step shows only where the step has no result', () => {
+  const results: StepResult[] = ['begun', 'begun', 'failed', 'begun', 'done', 'begun']
+  const timeline = results.map((result, index) => ({ at: minutesIn(index), text: '', step: { ...START_STEP, result } }))
+  const shown = incidentSummaryOf({ ...OPEN, timeline }).timeline.map(({ result }) => result)
+  expect(shown).toEqual(['begun', 'failed', 'done', 'begun'])
+})
+
+test('names and messages stay text in Markdown', () => {
+  const text = '<img src=x> [a](http://example.invalid) **b** | c\n# d'
+  const saved = [{ folder: text, leaderEpoch: 5, ranges: [] }]
+  const progress = {
+    ...OPEN,
+    partitions: [watchedPartition('__a__', { saved })],
+    timeline: [{ at: BEGAN, text, step: null }],
+  }
+  const html = marked.parse(documentMarkdown(summaryDocument(text, incidentSummaryOf(progress))).join('\n'), {
+    async: false,
+  })
+  expect(new Set(html.match(/<\w+/g))).toEqual(
+    new Set(['<h1', '<h2', '<p', '<table', '<thead', '<tbody', '<tr', '<th', '<td']),
+  )
+  expect(html.match(/\*\*b\*\* \| c/g)).toHaveLength(3)
+})
