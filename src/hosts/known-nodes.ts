@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { replaceFile } from '../lib/files/cluster-file.js'
 import { makeFolder } from '../lib/files/make-folder.js'
+import { keyOf } from './key.js'
 import { launch } from './launches.js'
 
 const knownNode = launch.extend({ id: z.number(), clusterId: z.string().nullable() })
@@ -14,7 +14,7 @@ export type KnownNode = Readonly<z.infer<typeof knownNode>>
 
 /** @param prefix filled in, so it has the host's name wherever that decides which host is reached */
 export function knownNodesFile(folder: string, prefix: readonly string[]): string {
-  return join(folder, `host-${createHash('sha256').update(JSON.stringify(prefix)).digest('hex').slice(0, 16)}.json`)
+  return join(folder, `host-${keyOf(prefix)}.json`)
 }
 
 /** A damaged file counts as none, since the next look at a running node writes it again. */

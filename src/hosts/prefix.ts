@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto'
 import { SAFE_HOST } from '../assessment/repair/repair-commands.js'
 import type { HostSettings } from '../kafka/config/host-settings.js'
 import { rolesMarksOf } from './controller-only.js'
 import { HostError } from './files.js'
+import { keyOf } from './key.js'
 import type { NodeAddress, Supervisor } from './supervisor.js'
 
 /**
@@ -24,11 +24,6 @@ export function prefixSupervisor(settings: HostSettings | null): Supervisor {
     plan: () => null,
     close() {},
   }
-}
-
-/** A supervisor's `key`. It is a hash, since a command may hold a secret. */
-export function keyOf(settings: object): string {
-  return createHash('sha256').update(JSON.stringify(settings)).digest('hex').slice(0, 16)
 }
 
 /** The settings with the node's id and host in place of {broker} and {host}. @throws HostError */

@@ -41,6 +41,8 @@ export interface ChangeContext {
 export interface NodeChange {
   /** The main command, for the preview. */
   readonly argv: Argv
+  /** Set if that command is the operator's own. */
+  readonly isGiven?: true
   /** A sentence for everything else that is changed, such as a marker file. */
   readonly notes: readonly string[]
   /** Set if the operator has not asked for this supervisor, so that only a person may approve the change. */

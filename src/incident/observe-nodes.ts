@@ -1,4 +1,5 @@
 import { type ClusterSnapshot, isCountedOn } from '../kafka/cluster/snapshot.js'
+import { markOf } from '../kafka/cluster/supervision.js'
 import type { AdvisedNodes } from './event.js'
 import type { Reading } from './reading.js'
 import type { Hold, Progress, TimelineEntry, Voter } from './record.js'
@@ -52,7 +53,7 @@ function observeVoter(voter: Voter, reading: Reading, isStarting: boolean, at: D
  */
 function isShownNotToRunAlone(id: number, { supervised }: Reading): boolean {
   const node = supervised?.get(id)
-  if (node === undefined || node.marks.some(({ kind }) => kind === 'controllerOnly')) return false
+  if (node === undefined || markOf(node, 'controllerOnly') !== null) return false
   return node.restarts !== null || (node.name !== null && node.phase === 'stopped')
 }
 

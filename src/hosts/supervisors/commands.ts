@@ -14,12 +14,7 @@ const COMMAND_NAMES: Readonly<Record<Exclude<ChangeKind, 'release'>, RepairComma
 /** The operator's own commands. Each one that is given is used instead of the change that `base` has for it. */
 export function withCommands(base: Supervisor, commands: RepairCommands | null): Supervisor {
   return {
-    key: base.key,
-    findNodes: () => base.findNodes(),
-    accessTo: (node) => base.accessTo(node),
-    settingsOf: (node, disks) => base.settingsOf(node, disks),
-    stateOf: (node, disks) => base.stateOf(node, disks),
-    close: () => base.close(),
+    ...base,
     plan(kind, node) {
       const found = base.plan(kind, node)
       if (kind === 'release') return found
@@ -29,14 +24,16 @@ export function withCommands(base: Supervisor, commands: RepairCommands | null):
       const command = fillCommand(commands, COMMAND_NAMES[kind], node)
       if (command.kind !== 'command') return command.kind === 'none' ? found : command.reason
       const { argv } = command
-      if (kind === 'hold' || kind === 'restart') return { argv, notes: [], perform: (context) => context.run(argv) }
+      if (kind === 'hold' || kind === 'restart')
+        return { argv, isGiven: true, notes: [], perform: (context) => context.run(argv) }
       const roles = kind === 'startController' ? 'controller' : node.isControllerOnly ? 'own' : null
       return startByCommand(argv, node, roles, base.plan('release', node))
     },
   }
 }
 
-function isChange(planned: NodeChange | string | null): planned is NodeChange {
+/** Whether a plan is a change, and neither the reason against one nor null. */
+export function isChange<Change extends object>(planned: Change | string | null): planned is Change {
   return planned !== null && typeof planned !== 'string'
 }
 
@@ -49,6 +46,7 @@ function startByCommand(
 ): NodeChange {
   return {
     argv,
+    isGiven: true,
     notes: [
       ...(roles === null ? [] : [ROLE_CHANGE_TEXT[roles]]),
       ...(isChange(release) ? ['If this program holds the node down, it removes that hold first.'] : []),

@@ -30,3 +30,11 @@ export interface SupervisedState {
   readonly lastExit: NodeExit | null
   readonly marks: readonly NodeMark[]
 }
+
+/** The node's mark of this kind, if its state is known and it has one. */
+export function markOf(
+  node: Pick<SupervisedState, 'marks'> | null | undefined,
+  kind: NodeMark['kind'],
+): NodeMark | null {
+  return node?.marks.find((mark) => mark.kind === kind) ?? null
+}

@@ -5,8 +5,10 @@ import type { Action, Step } from '../../assessment/steps/step.js'
 import { manualStepReason } from '../../assessment/steps/text.js'
 import { prefixSupervisor } from '../../hosts/prefix.js'
 import type { ChangeKind, NodePlace, Supervisor } from '../../hosts/supervisor.js'
-import { withCommands } from '../../hosts/supervisors/commands.js'
+import { isChange, withCommands } from '../../hosts/supervisors/commands.js'
 import type { Progress } from '../../incident/record.js'
+import { stopsAndStartsOf } from '../../incident/restart-holds.js'
+import { markOf } from '../../kafka/cluster/supervision.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { utcText } from '../../lib/text/wording.js'
 import type { HostCommand, PlannedChange } from './operator.js'
@@ -46,15 +48,15 @@ export function hostCommandOf(
   }
   const plan = (kind: ChangeKind, id: number): PlannedChange | string | null => {
     const change = withCommands(supervisor, repairCommands).plan(kind, placeOf(id))
-    if (change === null || typeof change === 'string') return change
+    if (!isChange(change)) return change
     return change.needsPerson && isUnattended ? OPT_IN_TEXT : { broker: id, change }
   }
   const own = plan(name === 'stop' ? 'hold' : roles === 'controller' ? 'startController' : name, broker)
-  if (!isPlanned(own)) return own
+  if (!isChange(own)) return own
   const refusal = manualStepReason(action, roles !== null)
   if (refusal !== null) return refusal
   const stops = nodesToStopFirst(action).map((id) => plan('hold', id))
-  if (!stops.every(isPlanned))
+  if (!stops.every(isChange))
     return stops.find((stop) => typeof stop === 'string') ?? 'This step also needs a stop command: give --repair-stop'
   if (mayStartAnotherNode(action, reading, repairCommands?.start))
     return 'Your start command would also fit the broker on the host of this controller'
@@ -65,15 +67,11 @@ export function hostCommandOf(
     own,
     ...(stops.length > 0 && { stops }),
     ...(roles !== null && { roles }),
-    ...(isPlanned(stopIfBroker) && { stopIfBroker }),
+    ...(isChange(stopIfBroker) && { stopIfBroker }),
   }
 }
 
 const OPT_IN_TEXT = "Add --systemd to let an unattended run stop and start the node's unit"
-
-function isPlanned(planned: PlannedChange | string | null): planned is PlannedChange {
-  return planned !== null && typeof planned !== 'string'
-}
 
 /** On a host with both a controller and a broker, a start command without `{broker}` would start the broker. */
 function mayStartAnotherNode(
@@ -115,7 +113,7 @@ function rolesOf(
 }
 
 function isMarkedAsController(node: number, { supervised }: Assessment['reading']): boolean {
-  return supervised?.get(node)?.marks.some(({ kind }) => kind === 'controllerOnly') === true
+  return markOf(supervised?.get(node), 'controllerOnly') !== null
 }
 
 function commandNameOf(action: Action): Exclude<HostCommand['name'], 'checkDisk'> | null {
@@ -142,9 +140,7 @@ export function pendingStopOrStartCommand(
   { kind, broker }: Step,
   { incident }: Assessment,
 ): { readonly at: Date; readonly text: string } | null {
-  const last = incident.progress.timeline.findLast(
-    ({ step }) => step?.broker === broker && ['stop', 'start', 'restoreQuorum'].includes(step.kind),
-  )
+  const last = broker === null ? undefined : stopsAndStartsOf(incident.progress, broker).at(-1)
   if (last?.step?.kind !== kind || last.step.result !== 'begun') return null
   return { at: last.at, text: `The command for this step ran at ${utcText(last.at)}.` }
 }

@@ -5,7 +5,7 @@ import type { StartFailure } from '../../disks/inspection/start-failure.js'
 import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable, unusable } from '../../hosts/files.js'
 import { failedExitText } from '../../kafka/cluster/node-exit.js'
-import type { NodeExit } from '../../kafka/cluster/supervision.js'
+import { markOf, type NodeExit } from '../../kafka/cluster/supervision.js'
 import { parseHostPath, pathOnHost } from '../../lib/files/host-path.js'
 
 export interface LastFailure {
@@ -49,7 +49,7 @@ export async function lastFailureOfStoppedBroker(
   const state = broker === undefined ? null : await disks.stateOf(broker).catch(nullIfUnreadable)
   const log = typeof last === 'string' ? null : last
   // In a crash loop, the log may end with one more start, which is under way or was interrupted by the hold.
-  const isRetried = wasHeld || state?.phase === 'running' || state?.marks.some(({ kind }) => kind === 'held') === true
+  const isRetried = wasHeld || state?.phase === 'running' || markOf(state, 'held') !== null
   const exit = state?.lastExit ?? null
   const isOutdated = !isRetried && broker !== undefined && (await hasRunSince(disks, broker, exit))
   const logged = (isRetried ? log?.failureIfRetried : log?.failureIfStopped) ?? null

@@ -4,7 +4,7 @@ import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable } from '../../hosts/files.js'
 import { activityOn, type ProcessActivity } from '../../hosts/process-activity.js'
 import { failedExitText } from '../../kafka/cluster/node-exit.js'
-import type { SupervisedState } from '../../kafka/cluster/supervision.js'
+import { markOf, type SupervisedState } from '../../kafka/cluster/supervision.js'
 import type { Counters, Measurement } from '../wait/wait-meter.js'
 import { failureWithExit } from './last-failure.js'
 import { readLastStartFromServerLog } from './read-last-start.js'
@@ -134,12 +134,12 @@ export class BrokerStartWatch {
     const logged = typeof log === 'string' ? null : isReplaced ? log.failureIfRetried : log.failureIfStopped
     const failure = failureWithExit(logged, ended?.lastExit ?? null)
     const noCause = isReplaced ? 'Read its server.log for the cause.' : 'Its server.log has no error.'
-    const mark = ended?.marks.find(({ kind }) => kind === 'controllerOnly')
+    const mark = markOf(ended, 'controllerOnly')
     const sentences = [
       `Broker ${this.broker} has exited${isReplaced ? ' during its start, and was started again' : ''}.`,
       failure?.text ?? [],
       typeof log === 'string' ? log : failure === null ? noCause : [],
-      mark === undefined ? [] : `It is still set up as a controller only, which you can undo by hand. ${mark.undo}`,
+      mark === null ? [] : `It is still set up as a controller only, which you can undo by hand. ${mark.undo}`,
     ]
     return { kind: 'failed', text: sentences.flat().join(' ') }
   }

@@ -1,6 +1,5 @@
 import { access, constants } from 'node:fs/promises'
 import { delimiter, resolve } from 'node:path'
-import { fillCommand } from '../../assessment/repair/repair-commands.js'
 import { isInUse } from '../../disks/log-dir/broker-lock.js'
 import { metaIn } from '../../disks/log-dir/mounted-log-dir.js'
 import type { Disks } from '../../hosts/disks.js'
@@ -8,7 +7,9 @@ import { readEnd } from '../../hosts/files.js'
 import { assumedText } from '../../hosts/layout.js'
 import { pathWord } from '../../hosts/shell.js'
 import type { Supervisor } from '../../hosts/supervisor.js'
+import { isChange, withCommands } from '../../hosts/supervisors/commands.js'
 import type { Broker, ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import { markOf } from '../../kafka/cluster/supervision.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { hostPath, pathOnHost } from '../../lib/files/host-path.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -56,30 +57,32 @@ export async function checkHost(
     })
   }
   const supervised = isFound ? await disks.stateOf(broker).catch(errorText) : null
-  // A change that has to be made by hand is no failure of the check.
-  const bySupervisor = (name: 'start' | 'stop'): Result => {
-    const byHand = `no profile has --repair-${name}, so you would do it by hand`
-    if (typeof supervised === 'string') return [null, `${byHand}. ${supervised}`]
-    const change = supervisor.plan(name === 'stop' ? 'hold' : name, { broker, host, logDir: null })
-    if (change === null) return [null, isFound ? `${byHand}. No systemd unit runs it` : byHand]
-    if (typeof change === 'string') return [null, `${byHand}. ${change}`]
-    const optIn = change.needsPerson ? '; an unattended run needs --systemd' : ''
-    return [true, `through ${supervised?.name ?? 'its supervisor'}${optIn}`]
-  }
+  const isControllerOnly = typeof supervised !== 'string' && markOf(supervised, 'controllerOnly') !== null
+  const place = { broker, host, logDir: null, isControllerOnly }
   for (const name of ['start', 'stop'] as const) {
     await test(name, async () => {
-      const filled = fillCommand(commands, name, { broker, host, logDir: null })
-      if (filled.kind === 'none') return bySupervisor(name)
-      if (filled.kind === 'impossible') return [false, filled.reason]
-      const [program] = filled.argv
-      const dirs = program.includes('/') ? [''] : (process.env.PATH ?? '').split(delimiter)
-      return Promise.any(dirs.map((dir) => access(resolve(dir, program), constants.X_OK))).then(
-        () => [true, `${program} was found; the command was not run`],
-        () => [false, `${program} was not found on this machine`],
-      )
+      const kind = name === 'stop' ? 'hold' : name
+      const change = withCommands(supervisor, commands).plan(kind, place)
+      if (isChange(change) && change.isGiven) return findProgram(change.argv[0])
+      // A given command that cannot be filled in fails the check. A change that the supervisor refuses does not.
+      if (typeof change === 'string' && change !== supervisor.plan(kind, place)) return [false, change]
+      const byHand = `no profile has --repair-${name}, so you would do it by hand`
+      if (typeof supervised === 'string') return [null, `${byHand}. ${supervised}`]
+      if (change === null) return [null, isFound ? `${byHand}. No systemd unit runs it` : byHand]
+      if (typeof change === 'string') return [null, `${byHand}. ${change}`]
+      const optIn = change.needsPerson ? '; an unattended run needs --systemd' : ''
+      return [true, `through ${supervised?.name ?? 'its supervisor'}${optIn}`]
     })
   }
   return checks
+}
+
+function findProgram(program: string): Promise<Result> {
+  const dirs = program.includes('/') ? [''] : (process.env.PATH ?? '').split(delimiter)
+  return Promise.any(dirs.map((dir) => access(resolve(dir, program), constants.X_OK))).then(
+    () => [true, `${program} was found; the command was not run`],
+    () => [false, `${program} was not found on this machine`],
+  )
 }
 
 async function checkDirectories(disks: Disks, snapshot: ClusterSnapshot, broker: number): Promise<Result> {

@@ -1,0 +1,37 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { Hosts } from '../../../src/hosts/hosts.js'
+import { prefixSupervisor } from '../../../src/hosts/prefix.js'
+import type { Supervisor } from '../../../src/hosts/supervisor.js'
+import type { Broker, ClusterSnapshot } from '../../../src/kafka/cluster/snapshot.js'
+import type { NodeMark } from '../../../src/kafka/cluster/supervision.js'
+import type { RepairCommands } from '../../../src/kafka/config/profile-schema.js'
+import { checkHost } from '../../../src/recovery/read/check-hosts.js'
+
+const STOPPED = { phase: 'stopped', runId: null, uptimeMs: null, restarts: 0, lastExit: null } as const
+
+async function stopCheck(commands: RepairCommands, marks: NodeMark[] = [], refusal?: string) {
+  const supervisor: Supervisor = {
+    ...prefixSupervisor({ hostPrefix: ['env'], hostLogDirs: '/nonexistent' }),
+    settingsOf: async () => ({ file: null, values: new Map(), overridden: [], isControllerOnly: false }),
+    stateOf: async () => ({ ...STOPPED, name: 'container kafka-1', marks }),
+    plan: () => refusal ?? { argv: ['true'], notes: [], perform: async () => {} },
+  }
+  const hosts = new Hosts(null, true, null, supervisor)
+  onTestFinished(() => hosts.close())
+  const broker = { id: 1, host: null, state: 'down' } as Broker
+  const checks = await checkHost(hosts.disks(), {} as ClusterSnapshot, broker, commands, supervisor)
+  const stop = checks.find(({ name }) => name === 'stop')
+  return `${stop?.works}: ${stop?.detail}`
+}
+
+test('checkHost tests the stop that a recovery would use', async () => {
+  const commands = { stop: ['sh'] }
+  expect(await stopCheck({})).toBe('true: through container kafka-1')
+  expect(await stopCheck(commands)).toBe('true: sh was found; the command was not run')
+  expect(await stopCheck(commands, [{ kind: 'controllerOnly', undo: '' }])).toBe('true: through container kafka-1')
+})
+
+test("a command that cannot be filled in fails the check, and a supervisor's refusal does not", async () => {
+  expect(await stopCheck({ stop: ['sh', '{host}'] }, [], 'It is masked')).toMatch(/^false: .*needs \{host\}/)
+  expect(await stopCheck({}, [], 'It is masked')).toMatch(/^null: .*by hand\. It is masked$/)
+})
