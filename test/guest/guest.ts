@@ -5,7 +5,7 @@ import { execa } from 'execa'
 import { kafkaJars } from '../real-brokers/harness/jars.js'
 
 const SCRIPT = fileURLToPath(new URL('machine/guest.sh', import.meta.url))
-const CACHE = process.env.KAFKA_RECOVERY_GUEST_CACHE ?? join(homedir(), '.cache', 'kafka-recovery-guest')
+export const CACHE = process.env.KAFKA_RECOVERY_GUEST_CACHE ?? join(homedir(), '.cache', 'kafka-recovery-guest')
 
 export const KAFKA_VERSION = '4.4.0'
 /** This folder is emptied at each boot. */
