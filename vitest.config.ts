@@ -138,12 +138,12 @@ export default defineConfig({
       },
       {
         test: {
-          // What an installation and a login over SSH need of the system.
+          // Installed packages, a login over SSH, and a Kubernetes API server.
           name: 'system',
           expect,
           chaiConfig,
           env: EXECUTABLES,
-          globalSetup: ['test/build.ts', 'test/system/packages/make.ts'],
+          globalSetup: ['test/build.ts', 'test/system/packages/make.ts', 'test/guest/kubernetes/control-plane.ts'],
           include: ['test/system/**/*.test.ts'],
           testTimeout: 300_000,
           hookTimeout: 300_000,
