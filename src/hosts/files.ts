@@ -58,6 +58,9 @@ export interface Files {
 /** A host cannot be reached, or its connection has ended. The message is one line. */
 export class HostError extends InputFileError {}
 
+/** The supervisor has no shell on a node for now, as in a pod whose container does not run. Nothing was tried. */
+export class NoShellError extends HostError {}
+
 /** One call hung, or failed for a reason that says nothing about its file, such as a network file system's timeout. */
 export class UnansweredError extends HostError {}
 

@@ -3,7 +3,7 @@ import { hostPath, parseHostPath } from '../lib/files/host-path.js'
 import { RefusedError } from '../lib/refused.js'
 import { readOnlyText } from '../lib/text/wording.js'
 import type { Disks, ShellLine } from './disks.js'
-import { type Files, unusable } from './files.js'
+import { type Files, NoShellError, unusable } from './files.js'
 import { findSettings } from './find-node.js'
 import { knownNodesFile } from './known-nodes.js'
 import { assumedText, layoutOf, type NodeSettings } from './layout.js'
@@ -60,8 +60,13 @@ export class Hosts {
     const nodes = new Map<number, Promise<NodeSettings>>()
     const nodeAt = (broker: number): NodeAddress => ({ broker, host: addressOf(broker) })
     const accessTo = (broker: number): HostSettings => this.supervisor.accessTo(nodeAt(broker))
+    const prefixOf = (broker: number): readonly string[] => {
+      const obstacle = this.supervisor.noShellText?.(nodeAt(broker))
+      if (obstacle) throw new NoShellError(obstacle)
+      return accessTo(broker).hostPrefix
+    }
     const connectionTo = (broker: number): Connection => {
-      const connection = used.get(broker) ?? this.#connect(broker, accessTo(broker).hostPrefix, 'main')
+      const connection = used.get(broker) ?? this.#connect(broker, prefixOf(broker), 'main')
       used.set(broker, connection)
       return connection
     }
@@ -112,12 +117,13 @@ export class Hosts {
         nodes.set(broker, settings)
         return settings
       },
-      processOf: async (broker) =>
-        processOf(disks, disks.shellOf(broker), await disks.settingsOf(broker), (await disks.layoutOf(broker)).logDirs),
+      async processOf(broker) {
+        const [settings, { logDirs }] = [await disks.settingsOf(broker), await disks.layoutOf(broker)]
+        return processOf(disks, disks.shellOf(broker), settings, logDirs)
+      },
       stateOf: (broker) => this.supervisor.stateOf(nodeAt(broker), disks),
       shellOf: (broker) => connectionTo(broker).shell,
-      liveShellOf: (broker, line) =>
-        this.#connect(broker, broker === null ? [] : accessTo(broker).hostPrefix, line).shell,
+      liveShellOf: (broker, line) => this.#connect(broker, broker === null ? [] : prefixOf(broker), line).shell,
       inOneReading(read) {
         reading = new Map()
         return read().finally(() => {

@@ -11,15 +11,15 @@ export interface ImageLayout {
   readonly settingsFile: string
   /** Where an operator may mount settings of their own. */
   readonly mountedFile: string
-  /** Begins the names of the variables that become settings. */
-  readonly variablePrefix: string
+  /** Begins the names of the variables that become settings. Null if none does. */
+  readonly variablePrefix: string | null
   /** Whether those variables also override a mounted file. */
   readonly variablesWin: boolean
   /** The log directory that the image sets if the operator names none. */
   readonly logDir: string | null
 }
 
-const APACHE: ImageLayout = {
+export const APACHE: ImageLayout = {
   runScript: '/etc/kafka/docker/run',
   startScript: '/opt/kafka/bin/kafka-server-start.sh',
   settingsFile: '/opt/kafka/config/server.properties',
@@ -29,7 +29,7 @@ const APACHE: ImageLayout = {
   logDir: null,
 }
 
-const CONFLUENT: ImageLayout = {
+export const CONFLUENT: ImageLayout = {
   runScript: '/etc/confluent/docker/run',
   startScript: '/usr/bin/kafka-server-start',
   settingsFile: '/etc/kafka/kafka.properties',
@@ -39,7 +39,7 @@ const CONFLUENT: ImageLayout = {
   logDir: '/var/lib/kafka/data',
 }
 
-const BITNAMI: ImageLayout = {
+export const BITNAMI: ImageLayout = {
   runScript: '/opt/bitnami/scripts/kafka/run.sh',
   startScript: '/opt/bitnami/kafka/bin/kafka-server-start.sh',
   settingsFile: '/opt/bitnami/kafka/config/server.properties',
@@ -47,6 +47,17 @@ const BITNAMI: ImageLayout = {
   variablePrefix: 'KAFKA_CFG_',
   variablesWin: false,
   logDir: '/bitnami/kafka/data',
+}
+
+/** Strimzi's operator writes each node's settings into a ConfigMap, and no variable becomes a setting. */
+export const STRIMZI: ImageLayout = {
+  runScript: '/opt/kafka/kafka_run.sh',
+  startScript: '/opt/kafka/bin/kafka-server-start.sh',
+  settingsFile: '/tmp/strimzi.properties',
+  mountedFile: '/opt/kafka/custom-config/server.config',
+  variablePrefix: null,
+  variablesWin: false,
+  logDir: null,
 }
 
 /**
@@ -69,6 +80,7 @@ const NO_SETTING = /_OPTS$|^KAFKA_(LOG4J|TOOLS|JMX)_/
 
 /** The lines of server.properties that the variables stand for. In a name, `_` is a dot, `__` is `_`, and `___` is `-`. */
 export function settingsInVariables({ variablePrefix }: ImageLayout, environment: Environment): string {
+  if (variablePrefix === null) return ''
   const lines = [...environment].map(([name, value]) => {
     if (!name.startsWith(variablePrefix) || NO_SETTING.test(name) || value === '') return ''
     const key = name.slice(variablePrefix.length).replace(/_{1,3}/g, ({ length }) => '._-'.charAt(length - 1))

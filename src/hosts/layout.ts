@@ -47,7 +47,7 @@ export interface NodeConfig {
 }
 
 /** Kafka's own default of log.dir. */
-export const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
+const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
 /** Prints the end of a unit's journal, for a service that logs to no file. */
 const JOURNAL = ['journalctl', '--no-pager', '-n', '5000', '-u']
 
@@ -156,6 +156,12 @@ export function layoutOf(
     logCommand: settings.serverLogCommand ?? ((serverLog ?? found?.log) == null ? journal : null),
     ...(found?.log != null && { otherLogs: { files: found.otherLogs, journal } }),
   }
+}
+
+/** The absolute paths of a node's log directories. That of the metadata log comes first. */
+export function logDirsIn(values: NodeSettings['values'], workingDir: string): string[] {
+  const lists = [values.get('metadata.log.dir'), values.get('log.dirs') ?? values.get('log.dir') ?? DEFAULT_LOG_DIR]
+  return lists.flatMap((list) => listOf(list)).map((dir) => resolve(workingDir, dir))
 }
 
 /** The items of a setting that is a comma-separated list. */

@@ -61,6 +61,8 @@ export interface Supervisor {
   findNodes(): Promise<readonly NodeAddress[]>
   /** The prefix of a shell on the node's disks, and where its last log is. @throws HostError */
   accessTo(node: NodeAddress): HostSettings
+  /** Says why no shell can be opened on the node for now, although its settings and its log can be read. */
+  noShellText?(node: NodeAddress): string | null
   /** The node's settings. Null if they are to be found through the shell. @throws InputFileError in one line */
   settingsOf(node: NodeAddress, disks: Disks): Promise<NodeSettings | null>
   /** Null if it does not manage the node, or keeps no state. @throws InputFileError in one line */

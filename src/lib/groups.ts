@@ -10,6 +10,16 @@ export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
   return groups
 }
 
+/** Groups the items that are linked in either direction, directly or through others. */
+export function linkedGroups<T>(items: readonly T[], isLinked: (from: T, to: T) => boolean): T[][] {
+  let groups: T[][] = []
+  for (const item of items) {
+    const linked = groups.filter((group) => group.some((other) => isLinked(item, other) || isLinked(other, item)))
+    groups = [...groups.filter((group) => !linked.includes(group)), [...linked.flat(), item]]
+  }
+  return groups
+}
+
 /** Adds an item to the group of that key. */
 export function addTo<K, T>(groups: Map<K, T[]>, key: K, item: T): void {
   const group = groups.get(key)

@@ -1,4 +1,5 @@
 import { whyNotDesignated } from '../assessment/plan/election-method.js'
+import type { SupervisorPermission } from '../hosts/supervisors/deployment.js'
 import type { ReplicaLogInfoState } from '../kafka/cluster/answers.js'
 import type { Capabilities } from '../kafka/cluster/cluster.js'
 import { groupBy } from '../lib/groups.js'
@@ -40,6 +41,18 @@ export function checkReport({ capabilities, permissions, problems }: ClusterChec
     ...section('To add what is missing:', fixes),
     ...sentences([...new Set(problems.map(({ text }) => `problem: ${text}`))], 'warning'),
   ]
+}
+
+export function missingPermissionText({ name, purpose }: SupervisorPermission): string {
+  return `The permission "${name}" is MISSING. It is needed ${purpose}.`
+}
+
+export function kubernetesReport(permissions?: readonly SupervisorPermission[]): Document {
+  if (permissions === undefined) return []
+  const missing = permissions.filter(({ granted }) => !granted).map(missingPermissionText)
+  const last =
+    missing.length === 0 ? `You have all ${permissions.length} permissions.` : 'docs/kubernetes.md has the Role.'
+  return section('Kubernetes:', sentences([...missing, last]))
 }
 
 /** Brokers with the same result share a line. */

@@ -18,10 +18,11 @@ export function supervisedLabel({ restarts = null, marks = [] }: Partial<Supervi
 /** A node's restarts with their cause, and its marks with the way to undo each. */
 export function supervisedSentences(
   id: number,
-  { restarts = null, marks = [] }: Partial<SupervisedNode> = {},
+  { restarts = null, marks = [], obstacle }: Partial<SupervisedNode> = {},
 ): string[] {
   return [
     ...(restarts === null ? [] : [restartsText(id, restarts)]),
+    ...(obstacle === undefined ? [] : [obstacle]),
     ...marks.map(({ kind, undo }) => `Node ${id} ${MARK_WORDS[kind].text}. ${undo}`),
   ]
 }

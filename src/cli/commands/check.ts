@@ -4,7 +4,7 @@ import { checkCluster } from '../../recovery/read/check-cluster.js'
 import { checkHost } from '../../recovery/read/check-hosts.js'
 import { readAssessment } from '../../recovery/read/read-assessment.js'
 import { closingLines } from '../../views/advice-text.js'
-import { checkReport, hostsReport } from '../../views/check.js'
+import { checkReport, hostsReport, kubernetesReport, missingPermissionText } from '../../views/check.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { documentText } from '../../views/render.js'
@@ -13,10 +13,15 @@ import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
 import { withCluster } from '../tasks/connected.js'
+import { deploymentOf } from '../tasks/deployment.js'
 import { recordPortsOf } from '../tasks/session.js'
 
-export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, options) =>
-  withCluster(context, options, async (connected) => {
+export const check: CommandHandler<ConnectionOptions & JsonOption> = async (context, options) => {
+  const deployment = await deploymentOf(context, options)
+  const permissions =
+    deployment?.checkPermissions && (await context.interruption.whileReading(deployment.checkPermissions()))
+  const missing = permissions?.filter(({ granted }) => !granted) ?? []
+  return withCluster(context, options, async (connected) => {
     const { forWholeRead, name, readOnly, requestTimeoutMs } = connected
     const { output } = context
     const cluster = forWholeRead()
@@ -31,14 +36,28 @@ export const check: CommandHandler<ConnectionOptions & JsonOption> = (context, o
       return checkHost(disks, snapshot, { ...broker, host }, connected.repairCommands, connected.hosts.supervisor)
     })
     const hosts = (await context.interruption.whileReading(Promise.all(onHosts))).flat()
-    if (output.json) output.document({ ...checkToJson(checked, assessment.reading.alarms), hosts })
+    if (output.json)
+      output.document({
+        ...checkToJson(checked, assessment.reading.alarms),
+        hosts,
+        ...(permissions && { kubernetesPermissions: permissions }),
+      })
     else {
       output.text([
         clusterHeading(checked.snapshot, name, readOnly),
-        ...documentText([...checkReport(checked), ...hostsReport(hosts)], { width: output.columns, all: true }),
+        ...documentText([...checkReport(checked), ...kubernetesReport(permissions), ...hostsReport(hosts)], {
+          width: output.columns,
+          all: true,
+        }),
         ...closingLines(assessment, connected.connection, output.columns),
       ])
     }
     const isSound = checked.permissions.every(({ granted, optional }) => optional || granted !== false)
-    return isSound && hosts.every(({ works }) => works !== false) ? EXIT.done : EXIT.failed
+    const isPermitted = missing.every(({ access }) => readOnly && access === 'write')
+    return isSound && isPermitted && hosts.every(({ works }) => works !== false) ? EXIT.done : EXIT.failed
+  }).catch((error: unknown) => {
+    // A missing permission may be why no broker was reached.
+    for (const permission of missing) context.output.note(missingPermissionText(permission))
+    throw error
   })
+}

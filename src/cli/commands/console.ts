@@ -107,13 +107,13 @@ export function linesToCopy(connection: ConnectionOptions): Pick<Place, 'program
 }
 
 function placeOf(
-  { name, readOnly, repairCommands, hosts }: Connected,
+  { name, deployment, readOnly, repairCommands, hosts }: Connected,
   options: ConsoleOptions,
   profile: Profile | null,
 ): Place {
   return {
     name:
-      name ?? options.docker ?? (options.bootstrapServer ?? options.bootstrapController)?.split(',')[0] ?? 'cluster',
+      name ?? deployment?.name ?? (options.bootstrapServer ?? options.bootstrapController)?.split(',')[0] ?? 'cluster',
     savedAs: name,
     readOnly,
     colour: profile?.colour ?? null,

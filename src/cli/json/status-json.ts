@@ -84,7 +84,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
         problem,
       })),
     }),
-    supervised: [...(reading.supervised ?? [])].map(([id, { name, phase, restarts, marks }]) => ({
+    supervised: [...(reading.supervised ?? [])].map(([id, { name, phase, restarts, marks, obstacle }]) => ({
       id,
       name,
       phase,
@@ -92,6 +92,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
       restarts: restarts?.count ?? null,
       cause: restarts?.cause ?? null,
       marks,
+      ...(obstacle !== undefined && { obstacle }),
     })),
     problems: snapshot.problems,
     readAt: snapshot.readAt.toISOString(),

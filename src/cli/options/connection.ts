@@ -4,9 +4,10 @@ import { formerName, integer, option, repeatable } from './values.js'
 
 /** Whether the options say where some cluster is. */
 export function namesCluster(options: ConnectionOptions): boolean {
-  const { bootstrapServer, commandConfig, bootstrapController, controllerConfig, profile, docker } = options
+  const { bootstrapServer, commandConfig, bootstrapController, controllerConfig, profile } = options
+  const deployment = options.docker ?? options.kubernetes
   return (
-    (bootstrapServer ?? commandConfig ?? bootstrapController ?? controllerConfig ?? profile ?? docker) !== undefined
+    (bootstrapServer ?? commandConfig ?? bootstrapController ?? controllerConfig ?? profile ?? deployment) !== undefined
   )
 }
 
@@ -61,6 +62,13 @@ export function withConnection(command: Command): Command {
         'find the brokers in Docker, and read, stop and start their containers (default: the Compose project of this folder)',
       ).conflicts('systemd'),
     )
+    .addOption(
+      option(
+        '--kubernetes <namespace[/name]>',
+        'find the brokers with kubectl, forward their ports, and read, stop and start their pods',
+      ).conflicts(['systemd', 'docker']),
+    )
+    .addOption(option('--kube-context <context>', 'use this context of kubectl (default: the current one)'))
     .addOption(
       option(
         '--broker-endpoint <id=host:port>',

@@ -1,7 +1,7 @@
 import { type Command, CommanderError } from 'commander'
 import type { BuildProgram, CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { nameDockerCluster, withDockerAfterCommand } from './docker-option.js'
+import { pinDeployment, withDockerAfterCommand } from './deployment-options.js'
 import {
   allCommands,
   checkNamedOutputs,
@@ -27,7 +27,7 @@ export async function runProgram(
     for (const warning of ignoredOptionWarnings(command)) context.output.note(warning)
     await checkNamedOutputs(command)
     await takeStandardInput(context, command)
-    await nameDockerCluster(context, command)
+    await pinDeployment(context, command)
   })
   for (const command of allCommands(program)) {
     keepEveryValue(command)

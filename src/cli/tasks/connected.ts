@@ -1,4 +1,5 @@
 import { Hosts } from '../../hosts/hosts.js'
+import type { Deployment } from '../../hosts/supervisors/deployment.js'
 import { openHosts } from '../../hosts/supervisors/open.js'
 import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
 import { progressAt } from '../../incident/store.js'
@@ -14,11 +15,12 @@ import { type Endpoint, endpointText } from '../../kafka/config/endpoint.js'
 import { resolveRepairCommands } from '../../kafka/config/host-settings.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { type ResolvedConnection, resolveConnection } from '../../kafka/config/resolve-connection.js'
+import { openTunnels } from '../../kafka/protocol/transport/tunnel.js'
 import { absoluteInput } from '../../lib/standard-input.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
 import { EXIT } from '../process/exit.js'
-import { deploymentOf } from './docker.js'
+import { deploymentOf } from './deployment.js'
 import {
   type Journals,
   journalsIn,
@@ -38,6 +40,8 @@ export interface Connected {
   readonly forWholeRead: () => Cluster
   /** Label or name of the saved profile; null: connected without one. */
   readonly name: string | null
+  /** What --docker or --kubernetes has found. */
+  readonly deployment: Deployment | null
   readonly readOnly: boolean
   readonly requestTimeoutMs: number
   readonly journals: Journals
@@ -100,7 +104,7 @@ export async function whileConnected<T>(
 export interface Target
   extends Pick<
     Connected,
-    'name' | 'readOnly' | 'journals' | 'memory' | 'repairCommands' | 'hosts' | 'servers' | 'recordFolder'
+    'name' | 'deployment' | 'readOnly' | 'journals' | 'memory' | 'repairCommands' | 'hosts' | 'servers' | 'recordFolder'
   > {
   /** `others`: brokers to try beside the bootstrap servers. The caller closes the cluster. */
   connect(others?: readonly Endpoint[]): Promise<Connected>
@@ -110,9 +114,7 @@ export interface Target
 export async function resolveOptions(context: CommandContext, options: ConnectionOptions): Promise<ResolvedConnection> {
   const { bootstrapServer, commandConfig, bootstrapController, controllerConfig, profile, requestTimeoutMs } = options
   return resolveConnection({
-    ...(options.docker !== undefined && {
-      findBrokers: (await deploymentOf(context, options.docker, options)).findBrokers,
-    }),
+    ...(await deploymentOf(context, options)),
     brokerEndpoints: options.brokerEndpoint ?? [],
     readOnly: options.readOnly === true,
     ...(bootstrapServer === undefined ? {} : { bootstrapServer }),
@@ -124,9 +126,15 @@ export async function resolveOptions(context: CommandContext, options: Connectio
   })
 }
 
-/** As `Connected.servers` has them. */
-export function serversOf({ bootstrapServers, controllers }: ConnectionSettings): string[] {
-  return [...bootstrapServers, ...(controllers?.bootstrapServers ?? [])].map(({ host, port }) => `${host}:${port}`)
+/** As `Connected.servers` has them. Inside Kubernetes, staging and production often have the same addresses. */
+export function serversOf(
+  { bootstrapServers, controllers, tunnel }: ConnectionSettings,
+  deployment: Deployment | null,
+): string[] {
+  const network = tunnel === undefined ? '' : `${deployment?.network}/`
+  return [...bootstrapServers, ...(controllers?.bootstrapServers ?? [])].map(
+    ({ host, port }) => `${network}${host}:${port}`,
+  )
 }
 
 /** Reads the profile and the properties, and says what is wrong with them. */
@@ -143,12 +151,13 @@ export async function resolveTarget(
   const commandConfig = options.commandConfig ?? profile?.commandConfig
   const journals = journalsIn(journalFolder)
   await noteUnfinishedJournals(context, journals, options)
-  const servers = serversOf(settings)
+  const deployment = await deploymentOf(context, options)
+  const servers = serversOf(settings, deployment)
   const name = profile?.label ?? profile?.name ?? null
   const repairCommands = resolveRepairCommands(options, profile)
-  const deployment = options.docker === undefined ? null : await deploymentOf(context, options.docker, options)
   const local = {
     name,
+    deployment,
     readOnly: settings.readOnly,
     journals,
     memory: seenEmptyIn(servers, journalFolder),
@@ -203,6 +212,10 @@ async function connect(
   local: Omit<Target, 'connect'>,
 ): Promise<Connected> {
   const verbose = options.verbose === true
+  const opening = [settings, settings.controllers].map(
+    (one) => one?.tunnel && openTunnels(one.tunnel, one.bootstrapServers),
+  )
+  await interruption.whileReading(Promise.all(opening))
   const startedAt = performance.now()
   const connecting = open(
     { ...settings, bootstrapServers },
@@ -243,7 +256,7 @@ async function connect(
       withinMs = wholeReadMs
       return bounded
     },
-    reportName: local.name ?? options.docker ?? bootstrapServer ?? options.bootstrapController ?? null,
+    reportName: local.name ?? local.deployment?.name ?? bootstrapServer ?? options.bootstrapController ?? null,
     isFromControllers: () => isFromControllers,
     requestTimeoutMs: settings.requestTimeoutMs,
     // Getters, because commands take these two objects before they read their snapshot.

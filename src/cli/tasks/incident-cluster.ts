@@ -7,6 +7,7 @@ import { type JsonOption, namesCluster } from '../options/connection.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { resolveOptions, serversOf, whileConnected } from './connected.js'
+import { deploymentOf } from './deployment.js'
 import { seenFolder } from './journals.js'
 
 export interface IncidentOptions extends ConnectionOptions, JsonOption {
@@ -26,7 +27,7 @@ export async function candidateClusters(context: CommandContext, options: Incide
   if (!namesCluster(options)) {
     return { clusterIds: named === undefined ? await storedClusterIds(seenFolder()) : [named], servers: [] }
   }
-  const servers = serversOf((await resolveOptions(context, options)).settings)
+  const servers = serversOf((await resolveOptions(context, options)).settings, await deploymentOf(context, options))
   const answering = await whileConnected(context, options, async ({ cluster }) => {
     const read = cluster.snapshot({ logDirs: false, elr: false, configs: false, quorum: false })
     return (await context.interruption.whileReading(read)).clusterId

@@ -9,6 +9,8 @@ const EVENT_TEXT: Readonly<Record<NonNullable<NodeExit['event']>, string>> = {
     'It ran out of memory, and was killed. Raise its memory limit, free memory on its host, or lower -Xmx in KAFKA_HEAP_OPTS.',
   startTimeout:
     'Its supervisor stopped it, because its start timed out. Lengthen TimeoutStartSec or its startup probe.',
+  failedProbe:
+    'Kubernetes stopped it, because its liveness probe failed. If it was still starting, give it a longer startup probe.',
   stopTimeout: 'Its supervisor killed it, because its shutdown timed out. Lengthen TimeoutStopSec or its grace period.',
 }
 

@@ -28,6 +28,7 @@ export function sessionOptions(settings: ConnectionSettings, { onExchange }: Con
       sasl: 'sasl' in security ? saslLogin(security.sasl) : null,
       readOnly: settings.readOnly,
       ...(settings.hasPublishedPorts && { hasPublishedPorts: true }),
+      ...(settings.tunnel && { tunnel: settings.tunnel }),
       ...(onExchange === undefined ? {} : { onExchange }),
     },
   }

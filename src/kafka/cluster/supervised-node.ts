@@ -14,7 +14,7 @@ export interface NodeRestarts {
 }
 
 /** What a node's supervisor and its host show together. It has no times, so two readings of a steady node are equal. */
-export interface SupervisedNode extends Pick<SupervisedState, 'marks'> {
+export interface SupervisedNode extends Pick<SupervisedState, 'marks' | 'obstacle'> {
   /** The supervisor's name for the node. Null if the supervisor is unknown. */
   readonly name: string | null
   /** `launched` means that a process has run for a few minutes at most, and may not have locked its directories yet. */

@@ -5,7 +5,7 @@ export interface NodeExit {
   /** The exit status, or 128 plus the number of the signal. Null if it is not recorded. */
   readonly status: number | null
   /** Set if the kernel or the supervisor ended the process. */
-  readonly event: 'outOfMemory' | 'startTimeout' | 'stopTimeout' | null
+  readonly event: 'outOfMemory' | 'startTimeout' | 'stopTimeout' | 'failedProbe' | null
 }
 
 /** A temporary change by this program. It is marked where it was made, so that it is found without the state folder. */
@@ -29,6 +29,8 @@ export interface SupervisedState {
   readonly restarts: number | null
   readonly lastExit: NodeExit | null
   readonly marks: readonly NodeMark[]
+  /** A sentence on what keeps the node from starting or from serving, such as a claim that is not bound. */
+  readonly obstacle?: string
 }
 
 /** The node's mark of this kind, if its state is known and it has one. */

@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { LIMITS } from '../../lib/limits.js'
 import { readLimitedSync } from '../../lib/read-limited.js'
 import { standardInput } from '../../lib/standard-input.js'
+import type { Tunnel } from '../protocol/transport/tunnel.js'
 import { protocolWarning, readServerList } from './bootstrap-servers.js'
 import { clientConfig, invalidValue, refusalOf } from './client-configs.js'
 import { ClientProperties } from './client-properties.js'
@@ -22,12 +23,12 @@ type SecuritySettings =
   | { readonly protocol: 'SASL_PLAINTEXT'; readonly sasl: SaslSettings }
   | { readonly protocol: 'SASL_SSL'; readonly tls: TlsSettings; readonly sasl: SaslSettings }
 
-/** All that is needed to connect to a cluster. Plain data; whatever is secret in it is a Secret. */
+/** All that is needed to connect to a cluster. Whatever is secret in it is a Secret. */
 export interface ConnectionSettings {
   /** Empty: the controllers report where the brokers are. */
   readonly bootstrapServers: readonly Endpoint[]
   /** Absent: no controller was named. */
-  readonly controllers?: Pick<ConnectionSettings, 'bootstrapServers' | 'clientId' | 'security'>
+  readonly controllers?: Pick<ConnectionSettings, 'bootstrapServers' | 'clientId' | 'security' | 'tunnel'>
   readonly clientId: string
   /** Deadline of each request. ms */
   readonly requestTimeoutMs: number
@@ -36,6 +37,7 @@ export interface ConnectionSettings {
   readonly brokerEndpoints: ReadonlyMap<number, Endpoint>
   /** Set if the servers were chosen from the brokers' own settings and published ports. */
   readonly hasPublishedPorts?: true
+  readonly tunnel?: Tunnel
   /** Every writing request is refused. */
   readonly readOnly: boolean
   /** GetReplicaLogInfo's api key, where a broker offers KIP-1275 at another one. Null: as the KIP's branch had it. */

@@ -31,6 +31,9 @@ export const HOST_FLAGS: Readonly<Record<keyof HostOptions, string>> = {
 export interface SupervisorOptions {
   /** The name of a cluster in Docker. A bare --docker gets it before the command runs. */
   readonly docker?: string
+  /** `NAMESPACE[/NAME]`. It gets the name, and `kubeContext` its value, before the command runs. */
+  readonly kubernetes?: string
+  readonly kubeContext?: string
   readonly systemd?: boolean
   readonly repairStop?: string
   readonly repairStart?: string
@@ -39,6 +42,8 @@ export interface SupervisorOptions {
 
 export const SUPERVISOR_FLAGS: Readonly<Record<keyof SupervisorOptions, string>> = {
   docker: '--docker',
+  kubernetes: '--kubernetes',
+  kubeContext: '--kube-context',
   systemd: '--systemd',
   repairStop: '--repair-stop',
   repairStart: '--repair-start',

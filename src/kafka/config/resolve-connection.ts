@@ -5,23 +5,16 @@ import { type CommandConfig, type ConnectionSettings, readCommandConfig } from '
 import type { Endpoint } from './endpoint.js'
 import { printable } from './printable.js'
 import { endpointOptions, type Profile, Profiles } from './profiles.js'
+import { endpointsOf, loginOf, type Routes, tunnelExcept } from './routes.js'
 import { stateFolders } from './state-folder.js'
 
 const DEFAULT_CLIENT_ID = 'kafka-recovery'
+const NO_LOGIN = { protocol: 'PLAINTEXT' } as const
 /** ms. Kafka's own default of 30 s is too long for someone who waits. */
 export const DEFAULT_REQUEST_TIMEOUT_MS = 10_000
 
-/** A broker as its supervisor shows it. `problem` is a clause that says why this machine cannot reach it. */
-export type FoundBroker = { readonly id: number } & (
-  | { readonly endpoint: Endpoint; readonly isAdvertised: boolean }
-  | { readonly problem: string }
-)
-
-/** Lists the brokers on their listeners of one security protocol. */
-export type FindBrokers = (protocol: string) => readonly FoundBroker[]
-
-/** The connection options of the command line, as parsed; absent ones are left out. */
-export interface ConnectionOptions {
+/** The connection options of the command line, as parsed; absent ones are left out. Routes replace no named server. */
+export interface ConnectionOptions extends Partial<Routes> {
   readonly bootstrapServer?: string
   readonly commandConfigFile?: string
   readonly bootstrapController?: string
@@ -29,8 +22,6 @@ export interface ConnectionOptions {
   readonly profile?: string
   /** `ID=host:port` */
   readonly brokerEndpoints: readonly string[]
-  /** Used only if nothing else names a bootstrap server. */
-  readonly findBrokers?: FindBrokers
   readonly readOnly: boolean
   /** ms */
   readonly requestTimeoutMs?: number
@@ -88,10 +79,10 @@ export async function resolveConnection(
     (await parsed(bootstrapServer, '--bootstrap-server')) ??
     config?.bootstrapServers ??
     (await parsed(profile?.bootstrapServers, `profile ${profile?.name}`))
-  const security = commandConfigFile === undefined ? ({ protocol: 'PLAINTEXT' } as const) : (config?.security ?? null)
+  const security = commandConfigFile === undefined ? NO_LOGIN : (config?.security ?? null)
   const namedEndpoints = new Map([...(fromProfile ?? []), ...(fromOptions ?? [])])
-  const brokers = namedServers === null && security !== null ? options.findBrokers?.(security.protocol) : undefined
-  const found = routesTo(brokers ?? [], namedEndpoints)
+  const brokers = namedServers === null && security !== null ? options.findBrokers?.(loginOf(security)) : undefined
+  const found = endpointsOf(brokers ?? [], namedEndpoints)
   const bootstrapServers = namedServers ?? found.servers
   const controllerConfigFile = options.controllerConfigFile ?? profile?.controllerConfig
   const ownConfig =
@@ -99,11 +90,17 @@ export async function resolveConnection(
       ? null
       : await attempt(() => readCommandConfig(controllerConfigFile, environment, true, '--controller-config'))
   problems.push(...(ownConfig?.problems ?? []))
-  const controllers =
+  const namedControllers =
     (await parsed(options.bootstrapController, '--bootstrap-controller')) ??
     ownConfig?.bootstrapControllers ??
     config?.bootstrapControllers ??
     (await parsed(profile?.bootstrapControllers, `profile ${profile?.name}`))
+  // Found controllers must not hide that the brokers need another login.
+  const mayFindControllers = namedControllers === null && (found.servers !== null || ownConfig !== null)
+  const ownLogin = ownConfig?.security ? loginOf(ownConfig.security) : null
+  const foundControllers = (mayFindControllers && options.findControllers?.(ownLogin)) || []
+  const controllers = foundControllers.length > 0 ? foundControllers : namedControllers
+  const tunnel = options.tunnel && tunnelExcept(options.tunnel, [...namedEndpoints.values()])
   if (controllers === null && controllerConfigFile !== undefined && problems.length === 0) {
     problems.push('--controller-config is the login for controllers, and none is named: give --bootstrap-controller')
   }
@@ -118,7 +115,7 @@ export async function resolveConnection(
         : `no servers to connect to: profile ${profile.name} names none; give --bootstrap-server, or bootstrap.servers in ${printable(commandConfigFile ?? '--command-config')}`,
     )
   }
-  const ownSecurity = ownConfig === null ? security : ownConfig.security
+  const ownSecurity = ownConfig !== null ? ownConfig.security : foundControllers.length > 0 ? NO_LOGIN : security
   if (problems.length > 0 || security === null || ownSecurity === null) throw new ConfigError([...new Set(problems)])
   const clientId = config?.clientId ?? DEFAULT_CLIENT_ID
   const ownPrefix =
@@ -136,13 +133,14 @@ export async function resolveConnection(
               bootstrapServers: controllers,
               clientId: ownConfig?.clientId ?? clientId,
               security: ownSecurity,
+              ...(tunnel && foundControllers.length > 0 && { tunnel }),
             },
           }),
       clientId,
       requestTimeoutMs: requestTimeoutMs ?? config?.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS,
       security,
       brokerEndpoints: found.endpoints,
-      ...(found.servers !== null && { hasPublishedPorts: true }),
+      ...(found.servers !== null && { hasPublishedPorts: true, ...(tunnel && { tunnel }) }),
       readOnly: options.readOnly || profile?.readOnly === true,
       replicaLogInfoApiKey: config?.replicaLogInfoApiKey ?? null,
     },
@@ -154,18 +152,6 @@ export async function resolveConnection(
     ],
     ignored: [...new Set([...(config?.ignored ?? []), ...(ownConfig?.ignored ?? [])])],
     ...(profile === null ? {} : { profile }),
-  }
-}
-
-/** The operator's endpoints replace the found ones. None is added if every broker is reached at its advertised address. */
-function routesTo(brokers: readonly FoundBroker[], named: ReadonlyMap<number, Endpoint>) {
-  const found = brokers.flatMap((broker) => ('endpoint' in broker ? [[broker.id, broker.endpoint] as const] : []))
-  const all = new Map([...found, ...named])
-  const servers = brokers.flatMap(({ id }) => all.get(id) ?? [])
-  return {
-    servers: servers.length === 0 ? null : servers,
-    endpoints: brokers.every((broker) => 'endpoint' in broker && broker.isAdvertised) ? named : all,
-    problems: brokers.flatMap((broker) => ('problem' in broker && !named.has(broker.id) ? broker.problem : [])),
   }
 }
 

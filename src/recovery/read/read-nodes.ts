@@ -6,7 +6,7 @@ import { lacksStaticVoters } from '../../disks/inspection/settings-checks.js'
 import { type Identity, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
 import { canSetRoles } from '../../hosts/controller-only.js'
 import type { Disks } from '../../hosts/disks.js'
-import { HostError, nullIfUnreadable, unusable } from '../../hosts/files.js'
+import { HostError, NoShellError, nullIfUnreadable, unusable } from '../../hosts/files.js'
 import { nodeIdIn } from '../../hosts/find-node.js'
 import { type Hosts, UNNAMED_NODE } from '../../hosts/hosts.js'
 import { listOf, type NodeConfig, type NodeSettings } from '../../hosts/layout.js'
@@ -102,7 +102,7 @@ export class NodeReader {
       return await read(throughHold(this.hosts.disks(() => host)))
     } catch (error) {
       if (!(error instanceof InputFileError || error instanceof ConfigError)) throw error
-      if (error instanceof HostError && error !== last?.error)
+      if (error instanceof HostError && !(error instanceof NoShellError) && error !== last?.error)
         this.#unreachable.set(key, { error, at: performance.now() })
       const place = new RegExp(`broker-${UNNAMED_NODE}|(the host of )?broker ${UNNAMED_NODE}`, 'g')
       return error.message.replace(place, host ?? 'its host').replace(/\.$/, '')

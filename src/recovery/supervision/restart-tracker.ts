@@ -57,7 +57,13 @@ export class RestartTracker {
       (isCrashLoop ? sighting.undatedFailure : null)
     const cause = failureWithExit(failure ?? null, state?.lastExit ?? null)?.text ?? this.#last?.cause ?? null
     this.#last = isShown ? { count, isCrashLoop, isLoading: mayBeLoading(sighting), cause } : null
-    return { name: state?.name ?? null, phase, marks, restarts: this.#last }
+    return {
+      name: state?.name ?? null,
+      phase,
+      marks,
+      restarts: this.#last,
+      ...(state?.obstacle && { obstacle: state.obstacle }),
+    }
   }
 
   #countRestarts({ run, process, state }: NodeSighting, nowMs: number, requestedAtMs: number | null): void {

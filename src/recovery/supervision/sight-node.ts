@@ -55,7 +55,8 @@ async function readProgress(
   disks: Disks,
   node: number,
 ): Promise<Pick<NodeSighting, 'process' | 'logged' | 'undatedFailure'>> {
-  const before = await disks.processOf(node)
+  // A pod whose container has exited gives no shell, but its log still shows why.
+  const before = await disks.processOf(node).catch(nullIfUnreadable)
   const log = await readServerLogEnd(disks, await disks.layoutOf(node))
   const text = Buffer.isBuffer(log) ? String(log) : ''
   const logged = runsInServerLog(text)

@@ -1,9 +1,8 @@
 import type { HostSettings } from '../../../kafka/config/host-settings.js'
-import { groupBy } from '../../../lib/groups.js'
+import { groupBy, linkedGroups } from '../../../lib/groups.js'
 import { imageLayoutOf } from '../../image-layouts.js'
-import { listOf } from '../../layout.js'
+import { isLoopback, quorumAddressesIn } from '../listeners.js'
 import { type Container, hostNamesOf } from './container.js'
-import { isLoopback } from './endpoints.js'
 import { type DockerNode, readNode } from './node.js'
 import { OWN_LABEL, PROJECT_LABEL } from './own-containers.js'
 
@@ -76,12 +75,7 @@ function isJob(node: DockerNode, others: readonly DockerNode[]): boolean {
  * example, and a wrong one is a fault to report.
  */
 function byQuorum(nodes: readonly DockerNode[]): DockerNode[][] {
-  let groups: DockerNode[][] = []
-  for (const node of nodes) {
-    const linked = groups.filter((group) => group.some((other) => follows(node, other) || follows(other, node)))
-    groups = [...groups.filter((group) => !linked.includes(group)), [...linked.flat(), node]]
-  }
-  return groups.map((group) => group.sort((a, b) => a.id - b.id))
+  return linkedGroups(nodes, follows).map((group) => group.sort((a, b) => a.id - b.id))
 }
 
 /** Whether a node names the other one as a controller, or shares a controller or a ZooKeeper path with it. */
@@ -95,12 +89,7 @@ function follows(node: DockerNode, other: DockerNode): boolean {
 }
 
 function quorumOf({ values, container }: DockerNode): string[] {
-  const [, ensemble, root = ''] = /^([^/]*)(.*)$/s.exec(values.get('zookeeper.connect')?.trim() ?? '') ?? []
-  const addresses = [
-    ...listOf(values.get('controller.quorum.voters')).map((voter) => voter.replace(/^\d+@/, '')),
-    ...listOf(values.get('controller.quorum.bootstrap.servers')),
-    ...listOf(ensemble).map((server) => server + root),
-  ]
+  const addresses = quorumAddressesIn(values)
   const loopback = container.hostConfig.NetworkMode === 'host' ? 'host' : container.id
   return addresses.map((address) => (isLoopback(address.replace(/:\d+.*/, '')) ? `${loopback} ${address}` : address))
 }

@@ -1,29 +1,8 @@
-import { type Endpoint, endpointText } from '../../../kafka/config/endpoint.js'
-import type { FoundBroker } from '../../../kafka/config/resolve-connection.js'
-import { listenersIn, listOf } from '../../layout.js'
+import { endpointText } from '../../../kafka/config/endpoint.js'
+import type { FoundBroker } from '../../../kafka/config/routes.js'
+import { boundHostOf, brokerListenersIn, isLoopback, protocolOf } from '../listeners.js'
 import { type Container, hostNamesOf } from './container.js'
 import type { DockerNode } from './node.js'
-
-/** Kafka's default of `listeners`. */
-const DEFAULT_LISTENER = 'PLAINTEXT://:9092'
-
-interface Listener extends Endpoint {
-  readonly name: string
-}
-
-export function isLoopback(host: string): boolean {
-  return /^(localhost|127(\.\d+){3}|::1)$/.test(host)
-}
-
-export function parseListener(text: string): Listener {
-  const [, name = '', host = '', port] = /^(.*?):\/\/\[?(.*?)\]?:(\d+)$/.exec(text) ?? []
-  return { name: name.toUpperCase(), host, port: Number(port) }
-}
-
-export function protocolOf({ name }: Listener, values: DockerNode['values']): string {
-  const pairs = listOf(values.get('listener.security.protocol.map')?.toUpperCase()).map((pair) => pair.split(':'))
-  return pairs.find(([listener]) => listener === name)?.[1] ?? name
-}
 
 /**
  * Where this machine reaches each broker, whether or not its container runs.
@@ -61,16 +40,9 @@ function occupies({ phase, ports }: Container, { address, outside }: Container['
 
 /** One route for each published port of a broker's listeners. */
 function routesTo({ container, values }: DockerNode, daemonHost: string) {
-  const [own = [], advertised = []] = ['listeners', 'advertised.listeners'].map((key) =>
-    listenersIn(values, key, false).map(parseListener),
-  )
-  // The images derive missing listeners from the advertised ones.
-  const listeners = [own, advertised].find(({ length }) => length > 0) ?? [parseListener(DEFAULT_LISTENER)]
-  return listeners.flatMap((listener) => {
+  return brokerListenersIn(values).flatMap(({ listener, announced }) => {
     const protocol = protocolOf(listener, values)
-    const announced = advertised.find(({ name }) => name === listener.name) ?? listener
-    const bound = ['', '0.0.0.0', '::'].includes(listener.host) ? null : listener.host
-    const onHost = { inside: listener.port, outside: listener.port, address: bound }
+    const onHost = { inside: listener.port, outside: listener.port, address: boundHostOf(listener) }
     const ports = container.hostConfig.NetworkMode === 'host' ? [onHost] : container.ports
     return ports
       .filter(({ inside }) => inside === listener.port)

@@ -1,9 +1,8 @@
-import { posix } from 'node:path'
 import type { HostSettings } from '../../../kafka/config/host-settings.js'
 import { HostError } from '../../files.js'
 import { nodeIdIn } from '../../find-node.js'
 import { type ImageLayout, settingsInVariables } from '../../image-layouts.js'
-import { DEFAULT_LOG_DIR, listOf, type NodeSettings, valuesIn } from '../../layout.js'
+import { logDirsIn, type NodeSettings, valuesIn } from '../../layout.js'
 import { fileIn } from './client.js'
 import { type Container, storageOf } from './container.js'
 
@@ -55,8 +54,7 @@ async function idOnDisk(node: Omit<DockerNode, 'id'>): Promise<number | undefine
 
 /** The directory of the metadata log comes first. */
 export function logDirsOf({ container, values }: Omit<DockerNode, 'id'>): string[] {
-  const lists = [values.get('metadata.log.dir'), values.get('log.dirs') ?? values.get('log.dir') ?? DEFAULT_LOG_DIR]
-  return lists.flatMap((list) => listOf(list)).map((dir) => posix.resolve(container.workingDir, dir))
+  return logDirsIn(values, container.workingDir)
 }
 
 /** Says that a log directory is on no volume, where a helper would find it empty. Null if all are on volumes. */

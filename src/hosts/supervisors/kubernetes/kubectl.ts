@@ -3,7 +3,7 @@ import type { z } from 'zod'
 import { HostError } from '../../files.js'
 import type { Argv } from '../../supervisor.js'
 
-const ANSWER_MS = 60_000
+export const ANSWER_MS = 60_000
 
 /** Where every call goes. The context is named each time, since the operator may switch it in another terminal. */
 export interface Scope {
@@ -51,11 +51,19 @@ export async function kubectl(scope: Scope, args: readonly string[], options: Ca
   throw failureOf(args[0] ?? '', errors || (result.code ?? result.signal ?? `exit ${result.exitCode}`))
 }
 
+/** For these failures, kubectl prints a text of its own in place of the code. */
+const REASONS_IN_TEXT = Object.entries({
+  Forbidden: / is forbidden: /,
+  Unauthorized: /Unauthorized|must be logged in|getting credentials/,
+  NotFound: /doesn't have a resource type/,
+})
+
 /** kubectl exits with 1 for every error, and prints the server's code in parentheses. */
 export function failureOf(verb: string, stderr: string): KubectlError {
   const lines = stderr.split('\n').filter((line) => !/^\s*$|^Warning:|^[EWI]\d{4} /.test(line))
   const line = lines.find((one) => /^error/i.test(one)) ?? lines[0] ?? 'no message'
-  const [, reason = null, text] = /^(?:Error from server(?: \((\w+)\))?: |error: )?(.*)/.exec(line) ?? []
+  const [, code, text] = /^(?:Error from server(?: \((\w+)\))?: |error: )?(.*)/.exec(line) ?? []
+  const reason = code ?? REASONS_IN_TEXT.find(([, pattern]) => pattern.test(line))?.[0] ?? null
   return new KubectlError(`kubectl ${verb} failed: ${text}`, reason)
 }
 

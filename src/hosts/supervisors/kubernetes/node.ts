@@ -1,5 +1,6 @@
+import { posix } from 'node:path'
 import type { ImageLayout } from '../../image-layouts.js'
-import type { NodeSettings } from '../../layout.js'
+import { logDirsIn, type NodeSettings } from '../../layout.js'
 import type { Container, Objects, Owner, Pod, PodDefinition } from './objects.js'
 
 /** The place of a Kafka node in a namespace, whether or not its pod exists. */
@@ -18,11 +19,63 @@ export interface Member {
   readonly objects: Objects
 }
 
-/** A Kafka node in a pod. Its settings can include passwords, so they are never stored or printed. */
-export interface KubernetesNode extends Member {
-  readonly id: number
-  /** The path of its settings in the container. */
+/** A pod's settings. They can include passwords, so they are never stored or printed. */
+export interface PodSettings {
+  /** Their path in the container. */
   readonly file: string
-  /** They lack whatever comes from Secrets, so no node can be started from them. */
+  /** A value that only the pod knows, such as one from a Secret, has a `${NAME}` in it. */
   readonly values: NodeSettings['values']
+  /** False if a Secret, an init container or a script may add keys that the objects do not show. */
+  readonly isComplete: boolean
+}
+
+export interface KubernetesNode extends Member, PodSettings {
+  readonly id: number
+}
+
+/** Empty if the container runs the image's own command. */
+export function commandOf({ command = [], args = [] }: Container): string[] {
+  return [...command, ...args]
+}
+
+/** NaN if the pod's name does not end with a number. */
+export function ordinalOf({ name }: Member): number {
+  return Number(/-(\d+)$/.exec(name)?.[1])
+}
+
+/** The name of the pod's set or Deployment. It comes from the pod's name, since a set can be deleted without its pods. */
+export function setNameOf({ name, definition }: Member): string {
+  return name.replace(definition.metadata.labels?.['pod-template-hash'] ? /(-[^-]+){2}$/ : /-\d+$/, '')
+}
+
+/** The pod's name in the cluster's DNS, without the domain. */
+export function dnsNameOf({ name, definition }: Member, namespace: string): string {
+  return [name, definition.spec.subdomain, namespace, 'svc'].filter(Boolean).join('.')
+}
+
+/** The volume that holds a path of the container, and the path within it. Null if it is on no volume. */
+export function mountOf({ definition, container }: Pick<Member, 'definition' | 'container'>, path: string) {
+  const [mount] = (container.volumeMounts ?? [])
+    .filter(({ mountPath }) => `${path}/`.startsWith(posix.join(mountPath, '/')))
+    .sort((a, b) => b.mountPath.length - a.mountPath.length)
+  if (mount === undefined) return null
+  const volume = definition.spec.volumes?.find(({ name }) => name === mount.name)
+  return { volume, inVolume: posix.join(mount.subPath ?? '', posix.relative(mount.mountPath, path)) }
+}
+
+/** The directory of the metadata log comes first. */
+export function logDirsOf({ values, container }: KubernetesNode): string[] {
+  return logDirsIn(values, container.workingDir ?? '/')
+}
+
+/** Says that a log directory may not outlast its pod. Null if all do. */
+export function noClaimText(node: KubernetesNode, dirs: readonly string[] = logDirsOf(node)): string | null {
+  for (const dir of dirs) {
+    const { volume } = mountOf(node, dir) ?? {}
+    if (volume !== undefined && !volume.emptyDir && !volume.ephemeral) continue
+    if (dir.includes('${')) return `The objects of pod ${node.name} do not show its log directories.`
+    const event = volume === undefined ? 'Each restart of its container' : 'Deleting the pod'
+    return `${dir} of pod ${node.name} is on no lasting volume. ${event} deletes its records.`
+  }
+  return null
 }

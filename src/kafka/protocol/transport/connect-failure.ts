@@ -2,7 +2,7 @@ import { DeadlineError } from '../../../lib/deadline.js'
 import { ErrorCode } from '../error-codes.js'
 import { CredentialsError, isRefusedLogin } from './login.js'
 import type { SaslLogin, TransportSettings } from './settings.js'
-import { TransportError, type TransportFailure } from './transport-error.js'
+import { TransportError, type TransportFailure, TunnelError } from './transport-error.js'
 
 /** OpenSSL and Node codes of a certificate that is not accepted, with what to do about it. */
 const CERTIFICATE_CAUSES: Readonly<Record<string, string>> = {
@@ -38,6 +38,7 @@ export function describeConnectFailure(
   where: string,
   settings: TransportSettings,
 ): TransportError {
+  if (error instanceof TunnelError) return error
   if (error instanceof TransportError && error.failure !== 'connection') {
     return error.failure === 'malformed' ? notKafka(where, settings) : error
   }

@@ -1,4 +1,4 @@
-import { DeadlineError, withDeadline } from '../../../lib/deadline.js'
+import { DeadlineError, untilStopped, withDeadline } from '../../../lib/deadline.js'
 import { errorText } from '../../../lib/text/error-text.js'
 import { ApiVersions } from '../rpc/api-versions.js'
 import { MalformedMessageError } from '../schema/bytes.js'
@@ -82,6 +82,8 @@ export class BrokerConnection {
         timeoutMs,
         () => `${where} did not complete ${step} within ${Math.ceil(timeoutMs)} ms`,
         async () => {
+          const entrance = settings.tunnel?.(address)
+          if (entrance) connection.entrance = await untilStopped(entrance, connection.ended)
           await connection.connect()
           broker.#hasAnswered = settings.tls !== null
           broker.#versions = await askVersions((version, body) =>

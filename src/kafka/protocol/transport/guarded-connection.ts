@@ -30,6 +30,8 @@ const SILENT_LOGGER = {
 export class GuardedConnection extends KafkaJsConnection {
   readonly #frames = new FrameSplitter()
   #login: { readonly at: unknown; readonly ageMs: () => number } | null = null
+  /** Where the socket goes, if a tunnel leads to the broker. */
+  entrance: BrokerAddress | null = null
   bytesReceived = 0
   closedReason: Error | null = null
   readonly #end = new AbortController()
@@ -93,7 +95,8 @@ export function guardedConnection(
     ssl: settings.tls,
     sasl: settings.sasl === null ? null : kafkaJsLogin(settings.sasl, address.certificateName ?? address.host),
     logger: SILENT_LOGGER,
-    socketFactory: ({ host, port, onConnect }) => {
+    socketFactory: ({ onConnect }) => {
+      const { host, port } = connection.entrance ?? address
       const socket =
         settings.tls === null
           ? connectTcp({ host, port, noDelay: true }, onConnect)

@@ -1,4 +1,5 @@
 import type { ConnectionOptions } from 'node:tls'
+import type { Tunnel } from './tunnel.js'
 
 export type SaslLogin =
   | {
@@ -44,6 +45,7 @@ export interface TransportSettings {
   readonly sasl: SaslLogin | null
   /** The ports are published by a proxy, and their listeners are known to have this security protocol. */
   readonly hasPublishedPorts?: true
+  readonly tunnel?: Tunnel
   /** Every writing RPC is refused here, whatever asks for it. */
   readonly readOnly: boolean
   /** Called after each exchange: for --verbose, counters and benchmarks. Never sees a login or a body. */

@@ -27,3 +27,6 @@ export class TransportError extends Error {
 
 /** The listener answered, and then did not let this client in: whatever the kind of failure, a broker runs there. */
 export class NotAdmittedError extends TransportError {}
+
+/** The tunnel to a broker could not be opened. */
+export class TunnelError extends TransportError {}

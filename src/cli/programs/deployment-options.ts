@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import type { CommandContext } from '../process/context.js'
+import { CliError, EXIT } from '../process/exit.js'
 import { allCommands } from './given-options.js'
 
 const FLAG = '--docker'
@@ -13,9 +14,13 @@ export function withDockerAfterCommand(program: Command, argv: readonly string[]
   return argv.toSpliced(argv.includes('--', at) ? argv.indexOf('--', at) : argv.length, 0, FLAG).toSpliced(at, 1)
 }
 
-/** Gives a bare --docker the name of its cluster, so that printed commands mean the same cluster in any folder. */
-export async function nameDockerCluster(context: CommandContext, command: Command): Promise<void> {
-  if (command.getOptionValue('docker') !== true) return
-  const { deploymentOf } = await import('../tasks/docker.js')
-  command.setOptionValue('docker', (await deploymentOf(context, null, command.opts())).name)
+/** Completes --docker and --kubernetes, so that printed commands mean the same cluster in any folder and context. */
+export async function pinDeployment(context: CommandContext, command: Command): Promise<void> {
+  const { docker, kubernetes, kubeContext } = command.opts()
+  if (kubeContext !== undefined && kubernetes === undefined)
+    throw new CliError(EXIT.usage, '--kube-context needs --kubernetes NAMESPACE')
+  if (docker !== true && kubernetes === undefined) return
+  const { deploymentOf } = await import('../tasks/deployment.js')
+  const deployment = await deploymentOf(context, command.opts())
+  for (const [key, value] of Object.entries(deployment?.options ?? {})) command.setOptionValue(key, value)
 }

@@ -1,0 +1,58 @@
+# shellcheck shell=dash
+# Runs as "sh -c" for supervisors/kubernetes/. Its arguments are one of these functions, and that function's arguments.
+
+# Becomes a command that is stopped when the input ends, as it does when the program is killed. It runs on the
+# operator's machine, as the leader of a process group.
+run_until_input_ends() {
+  exec 3<&0
+  { read -r _ <&3; kill -TERM "-$$"; } >/dev/null 2>&1 &
+  exec "$@" </dev/null 3<&-
+}
+
+# Prints the ends of a container's previous and present logs. Between two starts, both are the same log. The arguments
+# are the command "kubectl logs", and it runs on the operator's machine.
+show_pod_logs() {
+  local previous present
+  previous=$("$@" --previous 2>/dev/null) || previous=
+  case $previous in 'unable to retrieve container logs'*) previous= ;; esac
+  present=$("$@") || [ -n "$previous" ] || return
+  [ -z "$previous" ] || [ "$previous" = "$present" ] || printf '%s\n' "$previous"
+  printf '%s\n' "$present"
+}
+
+# Prints the path of the running Kafka's settings file, and then its settings and overrides. It runs in a pod. Before
+# Kafka runs it prints nothing, since the file may then be half written, or still be the image's sample.
+show_running_settings() {
+  local processes="$1" process file
+  for process in "$processes"/[0-9]*; do
+    [ "$process/root" -ef / ] || continue
+    tr '\0' '\n' <"$process/cmdline" | {
+      while IFS= read -r file && [ "$file" != kafka.Kafka ]; do :; done
+      IFS= read -r file && cd "$process/cwd" && [ -r "$file" ] || exit
+      printf '%s\n' "$file"
+      { cat "$file" && printf '\n\n' && cat; } | drop_credentials
+    } && return
+  done
+  return 0
+}
+
+# Copies a properties file without its comments and the values of its credentials, so that those never leave the pod.
+drop_credentials() {
+  local line key is_continued='' is_dropped=''
+  while read -r line; do
+    line=${line#--override=}
+    key=${line%%[=: ]*}
+    [ -n "$is_continued" ] || case $key in
+      [\#!]* | --override) continue ;;
+      *password* | *jaas* | *secret* | *token* | *credential* | *.key | *user.info | *license)
+        is_dropped=1
+        printf '%s\n' "$key=\${withheld}"
+        ;;
+      *) is_dropped= ;;
+    esac
+    [ -n "$is_dropped" ] || printf '%s\n' "$line"
+    case ${line%[[:cntrl:]]} in *[!\\]\\\\) is_continued= ;; *\\) is_continued=1 ;; *) is_continued= ;; esac
+  done
+}
+
+"$@"

@@ -1,0 +1,73 @@
+import type { SupervisorOptions } from '../../kafka/config/host-settings.js'
+import type { Routes } from '../../kafka/config/routes.js'
+import { InputFileError } from '../../lib/input-file-error.js'
+import type { Supervisor } from '../supervisor.js'
+
+/** A cluster that was found in Docker or Kubernetes, with all that a command needs to work on it. */
+export interface Deployment extends Routes {
+  /** What headings and reports call it. */
+  readonly name: string
+  /** The options that mean this cluster in any folder, and whichever context is current. */
+  readonly options: SupervisorOptions
+  /** The names of its containers or pods. */
+  readonly containers: readonly string[]
+  readonly warnings: readonly string[]
+  /** Names the network of its addresses, if that is not this machine's. */
+  readonly network?: string
+  readonly supervisor: Supervisor
+  /** Absent if the supervisor has no permissions of its own. @throws HostError */
+  checkPermissions?(): Promise<SupervisorPermission[]>
+}
+
+export interface SupervisorPermission {
+  /** Such as `create pods/exec`. */
+  readonly name: string
+  /** Such as `to read the disks`. */
+  readonly purpose: string
+  /** `write` means that only the change of a node needs it. */
+  readonly access: 'read' | 'write'
+  readonly granted: boolean
+}
+
+/** Asks the operator which of several clusters is meant. Null if there is no answer. */
+export type ChooseCluster = (names: readonly string[], place: string) => Promise<string | null>
+
+interface Named {
+  readonly name: string
+}
+
+interface ClusterSearch {
+  /** Where the clusters are, as the subject of a sentence. */
+  readonly place: string
+  /** The text before a cluster's name on the command line. */
+  readonly option: string
+  readonly wanted: string | null
+  /** The clusters to offer if none fits. */
+  readonly all: readonly Named[]
+}
+
+/** The only cluster that fits, or the one that the operator chooses. @throws InputFileError in one line */
+export async function chooseCluster<Cluster extends Named>(
+  fitting: readonly Cluster[],
+  { place, option, wanted, all }: ClusterSearch,
+  choose: ChooseCluster,
+): Promise<Cluster> {
+  const advice = (clusters: readonly Named[]): string =>
+    `give ${clusters.map(({ name }) => option + name).join(' or ')}`
+  if (fitting.length === 0) throw new InputFileError(`${place} has no Kafka cluster named ${wanted}: ${advice(all)}`)
+  const names = fitting.map(({ name }) => name)
+  const chosen = names.length === 1 ? names[0] : await choose(names, place)
+  const cluster = fitting.find(({ name }) => name === chosen)
+  if (cluster === undefined) throw new InputFileError(`${place} has several Kafka clusters: ${advice(fitting)}`)
+  return cluster
+}
+
+export function refuseSharedIds(nodes: readonly (Named & { readonly id: number })[], kind: string, flag: string): void {
+  for (const { id } of nodes) {
+    const names = nodes.flatMap((node) => (node.id === id ? node.name : []))
+    if (names.length > 1)
+      throw new InputFileError(
+        `${kind} ${names.join(' and ')} have the same node id ${id}, so ${flag} cannot choose. Correct the id, or use --host-prefix instead.`,
+      )
+  }
+}

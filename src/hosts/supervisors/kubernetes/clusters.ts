@@ -1,0 +1,64 @@
+import { linkedGroups } from '../../../lib/groups.js'
+import { isLoopback, quorumAddressesIn } from '../listeners.js'
+import { STRIMZI_CLUSTER_LABEL } from './namespace.js'
+import { type Member, type PodSettings, setNameOf } from './node.js'
+import { isKnown } from './variables.js'
+
+const RELEASE_LABEL = 'app.kubernetes.io/instance'
+
+type Described = Member & PodSettings
+
+export interface PodCluster {
+  /** Strimzi's name of the cluster, or else its Helm release if that has no other, or else its first set. */
+  readonly name: string
+  readonly members: readonly Member[]
+}
+
+const labelOf = ({ definition }: Member, label: string): string | undefined => definition.metadata.labels?.[label]
+
+/** The clusters of a namespace. @param wanted the name of a cluster, a set or a pod. Null means all. */
+export function findClusters(pods: readonly Described[], wanted: string | null): PodCluster[] {
+  const nodes = pods.filter(isNode)
+  const clusters = linkedGroups(nodes, isSameCluster).map((group) => {
+    // A copy that kubectl debug has made, or a pod that formats a disk, has the settings of a node and no owner.
+    const hasOwner = group.some(({ owner }) => owner !== null)
+    const isCopy = (one: Member) =>
+      hasOwner &&
+      !one.owner &&
+      !one.pod?.metadata.ownerReferences &&
+      !labelOf(one, 'statefulset.kubernetes.io/pod-name')
+    const members = group.filter((one) => !isCopy(one))
+    const ownValues = (label: string): string[] =>
+      members
+        .flatMap((one) => labelOf(one, label) ?? [])
+        .filter((value) => nodes.every((one) => group.includes(one) || labelOf(one, label) !== value))
+    const [name = ''] = [ownValues(STRIMZI_CLUSTER_LABEL), ownValues(RELEASE_LABEL), members.map(setNameOf)].flatMap(
+      (names) => names.sort(),
+    )
+    return { name, members }
+  })
+  const exact = clusters.filter(({ name }) => wanted === null || name === wanted)
+  const byMember = clusters.filter(({ members }) =>
+    members.some((one) => one.name === wanted || setNameOf(one) === wanted),
+  )
+  return (exact.length > 0 ? exact : byMember).sort((a, b) => a.name.localeCompare(b.name))
+}
+
+/** The broker's image also runs clients. A set with claims counts even if its settings are hidden. */
+function isNode({ values, isComplete, owner, definition }: Described): boolean {
+  if (values.has('process.roles') || values.has('zookeeper.connect')) return true
+  return !isComplete && owner !== null && definition.spec.volumes?.some((one) => one.persistentVolumeClaim) === true
+}
+
+/** The cluster id cannot decide this: it is often in a Secret, or copied from an example. */
+function isSameCluster(one: Described, other: Described): boolean {
+  const share = (label: string) => labelOf(one, label) !== undefined && labelOf(one, label) === labelOf(other, label)
+  if (setNameOf(one) === setNameOf(other) || share(STRIMZI_CLUSTER_LABEL)) return true
+  const [own, theirs] = [quorumOf(one), quorumOf(other)]
+  if (own.length === 0 && !one.isComplete) return share(RELEASE_LABEL)
+  return own.some((address) => theirs.includes(address) || address.split(/[.:]/)[0] === other.name)
+}
+
+function quorumOf({ values }: Described): string[] {
+  return quorumAddressesIn(values).filter((address) => isKnown(address) && !isLoopback(address.replace(/:\d+.*/, '')))
+}

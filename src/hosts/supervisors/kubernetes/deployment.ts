@@ -1,0 +1,113 @@
+import { z } from 'zod'
+import type { HostSettings } from '../../../kafka/config/host-settings.js'
+import { printable } from '../../../kafka/config/printable.js'
+import { InputFileError } from '../../../lib/input-file-error.js'
+import { nullIfUnreadable } from '../../files.js'
+import { STRIMZI } from '../../image-layouts.js'
+import { type ChooseCluster, chooseCluster, type Deployment, refuseSharedIds } from '../deployment.js'
+import { ClusterReader } from './cluster-reader.js'
+import { findClusters } from './clusters.js'
+import { KubectlError, kubectlJson, type Scope } from './kubectl.js'
+import { kafkaContainerOf, membersIn } from './members.js'
+import { readObjects } from './namespace.js'
+import { noClaimText } from './node.js'
+import type { Objects } from './objects.js'
+import { checkPermissions } from './permissions.js'
+import { routesTo } from './routes.js'
+import { PodSettingsReader } from './settings-reader.js'
+import { kubernetesSupervisor } from './supervisor.js'
+
+/**
+ * Finds the cluster that --kubernetes means.
+ * @param context the value of --kube-context. Null means kubectl's current one, which is then kept for the whole run.
+ * @throws InputFileError in one line
+ */
+export async function findDeployment(
+  place: string,
+  context: string | null,
+  given: Partial<HostSettings>,
+  choose: ChooseCluster,
+): Promise<Deployment> {
+  const [, namespace, name = null] = /^([a-z\d][a-z\d-]*)(?:\/(\w[\w.-]*))?$/.exec(place) ?? []
+  if (namespace === undefined)
+    throw new InputFileError(`--kubernetes takes NAMESPACE or NAMESPACE/NAME, not "${printable(place)}".`)
+  if (context === '') throw new InputFileError('--kube-context is empty: leave it out, or name a context.')
+  const scope = { namespace, context: context ?? (await currentContext(namespace)) }
+  return deploymentIn(scope, name, given, choose).catch(async (error: unknown) => {
+    throw error instanceof KubectlError ? new InputFileError(await failureText(scope, error)) : error
+  })
+}
+
+const configSchema = z.object({ 'current-context': z.string().optional() })
+
+async function currentContext(namespace: string): Promise<string | null> {
+  const config = await kubectlJson({ context: null, namespace }, ['config', 'view'], configSchema)
+  // Outside a pod, kubectl would try localhost:8080 instead.
+  if (!config['current-context'] && !process.env.KUBERNETES_SERVICE_HOST)
+    throw new InputFileError('kubectl has no current context. Set KUBECONFIG, or give --kube-context.')
+  return config['current-context'] || null
+}
+
+async function deploymentIn(
+  scope: Scope,
+  wanted: string | null,
+  given: Partial<HostSettings>,
+  choose: ChooseCluster,
+): Promise<Deployment> {
+  const { namespace, context } = scope
+  const objects = await readObjects(scope)
+  const settings = new PodSettingsReader(scope, given.hostPrefix === undefined ? given.serverProperties : undefined)
+  const pods = await settings.declared(membersIn(objects))
+  const all = findClusters(pods, null)
+  if (all.length === 0) throw new InputFileError(noNodeText(scope, objects))
+  const search = { place: placeText(scope), option: `--kubernetes ${namespace}/`, wanted, all }
+  const { name, members } = await chooseCluster(findClusters(pods, wanted), search, choose)
+  const nodes = await settings.nodes(members)
+  refuseSharedIds(nodes, 'Pods', '--kubernetes')
+  const unnamed = members.flatMap((member) =>
+    nodes.some((node) => node.name === member.name)
+      ? []
+      : `Neither the objects nor a running Kafka show the node id of pod ${member.name}. Follow docs/recipes.md for that pod.`,
+  )
+  if (nodes.length === 0) throw new InputFileError(unnamed[0])
+  const cluster = new ClusterReader(scope, name, nodes, settings)
+  const kubernetes = `${namespace}/${name}`
+  return {
+    name: context === null ? kubernetes : `${kubernetes} in ${context}`,
+    options: { kubernetes, ...(context !== null && { kubeContext: context }) },
+    containers: nodes.map((node) => node.name),
+    warnings: [...unnamed, ...nodes.flatMap((node) => noClaimText(node) ?? [])],
+    network: `${context ?? ''}/${namespace}`,
+    ...routesTo(nodes, namespace, (id, port) => cluster.forwards.to(cluster.last(id).name, port)),
+    supervisor: kubernetesSupervisor(cluster, given),
+    checkPermissions: () =>
+      checkPermissions(
+        scope,
+        nodes.some(({ layout }) => layout === STRIMZI),
+      ),
+  }
+}
+
+function placeText({ namespace, context }: Scope): string {
+  return `Namespace ${namespace}${context === null ? '' : ` of context ${printable(context)}`}`
+}
+
+function noNodeText(scope: Scope, { owners }: Objects): string {
+  const idle = owners.find(
+    (owner) => owner.kind === 'StatefulSet' && owner.spec.replicas === 0 && kafkaContainerOf(owner.spec.template.spec),
+  )
+  const advice = idle
+    ? `StatefulSet ${idle.metadata.name} is scaled to 0. To read its claims before a start, see docs/recipes.md.`
+    : 'Check the namespace, and "kubectl config get-contexts".'
+  return `${placeText(scope)} has no pod of a Kafka node. ${advice}`
+}
+
+/** kubectl names only the first permission that is missing. */
+async function failureText(scope: Scope, { reason, message }: KubectlError): Promise<string> {
+  const checked =
+    reason === 'Forbidden' ? await checkPermissions(scope, message.includes('strimzi')).catch(nullIfUnreadable) : null
+  const missing = checked?.flatMap(({ name, granted }) => (granted ? [] : name)) ?? []
+  const cause =
+    missing.length === 0 ? message : `you lack the permissions ${missing.join(', ')}. docs/kubernetes.md has the Role.`
+  return `${placeText(scope)} cannot be read: ${cause}`
+}

@@ -1,0 +1,54 @@
+import { HostError } from '../../files.js'
+import type { SupervisorPermission } from '../deployment.js'
+import { kubectl, type Scope } from './kubectl.js'
+
+interface Permission extends Pick<SupervisorPermission, 'purpose' | 'access'> {
+  /** The API group. Absent for the core group. */
+  readonly group?: string
+  readonly resource: string
+  readonly verbs: readonly string[]
+}
+
+/**
+ * All that the program asks of a namespace.
+ * @internal Exported for the test that holds the manual's Role against it.
+ */
+export const PERMISSIONS: readonly Permission[] = [
+  { resource: 'pods', verbs: ['get', 'list'], purpose: 'to find the nodes', access: 'read' },
+  { group: 'apps', resource: 'statefulsets', verbs: ['list'], purpose: 'to find the nodes', access: 'read' },
+  {
+    group: 'core.strimzi.io',
+    resource: 'strimzipodsets',
+    verbs: ['list'],
+    purpose: 'to find the nodes',
+    access: 'read',
+  },
+  { resource: 'persistentvolumeclaims', verbs: ['list'], purpose: 'to find the disks', access: 'read' },
+  { resource: 'configmaps', verbs: ['get'], purpose: 'to read the settings', access: 'read' },
+  { resource: 'events', verbs: ['list'], purpose: 'to see failed probes and mounts', access: 'read' },
+  { resource: 'pods/log', verbs: ['get'], purpose: 'to see why a start failed', access: 'read' },
+  { resource: 'pods/portforward', verbs: ['create'], purpose: 'to connect to Kafka', access: 'read' },
+  { resource: 'pods/exec', verbs: ['create'], purpose: 'to read the disks', access: 'read' },
+]
+
+/** Asks the API server what the operator may do, as `kubectl auth can-i` does. It stores no review. @throws HostError */
+export async function checkPermissions(scope: Scope, isStrimzi: boolean): Promise<SupervisorPermission[]> {
+  const wanted = PERMISSIONS.filter(({ group }) => isStrimzi || !group?.endsWith('strimzi.io')).flatMap((permission) =>
+    permission.verbs.map((verb) => ({ ...permission, verb })),
+  )
+  const items = wanted.map(({ group, resource: path, verb }) => {
+    const [resource, subresource] = path.split('/')
+    const resourceAttributes = { namespace: scope.namespace, group, resource, subresource, verb }
+    return { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', spec: { resourceAttributes } }
+  })
+  const args = ['create', '--validate=false', '-f', '-', '-o', 'jsonpath={.status.allowed} ']
+  const output = await kubectl(scope, args, { input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) })
+  const answers = String(output).match(/true|false/g) ?? []
+  if (answers.length !== wanted.length) throw new HostError("Kubernetes' answer about permissions is not understood.")
+  return wanted.map(({ group, resource, verb, purpose, access }, index) => ({
+    name: `${verb} ${resource}${group ? `.${group}` : ''}`,
+    purpose,
+    access,
+    granted: answers[index] === 'true',
+  }))
+}

@@ -1,0 +1,116 @@
+import { endpointText } from '../../../kafka/config/endpoint.js'
+import type { FoundBroker, Login, Routes } from '../../../kafka/config/routes.js'
+import type { BrokerAddress } from '../../../kafka/protocol/transport/address.js'
+import { TunnelError } from '../../../kafka/protocol/transport/transport-error.js'
+import { listenersIn, listOf } from '../../layout.js'
+import { boundHostOf, brokerListenersIn, isLoopback, type Listener, parseListener, protocolOf } from '../listeners.js'
+import { KubectlError } from './kubectl.js'
+import { dnsNameOf, type KubernetesNode } from './node.js'
+import { isKnown } from './variables.js'
+
+/**
+ * Reaches the nodes through forwarded ports. A node keeps its address inside Kubernetes, and only the socket goes to
+ * loopback. So certificates and Kerberos principals are checked against that name, and no local port is ever stored.
+ */
+export function routesTo(
+  nodes: readonly KubernetesNode[],
+  namespace: string,
+  forward: (node: number, port: number) => Promise<BrokerAddress>,
+): Routes {
+  const withRole = (role: string) =>
+    nodes.filter(({ values }) => (values.get('process.roles') ?? 'broker').includes(role))
+  return {
+    findBrokers: (login) => withRole('broker').map((node) => brokerOf(node, namespace, login)),
+    findControllers: (login) => withRole('controller').flatMap((node) => controllerOf(node, namespace, login) ?? []),
+    tunnel(address) {
+      const node = nodes.find((one) => isOwnName(one, namespace, address.host))
+      if (node === undefined) return null
+      return forward(node.id, address.port).catch((error: unknown) => {
+        if (!(error instanceof KubectlError)) throw error
+        // A refusal by Kubernetes must not pass for a broker that is down.
+        const failure = ['Forbidden', 'Unauthorized'].includes(error.reason ?? '') ? 'authentication' : 'connection'
+        throw new TunnelError(failure, `${endpointText(address)}: ${error.message}`, false)
+      })
+    },
+  }
+}
+
+/** Whether the host is the pod's DNS name, shortened or with the cluster's domain. */
+function isOwnName(node: KubernetesNode, namespace: string, host: string): boolean {
+  const [own, other] = [`${dnsNameOf(node, namespace)}.`, `${host.toLowerCase()}.`]
+  return own.startsWith(other) || other.startsWith(own)
+}
+
+/** An advertised IP address changes with the pod, and a Service's name may stand for several pods, so neither is used. */
+function routeOf(node: KubernetesNode, namespace: string, { port }: Listener, announced?: Listener) {
+  const host = announced?.host && isKnown(announced.host) ? announced.host : null
+  const isOwn = host !== null && isOwnName(node, namespace, host)
+  const endpoint: BrokerAddress = isOwn
+    ? { host, port }
+    : { host: dnsNameOf(node, namespace), port, ...(host !== null && { certificateName: host }) }
+  return { endpoint, isAdvertised: isOwn && announced?.port === port }
+}
+
+/** A forwarded connection arrives at the pod's loopback address. */
+function isForwardable(listener: Listener): boolean {
+  return listener.port > 0 && isLoopback(boundHostOf(listener) ?? 'localhost')
+}
+
+/** The login that a listener asks for. */
+function demandsOf(listener: Listener, values: KubernetesNode['values']) {
+  const own = (key: string) => values.get(`listener.name.${listener.name.toLowerCase()}.${key}`)?.trim()
+  const protocol = protocolOf(listener, values)
+  const mechanisms = own('sasl.enabled.mechanisms') ?? values.get('sasl.enabled.mechanisms')
+  const clientAuth = own('ssl.client.auth') ?? (protocol === 'SSL' ? values.get('ssl.client.auth')?.trim() : undefined)
+  return {
+    protocol,
+    mechanisms: protocol.startsWith('SASL') && isKnown(mechanisms) ? listOf(mechanisms) : [],
+    needsCertificate: protocol.endsWith('SSL') && clientAuth === 'required',
+  }
+}
+
+function brokerOf(node: KubernetesNode, namespace: string, login: Login): FoundBroker {
+  const { id, name, values } = node
+  const offers = brokerListenersIn(values)
+    .filter(({ listener }) => isForwardable(listener))
+    .map(({ listener, announced }) => ({
+      listener,
+      isForBrokers: listener.name === values.get('inter.broker.listener.name')?.trim().toUpperCase(),
+      ...demandsOf(listener, values),
+      ...routeOf(node, namespace, listener, announced),
+    }))
+    .sort((a, b) => Number(a.isForBrokers) - Number(b.isForBrokers) || Number(b.isAdvertised) - Number(a.isAdvertised))
+  if (offers.length === 0)
+    return {
+      id,
+      problem: `pod ${name} has no known listener on 0.0.0.0, so no port can be forwarded; give --broker-endpoint ${id}=HOST:PORT`,
+    }
+  const fitting = offers.filter(
+    ({ protocol, mechanisms, needsCertificate }) =>
+      protocol === login.protocol &&
+      (mechanisms.length === 0 || mechanisms.includes(login.mechanism ?? '')) &&
+      (login.hasCertificate || !needsCertificate),
+  )
+  // A listener that asks for no certificate would take its owner for an anonymous user.
+  const best = fitting.find(({ needsCertificate, isForBrokers }) => needsCertificate && !isForBrokers) ?? fitting[0]
+  if (best !== undefined) return { id, endpoint: best.endpoint, isAdvertised: best.isAdvertised }
+  const choices = offers.map(({ listener, protocol, mechanisms, needsCertificate }) => {
+    const needs = [protocol, mechanisms.join(' or '), needsCertificate && 'a client certificate'].filter(Boolean)
+    return `${listener.name} (${needs.join(', ')})`
+  })
+  return { id, problem: `pod ${name} needs a login as --command-config, for its listener ${choices.join(' or ')}` }
+}
+
+/** Without a login of their own, controllers are asked only if they admit everyone. Their disks are read otherwise. */
+function controllerOf(node: KubernetesNode, namespace: string, login: Login | null): BrokerAddress | null {
+  const { id, values } = node
+  const listener = listenersIn(values, 'listeners', true).map(parseListener).find(isForwardable)
+  if (listener === undefined) return null
+  const isPlain = !values.has('listener.security.protocol.map') || protocolOf(listener, values) === 'PLAINTEXT'
+  if (login === null && (!isPlain || values.get('authorizer.class.name'))) return null
+  const asVoter = listOf(values.get('controller.quorum.voters')).find((voter) => voter.startsWith(`${id}@`))
+  const announced = listenersIn(values, 'advertised.listeners', true)[0] ?? asVoter?.replace('@', '://')
+  const [ofBroker] = brokerListenersIn(values)
+  return routeOf(node, namespace, listener, announced === undefined ? ofBroker?.announced : parseListener(announced))
+    .endpoint
+}

@@ -1,0 +1,136 @@
+import type { NodeExit, SupervisedState } from '../../../kafka/cluster/supervision.js'
+import type { ObjectEvent } from './namespace.js'
+import type { Member } from './node.js'
+
+/** A container waits for these reasons in every start or restart. */
+const USUAL_WAITS = ['ContainerCreating', 'PodInitializing', 'CrashLoopBackOff']
+
+export function containerStatusOf({ pod, container }: Member) {
+  return pod?.status.containerStatuses?.find(({ name }) => name === container.name)
+}
+
+export function runIdOf(member: Member): string | null {
+  const { state, lastState } = containerStatusOf(member) ?? {}
+  const startedAt = (state?.running ?? state?.terminated ?? lastState?.terminated)?.startedAt
+  return startedAt ? `${startedAt} ${member.pod?.metadata.uid}` : null
+}
+
+export function allowsExec(member: Member): boolean {
+  return containerStatusOf(member)?.state?.running !== undefined && !isMachineSilent(member)
+}
+
+/** When a kubelet stops reporting, Kubernetes marks its pods as not ready, and leaves the rest of their status as it was. */
+function isMachineSilent({ pod }: Member): boolean {
+  const statusOf = (wanted: string) => pod?.status.conditions?.find(({ type }) => type === wanted)?.status
+  return statusOf('Ready') === 'False' && statusOf('ContainersReady') === 'True' && !pod?.spec.readinessGates
+}
+
+export function supervisedState(member: Member, events: readonly ObjectEvent[], nowMs: number): SupervisedState {
+  const status = containerStatusOf(member)
+  const startedAt = status?.state?.running?.startedAt
+  const obstacle = obstacleOf(member, events)?.replace(/\s+/g, ' ')
+  return {
+    name: `pod ${member.name}`,
+    phase: phaseOf(member),
+    runId: runIdOf(member),
+    uptimeMs: startedAt ? Math.max(0, nowMs - Date.parse(startedAt)) : null,
+    restarts: status?.restartCount ?? 0,
+    lastExit: lastExitOf(member, events),
+    marks: [],
+    ...(obstacle !== undefined && { obstacle: obstacle.replace(/[. ]*$/, '.') }),
+  }
+}
+
+/** A pod that is missing or cannot start is not stopped: Kubernetes starts it as soon as it can. */
+function phaseOf(member: Member): SupervisedState['phase'] {
+  const { pod, owner } = member
+  if (containerStatusOf(member)?.state?.running) return pod?.metadata.deletionTimestamp ? 'stopping' : 'running'
+  const isOver = pod === null || ['Succeeded', 'Failed'].includes(pod.status.phase ?? '')
+  return isOver && owner === null && !pod?.metadata.ownerReferences ? 'stopped' : 'restarting'
+}
+
+function lastExitOf(member: Member, events: readonly ObjectEvent[]): NodeExit | null {
+  const { state, lastState } = containerStatusOf(member) ?? {}
+  const exit = state?.terminated ?? lastState?.terminated
+  if (exit === undefined) return null
+  // The kubelet invents a status for a container that it finds gone, as after a power loss.
+  const status = exit.reason?.endsWith('Unknown') ? null : exit.exitCode
+  const ended = { at: exit.finishedAt ? new Date(exit.finishedAt) : null, status }
+  if (exit.reason === 'OOMKilled') return { ...ended, event: 'outOfMemory' }
+  // Only the message of the kubelet's event names the probe.
+  const kill = containerEvents(member, events, exit.startedAt).findLast(
+    ({ reason, lastTimestamp }) => reason === 'Killing' && (lastTimestamp ?? '') <= (exit.finishedAt ?? ''),
+  )
+  const probe = /failed (liveness|startup) probe/.exec(kill?.message ?? '')?.[1]
+  return { ...ended, event: probe === undefined ? null : probe === 'startup' ? 'startTimeout' : 'failedProbe' }
+}
+
+function containerEvents({ pod, container }: Member, events: readonly ObjectEvent[], since?: string | null) {
+  return events.filter(
+    ({ involvedObject: { uid, fieldPath }, lastTimestamp }) =>
+      uid === pod?.metadata.uid &&
+      fieldPath === `spec.containers{${container.name}}` &&
+      (lastTimestamp ?? '') > (since ?? ''),
+  )
+}
+
+function obstacleOf(member: Member, events: readonly ObjectEvent[]): string | undefined {
+  const { name, pod, owner } = member
+  if (pod === null) {
+    const refusal = lastWarning(
+      events.filter(({ message }) => message.includes(`${name} `)),
+      owner?.metadata.uid,
+    )
+    const isOrdered = owner?.spec.podManagementPolicy === 'OrderedReady'
+    const order = isOrdered ? '. Its StatefulSet creates it only when all pods before it are ready' : ''
+    return `Pod ${name} does not exist${refusal === undefined ? order : `: ${refusal}`}`
+  }
+  if (isMachineSilent(member))
+    return `The machine ${pod.spec.nodeName} of pod ${name} has stopped reporting, so Kafka may still run there`
+  const { state, ready } = containerStatusOf(member) ?? {}
+  if (state?.running === undefined) {
+    const reason = unboundClaimText(member, events) ?? waitText(member, events)
+    return reason && `Pod ${name} cannot start: ${reason}`
+  }
+  // The rest of the message is the probe's output, which may hold a password.
+  const failure = containerEvents(member, events, state.running.startedAt).findLast(
+    ({ reason }) => reason === 'Unhealthy',
+  )
+  const probe = ready ? undefined : /^\w+ probe/.exec(failure?.message ?? '')?.[0]
+  return probe && `Pod ${name} runs, but does not pass its ${probe.toLowerCase()}`
+}
+
+function unboundClaimText({ definition, objects }: Member, events: readonly ObjectEvent[]): string | undefined {
+  for (const name of definition.spec.volumes?.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []) ??
+    []) {
+    const claim = objects.claims.find(({ metadata }) => metadata.name === name)
+    if (claim === undefined) return `its claim ${name} does not exist`
+    const last = events.findLast(({ involvedObject }) => involvedObject.uid === claim.metadata.uid)
+    // Such a claim waits for the scheduler, whose reason is the cause.
+    if (claim.status.phase === 'Bound' || last?.reason === 'WaitForFirstConsumer') continue
+    return `its claim ${name} ${claim.status.phase === 'Lost' ? 'has lost its volume' : 'is not bound'}${last ? ` (${last.message})` : ''}`
+  }
+  return undefined
+}
+
+function waitText(member: Member, events: readonly ObjectEvent[]): string | undefined {
+  const { reason, message, conditions = [], initContainerStatuses = [] } = member.pod?.status ?? {}
+  if (reason) return `${message ?? 'it has failed'} (${reason})`
+  const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
+  if (unscheduled) return `it is not scheduled (${unscheduled.message ?? unscheduled.reason})`
+  for (const { name, ready, state, lastState } of initContainerStatuses) {
+    const status = (state?.terminated ?? lastState?.terminated)?.exitCode
+    if (status && !ready) return `its init container ${name} exits with status ${status}`
+  }
+  const waits = [...initContainerStatuses, containerStatusOf(member)].map((one) => one?.state?.waiting)
+  const wait = waits.find((one) => one?.reason && !USUAL_WAITS.includes(one.reason))
+  if (wait) return `${wait.message ?? 'its container waits'} (${wait.reason})`
+  const ofSetup = events.filter((one) => /^Failed(Mount|AttachVolume|CreatePodSandBox)$/.test(one.reason ?? ''))
+  return runIdOf(member) === null ? lastWarning(ofSetup, member.pod?.metadata.uid) : undefined
+}
+
+/** The message of an object's last event, if that is a warning. */
+function lastWarning(events: readonly ObjectEvent[], uid: string | undefined): string | undefined {
+  const last = events.findLast(({ involvedObject }) => uid !== undefined && involvedObject.uid === uid)
+  return last?.type === 'Warning' ? last.message : undefined
+}

@@ -1,0 +1,79 @@
+import { posix } from 'node:path'
+import type { HostSettings } from '../../../kafka/config/host-settings.js'
+import { hostPath } from '../../../lib/files/host-path.js'
+import { keyOf } from '../../key.js'
+import type { FoundNode } from '../../layout.js'
+import { filledSettings } from '../../prefix.js'
+import type { NodeAddress, Supervisor } from '../../supervisor.js'
+import type { ClusterReader } from './cluster-reader.js'
+import { ANSWER_MS, kubectlArgv } from './kubectl.js'
+import type { KubernetesNode } from './node.js'
+import { scriptCall } from './script.js'
+import { allowsExec, supervisedState } from './state.js'
+
+/** The pods of one cluster. @param given the operator's options, which replace what Kubernetes shows */
+export function kubernetesSupervisor(cluster: ClusterReader, given: Partial<HostSettings>): Supervisor {
+  const { scope } = cluster
+  const has = (broker: number): boolean => cluster.ids.includes(broker)
+
+  function accessTo(address: NodeAddress): HostSettings {
+    const own = filledSettings({ hostPrefix: [], ...given }, address)
+    if (given.hostPrefix !== undefined && !has(address.broker)) return own
+    const { name, container } = cluster.last(address.broker)
+    const logs = kubectlArgv(scope, 'logs', name, '-c', container.name, '--tail', '5000')
+    return {
+      ...(own.serverLog === undefined && { serverLogCommand: scriptCall('show_pod_logs', ...logs) }),
+      ...own,
+      ...(given.hostPrefix === undefined && {
+        hostPrefix: kubectlArgv(scope, 'exec', '-i', name, '-c', container.name, '--'),
+      }),
+    }
+  }
+
+  return {
+    key: keyOf(['kubernetes', scope, cluster.name, given]),
+    shellStartMs: ANSWER_MS,
+    findNodes: async () => cluster.ids.map((broker) => ({ broker, host: cluster.last(broker).name })),
+    accessTo,
+    noShellText({ broker }) {
+      if (given.hostPrefix !== undefined) return null
+      const node = cluster.last(broker)
+      return allowsExec(node) ? null : `Pod ${node.name} has no running container in which to read its disks.`
+    },
+    async settingsOf({ broker }) {
+      // Behind the operator's own prefix, the container's paths may lead anywhere.
+      if (given.hostPrefix !== undefined) return null
+      const node = await cluster.recent(broker)
+      return {
+        file: hostPath(broker, posix.resolve(node.container.workingDir ?? '/', node.file)),
+        values: node.values,
+        overridden: [],
+        isControllerOnly: false,
+        found: {
+          id: broker,
+          ids: [broker],
+          source: 'container',
+          cwd: node.container.workingDir ?? '/',
+          user: userOf(node),
+          unit: null,
+          log: null,
+          otherLogs: [],
+        },
+      }
+    },
+    async stateOf({ broker }) {
+      if (!has(broker)) return null
+      const node = await cluster.readAgain(broker)
+      return supervisedState(node, cluster.events, Date.now())
+    },
+    plan: () => null,
+    close: () => cluster.forwards.stop(),
+  }
+}
+
+/** Null if the image chooses the user. The files of a volume belong to `fsGroup`, so that group decides about access. */
+function userOf({ definition, container }: KubernetesNode): FoundNode['user'] {
+  const { runAsUser: uid, runAsGroup, fsGroup } = { ...definition.spec.securityContext, ...container.securityContext }
+  const gid = fsGroup ?? runAsGroup
+  return uid && gid !== undefined ? { uid, gid } : null
+}

@@ -1,0 +1,52 @@
+import type { Endpoint } from '../../kafka/config/endpoint.js'
+import { listenersIn, listOf, type NodeSettings } from '../layout.js'
+
+/** Kafka's default of `listeners`. */
+const DEFAULT_LISTENER = 'PLAINTEXT://:9092'
+
+export interface Listener extends Endpoint {
+  readonly name: string
+}
+
+export function isLoopback(host: string): boolean {
+  return /^(localhost|127(\.\d+){3}|::1)$/.test(host)
+}
+
+export function parseListener(text: string): Listener {
+  const [, name = '', host = '', port] = /^(.*?):\/\/\[?(.*?)\]?:(\d+)$/.exec(text) ?? []
+  return { name: name.toUpperCase(), host, port: Number(port) }
+}
+
+export function protocolOf({ name }: Listener, values: NodeSettings['values']): string {
+  const pairs = listOf(values.get('listener.security.protocol.map')?.toUpperCase()).map((pair) => pair.split(/\s*:\s*/))
+  return pairs.find(([listener]) => listener === name)?.[1] ?? name
+}
+
+/** Null if the listener accepts connections on every address. */
+export function boundHostOf({ host }: Listener): string | null {
+  return ['', '0.0.0.0', '::'].includes(host) ? null : host
+}
+
+/** The listeners of a broker in a container, each with the address that it advertises. */
+export function brokerListenersIn(values: NodeSettings['values']): { listener: Listener; announced: Listener }[] {
+  const [own = [], advertised = []] = ['listeners', 'advertised.listeners'].map((key) =>
+    listenersIn(values, key, false).map(parseListener),
+  )
+  // The images derive missing listeners from the advertised ones.
+  const derived = advertised.map((listener) => ({ ...listener, host: '' }))
+  const listeners = [own, derived].find(({ length }) => length > 0) ?? [parseListener(DEFAULT_LISTENER)]
+  return listeners.map((listener) => ({
+    listener,
+    announced: advertised.find(({ name }) => name === listener.name) ?? listener,
+  }))
+}
+
+/** The `host:port` of a node's controllers, or of its ZooKeeper servers with their path. */
+export function quorumAddressesIn(values: NodeSettings['values']): string[] {
+  const [, ensemble, root = ''] = /^([^/]*)(.*)$/s.exec(values.get('zookeeper.connect')?.trim() ?? '') ?? []
+  return [
+    ...listOf(values.get('controller.quorum.voters')).map((voter) => voter.replace(/^\d+@/, '')),
+    ...listOf(values.get('controller.quorum.bootstrap.servers')),
+    ...listOf(ensemble).map((server) => server + root),
+  ]
+}

@@ -1,0 +1,52 @@
+import type { BrokerAddress } from '../protocol/transport/address.js'
+import type { Tunnel } from '../protocol/transport/tunnel.js'
+import type { ConnectionSettings } from './connection-settings.js'
+import { type Endpoint, endpointText } from './endpoint.js'
+import { tlsConnectionOptions } from './tls-settings.js'
+
+/** What decides whether a listener admits a client. It holds no secret. */
+export interface Login {
+  readonly protocol: string
+  readonly mechanism: string | null
+  readonly hasCertificate: boolean
+}
+
+/** A broker as its supervisor shows it. `problem` is a clause that says why this machine cannot reach it. */
+export type FoundBroker = { readonly id: number } & (
+  | { readonly endpoint: BrokerAddress; readonly isAdvertised: boolean }
+  | { readonly problem: string }
+)
+
+/** How a supervisor leads this machine to its nodes. */
+export interface Routes {
+  /** Lists the brokers on the listeners that fit a login. */
+  readonly findBrokers: (login: Login) => readonly FoundBroker[]
+  /** Lists the controllers. Without a login, it lists only those that need none. */
+  readonly findControllers?: (login: Login | null) => readonly BrokerAddress[]
+  readonly tunnel?: Tunnel
+}
+
+export function loginOf(security: ConnectionSettings['security']): Login {
+  return {
+    protocol: security.protocol,
+    mechanism: 'sasl' in security ? security.sasl.mechanism : null,
+    hasCertificate: 'tls' in security && tlsConnectionOptions(security.tls).cert !== undefined,
+  }
+}
+
+/** The same tunnel, except for addresses that the operator has given as reachable. */
+export function tunnelExcept(tunnel: Tunnel, direct: readonly Endpoint[]): Tunnel {
+  return (address) => (direct.map(endpointText).includes(endpointText(address)) ? null : tunnel(address))
+}
+
+/** The operator's endpoints replace the found ones. None is added if every broker is reached at its advertised address. */
+export function endpointsOf(brokers: readonly FoundBroker[], named: ReadonlyMap<number, Endpoint>) {
+  const found = brokers.flatMap((broker) => ('endpoint' in broker ? [[broker.id, broker.endpoint] as const] : []))
+  const all = new Map<number, BrokerAddress>([...found, ...named])
+  const servers = brokers.flatMap(({ id }) => all.get(id) ?? [])
+  return {
+    servers: servers.length === 0 ? null : servers,
+    endpoints: brokers.every((broker) => 'endpoint' in broker && broker.isAdvertised) ? named : all,
+    problems: brokers.flatMap((broker) => ('problem' in broker && !named.has(broker.id) ? broker.problem : [])),
+  }
+}
