@@ -1,6 +1,7 @@
 import { begunRestartHold, restartHoldId, stopsAndStartsOf } from '../../incident/restart-holds.js'
 import { hasMajorityRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { isBlackout } from '../../kafka/cluster/snapshot.js'
+import { markOf } from '../../kafka/cluster/supervision.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
 
@@ -91,12 +92,12 @@ export function worldAfterRestartHold(world: World, node: number): World {
  */
 export function nodesWithLaunchedBrokers({ reading, incident: { progress } }: World): NodeOnHost[] | undefined {
   return reading.snapshot.nodes?.map((node) => {
-    const { phase, marks = [] } = reading.supervised?.get(node.id) ?? {}
-    if (phase !== 'launched' || node.process !== 'stopped' || !node.isBroker) return node
+    const supervised = reading.supervised?.get(node.id)
+    if (supervised?.phase !== 'launched' || node.process !== 'stopped' || !node.isBroker) return node
     const isByStep =
       stopsAndStartsOf(progress, node.id).at(-1)?.step?.result === 'begun' ||
       progress.voters?.some(({ id, isAsked }) => id === node.id && isAsked && node.rolesFile === null) === true ||
-      marks.some(({ kind }) => kind === 'controllerOnly')
+      markOf(supervised, 'controllerOnly') !== null
     return isByStep ? node : { ...node, process: 'starting' }
   })
 }
