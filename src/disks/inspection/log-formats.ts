@@ -30,9 +30,9 @@ const LAUNCH_FAILURES = [
 ]
 /** The JVM prints this after the line that gives the reason. */
 const NO_JVM = /^Error: Could not create the Java Virtual Machine/
-/** Matches blank lines, and what journalctl, systemd, sudo and libraries also print around a healthy run. */
+/** Matches blank lines, and what journalctl, systemd, sudo and libraries also print around a healthy or a held run. */
 const ROUTINE_OUTPUT =
-  /^\s*$|^(-- |\S+\.service: (?!Failed (at|to))|(Start|Stopp)(ed|ing) |Failed to start |sudo: |SLF4J|log4j:|Error: A fatal exception)|\bwarn(ing)?\b/i
+  /^\s*$|^(-- |\S+\.service: (?!Failed (at|to))|(Start|Stopp)(ed|ing) |Failed to start |Assertion failed for |sudo: |SLF4J|log4j:|Error: A fatal exception)|\bwarn(ing)?\b/i
 const STACK_FRAME = /^(\s|#011)+(at |\.\.\. \d+ )/
 export const EXCEPTION_PATTERN = /^\s*(Caused by: )?[\w.$]+(Exception|Error)\b/
 /** Matches the messages in which the JVM or systemd reports that the process died, which have no log level. */

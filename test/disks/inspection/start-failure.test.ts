@@ -60,6 +60,8 @@ test.each([
   entries('INFO A line of a long run', SIGNAL),
   entries(BEGIN, LOADING, 'INFO Loaded 20 logs in 5ms', 'INFO [KafkaServer id=1] started', SIGNAL),
   `${GOOD}kafka.service: Failed with result 'exit-code'.\nStopped Kafka.\n`,
+  // A hold refuses the start at each boot.
+  `${GOOD}-- Boot 1f0c --\nkafka.service: Starting requested but asserts failed.\nAssertion failed for kafka.service.\n`,
   `${GOOD}===> Launching kafka\nSLF4J: Failed to load class\n`,
   GOOD + entries('WARN No connection\njava.io.IOException: Connection failed.\n\tat a.B.c(B.java)'),
   '<event logger="kafka.server.ReplicaFetcher">A fetch failed</event>\n',
