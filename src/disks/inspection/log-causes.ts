@@ -5,7 +5,7 @@ import { SETTINGS_CHECKS } from './settings-checks.js'
 export const LOGIN_ERROR_PATTERN = /jaas|LoginModule|LoginException/i
 
 /** The advice for errors about files. Such an error does not show which file is at fault, or if it was fixed since. */
-const CHECK_DISKS = 'Run inspect or recover to check its disks and find the remedy.'
+const FILE_FAULT = 'That points to a fault in its log directories.'
 
 /**
  * Where the cause of a failure lies.
@@ -49,7 +49,7 @@ export const START_FAILURE_CAUSES: readonly (readonly [phrase: RegExp, advice: s
   [LOGIN_ERROR_PATTERN, 'Correct its JAAS settings.'],
   [
     /held-by-kafka-recovery|[Ss]tored (node[ .]id|broker\.id) \D*-2\b/,
-    'It was started while a copy or a remedy held it down, which does no harm. Leave meta.properties as it is, and run recover to release and start it.',
+    'It was started while a copy or a remedy held it down, which does no harm. Leave meta.properties as it is: a step of the recovery releases it.',
     'files',
   ],
   [
@@ -100,17 +100,17 @@ export const START_FAILURE_CAUSES: readonly (readonly [phrase: RegExp, advice: s
   ],
   [
     /Error while reading (checkpoint|partition metadata|the Quorum)|base64-encoded UUID|MetadataReadBuff/,
-    CHECK_DISKS,
+    FILE_FAULT,
     'files',
   ],
   [
     /meta\.properties|Stored (node id|broker\.id)|Duplicate (directory ID|log directories)|Could not read/,
-    CHECK_DISKS,
+    FILE_FAULT,
     'files',
   ],
   [
     /form of topic-partition|unexpected metadata location|CorruptRecordException|NumberFormatException/,
-    CHECK_DISKS,
+    FILE_FAULT,
     'files',
   ],
 ]

@@ -109,5 +109,5 @@ function rootCauseIn(attempt: readonly ServerLogEntry[]): StartFailure | null {
 }
 
 function quoteText(text?: string | null): string {
-  return text == null ? 'server.log has an error about a login; read it there.' : `server.log says: "${text}".`
+  return text == null ? 'Its log has an error about a login; read it there.' : `Its log says: "${text}".`
 }

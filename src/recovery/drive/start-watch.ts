@@ -133,7 +133,7 @@ export class BrokerStartWatch {
     const isReplaced = isRunning || ended?.phase === 'running'
     const logged = typeof log === 'string' ? null : isReplaced ? log.failureIfRetried : log.failureIfStopped
     const failure = failureWithExit(logged, ended?.lastExit ?? null)
-    const noCause = isReplaced ? 'Read its server.log for the cause.' : 'Its server.log has no error.'
+    const noCause = isReplaced ? 'Read its log for the cause.' : 'Its log has no error.'
     const mark = markOf(ended, 'controllerOnly')
     const sentences = [
       `Broker ${this.broker} has exited${isReplaced ? ' during its start, and was started again' : ''}.`,

@@ -30,7 +30,7 @@ export class MetadataFetches {
     }
     if (this.#interruptions > MAX_INTERRUPTIONS)
       return {
-        text: `Node ${broker} keeps losing contact with the controller, as in a crash loop. Read its server.log.`,
+        text: `Node ${broker} keeps losing contact with the controller, as in a crash loop. Read its log.`,
       }
     const text = this.#isFetching ? `Node ${broker} runs, and fetches metadata from the controller.` : ''
     return { text, activity: { offset } }

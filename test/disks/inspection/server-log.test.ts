@@ -14,18 +14,18 @@ const exit = (error: string): string =>
 
 const CAUSES: Readonly<Record<string, RegExp>> = {
   'bad-setting': /num\.io\.threads.*Correct that setting/,
-  checkpoint: /orders-7\/leader-epoch-checkpoint.*Run inspect or recover/,
-  'data-segment': /orders-\d+\/0+\.log.*Run inspect or recover/,
+  checkpoint: /orders-7\/leader-epoch-checkpoint.*That points to a fault/,
+  'data-segment': /orders-\d+\/0+\.log.*That points to a fault/,
   downgrade: /Can't read version 4.*A newer Kafka/,
   duplicate: /DUPLICATE_BROKER_REGISTRATION.*Another process has its id/,
-  folder: /lost\+found.*Run inspect or recover/,
+  folder: /lost\+found.*That points to a fault/,
   full: /InternalError.*Make room/,
   heap: /Java heap space.*larger heap/,
   inodes: /No space left.*df -i/,
   'io-error': /Input\/output error.*kernel log/,
   'keystore-password': /kafka\/k\.p12.*type and password/,
   lock: /\.lock in \/var\/lib\/kafka\/data.*Stop the process that holds/,
-  login: /^server\.log has an error about a login; read it there\. Correct its JAAS settings\.$/,
+  login: /^Its log has an error about a login; read it there\. Correct its JAAS settings\.$/,
   maps: /Map failed.*vm\.max_map_count/,
   'maps-running': /Map failed.*vm\.max_map_count/,
   'no-jvm': /Could not reserve enough space.*Free memory/,
@@ -33,7 +33,7 @@ const CAUSES: Readonly<Record<string, RegExp>> = {
   'no-quorum': /Start a majority of the controllers/,
   'open-files': /Too many open files.*LimitNOFILE/,
   'other-cluster': /INCONSISTENT_CLUSTER_ID.*Do not edit the id/,
-  'other-node': /Stored node id 7 .*meta\.properties"\. Run inspect or recover/,
+  'other-node': /Stored node id 7 .*meta\.properties"\. That points to a fault/,
   port: /127\.0\.0\.1:39192: Address already in use.*has the port/,
   probe: /stopped from outside while it loaded/,
   reinstall: /but read 4L6g.*give the deployment the id/,
@@ -94,7 +94,7 @@ test('errors that do no harm are no cause, whatever their phrase', () => {
     expect(causeOf(log)).toBeNull()
   }
   expect(causeOf(GOOD + harmless + exit('a.OddException: x\nCaused by: a.RootException: y'))).toBe(
-    'server.log says: "a.RootException: y".',
+    'Its log says: "a.RootException: y".',
   )
 })
 
@@ -112,7 +112,7 @@ test.each([
 ])('a healthy file is not blamed for %s', (error) => {
   const log = logOf('4.4.0/io-error').replaceAll('Input/output error', error)
   expect(causeOf(log)).toContain(error)
-  expect(causeOf(log)).not.toContain('Run inspect or recover')
+  expect(causeOf(log)).not.toContain('That points to a fault')
 })
 
 test.each([
@@ -121,7 +121,7 @@ test.each([
   'a.OddException: https://admin:hunter2@vault',
   'a.ConfigException: hunter2\n\tat a.JaasConfig.parse(JaasConfig.java)',
 ])('%s is not quoted', (error) => {
-  expect(causeOf(exit(error))).toMatch(/^server\.log has an error about a login; read it there\.[^"]*$/)
+  expect(causeOf(exit(error))).toMatch(/^Its log has an error about a login; read it there\.[^"]*$/)
 })
 
 test('a log without INFO gives its last attempt', () => {

@@ -61,7 +61,7 @@ test('one recover ends a blackout in which two nodes are in a crash loop', async
   try {
     await Promise.all(ALL.map(supervisor.start))
     const output = unwrapped(await robot.succeed('recover', '--yes', '--accept', RISKS))
-    expect(output).toMatch(/Hold node [23] down, to end its restarts. Node [23] is [^.]+\. server.log says/)
+    expect(output).toMatch(/Hold node [23] down, to end its restarts. Node [23] is [^.]+\. Its log says/)
     expect(output).not.toContain('Node 1 is in a crash loop')
   } finally {
     supervisor.end()

@@ -72,7 +72,7 @@ describe('a broker that does not start', () => {
     ])
     // Once Kafka has set a log with another id aside, it cannot be told from that of a deleted topic.
     if (fault.code !== 'otherTopicId') expect(await reactionOf(stage, disk.log)).toBe(fault.reaction)
-    if (fault.reaction !== 'empty') expect((await inspected(robot)).lastStart).toMatch(/^server\.log says: .*"\. [A-Z]/)
+    if (fault.reaction !== 'empty') expect((await inspected(robot)).lastStart).toMatch(/^Its log says: .*"\. [A-Z]/)
     // A stray that Kafka has made of a log without a topic id may be of a deleted topic.
     const isOffered = fault.code === 'otherTopicId' || fault.code === 'noTopicId'
     await robot.succeed('recover', '--yes', ...(isOffered ? ['--accept', 'unprovenRemedy'] : []))

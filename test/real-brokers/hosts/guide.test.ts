@@ -25,7 +25,7 @@ describe('with ssh to the hosts, no question about a disk is asked', () => {
     await robot.run('recover')
     mkdirSync(join(disk.b, 'lost+found'))
     const failed = await robot.run('recover', '--yes')
-    expect(unwrapped(failed.stdout)).toMatch(/Broker 1 has exited\. server\.log says: .*lost\+found/)
+    expect(unwrapped(failed.stdout)).toMatch(/Broker 1 has exited\. Its log says: .*lost\+found/)
     const faults = [
       'a zeroed log-start checkpoint',
       'a zeroed epoch checkpoint',

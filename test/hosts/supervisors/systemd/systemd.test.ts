@@ -76,7 +76,7 @@ test.each([
   ['start-timeout', /^Its supervisor stopped it.*TimeoutStartSec/, STOPPED],
   ['stop-timeout', /TimeoutStopSec/, ''],
   ['start-limit', /^It exited with status 1\.$/, ''],
-  ['start-limit', /^server.log says.*correct listeners\.$/, CRASHED],
+  ['start-limit', /^Its log says.*correct listeners\.$/, CRASHED],
   ['held-loop', /BindException/, CRASHED + STOPPED],
   ['held-loop', /BindException/, CRASHED + LAUNCH],
   ['restarted', /BindException/, CRASHED + LAUNCH],
