@@ -108,7 +108,10 @@ function heldLaunchIn(json = ''): Launch | null {
 }
 
 function assignmentsIn(text: string): (readonly [key: string, value: string])[] {
-  const joined = text.replace(/^\s*[#;].*\n/gm, '').replaceAll('\\\n', ' ')
+  const joined = text
+    .replace(/\r\n?/g, '\n')
+    .replace(/^\s*[#;].*\n/gm, '')
+    .replaceAll('\\\n', ' ')
   return [...joined.matchAll(/^[ \t]*([\w-]+)[ \t]*=(.*)/gm)].map(([, key = '', value = '']) => [key, value.trim()])
 }
 

@@ -94,7 +94,7 @@ describe.each(PREFIXES)('with %s', (_, prefix) => {
     expect(await disks({ hostLogDirs: '/mine' }).layoutOf(id)).toMatchObject({ logDirs: [`broker-${id}:/mine`] })
   })
 
-  it('reads a masked unit with its drop-ins and its environment', async () => {
+  it.each(['\n', '\r\n'])('reads a masked unit with its drop-ins and its environment (%j)', async (newline) => {
     const { root, write, id, disks, node } = host()
     const file = node('a', id)
     const log = write('my logs/server.log')
@@ -103,7 +103,7 @@ describe.each(PREFIXES)('with %s', (_, prefix) => {
     write('env', `# Comment\nFILE="${file}"\nMORE=--override process.roles=broker\n`)
     write('etc/kafka.service.d/1.conf', `[Service]\nEnvironment=FILE=/no "LOG_DIR=${root}/my logs"`)
     const start = `ExecStart=\nExecStart=/bin/kafka-server-start -daemon \\\n# Comment\n  \${FILE} $MORE`
-    write('etc/kafka.service.d/2.conf', `[Service]\nEnvironmentFile=-${root}/env\n${start}`)
+    write('etc/kafka.service.d/2.conf', `[Service]\nEnvironmentFile=-${root}/env\n${start}`.replaceAll('\n', newline))
     symlinkSync('/dev/null', join(root, 'etc/kafka.service'))
     const found = disks()
     expect(await found.settingsOf(id)).toMatchObject({
