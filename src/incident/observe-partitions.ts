@@ -129,9 +129,14 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
   }
 }
 
+/** Keeps only each partition's last time, so that a broker which comes and goes does not grow the incident state. */
 function withLedAgain(progress: Progress, partitions: readonly string[], { snapshot }: Reading): Progress {
   if (partitions.length === 0 || (snapshot.uncleanElections ?? snapshot.nodes) === undefined) return progress
-  return { ...progress, ledAgain: [...(progress.ledAgain ?? []), { at: snapshot.readAt, partitions }] }
+  const isLedNow = new Set(partitions)
+  const earlier = (progress.ledAgain ?? [])
+    .map((entry) => ({ ...entry, partitions: entry.partitions.filter((name) => !isLedNow.has(name)) }))
+    .filter((entry) => entry.partitions.length > 0)
+  return { ...progress, ledAgain: [...earlier, { at: snapshot.readAt, partitions }] }
 }
 
 /** Whether the operator has given the log up, and its disk has not appeared since. */
