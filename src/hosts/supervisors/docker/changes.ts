@@ -49,7 +49,7 @@ function previewOf(kind: ChangeKind, container: Container, isControllerOnly: boo
   const twinCreated = `The temporary container ${twin} is created with the image, volumes and network names of ${name}, and the controller role only.`
   const previews: Record<ChangeKind, Omit<NodeChange, 'perform'>> = {
     hold: { argv: stopCommand({ name: isControllerOnly ? twin : name }), notes: [held, twinRemoved] },
-    release: { argv: ['docker', 'rm', marker], notes: [released] },
+    release: { argv: ['docker', 'rm', marker], notes: [released, `If ${twin} has stopped, it is removed.`] },
     start: { argv: ['docker', 'start', name], notes: [released, twinRemoved] },
     startController: { argv: ['docker', 'start', twin], notes: [twinCreated, held] },
     restart: { argv: stopCommand(container), notes: [`Then ${name} is started again.`, released, twinRemoved] },
@@ -62,7 +62,11 @@ const CHANGES: Record<ChangeKind, (node: CurrentNode, context: ChangeContext) =>
     await hold(node, context)
     await removeTwin(node, context)
   },
-  release,
+  async release(node, context) {
+    // A reboot leaves the twin stopped. The operator's own start command, which follows, would never remove it.
+    if (node.twin?.phase === 'stopped') await removeTwin(node, context)
+    await release(node)
+  },
   async start(node, context) {
     await removeTwin(node, context)
     await release(node)

@@ -23,7 +23,10 @@ export function supervisedState(
   previousExit: Container['exit'],
   daemonNow: number,
 ): SupervisedState {
-  const acting = now.twin?.startedAt != null && now.container.phase === 'stopped' ? now.twin : now.container
+  const { container, twin } = now
+  // After a reboot has stopped the twin, someone may have started the node's own container.
+  const isTwinLast = twin !== null && (twin.phase === 'running' || Number(twin.startedAt) > Number(container.startedAt))
+  const acting = isTwinLast && container.phase === 'stopped' ? twin : container
   const { name, phase, startedAt, finishedAt, restarts } = acting
   const exit = acting.exit ?? previousExit
   // Docker also reports a lack of memory that killed only another process, such as a health check.

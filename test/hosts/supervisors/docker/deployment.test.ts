@@ -174,6 +174,18 @@ describe('the supervisor', () => {
     expect(await supervisor.stateOf(place(71), localDisks)).toMatchObject({ phase: 'stopped', runId: before?.runId })
   })
 
+  it('looks past a twin that a reboot has stopped, and removes it with the hold', async () => {
+    const { all, a, b, hold } = recorded()
+    const twin = all.find(({ Name }) => Name.endsWith('-controller'))!
+    const ranOn = (day: number, ExitCode: number) => ({ ...b.State, ExitCode, StartedAt: `2020-01-0${day}T00:00:00Z` })
+    const calls = replay([{ ...a, State: ranOn(2, 1) }, { ...twin, State: ranOn(1, 255) }, hold])
+    const { supervisor } = await find()
+    expect.soft((await supervisor.stateOf(place(71), localDisks))?.lastExit?.status).toBe(1)
+    const change = supervisor.plan('release', place(71))
+    if (typeof change === 'object') await change?.perform({ disks: localDisks, run: async () => {} })
+    expect(calls().filter((call) => call.startsWith('rm '))).toEqual([`rm ${twin.Id}`, `rm ${hold.Id}`])
+  })
+
   it('puts no password on a command line', async () => {
     const calls = replay([recorded().a])
     const change = (await find()).supervisor.plan('startController', place(71))
