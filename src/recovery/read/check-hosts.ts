@@ -43,7 +43,7 @@ export async function checkHost(
     disks.layoutOf(broker).then(async () => [true, assumedText(await disks.settingsOf(broker)) ?? 'as given'])
   const isFound = (await test('shell', shell)) && (await test('settings', settings))
   if (isFound) {
-    const { logDirs, serverLog } = await disks.layoutOf(broker)
+    const { logDirs, serverLog, logCommand } = await disks.layoutOf(broker)
     await test('directories', () => checkDirectories(disks, snapshot, broker))
     await test('lock', async () => {
       if (state !== 'up') return [null, `the broker is ${state}`]
@@ -51,6 +51,7 @@ export async function checkHost(
       return [false, 'it is not visible, so this running broker would pass for a stopped one']
     })
     await test('log', async () => {
+      if (serverLog === null && logCommand !== null) return [null, 'a command prints it; the command was not run']
       if (serverLog === null) return [null, 'none was found; name it with --server-log']
       const isThere = (await readEnd(disks, serverLog, 1)) !== null
       return [isThere, `${pathOnHost(serverLog)}${isThere ? '' : ' does not exist'}`]
@@ -68,7 +69,7 @@ export async function checkHost(
       if (typeof change === 'string' && change !== supervisor.plan(kind, place)) return [false, change]
       const byHand = `no profile has --repair-${name}, so you would do it by hand`
       if (typeof supervised === 'string') return [null, `${byHand}. ${supervised}`]
-      if (change === null) return [null, isFound ? `${byHand}. No systemd unit runs it` : byHand]
+      if (change === null) return [null, isFound && supervised === null ? `${byHand}. No systemd unit runs it` : byHand]
       if (typeof change === 'string') return [null, `${byHand}. ${change}`]
       const optIn = change.needsPerson ? '; an unattended run needs --systemd' : ''
       return [true, `through ${supervised?.name ?? 'its supervisor'}${optIn}`]

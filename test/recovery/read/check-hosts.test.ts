@@ -9,9 +9,9 @@ import { checkHost } from '../../../src/recovery/read/check-hosts.js'
 
 const STOPPED = { phase: 'stopped', runId: null, uptimeMs: null, restarts: 0, lastExit: null } as const
 
-async function stopCheck(commands: RepairCommands, marks: NodeMark[] = [], refusal?: string) {
+async function resultOf(commands: RepairCommands, marks: NodeMark[] = [], refusal?: string, wanted = 'stop') {
   const supervisor: Supervisor = {
-    ...prefixSupervisor({ hostPrefix: ['env'], hostLogDirs: '/nonexistent' }),
+    ...prefixSupervisor({ hostPrefix: ['env'], hostLogDirs: '/nonexistent', serverLogCommand: ['true'] }),
     settingsOf: async () => ({ file: null, values: new Map(), overridden: [], isControllerOnly: false }),
     stateOf: async () => ({ ...STOPPED, name: 'container kafka-1', marks }),
     plan: () => refusal ?? { argv: ['true'], notes: [], perform: async () => {} },
@@ -20,18 +20,22 @@ async function stopCheck(commands: RepairCommands, marks: NodeMark[] = [], refus
   onTestFinished(() => hosts.close())
   const broker = { id: 1, host: null, state: 'down' } as Broker
   const checks = await checkHost(hosts.disks(), {} as ClusterSnapshot, broker, commands, supervisor)
-  const stop = checks.find(({ name }) => name === 'stop')
-  return `${stop?.works}: ${stop?.detail}`
+  const check = checks.find(({ name }) => name === wanted)
+  return `${check?.works}: ${check?.detail}`
 }
 
 test('checkHost tests the stop that a recovery would use', async () => {
   const commands = { stop: ['sh'] }
-  expect(await stopCheck({})).toBe('true: through container kafka-1')
-  expect(await stopCheck(commands)).toBe('true: sh was found; the command was not run')
-  expect(await stopCheck(commands, [{ kind: 'controllerOnly', undo: '' }])).toBe('true: through container kafka-1')
+  expect(await resultOf({})).toBe('true: through container kafka-1')
+  expect(await resultOf(commands)).toBe('true: sh was found; the command was not run')
+  expect(await resultOf(commands, [{ kind: 'controllerOnly', undo: '' }])).toBe('true: through container kafka-1')
 })
 
 test("a command that cannot be filled in fails the check, and a supervisor's refusal does not", async () => {
-  expect(await stopCheck({ stop: ['sh', '{host}'] }, [], 'It is masked')).toMatch(/^false: .*needs \{host\}/)
-  expect(await stopCheck({}, [], 'It is masked')).toMatch(/^null: .*by hand\. It is masked$/)
+  expect(await resultOf({ stop: ['sh', '{host}'] }, [], 'It is masked')).toMatch(/^false: .*needs \{host\}/)
+  expect(await resultOf({}, [], 'It is masked')).toMatch(/^null: .*by hand\. It is masked$/)
+})
+
+test('a log that a command prints is not reported as missing', async () => {
+  expect(await resultOf({}, [], undefined, 'log')).toContain('a command prints it')
 })
