@@ -151,12 +151,13 @@ export default defineConfig({
       },
       {
         test: {
-          // Real systemd and Docker, in an emulated machine.
+          // Real systemd and Docker, or a real kubelet, in an emulated machine.
           name: 'guest',
           expect,
           chaiConfig,
           globalSetup: ['test/build.ts', 'test/guest/setup.ts'],
           include: ['test/guest/*.test.ts'],
+          exclude: [process.env.GUEST_MACHINE === 'kubernetes' ? '**/{docker,systemd}-*.ts' : '**/kubernetes-*.ts'],
           disableConsoleIntercept: true,
           testTimeout: 2_400_000,
           hookTimeout: 300_000,

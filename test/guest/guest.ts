@@ -8,9 +8,11 @@ const SCRIPT = fileURLToPath(new URL('machine/guest.sh', import.meta.url))
 export const CACHE = process.env.KAFKA_RECOVERY_GUEST_CACHE ?? join(homedir(), '.cache', 'kafka-recovery-guest')
 
 export const KAFKA_VERSION = '4.4.0'
+/** Kubernetes has a guest of its own, since Docker's engine would filter the pods' traffic. */
+export const IS_KUBERNETES = process.env.GUEST_MACHINE === 'kubernetes'
 /** This folder is emptied at each boot. */
-export const RUN_FOLDER = join(CACHE, 'run')
-/** With this PATH, `ssh` and `docker` reach the guest, whichever host they are given. */
+export const RUN_FOLDER = join(CACHE, IS_KUBERNETES ? 'run-kubernetes' : 'run')
+/** With this PATH, `ssh`, and `docker` or `kubectl`, reach the guest, whichever host they are given. */
 export const GUEST_PATH = `${join(RUN_FOLDER, 'bin')}:${process.env.PATH}`
 /** How to wait for something in the guest. Each look takes processor time from it. */
 export const PATIENTLY = { deadlineMs: 600_000, everyMs: 3_000 }

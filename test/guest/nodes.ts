@@ -1,10 +1,11 @@
 import type { Settings } from '../real-brokers/harness/server-properties.js'
+import { IS_KUBERNETES } from './guest.js'
 
 export const NODES = [1, 2, 3]
 export const CLUSTER_ID = 'a2Fma2EtaW4tYS1ndWVzdA'
 
 /** machine/guest.sh forwards these ports from loopback. */
-export const clientPort = (node: number): number => 18090 + node
+export const clientPort = (node: number): number => (IS_KUBERNETES ? 19090 : 18090) + node
 export const controllerPort = (node: number): number => 18190 + node
 
 export const BOOTSTRAP_SERVERS = NODES.map((node) => `127.0.0.1:${clientPort(node)}`).join()
