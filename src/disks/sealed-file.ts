@@ -12,8 +12,12 @@ import { firstIssue } from '../lib/schema-issue.js'
 import { isJsonObject, type JsonDocument, readStrictJson } from '../lib/strict-json.js'
 import { errorText } from '../lib/text/error-text.js'
 
-/** The contents of a JSON file whose key `checksum` covers all others. @param of what wrote it. @throws InputFileError */
-export function unsealed<T>(document: JsonDocument, schema: z.ZodType<T>, of: string, sumOf = checksumOf): T {
+/**
+ * Validates a JSON file whose key `checksum` covers all other keys, and returns its contents.
+ * @param of the operation that wrote the file, such as "copy", for messages
+ * @throws InputFileError
+ */
+export function verifiedContents<T>(document: JsonDocument, schema: z.ZodType<T>, of: string, sumOf = checksumOf): T {
   if (!isJsonObject(document.value)) throw document.errorAt([], `is not a file of a ${of}`)
   const { checksum, ...rest } = document.value
   const parsed = schema.safeParse(rest)
@@ -25,9 +29,9 @@ export function unsealed<T>(document: JsonDocument, schema: z.ZodType<T>, of: st
   throw new InputFileError(`${document.file}: was changed after the ${of} (its checksum does not match)`)
 }
 
-/** Null: there is no such file. @throws InputFileError */
+/** Reads and verifies a journal, or returns null if the file does not exist. @throws InputFileError */
 export async function readJournal<T>(file: string, schema: z.ZodType<T>, of: string): Promise<T | null> {
-  return existsSync(file) ? unsealed(readStrictJson(await readRegularFile(file), file), schema, of) : null
+  return existsSync(file) ? verifiedContents(readStrictJson(await readRegularFile(file), file), schema, of) : null
 }
 
 export async function writeJournal(file: string, value: object): Promise<void> {

@@ -7,7 +7,10 @@ import { readEnd } from './files.js'
 import { listenersIn, type NodeSettings, ROLES_BLOCK, ROLES_MARK, withOwnRoles } from './layout.js'
 import { pathWord } from './shell.js'
 
-/** The settings that a controller only needs otherwise. Kafka 3.6 refuses even an empty advertised.listeners on one. */
+/**
+ * The settings that differ while a node runs as a controller only. Kafka 3.6 refuses even an empty advertised.listeners
+ * on such a node.
+ */
 const ROLE_KEYS = ['process.roles', 'listeners', 'advertised.listeners', 'early.start.listeners', 'log.dirs']
 
 /** Describes the change to server.properties, for the preview and the timeline. */
@@ -32,11 +35,14 @@ export function canSetRoles({ values, overridden }: NodeSettings): boolean {
   return !isProvided && !ROLE_KEYS.some((key) => overridden.includes(key))
 }
 
-/** The text of server.properties with the broker's settings as comments, so that `withOwnRoles` gives it back exactly. */
+/**
+ * Rewrites server.properties for a controller only. The broker's settings become comments, so that `withOwnRoles` can
+ * restore the text exactly.
+ */
 export function asControllerOnly(text: string, { values }: NodeSettings, metadataDir: string): string {
   const lines = text.split(/(?<=\n|\r(?!\n))/)
   for (let isLeft = true; isLeft; ) {
-    // Of a key that is set twice, only the last entry is listed.
+    // The parser lists only the last entry of a repeated key, so this repeats until none is left.
     const { entries } = readJavaProperties(Buffer.from(lines.join('')), 'server.properties')
     const found = ROLE_KEYS.flatMap((key) => entries.get(key) ?? [])
     for (const { line, lastLine } of found) {

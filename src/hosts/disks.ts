@@ -5,8 +5,8 @@ import type { Layout, NodeSettings } from './layout.js'
 import type { Shell } from './shell.js'
 
 /**
- * The disks of this machine and of the brokers' hosts, for one piece of work. In it a connection that is lost stays
- * lost, and a layout is read once. On a host, the lock of a node that runs as a controller only does not count.
+ * The disks of this machine and of the brokers' hosts, for one task. During that task, a lost connection stays lost,
+ * and each layout is read once. On a host, the lock of a node that runs as a controller only is ignored.
  */
 export interface Disks extends Files {
   layoutOf(broker: number): Promise<Layout>
@@ -16,7 +16,10 @@ export interface Disks extends Files {
   stateOf(broker: number): Promise<SupervisedState | null>
   /** The shell on a broker's host, for scripts that only read. */
   shellOf(broker: number): Shell
-  /** The same, connected again if it was lost. Reads that may hang use the spare one. `broker` null: this machine. */
+  /**
+   * Returns a shell for reading, and reconnects it if it was lost. Reads that may hang use the spare line.
+   * @param broker null for this machine
+   */
   liveShellOf(broker: number | null, line: ShellLine): Shell
   /** The shell for scripts that write. @throws RefusedError if nothing may be changed */
   writerOf(broker: number): Shell

@@ -10,32 +10,35 @@ import { ownUnitOf } from './own-unit.js'
 import type { Shell } from './shell.js'
 
 /** Which node is wanted on a host, where several nodes and even several clusters may run. */
-export interface Search {
+export interface NodeSearch {
   readonly files: Files
   readonly shell: Shell
-  /** For the paths on the host. */
+  /** The broker id with which paths on this host are prefixed. */
   readonly broker: number
-  /** Null: any node, and a broker if there is one. */
+  /** The wanted node's id. With null any node matches, and a broker is preferred. */
   readonly id: number | null
   readonly settings: HostSettings
-  /** Null: it is not known, and a node that listens on the port of one of `servers` shows it. */
+  /** The wanted cluster. With null, it is that of the node which listens on the port of one of `servers`. */
   readonly clusterId: string | null
   readonly servers: readonly string[]
-  /** The file of `knownNodes`. Null: nothing is remembered. */
+  /** The path of the file of `knownNodes`, or null if nodes are not remembered. */
   readonly memory: string | null
 }
 
 type Candidate = KnownNode & Pick<FoundNode, 'source'> & Pick<NodeSettings, 'values' | 'isControllerOnly'>
 
-/** By the node's process, else by what is remembered or its service. @throws InputFileError in one line */
-export async function findSettings(search: Search): Promise<NodeSettings> {
+/**
+ * Finds a node's settings from its running process, or else from its remembered launch or its systemd unit.
+ * @throws InputFileError in one line
+ */
+export async function findSettings(search: NodeSearch): Promise<NodeSettings> {
   const { files, shell, broker, id, settings, memory } = search
   const [running = [], known = [], services = []] = await Promise.all([
     candidatesOf(search, 'process', runningLaunches(shell)),
     memory === null ? [] : candidatesOf(search, 'memory', knownNodes(memory)),
     candidatesOf(search, 'service', serviceLaunches(shell)),
   ])
-  const all = [...running, ...known.map((node) => updated(node, services)), ...services]
+  const all = [...running, ...known.map((node) => mergedWithService(node, services)), ...services]
   const clusterId = search.clusterId ?? all.find((node) => listensOn(node, search.servers))?.clusterId ?? null
   const isOurs = (node: Candidate) => clusterId === null || (node.clusterId ?? clusterId) === clusterId
   // A stopped node may have another cluster's disk, which is a fault to report. One that runs belongs to that cluster.
@@ -79,9 +82,9 @@ export async function findSettings(search: Search): Promise<NodeSettings> {
   }
 }
 
-/** Those launches that are of a Kafka node, and agree with the paths that the operator has given. */
+/** Selects the launches that start a Kafka node, and that agree with the paths which the operator has given. */
 async function candidatesOf(
-  { files, broker, settings: { serverProperties, hostLogDirs } }: Search,
+  { files, broker, settings: { serverProperties, hostLogDirs } }: NodeSearch,
   source: Candidate['source'],
   launches: Promise<readonly (Launch & Partial<KnownNode>)[]>,
 ): Promise<Candidate[]> {
@@ -106,8 +109,11 @@ async function candidatesOf(
   return (await Promise.all((await launches).map(candidateOf))).flat()
 }
 
-/** The service may have been edited since the node ran. Yet only its process showed what a wrapper script adds. */
-function updated(known: Candidate, services: readonly Candidate[]): Candidate {
+/**
+ * Merges a remembered launch with its unit. The unit may have been edited since the node ran, but only the remembered
+ * process shows what a wrapper script adds.
+ */
+function mergedWithService(known: Candidate, services: readonly Candidate[]): Candidate {
   const fitting = services.filter(
     ({ id, file, unit }) => id === known.id && (file === known.file || unit === known.unit),
   )

@@ -17,7 +17,7 @@ export function knownAddresses(path: string): Promise<ReadonlyMap<number, string
     .catch(() => new Map())
 }
 
-/** Replaces what was known of these brokers. */
+/** Stores the hosts of these brokers, and keeps those of all others. */
 export async function rememberAddresses(path: string, seen: readonly (readonly [number, string])[]): Promise<void> {
   const known = await knownAddresses(path)
   if (seen.every(([id, host]) => known.get(id) === host)) return

@@ -12,19 +12,22 @@ const contents = z.object({ format: z.literal(1), nodes: z.array(knownNode) })
 /** A node as it last ran. */
 export type KnownNode = Readonly<z.infer<typeof knownNode>>
 
-/** @param prefix filled in, so it has the host's name wherever that decides which host is reached */
+/**
+ * The path of the file that remembers one host's nodes.
+ * @param prefix the host prefix with its placeholders filled in, which identifies the host
+ */
 export function knownNodesFile(folder: string, prefix: readonly string[]): string {
   return join(folder, `host-${keyOf(prefix)}.json`)
 }
 
-/** A damaged file counts as none, since the next look at a running node writes it again. */
+/** Reads the remembered nodes. A damaged file counts as empty, since the next look at a running node rewrites it. */
 export function knownNodes(path: string): Promise<KnownNode[]> {
   return readFile(path, 'utf8')
     .then((text) => contents.parse(JSON.parse(text)).nodes)
     .catch(() => [])
 }
 
-/** Replaces what was known of these nodes. */
+/** Stores the launches of these nodes, and keeps those of all others. */
 export async function rememberNodes(path: string, running: readonly KnownNode[]): Promise<void> {
   const known = await knownNodes(path)
   const isSame = (a: KnownNode, b: KnownNode) => a.id === b.id && (a.file === b.file || a.clusterId === b.clusterId)

@@ -9,24 +9,24 @@ import { errorCode, type Files, holderIn, mountIdIn, UnansweredError } from './f
 /** Linux opens a file with this flag without reading it, and without the permission to. */
 const O_PATH = 0o10000000
 
-// An inspection makes some forty calls for each log. Those of fs/promises take longer, and each goes through the thread
-// pool, which only a call that may wait for the disk needs.
+// An inspection makes about forty calls for each log. fs/promises is slower, and sends every call through the thread
+// pool, even one that cannot wait for the disk.
 const [open, readdir, stat] = [promisify(fs.open), promisify(fs.readdir), promisify(fs.stat)]
 
 export const localFiles: Files = {
   async stat(path) {
-    const found = await stat(path).catch(failure(path))
+    const found = await stat(path).catch(rethrowFileError(path))
     const { size, mode, uid, gid, dev, mtimeMs } = found
     const kind = found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other'
     return { kind, size, mode: mode & 0o7777, uid, gid, device: dev, modifiedAt: Math.floor(mtimeMs / 1000) }
   },
-  list: (path) => readdir(path).catch(failure(path)),
+  list: (path) => readdir(path).catch(rethrowFileError(path)),
   async open(path) {
-    const descriptor = await open(path, 'r').catch(failure(path))
+    const descriptor = await open(path, 'r').catch(rethrowFileError(path))
     try {
       return {
         size: fs.fstatSync(descriptor).size,
-        read: (at, length) => read(descriptor, at, length).catch(failure(path)),
+        read: (at, length) => read(descriptor, at, length).catch(rethrowFileError(path)),
         close: async () => fs.closeSync(descriptor),
       }
     } catch (error) {
@@ -57,8 +57,8 @@ export const localFiles: Files = {
   },
 }
 
-/** This machine is short of something, or has lost its connection to a disk. */
-const PASSING_ERRORS = [
+/** The errors that say nothing about a file: this machine lacks a resource, or has lost its connection to a disk. */
+const TRANSIENT_ERRORS = [
   'EMFILE',
   'ENFILE',
   'ENOMEM',
@@ -77,10 +77,13 @@ const PASSING_ERRORS = [
   'ENODEV',
 ] as const
 
-/** For `catch`. Errors are compared by number, because Node.js has no `code` for some, such as ESTALE. */
-function failure(path: string): (error: NodeJS.ErrnoException) => never {
+/**
+ * Builds a `catch` handler that turns a transient error into UnansweredError. Errors are compared by number, because
+ * Node.js has no `code` for some, such as ESTALE.
+ */
+function rethrowFileError(path: string): (error: NodeJS.ErrnoException) => never {
   return (error) => {
-    const code = PASSING_ERRORS.find((name) => -constants.errno[name] === error.errno)
+    const code = TRANSIENT_ERRORS.find((name) => -constants.errno[name] === error.errno)
     throw code === undefined ? error : new UnansweredError(`${path}: cannot be read at present (${code}). Try again.`)
   }
 }

@@ -6,15 +6,17 @@ import { pathWord, type Shell } from './shell.js'
 /** The settings of a temporary controller in a container. The folder is in memory. */
 export const TWIN_SETTINGS = '/dev/shm/kafka-recovery-controller.properties'
 
-/** What the processes that have one of these lock files open show: their open files, threads and listening sockets. */
-async function holdersOf(shell: Shell, locks: readonly string[]): Promise<string> {
+/** Lists the open files, threads and listening sockets of the processes that have one of these lock files open. */
+async function describeLockHolders(shell: Shell, locks: readonly string[]): Promise<string> {
   const script = `show_lock_holders ${locks.map(pathWord).join(' ')}`
   return String((await shell.run(script, { uses: 'hosts/scripts/node.sh' })).output)
 }
 
 /**
- * Whether the node is set up as a controller only, and the locks' holder has neither a broker's thread nor a segment
- * open but of the metadata log. A process that began before the file was edited has both roles. False if none is seen.
+ * Whether the holder of these locks runs as a controller only. It is false if no holder is visible.
+ *
+ * The settings alone do not prove it: a process that started before server.properties was edited still has both roles.
+ * So the holder must also have no broker thread, and no open segment outside the metadata log.
  */
 export async function runsAsController(
   files: Files,
@@ -24,7 +26,7 @@ export async function runsAsController(
 ): Promise<boolean> {
   const setups = await Promise.all([isSetUpAsController(files, settings), isHeldByTwin(shell, locks)])
   if (!setups.includes(true)) return false
-  const seen = await holdersOf(shell, locks)
+  const seen = await describeLockHolders(shell, locks)
   return seen.includes('/.lock') && !/^broker-\d|(?<!\/__cluster_metadata-0)\/\d{20}\.log/m.test(seen)
 }
 
@@ -52,9 +54,9 @@ export async function processOf(
   if (await runsAsController(files, shell, settings, locks)) return 'controller'
   if ((await Promise.all(locks.map((lock) => files.lockHolder(lock)))).every((holder) => holder === null))
     return 'stopped'
-  // Kafka opens a broker's ports only once it is unfenced. If they are unknown, it is never taken for one that waits.
+  // Kafka opens a broker's ports only once it is unfenced. A broker whose ports are unknown counts as serving.
   const ports = listenersIn(settings.values, 'listeners', false).map((one) => Number(/\d+$/.exec(one)))
-  const seen = await holdersOf(shell, locks)
+  const seen = await describeLockHolders(shell, locks)
   const open = [...seen.matchAll(/:([0-9A-F]{4}) \S+ 0A /g)].map(([, port = '']) => Number.parseInt(port, 16))
   return ports.length === 0 || seen === '' || ports.some((port) => open.includes(port)) ? 'serving' : 'starting'
 }

@@ -10,7 +10,7 @@ export interface OwnUnit {
   readonly neighbours: readonly Pick<KnownNode, 'id' | 'unit'>[]
 }
 
-/** The nodes of one host, by what shows them. */
+/** The nodes of one host, grouped by how they were found. */
 type Sightings = Readonly<Record<'running' | 'known' | 'services', readonly KnownNode[]>>
 
 /**

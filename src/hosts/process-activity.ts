@@ -4,9 +4,12 @@ import { pathWord } from './shell.js'
 
 /** What /proc shows of a broker's process. */
 export interface ProcessActivity {
-  /** In clock ticks since the boot. It tells two processes apart, which in a container may have the same id. */
+  /**
+   * The start time in clock ticks since boot. It distinguishes two processes, which in a container may have the same
+   * id.
+   */
   readonly startTime: number
-  /** A start opens every segment, and a clean shutdown flushes and closes them one by one. */
+  /** The number of open segments. A start opens every segment, and a clean shutdown closes them one by one. */
   readonly openSegments: number
   readonly readBytes: number
 }

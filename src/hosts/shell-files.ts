@@ -1,14 +1,21 @@
 import { constants } from 'node:fs'
 import { batched } from '../lib/batched.js'
 import { type FileInfo, type Files, holderIn, mountIdIn, UnansweredError } from './files.js'
-import { BATCH, given, quoted, type ScriptOptions, type Shell, type ShellResult } from './shell.js'
+import {
+  MAX_PATHS_PER_COMMAND,
+  quoted,
+  type ScriptOptions,
+  type Shell,
+  type ShellResult,
+  setPathArguments,
+} from './shell.js'
 
-/** A command that a signal has ended has a higher exit status. */
+/** An exit status above this one means that a signal has ended the command. */
 const SIGNALLED = 128
 
 const FILES = 'hosts/scripts/files.sh'
 
-/** The ends of files are read in batches of these sizes. Bytes. */
+/** The sizes, in bytes, in which the heads and tails of many files are read with one command. */
 const END_SIZES = [4096, 65_536]
 
 interface Span {
@@ -23,27 +30,27 @@ interface Span {
  * @param isUnchanging nothing changes the files while this object is used, so each path is examined and listed once
  */
 export function shellFiles(shell: Shell, reading: ScriptOptions = {}, isUnchanging = false): Files {
-  const byPath: typeof remembering = isUnchanging ? remembering : halving
+  const byPath: typeof batchWithCache = isUnchanging ? batchWithCache : batchWithBisection
   const text = async (script: string): Promise<string | null> => {
-    const { status, output } = await completed(shell, script)
+    const { status, output } = await runToCompletion(shell, script)
     return status === 0 ? String(output) : null
   }
   const infoOf = byPath(async (paths: readonly string[]) => {
-    const { output } = await completed(shell, `${given(paths)}; stat_paths "$@"`)
-    const [whys = '', lines = ''] = String(output).split('\0')
-    const [codes, found] = [whys.split('/'), new Map(lines.split('//\n').map(parseInfo))]
+    const { output } = await runToCompletion(shell, `${setPathArguments(paths)}; stat_paths "$@"`)
+    const [failureCodes = '', lines = ''] = String(output).split('\0')
+    const [codes, found] = [failureCodes.split('/'), new Map(lines.split('//\n').map(parseInfo))]
     return paths.map((path, index) => ({ info: found.get(path), code: codes[index] }))
   })
   const namesIn = byPath(async (paths: readonly string[]) => {
-    const listed = await text(`${given(paths)}; list_dirs "$@"`)
+    const listed = await text(`${setPathArguments(paths)}; list_dirs "$@"`)
     const lists = listed?.split('\0').slice(0, -1)
     return lists?.length === paths.length ? lists.map((names) => names.split('/').slice(0, -1)) : null
   })
   const endsBy = (program: 'head' | 'tail') =>
     END_SIZES.map((most) => ({
       most,
-      read: halving(async (files: readonly Span[]) => {
-        const paths = given(files.map(({ path }) => path))
+      read: batchWithBisection(async (files: readonly Span[]) => {
+        const paths = setPathArguments(files.map(({ path }) => path))
         const { status, output } = await shell.run(`${paths}; ${program} -q -c ${most} "$@"`, reading)
         let end = 0
         const parts = files.map(({ size }) => {
@@ -63,12 +70,12 @@ export function shellFiles(shell: Shell, reading: ScriptOptions = {}, isUnchangi
     return readPart(shell, file.path, at, length, reading)
   }
   return {
-    stat: (path) => infoOf(path).then((found) => found?.info ?? failure(shell, path, found?.code)),
-    list: async (path) => (await namesIn(path))?.slice() ?? failure(shell, `${path}/.`),
+    stat: (path) => infoOf(path).then((found) => found?.info ?? throwFileError(shell, path, found?.code)),
+    list: async (path) => (await namesIn(path))?.slice() ?? throwFileError(shell, `${path}/.`),
     async open(path) {
       const found = await infoOf(path)
       // Reading a named pipe would hold up the shell.
-      if (found?.code !== '' || found.info?.kind !== 'file') return failure(shell, path, found?.code)
+      if (found?.code !== '' || found.info?.kind !== 'file') return throwFileError(shell, path, found?.code)
       const { size } = found.info
       return {
         size,
@@ -83,7 +90,7 @@ export function shellFiles(shell: Shell, reading: ScriptOptions = {}, isUnchangi
         text(`show_mount ${quoted(path)}`),
         text(`test -w ${quoted(path)}`),
       ])
-      const numbers = (found ?? (await failure(shell, path))).split(' ').map(Number)
+      const numbers = (found ?? (await throwFileError(shell, path))).split(' ').map(Number)
       const [blocks = 0, blockBytes = 0, inodes = 0, freeInodes = 0] = numbers
       // A line of mountinfo has the options of the mount, and ends with those of its file system.
       const mountId = mountIdIn(mount)
@@ -119,17 +126,17 @@ export async function readPart(
   const { status, output } = await shell.run(script, { ...options, uses: FILES })
   if (status === 0 || output.length > before) return output.subarray(before, before + length)
   if (status > SIGNALLED) throw new UnansweredError(`${path}: a read was interrupted, or timed out. Try again.`)
-  return failure(shell, path)
+  return throwFileError(shell, path)
 }
 
-/** The output of a command that was killed is incomplete, and would make files look missing. */
-async function completed(shell: Shell, script: string): Promise<ShellResult> {
+/** Runs a script, and throws if it was killed, because its incomplete output would make files look missing. */
+async function runToCompletion(shell: Shell, script: string): Promise<ShellResult> {
   const result = await shell.run(script, { uses: FILES })
   if (result.status > SIGNALLED) throw new UnansweredError("A command on a broker's host was killed. Try again.")
   return result
 }
 
-async function failure(shell: Shell, path: string, known?: string): Promise<never> {
+async function throwFileError(shell: Shell, path: string, known?: string): Promise<never> {
   const code = known || String((await shell.run(`failure_code ${quoted(path)}`, { uses: FILES })).output) || 'EIO'
   throw Object.assign(new Error(`${code}: ${path}`), { code })
 }
@@ -143,24 +150,29 @@ function parseInfo(line: string): [string, FileInfo] {
   return [name.join(' '), { kind, mode: mode & 0o7777, modifiedAt: Number(time), ...numbers }]
 }
 
-/** Limits the memory for a broker with many segments. Further paths are asked for each time. */
-const REMEMBERED_PATHS = 50_000
+/**
+ * Maximum cached paths, which limits the memory for a broker with many segments. Further paths are asked for each time.
+ */
+const MAX_CACHED_PATHS = 50_000
 
-/** `halving`, which asks only once for a path. */
-function remembering<Answer>(
+/** Works like `batchWithBisection`, and caches the answer for each path. */
+function batchWithCache<Answer>(
   answer: (paths: readonly string[]) => Promise<readonly Answer[] | null>,
 ): (path: string) => Promise<Answer | undefined> {
-  const ask = halving(answer)
+  const ask = batchWithBisection(answer)
   const answers = new Map<string, Promise<Answer | undefined>>()
   return (path) => {
     const answered = answers.get(path) ?? ask(path)
-    if (answers.size < REMEMBERED_PATHS) answers.set(path, answered)
+    if (answers.size < MAX_CACHED_PATHS) answers.set(path, answered)
     return answered
   }
 }
 
-/** `answer` gives null if a batch failed as a whole, which is then halved until the request at fault is alone, and gets none. */
-function halving<Request, Answer>(
+/**
+ * Combines concurrent requests into batches. If `answer` returns null, the batch has failed as a whole, and is halved
+ * until the failing request is alone. That request gets undefined.
+ */
+function batchWithBisection<Request, Answer>(
   answer: (requests: readonly Request[]) => Promise<readonly Answer[] | null>,
 ): (request: Request) => Promise<Answer | undefined> {
   const halve = async (requests: readonly Request[]): Promise<readonly (Answer | undefined)[]> => {
@@ -169,5 +181,5 @@ function halving<Request, Answer>(
     const half = requests.length >> 1
     return (await Promise.all([requests.slice(0, half), requests.slice(half)].map(halve))).flat()
   }
-  return batched(halve, { fits: (batch) => batch.length < BATCH })
+  return batched(halve, { fits: (batch) => batch.length < MAX_PATHS_PER_COMMAND })
 }

@@ -8,55 +8,55 @@ import { type ScriptFile, scriptSource } from './script-source.js'
 
 export interface ShellResult {
   readonly status: number
-  /** Its stdout. */
+  /** The script's stdout. */
   readonly output: Buffer
 }
 
 export interface ScriptOptions {
   /** The file whose functions the script calls. It is sent once, in one line with the first script that names it. */
   readonly uses?: ScriptFile
-  /** How long the script may print nothing before the connection counts as lost. ms */
+  /** How long the script may print nothing before the connection counts as lost. */
   readonly silenceMs?: number
   /** Gets the number of bytes that the script has printed since the last call. It must not throw. */
   readonly onOutput?: (bytes: number) => void
 }
 
-/** Paths in one command: with the longest paths that is still below the limit of a command line. */
-export const BATCH = 256
-/** For the login. ms */
+/** Maximum paths in one command. Even with the longest paths, this stays below the limit of a command line. */
+export const MAX_PATHS_PER_COMMAND = 256
+/** How long the login may take. */
 const GREETING_MS = 20_000
-/** A read from a failing disk can take a minute. ms */
+/** How long a script may print nothing by default. A read from a failing disk can take a minute. */
 const SILENCE_MS = 120_000
-/** Of what the prefix prints, for the message if it fails. Characters. */
-const SAID_LENGTH = 2_000
-/** Rare in text, so that most output need not be joined to what follows it. */
+/** How many characters of the prefix's own output are kept for an error message. */
+const MAX_DIAGNOSTIC_LENGTH = 2_000
+/** The marker's first character. It is rare in text, so that output seldom has to be held back as a possible marker. */
 const MARKER_START = '%'
 /** The marker is followed by a status of three digits. */
 const STATUS_BYTES = 3
 const BLOCK_BYTES = 64 * 1024
 
-/** A path as one word of a script for the machine that has it. */
+/** Quotes a path, without its `broker-N:` prefix, as one word of a script. */
 export function pathWord(path: string): string {
   return quoted(pathOnHost(path) || '/')
 }
 
-/** A value as one word of a script, whatever it contains. */
+/** Quotes any value as one word of a script. */
 export function quoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`).replaceAll('\n', `'"$nl"'`)}'`
 }
 
 /**
- * A command that makes these paths "$@". They are absolute, so none is taken for an option. A shell reads its input
- * byte by byte, so the folder that they have in common is sent once.
+ * Builds a command that sets "$@" to these paths. They are absolute, so none is taken for an option. A shell reads its
+ * input byte by byte, so their common folder is sent only once.
  */
-export function given(paths: readonly string[]): string {
+export function setPathArguments(paths: readonly string[]): string {
   let common = `${dirname(paths[0] ?? '')}/`
   while (common !== '' && !paths.every((path) => path.startsWith(common))) common = common.replace(/[^/]*.$/, '')
   return `p=${quoted(common)}; set -- ${paths.map((path) => `"$p"${quoted(path.slice(common.length))}`).join(' ')}`
 }
 
 /** A file without its indentation, comment lines and empty lines, since a shell reads its input byte by byte. */
-function codeOf(file: ScriptFile): string {
+function minifiedScript(file: ScriptFile): string {
   const lines = scriptSource(file).split(/\s*\n\s*/)
   return lines.filter((line) => !line.startsWith('#')).join('\n')
 }
@@ -81,7 +81,7 @@ export class Shell {
   readonly #greeted: Promise<unknown>
   /** The end of the output, which may be the beginning of a marker. */
   #rest: Buffer = Buffer.alloc(0)
-  #said = ''
+  #diagnostics = ''
   #isGreeted = false
   #timer: NodeJS.Timeout | undefined
   #lost: HostError | null = null
@@ -95,15 +95,17 @@ export class Shell {
     const [program = 'sh', ...args] = [...prefix, 'sh']
     // Without a terminal of its own, ssh or sudo fails instead of prompting, and ctrl-c reaches this program alone.
     this.#child = spawn(program, args, { detached: true })
-    this.#child.on('error', (error: NodeJS.ErrnoException) => this.#lose(`${program} cannot be run (${error.code})`))
+    this.#child.on('error', (error: NodeJS.ErrnoException) =>
+      this.#disconnect(`${program} cannot be run (${error.code})`),
+    )
     this.#child.on('close', (code, signal) =>
-      this.#lose(this.#lastWords() ?? `${program} ended with ${signal ?? code}`),
+      this.#disconnect(this.#lastDiagnosticLine() ?? `${program} ended with ${signal ?? code}`),
     )
     this.#child.stdin.on('error', () => {})
     this.#child.stdout.on('data', (chunk: Buffer) => this.#receive(chunk))
-    this.#child.stderr.on('data', (chunk: Buffer) => this.#hear(chunk))
+    this.#child.stderr.on('data', (chunk: Buffer) => this.#keepDiagnostics(chunk))
     // The braces make the shell read the whole script before it runs any of it.
-    const script = `{ session_marker=${this.#marker}\n${codeOf('hosts/scripts/session.sh')}}\n`
+    const script = `{ session_marker=${this.#marker}\n${minifiedScript('hosts/scripts/session.sh')}}\n`
     this.#greeted = this.#send([script], { silenceMs: greetingMs }).catch(() => {})
   }
 
@@ -111,12 +113,16 @@ export class Shell {
     return this.#lost !== null
   }
 
-  /** @param script one line, with every value `quoted`. Its stderr is dropped. @throws HostError */
+  /**
+   * Runs a script, and discards its stderr.
+   * @param script one line, in which every value is `quoted`
+   * @throws HostError
+   */
   async run(script: string, options: ScriptOptions = {}): Promise<ShellResult> {
     // Until its loop runs, the shell reads ahead, and would swallow the script.
     await this.#greeted
     const { uses } = options
-    const functions = uses === undefined || this.#sentFiles.has(uses) ? '' : `eval ${quoted(codeOf(uses))}; `
+    const functions = uses === undefined || this.#sentFiles.has(uses) ? '' : `eval ${quoted(minifiedScript(uses))}; `
     if (uses !== undefined) this.#sentFiles.add(uses)
     return this.#send([`${this.#marker} ${functions}{ ${script}; } </dev/null 2>/dev/null\n`], options)
   }
@@ -128,21 +134,22 @@ export class Shell {
     await this.#send([`${this.#marker} append_input ${quoted(path)} ${BLOCK_BYTES} ${blocks} ${rest}\n`, data], {})
   }
 
-  /** The far side finishes the script that it is running, and ends. */
+  /** Closes the connection. The remote shell finishes its current script, and exits. */
   close(): void {
-    this.#lose('the connection was closed')
+    this.#disconnect('the connection was closed')
   }
 
   #send(parts: readonly (string | Buffer)[], options: ScriptOptions): Promise<ShellResult> {
     return new Promise((resolve, reject) => {
       if (this.#lost !== null) return reject(this.#lost)
-      if (this.#pending.push({ chunks: [], silenceMs: SILENCE_MS, ...options, resolve, reject }) === 1) this.#watch()
+      if (this.#pending.push({ chunks: [], silenceMs: SILENCE_MS, ...options, resolve, reject }) === 1)
+        this.#restartSilenceTimer()
       for (const part of parts) this.#child.stdin.write(part)
     })
   }
 
   #receive(chunk: Buffer): void {
-    if (!this.#isGreeted) this.#hear(chunk)
+    if (!this.#isGreeted) this.#keepDiagnostics(chunk)
     this.#pending[0]?.onOutput?.(chunk.length)
     let data = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk])
     const trailer = this.#marker.length + STATUS_BYTES
@@ -152,22 +159,22 @@ export class Shell {
       done?.resolve({ status, output: Buffer.concat([...done.chunks, data.subarray(0, at)]) })
       data = data.subarray(at + trailer)
       this.#isGreeted = true
-      this.#said = ''
+      this.#diagnostics = ''
     }
     const doubtful = data.indexOf(MARKER_START, -trailer)
     const certain = doubtful < 0 ? data.length : doubtful
     if (this.#isGreeted) this.#pending[0]?.chunks.push(data.subarray(0, certain))
     this.#rest = data.subarray(certain)
-    this.#watch()
+    this.#restartSilenceTimer()
   }
 
-  #hear(chunk: Buffer): void {
-    this.#said = (this.#said + String(chunk)).slice(-SAID_LENGTH)
+  #keepDiagnostics(chunk: Buffer): void {
+    this.#diagnostics = (this.#diagnostics + String(chunk)).slice(-MAX_DIAGNOSTIC_LENGTH)
   }
 
-  #lastWords(): string | null {
+  #lastDiagnosticLine(): string | null {
     return (
-      this.#said
+      this.#diagnostics
         .trim()
         .split(/\s*[\r\n]\s*/)
         .at(-1)
@@ -176,7 +183,7 @@ export class Shell {
   }
 
   /** Times the silence of the oldest script. An idle shell does not keep this program from ending. */
-  #watch(): void {
+  #restartSilenceTimer(): void {
     clearTimeout(this.#timer)
     const [first] = this.#pending
     const { stdin, stdout, stderr } = this.#child
@@ -186,14 +193,17 @@ export class Shell {
     }
     if (first === undefined) return
     this.#timer = setTimeout(() => {
-      const words = this.#lastWords()
-      this.#lose(`no answer in ${first.silenceMs / 1000} s${words === null ? '' : ` after "${words}"`}`, first)
+      const words = this.#lastDiagnosticLine()
+      this.#disconnect(`no answer in ${first.silenceMs / 1000} s${words === null ? '' : ` after "${words}"`}`, first)
       this.#child.kill()
     }, first.silenceMs)
   }
 
-  /** @param silent the script that hung. Those behind it have only lost their connection. */
-  #lose(why: string, silent?: Pending): void {
+  /**
+   * Marks the connection as lost, and rejects all pending scripts.
+   * @param silent the script that hung, which alone gets UnansweredError
+   */
+  #disconnect(why: string, silent?: Pending): void {
     this.#lost ??= new HostError(
       this.#isGreeted
         ? `The connection to ${this.subject} was lost: ${why}. Try again.`
@@ -201,7 +211,7 @@ export class Shell {
     )
     silent?.reject(new UnansweredError(this.#lost.message))
     for (const { reject } of this.#pending.splice(0)) reject(this.#lost)
-    this.#watch()
+    this.#restartSilenceTimer()
     this.#child.stdin.end()
   }
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { unsealed } from '../disks/sealed-file.js'
+import { verifiedContents } from '../disks/sealed-file.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { isTopicName } from '../kafka/cluster/topic-name.js'
 import { replaceFile } from '../lib/files/cluster-file.js'
@@ -79,7 +79,7 @@ export function manifestText({ files, takenAt, ...head }: SalvageManifest): stri
 /** @throws InputFileError in one line: what is damaged, edited or of another format */
 export function manifestOf(bytes: Uint8Array, name: string): SalvageManifest {
   const document = readStrictJson(bytes, name)
-  const read = unsealed(document, manifest, 'salvage', checksumOf)
+  const read = verifiedContents(document, manifest, 'salvage', checksumOf)
   refuseStrangePaths(document, read.files)
   return { ...read, takenAt: new Date(read.takenAt) }
 }

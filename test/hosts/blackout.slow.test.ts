@@ -27,7 +27,7 @@ async function blackout() {
   return { ...night, dirOf, metadataOf, fileOf, next, loseMetadata, unreachable }
 }
 
-test('with nothing running and no record, the steps end with every record and replay nothing', async () => {
+test('a blackout without incident state is recovered with every record and no replay', async () => {
   const { walk, simulator } = await blackout()
   expect(unwrapped(await walk())).toMatch(/Start node 1 as a controller only.*Remedy 1 fault.*Elect broker 1/)
   const logs = [0, 1].map((partition) => simulator.inspect().partition('orders', partition)!)
@@ -62,7 +62,7 @@ test('without host access, the error says what to add or to run', async () => {
   )
 })
 
-test('a later command without host access does not order the starts from the record', async () => {
+test('a later command without host access does not order the starts from the incident state', async () => {
   const { server, next } = await blackout()
   await next()
   await expect(runInProcess(['kafka-recovery', 'recover', ...server.slice(0, 2)])).rejects.toThrow('--host-prefix')
@@ -83,7 +83,7 @@ test('no voter starts while one that cannot be read may have the only whole log'
   expect(await next()).toMatchObject({ id: 'restoreQuorum-1' })
 })
 
-test('an unreachable voter holds nothing up while a majority has whole logs', async () => {
+test('an unreachable voter blocks nothing while a majority has whole logs', async () => {
   const { next, unreachable } = await blackout()
   unreachable(1)
   expect(await next()).toMatchObject({ id: 'restoreQuorum-2' })
@@ -126,7 +126,7 @@ test('with the metadata lost, nothing starts or changes, and the printed command
   expect([exit, stdout]).toEqual([0, expect.stringContaining('8,900')])
 })
 
-test('metadata that is older than the logs holds the quorum', async () => {
+test('metadata that is older than the logs blocks the restoration of the quorum', async () => {
   const running = {
     ...loadNamedScenario('blackout'),
     brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/a'] })),

@@ -387,7 +387,7 @@ describe('a loss in __remote_log_metadata', () => {
     }
   })
 
-  test('is explained so before an election, too', async () => {
+  test('is explained by remote segments before an election, too', async () => {
     const said = await gone(lost(['__remote_log_metadata'], [1, 2]))
     for (const line of ['recover --dry-run', 'plan --all-offline-partitions']) {
       const text = await said(...line.split(' '))

@@ -27,14 +27,14 @@ async function running({ isLocked = true } = {}) {
   return { ...host, id, dir, file, night, stop, failing }
 }
 
-it('check passes with the prefix alone, and says what it would bring without one', async () => {
+it('check passes with only a host prefix, and explains its benefit if none is given', async () => {
   const { id, file, night, failing } = await running()
   expect(await failing(...ENV)).toBe('')
   expect((await night.run('check', ...ENV)).stdout).toMatch(new RegExp(`settings ${id} +ok: ${file}, --override of`))
   expect((await night.run('check')).stdout).toContain('With --host-prefix')
 })
 
-it('each test of check can fail', async () => {
+it('check reports a failure of each of its host tests', async () => {
   const { id, root, write, failing } = await running({ isLocked: false })
   expect(await failing('--host-prefix', 'false')).toMatch(/^shell: No shell/)
   expect(await failing(...ENV, '--server-properties', '/none')).toMatch(/^settings: .*no such file/)

@@ -29,7 +29,7 @@ test.each([
   expect(ownUnitOf(node, { ...NONE, ...sightings })).toContain(reason)
 })
 
-test('a node that runs outside its unit has none', () => {
+test('a node that runs outside its unit has no unit of its own', () => {
   expect(ownUnitOf(byHand, { ...NONE, running: [byHand], services: [main] })).toBeNull()
 })
 

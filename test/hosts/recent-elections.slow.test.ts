@@ -40,7 +40,7 @@ test.each(['hosts', 'controllers'] as const)('the %s show an unclean election fo
   expect(await listed()).toEqual([])
 })
 
-test('elections that no host gives are unknown, and the cluster stays healthy', async () => {
+test('elections are unknown if no host reports them, and the cluster stays healthy', async () => {
   const { disk, run } = await healed()
   rmSync(join(disk.a, '__cluster_metadata-0'), { recursive: true })
   const { exit, stdout } = await run('status', '--exit-code', '--json')

@@ -50,7 +50,7 @@ async function until(holds: () => boolean): Promise<void> {
 }
 
 describe('a command of a repair', () => {
-  test('streams both outputs line by line, and tells exit code and duration', async () => {
+  test('streams stdout and stderr line by line, and reports its exit code and duration', async () => {
     const { lines, options } = watched()
     const result = await runCommand(node('console.log("one"); console.error("two"); process.exit(3)'), options)
     expect(result.end).toEqual({ kind: 'exited', code: 3 })
@@ -69,13 +69,13 @@ describe('a command of a repair', () => {
     expect(lines).toEqual(['$(touch /tmp/x); `id` && true'])
   })
 
-  test('a program that is not there is told as such', async () => {
+  test('is reported as not started if its program does not exist', async () => {
     const { options } = watched()
     const result = await runCommand(['/nowhere/no-such-program'], options)
     expect(result.end).toMatchObject({ kind: 'notStarted', reason: expect.stringContaining('no such program') })
   })
 
-  test('megabytes without and with line ends: shown up to a bound, the last lines kept, the program not held up', async () => {
+  test('may print megabytes without blocking, of which a part and the last lines are shown', async () => {
     for (const script of ['"x".repeat(1000) + "\\n"', '"y".repeat(1000)']) {
       const { lines, options } = watched()
       const result = await runCommand(
@@ -92,7 +92,7 @@ describe('a command of a repair', () => {
   })
 
   test.each(['inherit', 'ignore'])(
-    'one that starts a server and ends has ended, and the server lives (its output: %s)',
+    'is finished when it exits, and a server that it started keeps running (output: %s)',
     async (stdio) => {
       const file = join(folder, `server-${stdio}`)
       const server = `setInterval(() => console.log("still here"), 20)`
@@ -119,7 +119,7 @@ describe('a command of a repair', () => {
     },
   )
 
-  test('one that hangs is ended at its time limit, with what it started', async () => {
+  test('is stopped with its children if it hangs until its time limit', async () => {
     const file = join(folder, 'child')
     const { options } = watched({ timeLimitMs: 1_500 })
     const result = await runCommand(
@@ -134,7 +134,7 @@ describe('a command of a repair', () => {
     await until(() => !isAlive(child))
   })
 
-  test('one that ignores SIGTERM is killed after a grace; stopping is told apart', async () => {
+  test('is killed after a grace period if it ignores SIGTERM, and is reported as stopped', async () => {
     const file = join(folder, 'deaf')
     const { abort, options } = watched()
     const running = runCommand(

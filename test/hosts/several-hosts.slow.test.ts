@@ -25,7 +25,7 @@ async function threeStopped(together: number) {
   return { json, asked: () => readdirSync(asked) }
 }
 
-test('all stopped brokers are looked at together, and each in a step of its own', async () => {
+test('all stopped brokers are inspected concurrently, each in a step of its own', async () => {
   const { json } = await threeStopped(STOPPED.length)
   const { performed, steps } = await json('recover')
   const looks = STOPPED.map((id) => ({ id: `inspect-${id}`, text: `Read 1 log on the disk of broker ${id}.` }))
@@ -33,7 +33,7 @@ test('all stopped brokers are looked at together, and each in a step of its own'
   expect(steps.slice(0, 3)).toMatchObject(looks.map(({ id }) => ({ id, state: 'done' })))
 })
 
-test('a look that is named reads the logs of no other host', async () => {
+test('an inspection step that is run by name reads the logs of no other host', async () => {
   const { json, asked } = await threeStopped(1)
   expect((await json('recover', '--step', 'inspect-2')).performed).toMatchObject([{ id: 'inspect-2', done: true }])
   expect(asked()).toEqual(['2'])

@@ -28,7 +28,7 @@ function manyLogs(count: number): string {
 }
 
 describe.each(PREFIXES)('a shell with %s', (_, prefix) => {
-  test('reads what this machine reads, whatever the names are', async () => {
+  test('reads the same as local file access, whatever the file names are', async () => {
     const sizes = [0, 1, 4095, 4097, 65_536, 65_537, 300_000]
     const disk = madeDisk(
       Object.fromEntries(NAMES.map((name, index) => [`${name}/${name}`, randomBytes(sizes[index % sizes.length]!)])),
@@ -64,7 +64,7 @@ describe.each(PREFIXES)('a shell with %s', (_, prefix) => {
     expect([existsSync('/hit'), existsSync(join(disk, 'hit'))]).toEqual([false, false])
   })
 
-  test('inspects as this machine does', async () => {
+  test('gives the same inspection as local file access', async () => {
     const disk = manyLogs(40)
     const inspected = async (path: string, disks = hostsBehind(prefix(), disk).disks()) => {
       const { directories } = await inspectDirs(await openLogDirs([path], { disks }), { now: new Date(0) })
@@ -105,7 +105,7 @@ test('a connection that ends at any byte is an error, and never damage or an emp
   expect(lost).toBeGreaterThan(10)
 })
 
-test('a banner does no harm', async () => {
+test("a login banner does not disturb the shell's answers", async () => {
   const shell = new Shell(['sh', '-c', 'echo Welcome; echo Authorized use only >&2; exec "$0"'], 'the host')
   expect(String((await shell.run(`printf %s ${quoted('a\nb')}`)).output)).toBe('a\nb')
   shell.close()
@@ -116,13 +116,13 @@ test.each([
   ['a refusal', ['sh', '-c', 'echo Welcome; sleep 0.1; echo "Permission denied." >&2; exit 255'], 'Permission denied'],
   ['a silent end', ['false'], 'false ended with 1'],
   ['a prompt', ['sh', '-c', 'printf Password: >&2; cat >/dev/null'], 'no answer in 2 s after "Password:"'],
-])('%s gives one line', async (_, prefix, cause) => {
+])('%s is reported in one line', async (_, prefix, cause) => {
   await expect(new Shell(prefix, 'the host', 2_000).run('true')).rejects.toThrow(
     `No shell on the host: ${cause}. The host prefix must work without a prompt.`,
   )
 })
 
-test('a lost shell is replaced for the next piece of work only', async () => {
+test('a lost shell is reconnected only for the next task', async () => {
   const disk = madeDisk({})
   const hosts = hostsBehind(['env'])
   const [first, path] = [hosts.disks(), hostPath(1, disk)]

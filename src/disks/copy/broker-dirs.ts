@@ -17,8 +17,8 @@ import { type BrokerDirs, type CopyRequest, runningRefusal } from './request.js'
 
 /**
  * Opens a broker's log directories under their real paths.
- * @param mayRun for the preview of a target that is yet to be stopped
- * @throws RefusedError unless they are that broker's
+ * @param mayRun allows a running broker, for the preview of a target that has not been stopped yet
+ * @throws RefusedError if a directory belongs to another broker or cluster
  */
 export async function openBrokerDirs(
   disks: Disks,
@@ -88,7 +88,10 @@ export async function refuseUnwritable(dirs: readonly MountedLogDir[]): Promise<
   }
 }
 
-/** Kafka does not start with a foreign folder in a log directory. @throws RefusedError, also for one not named */
+/**
+ * Refuses a folder inside any log directory, because Kafka does not start with a foreign folder there.
+ * @throws RefusedError
+ */
 export function refuseFolderInLogDir(folder: string): void {
   try {
     refuseInLogDir(folder)

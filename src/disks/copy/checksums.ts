@@ -13,13 +13,15 @@ export function zlibCrc(): Checksum {
 const WORDS = new Int32Array(16 * 1024)
 const BYTES = Buffer.from(WORDS.buffer)
 
-/** What `cksum` prints first. It is zlib's CRC with the bits of each byte reversed, over the data and its length. */
+/**
+ * The checksum that `cksum` prints. It is zlib's CRC with the bits of each byte reversed, over the data and its length.
+ */
 export function posixCrc(): Checksum {
   let [crc, length] = [0xffff_ffff, 0]
   const add = (piece: Buffer): void => {
     for (let at = 0; at < piece.length; at += BYTES.length) {
       const count = piece.copy(BYTES, 0, at)
-      for (let index = 0; index * 4 < count; index += 1) WORDS[index] = reversed(WORDS[index] ?? 0)
+      for (let index = 0; index * 4 < count; index += 1) WORDS[index] = reverseBitsOfEachByte(WORDS[index] ?? 0)
       crc = crc32(BYTES.subarray(0, count), crc)
     }
   }
@@ -30,13 +32,13 @@ export function posixCrc(): Checksum {
     },
     digest() {
       for (let rest = length; rest > 0; rest = Math.floor(rest / 256)) add(Buffer.of(rest % 256))
-      BYTES.writeInt32LE(reversed(crc))
+      BYTES.writeInt32LE(reverseBitsOfEachByte(crc))
       return String(BYTES.readUInt32BE())
     },
   }
 }
 
-function reversed(bytes: number): number {
+function reverseBitsOfEachByte(bytes: number): number {
   const pairs = ((bytes >>> 1) & 0x5555_5555) | ((bytes & 0x5555_5555) << 1)
   const nibbles = ((pairs >>> 2) & 0x3333_3333) | ((pairs & 0x3333_3333) << 2)
   return ((nibbles >>> 4) & 0x0f0f_0f0f) | ((nibbles & 0x0f0f_0f0f) << 4)

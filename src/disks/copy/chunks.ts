@@ -2,24 +2,24 @@ import { bytesAt, type OpenFile } from '../../hosts/files.js'
 import { PartitionRefusal } from './request.js'
 
 export const CHUNK_BYTES = 2 * 1024 * 1024
-/** Chunks that are requested before they are needed, so that disk, network and processor work at the same time. */
-const AHEAD = 2
+/** The number of chunks that are read ahead, so that disk, network and processor work at the same time. */
+const READ_AHEAD_CHUNKS = 2
 
-/** Reads each part of a file once, and keeps it until it is taken. */
-export class Chunks {
+/** Reads each chunk of a file once, and caches it until `take` evicts it. */
+export class ChunkCache {
   readonly #kept = new Map<number, Promise<Buffer>>()
 
   constructor(private readonly file: OpenFile) {}
 
-  /** From this byte to the end of its chunk. */
+  /** Returns the bytes from this position to the end of its chunk. */
   async from(at: number): Promise<Buffer> {
     const index = Math.floor(at / CHUNK_BYTES)
     const chunk = this.#chunk(index)
-    for (let ahead = 1; ahead <= AHEAD; ahead += 1) this.#chunk(index + ahead).catch(() => {})
+    for (let ahead = 1; ahead <= READ_AHEAD_CHUNKS; ahead += 1) this.#chunk(index + ahead).catch(() => {})
     return (await chunk).subarray(at % CHUNK_BYTES)
   }
 
-  /** The chunk that begins at this byte, for the last time. */
+  /** Returns the chunk that begins at this position, and evicts it from the cache. */
   take(at: number): Promise<Buffer> {
     return this.from(at).finally(() => this.#kept.delete(at / CHUNK_BYTES))
   }

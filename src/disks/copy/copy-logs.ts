@@ -8,12 +8,12 @@ import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 import { StoredLog } from '../log-dir/stored-log.js'
 import { startJournal } from '../sealed-file.js'
 import { openBrokerDirs, refuseFolderInLogDir, refuseUnwritable, refuseUsedFolder } from './broker-dirs.js'
-import { exchange, settle, stage, type Workplace } from './exchange.js'
+import { type CopyContext, exchangeLogs, finishExchange, stageLog } from './exchange.js'
 import { isHeld, withHeldDirs } from './held-dirs.js'
 import { entryPath, HEADER_NAME, type JournalEntry, type JournalHeader, readEntry, readHeader } from './journal.js'
-import { folderBeside, keep } from './kept-log.js'
+import { displacedFolderBeside, preserveLog } from './kept-log.js'
 import { readOffsets } from './offsets.js'
-import { findFolder, findTargetFolder, holds, type ReplicaFolder } from './replica-folder.js'
+import { findReplicaFolder, findTargetFolder, holdsJournalledLog, type ReplicaFolder } from './replica-folder.js'
 import {
   type BrokerDirs,
   type CopyCheck,
@@ -23,20 +23,28 @@ import {
   PartitionRefusal,
   type PartitionToCopy,
 } from './request.js'
-import { checkJobs, type Job, type Keeping, keeping, planJobs, runJobs, type Work } from './run-jobs.js'
-import { changedRefusal, copySourceLog, endsAlike, openSource } from './source-log.js'
+import {
+  checkJobs,
+  type Job,
+  type PartitionWork,
+  type Preservation,
+  planJobs,
+  planPreservation,
+  runJobs,
+} from './run-jobs.js'
+import { changedRefusal, copySourceLog, haveSameEnd, openSource } from './source-log.js'
 
 /** Displaced logs stay on the broker's disk only if it has this many times the space that the copy then needs. */
 const HEADROOM = 2
 
-interface Opened {
+interface OpenedCopy {
   readonly disks: Disks
-  /** Of the copy. Absent: its folder is of format 1. */
+  /** The id of the copy. It is undefined if the copy's folder has format 1. */
   readonly id: string | undefined
   readonly isHeld: boolean
   readonly sourceDirs: readonly MountedLogDir[]
   readonly targetDirs: readonly MountedLogDir[]
-  /** With real paths. */
+  /** The target's log directories, with symbolic links resolved. */
   readonly target: BrokerDirs
 }
 
@@ -45,7 +53,7 @@ interface Opened {
  * @throws RefusedError as copyLogs does, but the target may still run
  */
 export async function checkCopy(request: CopyRequest): Promise<CopyCheck> {
-  const opened = await open(request, true)
+  const opened = await openCopy(request, true)
   const { check } = await planWithRoom(request, opened, 'sizes')
   return { clusterId: request.clusterId, target: opened.target, isHeld: opened.isHeld, ...check }
 }
@@ -57,10 +65,10 @@ export async function checkCopy(request: CopyRequest): Promise<CopyCheck> {
  */
 export async function copyLogs(request: CopyRequest, options: CopyOptions = {}): Promise<CopyResult> {
   const { clusterId, folder } = request
-  const found = await open(request, false)
+  const found = await openCopy(request, false)
   return withHeldDirs(found.disks, found.target, async (held) => {
-    // Taking over a hold rolls a half exchange back.
-    const opened = found.isHeld ? await open(request, false) : found
+    // Taking over a hold rolls an interrupted exchange back, so the directories must be read again.
+    const opened = found.isHeld ? await openCopy(request, false) : found
     const { jobs, check } = await planWithRoom(request, opened, 'contents')
     await options.onChecked?.()
     const header: JournalHeader = {
@@ -77,7 +85,7 @@ export async function copyLogs(request: CopyRequest, options: CopyOptions = {}):
   })
 }
 
-async function open(request: CopyRequest, mayTargetRun: boolean): Promise<Opened> {
+async function openCopy(request: CopyRequest, mayTargetRun: boolean): Promise<OpenedCopy> {
   const { clusterId, source, target, partitions, folder, disks = localDisks } = request
   if (source.broker === target.broker) {
     throw new RefusedError('step', `Broker ${source.broker} is both source and target. Name another replica.`)
@@ -95,16 +103,19 @@ async function open(request: CopyRequest, mayTargetRun: boolean): Promise<Opened
   return { disks, id, isHeld: await isHeld(disks, real.dirs), sourceDirs, targetDirs, target: real }
 }
 
-/** Keeps displaced logs beside their log directories where that spares copying them, and leaves the broker room. */
-async function planWithRoom(request: CopyRequest, opened: Opened, depth: 'sizes' | 'contents') {
+/**
+ * Plans the copy. Displaced logs stay beside their log directories if that avoids copying them, and leaves the broker
+ * enough free space. Otherwise they go to the copy's folder.
+ */
+async function planWithRoom(request: CopyRequest, opened: OpenedCopy, depth: 'sizes' | 'contents') {
   const { disks, id, target } = opened
   const checked = async (beside: ReadonlyMap<string, string>) => {
-    const jobs = await plan(request, opened, beside, depth)
+    const jobs = await planCopyJobs(request, opened, beside, depth)
     return { jobs, check: await checkJobs(disks, jobs, request.folder) }
   }
   const beside = new Map<string, string>()
   for (const dir of target.dirs) {
-    const path = id === undefined ? null : await folderBeside(disks, dir, request.folder, id)
+    const path = id === undefined ? null : await displacedFolderBeside(disks, dir, request.folder, id)
     if (path !== null) beside.set(dir, path)
   }
   if (beside.size > 0) {
@@ -116,50 +127,50 @@ async function planWithRoom(request: CopyRequest, opened: Opened, depth: 'sizes'
   return checked(new Map())
 }
 
-function plan(
+function planCopyJobs(
   { partitions, folder }: CopyRequest,
-  { sourceDirs, targetDirs }: Opened,
+  { sourceDirs, targetDirs }: OpenedCopy,
   beside: ReadonlyMap<string, string>,
   depth: 'sizes' | 'contents',
 ): Promise<Job[]> {
-  return planJobs(partitions, async (wanted): Promise<Work> => {
+  return planJobs(partitions, async (wanted): Promise<PartitionWork> => {
     const target = await findTargetFolder(targetDirs, wanted)
     const earlier = await readEntry(folder, wanted)
-    if (earlier !== null && earlier.state !== 'undone' && (await holds(target, earlier.copied, depth))) {
-      const perform = async (place: Workplace): Promise<void> => {
-        if (earlier.state !== 'copied') await settle(place, target, earlier, 'copied')
+    if (earlier !== null && earlier.state !== 'undone' && (await holdsJournalledLog(target, earlier.copied, depth))) {
+      const perform = async (context: CopyContext): Promise<void> => {
+        if (earlier.state !== 'copied') await finishExchange(context, target, earlier, 'copied')
       }
       return { target, bytes: 0, displacedBytes: 0, keptIn: earlier.keptIn, perform }
     }
     // The displaced log of an earlier run is overwritten only if the same log is still in place.
-    if (earlier !== null && !(await holds(target, earlier.displaced, depth))) {
+    if (earlier !== null && !(await holdsJournalledLog(target, earlier.displaced, depth))) {
       throw new PartitionRefusal(`${target.path} has changed since an earlier copy with ${folder}: name a new folder`)
     }
-    const source = await findFolder(sourceDirs, { ...wanted, topicId: target.topicId })
+    const source = await findReplicaFolder(sourceDirs, { ...wanted, topicId: target.topicId })
     const [from, to] = [await openSource(source, wanted, 'tail'), await StoredLog.open(target, wanted, 'tail')]
     // A run with another folder may have been killed after its exchange. Retention may move the target's start.
-    if (!endsAlike(to.intact, wanted.target) && !endsAlike(to.intact, from.intact)) {
+    if (!haveSameEnd(to.intact, wanted.target) && !haveSameEnd(to.intact, from.intact)) {
       throw changedRefusal(target.path, to.intact, wanted.target)
     }
-    const kept = await keeping(target, folder, { ...wanted, keptIn: beside.get(target.dir.path) }, 'displaced')
-    const perform = (place: Workplace): Promise<void> => copyPartition(place, source, kept, wanted, earlier)
+    const kept = await planPreservation(target, folder, { ...wanted, keptIn: beside.get(target.dir.path) }, 'displaced')
+    const perform = (context: CopyContext): Promise<void> => copyPartition(context, source, kept, wanted, earlier)
     return { ...kept, bytes: from.files.bytes, perform }
   })
 }
 
 async function copyPartition(
-  place: Workplace,
+  context: CopyContext,
   source: ReplicaFolder,
-  { target, keptAt, keptIn }: Keeping,
+  { target, keptAt, keptIn }: Preservation,
   wanted: PartitionToCopy,
   earlier: JournalEntry | null,
 ): Promise<void> {
   if (earlier !== null) {
-    if (earlier.state !== 'undone') await settle(place, target, earlier, 'undone')
-    await rm(entryPath(place.folder, wanted))
+    if (earlier.state !== 'undone') await finishExchange(context, target, earlier, 'undone')
+    await rm(entryPath(context.folder, wanted))
   }
-  const copied = await stage(place, target, (writing, staged) => copySourceLog(source, wanted, writing, staged))
-  const displaced = await keep({ ...place, owner: null }, target.path, keptAt)
+  const copied = await stageLog(context, target, (writing, staged) => copySourceLog(source, wanted, writing, staged))
+  const displaced = await preserveLog({ ...context, owner: null }, target.path, keptAt)
   const dir = target.dir.path
   const entry: JournalEntry = {
     format: 2,
@@ -169,14 +180,14 @@ async function copyPartition(
     dir,
     ...(keptIn === undefined ? {} : { keptIn }),
     state: 'copying',
-    changedAt: place.now().toISOString(),
+    changedAt: context.now().toISOString(),
     wasCleanShutdown: target.dir.checkpointsOf(wanted).isCleanShutdown,
     displaced: {
-      offsets: await readOffsets(place.disks, dir, partitionName(wanted)),
+      offsets: await readOffsets(context.disks, dir, partitionName(wanted)),
       lastEpoch: target.lastEpoch,
       files: displaced,
     },
     copied,
   }
-  await exchange(place, target, entry, 'copied')
+  await exchangeLogs(context, target, entry, 'copied')
 }

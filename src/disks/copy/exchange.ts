@@ -4,12 +4,14 @@ import { syncFolder } from '../../lib/files/sync-folder.js'
 import { errorText } from '../../lib/text/error-text.js'
 import type { HeldDirs } from './held-dirs.js'
 import { entryPath, type JournalEntry, writeEntry } from './journal.js'
-import { lowerOf, writeOffsets } from './offsets.js'
-import { machineOf, type Writing } from './owned-files.js'
+import { lowerCheckpoints, writeOffsets } from './offsets.js'
+import { machineOf, type WriteOptions } from './owned-files.js'
 import type { TargetFolder } from './replica-folder.js'
 
-/** What the work on one partition gets from its run. */
-export interface Workplace extends HeldDirs {
+/**
+ * The held directories, the journal's folder and the progress callback with which one partition is copied or restored.
+ */
+export interface CopyContext extends HeldDirs {
   readonly folder: string
   readonly now: () => Date
   /** Reports progress. @throws if the run was asked to stop */
@@ -21,73 +23,83 @@ export class UnfinishedExchange extends Error {
   override readonly name = 'UnfinishedExchange'
 }
 
-export function stagedPath(place: Workplace, target: TargetFolder): string {
-  return join(place.scratchOf(target.dir.path), 'log')
+export function stagedPath(context: CopyContext, target: TargetFolder): string {
+  return join(context.scratchOf(target.dir.path), 'log')
 }
 
-/** Writes the log that is to replace the target's, where Kafka does not see it. */
-export async function stage<T>(
-  place: Workplace,
+/** Writes the replacement of the target's log into the scratch directory, where Kafka does not see it. */
+export async function stageLog<T>(
+  context: CopyContext,
   target: TargetFolder,
-  fill: (writing: Writing, folder: string) => Promise<T>,
+  fill: (writing: WriteOptions, folder: string) => Promise<T>,
 ): Promise<T> {
-  const [path, owner] = [stagedPath(place, target), await place.disks.stat(target.path)]
-  const machine = machineOf(place.disks, path)
+  const [path, owner] = [stagedPath(context, target), await context.disks.stat(target.path)]
+  const machine = machineOf(context.disks, path)
   await machine.makeDir(path, owner)
-  const filled = await fill({ ...place, owner }, path)
+  const filled = await fill({ ...context, owner }, path)
   await machine.sync(path)
   return filled
 }
 
 /**
- * Puts the staged log in the place of the target's. The checkpoints suit both logs while either may be in place.
+ * Swaps the staged log with the target's log.
+ *
+ * A kill can leave either log in place, so each checkpoint is first set to the lower of its two values. Example: the
+ * old log has recovery point 40, and the copy needs 0. If 40 stayed, Kafka could trust the copy's first 40 offsets
+ * without recovering them.
  * @throws UnfinishedExchange
  */
-export async function exchange(
-  place: Workplace,
+export async function exchangeLogs(
+  context: CopyContext,
   target: TargetFolder,
   entry: JournalEntry,
   state: 'copied' | 'undone',
 ): Promise<void> {
-  const [dir, scratch] = [target.dir.path, place.scratchOf(target.dir.path)]
-  const machine = machineOf(place.disks, dir)
-  makeFolder(dirname(entryPath(place.folder, entry)))
-  await syncFolder(place.folder)
-  place.advance(0)
-  await place.confirm(dir)
+  const [dir, scratch] = [target.dir.path, context.scratchOf(target.dir.path)]
+  const machine = machineOf(context.disks, dir)
+  makeFolder(dirname(entryPath(context.folder, entry)))
+  await syncFolder(context.folder)
+  context.advance(0)
+  await context.confirm(dir)
   return unfinishedOnError(async () => {
-    await journal(place, entry, state === 'copied' ? 'copying' : 'undoing')
+    await journalState(context, entry, state === 'copied' ? 'copying' : 'undoing')
     await writeOffsets(
-      place.disks,
+      context.disks,
       dir,
       basename(target.path),
-      lowerOf(entry.displaced.offsets, entry.copied.offsets),
+      lowerCheckpoints(entry.displaced.offsets, entry.copied.offsets),
       scratch,
     )
-    await place.confirm(dir)
-    await machine.exchange(target.path, stagedPath(place, target))
+    await context.confirm(dir)
+    await machine.exchange(target.path, stagedPath(context, target))
     await machine.sync(scratch)
     await machine.sync(dir)
-    await settle(place, target, entry, state)
+    await finishExchange(context, target, entry, state)
   })
 }
 
-/** Ends an exchange, also that of a killed run: writes the checkpoints of the log that is in place. */
-export function settle(
-  place: Workplace,
+/** Finishes an exchange, including that of a killed run, by writing the checkpoints of the log that is in place. */
+export function finishExchange(
+  context: CopyContext,
   target: TargetFolder,
   entry: JournalEntry,
   state: 'copied' | 'undone',
 ): Promise<void> {
   return unfinishedOnError(async () => {
     const { offsets } = state === 'copied' ? entry.copied : entry.displaced
-    await writeOffsets(place.disks, target.dir.path, basename(target.path), offsets, place.scratchOf(target.dir.path))
-    await journal(place, entry, state)
+    await writeOffsets(
+      context.disks,
+      target.dir.path,
+      basename(target.path),
+      offsets,
+      context.scratchOf(target.dir.path),
+    )
+    await journalState(context, entry, state)
   })
 }
 
-function journal(place: Workplace, entry: JournalEntry, state: JournalEntry['state']): Promise<void> {
-  return writeEntry(place.folder, { ...entry, state, changedAt: place.now().toISOString() })
+function journalState(context: CopyContext, entry: JournalEntry, state: JournalEntry['state']): Promise<void> {
+  return writeEntry(context.folder, { ...entry, state, changedAt: context.now().toISOString() })
 }
 
 function unfinishedOnError(write: () => Promise<void>): Promise<void> {

@@ -15,17 +15,17 @@ import type { BrokerDirs } from './request.js'
 const STAGING = /^kafka-recovery-copy-0\.[0-9a-f]{32}-delete$/
 const newStagingName = (): string => stagingName(randomBytes(16).toString('hex'))
 
-/** The log directories of a broker that cannot start. */
+/** The disks of a broker that a hold keeps from starting. */
 export interface Held extends Pick<Hold, 'confirm'> {
   readonly disks: Disks
 }
 
 export interface HeldDirs extends Held {
-  /** The scratch directory inside one of them. */
+  /** Returns the scratch directory inside a held log directory. */
   readonly scratchOf: (dir: string) => string
 }
 
-const refusing = (dir: string) => (error: unknown) => {
+const refuseAsUnwritable = (dir: string) => (error: unknown) => {
   if (error instanceof RefusedError || error instanceof HostError) throw error
   throw new RefusedError('step', `${dir} cannot be written: ${errorText(error)}`)
 }
@@ -33,7 +33,7 @@ const refusing = (dir: string) => (error: unknown) => {
 /** Runs `work` while the broker cannot start. @throws RefusedError if a directory is in use, or cannot be written */
 export async function withHold<T>(disks: Disks, target: BrokerDirs, work: (held: Held) => Promise<T>): Promise<T> {
   const machine = machineOf(disks, target.dirs[0] ?? '')
-  const { confirm, release } = await machine.hold(target).catch(refusing(target.dirs.join(', ')))
+  const { confirm, release } = await machine.hold(target).catch(refuseAsUnwritable(target.dirs.join(', ')))
   return work({ disks, confirm }).finally(release)
 }
 
@@ -43,45 +43,50 @@ export function releaseHold(disks: Disks, target: BrokerDirs): Promise<void> {
 }
 
 /**
- * `withHold` with a scratch directory in each. It also removes the staging folders that a killed run left: they never
- * hold the only copy of a log.
- * @throws RefusedError also if a directory cannot exchange folders
+ * Runs `work` like `withHold`, with a scratch directory in each log directory. It also removes the staging folders of a
+ * killed run, which never hold the only copy of a log.
+ * @throws RefusedError also if a file system cannot exchange folders
  */
 export function withHeldDirs<T>(disks: Disks, target: BrokerDirs, work: (held: HeldDirs) => Promise<T>): Promise<T> {
   const staging = newStagingName()
   const removeStaging = async (dir: string): Promise<void> => {
-    for (const path of await stagingIn(disks, dir)) await machineOf(disks, dir).remove(path)
+    for (const path of await stagingFoldersIn(disks, dir)) await machineOf(disks, dir).remove(path)
   }
   return withHold(disks, target, async (held) => {
     try {
       for (const dir of target.dirs) {
-        await removeStaging(dir).catch(refusing(dir))
-        await stage(disks, dir, staging).catch(refusing(dir))
+        await removeStaging(dir).catch(refuseAsUnwritable(dir))
+        await prepareScratchDir(disks, dir, staging).catch(refuseAsUnwritable(dir))
       }
       return await work({ ...held, scratchOf: (dir) => join(dir, staging, SCRATCH) })
     } finally {
-      // What cannot be removed is harmless, and must not hide the result. A hold that stays is not.
+      // A leftover staging folder is harmless, so a failure to remove it must not hide the result.
       for (const dir of target.dirs) await removeStaging(dir).catch(() => {})
     }
   })
 }
 
-/** Shows a log directory that is held on its host as it is without that hold. */
+/** Returns a view of the disks in which a held log directory shows its original meta.properties. */
 export function throughHold(disks: Disks): Disks {
-  const isAway = async (dir: string): Promise<boolean> => (await metaFileIn(disks, dir)) !== 'own'
+  const isMetaReplaced = async (dir: string): Promise<boolean> => (await metaFileIn(disks, dir)) !== 'own'
   const through =
     <Result>(read: (path: string) => Promise<Result>) =>
     async (path: string): Promise<Result> =>
-      read(basename(path) === META_PROPERTIES && (await isAway(dirname(path))) ? join(dirname(path), HELD_META) : path)
+      read(
+        basename(path) === META_PROPERTIES && (await isMetaReplaced(dirname(path)))
+          ? join(dirname(path), HELD_META)
+          : path,
+      )
   const list: Disks['list'] = async (path) => {
     const names = await disks.list(path)
-    if (!names.some((name) => name === META_PROPERTIES || name === HELD_META) || !(await isAway(path))) return names
+    if (!names.some((name) => name === META_PROPERTIES || name === HELD_META) || !(await isMetaReplaced(path)))
+      return names
     return names.filter((name) => name !== META_PROPERTIES).map((name) => (name === HELD_META ? META_PROPERTIES : name))
   }
   return { ...disks, open: through(disks.open), stat: through(disks.stat), list }
 }
 
-/** A file that cannot be read counts as the broker's own. */
+/** Reports whose meta.properties is in place. An unreadable file counts as the broker's own. */
 async function metaFileIn(disks: Disks, dir: string): Promise<'own' | 'holding' | 'missing'> {
   const found = await readEnd(disks, join(dir, META_PROPERTIES)).catch(errorCode)
   return found === null ? 'missing' : String(found).startsWith(HOLDING_LINE) ? 'holding' : 'own'
@@ -104,7 +109,7 @@ export async function refuseWithoutExchange(dir: string): Promise<void> {
   const [name, machine] = [newStagingName(), machineOf(localDisks, dir)]
   try {
     await machine.access(dir)
-    await stage(localDisks, dir, name)
+    await prepareScratchDir(localDisks, dir, name)
   } catch (error) {
     if (error instanceof RefusedError) throw error
   } finally {
@@ -112,7 +117,7 @@ export async function refuseWithoutExchange(dir: string): Promise<void> {
   }
 }
 
-async function stage(disks: Disks, dir: string, name: string): Promise<void> {
+async function prepareScratchDir(disks: Disks, dir: string, name: string): Promise<void> {
   const [machine, owner, scratch] = [machineOf(disks, dir), await ownershipIn(disks, dir), join(dir, name, SCRATCH)]
   const [first, second] = [join(scratch, 'first'), join(scratch, 'second')]
   for (const path of [join(dir, name), scratch, join(scratch, ASIDE), first, second]) await machine.makeDir(path, owner)
@@ -123,6 +128,6 @@ async function stage(disks: Disks, dir: string, name: string): Promise<void> {
 }
 
 /** The staging folders in a log directory. The next run removes them before it writes. */
-export async function stagingIn(disks: Disks, dir: string): Promise<string[]> {
+export async function stagingFoldersIn(disks: Disks, dir: string): Promise<string[]> {
   return (await disks.list(dir)).filter((name) => STAGING.test(name)).map((name) => join(dir, name))
 }

@@ -12,7 +12,7 @@ import { posixCrc } from './checksums.js'
 import { ASIDE, type Hold, type Machine, SCRATCH, stagingName } from './machine.js'
 import { type BrokerDirs, PartitionRefusal, runningRefusal } from './request.js'
 
-/** Syncing or removing a large file prints nothing. ms */
+/** How long a script may print nothing. Syncing or removing a large file is silent. */
 const SILENCE_MS = 900_000
 /** A file is hashed in steps of this size, and each step prints one byte. */
 const STEP_MIB = 16
@@ -20,15 +20,18 @@ const MIB = 1024 * 1024
 const COPY = { uses: 'disks/scripts/copy.sh' } as const
 const HOLD = { uses: 'disks/scripts/hold.sh' } as const
 
-const inFolder = (names: readonly string[]): string => names.map((name) => quoted(`./${name}`)).join(' ')
+const relativePathWords = (names: readonly string[]): string => names.map((name) => quoted(`./${name}`)).join(' ')
 
 /** An owner and a mode, as `1000:1000 00644`. Only with five digits does chmod clear the setgid bit of a directory. */
 export function ownerWords({ uid, gid, mode }: Ownership, bits = 0o7777): string {
   return `${uid}:${gid} ${(mode & bits).toString(8).padStart(5, '0')}`
 }
 
-/** @returns its output. @throws its last line as the system's error if it fails, with all of its `output` */
-export async function run(shell: Shell, script: string, options?: ScriptOptions): Promise<string> {
+/**
+ * Runs a script, and returns its stdout and stderr.
+ * @throws an EIO error if the script fails. Its message is the last line, and its `output` has all lines.
+ */
+export async function runOrThrow(shell: Shell, script: string, options?: ScriptOptions): Promise<string> {
   const { status, output } = await shell.run(`{ ${script}; } 2>&1`, { silenceMs: SILENCE_MS, ...options })
   const text = String(output).trim()
   if (status === 0) return text
@@ -36,10 +39,11 @@ export async function run(shell: Shell, script: string, options?: ScriptOptions)
   throw Object.assign(new Error(message), { code: 'EIO', output })
 }
 
-/** The host of a broker. It needs only `sh`, and coreutils or busybox. */
+/** Implements `Machine` on a broker's host. The host needs only `sh`, and coreutils or busybox. */
 export function hostMachine(disks: Disks, broker: number): Machine {
-  const read = (script: string, options?: ScriptOptions) => run(disks.shellOf(broker), script, { ...COPY, ...options })
-  const change = async (script: string) => void (await run(disks.writerOf(broker), script, COPY))
+  const read = (script: string, options?: ScriptOptions) =>
+    runOrThrow(disks.shellOf(broker), script, { ...COPY, ...options })
+  const change = async (script: string) => void (await runOrThrow(disks.writerOf(broker), script, COPY))
   return {
     async access(dir) {
       const [user, problem = null] = (await read(`check_access ${pathWord(dir)}`)).split('\n')
@@ -47,7 +51,7 @@ export function hostMachine(disks: Disks, broker: number): Machine {
     },
     async entries(folder, names) {
       if (names.length === 0) return []
-      const lines = await read(`stat_entries ${pathWord(folder)} ${inFolder(names)}`)
+      const lines = await read(`stat_entries ${pathWord(folder)} ${relativePathWords(names)}`)
       return lines.split('\n').map((line) => {
         const [mode = 0, size = 0, blocks = 0] = line.split(' ').map(Number)
         return { mode, size, blocks }
@@ -60,7 +64,7 @@ export function hostMachine(disks: Disks, broker: number): Machine {
       ),
     async create(path) {
       const file = pathWord(path)
-      const program = await run(disks.writerOf(broker), `create_file ${file}`, COPY)
+      const program = await runOrThrow(disks.writerOf(broker), `create_file ${file}`, COPY)
       return {
         checksum: program === 'cksum' ? posixCrc() : createHash('md5'),
         write: (piece) => disks.writerOf(broker).append(pathOnHost(path), piece),
@@ -84,7 +88,7 @@ export function hostMachine(disks: Disks, broker: number): Machine {
         close: async () => {},
       }
     },
-    link: (from, names, to) => change(`link_files ${pathWord(from)} ${pathWord(to)} ${inFolder(names)}`),
+    link: (from, names, to) => change(`link_files ${pathWord(from)} ${pathWord(to)} ${relativePathWords(names)}`),
     rename: (from, to) => change(`mv -f ${pathWord(from)} ${pathWord(to)}`),
     remove: (path) => change(`rm -rf ${pathWord(path)}`),
     sync: (folder) => change(`sync ${pathWord(folder)}`),
@@ -107,17 +111,17 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
     `set_hold_dirs ${dirs.map(pathWord).join(' ')}`,
     `claim_hold ${pathWord(first)}`,
   ]
-  const rival = /\d+/.exec(await run(shell, claim.join('; '), HOLD))?.[0]
+  const rival = /\d+/.exec(await runOrThrow(shell, claim.join('; '), HOLD))?.[0]
   if (rival !== undefined) {
-    await run(shell, 'drop_claim', HOLD)
+    await runOrThrow(shell, 'drop_claim', HOLD)
     throw new RefusedError(
       'running',
       `Another copy or remedy uses ${first}. Wait for it, or stop process ${rival} on that host.`,
     )
   }
-  const release = () => run(shell, 'release_hold', HOLD)
+  const release = () => runOrThrow(shell, 'release_hold', HOLD)
   try {
-    await run(shell, 'take_hold', HOLD)
+    await runOrThrow(shell, 'take_hold', HOLD)
     for (const dir of dirs) if (await isInUse(disks, dir)) throw runningRefusal(broker, dir)
   } catch (error) {
     await release().catch(() => {})

@@ -12,7 +12,7 @@ const ENTRY_NAME = 'journal.json'
 
 const id = z.int().min(0).max(2_147_483_647)
 const offset = z.int().min(0)
-/** Format 2 adds paths on hosts, `id`, `keptIn`, and files that are known by their ends. */
+/** Format 2 adds paths on hosts, `id`, `keptIn`, and files of which only the ends are hashed. */
 const format = z.literal([1, 2], 'is another format: use the version of this program that made the copy')
 const path = z.string().refine((text) => isAbsolute(parseHostPath(text)?.path ?? text), 'is not an absolute path')
 const brokerDirs = z.strictObject({ broker: id, dirs: z.array(path).min(1) })
@@ -20,7 +20,7 @@ const brokerDirs = z.strictObject({ broker: id, dirs: z.array(path).min(1) })
 const header = z.strictObject({
   format,
   clusterId: z.string().min(1),
-  /** Names the folders beside the log directories. */
+  /** The suffix of the folders that keep displaced logs beside the log directories. */
   id: z
     .string()
     .regex(/^[0-9a-f]+$/, 'is not in hexadecimal digits')
@@ -38,14 +38,14 @@ const log = z.strictObject({
     cleanedTo: checkpointed,
     logStart: checkpointed,
   }),
-  /** The last entry of its epoch checkpoint. */
+  /** The last epoch in the log's leader-epoch-checkpoint. */
   lastEpoch: id.nullable(),
   files: z.array(
     z.strictObject({
       name: z.string().regex(/^(?!\.\.?$)[^/\0]+$/, 'is not the name of a file'),
       bytes: offset,
       sha256: z.string().regex(/^[0-9a-f]{64}$/, 'is not a SHA-256 in hexadecimal digits'),
-      /** Present: `sha256` covers only the first and the last 64 KiB. `modifiedAt`: seconds since 1970. */
+      /** Set if `sha256` covers only the first and the last 64 KiB. `modifiedAt` is in seconds since 1970. */
       ends: z.strictObject({ modifiedAt: z.int() }).optional(),
     }),
   ),
@@ -58,7 +58,7 @@ const entry = z.strictObject({
   topicId: z.string().nullable(),
   /** The target's log directory that holds the partition. */
   dir: path,
-  /** The folder beside `dir` that keeps the logs. Absent: the folder of the copy does. */
+  /** The folder beside `dir` that keeps the logs. It is absent if the copy's own folder keeps them. */
   keptIn: path.optional(),
   /** While `copying` or `undoing`, either log may be in place. */
   state: z.enum(['copying', 'copied', 'undoing', 'undone']),
@@ -74,17 +74,17 @@ export type JournalEntry = z.infer<typeof entry>
 export type JournalledLog = JournalEntry['copied']
 export type JournalledFile = JournalledLog['files'][number]
 
-/** Where a folder keeps a partition's log while the other one is in place. */
+/** The path at which the displaced or the copied log is kept while the other one is in the log directory. */
 export function keptPath(folder: string, partition: TopicPartition, which: 'displaced' | 'copied'): string {
   return join(folder, partitionName(partition), which)
 }
 
-/** Null: the folder has none. @throws InputFileError */
+/** Reads the header of a copy's journal, or returns null if the folder has none. @throws InputFileError */
 export function readHeader(folder: string): Promise<JournalHeader | null> {
   return readJournal(join(folder, HEADER_NAME), header, 'copy')
 }
 
-/** Null: this folder's copy has not changed the partition. @throws InputFileError */
+/** Reads a partition's journal, or returns null if the copy has not changed that partition. @throws InputFileError */
 export function readEntry(folder: string, partition: TopicPartition): Promise<JournalEntry | null> {
   return readEntryOf(folder, partitionName(partition))
 }

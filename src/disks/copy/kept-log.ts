@@ -4,15 +4,18 @@ import type { Disks } from '../../hosts/disks.js'
 import { bytesAt, unusable } from '../../hosts/files.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { parentStateOf } from '../log-dir/aside-folder.js'
-import { forEachIn } from '../log-dir/entries.js'
+import { mapEntries } from '../log-dir/entries.js'
 import { StoredSegment } from '../log-dir/stored-segment.js'
 import type { JournalledFile } from './journal.js'
-import { copyFile, machineOf, sha256Of, type Writing } from './owned-files.js'
+import { copyFile, machineOf, sha256Of, type WriteOptions } from './owned-files.js'
 
-/** A segment's ends have its offsets, epochs and CRCs, so they tell one log from another. */
+/** Bytes that are hashed at each end of a file. They hold offsets, epochs and CRCs, which identify a segment. */
 const END_BYTES = 64 * 1024
 
-/** The file system that has a path, or will have it. `id` tells it from those of all machines. */
+/**
+ * Identifies the file system of a path that may not exist yet. `id` is unique across machines, and `existing` is the
+ * path or its nearest existing parent.
+ */
 export async function fileSystemOf(disks: Disks, path: string): Promise<{ id: string; existing: string }> {
   const remote = parseHostPath(path)
   const isThere = (await disks.stat(path).catch(unusable)) !== null
@@ -26,20 +29,25 @@ export async function shareFileSystem(disks: Disks, first: string, second: strin
 }
 
 /**
- * A folder beside a log directory, where the copy's folder is on another file system. Null: there is none on the log
- * directory's own mount.
+ * Chooses a folder for displaced logs beside a log directory. Returns null if the copy's folder is on the same file
+ * system anyway, or if the directory's parent is on another mount or cannot be written.
  */
-export async function folderBeside(disks: Disks, dir: string, folder: string, id: string): Promise<string | null> {
+export async function displacedFolderBeside(
+  disks: Disks,
+  dir: string,
+  folder: string,
+  id: string,
+): Promise<string | null> {
   const beside = join(dirname(dir), `kafka-recovery-displaced-${id}`)
   if (await shareFileSystem(disks, dir, folder)) return null
   return (await parentStateOf(disks, dir)) === 'usable' ? beside : null
 }
 
 /**
- * Keeps a log's folder whole at `path`. Within a file system its files get a second name there, and lose the first
- * after the exchange. Unlike a rename, that never leaves the log in the staging folder alone, which Kafka would delete.
+ * Preserves a log's folder at `path`, with hard links if possible and otherwise as a copy. A rename would not be safe:
+ * a kill could leave the log only in the staging folder, which Kafka deletes.
  */
-export async function keep(writing: Writing, log: string, path: string): Promise<JournalledFile[]> {
+export async function preserveLog(writing: WriteOptions, log: string, path: string): Promise<JournalledFile[]> {
   const { disks } = writing
   const [machine, names] = [machineOf(disks, path), (await disks.list(log)).sort()]
   const empty = () => machine.remove(path).then(() => machine.makeDir(path, null))
@@ -47,7 +55,7 @@ export async function keep(writing: Writing, log: string, path: string): Promise
   const isLinked =
     (await shareFileSystem(disks, log, path)) && (await machine.link(log, names, path).catch(unusable)) !== null
   if (!isLinked) await empty()
-  const files = isLinked ? await byTheirEnds(disks, path) : []
+  const files = isLinked ? await fingerprintFiles(disks, path) : []
   for (const name of isLinked ? [] : names) {
     const sha256 = await copyFile(writing, join(log, name), join(path, name))
     files.push({ name, bytes: (await disks.stat(join(path, name))).size, sha256 })
@@ -56,24 +64,29 @@ export async function keep(writing: Writing, log: string, path: string): Promise
   return files
 }
 
-/** The files of a folder for the journal, without reading them whole. */
-export async function byTheirEnds(disks: Disks, folder: string): Promise<JournalledFile[]> {
-  return forEachIn(folder, (await disks.list(folder)).sort(), async (name) => {
+/** Describes a folder's files for the journal, and hashes only the ends of each. */
+export async function fingerprintFiles(disks: Disks, folder: string): Promise<JournalledFile[]> {
+  return mapEntries(folder, (await disks.list(folder)).sort(), async (name) => {
     const { size, modifiedAt } = await disks.stat(join(folder, name))
     return { name, bytes: size, sha256: await sha256OfEnds(disks, join(folder, name)), ends: { modifiedAt } }
   })
 }
 
-/** What the journal has as the `sha256` of a file. */
-export function proofOf(disks: Disks, path: string, { ends }: JournalledFile): Promise<string> {
+/** Hashes a file in the same way as its journal entry did: whole, or only at its ends. */
+export function hashAsJournalled(disks: Disks, path: string, { ends }: JournalledFile): Promise<string> {
   return ends === undefined ? sha256Of(disks, path) : sha256OfEnds(disks, path)
 }
 
 /**
- * Whether the copy of a kept file is what the journal describes. A file that is known by its ends, and still has its
- * time, was not written to. One that has another, as after a move of the folder, must have no damaged batch.
+ * Whether the copy of a kept file matches the journal. If only the file's ends were hashed, an unchanged modification
+ * time vouches for the rest. If that time has changed, as after a move of the folder, every batch is verified.
  */
-export async function isWhole(disks: Disks, path: string, sha256: string, file: JournalledFile): Promise<boolean> {
+export async function matchesJournal(
+  disks: Disks,
+  path: string,
+  sha256: string,
+  file: JournalledFile,
+): Promise<boolean> {
   if (file.ends === undefined) return sha256 === file.sha256
   const { size, modifiedAt } = await disks.stat(path)
   if (size !== file.bytes || (await sha256OfEnds(disks, path)) !== file.sha256) return false

@@ -4,7 +4,7 @@ import type { BrokerDirs } from './request.js'
 
 /** An entry of a directory. A link is not followed. */
 interface Entry {
-  /** With the bits of its type. */
+  /** The permission bits and the file type bits. */
   readonly mode: number
   readonly size: number
   readonly blocks: number
@@ -13,14 +13,17 @@ interface Entry {
 /** The unit in which stat counts allocated blocks. */
 export const BLOCK_BYTES = 512
 
-/** A new file, for this user alone until it is finished. Calls may overlap. */
+/** A file that is being written. Only this user can read it until it is finished. Calls may overlap. */
 export interface NewFile {
-  /** The fastest that its machine has. It detects a failing disk or link, and is never stored. */
+  /** The fastest checksum that the file's machine has. It detects a failing disk or connection, and is never stored. */
   readonly checksum: Checksum
   write(piece: Buffer, at: number): Promise<void>
-  /** Leaves a hole up to this byte. */
+  /** Extends the file to this size with a hole. */
   extend(end: number): Promise<void>
-  /** Syncs it, so that the next read comes from the disk. @param modifiedAt seconds since 1970 */
+  /**
+   * Sets the owner and syncs the file, so that the next read comes from the disk.
+   * @param modifiedAt seconds since 1970
+   */
   finish(owner: Ownership | null, modifiedAt: number | null): Promise<void>
   /** The digest of the finished file. @param onBytes may throw to stop the reading */
   readBack(onBytes: (bytes: number) => void): Promise<string>
@@ -34,23 +37,26 @@ export interface Hold {
   release(): Promise<void>
 }
 
-/** What a copy needs of this machine or of a broker's host, beyond `Files`. It fails as `Files` does. */
+/**
+ * The operations that a copy needs beyond `Files`, on this machine or a broker's host. They fail like those of `Files`.
+ */
 export interface Machine {
-  /** Who writes there, and why that user cannot. Null: nothing speaks against it. */
+  /** Returns the id of the user who would write the directory. `problem` is null if that user may write it. */
   access(dir: string): Promise<{ readonly user: number | undefined; readonly problem: string | null }>
   entries(folder: string, names: readonly string[]): Promise<Entry[]>
-  /** The disk space of all that is below a folder; 0 if there is none. Bytes. */
+  /** Returns the bytes allocated below a folder, or 0 if the folder does not exist. */
   allocatedIn(folder: string): Promise<number>
   /**
-   * With an owner, it is open to all until it has that owner: Kafka takes a log directory offline for an entry that it
-   * may not write, and a kill can come between the two steps. Null: for this user alone, with those above it.
+   * Creates a directory. With an owner, it is writable by everyone until it has that owner, because a kill can come
+   * between the two steps, and Kafka takes a log directory offline for an entry that it may not write. With null, the
+   * directory and any missing parents are private to this user.
    */
   makeDir(path: string, owner: Ownership | null): Promise<void>
   create(path: string): Promise<NewFile>
-  /** Gives files a second name in another folder. */
+  /** Creates hard links to these files in another folder. */
   link(from: string, names: readonly string[], to: string): Promise<void>
   rename(from: string, to: string): Promise<void>
-  /** With all that is below it, if it exists. */
+  /** Removes a path recursively, if it exists. */
   remove(path: string): Promise<void>
   sync(folder: string): Promise<void>
   /** Swaps a folder with one in the scratch directory. A broker never starts with neither in place. */
@@ -63,5 +69,5 @@ export interface Machine {
 export const stagingName = (id: string): string => `kafka-recovery-copy-0.${id}-delete`
 /** Kafka loads the files of a deleted partition, but does not look into its subdirectories. */
 export const SCRATCH = 'scratch'
-/** In the scratch directory: where a log is between the two renames of an exchange on a host. */
+/** The subfolder of the scratch directory that holds a log between the two renames of an exchange on a host. */
 export const ASIDE = 'aside'

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import type { Disks } from '../../hosts/disks.js'
 import type { Ownership } from '../../hosts/files.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
-import { CHUNK_BYTES, Chunks } from './chunks.js'
+import { CHUNK_BYTES, ChunkCache } from './chunks.js'
 import { hostMachine } from './host-machine.js'
 import type { Machine } from './machine.js'
 import { PartitionRefusal } from './request.js'
@@ -14,26 +14,26 @@ export function machineOf(disks: Disks, path: string): Machine {
 }
 
 /** How files are written. */
-export interface Writing {
+export interface WriteOptions {
   readonly disks: Disks
-  /** Null: for this user alone. */
+  /** The owner of the new files, or null to keep them private to this user. */
   readonly owner: Ownership | null
   /** Reports progress. It may throw to stop the writing. */
   readonly advance?: (bytes: number) => void
 }
 
 const ZEROS = Buffer.alloc(CHUNK_BYTES)
-/** Writes that are under way while the next piece is prepared. */
-const BEHIND = 2
-/** The part of a byte's progress that its reading back counts for. */
-const READ_BACK = 0.25
+/** Maximum writes in flight while the next piece is prepared. */
+const MAX_PENDING_WRITES = 2
+/** The share of a file's progress that is counted for reading it back. */
+const READ_BACK_SHARE = 0.25
 
 /**
  * Writes a new file, syncs it, and verifies it by reading it back.
  * @param modifiedAt seconds since 1970. Retention goes by this time where records have no timestamps.
  */
 export async function writeVerified<T>(
-  { disks, owner, advance }: Writing,
+  { disks, owner, advance }: WriteOptions,
   path: string,
   modifiedAt: number | null,
   fill: (append: (piece: Buffer) => Promise<void>) => Promise<T>,
@@ -50,13 +50,14 @@ export async function writeVerified<T>(
       writes.push(write)
       file.checksum.update(piece)
       bytes += piece.length
-      // A truncation that a later write overtakes would remove that write.
-      await Promise.all(writes.splice(0, isHole ? writes.length : writes.length - BEHIND))
-      advance?.(piece.length * (1 - READ_BACK))
+      // A hole is made by setting the file's size, which would remove a later write that overtook it.
+      await Promise.all(writes.splice(0, isHole ? writes.length : writes.length - MAX_PENDING_WRITES))
+      advance?.(piece.length * (1 - READ_BACK_SHARE))
     })
     await Promise.all(writes)
     await file.finish(owner, modifiedAt)
-    if ((await file.readBack((read) => advance?.(read * READ_BACK))) === file.checksum.digest('hex')) return filled
+    if ((await file.readBack((read) => advance?.(read * READ_BACK_SHARE))) === file.checksum.digest('hex'))
+      return filled
     throw new PartitionRefusal(`${path} does not read back as it was written: check that disk`)
   } finally {
     await Promise.allSettled(writes)
@@ -64,12 +65,12 @@ export async function writeVerified<T>(
   }
 }
 
-export function writeText(writing: Writing, path: string, text: string): Promise<void> {
+export function writeText(writing: WriteOptions, path: string, text: string): Promise<void> {
   return writeVerified(writing, path, null, (append) => append(Buffer.from(text)))
 }
 
 /** @returns the SHA-256 of the file */
-export async function copyFile(writing: Writing, from: string, path: string): Promise<string> {
+export async function copyFile(writing: WriteOptions, from: string, path: string): Promise<string> {
   const { modifiedAt } = await writing.disks.stat(from)
   return writeVerified(writing, path, modifiedAt, (append) => sha256Of(writing.disks, from, append))
 }
@@ -77,7 +78,7 @@ export async function copyFile(writing: Writing, from: string, path: string): Pr
 export async function sha256Of(disks: Disks, path: string, use?: (piece: Buffer) => Promise<void>): Promise<string> {
   const [hash, file] = [createHash('sha256'), await disks.open(path)]
   try {
-    const chunks = new Chunks(file)
+    const chunks = new ChunkCache(file)
     for (let at = 0; at < file.size; at += CHUNK_BYTES) {
       const piece = await chunks.take(at)
       hash.update(piece)

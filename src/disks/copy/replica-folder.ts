@@ -7,7 +7,7 @@ import { readTopicIdOfFolder } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
 import type { JournalledLog } from './journal.js'
-import { proofOf } from './kept-log.js'
+import { hashAsJournalled } from './kept-log.js'
 import { BLOCK_BYTES } from './machine.js'
 import { machineOf } from './owned-files.js'
 import { PartitionRefusal } from './request.js'
@@ -16,14 +16,14 @@ import { PartitionRefusal } from './request.js'
 export interface ReplicaFolder {
   readonly dir: MountedLogDir
   readonly path: string
-  /** The id that it records, or else the expected one. */
+  /** The topic id in the folder's partition.metadata, or else the expected id. */
   readonly topicId: string | null
 }
 
-/** The target's folder, with all that it holds. */
+/** The folder of the log that a copy replaces, with a list of its files. */
 export interface TargetFolder extends ReplicaFolder {
   readonly files: readonly { readonly name: string; readonly bytes: number }[]
-  /** Without the holes of its indexes, which a copy keeps. */
+  /** The size of the files without the holes in their indexes, since a copy preserves holes. */
   readonly bytes: number
   /** The last entry of its epoch checkpoint, which Kafka adds as soon as the replica leads. */
   readonly lastEpoch: number | null
@@ -32,7 +32,7 @@ export interface TargetFolder extends ReplicaFolder {
 type Wanted = TopicPartition & { readonly topicId: string | null }
 
 /** @throws PartitionRefusal unless exactly one directory has a current log of this topic */
-export async function findFolder(dirs: readonly MountedLogDir[], wanted: Wanted): Promise<ReplicaFolder> {
+export async function findReplicaFolder(dirs: readonly MountedLogDir[], wanted: Wanted): Promise<ReplicaFolder> {
   const name = partitionName(wanted)
   const [dir, second] = dirs.filter(({ folders }) => foldersOf(folders, wanted).includes(name))
   if (dir === undefined) {
@@ -48,7 +48,7 @@ export async function findFolder(dirs: readonly MountedLogDir[], wanted: Wanted)
   return { dir, path, topicId }
 }
 
-/** @throws PartitionRefusal also if the folder cannot be replaced, or not be kept whole */
+/** Finds the folder like `findReplicaFolder`. @throws PartitionRefusal also if it cannot be replaced or preserved */
 export async function findTargetFolder(dirs: readonly MountedLogDir[], wanted: Wanted): Promise<TargetFolder> {
   for (const { path, folders } of dirs) {
     // Kafka would go on filling the future log from the new one, and then promote the mixture.
@@ -57,14 +57,14 @@ export async function findTargetFolder(dirs: readonly MountedLogDir[], wanted: W
       throw new PartitionRefusal(`the replica is moving to ${join(path, future)}: finish or cancel that move first`)
     }
   }
-  const folder = await findFolder(dirs, wanted)
+  const folder = await findReplicaFolder(dirs, wanted)
   const { files: disks, path: dir } = folder.dir
   const [machine, names] = [machineOf(disks, dir), (await disks.list(folder.path)).sort()]
   const [own] = await machine.entries(dir, [basename(folder.path)])
   if (((own?.mode ?? 0) & constants.S_IFMT) !== constants.S_IFDIR) {
     throw new PartitionRefusal(`${folder.path} is a link or a file`)
   }
-  // On a host, `mv` would copy it.
+  // A mount point cannot be renamed, and on a host `mv` would copy it instead.
   if ((await disks.stat(folder.path)).device !== (await disks.stat(dir)).device) {
     throw new PartitionRefusal(`${folder.path} is a file system of its own`)
   }
@@ -82,11 +82,15 @@ export async function findTargetFolder(dirs: readonly MountedLogDir[], wanted: W
 }
 
 /**
- * Whether the folder holds these records, and has not led since. A start of the broker alone changes only indexes,
- * snapshots and empty segments.
- * @param depth `sizes` reads no segment
+ * Whether the folder still has the journalled segments, and no newer epoch. A start of the broker alone changes only
+ * indexes, snapshots and empty segments.
+ * @param depth with `sizes`, no segment is read
  */
-export async function holds(folder: TargetFolder, log: JournalledLog, depth: 'sizes' | 'contents'): Promise<boolean> {
+export async function holdsJournalledLog(
+  folder: TargetFolder,
+  log: JournalledLog,
+  depth: 'sizes' | 'contents',
+): Promise<boolean> {
   if (hasLedSince(folder, log)) return false
   const isSegment = ({ name, bytes }: { name: string; bytes: number }): boolean => name.endsWith('.log') && bytes > 0
   const sizes = new Map(folder.files.filter(isSegment).map(({ name, bytes }) => [name, bytes]))
@@ -94,7 +98,7 @@ export async function holds(folder: TargetFolder, log: JournalledLog, depth: 'si
   if (sizes.size !== segments.length || segments.some(({ name, bytes }) => sizes.get(name) !== bytes)) return false
   if (depth === 'sizes') return true
   for (const file of segments) {
-    if ((await proofOf(folder.dir.files, join(folder.path, file.name), file)) !== file.sha256) return false
+    if ((await hashAsJournalled(folder.dir.files, join(folder.path, file.name), file)) !== file.sha256) return false
   }
   return true
 }

@@ -10,7 +10,7 @@ export interface BrokerDirs {
 }
 
 export interface PartitionToCopy extends TopicPartition {
-  /** Null: the cluster reports none. */
+  /** Null if the cluster reports no topic id. */
   readonly topicId: string | null
   /** The logs as the caller last saw them. A partition whose logs differ now is refused. */
   readonly source: ReplicaLog
@@ -24,14 +24,14 @@ export interface CopyRequest {
   readonly source: BrokerDirs
   readonly target: BrokerDirs
   readonly partitions: readonly PartitionToCopy[]
-  /** For the journal and the displaced logs: a new or empty folder, or that of an earlier run of this copy. */
+  /** The folder for the journal and the displaced logs. It must be new, empty, or from an earlier run of this copy. */
   readonly folder: string
-  /** Default: this machine alone. */
+  /** By default, only this machine's disks are reached. */
   readonly disks?: Disks
 }
 
 export interface CopyOptions {
-  /** Called by a copy once nothing refuses it, before its first change. If it rejects, nothing is changed. */
+  /** Called after a copy has passed its checks, before its first change. If it rejects, nothing is changed. */
   readonly onChecked?: () => Promise<unknown>
   /** Stops before the next exchange of logs; an exchange that has begun is finished. */
   readonly stop?: AbortSignal
@@ -40,17 +40,17 @@ export interface CopyOptions {
 }
 
 export interface PartitionCheck extends TopicPartition {
-  /** One line; null: nothing speaks against it before its batches are verified. */
+  /** Why the partition is refused, in one line, or null. Verifying its batches can still refuse it later. */
   readonly refusal: string | null
-  /** To write into the target's log directory. */
+  /** The bytes to write into the target's log directory. */
   readonly bytes: number
-  /** To move out of it. */
+  /** The bytes to move out of the target's log directory. */
   readonly displacedBytes: number
 }
 
-/** One file system that is written to. */
+/** The needed and the free space of one file system that the copy writes to. */
 export interface Space {
-  /** A log directory or the folder. */
+  /** A log directory or the copy's folder, by which messages name the file system. */
   readonly path: string
   readonly neededBytes: number
   readonly freeBytes: number
@@ -66,7 +66,7 @@ export interface CopyCheck {
   readonly writtenBytes: number
   /** The folders beside the log directories that get displaced logs. */
   readonly keptIn: readonly string[]
-  /** An interrupted run holds the target down. The next run releases it, and may find fewer refusals then. */
+  /** Whether an interrupted run still holds the target down. The next run releases it, and may then refuse less. */
   readonly isHeld: boolean
   readonly space: readonly Space[]
   readonly partitions: readonly PartitionCheck[]
@@ -82,7 +82,7 @@ export type PartitionResult<Done extends string> = TopicPartition &
 export interface CopyResult<Done extends string = 'copied'> {
   readonly clusterId: string
   readonly target: BrokerDirs
-  /** As in CopyCheck. */
+  /** The folders beside the log directories that have received displaced logs. */
   readonly keptIn: readonly string[]
   readonly partitions: readonly PartitionResult<Done>[]
 }
@@ -91,7 +91,7 @@ export function runningRefusal(broker: number, dir: string): RefusedError {
   return new RefusedError('running', `Broker ${broker} is running, or another copy uses ${dir}. Stop it first.`)
 }
 
-/** Refuses one partition; the others go on. The message is one line. */
+/** Refuses one partition, while the others are still copied. The message is one line. */
 export class PartitionRefusal extends Error {
   override readonly name = 'PartitionRefusal'
 }

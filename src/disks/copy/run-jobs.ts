@@ -3,8 +3,8 @@ import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { RefusedError } from '../../lib/refused.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { errorText } from '../../lib/text/error-text.js'
-import { stagedPath, UnfinishedExchange, type Workplace } from './exchange.js'
-import { type HeldDirs, stagingIn } from './held-dirs.js'
+import { type CopyContext, stagedPath, UnfinishedExchange } from './exchange.js'
+import { type HeldDirs, stagingFoldersIn } from './held-dirs.js'
 import { keptPath } from './journal.js'
 import { fileSystemOf, shareFileSystem } from './kept-log.js'
 import { machineOf } from './owned-files.js'
@@ -19,7 +19,7 @@ import {
 } from './request.js'
 
 /** What a copy or an undo does for one partition. */
-export interface Work {
+export interface PartitionWork {
   readonly target: TargetFolder
   readonly bytes: number
   readonly displacedBytes: number
@@ -27,20 +27,20 @@ export interface Work {
   readonly keptAt?: string
   /** The part of `displacedBytes` that leaves its file system. */
   readonly leavingBytes?: number
-  /** As in the journal. */
+  /** The folder beside the log directory that keeps the log, unless the copy's own folder does. */
   readonly keptIn?: string | undefined
-  readonly perform: (place: Workplace) => Promise<void>
+  readonly perform: (context: CopyContext) => Promise<void>
 }
 
-/** The part of Work that says how the target's log is kept. */
-export type Keeping = Required<Omit<Work, 'bytes' | 'perform'>>
+/** Where the target's log is preserved, and how many bytes that moves. */
+export type Preservation = Required<Omit<PartitionWork, 'bytes' | 'perform'>>
 
-export async function keeping(
+export async function planPreservation(
   target: TargetFolder,
   folder: string,
-  entry: TopicPartition & Pick<Work, 'keptIn'>,
+  entry: TopicPartition & Pick<PartitionWork, 'keptIn'>,
   which: 'displaced' | 'copied',
-): Promise<Keeping> {
+): Promise<Preservation> {
   const { keptIn } = entry
   const keptAt = keptPath(keptIn ?? folder, entry, which)
   const leavingBytes = (await shareFileSystem(target.dir.files, target.path, keptAt)) ? 0 : target.bytes
@@ -48,17 +48,17 @@ export async function keeping(
 }
 
 /** `work` is null for a refused partition. */
-export type Job = PartitionCheck & { readonly work: Work | null }
+export type Job = PartitionCheck & { readonly work: PartitionWork | null }
 
-/** Left free for checkpoints, the journal and directory entries. */
+/** Bytes that stay free for checkpoints, the journal and directory entries. */
 const RESERVE_BYTES = 1024 * 1024
 /** Kafka rebuilds indexes of 20 bytes for each 4,096 bytes of a segment, by default. */
-const WITH_INDEXES = 1.005
+const INDEX_OVERHEAD_FACTOR = 1.005
 
 /** Plans one partition after the other; a refusal or a file error concerns that partition alone. */
 export async function planJobs<T extends TopicPartition>(
   partitions: readonly T[],
-  plan: (partition: T) => Promise<Work>,
+  plan: (partition: T) => Promise<PartitionWork>,
 ): Promise<Job[]> {
   const jobs: Job[] = []
   for (const wanted of partitions) {
@@ -73,13 +73,13 @@ export async function planJobs<T extends TopicPartition>(
   return jobs
 }
 
-/** @throws what is neither a refusal nor the system's error */
+/** Describes a refusal or a system error, and rethrows any other error. */
 function reasonOf(error: unknown): string {
   if (error instanceof PartitionRefusal || (error instanceof Error && 'code' in error)) return errorText(error)
   throw error
 }
 
-/** @throws RefusedError for too little space */
+/** Totals the jobs for the preview. @throws RefusedError if a file system has too little space */
 export async function checkJobs(
   disks: Disks,
   jobs: readonly Job[],
@@ -94,14 +94,14 @@ export async function checkJobs(
   return {
     bytes: jobs.reduce((sum, { bytes }) => sum + bytes, 0),
     displacedBytes: jobs.reduce((sum, { displacedBytes }) => sum + displacedBytes, 0),
-    writtenBytes: jobs.reduce((sum, { work }) => sum + writtenBy(work), 0),
+    writtenBytes: jobs.reduce((sum, { work }) => sum + bytesWrittenBy(work), 0),
     keptIn: [...new Set(jobs.flatMap(({ work }) => work?.keptIn ?? []))],
     space,
     partitions: jobs.map(({ work: _, ...check }) => check),
   }
 }
 
-function writtenBy(work: Work | null): number {
+function bytesWrittenBy(work: PartitionWork | null): number {
   return (work?.bytes ?? 0) + (work?.leavingBytes ?? 0)
 }
 
@@ -120,13 +120,13 @@ async function spaceFor(disks: Disks, jobs: readonly Job[], folder: string): Pro
   for (const { work } of jobs) {
     if (work === null) continue
     const { target, keptAt, leavingBytes = 0 } = work
-    await use(target.dir.path, Math.ceil(work.bytes * WITH_INDEXES))
+    await use(target.dir.path, Math.ceil(work.bytes * INDEX_OVERHEAD_FACTOR))
     await use(folder, keptAt === undefined || leavingBytes === 0 ? 0 : leavingBytes - (await allocatedIn(keptAt)))
     await use(target.dir.path, -leavingBytes)
   }
   for (const dir of new Set(jobs.flatMap(({ work }) => work?.target.dir.path ?? []))) {
     const system = await use(dir, 0)
-    for (const staging of await stagingIn(disks, dir)) system.freeBytes += await allocatedIn(staging)
+    for (const staging of await stagingFoldersIn(disks, dir)) system.freeBytes += await allocatedIn(staging)
   }
   return [...systems.values()].map(({ path, freeBytes, peak }) => ({
     path,
@@ -142,7 +142,7 @@ export async function runJobs<Done extends string>(
   held: HeldDirs & { readonly folder: string },
   { stop, onProgress, now = () => new Date() }: CopyOptions,
 ): Promise<PartitionResult<Done>[]> {
-  const totalBytes = jobs.reduce((sum, { work }) => sum + writtenBy(work), 0)
+  const totalBytes = jobs.reduce((sum, { work }) => sum + bytesWrittenBy(work), 0)
   const results: PartitionResult<Done>[] = []
   let doneBytes = 0
   for (const { topic, partition, refusal, work } of jobs) {
@@ -150,15 +150,15 @@ export async function runJobs<Done extends string>(
     else if (stop?.aborted || results.some(({ outcome }) => outcome === 'unfinished')) {
       results.push({ topic, partition, outcome: 'notReached' })
     } else {
-      const end = doneBytes + writtenBy(work)
+      const end = doneBytes + bytesWrittenBy(work)
       const advance = (bytes: number): void => {
         doneBytes = Math.min(end, doneBytes + bytes)
         onProgress?.(Math.floor(doneBytes), totalBytes)
         stop?.throwIfAborted()
       }
-      const place = { ...held, now, advance }
+      const context = { ...held, now, advance }
       try {
-        await work.perform(place)
+        await work.perform(context)
         results.push({ topic, partition, outcome: done })
       } catch (error) {
         if (error instanceof UnfinishedExchange) {
@@ -169,7 +169,7 @@ export async function runJobs<Done extends string>(
         } else results.push({ topic, partition, outcome: 'refused', reason: reasonOf(error) })
       }
       // If this fails, the next partition is refused, because its staged folder exists.
-      const staged = stagedPath(place, work.target)
+      const staged = stagedPath(context, work.target)
       await machineOf(held.disks, staged)
         .remove(staged)
         .catch(() => {})

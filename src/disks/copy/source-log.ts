@@ -10,9 +10,9 @@ import { StoredLog } from '../log-dir/stored-log.js'
 import type { Depth, SegmentName, SegmentScan } from '../log-dir/stored-segment.js'
 import { copySegment } from './copy-segment.js'
 import type { JournalledLog } from './journal.js'
-import { byTheirEnds } from './kept-log.js'
+import { fingerprintFiles } from './kept-log.js'
 import { readOffsets } from './offsets.js'
-import { machineOf, type Writing, writeText } from './owned-files.js'
+import { machineOf, type WriteOptions, writeText } from './owned-files.js'
 import type { ReplicaFolder } from './replica-folder.js'
 import { PartitionRefusal, type PartitionToCopy } from './request.js'
 
@@ -21,11 +21,14 @@ interface IntactSegment {
   readonly scan: SegmentScan
 }
 
-/** The source counts up to its intact end. @throws PartitionRefusal if the end of the source is damaged, or it is not the log that the caller saw */
+/**
+ * Opens the source log, which counts up to its last intact batch.
+ * @throws PartitionRefusal if its end is damaged, or if it is not the log that the caller saw
+ */
 export async function openSource(source: ReplicaFolder, wanted: PartitionToCopy, depth: Depth): Promise<StoredLog> {
   const stored = await StoredLog.open(source, wanted, depth)
-  if (stored.doubt !== null && stored.hasDamagedTail) throw damaged(stored.doubt)
-  if (endsAlike(stored.intact, wanted.source) && stored.intact.logStartOffset === wanted.source.logStartOffset)
+  if (stored.doubt !== null && stored.hasDamagedTail) throw damagedSourceRefusal(stored.doubt)
+  if (haveSameEnd(stored.intact, wanted.source) && stored.intact.logStartOffset === wanted.source.logStartOffset)
     return stored
   throw changedRefusal(source.path, stored.intact, wanted.source)
 }
@@ -39,7 +42,7 @@ export async function openSource(source: ReplicaFolder, wanted: PartitionToCopy,
 export async function copySourceLog(
   source: ReplicaFolder,
   wanted: PartitionToCopy,
-  writing: Writing,
+  writing: WriteOptions,
   folder: string,
 ): Promise<JournalledLog> {
   // Only the scans show which segments belong to the log, so each is written under a number first.
@@ -58,7 +61,8 @@ export async function copySourceLog(
   if ((segments[0]?.name.baseOffset ?? logEndOffset) > logStartOffset) await addEmpty(logStartOffset)
   for (const { name, scan } of segments) {
     const [part, end] = [parts.get(scan), scan.runs.at(-1)?.end ?? 0]
-    if (part === undefined || (await writing.disks.stat(part)).size !== end) throw damaged(scan.damageText(end))
+    if (part === undefined || (await writing.disks.stat(part)).size !== end)
+      throw damagedSourceRefusal(scan.damageText(end))
     await machine.rename(part, join(folder, basename(name.path, '.swap')))
     parts.delete(scan)
   }
@@ -70,7 +74,7 @@ export async function copySourceLog(
   const { highWatermark, cleanedTo } = await readOffsets(source.dir.files, source.dir.path, partitionName(wanted))
   const withinLog = (offset: number): number => Math.min(Math.max(offset, logStartOffset), logEndOffset)
   return {
-    files: await byTheirEnds(writing.disks, folder),
+    files: await fingerprintFiles(writing.disks, folder),
     offsets: {
       // If the broker dies while it rebuilds the indexes, its next start must recover the whole log.
       recoveryPoint: 0,
@@ -90,7 +94,8 @@ async function intactSegments(stored: StoredLog): Promise<IntactSegment[]> {
     const found = (await stored.find(offset)).at(-1)
     if (found === undefined) break
     if (found.kind === 'gap') {
-      if (found.damage !== null) throw damaged(`offsets from ${count(offset)} on are missing: ${found.damage}`)
+      if (found.damage !== null)
+        throw damagedSourceRefusal(`offsets from ${count(offset)} on are missing: ${found.damage}`)
       offset = found.end
       continue
     }
@@ -99,23 +104,24 @@ async function intactSegments(stored: StoredLog): Promise<IntactSegment[]> {
     const before = segments.at(-1)
     const isReplaced = before?.name.isSwap === true && name.baseOffset <= (before.scan.runs.at(-1)?.to ?? -1)
     if (before?.name === name || isReplaced) continue
-    if (before?.name.baseOffset === name.baseOffset) throw damaged(`${before.name.path} ends before its swap file`)
-    // Kafka's recovery cuts a segment at its first bad batch, even if that lies below the log start.
+    if (before?.name.baseOffset === name.baseOffset)
+      throw damagedSourceRefusal(`${before.name.path} ends before its swap file`)
+    // Kafka's recovery truncates a segment at its first bad batch, even if that lies below the log start.
     const [[skipped], scan] = [await found.segment.skippedDamage(), await found.segment.scan()]
-    if (skipped !== undefined) throw damaged(skipped.text)
-    const stranger = scan.runs.find((run) => !fitsEpochs(run, epochs))
-    if (stranger !== undefined) throw damaged(scan.damageText(stranger.at))
+    if (skipped !== undefined) throw damagedSourceRefusal(skipped.text)
+    const runOfOtherEpoch = scan.runs.find((run) => !fitsEpochs(run, epochs))
+    if (runOfOtherEpoch !== undefined) throw damagedSourceRefusal(scan.damageText(runOfOtherEpoch.at))
     segments.push({ name, scan })
   }
   return segments
 }
 
-function damaged(cause: string): PartitionRefusal {
+function damagedSourceRefusal(cause: string): PartitionRefusal {
   return new PartitionRefusal(`the source is damaged: ${cause}`)
 }
 
 /** In Kafka, two logs with the same end offset and last epoch have the same history. */
-export function endsAlike(found: ReplicaLog, seen: ReplicaLog): boolean {
+export function haveSameEnd(found: ReplicaLog, seen: ReplicaLog): boolean {
   const [last, seenLast] = [found.lastWrittenEpoch, seen.lastWrittenEpoch]
   const isOtherEpoch = last.kind === 'epoch' && seenLast.kind === 'epoch' && last.epoch !== seenLast.epoch
   return found.logEndOffset === seen.logEndOffset && !isOtherEpoch

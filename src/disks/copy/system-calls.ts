@@ -7,7 +7,10 @@ import { errorText } from '../../lib/text/error-text.js'
 export interface SystemCalls {
   /** Swaps two paths of one file system atomically. @throws the system's error */
   exchange(first: string, second: string): void
-  /** Locks a whole file until its descriptor is closed. False: another holds a lock. @throws the system's error */
+  /**
+   * Locks a whole file until its descriptor is closed. Returns false if it is already locked.
+   * @throws the system's error
+   */
   tryLock(descriptor: number): boolean
   /** Drops a synced file from the page cache, so that the next read comes from the disk. */
   dropCache(descriptor: number): void
@@ -15,7 +18,10 @@ export interface SystemCalls {
 
 const AT_FDCWD = -100
 const RENAME_EXCHANGE = 2
-/** Conflicts with the JVM's fcntl lock. Unlike F_SETLK, it survives when this process closes the file elsewhere. */
+/**
+ * This kind of lock conflicts with the JVM's fcntl lock. Unlike F_SETLK, it survives when this process closes another
+ * descriptor of the file.
+ */
 const F_OFD_SETLK = 37
 const F_WRLCK = 1
 /** Size of struct flock on 64-bit Linux. With all other fields 0, it covers the whole file. */
@@ -24,7 +30,7 @@ const POSIX_FADV_DONTNEED = 4
 
 let calls: SystemCalls | null = null
 
-/** @throws RefusedError where they are unavailable */
+/** Binds the system calls on first use. @throws RefusedError if this machine lacks them */
 export function systemCalls(): SystemCalls {
   if (process.platform !== 'linux') throw new RefusedError('step', 'Logs can be copied on Linux only.')
   try {
@@ -35,7 +41,10 @@ export function systemCalls(): SystemCalls {
   }
 }
 
-/** A machine without these calls can still keep the logs that a copy to a host displaces. */
+/**
+ * Drops a file from the page cache if possible. A machine without that call must still be able to keep the logs that a
+ * copy to a host displaces.
+ */
 export function dropCache(descriptor: number): void {
   try {
     systemCalls().dropCache(descriptor)

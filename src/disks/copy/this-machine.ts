@@ -12,7 +12,7 @@ import { BLOCK_BYTES, type Machine, type NewFile } from './machine.js'
 import { runningRefusal } from './request.js'
 import { dropCache, systemCalls } from './system-calls.js'
 
-/** The disk is set to work this often, so that the last sync has little left to do. */
+/** A background sync starts after this many bytes, so that the final sync has little left to do. */
 const SYNC_BYTES = 32 * CHUNK_BYTES
 
 export const thisMachine: Machine = {
@@ -27,7 +27,7 @@ export const thisMachine: Machine = {
     const found = await Promise.all(names.map((name) => lstat(join(folder, name)).catch(() => null)))
     return found.reduce((sum, entry) => sum + (entry?.blocks ?? 0) * BLOCK_BYTES, 0)
   },
-  makeDir: async (path, owner) => (owner === null ? makeFolder(path) : createFor(owner, 'directory', path)),
+  makeDir: async (path, owner) => (owner === null ? makeFolder(path) : createWithOwner(owner, 'directory', path)),
   create,
   async link(from, names, to) {
     for (const name of names) await link(join(from, name), join(to, name))
@@ -44,7 +44,7 @@ export const thisMachine: Machine = {
       for (const dir of dirs) {
         const path = join(dir, '.lock')
         const isNew = !existsSync(path)
-        if (isNew) await createFor(await ownershipIn(localFiles, dir), 'file', path)
+        if (isNew) await createWithOwner(await ownershipIn(localFiles, dir), 'file', path)
         const handle = await open(path, 'r+')
         let isOwn = false
         unlocks.push(() => (isOwn && isNew ? rm(path) : Promise.resolve()).finally(() => handle.close()))
@@ -59,7 +59,7 @@ export const thisMachine: Machine = {
   },
 }
 
-async function createFor(owner: Ownership, kind: 'directory' | 'file', path: string): Promise<void> {
+async function createWithOwner(owner: Ownership, kind: 'directory' | 'file', path: string): Promise<void> {
   const mask = process.umask(0)
   try {
     if (kind === 'directory') mkdirSync(path)

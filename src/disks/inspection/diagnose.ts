@@ -29,7 +29,7 @@ export interface DiagnosedFault extends StartFault {
 
 /** What Kafka will do with the inspected directories. */
 export interface StartDiagnosis {
-  /** Worst first. */
+  /** The faults, with the worst first. */
   readonly findings: readonly DiagnosedFault[]
   readonly start: NonNullable<Inspection['start']>
   /** Maps the path of each directory that is not mounted read-only to the folder that takes what a remedy moves. */

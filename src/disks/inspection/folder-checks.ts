@@ -167,7 +167,7 @@ export const REPLICA_FOLDER_CHECKS = {
         // is tiered or the log may be misplaced. It may be misplaced if a folder with records and the topic's id lies
         // in a metadata-only directory, or is named after a partition that is not assigned to this broker.
         const mayLead = (state.leader ?? facts.broker) === facts.broker
-        const isRenamed = facts.dirs.some(({ logs, isScanned }) =>
+        const mayBeMisplaced = facts.dirs.some(({ logs, isScanned }) =>
           logs.some(
             (log) =>
               log.topicId === state.topicId &&
@@ -175,7 +175,7 @@ export const REPLICA_FOLDER_CHECKS = {
               !(isScanned && mayBeAssignedToBroker(log, facts)),
           ),
         )
-        const reaction = isTiered(state, facts) === true || isRenamed ? 'destroys' : undefined
+        const reaction = isTiered(state, facts) === true || mayBeMisplaced ? 'destroys' : undefined
         return faultIf(true, join(dir.path, name), null, mayLead ? reaction : undefined)
       }),
   },

@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path'
 import { type Files, nullIfUnreadable, unusable } from '../../hosts/files.js'
 import type { Layout } from '../../hosts/layout.js'
 import { isInUse } from '../log-dir/broker-lock.js'
-import { forEachIn } from '../log-dir/entries.js'
+import { mapEntries } from '../log-dir/entries.js'
 import { metaIn } from '../log-dir/mounted-log-dir.js'
 import { measureLogDir, type NearbyLogDir } from '../log-dir/nearby-log-dirs.js'
 import type { InspectedDirectory, Inspection } from './inspection.js'
@@ -35,7 +35,7 @@ export async function findFormerLogDirs(
     const measured = await measureLogDir(files, sibling)
     return measured.folders.some((folder) => isBlank || empty.has(folder)) ? measured : null
   }
-  const found = await forEachIn(path, names.sort(), (name) =>
+  const found = await mapEntries(path, names.sort(), (name) =>
     examine(join(dirname(path), name)).catch(nullIfUnreadable),
   )
   return found.filter((dir) => dir !== null)

@@ -7,7 +7,7 @@ import { absolutePath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { count } from '../../lib/text/wording.js'
 import { isInUse } from '../log-dir/broker-lock.js'
-import { forEachIn } from '../log-dir/entries.js'
+import { mapEntries } from '../log-dir/entries.js'
 import { METADATA_TOPIC, parseFolder } from '../log-dir/folder-names.js'
 import { readTopicIdOfFolder } from '../log-dir/log-copies.js'
 import type { MountedLogDir } from '../log-dir/mounted-log-dir.js'
@@ -99,7 +99,7 @@ async function inspectDir(
   const named = logFoldersIn(dir)
   if (named.length > MAX_INSPECTED_LOGS)
     throw new InputFileError(`${path}: has more than ${count(MAX_INSPECTED_LOGS)} logs`)
-  const read = await forEachIn(
+  const read = await mapEntries(
     path,
     named,
     (name) => inspectLog(dir, name, options, allowance).finally(counted),

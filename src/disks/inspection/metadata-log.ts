@@ -12,7 +12,7 @@ import { recordsOf } from '../../kafka/records/read-records.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { DiskFile, PAGE_BYTES, WINDOW_BYTES } from '../log-dir/disk-file.js'
 import { headerAt, type Tail, tailFrom } from '../log-dir/intact-batches.js'
-import { fromLastEntry } from '../log-dir/segment-index.js'
+import { searchIndexBackwards } from '../log-dir/segment-index.js'
 
 export const METADATA_FOLDER = '__cluster_metadata-0'
 export const QUORUM_STATE_FILE = 'quorum-state'
@@ -175,7 +175,7 @@ class LogReader {
   /** Uses the segment's index to find a batch before this offset. Returns null if the index has none. */
   async #before(path: string, base: number, offset: number): Promise<BatchPosition | null> {
     const find = (file: DiskFile): Promise<BatchPosition | null> =>
-      fromLastEntry(this.files, path, file.size, async ({ position: at, offset: relative }) => {
+      searchIndexBackwards(this.files, path, file.size, async ({ position: at, offset: relative }) => {
         const header = base + relative < offset ? await headerAt(file, at) : null
         return header !== null && header.from >= base && header.from < offset ? { at, offset: header.from } : null
       })

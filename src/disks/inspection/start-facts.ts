@@ -6,11 +6,11 @@ import {
   type CheckpointState,
   checkpointState,
   EPOCH_ENTRY,
-  entriesOf,
   LOG_START_CHECKPOINT,
   OFFSET_ENTRY,
+  parseCheckpoint,
 } from '../log-dir/checkpoints.js'
-import { CHECKPOINT, type Entry, entriesIn, forEachIn, isLogFolder } from '../log-dir/entries.js'
+import { CHECKPOINT, type Entry, entriesIn, isLogFolder, mapEntries } from '../log-dir/entries.js'
 import { isAsideName, parseFolder } from '../log-dir/folder-names.js'
 import { partitionMetadataText, TOPIC_ID_FILE } from '../log-dir/log-copies.js'
 import { EPOCH_CHECKPOINT } from '../log-dir/log-files.js'
@@ -214,7 +214,7 @@ async function readDir(
   )
   const readCache = async (): Promise<string[]> => {
     const cached = await inside(REMOTE_INDEX_CACHE)
-    const areSound = await forEachIn(path, cached, (entry) => isSoundCachedIndex(files, entry.path), stop)
+    const areSound = await mapEntries(path, cached, (entry) => isSoundCachedIndex(files, entry.path), stop)
     return cached.filter((_, index) => !areSound[index]).map((entry) => entry.path)
   }
   // These reads run concurrently so that, on a remote host, they are batched into the same shell commands.
@@ -222,8 +222,8 @@ async function readDir(
     parentStateOf(files, realPath),
     metaIn(files, path),
     textIn(files, entries, META_PROPERTIES),
-    forEachIn(path, logs, readLog, stop),
-    forEachIn(path, foreign, async (entry) => ({ ...entry, names: await files.list(entry.path).catch(unusable) })),
+    mapEntries(path, logs, readLog, stop),
+    mapEntries(path, foreign, async (entry) => ({ ...entry, names: await files.list(entry.path).catch(unusable) })),
     has(METADATA_FOLDER) ? inside(METADATA_FOLDER).then((found) => readMetadata(reading, path, found)) : null,
     !has(BOOTSTRAP_CHECKPOINT_FILE) || isIntactMetadataSnapshot(files, join(path, BOOTSTRAP_CHECKPOINT_FILE)),
     isScanned && has(REMOTE_INDEX_CACHE) ? readCache() : [],
@@ -277,7 +277,7 @@ async function readFolder(
   const areEpochsKnown = known !== null && (sizeOf(EPOCH_CHECKPOINT) ?? 0) > 0
   const epochs = areEpochsKnown ? undefined : await textIn(files, entries, EPOCH_CHECKPOINT)
   const epochsFile = epochs === null ? 'missing' : areEpochsKnown ? 'sound' : checkpointState(epochs, EPOCH_ENTRY)
-  const firstStart = epochsFile === 'sound' ? entriesOf(epochs ?? '', EPOCH_ENTRY)?.[0]?.[1] : undefined
+  const firstStart = epochsFile === 'sound' ? parseCheckpoint(epochs ?? '', EPOCH_ENTRY)?.[0]?.[1] : undefined
   const isKafkas = ({ name, info }: Entry): boolean => {
     if (info.kind !== 'file' || isLostSegment(name)) return false
     return LOG_FILE.test(name) || (path.endsWith(METADATA_FOLDER) && METADATA_FILE.test(name))

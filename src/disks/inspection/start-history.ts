@@ -16,7 +16,7 @@ export interface LoggedRun {
   readonly stage: 'begun' | 'loading' | 'started' | 'failed'
   /** The time from its first and its last entry to the end of the log. Null if the log has no times. */
   readonly beforeEndMs: { readonly first: number; readonly last: number } | null
-  /** Why it ended, given that it has. */
+  /** Why the process exited, assuming that it has. */
   readonly failure: StartFailure | null
 }
 

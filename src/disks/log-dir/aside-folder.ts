@@ -4,7 +4,7 @@ import { type Files, unusable } from '../../hosts/files.js'
 import { METADATA_TOPIC } from './folder-names.js'
 
 /**
- * What the parent of a log directory is to files that must last.
+ * Whether the parent of a log directory can keep files permanently.
  * - otherMount: the directory is the root of a volume. Its parent may belong to a container, and vanish with it.
  * - denied: this user may not write there.
  */

@@ -10,11 +10,11 @@ export interface Run extends Extent {
 export interface RunRules extends OffsetBounds {
   readonly fileBytes: number
   readonly isCompacted: boolean
-  /** From leader-epoch-checkpoint; empty if it is unusable. */
+  /** The entries of leader-epoch-checkpoint, or none if that file is unusable. */
   readonly epochs: readonly EpochStart[]
 }
 
-/** Compacted runs this far back are joined, so that memory does not grow with the number of gaps. */
+/** In a compacted log, only this many of the newest runs stay separate, so that memory does not grow with the gaps. */
 const OPEN_RUNS = 16
 
 /**
@@ -22,7 +22,7 @@ const OPEN_RUNS = 16
  * batch is left out when its neighbours or the epoch checkpoint contradict them.
  */
 export class BatchRuns {
-  /** The batches themselves show that a log cleaner has been here. */
+  /** Whether the batches themselves show that the segment was compacted. */
   showsCompaction = false
   private readonly runs: Run[] = []
   private current: Run | null = null
@@ -98,7 +98,7 @@ export function appendAscending(runs: Run[], run: Run, isAnchored: (run: Run) =>
   if (wins) runs.splice(kept, rivals.length, run)
 }
 
-/** Null: the history starts after this offset. */
+/** Returns the leader epoch of an offset, or null if the history starts after it. */
 export function epochAt(epochs: readonly EpochStart[], offset: number): number | null {
   return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? null
 }

@@ -5,13 +5,13 @@ import type { Files } from '../../hosts/files.js'
 export const LOCK = '.lock'
 
 /** Who holds the lock of a log directory, as `process 4711 (java)`. It need not be a broker. */
-export function holderOf(files: Files, logDir: string): Promise<string | null> {
+export function lockHolderOf(files: Files, logDir: string): Promise<string | null> {
   return files.lockHolder(join(logDir, LOCK))
 }
 
-/** Whether a broker uses a log directory now. Of one in a container that the reader cannot see, it is not known: false. */
+/** Whether a process holds the directory's lock. A broker in a container that the reader cannot see is not detected. */
 export async function isInUse(files: Files, logDir: string): Promise<boolean> {
-  return (await holderOf(files, logDir)) !== null
+  return (await lockHolderOf(files, logDir)) !== null
 }
 
 export async function isAnyInUse(files: Files, logDirs: readonly string[]): Promise<boolean> {

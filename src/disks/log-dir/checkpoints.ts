@@ -7,41 +7,42 @@ export type Warn = (text: string) => void
 export const OFFSET_ENTRY = /^\S+\s+\d+\s+-?\d{1,15}$/
 export const EPOCH_ENTRY = /^\d{1,9}\s+\d{1,15}$/
 
-/** Offsets by partitionName (Kafka's OffsetCheckpointFile). Empty if the file is missing or damaged. */
+/** Reads an OffsetCheckpointFile into offsets by partition name. The map is empty if the file is missing or damaged. */
 export async function readOffsetCheckpoint(
   files: Files,
   path: string,
   warn: Warn,
 ): Promise<ReadonlyMap<string, number>> {
-  const entries = entriesOf(await readText(files, path, warn), OFFSET_ENTRY) ?? ignored(path, 'is damaged', warn)
+  const entries =
+    parseCheckpoint(await readText(files, path, warn), OFFSET_ENTRY) ?? warnAndIgnore(path, 'is damaged', warn)
   return new Map(entries.map(([topic, partition, offset]) => [`${topic}-${partition}`, Number(offset)]))
 }
 
-/** Kafka's LeaderEpochCheckpointFile. Empty if the file is missing or damaged. */
+/** Reads a LeaderEpochCheckpointFile. The list is empty if the file is missing or damaged. */
 export async function readEpochCheckpoint(files: Files, path: string, warn: Warn): Promise<readonly EpochStart[]> {
   const text = await readText(files, path, warn)
-  const parsed = entriesOf(text, EPOCH_ENTRY)
+  const parsed = parseCheckpoint(text, EPOCH_ENTRY)
   // Kafka uses the entries of a file that was cut off, so they are returned here as well.
   if (stateOfParsed(text, parsed) === 'odd') warn(`${path} ends early, so its last entry may be wrong`)
-  const entries = parsed ?? ignored(path, 'is damaged', warn)
+  const entries = parsed ?? warnAndIgnore(path, 'is damaged', warn)
   const epochs = entries.map(([epoch, offset]) => ({ epoch: Number(epoch), startOffset: Number(offset) }))
   const isAscending = epochs.every(({ epoch, startOffset }, index) => {
     const before = epochs[index - 1]
     return before === undefined || (before.epoch < epoch && before.startOffset <= startOffset)
   })
-  return isAscending ? epochs : ignored(path, 'is damaged', warn)
+  return isAscending ? epochs : warnAndIgnore(path, 'is damaged', warn)
 }
 
 /** The text of a checkpoint. It is empty if the file is missing or cannot be read. */
 async function readText(files: Files, path: string, warn: Warn): Promise<string> {
   const bytes = await readEnd(files, path).catch(errorCode)
   if (typeof bytes !== 'string') return String(bytes ?? '')
-  ignored(path, `cannot be read (${bytes})`, warn)
+  warnAndIgnore(path, `cannot be read (${bytes})`, warn)
   return ''
 }
 
-/** A checkpoint has a version, a count, and one line for each entry. Null: it is damaged. */
-export function entriesOf(text: string, entry: RegExp): string[][] | null {
+/** Parses a checkpoint, which has a version, a count, and one line for each entry. Returns null if it is damaged. */
+export function parseCheckpoint(text: string, entry: RegExp): string[][] | null {
   // Kafka creates its checkpoints as empty files.
   if (text === '') return []
   const [version, count, ...lines] = text
@@ -52,12 +53,15 @@ export function entriesOf(text: string, entry: RegExp): string[][] | null {
   return isWhole ? lines.map((line) => line.split(/\s+/)) : null
 }
 
-/** refused: Kafka fails on it. odd: Kafka did not write it, and may read less from it than it once had. */
+/**
+ * How Kafka treats a checkpoint file. It fails on a `refused` one. It cannot have written an `odd` one, and may read
+ * less from it than the file once held.
+ */
 export type CheckpointState = 'sound' | 'empty' | 'refused' | 'odd'
 
-/** @param text undefined: the file cannot be read */
+/** Classifies the text of a checkpoint. A file without a readable text counts as `odd`. */
 export function checkpointState(text: string | null | undefined, entry: RegExp): CheckpointState {
-  return text == null ? 'odd' : stateOfParsed(text, entriesOf(text, entry))
+  return text == null ? 'odd' : stateOfParsed(text, parseCheckpoint(text, entry))
 }
 
 function stateOfParsed(text: string, entries: readonly string[][] | null): CheckpointState {
@@ -77,7 +81,7 @@ export function epochsText(epochs: readonly EpochStart[]): string {
   return checkpointText(epochs.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`))
 }
 
-function ignored(path: string, problem: string, warn: Warn): never[] {
+function warnAndIgnore(path: string, problem: string, warn: Warn): never[] {
   warn(`${path} ${problem}: the segments are not checked against it`)
   return []
 }

@@ -1,10 +1,10 @@
 import { bytesAt, errorCode, type Files, type OpenFile } from '../../hosts/files.js'
 
-/** Bytes read at once. */
+/** The default size of one read. */
 export const WINDOW_BYTES = 1024 * 1024
 /** A bad sector makes one page unreadable. */
 export const PAGE_BYTES = 4096
-/** Stands in for unreadable bytes. It is not 0, which would pass for preallocated space. */
+/** The value that replaces unreadable bytes. It is not 0, which would look like preallocated space. */
 const FILLER = 0xff
 
 /** Bytes that could not be read; `end` is exclusive. */
@@ -27,7 +27,8 @@ export class DiskFile {
   ) {}
 
   /**
-   * @param windowBytes read at once; small for a reader that jumps
+   * Opens a file, passes it to `read`, and closes it.
+   * @param windowBytes the size of one read, which should be small for random access
    * @throws the system's error if the file cannot be opened
    */
   static async use<T>(
@@ -44,7 +45,7 @@ export class DiskFile {
     }
   }
 
-  /** Fewer than `length` bytes only at the end of the file. */
+  /** Reads `length` bytes, or fewer at the end of the file. */
   async bytes(at: number, length: number): Promise<Buffer> {
     const end = Math.min(at + length, this.size)
     if (end <= at) return Buffer.alloc(0)
@@ -59,7 +60,7 @@ export class DiskFile {
     for (let at = from; at < end; at += WINDOW_BYTES) yield await this.bytes(at, Math.min(WINDOW_BYTES, end - at))
   }
 
-  /** At least up to `needed`. */
+  /** Reads at least up to `needed`, and at most up to `end`. After an error, it reads page by page. */
   private async load(from: number, needed: number, end: number): Promise<Buffer> {
     // Known bad pages are not read again: each attempt can take seconds.
     const whole = errorWithin(this.errors, from, end) === undefined ? await this.read(from, needed, end) : null

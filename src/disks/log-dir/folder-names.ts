@@ -17,10 +17,12 @@ export function isAsideName(folder: string): boolean {
   return /^__cluster_metadata-[1-9]\d{5}$/.test(folder)
 }
 
-/** current: the broker's replica. The others are the suffixes of Kafka. */
+/** A `current` folder is the broker's replica. The other roles are the suffixes that Kafka adds to a folder's name. */
 export const FOLDER_ROLES = ['current', 'stray', 'future', 'delete'] as const
 
-/** What a folder's name says. The topic of a suffixed name may be shortened. Null: it names no log. */
+/**
+ * Parses the name of a log's folder, or returns null for any other name. A suffixed name may have a shortened topic.
+ */
 export function parseFolder(
   folder: string,
 ): (TopicPartition & { readonly role: (typeof FOLDER_ROLES)[number] }) | null {

@@ -30,29 +30,29 @@ export const NO_EPOCH = -1
 const MAGIC = 2
 /** Kafka defines the lowest 7 bits of the attributes. */
 const MAX_ATTRIBUTES = 0x7f
-/** A longer chain of batches is not taken for the value of one record. */
+/** Maximum size of a chain of batches that may be the value of one record. */
 const MAX_VALUE_BYTES = 16 * 1024 * 1024
 const SEARCH_BYTES = 64 * 1024
 
-/** How much of a segment is read. Bytes. */
-export interface Reach {
-  /** Where a batch begins. */
+/** Which part of a segment is scanned, in bytes. */
+export interface ScanRange {
+  /** The position at which the scan starts. A batch must begin there. */
   readonly from: number
   /** This many zeros in place of a batch are taken for the unwritten rest of a preallocated file, if it ends with zeros too. */
   readonly zeros: number
 }
 
-export const WHOLE_FILE: Reach = { from: 0, zeros: Number.POSITIVE_INFINITY }
+export const WHOLE_FILE: ScanRange = { from: 0, zeros: Number.POSITIVE_INFINITY }
 
 /** The batches with a valid CRC, in file order, resuming after damage. The CRC covers neither base offset nor epoch. */
 export async function* intactBatches(
   file: DiskFile,
   bounds: OffsetBounds,
-  reach = WHOLE_FILE,
+  range = WHOLE_FILE,
 ): AsyncGenerator<BatchHeader, void, undefined> {
-  for (let at = reach.from; at < file.size; ) {
+  for (let at = range.from; at < file.size; ) {
     const header = await headerAt(file, at)
-    if (header === null && (await isZeroFrom(file, at, reach))) return
+    if (header === null && (await isZeroFrom(file, at, range))) return
     const batch = header !== null && (await isValid(file, header, bounds)) ? header : await nextIntact(file, at, bounds)
     if (batch === null) return
     yield batch
@@ -60,7 +60,9 @@ export async function* intactBatches(
   }
 }
 
-/** Null: these bytes cannot be a batch header. The batch may reach beyond the end of the file. */
+/**
+ * Reads a batch header, or returns null if these bytes cannot be one. The batch may reach beyond the end of the file.
+ */
 export async function headerAt(file: DiskFile, at: number): Promise<BatchHeader | null> {
   const bytes = await file.bytes(at, AT.records)
   if (bytes.length < AT.records || bytes[AT.magic] !== MAGIC) return null
@@ -73,10 +75,10 @@ export async function headerAt(file: DiskFile, at: number): Promise<BatchHeader 
   return { at, end: at + size, from, to: from + delta, epoch: bytes.readInt32BE(AT.leaderEpoch), records }
 }
 
-export async function tailFrom(file: DiskFile, at: number, reach = WHOLE_FILE): Promise<Tail> {
+export async function tailFrom(file: DiskFile, at: number, range = WHOLE_FILE): Promise<Tail> {
   if (at === file.size) return 'none'
   if (errorWithin(file.errors, at, file.size) !== undefined) return 'damaged'
-  if (await isZeroFrom(file, at, reach)) return 'zeros'
+  if (await isZeroFrom(file, at, range)) return 'zeros'
   if (file.size - at < AT.records) return 'torn'
   const header = await headerAt(file, at)
   if (header === null || header.end <= file.size) return 'damaged'
@@ -84,8 +86,8 @@ export async function tailFrom(file: DiskFile, at: number, reach = WHOLE_FILE): 
   return (await crcMatches(file, at, file.size)) ? 'damaged' : 'torn'
 }
 
-async function isZeroFrom(file: DiskFile, at: number, reach: Reach): Promise<boolean> {
-  const end = Math.min(file.size, at + reach.zeros)
+async function isZeroFrom(file: DiskFile, at: number, range: ScanRange): Promise<boolean> {
+  const end = Math.min(file.size, at + range.zeros)
   const zeros = Buffer.alloc(Math.min(WINDOW_BYTES, end - at))
   for await (const piece of file.pieces(at, end)) if (!piece.equals(zeros.subarray(0, piece.length))) return false
   // A power loss can leave a hole of any length before batches that did reach the disk.
@@ -100,7 +102,7 @@ async function isValid(file: DiskFile, header: BatchHeader, { baseOffset, endOff
 async function crcMatches(file: DiskFile, at: number, end: number): Promise<boolean> {
   const stored = (await file.bytes(at, AT.records)).readUInt32BE(AT.crc)
   const from = at + AT.attributes
-  // A damaged length can claim most of the segment.
+  // A damaged length can claim most of the segment, so a large batch is checked in pieces.
   if (end - from > WINDOW_BYTES) return stored === (await crc32cOfPieces(file.pieces(from, end)))
   return stored === crc32c(await file.bytes(from, end - from))
 }
@@ -126,7 +128,7 @@ async function nextIntact(file: DiskFile, damagedAt: number, bounds: OffsetBound
   return null
 }
 
-/** Where the batches that follow each other from `first` on stop. Null: too far on for a record to hold them. */
+/** Returns the end of the consecutive batches from `first` on, or null if they are too long for one record's value. */
 async function chainEnd(file: DiskFile, first: BatchHeader): Promise<number | null> {
   for (let { end } = first; end - first.at <= MAX_VALUE_BYTES; ) {
     const next = await headerAt(file, end)

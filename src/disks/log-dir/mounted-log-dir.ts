@@ -7,9 +7,9 @@ import { readJavaProperties } from '../../kafka/config/java-properties.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
 import { InputFileError } from '../../lib/input-file-error.js'
-import { holderOf } from './broker-lock.js'
+import { lockHolderOf } from './broker-lock.js'
 import { readOffsetCheckpoint, type Warn } from './checkpoints.js'
-import { forEachIn } from './entries.js'
+import { mapEntries } from './entries.js'
 import { METADATA_TOPIC, parseFolder, withoutSuffix } from './folder-names.js'
 import { measureLogDir, nearbyLogDirsText } from './nearby-log-dirs.js'
 import type { EndEvidence } from './segment-index.js'
@@ -18,17 +18,19 @@ import type { EndEvidence } from './segment-index.js'
 export interface MountedLogDir {
   readonly files: Disks
   readonly path: string
-  /** Null: it was written by a version that notes none. */
+  /** Null if meta.properties has no cluster id, as with old versions of Kafka. */
   readonly clusterId: string | null
   readonly broker: number
-  /** Null: it was written by a version that notes none. */
+  /** Null if meta.properties has no directory id, as with old versions of Kafka. */
   readonly directoryId: string | null
-  /** Null: it has no marker, so Kafka recovers its logs. `brokerEpoch` null: the marker holds none. */
+  /**
+   * The clean-shutdown marker, or null if it is missing, so that Kafka recovers the logs. A marker may lack an epoch.
+   */
   readonly cleanShutdown: { readonly brokerEpoch: number | null } | null
   /** The names of its folders, grouped by their name without a suffix. */
   readonly folders: ReadonlyMap<string, readonly string[]>
   readonly checkpointsOf: (partition: TopicPartition) => LogCheckpoints
-  /** partitionName of the logs that the high watermark checkpoint lists, and that have no folder here. */
+  /** The names of the partitions that the high watermark checkpoint lists, and that have no folder here. */
   readonly missingLogs: readonly string[]
   /** One line for each checkpoint file that cannot be used. */
   readonly warnings: readonly string[]
@@ -36,7 +38,7 @@ export interface MountedLogDir {
   readonly hasUnread?: (partition: TopicPartition) => boolean
 }
 
-/** What a log directory records about the current log of a partition. Null: it has no such entry. */
+/** What a log directory records about the current log of a partition. A missing entry is null. */
 export interface LogCheckpoints {
   readonly logStart: number | null
   /** The log cleaner has compacted the offsets below this one. */
@@ -57,11 +59,13 @@ export const NO_CHECKPOINTS: LogCheckpoints = {
 }
 
 export interface OpenOptions {
-  /** Default: this machine alone. */
+  /** By default, only this machine's disks are reached. */
   readonly disks?: Disks
-  /** What the operator can do instead, if a broker uses one. */
+  /** The advice that the error gives if a broker uses one of the directories. */
   readonly ifRunning?: string
-  /** The owner of a directory that has lost its meta.properties. Absent: such a one is refused. */
+  /**
+   * The broker to assume for a directory that has lost its meta.properties. Without it, such a directory is refused.
+   */
   readonly broker?: number
 }
 
@@ -79,12 +83,12 @@ export async function openLogDirs(lists: readonly string[], options: OpenOptions
   return [...dirs.values()]
 }
 
-/** The single directories that these lists name. @throws InputFileError in one line */
+/** Expands these lists into the paths of single directories. @throws InputFileError in one line */
 export async function pathsOf(disks: Disks, lists: readonly string[]): Promise<string[]> {
   const paths: string[] = []
   for (const list of lists) {
     const remote = parseHostPath(list)
-    const named = remote?.path === '' ? (await disks.layoutOf(remote.broker)).logDirs : await pathsIn(disks, list)
+    const named = remote?.path === '' ? (await disks.layoutOf(remote.broker)).logDirs : await splitPathList(disks, list)
     if (named.length === 0) throw new InputFileError(`'${list}' names no log directory: give its path`)
     paths.push(...named)
   }
@@ -113,7 +117,7 @@ export async function sortOutUnusable(
 }
 
 /** A comma separates two paths, unless it is part of a path that exists. */
-async function pathsIn(files: Files, list: string): Promise<string[]> {
+async function splitPathList(files: Files, list: string): Promise<string[]> {
   const exists = async (path: string) => (await files.stat(path).catch(unusable)) !== null
   if (await exists(list)) return [list]
   const parts = list.split(',')
@@ -126,7 +130,7 @@ async function pathsIn(files: Files, list: string): Promise<string[]> {
   return paths.filter((path) => path !== '')
 }
 
-/** A process holds the lock of a log directory. `fact` says which. */
+/** A process holds the lock of a log directory. `fact` names the directory and the process. */
 export class InUseError extends InputFileError {
   constructor(
     readonly fact: string,
@@ -144,7 +148,7 @@ async function openLogDir(files: Disks, path: string, options: OpenOptions): Pro
   if (typeof found === 'string') throw unreadable(path, found)
   if (found.kind !== 'directory')
     throw new InputFileError(`${path}: is no directory, the log directory of a broker is expected`)
-  const holder = await holderOf(files, path)
+  const holder = await lockHolderOf(files, path)
   if (holder !== null) throw new InUseError(`${path}: ${holder} holds its .lock`, ifRunning)
   const identity = await identityOf(files, path, broker)
   const names = await files.list(path).catch((error: unknown) => Promise.reject(unreadable(path, errorCode(error))))
@@ -169,7 +173,10 @@ export const META_PROPERTIES = 'meta.properties'
 
 export type Identity = Pick<MountedLogDir, 'broker' | 'clusterId' | 'directoryId'>
 
-/** What meta.properties says. Null: it is missing, or names no broker. @throws InputFileError if it cannot be read */
+/**
+ * Reads the ids in meta.properties. Returns null if the file is missing or names no broker.
+ * @throws InputFileError if the file cannot be read
+ */
 export async function metaIn(files: Files, dir: string): Promise<Identity | null> {
   const meta = await propertiesIn(files, join(dir, META_PROPERTIES))
   const broker = Number(meta.get('node.id') ?? meta.get('broker.id') ?? Number.NaN)
@@ -178,8 +185,8 @@ export async function metaIn(files: Files, dir: string): Promise<Identity | null
 }
 
 /**
- * Whose log directory this is, also while its broker runs.
- * @param broker its owner if no file names one
+ * Identifies the broker and the cluster of a log directory, even while the broker runs.
+ * @param broker the broker to assume if no file names one
  * @throws InputFileError in one line
  */
 export async function identityOf(files: Files, path: string, broker?: number): Promise<Identity> {
@@ -189,12 +196,12 @@ export async function identityOf(files: Files, path: string, broker?: number): P
   const logs = names.toSorted().flatMap((name) => parseFolder(name) ?? [])
   // A directory of the metadata log may have a log directory below it.
   const isMetadataDir = logs.some(({ topic }) => topic === METADATA_TOPIC) || names.includes(HELD_META)
-  const below = await forEachIn(path, isMetadataDir ? [] : names.toSorted(), async (entry) =>
+  const below = await mapEntries(path, isMetadataDir ? [] : names.toSorted(), async (entry) =>
     (await files.stat(join(path, entry, META_PROPERTIES)).catch(unusable)) === null ? [] : [entry],
   )
   const [name, other] = below.flat()
   if (other !== undefined) {
-    const dirs = await forEachIn(path, below.flat(), (entry) => measureLogDir(files, join(path, entry)))
+    const dirs = await mapEntries(path, below.flat(), (entry) => measureLogDir(files, join(path, entry)))
     throw new InputFileError(
       `${path}: is no log directory; name those below it that you mean: ${nearbyLogDirsText(dirs)}`,
     )
@@ -213,7 +220,10 @@ export async function identityOf(files: Files, path: string, broker?: number): P
 const MAX_ID_LENGTH = 255
 const CLEAN_SHUTDOWN = '.kafka_cleanshutdown'
 
-/** The file is empty before Kafka 3.7, and has epoch -1 if the broker had not registered. Kafka reads up to the brace. */
+/**
+ * Reads the broker epoch in the clean-shutdown marker. The file is empty before Kafka 3.7, and has epoch -1 if the
+ * broker had not registered. Kafka ignores anything after the closing brace.
+ */
 async function shutdownEpochIn(files: Files, path: string): Promise<number | null> {
   const text = String(await readEnd(files, join(path, CLEAN_SHUTDOWN)).catch(unusable))
   const epoch = /^\s*\{(?:\s*"version"\s*:\s*\d+\s*,)?\s*"brokerEpoch"\s*:\s*(\d{1,15})\s*(?:,[^}]*)?\}/.exec(text)?.[1]
@@ -248,7 +258,7 @@ async function readCheckpoints(
   return { checkpointsOf, listed: [...highWatermarks.offsets.keys()] }
 }
 
-/** Empty if the file is damaged. Kafka writes it with Java's escapes, as in `cluster.id=abc\=\=`. */
+/** Reads a properties file with Java's escapes, as in `cluster.id=abc\=\=`. The map is empty if the file is damaged. */
 async function propertiesIn(files: Files, path: string): Promise<ReadonlyMap<string, string>> {
   const read = await readEnd(files, path).catch((error: unknown) => Promise.reject(unreadable(path, errorCode(error))))
   const bytes = Buffer.from(String(read ?? ''))
@@ -267,7 +277,8 @@ export const HELD_META = 'meta.properties.held'
 export const HOLDING_LINE = `# kafka-recovery holds this broker down; its own file is ${HELD_META}`
 
 /**
- * What stands in its place meanwhile. No node has this id, so Kafka exits before it registers, and a start script cannot
- * format the directory either. A broker that generates its id would take this one, and exits on the cluster id.
+ * The contents of meta.properties during a hold. No node has this id, so Kafka exits before it registers, and a start
+ * script cannot format the directory either. A broker that generates its id would adopt this one, but exits on the
+ * cluster id.
  */
 export const HOLDING_META = `${HOLDING_LINE}\nversion=0\nbroker.id=-2\ncluster.id=held-by-kafka-recovery\n`

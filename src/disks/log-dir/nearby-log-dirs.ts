@@ -1,7 +1,7 @@
 import type { Files } from '../../hosts/files.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { count, counted } from '../../lib/text/wording.js'
-import { entriesIn, forEachIn, isLogFolder } from './entries.js'
+import { entriesIn, isLogFolder, mapEntries } from './entries.js'
 import { METADATA_TOPIC, parseFolder } from './folder-names.js'
 
 /** A log directory below or beside the one that was named. */
@@ -19,7 +19,7 @@ export async function measureLogDir(files: Files, path: string): Promise<NearbyL
   const logs = (await entriesIn(files, path)).filter(
     (entry) => isLogFolder(entry) && parseFolder(entry.name)?.topic !== METADATA_TOPIC,
   )
-  const sizes = await forEachIn(path, logs, async (log) =>
+  const sizes = await mapEntries(path, logs, async (log) =>
     (await entriesIn(files, log.path)).reduce(
       (sum, { name, info }) => sum + (name.endsWith('.log') ? info.size : 0),
       0,

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { unusable } from '../../hosts/files.js'
 import { AT } from '../../kafka/records/layout.js'
 import { DiskFile } from './disk-file.js'
-import { forEachIn } from './entries.js'
+import { mapEntries } from './entries.js'
 import { intactBatches, type Tail, tailFrom, WHOLE_FILE } from './intact-batches.js'
 import type { LogFiles } from './log-files.js'
 import type { LogCheckpoints } from './mounted-log-dir.js'
@@ -89,7 +89,7 @@ export async function checkSegments(
     if (isWithinAllowance) left -= size + OPENING_BYTES
     return [{ segment, next, size, isUnflushed, isWithinAllowance }]
   })
-  const checked = await forEachIn(files.folder, newestFirst.reverse(), (one) => checkSegment(one, files, isCompacted))
+  const checked = await mapEntries(files.folder, newestFirst.reverse(), (one) => checkSegment(one, files, isCompacted))
   return {
     flaws: checked.flatMap(({ flaws }) => flaws),
     unreadBytes: checked.reduce((sum, { unreadBytes }) => sum + unreadBytes, 0),

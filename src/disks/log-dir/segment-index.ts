@@ -9,9 +9,9 @@ export interface EndEvidence {
   readonly endOffset: number
 }
 
-/** Relative offset and position, both int32. */
+/** An entry of the offset index has a relative offset and a position, both int32. */
 const OFFSET_ENTRY_BYTES = 8
-/** Timestamp (int64) and relative offset. */
+/** An entry of the time index has a timestamp (int64) and a relative offset (int32). */
 const TIME_ENTRY_BYTES = 12
 /** An aborted transaction: a version (int16), and producer id, first offset, last offset and last stable offset (int64). */
 const ABORT_BYTES = 34
@@ -44,10 +44,11 @@ export interface IndexEntry {
 }
 
 /**
- * The first result that `read` makes of an index entry, tried from the last one backwards in growing strides: an
- * active index is padded with zeros, and keeps stale entries after a truncation. Null: no entry gave one.
+ * Tries `read` on the entries of the offset index, backwards from the last one in growing strides, and returns its
+ * first result that is not null. The last entry alone is not enough, because an active index is padded with zeros, and
+ * keeps stale entries after a truncation.
  */
-export function fromLastEntry<T>(
+export function searchIndexBackwards<T>(
   files: Files,
   segmentPath: string,
   segmentBytes: number,
@@ -67,7 +68,11 @@ export function fromLastEntry<T>(
 }
 
 /** Whether the batches at an index entry reach exactly its offset. That vouches for base offsets, which no CRC covers. */
-export async function confirms(file: DiskFile, { offset, position }: IndexEntry, baseOffset: number): Promise<boolean> {
+export async function batchesMatchIndexEntry(
+  file: DiskFile,
+  { offset, position }: IndexEntry,
+  baseOffset: number,
+): Promise<boolean> {
   let header = await headerAt(file, position)
   while (header !== null && header.to < baseOffset + offset) header = await headerAt(file, header.end)
   return header?.to === baseOffset + offset
@@ -93,7 +98,7 @@ export async function unsoundIndexes(
       if (entries === 0 || last.every((byte) => byte === 0)) return true
       const entry = { offset: last.readInt32BE(0), position: last.readInt32BE(4) }
       if (!isHeld(baseOffset + entry.offset) || entry.position < 0) return false
-      return DiskFile.use(files, path, (segment) => confirms(segment, entry, baseOffset), PAGE_BYTES)
+      return DiskFile.use(files, path, (segment) => batchesMatchIndexEntry(segment, entry, baseOffset), PAGE_BYTES)
     },
     async '.timeindex'(file) {
       const last = await lastEntry(file, TIME_ENTRY_BYTES)
@@ -162,7 +167,9 @@ function indexPath(segmentPath: string, suffix: string): string {
   return segmentPath.replace(/\.log(?=(\.swap)?$)/, suffix)
 }
 
-/** Null for the index of an active segment, which is padded with zeros until Kafka closes it. */
+/**
+ * Returns the last entry of an index, or null if it has none or is still padded with zeros, as for an active segment.
+ */
 async function lastEntry(file: DiskFile, entryBytes: number): Promise<Buffer | null> {
   if (file.size === 0 || file.size % entryBytes !== 0) return null
   const entry = await file.bytes(file.size - entryBytes, entryBytes)

@@ -15,7 +15,7 @@ import { type Damage, type Depth, StoredSegment } from './stored-segment.js'
 export interface Gap {
   readonly kind: 'gap'
   readonly end: number
-  /** One line that names the file; null: compaction removed these offsets. */
+  /** Describes the damage in one line that names the file. It is null if compaction removed these offsets. */
   readonly damage: string | null
 }
 

@@ -8,12 +8,18 @@ import {
   headerAt,
   intactBatches,
   type OffsetBounds,
-  type Reach,
+  type ScanRange,
   type Tail,
   tailFrom,
   WHOLE_FILE,
 } from './intact-batches.js'
-import { confirms, type EndEvidence, fromLastEntry, type IndexEntry, indexedEnds } from './segment-index.js'
+import {
+  batchesMatchIndexEntry,
+  type EndEvidence,
+  type IndexEntry,
+  indexedEnds,
+  searchIndexBackwards,
+} from './segment-index.js'
 
 export interface SegmentName extends OffsetBounds {
   readonly files: Files
@@ -25,25 +31,29 @@ export interface SegmentName extends OffsetBounds {
 /** Gets each batch with a valid CRC. The scan waits for a returned promise. */
 type OnBatch = (batch: Extent) => Promise<void> | undefined
 
-/** Runs the scan of a whole segment on files of its own, and so has the very bytes that were verified. */
+/**
+ * Runs the scan of a whole segment through its own `Files`, so that it can copy exactly the bytes that were verified.
+ */
 export type SegmentCopier = (
   name: SegmentName,
   scan: (files: Files, onBatch: OnBatch) => Promise<SegmentScan>,
 ) => Promise<SegmentScan>
 
-/** whole: every batch is read, as it is for a copier. tail: only those from the last usable index entry on. */
+/**
+ * How much of a segment is read. `whole` and a copier read every batch. `tail` starts at the last usable index entry.
+ */
 export type Depth = 'whole' | 'tail' | SegmentCopier
 
-/** Read at once of a tail, and the zeros that end it. Bytes. */
+/** The size of one read in a segment's tail, and the number of zeros that end the scan of a tail. */
 const TAIL_BYTES = 64 * 1024
 
-/** Many logs are opened at once. Only so many of their large files are scanned, each with a window in memory. */
-const LONG_SCANS = 4
-const longScans = new WeakMap<Files, LimitFunction>()
+/** Maximum concurrent scans of large files. Many logs are opened at once, and each scan keeps a window in memory. */
+const MAX_LARGE_SCANS = 4
+const largeScanLimits = new WeakMap<Files, LimitFunction>()
 
-function inTurn<T>(files: Files, { size }: DiskFile, scan: () => Promise<T>): Promise<T> {
-  const limit = longScans.get(files) ?? pLimit(LONG_SCANS)
-  longScans.set(files, limit)
+function withScanLimit<T>(files: Files, { size }: DiskFile, scan: () => Promise<T>): Promise<T> {
+  const limit = largeScanLimits.get(files) ?? pLimit(MAX_LARGE_SCANS)
+  largeScanLimits.set(files, limit)
   return size <= TAIL_BYTES ? scan() : limit(scan)
 }
 
@@ -81,17 +91,20 @@ export class StoredSegment {
     private readonly depth: Depth = 'whole',
   ) {}
 
-  /** Rejects only with HostError or a copier's error: a file that cannot be opened is damaged as a whole. */
+  /**
+   * Scans the whole segment once. A file that cannot be opened counts as damaged, so this rejects only with HostError
+   * or a copier's error.
+   */
   scan(): Promise<SegmentScan> {
     const scan = (files: Files, onBatch?: OnBatch): Promise<SegmentScan> =>
       DiskFile.use(files, this.name.path, (file) =>
-        inTurn(files, file, () => this.scanFile(file, WHOLE_FILE, onBatch)),
+        withScanLimit(files, file, () => this.scanFile(file, WHOLE_FILE, onBatch)),
       ).catch((error: unknown) => this.unreadable(error))
     this.scanned ??= typeof this.depth === 'function' ? this.depth(this.name, scan) : scan(this.name.files)
     return this.scanned
   }
 
-  /** A scan that shows how the segment ends, as deep as was asked for. Rejects only with HostError. */
+  /** Scans the segment's tail, or all of it if `depth` asks for that. Rejects only with HostError. */
   ending(): Promise<SegmentScan> {
     if (this.depth !== 'tail') return this.scan()
     this.tailScanned ??= DiskFile.use(this.name.files, this.name.path, (file) => this.scanTail(file), TAIL_BYTES).catch(
@@ -101,9 +114,9 @@ export class StoredSegment {
   }
 
   /**
-   * A scan that shows what the segment has at this offset. What is at risk lies at the end of a log, so at depth `tail`
-   * it begins at an index entry before the offset. That is believed only if its batches follow each other without a
-   * gap: anything else is judged from the whole segment. Rejects as `scan` does.
+   * Returns a scan that shows what the segment holds at this offset. The records at risk lie at the end of a log, so at
+   * depth `tail` the scan begins at an index entry before the offset. Such a partial scan is trusted only if its
+   * batches have no gap. Otherwise the whole segment is scanned. Rejects as `scan` does.
    */
   async scanAround(offset: number): Promise<SegmentScan> {
     if (this.depth !== 'tail' || this.scanned !== null) return this.scan()
@@ -112,13 +125,13 @@ export class StoredSegment {
     if (isUnbrokenAt(ending, offset)) return ending
     if (ending.from === 0 || offset >= (ending.runs[0]?.from ?? 0)) return this.scan()
     const isBefore = (entry: IndexEntry): boolean => baseOffset + entry.offset <= offset
-    const read = (file: DiskFile) => inTurn(files, file, () => this.scanFromEntry(file, isBefore))
+    const read = (file: DiskFile) => withScanLimit(files, file, () => this.scanFromEntry(file, isBefore))
     this.nearScanned ??= DiskFile.use(files, path, read).catch(unusable)
     const near = await this.nearScanned
     return near !== null && isUnbrokenAt(near, offset) ? near : this.scan()
   }
 
-  /** At least the runs that begin below this offset. Rejects only with HostError. */
+  /** Returns the runs that begin below this offset, and possibly more. Rejects only with HostError. */
   async runsBelow(offset: number): Promise<readonly Run[]> {
     if (this.depth !== 'tail' || offset >= this.name.endOffset) return (await this.scan()).runs
     const read = async (file: DiskFile): Promise<readonly Run[]> =>
@@ -129,8 +142,8 @@ export class StoredSegment {
   }
 
   /**
-   * The batches of a run that hold offsets `from` to `to`, about `maxBytes` of them. Empty: compaction left none.
-   * @returns one line instead if the disk has failed since the scan
+   * Reads about `maxBytes` of the run's batches that hold offsets `from` to `to`. The buffer is empty if compaction
+   * left none. If the disk has failed since the scan, this returns a line about the failure instead.
    */
   read(run: Run, from: number, to: number, maxBytes: number): Promise<Buffer | string> {
     const read = async (file: DiskFile): Promise<Buffer | string> => {
@@ -161,7 +174,7 @@ export class StoredSegment {
     )
   }
 
-  /** The damage that reading has resumed after. Does not start a scan. */
+  /** Lists the damage that an earlier scan has skipped. It does not start a scan. */
   async skippedDamage(): Promise<Damage[]> {
     const scanned = this.scanned ?? this.tailScanned
     if (scanned === null) return []
@@ -177,33 +190,33 @@ export class StoredSegment {
     return tail ?? this.scanFile(file, { from: 0, zeros: TAIL_BYTES })
   }
 
-  /** From a late index entry that is wanted, and that the batches confirm. Null: none was found. */
+  /** Scans from a late index entry that passes `isWanted` and matches the batches. Returns null if none is found. */
   private scanFromEntry(file: DiskFile, isWanted: (entry: IndexEntry) => boolean): Promise<SegmentScan | null> {
-    return fromLastEntry(this.name.files, this.name.path, file.size, async (entry) => {
-      if (!isWanted(entry) || !(await confirms(file, entry, this.name.baseOffset))) return null
+    return searchIndexBackwards(this.name.files, this.name.path, file.size, async (entry) => {
+      if (!isWanted(entry) || !(await batchesMatchIndexEntry(file, entry, this.name.baseOffset))) return null
       const scan = await this.scanFile(file, { from: entry.position, zeros: TAIL_BYTES })
       return scan.runs[0]?.at === entry.position ? scan : null
     })
   }
 
-  private async scanFile(file: DiskFile, reach: Reach, onBatch?: OnBatch): Promise<SegmentScan> {
-    const oldFormat = reach.from === 0 ? oldFormatOf(await file.bytes(0, AT.records)) : null
-    const found = await this.runsOf(file, reach, Number.POSITIVE_INFINITY, onBatch)
+  private async scanFile(file: DiskFile, range: ScanRange, onBatch?: OnBatch): Promise<SegmentScan> {
+    const oldFormat = range.from === 0 ? oldFormatOf(await file.bytes(0, AT.records)) : null
+    const found = await this.runsOf(file, range, Number.POSITIVE_INFINITY, onBatch)
     const runs = found.finish()
-    const intactEnd = runs.at(-1)?.end ?? reach.from
+    const intactEnd = runs.at(-1)?.end ?? range.from
     return {
-      from: reach.from,
+      from: range.from,
       runs,
-      tail: await tailFrom(file, intactEnd, reach),
+      tail: await tailFrom(file, intactEnd, range),
       showsCompaction: found.showsCompaction,
       indexed: await this.indexed(intactEnd, file.size),
       damageText: describeDamage(this.name.path, file.errors, oldFormat),
     }
   }
 
-  private async runsOf(file: DiskFile, reach: Reach, belowOffset: number, onBatch?: OnBatch): Promise<BatchRuns> {
+  private async runsOf(file: DiskFile, range: ScanRange, belowOffset: number, onBatch?: OnBatch): Promise<BatchRuns> {
     const found = new BatchRuns({ ...this.name, ...this.rules, fileBytes: file.size })
-    for await (const batch of intactBatches(file, this.name, reach)) {
+    for await (const batch of intactBatches(file, this.name, range)) {
       found.add(batch)
       if (onBatch !== undefined) await onBatch(batch)
       if (batch.from >= belowOffset) break
@@ -242,7 +255,10 @@ function isUnbrokenAt({ from, runs, tail }: SegmentScan, offset: number): boolea
   return tail !== 'damaged' && runs.every(follows) && runs.some((run) => run.from <= offset && offset <= run.to)
 }
 
-/** Takes no DiskFile: the returned function outlives the scan, and would keep the file's read window in memory. */
+/**
+ * Builds a scan's `damageText`. It takes no DiskFile, because the returned function outlives the scan, and would keep
+ * the file's read window in memory.
+ */
 function describeDamage(
   path: string,
   errors: readonly ReadError[],

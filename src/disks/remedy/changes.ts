@@ -7,7 +7,7 @@ const path = z.string().regex(/^broker-\d+:\//, "is not a path on a broker's hos
 const id = z.int().min(0)
 const owner = z.strictObject({ uid: id, gid: id, mode: id.max(0o7777) })
 
-/** None of them deletes or overwrites anything, so each can be undone. */
+/** The kinds of change that a remedy makes. None deletes or overwrites anything, so each can be undone. */
 export const changeSchema = z.discriminatedUnion('kind', [
   /** Moves a file or folder out of its log directory. */
   z.strictObject({ kind: z.literal('aside'), path }),
@@ -15,7 +15,7 @@ export const changeSchema = z.discriminatedUnion('kind', [
   /** Creates a file. */
   z.strictObject({ kind: z.literal('write'), path, text: z.string(), owner }),
   z.strictObject({ kind: z.literal('own'), path, owner, before: owner }),
-  /** Creates a file with the first bytes of the one that the change before it moves out. */
+  /** Creates a truncated copy of the file that the previous change moves out. */
   z.strictObject({ kind: z.literal('cut'), path, bytes: z.int().min(0), owner }),
   /** Ends a hold that a killed shell has left. It is no change of the broker's own files, and has no undo. */
   z.strictObject({ kind: z.literal('release'), path }),
@@ -33,7 +33,7 @@ export function isDraft(name: string): boolean {
   return /\.remedy-\d{8}T\d{6}Z(-\d+)?$/.test(name)
 }
 
-/** A verb, the file as its host spells it, and what it becomes. */
+/** Describes a change by a verb, the file's path on its host, and the result. */
 export function changeWords(change: Change): readonly [verb: string, file: string, result: string] {
   const file = pathOnHost(change.path)
   switch (change.kind) {

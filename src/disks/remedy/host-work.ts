@@ -1,35 +1,41 @@
 import { dirname } from 'node:path'
-import { given, pathWord, quoted, type Shell } from '../../hosts/shell.js'
+import { pathWord, quoted, type Shell, setPathArguments } from '../../hosts/shell.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
-import { run } from '../copy/host-machine.js'
+import { runOrThrow } from '../copy/host-machine.js'
 
 /** What a host does for one change: a function of remedy.sh, its paths, and one more argument. */
-export type Work = readonly [
+export type HostOperation = readonly [
   verb: 'write_draft' | 'copy_head' | 'own_files' | 'seal_files' | 'move_path' | 'move_out' | 'move_back' | ':',
   paths: readonly string[],
   value?: string,
 ]
 
-/** Whether one command does this for many files, in any order. They must have one verb and one value. */
-export function isShared([verb]: Work): boolean {
+/** Whether one command can do this for many files, in any order. The files must share the verb and the value. */
+export function isBulkOperation([verb]: HostOperation): boolean {
   return verb === 'own_files' || verb === 'seal_files'
 }
 
 /**
  * Makes changes in a held directory. @param index counts the batches that are sent at once, from 0
- * @throws as `run` does at the first failure. The output has a zero byte for each change before that one.
+ * @throws as `runOrThrow` does at the first failure. The output has a zero byte for each change before that one.
  */
-export async function runBatch(shell: Shell, dir: string, batch: readonly Work[], index: number): Promise<void> {
+export async function runBatch(
+  shell: Shell,
+  dir: string,
+  batch: readonly HostOperation[],
+  index: number,
+): Promise<void> {
   const calls = [`begin_batch ${index} ${pathWord(dir)}`, `{ ${scriptOf(batch)}; }`, 'end_batch']
-  await run(shell, calls.join(' && '), { uses: 'disks/scripts/remedy.sh' })
+  await runOrThrow(shell, calls.join(' && '), { uses: 'disks/scripts/remedy.sh' })
 }
 
-function scriptOf(batch: readonly Work[]): string {
+function scriptOf(batch: readonly HostOperation[]): string {
   const [first] = batch
   const all = batch.flatMap(([, paths]) => paths.map(pathOnHost))
-  if (first !== undefined && isShared(first)) return `${given(all)}; ${first[0]} ${quoted(first[2] ?? '')} "$@"`
+  if (first !== undefined && isBulkOperation(first))
+    return `${setPathArguments(all)}; ${first[0]} ${quoted(first[2] ?? '')} "$@"`
   const targets = batch.flatMap(([verb, paths]) => (verb === 'move_out' || verb === 'move_back' ? paths.slice(-1) : []))
-  const foldersOf = (paths: readonly string[]): string => given([...new Set(paths.map(dirname))])
+  const foldersOf = (paths: readonly string[]): string => setPathArguments([...new Set(paths.map(dirname))])
   const each = batch.map(([verb, paths, value]) => [verb, ...paths.map(pathWord), value ? quoted(value) : ''].join(' '))
   // A folder that cannot be made here is tried again by its move, which names the failure.
   return `${foldersOf(targets.map(pathOnHost))}; make_folders "$@"; ${foldersOf(all)}; note_devices "$@"; ${each.join(' && made && ')}`

@@ -2,7 +2,7 @@ import { basename, dirname, join, relative } from 'node:path'
 import { z } from 'zod'
 import type { Disks } from '../../hosts/disks.js'
 import { HostError, readEnd, unusable } from '../../hosts/files.js'
-import { BATCH, given } from '../../hosts/shell.js'
+import { MAX_PATHS_PER_COMMAND, setPathArguments } from '../../hosts/shell.js'
 import { startFaultSchema } from '../../incident/start-faults.js'
 import { pathOnHost } from '../../lib/files/host-path.js'
 import { addTo, chunks } from '../../lib/groups.js'
@@ -10,7 +10,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { type Held, isHeld, releaseHold, throughHold, withHold } from '../copy/held-dirs.js'
-import { hostMachine, ownerWords, run } from '../copy/host-machine.js'
+import { hostMachine, ownerWords, runOrThrow } from '../copy/host-machine.js'
 import { type BrokerDirs, runningRefusal } from '../copy/request.js'
 import { isInUse } from '../log-dir/broker-lock.js'
 import { ownershipIn } from '../log-dir/entries.js'
@@ -18,7 +18,7 @@ import { isAsideName } from '../log-dir/folder-names.js'
 import { HELD_META, META_PROPERTIES } from '../log-dir/mounted-log-dir.js'
 import { readJournal, startJournal } from '../sealed-file.js'
 import { type Change, changeSchema, changeWords, draftOf } from './changes.js'
-import { isShared, runBatch, type Work } from './host-work.js'
+import { type HostOperation, isBulkOperation, runBatch } from './host-work.js'
 
 const JOURNAL = 'remedy.json'
 
@@ -29,40 +29,47 @@ const journalSchema = z
     broker: z.int().min(0),
     /** Names this remedy's subfolder in each of `asides`. */
     name: z.string().regex(/^\w[\w-]*$/, 'is not the name of a folder'),
-    /** By log directory: `lastRunOf` before the remedy. */
+    /** Maps each log directory to its `lastBrokerRunTime` before the remedy. */
     dirs: z.record(z.string(), z.number().nullable()),
-    /** By log directory: the folder that takes what is moved. Before format 3, it was always beside the directory. */
+    /**
+     * Maps each log directory to the folder for its moved files. Before format 3, that was always beside the directory.
+     */
     asides: z.record(z.string(), z.string().regex(/^broker-\d+:\//)).exactOptional(),
-    /** In format 2, by log directory: its path without links. Format 1 moved files beside the link. */
+    /** Maps each log directory to its real path, in format 2 only. Format 1 moved files beside the symbolic link. */
     realDirs: z.record(z.string(), z.string().regex(/^broker-\d+:\//)).exactOptional(),
     changes: z.array(changeSchema),
-    /** What they remedy, and an undo brings back. */
+    /** The faults that the changes remedy, and that an undo brings back. */
     faults: z.array(startFaultSchema),
   })
   .refine(
     ({ dirs, changes }) =>
       changes
         .flatMap((change) => [change.path, ...(change.kind === 'rename' ? [change.to] : [])])
-        .every((path) => !path.split('/').includes('..') && dirsAbove(dirs, path).length > 0),
+        .every((path) => !path.split('/').includes('..') && logDirsContaining(dirs, path).length > 0),
     'has a change outside its log directories',
   )
 
-/** Written whole before the first change. The disk itself shows how far a run came, so it is never updated. */
+/**
+ * The journal is written once, before the first change. It needs no update, since the disk shows how far a run came.
+ */
 export type RemedyJournal = z.output<typeof journalSchema>
 
 export interface Remedy extends Pick<RemedyJournal, 'clusterId' | 'broker' | 'name' | 'faults'> {
-  /** By log directory: the folder that takes what is moved. */
+  /** Maps each log directory to the folder for its moved files. */
   readonly dirs: ReadonlyMap<string, string>
   readonly changes: readonly Change[]
 }
 
-function dirsAbove(dirs: object, path: string): string[] {
+function logDirsContaining(dirs: object, path: string): string[] {
   return Object.keys(dirs).filter((dir) => `${path}/`.startsWith(`${dir}/`))
 }
 
-/** Of two nested directories the inner one has the file. Format 1 took the first. */
+/**
+ * Returns the log directory that contains a path. Of nested directories it takes the inner one, or in format 1 the
+ * first.
+ */
 function dirOf({ dirs, format }: RemedyJournal, path: string): string {
-  const above = dirsAbove(dirs, path)
+  const above = logDirsContaining(dirs, path)
   return (format === 1 ? above[0] : above.sort().at(-1)) ?? dirname(path)
 }
 
@@ -98,15 +105,17 @@ function asidePath(journal: RemedyJournal, path: string, part: 'moved' | 'writte
   return join(asideFolder(journal, dir), journal.name, part, relative(pathOnHost(dir), pathOnHost(path)))
 }
 
-/** Changes when a broker has run on the directory, which rewrites this checkpoint. Null: there is none. */
-async function lastRunOf(disks: Disks, dir: string): Promise<number | null> {
+/**
+ * The modification time of the high watermark checkpoint, which a running broker rewrites. Null if the file is missing.
+ */
+async function lastBrokerRunTime(disks: Disks, dir: string): Promise<number | null> {
   return (await disks.stat(join(dir, 'replication-offset-checkpoint')).catch(unusable))?.modifiedAt ?? null
 }
 
 /**
  * Journals the changes in a new folder of this machine, and makes them in order. Each new file is complete before the
- * first file is moved, so a full disk changes nothing, and a cut at any point leaves a disk that the checks recognise.
- * @returns one line about the change that failed, after which none was tried. Null: all were made.
+ * first file is moved, so a full disk changes nothing, and an interruption leaves a disk that the checks recognise.
+ * @returns null if all changes were made, or else one line about the first failure, which ends the remedy
  * @throws RefusedError, with nothing changed; HostError
  */
 export async function applyRemedy(
@@ -116,32 +125,35 @@ export async function applyRemedy(
   onProgress: (done: number) => void,
 ): Promise<string | null> {
   const { disks } = held
-  const runs = await Promise.all([...dirs.keys()].map(async (dir) => [dir, await lastRunOf(disks, dir)] as const))
+  const runs = await Promise.all(
+    [...dirs.keys()].map(async (dir) => [dir, await lastBrokerRunTime(disks, dir)] as const),
+  )
   const places = { dirs: Object.fromEntries(runs), asides: Object.fromEntries(dirs) }
   const journal: RemedyJournal = { format: 3, ...rest, ...places, changes: [...changes] }
   await startJournal(folder, JOURNAL, journal)
   const moves = changes.filter(({ kind }) => kind === 'aside')
   const unprepared = (await writeDrafts(held, journal)) ?? (await makeInnerAsides(held, journal, moves))
   if (unprepared !== null) return removeDrafts(disks, journal).then(() => unprepared)
-  const workOf = (change: Change, path: string): Work => {
+  const workOf = (change: Change, path: string): HostOperation => {
     if (change.kind === 'aside') return ['move_out', [path, asidePath(journal, change.path)]]
     if (change.kind === 'rename') return ['move_path', [path, change.to]]
     if (change.kind === 'own') return ['own_files', [path], ownerWords(change.owner)]
     return isNewFile(change) ? ['move_path', [draftOf(change.path, journal.name), path]] : [':', []]
   }
-  return eachChange(held, journal, changes, workOf, onProgress)
+  return performChanges(held, journal, changes, workOf, onProgress)
 }
 
 /** Writes each new file under another name, gives it its owner, syncs it and reads it back. */
 async function writeDrafts(held: Held, journal: RemedyJournal): Promise<string | null> {
   const files = journal.changes.filter(isNewFile)
   const draft = ({ path }: Change): string => draftOf(path, journal.name)
-  const write = (file: NewFile, path: string): Work =>
+  const write = (file: NewFile, path: string): HostOperation =>
     file.kind === 'write'
       ? ['write_draft', [draft(file)], file.text]
       : ['copy_head', [path, draft(file)], String(file.bytes)]
-  const seal = (file: NewFile): Work => ['seal_files', [draft(file)], ownerWords(file.owner, 0o666)]
-  const problem = (await eachChange(held, journal, files, write)) ?? (await eachChange(held, journal, files, seal))
+  const seal = (file: NewFile): HostOperation => ['seal_files', [draft(file)], ownerWords(file.owner, 0o666)]
+  const problem =
+    (await performChanges(held, journal, files, write)) ?? (await performChanges(held, journal, files, seal))
   if (problem !== null) return problem
   const areWhole = files.map((file) => file.kind === 'cut' || hasText(held.disks, draft(file), file.text))
   const bad = files[(await Promise.all(areWhole)).indexOf(false)]
@@ -161,8 +173,10 @@ async function draftsLeft(disks: Disks, { changes, name }: RemedyJournal): Promi
 }
 
 async function removeDrafts(disks: Disks, journal: RemedyJournal): Promise<void> {
-  const batches = [...chunks((await draftsLeft(disks, journal)).map(pathOnHost), BATCH)]
-  await Promise.all(batches.map((paths) => run(disks.writerOf(journal.broker), `${given(paths)}; rm -f "$@"`)))
+  const batches = [...chunks((await draftsLeft(disks, journal)).map(pathOnHost), MAX_PATHS_PER_COMMAND)]
+  await Promise.all(
+    batches.map((paths) => runOrThrow(disks.writerOf(journal.broker), `${setPathArguments(paths)}; rm -f "$@"`)),
+  )
 }
 
 async function exists(disks: Disks, path: string): Promise<boolean> {
@@ -178,29 +192,30 @@ function failureText(change: Change, cause: string): string {
 }
 
 /**
- * Changes that follow each other in one directory are sent at once, after one confirmation of its hold. The host repeats
- * that before each file, and runs no script after one that has failed. `workOf` gets the path during the hold.
+ * Performs the changes on the host. Consecutive changes in one directory are sent together, after one check of its
+ * hold. The host repeats that check before each file, and stops at the first failure.
+ * @param workOf gets the path that the file has during the hold
  */
-async function eachChange<One extends Change>(
+async function performChanges<One extends Change>(
   { disks, confirm }: Held,
   journal: RemedyJournal,
   changes: readonly One[],
-  workOf: (change: One, path: string) => Work,
+  workOf: (change: One, path: string) => HostOperation,
   onProgress: (done: number) => void = () => {},
 ): Promise<string | null> {
-  const groups = new Map<string, { change: One; dir: string; work: Work }[]>()
+  const groups = new Map<string, { change: One; dir: string; work: HostOperation }[]>()
   let [turn, last, done] = [0, '', 0]
   for (const change of changes) {
     const dir = dirOf(journal, change.path)
     const work = workOf(change, change.path === join(dir, META_PROPERTIES) ? join(dir, HELD_META) : change.path)
     // A log directory that returns as a whole brings its lock, and has to be confirmed again.
-    const place = isShared(work) ? '' : `${dir} ${change.path === dir}`
+    const place = isBulkOperation(work) ? '' : `${dir} ${change.path === dir}`
     if (place !== last) [turn, last] = [turn + 1, place]
-    addTo(groups, `${turn} ${isShared(work) && work[2]} ${dir}`, { change, dir, work })
+    addTo(groups, `${turn} ${isBulkOperation(work) && work[2]} ${dir}`, { change, dir, work })
   }
   for (const group of groups.values()) {
     const [dir, before] = [group[0]?.dir ?? '', done]
-    const send = async (batch: readonly { work: Work }[], index: number): Promise<void> => {
+    const send = async (batch: readonly { work: HostOperation }[], index: number): Promise<void> => {
       const works = batch.map(({ work }) => work)
       await runBatch(disks.writerOf(journal.broker), dir, works, index)
       done += batch.length
@@ -208,7 +223,7 @@ async function eachChange<One extends Change>(
     }
     try {
       await confirm(dir)
-      await Promise.all([...chunks(group, BATCH)].map(send))
+      await Promise.all([...chunks(group, MAX_PATHS_PER_COMMAND)].map(send))
     } catch (error) {
       const made = error instanceof Error && 'output' in error ? String(error.output).split('\0').length - 1 : 0
       const failed = group[done - before + made] ?? group.at(-1)
@@ -227,15 +242,16 @@ export async function readRemedy(folder: string): Promise<RemedyJournal> {
 }
 
 /**
- * The changes that the disk still shows, last first. It only reads.
- * @throws RefusedError if the broker runs, or has run since, so that its logs may have grown; or if an original is missing
+ * Lists the changes that are still in effect on the disk, last first. It only reads.
+ * @throws RefusedError if the broker runs or has run since, so that its logs may have grown, or if an original is
+ * missing
  */
 export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Promise<Change[]> {
   const disks = throughHold(onHost)
   const { broker, dirs, changes } = journal
   for (const [dir, before] of Object.entries(dirs)) {
     if (await isInUse(disks, dir)) throw runningRefusal(broker, dir)
-    const now = await lastRunOf(disks, dir)
+    const now = await lastBrokerRunTime(disks, dir)
     if (now === null || now === before) continue
     const kept = asideFolder(journal, dir)
     throw new RefusedError(
@@ -243,7 +259,7 @@ export async function changesToUndo(onHost: Disks, journal: RemedyJournal): Prom
       `Broker ${broker} has run since the remedy, so an undo could lose records. What was moved is in ${kept}.`,
     )
   }
-  // The folders of moved files hold nothing, so `throughHold` would misread a meta.properties in them.
+  // The folders of moved files are not under a hold, so `throughHold` would misread a meta.properties in them.
   const isMovedOut = (path: string): Promise<boolean> => exists(onHost, asidePath(journal, path))
   const isMade = async (change: Change): Promise<boolean> => {
     const { path } = change
@@ -288,7 +304,7 @@ export async function isInterrupted(disks: Disks, journal: RemedyJournal): Promi
 
 /** Undoes what `changesToUndo` gives now. A file that the remedy wrote is moved out. @returns as `applyRemedy` does */
 export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<string | null> {
-  const undo = (change: Change, path: string): Work => {
+  const undo = (change: Change, path: string): HostOperation => {
     if (change.kind === 'own') return ['own_files', [path], ownerWords(change.before)]
     if (change.kind === 'rename') return ['move_path', [change.to, path]]
     const written = asidePath(journal, change.path, 'written')
@@ -306,7 +322,8 @@ export async function undoRemedy(disks: Disks, journal: RemedyJournal): Promise<
   const problem = await withHold(disks, before, async (held) => {
     const made = await changesToUndo(disks, journal)
     const failed =
-      (await makeInnerAsides(held, journal, made.filter(isNewFile))) ?? (await eachChange(held, journal, made, undo))
+      (await makeInnerAsides(held, journal, made.filter(isNewFile))) ??
+      (await performChanges(held, journal, made, undo))
     if (failed === null) await removeDrafts(disks, journal)
     return failed
   })

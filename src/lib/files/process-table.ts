@@ -57,11 +57,11 @@ function pidNamespace(): string | null {
 }
 
 function startOf(pid: number): string | null {
-  return process.platform === 'linux' ? startTicks(pid) : startByPs(pid)
+  return process.platform === 'linux' ? startTicks(pid) : processStartTimeFromPs(pid)
 }
 
 /** When a process was started, to the second, by POSIX systems without /proc (lstart: BSD, macOS, and procps). Null: not reported. */
-export function startByPs(pid: number): string | null {
+export function processStartTimeFromPs(pid: number): string | null {
   const { stdout } = spawnSync('ps', ['-o', 'lstart=', '-p', String(pid)], {
     encoding: 'utf8',
     env: { PATH: process.env.PATH, LC_ALL: 'C', TZ: 'UTC' },

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { type InspectOptions, inspectDirs } from '../../disks/inspection/inspect-dirs.js'
 import type { InspectedLog, Inspection } from '../../disks/inspection/inspection.js'
-import { entriesIn, forEachIn } from '../../disks/log-dir/entries.js'
+import { entriesIn, mapEntries } from '../../disks/log-dir/entries.js'
 import { METADATA_TOPIC, parseFolder } from '../../disks/log-dir/folder-names.js'
 import type { MountedLogDir } from '../../disks/log-dir/mounted-log-dir.js'
 
@@ -63,5 +63,5 @@ function fingerprintsIn(dir: MountedLogDir, { isCompacted, stop }: InspectOption
     ]
     return [path, createHash('sha256').update(JSON.stringify(facts)).digest('base64')]
   }
-  return forEachIn(dir.path, logs, fingerprintOf, stop)
+  return mapEntries(dir.path, logs, fingerprintOf, stop)
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { METADATA_FOLDER } from '../../disks/inspection/metadata-log.js'
 import { DiskFile } from '../../disks/log-dir/disk-file.js'
-import { fromLastEntry } from '../../disks/log-dir/segment-index.js'
+import { searchIndexBackwards } from '../../disks/log-dir/segment-index.js'
 import type { Disks } from '../../hosts/disks.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import type { UncleanElection } from '../../kafka/cluster/controllers/facts.js'
@@ -41,7 +41,8 @@ async function readOnHost(disks: Disks, dir: string): Promise<Elections> {
     const path = join(folder, name)
     const bytes = await DiskFile.use(disks, path, async (file) => {
       const skipped = file.size - room
-      const from = (skipped > 0 && (await fromLastEntry(disks, path, skipped, async ({ position }) => position))) || 0
+      const from =
+        (skipped > 0 && (await searchIndexBackwards(disks, path, skipped, async ({ position }) => position))) || 0
       return file.bytes(from, file.size - from)
     })
     room -= bytes.length

@@ -1,6 +1,6 @@
 import type { Run } from '../../disks/log-dir/batch-runs.js'
 import type { Warn } from '../../disks/log-dir/checkpoints.js'
-import { forEachIn, readAtOnce } from '../../disks/log-dir/entries.js'
+import { mapEntries, readConcurrencyOf } from '../../disks/log-dir/entries.js'
 import { findPartitionFolders, type PartitionLogFolder } from '../../disks/log-dir/log-copies.js'
 import type { MountedLogDir } from '../../disks/log-dir/mounted-log-dir.js'
 import type { Gap } from '../../disks/log-dir/stored-log.js'
@@ -8,7 +8,7 @@ import { StoredLog } from '../../disks/log-dir/stored-log.js'
 import type { Depth } from '../../disks/log-dir/stored-segment.js'
 import { type ElectedPartition, type ElectionReport, isResultKnown } from '../../election/files/report-file.js'
 import { errorCode } from '../../hosts/files.js'
-import { BATCH } from '../../hosts/shell.js'
+import { MAX_PATHS_PER_COMMAND } from '../../hosts/shell.js'
 import { type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Loss, ReplicaLoss } from '../../kafka/replication/loss.js'
 import { distinctOffsets, lossOf } from '../../kafka/replication/loss.js'
@@ -90,8 +90,8 @@ export async function findRecordsOnlyOnDisk(
     return { elected, found, warned }
   }
   // Local directories are limited by open files, so the lowest concurrency of any directory applies to all.
-  const place = dirs.map(({ path }) => path).sort((a, b) => readAtOnce(a) - readAtOnce(b))[0] ?? ''
-  for (const { elected, found, warned } of await forEachIn(place, report.elected, open, stop)) {
+  const place = dirs.map(({ path }) => path).sort((a, b) => readConcurrencyOf(a) - readConcurrencyOf(b))[0] ?? ''
+  for (const { elected, found, warned } of await mapEntries(place, report.elected, open, stop)) {
     warnings.push(...warned)
     if (found.length === 0) notFound.push({ topic: elected.topic, partition: elected.partition })
     replicas.push(...found)
@@ -105,7 +105,7 @@ export async function findRecordsOnlyOnDisk(
   }
   const plan = { clusterId, planId: null, partitions }
   const hasUnread = (partition: TopicPartition): boolean => dirs.some((dir) => dir.hasUnread?.(partition))
-  const disk = diskCluster(clusterId, partitions, logsByName, readAtOnce(place), hasUnread)
+  const disk = diskCluster(clusterId, partitions, logsByName, readConcurrencyOf(place), hasUnread)
   return { plan, disk, replicas, notFound, warnings }
 }
 
@@ -204,7 +204,7 @@ function diskCluster(
     topicConfigs: async () => new Map(),
     readReplicaLogs: async () => [],
     records: {
-      logsPerRequest: Math.min(atOnce, BATCH),
+      logsPerRequest: Math.min(atOnce, MAX_PATHS_PER_COMMAND),
       async fetch(broker, requests, { maxBytes }) {
         let room = maxBytes
         const answers = requests.map((request, index) => {

@@ -30,7 +30,7 @@ function isChosen({ topic, partition }: SavedSelection, one: TopicPartition): bo
   return topic?.includes(one.topic) !== false && partition?.includes(one.partition) !== false
 }
 
-/** One line, for where no file holds anything of what was chosen: why that is so, if the salvage knows it. */
+/** Explains in one line why no saved record matches the selection. */
 export function nothingSaved({ folder, manifest }: OpenedSalvage, selection: SavedSelection): string {
   const reasons = manifest.missing.filter((one) => isChosen(selection, one)).map(({ reason }) => reason)
   if (reasons.includes(NOT_READ_YET)) return `${folder}: ${NOT_READ_YET}`

@@ -120,7 +120,7 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
     expect(offsetsOf(target)[0]).toBe(25)
   })
 
-  it.runIf(process.geteuid?.() === 0)('gives all that it writes the owner and mode of the target', async () => {
+  it.runIf(process.geteuid?.() === 0)('gives every new file the owner and mode of the target', async () => {
     const { target, request } = await writeDisks()
     for (const name of ['', ...Object.keys(tree(target))]) {
       chownSync(join(target, name), 1234, 567)
@@ -143,7 +143,7 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
     expect([...taken, systemCalls().tryLock(handle.fd)]).toEqual([false, true])
   })
 
-  it('stops when asked, and goes on with the same folder', async () => {
+  it('stops when asked, and resumes with the same folder', async () => {
     const { target, request } = await writeDisks()
     const old = tree(join(target, 't-1'))
     const stopper = new AbortController()
@@ -245,7 +245,7 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
     },
   )
 
-  it('takes a .swap file in place of all segments that it was replacing', async () => {
+  it('copies a .swap file instead of the segments that it replaces', async () => {
     const disks = await writeDisks()
     const cleaned = Buffer.concat([batches(25, 30), batches(40, 45)])
     resegment(disks, { [A]: null, [`${A}.swap`]: cleaned })
@@ -423,7 +423,7 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
       async ({ target }) => writeFiles(target, { 'log-start-offset-checkpoint': '0\n9\n' }),
       /damaged or unreadable offset checkpoints/,
     ],
-  ])('refuses as a whole for %s, and changes nothing', async (_, spoil, message) => {
+  ])('refuses the whole copy for %s, and changes nothing', async (_, spoil, message) => {
     const disks = await writeDisks()
     const change = await spoil(disks)
     const request = { ...disks.request, ...(typeof change === 'object' ? change : {}) }
@@ -442,7 +442,7 @@ export function copyCases({ isLocal, checkCopy, copyLogs, undoCopy, connect }: P
     await expect(copyLogs(request)).rejects.toThrow(/belongs to user \d+\. Run this as that user or as root/)
   })
 
-  it('refuses a folder that a link leads into a log directory', async () => {
+  it('refuses a folder that is inside a log directory through a symbolic link', async () => {
     const { root, target, request } = await writeDisks()
     symlinkSync(join(target, 't-0'), join(root, 'link'))
     await expect(checkCopy({ ...request, folder: join(root, 'link', 'kept') })).rejects.toThrow(
@@ -573,7 +573,7 @@ export function undoCases({ isLocal, copyLogs, checkUndo, undoCopy }: Place): vo
     expect(outcomes(await copyLogs(request))).toEqual(['copied', 'copied'])
   })
 
-  it('refuses a running broker, and the disk of another', async () => {
+  it("refuses a running broker, and another broker's disk", async () => {
     const { target, folder } = await copied()
     writeFiles(target, { 'meta.properties': 'node.id=3\ncluster.id=SIMULATED-test\n' })
     await expect(undoCopy(folder)).rejects.toThrow(/belongs to broker 3/)

@@ -20,7 +20,7 @@ describe.runIf(process.platform === 'linux').each(SHELLS)('a shell with %s that 
   const halfExchange = (dir: string) =>
     mkdirSync(join(dir, stagingName('1'), SCRATCH, ASIDE, 't-0'), { recursive: true })
 
-  test('rolls a half exchange back, and releases the broker', async () => {
+  test('rolls an interrupted exchange back, and releases the broker', async () => {
     expect(await endedAfter(halfExchange)).toMatchObject({ isHeld: false, hasLog: true })
   })
 

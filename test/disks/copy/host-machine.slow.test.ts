@@ -60,7 +60,7 @@ describe.runIf(process.platform === 'linux')('a copy to a host', () => {
     expect(tree(target)).toMatchObject({ [META]: 'formatted', [HELD]: meta })
   })
 
-  it.runIf(process.geteuid?.() === 0)("works as the broker's user, and refuses another", async () => {
+  it.runIf(process.geteuid?.() === 0)("works as the broker's user, and refuses any other user", async () => {
     const { root, target, folder, request } = await writeDisks()
     const old = contents(target)
     for (const name of Object.keys(tree(root))) chownSync(join(root, name), 1234, 567)

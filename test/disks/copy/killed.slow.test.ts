@@ -130,7 +130,7 @@ describe.runIf(isLinux).each(['copy', 'undo'] as const)('an interrupted %s', (ki
     expect(inPlace.size).toBe(2)
   })
 
-  it('reports the truth when any one call fails, and a second run finishes', async () => {
+  it('reports which log is in place when any one call fails, and a second run finishes', async () => {
     const { disks, old, copied, runs, expectStartable, expectEnd } = await incident()
     const [start, end] = kind === 'copy' ? [old, copied] : [copied, old]
     const reported = new Set<string>()

@@ -232,7 +232,7 @@ describe('meta.properties', () => {
     ],
   ])
 
-  test('is written in the form of its mode', async () => {
+  test("is written in the format of the node's mode", async () => {
     const { findings } = await judged({ line: 'zookeeper', b: { 'meta.properties': zeros() } })
     expect(findings[0]?.changes.at(-1)).toMatchObject({ text: 'cluster.id=played\nbroker.id=1\nversion=0\n' })
   })
@@ -419,7 +419,7 @@ describe('the metadata log', () => {
     expect(faults).toEqual([`quorumState: exits: ${remedy}`, ...ofStaticQuorum])
   })
 
-  test('may be started on with a damaged quorum state before 3.7', async () => {
+  test('may not prevent a start before Kafka 3.7 if its quorum state is damaged', async () => {
     const { faults } = await judged({ line: 'earlyKraft', a: { '__cluster_metadata-0/quorum-state': zeros() } })
     expect(faults).toEqual(['quorumState: unknown: automatic'])
   })
@@ -488,7 +488,7 @@ describe.runIf(process.getuid?.() === 0)('the owner', () => {
   const a = logFiles('u-0', OTHER_ID)
   const faultsOf = async (prepare: NonNullable<Case['prepare']>) => (await judged({ a, state: null, prepare })).faults
 
-  test('of the other logs gets a directory of root', async () => {
+  test('of the other logs becomes the owner of a directory that belongs to root', async () => {
     expect(await faultsOf((first) => chown(999, first))).toEqual(['denied: offline: automatic'])
   })
 

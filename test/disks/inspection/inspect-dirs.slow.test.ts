@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { inspectDirs } from '../../../src/disks/inspection/inspect-dirs.js'
 import { inspectedLogsOf, inspectionFileJson } from '../../../src/disks/inspection/inspection.js'
 import { openLogDirs } from '../../../src/disks/log-dir/mounted-log-dir.js'
-import { fromLastEntry } from '../../../src/disks/log-dir/segment-index.js'
+import { searchIndexBackwards } from '../../../src/disks/log-dir/segment-index.js'
 import { localFiles } from '../../../src/hosts/local-files.js'
 import { AT } from '../../../src/kafka/records/layout.js'
 import { runs } from '../../runs.js'
@@ -232,7 +232,7 @@ it('finds the last index entry within a segment, however the entries are spread'
         })
       const bytes = Math.floor((position * share) / 90)
       const path = join(madeDisk({ [INDEX]: index(entries, padding) }), LOG)
-      const found = await fromLastEntry(localFiles, path, bytes, async ({ offset }) => offset)
+      const found = await searchIndexBackwards(localFiles, path, bytes, async ({ offset }) => offset)
       expect(found).toBe(entries.findLast(([, at]) => at < bytes)?.[0] ?? null)
     },
   )
@@ -274,7 +274,7 @@ describe('a log directory', () => {
     expect(await inspected(disk)).toMatchObject({ clusterId: 'YWJj==', broker: 4 })
   })
 
-  it('is reported also with ids and offsets that cannot be right', async () => {
+  it('is reported even if its ids and offsets are invalid', async () => {
     const { clusterId, directories } = await inspected(
       madeDisk({
         'meta.properties': 'cluster.id=\nnode.id=1\n',

@@ -18,7 +18,7 @@ const INSPECTION: Inspection = {
 const TEXT = JSON.stringify(inspectionFileJson(INSPECTION))
 const parsed = (text: string) => parseInspection(Buffer.from(text), 'f.json')
 
-it('is read back, also with other white space and another order of keys', () => {
+it('an inspection file is read back, even with other white space and another key order', () => {
   const reordered = Object.fromEntries(Object.entries(JSON.parse(TEXT)).reverse())
   expect(parsed(TEXT)).toEqual(INSPECTION)
   expect(parsed(`\ufeff${JSON.stringify(reordered, null, 2).replaceAll('\n', '\r\n')}`)).toEqual(INSPECTION)
@@ -33,12 +33,12 @@ it.each([
   ['"format":1', '"format":2', 'has format 2, which needs a newer kafka-recovery'],
   ['"format":1', '"format":0', 'at format'],
   ['recovery inspection', 'recovery incident', 'is not a file of kafka-recovery inspect'],
-])('is refused in one line with %s changed to %s', (from, to, problem) => {
+])('an inspection file is refused in one line with %s changed to %s', (from, to, problem) => {
   expect(() => parsed(TEXT.replace(from, to))).toThrow(problem)
   expect(() => parsed(TEXT.replace(from, to))).toThrow(/^f\.json: [^\n]+$/)
 })
 
-it('is recognised when it is cut off, and not in a file that only quotes it', () => {
+it('a truncated inspection file is recognised, but a file that only quotes one is not', () => {
   expect(looksLikeInspection(Buffer.from(TEXT.slice(0, 100)))).toBe(true)
   expect(looksLikeInspection(Buffer.from(JSON.stringify({ note: TEXT })))).toBe(false)
 })

@@ -9,7 +9,7 @@ import { isInUse } from '../../../src/disks/log-dir/broker-lock.js'
 import { localFiles } from '../../../src/hosts/local-files.js'
 import { canMount } from '../../safety/crash/small-disk.js'
 
-it.runIf(canMount())('tells the lock files of two disks apart, although their inode is the same', async () => {
+it.runIf(canMount())('the lock files of two disks are distinguished although they have the same inode', async () => {
   const disks = [0, 1].map(() => mkdtempSync(join(tmpdir(), 'lock-')))
   for (const disk of disks) {
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=32k', 'tmpfs', disk])

@@ -10,7 +10,7 @@ import { hostsBehind } from '../../hosts/prefixes.js'
 import { batch, record } from '../../salvage/made-salvage.js'
 import { checkpoint, type DiskFiles, electedAt, fileAt, madeDisk, offsets, takeDisks } from './made-disk.js'
 
-it('the logs on a host share their scripts', async () => {
+it('the logs on a host are read with shared commands', async () => {
   const partitions = offsets(0, 300)
   const files: DiskFiles = {}
   for (const partition of partitions) {
@@ -71,7 +71,7 @@ it.each([END - 1, END - 50])('saving from offset %i on reads little of a large s
   expect(read.bytes).toBeLessThan(size / 4)
 })
 
-it('what begins before every index entry is saved too', async () => {
+it('records before the first index entry are saved too', async () => {
   expect(await largeLog().takeFrom(0)).toMatchObject({ saved: offsets(0, END), incomplete: null })
 })
 
@@ -88,7 +88,7 @@ it.each([
   })
 })
 
-it('after a stop no more is read, and that is no damage', async () => {
+it('a stopped save reads no further, and reports no damage', async () => {
   const stop = new AbortController()
   const options = { clock: systemClock, stop: stop.signal, patienceMs: 10_000, skipGrowth: 2, notice: () => {} }
   const file = await new ResumingDisks(localDisks, options).files.open(`${largeLog().disk}/${fileAt(0)}`)

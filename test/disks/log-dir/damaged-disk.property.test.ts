@@ -89,7 +89,7 @@ function play(log: Sampled<typeof played>, partition: number, files: DiskFiles) 
 }
 
 it.each(['whole', 'tail'] as const)(
-  'under random damage every intact wanted batch is saved, and complete means that nothing is missing (%s)',
+  'a save under random damage has every intact batch, and reports any gap (%s)',
   async (depth) => {
     const files: DiskFiles = {}
     const logs = fc.sample(played, { numRuns: PARTITIONS, unbiased: true }).map((log, index) => play(log, index, files))

@@ -76,7 +76,7 @@ describe('damage inside a log', () => {
     },
   )
 
-  it('saves all behind damage to offsets that the leader has, and leaves the disk to the operator', async () => {
+  it('saves everything after damage to offsets that the leader has, and leaves the disk to the operator', async () => {
     expect(await taken({ [fileAt(10)]: zeroed(10, 20, 10, 15) })).toMatchObject({ ...COMPLETE, savedBrokers: [] })
   })
 
@@ -242,7 +242,7 @@ describe('other copies of a log', () => {
 })
 
 it.each([0, 10])(
-  'saves a batch at offset %i that spans the cuts of several elections into one folder',
+  "saves a batch at offset %i that spans several elections' truncations into one folder",
   async (base) => {
     const [path, folder] = [madeDisk({ [fileAt(base)]: batch(offsets(base, base + 10)) }), salvageFolder()]
     for (const cut of [base + 8, base + 5, base + 2]) {

@@ -85,7 +85,7 @@ test('all faults that do not exclude each other are remedied in one run', async 
   expect([await open(), (await json('inspect', '--broker', '1')).faults]).toEqual([['start-1'], []])
 })
 
-test('what Kafka starts with needs no remedy, and no question is asked', async () => {
+test('a disk with only harmless oddities gets no remedy and no question', async () => {
   const { disk, run, json, dirs } = await onHosts()
   makeHarmless(disk)
   const before = dirs()
@@ -97,7 +97,7 @@ test('what Kafka starts with needs no remedy, and no question is asked', async (
   expect(dirs()).toEqual(before)
 })
 
-test('--read-only looks, and changes nothing on a host', async () => {
+test('--read-only inspects a host, and changes nothing on it', async () => {
   const { disk, run, dirs, open } = await onHosts()
   REMEDIED['lost+found']!.make(disk)
   const before = dirs()
@@ -126,7 +126,7 @@ test('the start names the fault of a mounted disk until that is read without it'
   expect(await afterReading()).toMatch(/Start broker 1\. This can/)
 })
 
-test('status offers the look only where no host prefix is given', async () => {
+test('status suggests inspecting the host only if no host prefix is given', async () => {
   const { night, run } = await onHosts()
   const offer = 'reads the disks itself'
   expect([
@@ -135,7 +135,7 @@ test('status offers the look only where no host prefix is given', async () => {
   ]).toEqual([true, false])
 })
 
-test('a look that failed is repeated with corrected settings', async () => {
+test('a failed host inspection is repeated with corrected settings', async () => {
   const { night, host, run, open } = await onHosts()
   await night.run('recover', '--yes', '--host-prefix', 'false', '--host-log-dirs', host)
   await run('recover', '--yes')
@@ -228,7 +228,7 @@ describe('a broker that a supervisor starts again and again', () => {
     return staged
   }
 
-  test('finds the id of no node during a remedy and its undo, and its own afterwards', async () => {
+  test('finds an invalid node id during a remedy and its undo, and its own id afterwards', async () => {
     const { host, run, dirs, remedyFolder } = await withEachMove(
       'cat $a/meta.properties $b/meta.properties >>$a/../seen',
     )
@@ -384,7 +384,7 @@ test.each([
   },
 )
 
-test('what only a person can remedy holds the start until the disks show it', async () => {
+test('a fault that needs a manual fix blocks the start until the disks show the fix', async () => {
   const { disk, run, json, open } = await onHosts()
   const twin = join(disk.a, 'orders-0')
   cpSync(join(disk.a, 'orders-1'), twin, { recursive: true })
@@ -439,7 +439,7 @@ describe('a start that fails', () => {
       'java.lang.IllegalArgumentException: JAAS config password="hunter2"',
       'an error about a login; read it there. Correct its JAAS settings. Stopped',
     ],
-  ])('by %s gives its cause, and is tried again after a look', async (error, says) => {
+  ])('by %s reports its cause, and is retried after an inspection', async (error, says) => {
     const { recover, open } = await startedBy(exits(error))
     const { exit, stdout } = await recover()
     expect([exit, unwrapped(stdout)]).toEqual([1, expect.stringContaining(says)])

@@ -42,7 +42,7 @@ describe('a remedy without proof', () => {
     expect(await open()).toEqual(['remedy-1-foreignFolder', 'start-1'])
   })
 
-  test('that is declined still holds a start that would destroy records', async () => {
+  test('that is declined still blocks a start that would destroy records', async () => {
     const { run, open } = await futureOnly()
     await run('recover', '--yes')
     for (const id of ['remedy-1-onlyCopy', 'remedy-1-foreignFolder']) await run('recover', '--step', id, '--skip')
@@ -70,19 +70,22 @@ test("a profile's command does not start a broker whose imported inspection show
   expect([existsSync(begun), stdout]).toEqual([false, expect.stringContaining('destructiveStart')])
 })
 
-test.each(PREFIXES)('with %s, a segment whose offsets go back is cut, and kept whole', async (_, prefix) => {
-  const { disk, host, run, open, dirs, remedyFolder } = await onHosts(OUTAGE, prefix())
-  const healthy = dirs()
-  repeatSegment(disk)
-  const damaged = dirs()
-  await run('recover', '--yes', ...ACCEPT)
-  expect([dirs(), await open()]).toEqual([healthy, ['start-1']])
-  expect(Object.values(contentsOf(host))).toEqual(expect.arrayContaining(Object.values(damaged[1]!)))
-  await run('undo-remedy', remedyFolder(), '--yes')
-  expect(dirs()).toEqual(damaged)
-})
+test.each(PREFIXES)(
+  'with %s, a segment whose offsets go back is truncated, and its original is kept',
+  async (_, prefix) => {
+    const { disk, host, run, open, dirs, remedyFolder } = await onHosts(OUTAGE, prefix())
+    const healthy = dirs()
+    repeatSegment(disk)
+    const damaged = dirs()
+    await run('recover', '--yes', ...ACCEPT)
+    expect([dirs(), await open()]).toEqual([healthy, ['start-1']])
+    expect(Object.values(contentsOf(host))).toEqual(expect.arrayContaining(Object.values(damaged[1]!)))
+    await run('undo-remedy', remedyFolder(), '--yes')
+    expect(dirs()).toEqual(damaged)
+  },
+)
 
-test('what is moved stays on the file system that a linked log directory is on', async () => {
+test('moved files stay on the file system of a symlinked log directory', async () => {
   const { disk, host, run, dirs, remedyFolder } = await onHosts()
   const real = join(host, 'volume', 'b')
   mkdirSync(join(host, 'volume'))

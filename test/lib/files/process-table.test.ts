@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { expect, test } from 'vitest'
-import { startByPs, systemProcesses } from '../../../src/lib/files/process-table.js'
+import { processStartTimeFromPs, systemProcesses } from '../../../src/lib/files/process-table.js'
 
 const self = systemProcesses.self()
 
@@ -32,14 +32,14 @@ test.runIf(process.platform === 'linux')('a pid of another container says nothin
   expect(systemProcesses.stateOf({ ...self, pidNamespace: null })).toBe('running')
 })
 
-test.runIf(startByPs(process.pid) !== null)(
+test.runIf(processStartTimeFromPs(process.pid) !== null)(
   'where there is no /proc, ps tells when a process was started',
   async () => {
-    expect(startByPs(process.pid)).toMatch(/^\w{3} \w{3} +\d+ \d\d:\d\d:\d\d \d{4}$/)
-    expect(startByPs(process.pid)).toBe(startByPs(process.pid))
+    expect(processStartTimeFromPs(process.pid)).toMatch(/^\w{3} \w{3} +\d+ \d\d:\d\d:\d\d \d{4}$/)
+    expect(processStartTimeFromPs(process.pid)).toBe(processStartTimeFromPs(process.pid))
     const child = spawn(process.execPath, ['-e', '0'])
     await once(child, 'exit')
-    expect(startByPs(child.pid!)).toBeNull()
+    expect(processStartTimeFromPs(child.pid!)).toBeNull()
   },
 )
 

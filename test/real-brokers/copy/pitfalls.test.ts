@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { checkCopy, copyLogs } from '../../../src/disks/copy/copy-logs.js'
 import { withHeldDirs } from '../../../src/disks/copy/held-dirs.js'
 import { readEntry } from '../../../src/disks/copy/journal.js'
-import { lowerOf, writeOffsets } from '../../../src/disks/copy/offsets.js'
+import { lowerCheckpoints, writeOffsets } from '../../../src/disks/copy/offsets.js'
 import type { CopyRequest, PartitionToCopy } from '../../../src/disks/copy/request.js'
 import { undoCopy } from '../../../src/disks/copy/undo-copy.js'
 import { localDisks } from '../../../src/hosts/hosts.js'
@@ -233,7 +233,7 @@ async function leaveAsKilled(topic: string, folder: string): Promise<void> {
   )
   mkdirSync(join(scratch, 'log'), { recursive: true })
   for (const name of ['partition.metadata', segmentName(0)]) writeFileSync(join(scratch, 'log', name), 'half')
-  await writeOffsets(localDisks, dir, `${topic}-0`, lowerOf(displaced.offsets, copied.offsets), scratch)
+  await writeOffsets(localDisks, dir, `${topic}-0`, lowerCheckpoints(displaced.offsets, copied.offsets), scratch)
 }
 
 describe('after the election', () => {

@@ -119,7 +119,7 @@ describe('use cases that were told nothing of it', () => {
     },
   )
 
-  test('the election of every front end: the report says why', async () => {
+  test('runElection reports a read-only refusal', async () => {
     const { session, expectUntouched } = await readOnlySession()
     const planned = await planRecovery(session, ALL, { ...PLANNING, method: 'auto' })
     const ports = {
