@@ -5,6 +5,7 @@ import { commonVersion } from '../../src/kafka/protocol/transport/versions.js'
 import { type LiveLoad, startLoad } from '../real-brokers/harness/live-load.js'
 import { type StoredRecord, storedRecords } from '../real-brokers/harness/records.js'
 import { CreateTopics } from '../real-brokers/harness/rpcs.js'
+import type { Settings } from '../real-brokers/harness/server-properties.js'
 import { until } from '../real-brokers/harness/until.js'
 import { WireClient } from '../real-brokers/harness/wire.js'
 import { PATIENTLY } from './guest.js'
@@ -41,9 +42,28 @@ export async function untilHealthy(deadlineMs = PATIENTLY.deadlineMs): Promise<v
   }
 }
 
-async function consume(topic: string, partition: number): Promise<StoredRecord[]> {
+type Partition = ResponseOf<typeof Metadata>['topics'][number]['partitions'][number]
+
+async function describePartition(topic: string, partition: number): Promise<Partition> {
   const { topics } = await ask(1, Metadata, { topics: [{ name: topic }] })
-  const { leaderId } = topics[0]!.partitions.find(({ partitionIndex }) => partitionIndex === partition)!
+  return topics[0]!.partitions.find(({ partitionIndex }) => partitionIndex === partition)!
+}
+
+/** Waits for a state of the topic's partition 0. */
+export async function untilPartition(
+  topic: string,
+  what: string,
+  holds: (partition: Partition) => boolean,
+): Promise<void> {
+  const probe = async () => {
+    const seen = await describePartition(topic, 0)
+    return holds(seen) ? { done: null } : { seen }
+  }
+  await until(what, probe, PATIENTLY)
+}
+
+export async function consume(topic: string, partition: number): Promise<StoredRecord[]> {
+  const { leaderId } = await describePartition(topic, partition)
   const found: StoredRecord[] = []
   for (;;) {
     const fetchOffset = BigInt((found.at(-1)?.offset ?? -1) + 1)
@@ -60,10 +80,11 @@ async function consume(topic: string, partition: number): Promise<StoredRecord[]
 }
 
 /** Creates the topic, and starts a producer and a consumer group on it outside the guest. */
-export async function startClients(name: string): Promise<LiveLoad> {
+export async function startClients(name: string, settings: Settings = {}): Promise<LiveLoad> {
+  const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }))
   const assignments = ASSIGNMENT.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
   const { topics } = await ask(1, CreateTopics, {
-    topics: [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }],
+    topics: [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs }],
   })
   if (topics[0]!.errorCode !== 0) throw new Error(`creating ${name} failed: ${topics[0]!.errorMessage}`)
   const cluster = { bootstrapServers: BOOTSTRAP_SERVERS, consume }

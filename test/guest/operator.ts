@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { onTestFailed, onTestFinished } from 'vitest'
+import { expect, onTestFailed, onTestFinished } from 'vitest'
 import { bin } from '../cli/run-main.js'
 import type { Deployment } from './deployments/deployment.js'
 import { GUEST_PATH, RUN_FOLDER } from './guest.js'
@@ -9,30 +9,30 @@ import { NODES } from './nodes.js'
 
 /** Runs the program outside the guest. A test takes minutes, so its output goes to a file as it comes. */
 export class Operator {
-  readonly #folder: string
+  readonly folder: string
 
   constructor(
     private readonly deployment: Deployment,
     incident: string,
   ) {
-    this.#folder = join(RUN_FOLDER, `${deployment.name}-${incident}`)
-    rmSync(this.#folder, { recursive: true, force: true })
-    mkdirSync(this.#folder)
+    this.folder = join(RUN_FOLDER, `${deployment.name}-${incident}`)
+    rmSync(this.folder, { recursive: true, force: true })
+    mkdirSync(this.folder)
     this.note('The test begins.')
-    console.log(`The program's output is in ${this.#folder}/output.log.`)
+    console.log(`The program's output is in ${this.folder}/output.log.`)
     onTestFailed(async () => {
-      for (const node of NODES) writeFileSync(join(this.#folder, `node-${node}.log`), await deployment.outputOf(node))
+      for (const node of NODES) writeFileSync(join(this.folder, `node-${node}.log`), await deployment.outputOf(node))
     })
   }
 
   note(line: string): void {
-    appendFileSync(join(this.#folder, 'output.log'), `${new Date().toISOString().slice(11, 19)} ${line}\n`)
+    appendFileSync(join(this.folder, 'output.log'), `${new Date().toISOString().slice(11, 19)} ${line}\n`)
   }
 
   /** Each run has a fresh state folder. */
   run(...command: readonly string[]) {
     const args = [...command, ...this.deployment.options]
-    const home = mkdtempSync(join(this.#folder, 'state-'))
+    const home = mkdtempSync(join(this.folder, 'state-'))
     this.note(`$ kafka-recovery ${args.join(' ')}`)
     const program = execa(process.execPath, [bin('kafka-recovery'), ...args], {
       cwd: this.deployment.folder,
@@ -44,5 +44,11 @@ export class Operator {
     program.all.on('data', (chunk) => this.note(String(chunk).trimEnd()))
     onTestFinished(() => void program.kill('SIGKILL'))
     return program
+  }
+
+  async succeed(...command: readonly string[]): Promise<void> {
+    const { exitCode, all } = await this.run(...command)
+    this.note(`The exit code is ${exitCode}.`)
+    expect(exitCode, all).toBe(0)
   }
 }

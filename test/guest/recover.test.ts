@@ -2,7 +2,8 @@ import { afterAll, describe, expect, test } from 'vitest'
 import { until } from '../real-brokers/harness/until.js'
 import { startClients, untilHealthy } from './cluster.js'
 import { DEPLOYMENTS, deploy, removeDeployments } from './deployments/all.js'
-import { inGuest, PATIENTLY } from './guest.js'
+import { expectBestElected } from './election.js'
+import { IS_KUBERNETES, inGuest, PATIENTLY } from './guest.js'
 import { crashLoop, powerLoss } from './incidents.js'
 import { Operator } from './operator.js'
 
@@ -22,48 +23,62 @@ async function hasControllerOnly(): Promise<boolean> {
   return roles.split('\n').includes('process.roles=controller')
 }
 
+async function expectRecovery(operator: Operator, topic: string, incident: () => Promise<void>): Promise<void> {
+  const load = await startClients(topic)
+  operator.note('Records flow, and the incident begins.')
+  await incident()
+
+  await operator.succeed(...RECOVER)
+  await untilHealthy(SETTLING_MS)
+  const verdict = await load.finish()
+  const acknowledged = [...load.ledgers.values()].flatMap((ledger) => ledger.acknowledged).length
+  operator.note(JSON.stringify({ acknowledged, ...verdict }))
+  expect(verdict).toMatchObject({ missing: 0, moved: 0, duplicated: 0, outOfOrder: 0, unprocessed: 0 })
+}
+
 describe.each(DEPLOYMENTS.map((one) => [one.name, one] as const))('%s', (_, deployment) => {
   // A test that passes hands its cluster on, since a start takes minutes.
   let isHealthy = false
   afterAll(removeDeployments)
 
-  async function expectRecovery(topic: string, incident: (operator: Operator) => Promise<void>): Promise<void> {
-    const operator = new Operator(deployment, topic)
+  /** Runs a test on a healthy cluster, whose deployment must be the same afterwards. */
+  async function onCluster(name: string, body: (operator: Operator) => Promise<void>): Promise<void> {
+    const operator = new Operator(deployment, name)
     if (!isHealthy) await deploy(deployment)
     isHealthy = false
     operator.note('The cluster is healthy.')
     const before = await deployment.describe()
-    const load = await startClients(topic)
-    operator.note('Records flow, and the incident begins.')
-    await incident(operator)
-
-    const { exitCode, all } = await operator.run(...RECOVER)
-    operator.note(`The exit code is ${exitCode}.`)
-    expect(exitCode, all).toBe(0)
-    await untilHealthy(SETTLING_MS)
-    const verdict = await load.finish()
-    const acknowledged = [...load.ledgers.values()].flatMap((ledger) => ledger.acknowledged).length
-    operator.note(JSON.stringify({ acknowledged, ...verdict }))
-    expect(verdict).toMatchObject({ missing: 0, moved: 0, duplicated: 0, outOfOrder: 0, unprocessed: 0 })
+    await body(operator)
     await expect.poll(deployment.describe, { timeout: SETTLING_MS, interval: PATIENTLY.everyMs }).toEqual(before)
     isHealthy = true
   }
 
-  test('crash loop of one broker ends with every record', () => expectRecovery('loop', () => crashLoop(deployment)))
+  test('crash loop of one broker ends with every record', () =>
+    onCluster('loop', async (operator) => {
+      const healthyNodes = () => Promise.all([1, 3].map(deployment.processOf))
+      const before = await healthyNodes()
+      await expectRecovery(operator, 'loop', () => crashLoop(deployment))
+      expect(await healthyNodes()).toEqual(before)
+    }))
+
+  if (IS_KUBERNETES)
+    test('election through forwarded ports keeps the longest log', () => onCluster('election', expectBestElected))
 
   test('power loss of all nodes ends with every record', () =>
-    expectRecovery('power', () => powerLoss(deployment, 'power')))
+    onCluster('power', (operator) => expectRecovery(operator, 'power', () => powerLoss(deployment, 'power'))))
 
   test('killed run is finished with a fresh state folder', () =>
-    expectRecovery('killed', async (operator) => {
-      await powerLoss(deployment, 'killed')
-      const first = operator.run(...RECOVER)
-      // At this point the run has changed the deployment most.
-      const probe = async () =>
-        first.exitCode !== null || (await hasControllerOnly()) ? { done: null } : { seen: 'none' }
-      await until('a node to run as a controller only', probe, PATIENTLY)
-      first.kill('SIGKILL')
-      const { signal, all } = await first
-      expect(signal, all).toBe('SIGKILL')
-    }))
+    onCluster('killed', (operator) =>
+      expectRecovery(operator, 'killed', async () => {
+        await powerLoss(deployment, 'killed')
+        const first = operator.run(...RECOVER)
+        // At this point the run has changed the deployment most.
+        const probe = async () =>
+          first.exitCode !== null || (await hasControllerOnly()) ? { done: null } : { seen: 'none' }
+        await until('a node to run as a controller only', probe, PATIENTLY)
+        first.kill('SIGKILL')
+        const { signal, all } = await first
+        expect(signal, all).toBe('SIGKILL')
+      }),
+    ))
 })

@@ -1,9 +1,11 @@
 import { untilHealthy } from '../cluster.js'
+import { IS_KUBERNETES } from '../guest.js'
 import { compose } from './compose.js'
 import type { Deployment } from './deployment.js'
+import { kubernetes } from './kubernetes.js'
 import { systemd } from './systemd.js'
 
-export const DEPLOYMENTS = [systemd, compose]
+export const DEPLOYMENTS = IS_KUBERNETES ? [kubernetes] : [systemd, compose]
 
 export async function removeDeployments(): Promise<void> {
   for (const deployment of DEPLOYMENTS) await deployment.remove()
