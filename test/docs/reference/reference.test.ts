@@ -5,14 +5,24 @@ import { documents, root } from '../documents.js'
 import { keysReference } from './keys.js'
 import { checkedTables, fenced, filled, requestsOf, staleNames } from './markdown.js'
 import { optionsReference } from './options.js'
-import { namesIn, type Shape, shapePrinter } from './shape.js'
+import { namesIn, type Shape } from './shape.js'
+import { shapePrinter } from './shared-shapes.js'
 import { openSourceTypes, type SourceTypes } from './source-types.js'
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
 
+const JSON_PAGE = 'docs/reference/json.md'
+const FILES_PAGE = 'docs/reference/files.md'
+
 let types: SourceTypes
+let printer: ReturnType<typeof shapePrinter>
 beforeAll(() => {
   types = openSourceTypes()
+  const wordOf = (request: string): string => /([a-z]+)[\w-]*\.ts/.exec(request)?.[1] ?? ''
+  const requests = requestsOf(read(JSON_PAGE) + read(FILES_PAGE))
+  printer = shapePrinter(
+    requests.flatMap((request) => shapesOf(request).map((shape) => [wordOf(request), shape] as const)),
+  )
 })
 afterAll(() => types?.close())
 
@@ -24,17 +34,19 @@ function shapesOf(request: string): Shape[] {
 }
 
 function generated(page: string): string {
-  const wordOf = (request: string): string => /([a-z]+)[\w-]*\.ts/.exec(request)?.[1] ?? ''
-  const printer = shapePrinter(
-    requestsOf(page).flatMap((request) => shapesOf(request).map((shape) => [wordOf(request), shape] as const)),
-  )
+  const definitionsOf = (text: string): string[] => printer.definitions(requestsOf(text).flatMap(shapesOf))
   return filled(page, (request) => {
     if (request === 'options') return optionsReference()
     if (request === 'keys') return keysReference()
-    if (request === 'shared shapes') return fenced('ts', printer.shared())
+    if (request === 'shared shapes') return fenced('ts', definitionsOf(page).join('\n'))
+    if (request === 'further shapes') {
+      const known = definitionsOf(read(JSON_PAGE))
+      const further = definitionsOf(page).filter((definition) => !known.includes(definition))
+      return fenced('ts', further.join('\n'))
+    }
     const shapes = shapesOf(request)
     if (shapes.length === 0) throw new Error(`nothing can be generated for "${request}"`)
-    return fenced('ts', shapes.map(printer.print).join('\n// or\n'))
+    return fenced('ts', [...new Set(shapes.map(printer.print))].join('\n// or\n'))
   })
 }
 
@@ -63,7 +75,7 @@ describe('the references', () => {
     const printing = readdirSync(join(root, 'src/cli'), { recursive: true })
       .map((name) => `src/cli/${name}`)
       .filter((path) => path.endsWith('.ts') && /output\.document/.test(read(path)))
-    const requests = requestsOf(read('docs/reference/json.md'))
+    const requests = requestsOf(read(JSON_PAGE))
     expect(printing.length).toBeGreaterThan(20)
     expect(
       printing.filter((path) => !requests.includes(path)),
@@ -94,7 +106,8 @@ describe('the check', () => {
 
   it('notices a key that is explained and does not exist', () => {
     const page =
-      '`logDir` and `cluster.oldKey`\n<!-- generated: src/cli/json/steps-json.ts StepJson -->\n<!-- end -->\n'
+      '`logDir` and `cluster.oldKey`\n<!-- generated: src/cli/json/steps-json.ts StepJson -->\n<!-- end -->\n' +
+      '<!-- generated: shared shapes -->\n<!-- end -->\n'
     expect(staleNames(generated(page))).toEqual(['oldKey'])
   })
 })

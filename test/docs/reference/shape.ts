@@ -12,8 +12,8 @@ export interface Field {
 }
 
 const WIDTH = 116
-/** A shape that occurs twice on a page gets a name if its text is longer than this. */
-const NAMED_FROM = 110
+/** The key of a field that stands for all keys of a named shape. */
+export const SPREAD = '...'
 
 /** Without duplicates, and with `null` last. */
 export function unionOf(members: readonly Shape[]): Shape {
@@ -32,74 +32,16 @@ export function namesIn(shape: Shape): string[] {
   return shape.kind === 'plain' ? [shape.text.replaceAll('"', '')] : partsOf(shape).flatMap(namesIn)
 }
 
-interface ShapePrinter {
-  print(shape: Shape): string
-  /** The definitions of the names that `print` uses. */
-  shared(): string
-}
-
-/**
- * Prints the shapes of one page in TypeScript's notation. A long shape that recurs is printed once, and named after the
- * key at which it first occurs. `roots` pairs each shape with a word for it.
- */
-export function shapePrinter(roots: readonly (readonly [string, Shape])[]): ShapePrinter {
-  const seen = new Map<string, { readonly shape: Shape; readonly path: readonly string[]; uses: number }>()
-  const visit = (shape: Shape, path: readonly string[]): void => {
-    const text = oneLine(shape)
-    if (text.length > NAMED_FROM && path.length > 1 && (shape.kind === 'object' || isEnum(shape))) {
-      const entry = seen.get(text) ?? { shape, path, uses: 0 }
-      seen.set(text, entry)
-      entry.uses += 1
-      if (entry.uses > 1) return
-    }
-    if (shape.kind === 'object') for (const field of shape.fields) visit(field.shape, [...path, field.key])
-    else for (const part of partsOf(shape)) visit(part, path)
-  }
-  for (const [word, shape] of roots) visit(shape, [word])
-
-  const recurring = [...seen].filter(([, { uses }]) => uses > 1)
-  const names = new Map<string, string>()
-  const shared = new Map<string, Shape>()
-  for (const [text, { shape, path }] of recurring) {
-    const isAmbiguous = recurring.some(([other, entry]) => other !== text && entry.path.at(-1) === path.at(-1))
-    const base = path
-      .slice(isAmbiguous || isEnum(shape) ? -2 : -1)
-      .map(typeName)
-      .join('')
-    let name = base
-    for (let number = 2; shared.has(name); number += 1) name = `${base}${number}`
-    names.set(text, name)
-    shared.set(name, shape)
-  }
-  const withNames = (shape: Shape): Shape => {
-    const name = names.get(oneLine(shape))
-    return name === undefined ? mapParts(shape, withNames) : { kind: 'plain', text: name }
-  }
-  return {
-    print: (shape) => wrapped(mapParts(shape, withNames), '', ''),
-    shared: () =>
-      [...shared]
-        .sort(([a], [b]) => a.localeCompare(b, 'en'))
-        .map(([name, shape]) => wrapped(mapParts(shape, withNames), `${name} = `, ''))
-        .join('\n'),
-  }
-}
-
-/** `unreadDisks` becomes `UnreadDisk`, and `salvage-take` becomes `SalvageTake`. */
-function typeName(word: string): string {
-  return word.replace(/(?:^|\W+)(\w)/g, (_, letter) => letter.toUpperCase()).replace(/(?<![su])s$|\W/g, '')
-}
-
-function isEnum(shape: Shape): boolean {
+export function isEnum(shape: Shape): boolean {
   return shape.kind === 'union' && shape.items.every(({ kind }) => kind === 'plain')
 }
 
-function partsOf(shape: Shape): readonly Shape[] {
+export function partsOf(shape: Shape): readonly Shape[] {
   if (shape.kind === 'object') return shape.fields.map((field) => field.shape)
   return shape.kind === 'plain' ? [] : shape.kind === 'list' ? [shape.of] : shape.items
 }
 
-function mapParts(shape: Shape, change: (part: Shape) => Shape): Shape {
+export function mapParts(shape: Shape, change: (part: Shape) => Shape): Shape {
   if (shape.kind === 'object')
     return { ...shape, fields: shape.fields.map((field) => ({ ...field, shape: change(field.shape) })) }
   if (shape.kind === 'list') return { ...shape, of: change(shape.of) }
@@ -107,10 +49,10 @@ function mapParts(shape: Shape, change: (part: Shape) => Shape): Shape {
 }
 
 function label({ key, isOptional }: Field): string {
-  return `${key}${isOptional ? '?' : ''}: `
+  return key === SPREAD ? key : `${key}${isOptional ? '?' : ''}: `
 }
 
-function oneLine(shape: Shape): string {
+export function oneLine(shape: Shape): string {
   switch (shape.kind) {
     case 'plain':
       return shape.text
@@ -126,7 +68,7 @@ function oneLine(shape: Shape): string {
 }
 
 /** `before` and the shape, as whole lines that begin with `indent`. */
-function wrapped(shape: Shape, before: string, indent: string): string {
+export function wrapped(shape: Shape, before: string, indent: string): string {
   const line = indent + before + oneLine(shape)
   const inner = `${indent}  `
   if (line.length <= WIDTH || shape.kind === 'plain' || shape.kind === 'tuple') return line
