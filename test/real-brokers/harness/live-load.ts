@@ -32,6 +32,17 @@ export async function startLoad(
   topics: readonly TopicToCreate[],
   slowdown = 1,
 ): Promise<LiveLoad> {
+  const load = await launchLoad(kafka, topics, { slowdown })
+  await load.untilFlowing()
+  return load
+}
+
+/** Starts the clients without waiting for records. `firstValue` keeps their records and group apart from those of earlier clients. */
+export async function launchLoad(
+  kafka: Pick<TestCluster, 'bootstrapServers' | 'consume'>,
+  topics: readonly TopicToCreate[],
+  { slowdown = 1, firstValue = 0 },
+): Promise<LiveLoad> {
   const partitions = topics.flatMap(({ name, assignment, config }) =>
     assignment.map((_, index) => ({ name, index, config })),
   )
@@ -43,7 +54,12 @@ export async function startLoad(
 
   const { classpath } = await kafkaJars(CLIENT_VERSION)
   const sizes = topics.map(({ name, assignment }) => `${name}:${assignment.length}`)
-  const options = [...JVM_OPTIONS, '-Dorg.slf4j.simpleLogger.defaultLogLevel=off', `-Dslowdown=${slowdown}`]
+  const options = [
+    ...JVM_OPTIONS,
+    '-Dorg.slf4j.simpleLogger.defaultLogLevel=off',
+    `-Dslowdown=${slowdown}`,
+    `-DfirstValue=${firstValue}`,
+  ]
   const java = execa('java', [...options, '-cp', classpath, SOURCE, kafka.bootstrapServers, ...sizes], {
     buffer: false,
     reject: false,
@@ -94,7 +110,6 @@ export async function startLoad(
     return judge(finished)
   }
 
-  await untilFlowing()
   return { ledgers, untilFlowing, finish }
 }
 

@@ -22,6 +22,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class LiveLoad {
     private static final int KEYS = 5;
     private static final int SLOWDOWN = Integer.getInteger("slowdown", 1);
+    private static final int FIRST_VALUE = Integer.getInteger("firstValue", 0);
     private static final int PAUSE_MS = 20 * SLOWDOWN;
     /** Longer than any incident, so that the clients never give up. */
     private static final int PATIENCE_MS = 900_000;
@@ -45,7 +46,7 @@ public final class LiveLoad {
     private static void produce(Map<String, Object> config, List<TopicPartition> partitions) {
         config.putAll(Map.of("acks", "all", "linger.ms", 0, "delivery.timeout.ms", PATIENCE_MS, "max.block.ms", PATIENCE_MS));
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
-            for (int n = 0; producing; n++) {
+            for (int n = FIRST_VALUE; producing; n++) {
                 String value = Integer.toString(n);
                 for (TopicPartition to : partitions) {
                     producer.send(new ProducerRecord<>(to.topic(), to.partition(), "key " + n % KEYS, value), (sent, error) -> {
@@ -62,8 +63,9 @@ public final class LiveLoad {
     }
 
     private static void consume(Map<String, Object> config, List<TopicPartition> partitions) {
+        String group = "load-" + partitions.get(0).topic() + (FIRST_VALUE == 0 ? "" : "-" + FIRST_VALUE);
         // The member keeps its partitions while the coordinator is away, so only a truncation makes it read a record twice.
-        config.putAll(Map.of("group.id", "load-" + partitions.get(0).topic(), "auto.offset.reset", "earliest",
+        config.putAll(Map.of("group.id", group, "auto.offset.reset", "earliest",
             "auto.commit.interval.ms", 200 * SLOWDOWN, "session.timeout.ms", PATIENCE_MS, "max.poll.interval.ms", PATIENCE_MS,
             "heartbeat.interval.ms", 1_000, "fetch.max.wait.ms", 100 * SLOWDOWN));
         var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
