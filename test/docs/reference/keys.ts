@@ -7,7 +7,10 @@ import { createScreens } from '../../../src/console/screens/all.js'
 import { everywhereActions } from '../../../src/console/screens/everywhere.js'
 import { code, table } from './markdown.js'
 
-/** Every action of the console, by screen, in the words of its help. */
+/** A screen with fewer actions is left to the console's own help. */
+const MIN_ACTIONS = 4
+
+/** The actions of the console, by screen, in the words of its help. */
 export function keysReference(): string {
   // No action runs, so no service is called.
   const unused = {} as never
@@ -26,6 +29,7 @@ export function keysReference(): string {
   ])
   return registry
     .help([...titles.keys()])
+    .filter(({ actions }) => actions.length >= MIN_ACTIONS)
     .map(({ scope, actions }) => {
       const rows = actions.map(({ keys, label, argument }) => [
         keys.length === 0 ? 'by name' : keys.map((key) => code(keyLabel(key))).join(' '),

@@ -1,12 +1,22 @@
-import { type Field, isEnum, mapParts, oneLine, partsOf, type Shape, SPREAD, wrapped } from './shape.js'
+import { type Field, isEnum, mapParts, namesIn, oneLine, partsOf, type Shape, SPREAD, wrapped } from './shape.js'
 
 /** A shape that occurs twice gets a name if its text is longer than this. */
 const NAMED_FROM = 110
 
-/** Names for objects that are short, or whose key would be a poor name. The first object with exactly these keys gets each. */
+/** Names for shapes that are short, or whose key would be a poor name. The first shape with exactly these keys or values gets each. */
 const NAMES: Readonly<Record<string, string>> = {
   'topic partition': 'Partition',
   'from to epoch': 'Range',
+  'down fenced unreachable up': 'BrokerState',
+  'emptied gone intact readable': 'DiskState',
+  'none partial whole': 'EpochCoverage',
+  'held ready undecided waiting': 'Verdict',
+  'marker record unreadable': 'RecordKind',
+  'away catchingUp emptyBack failed nothing unknown wiped': 'RepairPhase',
+  'answersError brokerDown failed missing notAllowed notTold online': 'Standing',
+  'clusterId from to choice': 'FormerRoute',
+  'broker logEndOffset': 'LogEnd',
+  'broker partitions': 'PartitionCount',
   'epoch offset': 'Position',
   'uid gid mode': 'Owner',
   'user host version': 'Author',
@@ -14,6 +24,9 @@ const NAMES: Readonly<Record<string, string>> = {
   'known atLeast all allIn': 'Loss',
   'at brokers isOffline topic partition': 'LostPartition',
   'clusterId outcome summary durationMs requests ordersLeft ordersReplaced openJournal phases': 'Election',
+  'clusterId outcome summary durationMs requests ordersLeft ordersReplaced openJournal phases plan endedAt by clusterName salvage':
+    'Report',
+  commands: 'RepairCommands',
   'api purpose version to batch timeoutMs allowReplicationFactorChange orders': 'ReorderRequest',
   'api purpose version to batch timeoutMs electionType partitions': 'ElectRequest',
   'kind offset epoch timestamp key value headers transaction internal': 'Record',
@@ -36,7 +49,8 @@ export function shapePrinter(roots: Roots): ShapePrinter {
   const names = new Map([...shared].map(([name, shape]) => [identity(shape), name]))
   const bases = [...shared]
     .flatMap(([name, shape]) => (shape.kind === 'object' ? [{ name, fields: shape.fields.map(fieldIdentity) }] : []))
-    .filter(({ fields }) => fields.length > 2)
+    // Other pairs of keys, such as an epoch and an offset, also meet by chance.
+    .filter(({ name, fields }) => fields.length > 2 || name === 'Partition')
     .sort((a, b) => b.fields.length - a.fields.length)
 
   function withSpread(shape: Shape): Shape {
@@ -92,12 +106,14 @@ function nameShapes(roots: Roots): Map<string, Shape> {
   for (const [word, shape] of roots) visit(shape, [word])
 
   for (const [id, { shape }] of seen) {
-    const name = shape.kind === 'object' ? NAMES[shape.fields.map(({ key }) => key).join(' ')] : undefined
+    const name = NAMES[namesIn(shape).join(' ')]
     if (name === undefined || shared.has(name)) continue
     shared.set(name, shape)
     seen.delete(id)
   }
-  const recurring = [...seen.values()].filter(({ shape, uses }) => uses > 1 && oneLine(shape).length > NAMED_FROM)
+  const recurring = [...seen.values()].filter(
+    ({ shape, path, uses }) => uses > 1 && path.length > 1 && oneLine(shape).length > NAMED_FROM,
+  )
   for (const { shape, path } of recurring) {
     const isAmbiguous = recurring.some((other) => other.shape !== shape && other.path.at(-1) === path.at(-1))
     const base = path
