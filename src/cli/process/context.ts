@@ -1,4 +1,4 @@
-import { Command, type OptionValues } from 'commander'
+import type { Command } from 'commander'
 import type { Interruption } from './interruption.js'
 import type { Output } from './output.js'
 
@@ -22,20 +22,3 @@ export type CommandHandler<Options> = (
 
 /** Gives a command its handler. */
 export type Run = <Options>(command: Command, load: () => Promise<CommandHandler<Options>>) => void
-
-/**
- * A commander action that loads its handler when it runs. Commander's values are what the program definition beside it says:
- * Options has to follow that definition.
- */
-export function handledBy<Options>(
-  context: CommandContext,
-  load: () => Promise<CommandHandler<Options>>,
-  finish: (exit: number) => void,
-): (...given: unknown[]) => Promise<void> {
-  return async (...given) => {
-    const command = given.at(-1)
-    if (!(command instanceof Command)) throw new TypeError('commander hands the command over last')
-    const handle = await load()
-    finish(await handle(context, command.opts<Options & OptionValues>(), command.args))
-  }
-}

@@ -1,7 +1,6 @@
 import { Argument, Command, Help } from 'commander'
 import { packageVersion } from '../../lib/files/package-version.js'
 import { CONTROL_ACTIONS } from '../../simulator/control/control-actions.js'
-import type { ConsoleOptions } from '../commands/console.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import {
   acceptOption,
@@ -23,8 +22,9 @@ import {
   repeatable,
   repeatableBroker,
 } from '../options/values.js'
-import { type BuildProgram, type CommandHandler, handledBy } from '../process/context.js'
+import type { BuildProgram, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { handledBy } from './action.js'
 import { type Item, section, withHelp } from './help.js'
 import { profileCommands } from './profiles.js'
 import { noCommand } from './program.js'
@@ -50,11 +50,11 @@ export const kafkaRecovery: BuildProgram = (context, finish) => {
 
   withElectionMethod(withScreen(withConnection(program)))
     .addOption(replayRateOption())
-    .action(async (word: string | undefined, options: ConsoleOptions) => {
+    .action(async (word: string | undefined) => {
       if (word !== undefined || process.stdin.isTTY !== true || process.stdout.isTTY !== true) {
         throw new CliError(EXIT.usage, noCommand(word, program))
       }
-      finish(await (await import('../commands/console.js')).openConsoleCommand(context, options, []))
+      await handledBy(context, async () => (await import('../commands/console.js')).openConsoleCommand, finish)(program)
     })
 
   program.commandsGroup('Guided recovery:')

@@ -4,7 +4,8 @@ import { withAll, withConnection, withJson } from '../options/connection.js'
 import { withPlacement, withRecovery, withSelection } from '../options/recovery.js'
 import { withSalvageBefore } from '../options/salvage.js'
 import { option } from '../options/values.js'
-import { type BuildProgram, handledBy } from '../process/context.js'
+import type { BuildProgram } from '../process/context.js'
+import { handledBy } from './action.js'
 import { withHelp } from './help.js'
 
 const SAVING_HELP = `

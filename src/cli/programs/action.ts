@@ -1,0 +1,21 @@
+import { Command, type OptionValues } from 'commander'
+import type { CommandContext, CommandHandler } from '../process/context.js'
+import { pinDeployment } from './deployment-options.js'
+
+/**
+ * A commander action that loads its handler when it runs. Commander's values are what the program definition beside it says:
+ * Options has to follow that definition.
+ */
+export function handledBy<Options>(
+  context: CommandContext,
+  load: () => Promise<CommandHandler<Options>>,
+  finish: (exit: number) => void,
+): (...given: unknown[]) => Promise<void> {
+  return async (...given) => {
+    const command = given.at(-1)
+    if (!(command instanceof Command)) throw new TypeError('commander hands the command over last')
+    await pinDeployment(context, command)
+    const handle = await load()
+    finish(await handle(context, command.opts<Options & OptionValues>(), command.args))
+  }
+}
