@@ -20,20 +20,24 @@ async function proxyPort(): Promise<number> {
   return (proxy.address() as AddressInfo).port
 }
 
-test.each(['PLAINTEXT', 'SSL'])('a published %s port without a listener counts as down', async (protocol) => {
-  const endpoint = { host: '127.0.0.1', port: await proxyPort() }
-  writeFileSync(path(protocol), `security.protocol=${protocol}`)
-  const findBrokers = () => [{ id: 1, endpoint, isAdvertised: true }]
-  const { settings } = await resolveConnection({
-    commandConfigFile: path(protocol),
-    brokerEndpoints: [],
-    readOnly: true,
-    findBrokers,
-  })
-  await expect(connectCluster(sessionOptions(settings))).rejects.toMatchObject({
-    attempts: [{ isDown: true, reason: expect.stringContaining('no broker listens behind it') }],
-  })
-})
+test.each(['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT'])(
+  'a published %s port without a listener counts as down',
+  async (protocol) => {
+    const endpoint = { host: '127.0.0.1', port: await proxyPort() }
+    const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b";'
+    writeFileSync(path(protocol), `security.protocol=${protocol}\nsasl.mechanism=PLAIN\nsasl.jaas.config=${jaas}`)
+    const findBrokers = () => [{ id: 1, endpoint, isAdvertised: true }]
+    const { settings } = await resolveConnection({
+      commandConfigFile: path(protocol),
+      brokerEndpoints: [],
+      readOnly: true,
+      findBrokers,
+    })
+    await expect(connectCluster(sessionOptions(settings))).rejects.toMatchObject({
+      attempts: [{ isDown: true, reason: expect.stringContaining('no broker listens behind it') }],
+    })
+  },
+)
 
 test.each([
   { redirected: [1, 2, 3], isDoubted: false },

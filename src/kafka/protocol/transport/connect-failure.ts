@@ -28,8 +28,8 @@ const NETWORK_CAUSES: Readonly<Record<string, string>> = {
   EACCES: 'not permitted by this machine',
 }
 
-/** Docker's proxy accepts a connection while the broker is still starting, and then closes it. */
-const NOT_LISTENING = 'the port is published, but no broker listens behind it'
+/** Docker's proxy and kubectl accept a connection while the broker is still starting, and then close it. */
+const NOT_LISTENING = 'the port is forwarded, but no broker listens behind it'
 
 /** Turns whatever ended an attempt to connect into one line that names the cause. Never carries the login. */
 export function describeConnectFailure(
@@ -63,7 +63,7 @@ export function describeConnectFailure(
     return failed('tls', 'it closed the connection when TLS was begun: a listener without TLS? Check security.protocol')
   }
   if (closedReason !== null || code === 'ECONNRESET' || /clos/i.test(cause.message)) {
-    return failed('connection', closedHint(settings))
+    return failed('connection', closedHint(settings, cause))
   }
   return failed('connection', firstLine(cause.message))
 }
@@ -146,10 +146,11 @@ export function loginHints(sasl: SaslLogin): LoginHints {
   return sasl.mechanism === 'GSSAPI' ? HINTS.kerberos : sasl.mechanism === 'AWS_MSK_IAM' ? HINTS.aws : HINTS.password
 }
 
-function closedHint(settings: TransportSettings): string {
+function closedHint(settings: TransportSettings, cause: Error): string {
+  const isBeforeLogin = settings.sasl === null || cause instanceof TransportError
+  if (settings.tls === null && settings.hasPublishedPorts && isBeforeLogin) return NOT_LISTENING
   if (settings.sasl !== null)
     return 'the broker closed the connection during the login: check sasl.* and security.protocol'
-  if (settings.tls === null && settings.hasPublishedPorts) return NOT_LISTENING
   return settings.tls === null
     ? 'the broker closed the connection: does this listener want TLS or a login? Check security.protocol'
     : 'the broker closed the connection: does it want a client certificate or a login? Check ssl.keystore.* and security.protocol'
