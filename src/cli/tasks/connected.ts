@@ -88,8 +88,10 @@ export async function whileConnected<T>(
 ): Promise<T> {
   const target = await resolveTarget(context, options, journalFolder)
   const connected = await target.connect().catch(async (error: unknown) => {
+    if (!(error instanceof NoBrokerReachableError)) throw error
     // The broker that an alarm says to stop may be the last one up: what is remembered still says what to start.
-    if (error instanceof NoBrokerReachableError) await noteRemembered(context, target.servers, journalFolder)
+    await noteRemembered(context, target.servers, journalFolder)
+    if (target.deployment) await (await import('./unreached-nodes.js')).noteUnreachedNodes(context, target.hosts)
     throw error
   })
   try {
@@ -174,7 +176,8 @@ export async function resolveTarget(
   return {
     ...local,
     connect(others = []) {
-      const bootstrapServers = [...settings.bootstrapServers, ...others]
+      // Behind a tunnel, all brokers are listed already, and a remembered address may mean another machine here.
+      const bootstrapServers = [...settings.bootstrapServers, ...(settings.tunnel ? [] : others)]
       return connect(context, options, settings, bootstrapServers, commandConfig, local)
     },
   }

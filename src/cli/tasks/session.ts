@@ -22,6 +22,7 @@ import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
 import { type Connected, resolveTarget, type Target } from './connected.js'
 import { noteRemembered } from './journals.js'
+import { noteUnreachedNodes } from './unreached-nodes.js'
 
 /** The steps of a cluster that answers, or those that the incident record gives while no broker does. */
 export type SessionRead = { readonly connection: ConnectionOptions } & (
@@ -114,6 +115,9 @@ export async function withSession<T>(
   }
   try {
     return await use({ target, ports, folder, read })
+  } catch (error) {
+    if (error instanceof NoBrokerReachableError) await noteUnreachedNodes(context, target.hosts)
+    throw error
   } finally {
     target.hosts.close()
     await disconnect()

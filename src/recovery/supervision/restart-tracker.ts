@@ -57,13 +57,12 @@ export class RestartTracker {
       (isCrashLoop ? sighting.undatedFailure : null)
     const cause = failureWithExit(failure ?? null, state?.lastExit ?? null)?.text ?? this.#last?.cause ?? null
     this.#last = isShown ? { count, isCrashLoop, isLoading: mayBeLoading(sighting), cause } : null
-    return {
-      name: state?.name ?? null,
-      phase,
-      marks,
-      restarts: this.#last,
-      ...(state?.obstacle && { obstacle: state.obstacle }),
-    }
+    const { name = null, obstacle } = state ?? {}
+    const node = { name, phase, marks, restarts: this.#last } as const
+    if (obstacle === undefined) return node
+    // The step that holds a restarting node quotes its cause, so the obstacle belongs there.
+    if (this.#last === null) return { ...node, obstacle }
+    return { ...node, restarts: { ...this.#last, cause: [obstacle, cause].filter(Boolean).join(' ') } }
   }
 
   #countRestarts({ run, process, state }: NodeSighting, nowMs: number, requestedAtMs: number | null): void {

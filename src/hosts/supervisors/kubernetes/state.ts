@@ -45,6 +45,8 @@ export function supervisedState(member: Member, events: readonly ObjectEvent[], 
 function phaseOf(member: Member): SupervisedState['phase'] {
   const { pod, owner } = member
   if (containerStatusOf(member)?.state?.running) return pod?.metadata.deletionTimestamp ? 'stopping' : 'running'
+  // The kubelet can never run such an image, which is how a pod is held by hand.
+  if (containerStatusOf(member)?.state?.waiting?.reason === 'InvalidImageName') return 'stopped'
   const isOver = pod === null || ['Succeeded', 'Failed'].includes(pod.status.phase ?? '')
   return isOver && owner === null && !pod?.metadata.ownerReferences ? 'stopped' : 'restarting'
 }
