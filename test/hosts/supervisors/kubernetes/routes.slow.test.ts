@@ -1,0 +1,105 @@
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, connect } from 'node:net'
+import { pipeline } from 'node:stream'
+import { createServer } from 'node:tls'
+import { execa } from 'execa'
+import { expect, it, onTestFinished } from 'vitest'
+import { Forwards } from '../../../../src/hosts/supervisors/kubernetes/forwards.js'
+import { routesTo } from '../../../../src/hosts/supervisors/kubernetes/routes.js'
+import { scriptCall } from '../../../../src/hosts/supervisors/kubernetes/script.js'
+import { connectCluster } from '../../../../src/kafka/cluster/connect.js'
+import { sessionOptions } from '../../../../src/kafka/cluster/session-options.js'
+import { resolveConnection } from '../../../../src/kafka/config/resolve-connection.js'
+import { ownFolder, simulators } from '../../../cli/harness.js'
+import { apache, podHost } from '../../../guest/kubernetes/stateful-sets.js'
+import { certified, keyPem } from '../../../real-brokers/logins/certificates.js'
+import { described } from './described.js'
+import { forwarded } from './forwarded.js'
+
+const { path } = ownFolder()
+const simulate = simulators()
+const HOST = podHost('shop', 'kafka', 'kafka-0')
+const PATIENCE = { timeout: 20_000 }
+
+async function settingsFor(settings: Record<string, string> = {}, login = '') {
+  const forwards = new Forwards({ context: 'prod', namespace: 'shop' })
+  onTestFinished(() => forwards.stop())
+  const node = { ...described(apache('shop', { settings }))[0]!, id: 0 }
+  const routes = routesTo([node], 'shop', (_, port) => forwards.to(node.name, port))
+  writeFileSync(path('login'), login)
+  return (await resolveConnection({ ...routes, commandConfigFile: path('login'), brokerEndpoints: [], readOnly: true }))
+    .settings
+}
+
+function isAlive(pid: number): boolean {
+  try {
+    return !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z ')
+  } catch {
+    return false
+  }
+}
+
+it.each([
+  [HOST, HOST, 'connected'],
+  ['outside.test', 'outside.test', 'connected'],
+  [HOST, 'localhost', 'its certificate is for another host name'],
+])('a broker that advertises %s with a certificate for %s: %s', async (advertised, dns, expected) => {
+  const { simulator } = await simulate('three-lags')
+  const own = certified({ name: 'broker', issuer: null, hosts: [{ dns }, { ip: '127.0.0.1' }] })
+  const server = createServer({ cert: own.certificate, key: keyPem(own) }, (socket) =>
+    pipeline(socket, connect(Number(simulator.bootstrapServers.split(/[:,]/)[1]), '127.0.0.1'), socket, () => {}),
+  ).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  forwarded({ 'kafka-0': (server.address() as AddressInfo).port })
+  writeFileSync(path('ca'), own.certificate)
+  const settings = await settingsFor(
+    { listeners: 'SSL://:9092', 'advertised.listeners': `SSL://${advertised}:9092` },
+    `security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location=${path('ca')}`,
+  )
+  const closed = connectCluster(sessionOptions(settings)).then((cluster) => cluster.close())
+  expect(await closed.then(() => 'connected', String)).toContain(expected)
+})
+
+it.each([
+  ['unable to forward port because pod is not running. Current status=Pending', true],
+  ['error upgrading connection: pods "kafka-0" is forbidden: User "a" cannot create resource', false],
+])('after "%s", the broker counts as down: %s', async (message, isDown) => {
+  forwarded({ 'kafka-0': `error: ${message}` })
+  await expect(connectCluster(sessionOptions(await settingsFor()))).rejects.toMatchObject({
+    attempts: [{ isDown, reason: `${HOST}:9092: kubectl port-forward failed: ${message}` }],
+  })
+})
+
+it('does not take a listener that no forward reaches for a broker that is down', async () => {
+  await expect(settingsFor({ listeners: `PLAINTEXT://${HOST}:9092` })).rejects.toThrow('no port can be forwarded')
+})
+
+it('asks only controllers that need no login, and forwards to no namesake in another namespace', async () => {
+  const { controllers, tunnel } = await settingsFor()
+  expect(controllers?.bootstrapServers).toEqual([{ host: HOST, port: 9093 }])
+  expect(tunnel?.({ host: podHost('other', 'kafka', 'kafka-0'), port: 9092 })).toBeNull()
+  expect((await settingsFor({ 'listener.security.protocol.map': 'CONTROLLER:SSL' })).controllers).toBeUndefined()
+})
+
+it('shares one forward on loopback, and renews it once it has exited', async () => {
+  const calls = forwarded({ 'kafka-0': 1 })
+  const { tunnel } = await settingsFor()
+  const open = () => tunnel!({ host: HOST, port: 9092 })!.then(() => calls().map(({ line }) => line))
+  await open()
+  expect(await open()).toEqual(['--context prod -n shop port-forward --address 127.0.0.1 pod/kafka-0 :9092'])
+  process.kill(calls()[0]!.pid)
+  await expect.poll(open, PATIENCE).toHaveLength(2)
+})
+
+it('stops a forward when the program is killed', async () => {
+  const calls = forwarded({ 'kafka-0': 1 })
+  const [, ...args] = scriptCall('run_until_input_ends', 'kubectl', 'port-forward', 'pod/kafka-0')
+  const program = execa('node', ['-e', `child_process.spawn('sh', ${JSON.stringify(args)}, { detached: true })`], {
+    reject: false,
+  })
+  await expect.poll(() => calls().map(({ pid }) => isAlive(pid)), PATIENCE).toEqual([true])
+  program.kill('SIGKILL')
+  await expect.poll(() => isAlive(calls()[0]!.pid), PATIENCE).toBe(false)
+})
