@@ -97,11 +97,14 @@ export const ROLES_MARK = '#kafka-recovery# '
 /** Begins the lines that stand in for those. The empty line ends a value that the file's last line continues. */
 export const ROLES_BLOCK = `\n\n# kafka-recovery runs this node as a controller only. To undo that, delete this line and the settings below it, and each "${ROLES_MARK}" above.\n`
 
+/** Matches `ROLES_BLOCK` and its settings, also after an editor has changed the line ends or the spacing. */
+const ROLES_BLOCK_PATTERN =
+  /(?:\n\n|\r\n\r\n|\r\r)?# kafka-recovery runs this node as a controller only\..*(?:\s+(?:process\.roles|(?:advertised\.)?listeners|log\.dirs)[ \t]*=.*)*\r?\n?/
+
 /** The text of server.properties as it was before its node was set up as a controller only. Later additions stay. */
 export function withOwnRoles(text: string): string {
-  const [own = '', added] = text.split(ROLES_BLOCK)
-  if (added === undefined) return text
-  const later = added.replace(/^((process\.roles|listeners|advertised\.listeners|log\.dirs)=.*\n)+/, '')
+  const [own = '', later] = text.split(ROLES_BLOCK_PATTERN)
+  if (later === undefined) return text
   return `${own.replaceAll(ROLES_MARK, '')}${later === '' ? '' : `\n${later}`}`
 }
 
@@ -176,7 +179,7 @@ export async function configIn(files: Files, file: string): Promise<Pick<NodeSet
   if (typeof bytes === 'string') throw unreadable(file, bytes)
   // Kafka reads it as ISO-8859-1, in which every byte is valid.
   const text = bytes.toString('latin1')
-  return { values: valuesIn(withOwnRoles(text), file), isControllerOnly: text.includes(ROLES_BLOCK) }
+  return { values: valuesIn(withOwnRoles(text), file), isControllerOnly: ROLES_BLOCK_PATTERN.test(text) }
 }
 
 /** The settings in the text of a properties file. @param file names it in messages */

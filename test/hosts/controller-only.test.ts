@@ -86,6 +86,20 @@ test('the file keeps its link and mode, and the layout stays that of the broker'
   expect([readFileSync(file), readdirSync(folder).length]).toEqual([bytes, 2])
 })
 
+test.each([
+  ['CRLF', /\n/g, '\r\n'],
+  ['CR', /\n/g, '\r'],
+  ['no final newline', /\n$/, ''],
+  ['no empty lines', /\n+/g, '\n'],
+  ['blanks around =', /^([\w.]+)=/gm, '$1 = '],
+])('the edit is undone after an editor has saved the file with %s', async (_, pattern, replacement) => {
+  const { file, bytes, hosts } = await node()
+  await setRoles(hosts.disks(), 1, 'controller')
+  writeFileSync(file, readFileSync(file, 'latin1').replace(pattern, replacement), 'latin1')
+  await setRoles(hosts.disks(), 1, 'own')
+  expect(valuesOf(readFileSync(file, 'latin1'))).toEqual(valuesOf(bytes.toString('latin1')))
+})
+
 test('the roles are changed on a host whose sync has no -f', async () => {
   const { hosts } = await node(false, '#!/bin/sh\n[ "$1" != -f ]\n')
   expect(await setRoles(hosts.disks(), 1, 'controller')).toBe(true)
