@@ -35,6 +35,13 @@ beforeEach(async () => {
   await writeFile(file(), JSON.stringify({ profiles: { prod: PROD, lab: LAB } }))
 })
 
+test.each(['add', 'set'])('profiles %s says which connection options it does not save', async (command) => {
+  for (const flag of ['--docker', '--systemd', '--kubernetes', '--kube-context', '--request-timeout-ms']) {
+    const { exit, stderr } = await recovery('profiles', command, 'prod', flag)
+    expect([exit, stderr]).toEqual([2, expect.stringContaining(`a profile does not save ${flag}: give it`)])
+  }
+})
+
 describe('profiles set', () => {
   test('changes what is given, and keeps every other field and profile', async () => {
     const ran = await set('--bootstrap-server', 'kafka-2:9092', '--repair-stop', 'down {broker}')

@@ -1,4 +1,5 @@
 import { type Command, CommanderError } from 'commander'
+import { CONNECTION_GROUP } from '../options/connection.js'
 import type { BuildProgram, CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { pinDeployment, withDockerAfterCommand } from './deployment-options.js'
@@ -99,9 +100,18 @@ function usageMessage({ code, message: text }: CommanderError, program: Command)
     return `${message.replace(/\.$/, '')}. For example: ${examplesOf(command)[0]}`
   }
   const unknown = code === 'commander.unknownOption' ? /'(--[^'=]+)/.exec(message)?.[1] : undefined
+  if (unknown !== undefined && isUnsavedOption(unknown, command, program))
+    return `a profile does not save ${unknown}: give it with each command, beside --profile`
   if (unknown === undefined || message.includes('Did you mean')) return message
   const nearest = nearestByBeginning(unknown, optionNames(command))
   return nearest === null ? message : `${message} (Did you mean ${nearest}?)`
+}
+
+/** Whether a command that saves a profile was given an option that only the commands which connect have. */
+function isUnsavedOption(flag: string, command: Command, program: Command): boolean {
+  const savesProfile = command.parent?.name() === 'profiles' && ['add', 'set'].includes(command.name())
+  const option = program.options.find(({ long }) => long === flag)
+  return savesProfile && flag !== '--profile' && option?.helpGroupHeading === CONNECTION_GROUP
 }
 
 /** The command at which parsing has ended. */
