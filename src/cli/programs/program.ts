@@ -2,7 +2,7 @@ import { type Command, CommanderError } from 'commander'
 import { CONNECTION_GROUP } from '../options/connection.js'
 import type { BuildProgram, CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
-import { pinDeployment, withDockerAfterCommand } from './deployment-options.js'
+import { withDockerAfterCommand } from './deployment-options.js'
 import {
   allCommands,
   checkNamedOutputs,
@@ -28,7 +28,6 @@ export async function runProgram(
     for (const warning of ignoredOptionWarnings(command)) context.output.note(warning)
     await checkNamedOutputs(command)
     await takeStandardInput(context, command)
-    await pinDeployment(context, command)
   })
   for (const command of allCommands(program)) {
     keepEveryValue(command)
