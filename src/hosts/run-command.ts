@@ -3,18 +3,23 @@ import { Socket } from 'node:net'
 import type { Readable } from 'node:stream'
 import { execa } from 'execa'
 import { secondsText } from '../lib/text/wording.js'
+import { errorCode } from './files.js'
 
 export interface CommandResult {
   readonly argv: readonly string[]
   readonly startedAt: Date
   readonly durationMs: number
-  /** `timedOut` and `stopped`: this program ended the command, unless it is `leftRunning`. `signal`: it crashed, or another process killed it. */
+  /**
+   * `timedOut` and `stopped`: this program ended the command, unless it is `leftRunning`. `signal`: it crashed, or another
+   * process killed it. `notSeen`: it may still run, for example because this user may not stop it.
+   */
   readonly end:
     | { readonly kind: 'exited'; readonly code: number }
     | { readonly kind: 'signal'; readonly signal: string }
     | { readonly kind: 'timedOut'; readonly leftRunning?: true }
     | { readonly kind: 'stopped' }
     | { readonly kind: 'notStarted'; readonly reason: string }
+    | { readonly kind: 'notSeen' }
   /** The last lines of stdout and stderr, at most OUTPUT_LINES_KEPT. */
   readonly output: readonly string[]
   /** Bytes of output that were not shown, because they came after MAX_SHOWN_OUTPUT_BYTES. */
@@ -92,14 +97,20 @@ export async function runCommand(
     try {
       process.kill(-running.pid, signal)
     } catch {
-      // Every error is ignored. ESRCH means that the whole process group has already exited. EPERM means that this user
-      // may not signal the group (for example, it runs as root), and the command then keeps running.
+      // The whole group has exited already, or this user may not signal it, which `stop` detects.
     }
+  }
+  let onLeftRunning = () => {}
+  const leaveRunning = () => {
+    for (const stream of streams) discardRest(stream)
+    running.unref()
+    onLeftRunning()
   }
   const stop = (why: 'timedOut' | 'stopped') => {
     if (ended !== null) return
     ended = why
     signalGroup('SIGTERM')
+    if (isSignalDenied(running.pid)) return leaveRunning()
     later(options.graceMs ?? GRACE_MS, () => {
       signalGroup('SIGKILL')
       // A child that has left the process group could otherwise keep the pipes open forever.
@@ -109,18 +120,16 @@ export async function runCommand(
   const onAbort = () => stop('stopped')
   const onExit = () => signalGroup('SIGKILL')
   options.signal.addEventListener('abort', onAbort, { once: true })
-  if (options.signal.aborted) onAbort()
   process.once('exit', onExit)
   const leftBehind = new Promise<Ended | 'leftRunning'>((resolve) => {
+    onLeftRunning = () => resolve('leftRunning')
     const onTimeout = () => {
       if (over || ended !== null) return
       if (options.outlivesTimeout !== true) return stop('timedOut')
       // The command has just exited, and its result follows.
       if (running.exitCode !== null || running.signalCode !== null) return
       ended = 'timedOut'
-      for (const stream of streams) discardRest(stream)
-      running.unref()
-      resolve('leftRunning')
+      leaveRunning()
     }
     if (options.timeLimitMs !== undefined) later(options.timeLimitMs, onTimeout)
     options.timeout?.addEventListener('abort', onTimeout, { once: true })
@@ -138,6 +147,7 @@ export async function runCommand(
       later(DRAIN_MS, () => setImmediate(leave))
     })
   })
+  if (options.signal.aborted) onAbort()
   try {
     const result = await Promise.race([running, leftBehind])
     over = true
@@ -159,6 +169,16 @@ export async function runCommand(
   }
 }
 
+/** Whether the process runs, and this user may not signal it. That is the case for a command that has become root. */
+function isSignalDenied(pid: number | undefined): boolean {
+  try {
+    if (pid !== undefined) process.kill(pid, 0)
+    return false
+  } catch (error) {
+    return errorCode(error) === 'EPERM'
+  }
+}
+
 /** Hands a pipe to a reader that outlives this program. Without one, the command's next output would kill it with SIGPIPE. */
 function discardRest(stream: Readable): void {
   if (!stream.readable) return
@@ -175,7 +195,8 @@ interface Ended {
 }
 
 function endOf(result: Ended | 'leftRunning', ended: 'timedOut' | 'stopped' | null): CommandResult['end'] {
-  if (result === 'leftRunning') return { kind: 'timedOut', leftRunning: true }
+  if (result === 'leftRunning')
+    return ended === 'stopped' ? { kind: 'notSeen' } : { kind: 'timedOut', leftRunning: true }
   if (ended !== null) return { kind: ended }
   const { exitCode, signal, code } = result
   if (exitCode !== undefined) return { kind: 'exited', code: exitCode }
@@ -242,7 +263,7 @@ class BoundedLines {
 
 /** How a command ended, as far as it is known. `notSeen` means that it still runs, or that this program was killed meanwhile. */
 export interface CommandExit {
-  readonly end: CommandResult['end'] | { readonly kind: 'notSeen' }
+  readonly end: CommandResult['end']
   /** Null if the end of the command was not seen. */
   readonly durationMs: number | null
 }
