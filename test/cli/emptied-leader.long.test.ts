@@ -183,7 +183,7 @@ describe('situations from public reports', () => {
     const { stdout } = await recovery('status', '--all', ...server)
     for (const broker of [1, 2, 3]) {
       expect(stdout).toMatch(
-        new RegExp(`^ALARM: Broker ${broker} .*every one of the 56 logs .* is EMPTY.* are its disks mounted\\?`, 'm'),
+        new RegExp(`^ALARM: Broker ${broker} .*every log .* is EMPTY, though 56 of .* are its disks mounted\\?`, 'm'),
       )
     }
     for (const chosen of [['--all-offline-partitions'], ['orders-0']]) {

@@ -47,7 +47,7 @@ export function emptiedLeaderAlarmText(
 
 export function allLogsEmptyAlarmText(broker: number, host: string | null, partitions: number): string {
   const name = brokerWithHost(broker, host)
-  return `${name} is up and every one of the ${count(partitions)} logs that were read of it is EMPTY, though their partitions were led before: are its disks mounted? NOW stop it, mount its original disks, and start it again. Until then, elect no leader for these partitions.`
+  return `${name} is up and every log that was read on it is EMPTY, though ${count(partitions)} of their partitions have changed leaders: are its disks mounted? NOW stop it, mount its original disks, and start it again. Until then, elect no leader for these partitions.`
 }
 
 /** The alarm text for wiped partitions: what the followers held, and how to rescue what is left on their disks. */
