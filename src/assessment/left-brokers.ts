@@ -1,12 +1,13 @@
 import { groupBrokersByDeclaration } from '../incident/detectors/declarations.js'
 import { brokerDisksLookup } from '../incident/disks.js'
+import { mayHideTopics } from '../kafka/cluster/snapshot.js'
 import { brokerList, capitalized } from '../lib/text/wording.js'
 import type { Assessment } from './assessment.js'
 
 /** Brokers that are down and can start at any time: they hold no replica, and neither a step nor the record names them. */
 export function idleBrokers({ reading, incident, steps }: Assessment): number[] {
-  const { brokers, partitions, problems } = reading.snapshot
-  if (!reading.isLive || problems.some(({ code }) => code === 'hiddenTopics')) return []
+  const { brokers, partitions } = reading.snapshot
+  if (!reading.isLive || mayHideTopics(reading.snapshot)) return []
   const { withoutRecords } = groupBrokersByDeclaration(incident.remembered.declarations)
   return brokers
     .filter(

@@ -1,6 +1,6 @@
 import { byPartition } from '../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
-import { type ClusterSnapshot, partitionName, sameTopic } from '../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, mayHideTopics, partitionName, sameTopic } from '../kafka/cluster/snapshot.js'
 import { clusterContext } from '../kafka/replication/planning-context.js'
 import { alarmsAndPossiblyEmptiedLeaders, type ReadingWithAlarmFindings } from './detectors/alarms.js'
 import { brokersWithOnlyEmptyLogs } from './detectors/all-empty.js'
@@ -77,7 +77,10 @@ export function logsOf(
   return { evidenceOf, offline: () => offline }
 }
 
-/** Adds the emptied logs and wipes that these logs show, and forgets what is settled. */
+/**
+ * Adds the emptied logs and wipes that these logs show, and forgets what is settled. The facts of a topic that may be
+ * hidden are kept. Otherwise one `status` with fewer permissions would erase them for every later command.
+ */
 export function sighted(before: RememberedFacts, { shown, snapshot, logs }: Sighted): RememberedFacts {
   const { seenEmpty, wiped: fresh } = updateSeenEmptyLogs(before.seenEmpty, shown, snapshot, logs, snapshot.readAt)
   const wiped = stillThere([...before.wiped, ...fresh], snapshot)
@@ -88,11 +91,13 @@ export function sighted(before: RememberedFacts, { shown, snapshot, logs }: Sigh
 }
 
 /** Each partition once, and none whose topic was deleted or created again. */
-function stillThere(wiped: readonly WipedPartition[], { partitions }: Sighted['snapshot']): WipedPartition[] {
+function stillThere(wiped: readonly WipedPartition[], snapshot: Sighted['snapshot']): WipedPartition[] {
   if (wiped.length === 0) return []
   const byName = new Map(wiped.map((one) => [partitionName(one), one]))
-  return partitions.flatMap((state) => {
+  const listed = snapshot.partitions.flatMap((state) => {
     const one = byName.get(partitionName(state))
+    byName.delete(partitionName(state))
     return one !== undefined && sameTopic(one, state.topicId) ? [one] : []
   })
+  return mayHideTopics(snapshot) ? [...listed, ...byName.values()] : listed
 }

@@ -53,7 +53,10 @@ export interface AdvisedNodes {
 /** Emptied logs as one look shows them. */
 export interface Sighted {
   readonly shown: EmptyLogFindings
-  readonly snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs' | 'readAt' | 'brokers' | 'controllers'>
+  readonly snapshot: Pick<
+    ClusterSnapshot,
+    'partitions' | 'topicConfigs' | 'readAt' | 'brokers' | 'controllers' | 'problems'
+  >
   readonly logs: ReplicaLogLookup
 }
 

@@ -5,6 +5,7 @@ import {
   isInSyncFollower,
   lastLeader,
   mayElectUncleanly,
+  mayHideTopics,
   type PartitionState,
   partitionName,
   sameTopic,
@@ -59,7 +60,7 @@ export interface SeenEmptyLogsUpdate {
 export function updateSeenEmptyLogs(
   before: readonly BrokerSeenEmpty[],
   { alarms, doubtful }: EmptyLogFindings,
-  snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs' | 'controllers'>,
+  snapshot: Pick<ClusterSnapshot, 'partitions' | 'topicConfigs' | 'controllers' | 'problems'>,
   logs: ReplicaLogLookup,
   now: Date,
 ): SeenEmptyLogsUpdate {
@@ -81,6 +82,7 @@ export function updateSeenEmptyLogs(
   for (const { broker, seenAt, partitions, elected } of before) {
     for (const one of [...partitions, ...elected]) {
       const state = states.get(partitionName(one))
+      if (state === undefined && mayHideTopics(snapshot)) note(broker, seenAt, one)
       if (state === undefined || !sameTopic(one, state.topicId) || !state.replicas.includes(broker)) continue
       const evidence = logs.evidenceOf(one)
       const held = updatedLogEnds(broker, one, state, evidence)
@@ -146,12 +148,14 @@ export function updateSeenEmptyLogs(
   const hasNothing = emptyReplicaLookup(
     [...found].map(([broker, { partitions }]) => [broker, [...partitions.values()]]),
   )
+  const earlierDangers = new Set(before.flatMap(({ partitions }) => partitions))
   const dangerous = (broker: number, seen: SeenEmptyPartition) => {
     // If every replica is empty, no start can lose a record.
     if (seen.replicas.length > 0 && seen.replicas.every((id) => hasNothing(id, seen))) return false
     const state = states.get(partitionName(seen))
+    if (state === undefined) return earlierDangers.has(seen)
     const unclean = mayElectUncleanly(snapshot.topicConfigs.get(seen.topic))
-    return state !== undefined && seen.unsure !== true && mayLeadOnStart(broker, state, unclean)
+    return seen.unsure !== true && mayLeadOnStart(broker, state, unclean)
   }
   return {
     // Only the last entry of each partition is stored, so the one with the highest known log end goes last.

@@ -5,6 +5,7 @@ import {
   type ClusterSnapshot,
   hasRole,
   isCountedOn,
+  mayHideTopics,
   type PartitionState,
   partitionName,
   sameTopic,
@@ -111,11 +112,15 @@ export function withoutUnreadLogsWhere(
 type Metadata = Pick<ClusterSnapshot, 'partitions' | 'brokers'>
 
 /** Drops the unread logs that no longer have anything to save. */
-export function disksStillUnread(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
+export function disksStillUnread(
+  disks: readonly UnreadDisk[],
+  snapshot: Metadata & Pick<ClusterSnapshot, 'problems'>,
+): UnreadDisk[] {
   const unread = new Set(
     disks.flatMap(({ broker, report, partitions }) => partitions.map((one) => logKey(broker, report, one))),
   )
   return withoutLogsWhere(disks, snapshot, ({ broker, report, state: brokerState }, one, state) => {
+    if (state === null) return !mayHideTopics(snapshot)
     // The topic was deleted and created again.
     if (!sameTopic(one, state.topicId)) return true
     // If the leader of the very next epoch is an unread replica, that replica returned before the planned election. The
@@ -143,19 +148,19 @@ function logKey(
  */
 export function unreadLogsTruncatedByStart(disks: readonly UnreadDisk[], snapshot: Metadata): UnreadDisk[] {
   return withoutLogsWhere(disks, snapshot, ({ broker, state: brokerState }, one, state) => {
-    if (state.leaderEpoch <= one.leaderEpoch) return true
+    if (state === null || state.leaderEpoch <= one.leaderEpoch) return true
     return isCountedOn(brokerState) && !state.offlineReplicas.includes(broker)
   })
 }
 
-/** Removes the logs whose partition no longer exists, or that match the predicate in the current cluster state. */
+/** Removes the logs that match the predicate. It gets the partition's current state, or null if that is not listed. */
 function withoutLogsWhere(
   disks: readonly UnreadDisk[],
   snapshot: Metadata,
   shouldRemove: (
     disk: Pick<UnreadDisk, 'broker' | 'report'> & { readonly state: BrokerState | undefined },
     one: PartitionWithUnreadLog,
-    state: PartitionState,
+    state: PartitionState | null,
   ) => boolean,
 ): UnreadDisk[] {
   if (disks.length === 0) return []
@@ -165,7 +170,7 @@ function withoutLogsWhere(
   const brokers = new Map(snapshot.brokers.map(({ id, state }) => [id, state]))
   return withoutUnreadLogsWhere(disks, (broker, one, report) => {
     const state = states.get(one) ?? null
-    return state === null || shouldRemove({ broker, report, state: brokers.get(broker) }, one, state)
+    return shouldRemove({ broker, report, state: brokers.get(broker) }, one, state)
   })
 }
 

@@ -159,6 +159,11 @@ export interface ReadProblem {
   readonly text: string
 }
 
+/** Whether topics may exist that this user may not describe. A topic that is not listed may then still exist. */
+export function mayHideTopics({ problems }: Pick<ClusterSnapshot, 'problems'>): boolean {
+  return problems.some(({ code }) => code === 'hiddenTopics')
+}
+
 /** The problems that a list of the brokers shows already. */
 export const SHOWN_WITH_BROKERS: ReadonlySet<ReadProblem['code']> = new Set([
   'brokerDown',

@@ -1,7 +1,7 @@
 import { ACL_WORDS, type Permission } from '../../assessment/steps/permission.js'
 import type { AclOperation, AllowedOperations, Permissions } from '../../kafka/cluster/answers.js'
 import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
-import { type ClusterSnapshot, INTERNAL_TOPICS, type ReadProblem } from '../../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, INTERNAL_TOPICS, mayHideTopics, type ReadProblem } from '../../kafka/cluster/snapshot.js'
 
 export interface PermissionCheck {
   /** `Alter on Cluster` */
@@ -92,7 +92,7 @@ export async function checkCluster(cluster: Cluster): Promise<ClusterCheck> {
     cluster.capabilities(),
   ])
   const operations = await cluster.permissions([...new Set(snapshot.partitions.map(({ topic }) => topic))])
-  const hidden = snapshot.problems.some(({ code }) => code === 'hiddenTopics')
+  const hidden = mayHideTopics(snapshot)
   const needs = [
     ...NEEDS,
     ...(operations.cluster.has('IDEMPOTENT_WRITE') ? [IDEMPOTENT_WRITE] : []),

@@ -82,6 +82,7 @@ const READING = {
   brokers: [{ id: 1, host: 'b1', port: 9092, rack: null, state: 'up' as const, error: null }],
   partitions: [state()],
   topicConfigs: new Map<string, TopicConfig>(),
+  problems: [],
   readAt: NOW,
 }
 const NOTHING_SHOWN = { alarms: [], doubtful: [] }
@@ -98,7 +99,7 @@ function now(
   return updateSeenEmptyLogs(
     before,
     { alarms, doubtful: [] },
-    { partitions: [partition], topicConfigs: CONFIGS },
+    { partitions: [partition], topicConfigs: CONFIGS, problems: [] },
     reading,
     NOW,
   )
@@ -143,7 +144,7 @@ describe('a broker that was seen with an empty log', () => {
       updateSeenEmptyLogs(
         [],
         { alarms: [ALARM], doubtful: [] },
-        { partitions: [state(), other], topicConfigs: CONFIGS },
+        { partitions: [state(), other], topicConfigs: CONFIGS, problems: [] },
         reading(logDir),
         NOW,
       ).seenEmpty
@@ -209,7 +210,7 @@ describe('a broker that was seen with an empty log', () => {
     const { seenEmpty } = updateSeenEmptyLogs(
       [SEEN],
       { alarms: [], doubtful: [] },
-      { partitions: [partition], topicConfigs },
+      { partitions: [partition], topicConfigs, problems: [] },
       NO_LOGS,
       NOW,
     )
