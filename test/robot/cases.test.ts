@@ -161,6 +161,30 @@ describe('the steps of a recovery', () => {
   })
 
   test.each([
+    [
+      'before',
+      [
+        [1, 3],
+        [1, 2, 3],
+      ],
+    ],
+    [
+      'after',
+      [
+        [1, 2, 3],
+        [1, 3],
+      ],
+    ],
+  ])('stopping an emptied leader %s its follower loses nothing without consent', async (_, partitions) => {
+    const emptied = [write(10), write(10, 1), stop(3), stop(2), kill(1), replace(1), start(1), start(2)]
+    const incident = incidentOfCase({ partitions, history: [...emptied, write(4), write(4, 1)] })
+    const { failures, losses, story } = await runRobot({ ...incident, hasProducers: true }, modelProgram)
+    // Writes between the last save and the last stop are only on that broker's disk, which this operator gives up.
+    const otherLosses = losses.filter(({ cause }) => cause.text !== 'given up by name')
+    expect({ failures, otherLosses }, story).toEqual({ failures: [], otherLosses: [] })
+  })
+
+  test.each([
     ['without the controllers, a wrong "intact" starts it as leader', false, ['start-2', 'start-1']],
     ['the controllers overrule a wrong "intact"', true, ['start-2', 'elect', 'start-1']],
   ])('a last leader returned emptied and stopped before the record began: %s', async (_, readsControllers, order) => {

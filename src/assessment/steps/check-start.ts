@@ -67,7 +67,8 @@ const stopsCache = new WeakMap<World, ReadonlyMap<number, readonly Partition[]>>
 
 /**
  * The running brokers that have to be stopped, each with the partitions that it endangers. A partition's followers come
- * before its leader in the map, unless that leader was already added for an earlier partition.
+ * before its leader in the map, unless that leader was already added for an earlier partition. No order can avoid that
+ * if two brokers follow each other. The follower then takes over the emptied log, and is stopped next, before any start.
  */
 export function brokersToStop(world: World): ReadonlyMap<number, readonly Partition[]> {
   const known = stopsCache.get(world)

@@ -108,8 +108,9 @@ export function awaitingStartingBroker(
 
 /** The wait for a starting node. Null if there is no such node, or if the operator has skipped that wait. */
 function waitUntilStarted({ settled }: World, node: NodeOnHost | undefined): ProposedStep | null {
-  if (node === undefined || settled.has(`wait-${node.id}`)) return null
-  return { action: { kind: 'wait', until: 'started', broker: node.id }, partitions: [] }
+  if (node === undefined) return null
+  const action = { kind: 'wait', until: 'started', broker: node.id } as const
+  return settled.has(stepKey(action)) ? null : { action, partitions: [] }
 }
 
 /**

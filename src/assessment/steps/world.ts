@@ -163,8 +163,8 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
 
 /**
  * The id of each step that the operator has skipped, without a repetition suffix such as ".2". Such an id equals the
- * step's `stepKey` only for some steps, such as waits, remedies and fixes (see `idWithoutNumber` in advise.ts). Saves
- * are left out: skipping a save gives up only the records of that save, and later saves are still needed.
+ * step's `stepKey` (see `idWithoutNumber` in advise.ts), except for an inspection, whose rule looks for the id itself.
+ * Saves are left out: skipping a save gives up only the records of that save, and later saves are still needed.
  */
 export function skippedStepBaseIds({ progress }: Incident): ReadonlySet<string> {
   return new Set(

@@ -54,7 +54,7 @@ export async function performOwnStep<R extends AssessedCluster>(
   if (outcome.isDone || isHostInspectionStep(step)) return 'next'
   if (step.kind === 'fix' && !operator.takesTimeToAnswer) return 'byHand'
   // A failure may only mean that a partition changed meanwhile, so the driver reads again. It stops instead if this
-  // run has performed the same step before, with any result.
+  // run has tried the step before. An earlier success does not count, because a finished step's id is not used again.
   run.announced = null
   return run.performed.filter((earlier) => earlier.step.id === step.id).length > 1 ? 'failed' : 'next'
 }
