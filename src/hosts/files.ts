@@ -4,30 +4,33 @@ import { errorText } from '../lib/text/error-text.js'
 
 export interface FileInfo {
   readonly kind: 'file' | 'directory' | 'other'
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number
   /** The permission bits. */
   readonly mode: number
   readonly uid: number
   readonly gid: number
-  /** Tells the file systems of one machine apart. */
+  /** The id of the file system, which is unique on its machine. */
   readonly device: number
   /** Seconds since 1970. */
   readonly modifiedAt: number
 }
 
 export interface OpenFile {
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number
-  /** Fewer than `length` bytes at the end, and before an unreadable sector. They may be shared, so no one changes them. */
+  /**
+   * Returns fewer than `length` bytes at the end of the file, and before an unreadable sector. The buffer may be
+   * shared, so callers must not change it.
+   */
   read(at: number, length: number): Promise<Buffer>
   close(): Promise<void>
 }
 
 export interface Space {
-  /** For a user other than root. Bytes. */
+  /** The bytes available to a user other than root. */
   readonly freeBytes: number
-  /** Null: the file system does not count its inodes. */
+  /** Null if the file system does not count its inodes. */
   readonly freeInodes: number | null
   /** Whether it is mounted read-only, as Linux does after an error of the disk. */
   readonly isReadOnly: boolean
@@ -48,10 +51,13 @@ export interface Files {
   stat(path: string): Promise<FileInfo>
   list(path: string): Promise<string[]>
   open(path: string): Promise<OpenFile>
-  /** Without links. A path that does not exist is returned as it is. */
+  /** Resolves symbolic links. A path that does not exist is returned unchanged. */
   realPath(path: string): Promise<string>
   space(path: string): Promise<Space>
-  /** Who holds a lock on the file, as `process 4711 (java)`. Null: no one, or a container that the reader cannot see. */
+  /**
+   * Names the holder of a lock on the file, as `process 4711 (java)`. Returns null if there is none, or if it runs in a
+   * container that the reader cannot see.
+   */
   lockHolder(path: string): Promise<string | null>
 }
 
@@ -65,7 +71,7 @@ export class NoShellError extends HostError {}
 export class UnansweredError extends HostError {}
 
 /**
- * Such as EIO; the message for an error without a code.
+ * Returns an error's code, such as EIO, or its message if it has no code.
  * @throws HostError, since a lost connection must never count as a damaged or missing file
  */
 export function errorCode(error: unknown): string {
@@ -73,26 +79,26 @@ export function errorCode(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : errorText(error)
 }
 
-/** For `catch`: the file cannot be used, whatever the reason. @throws HostError */
+/** A `catch` handler that turns any file error into null. @throws HostError */
 export function unusable(error: unknown): null {
   errorCode(error)
   return null
 }
 
-/** For `catch`: a file or its host cannot be read, and the caller can do without the result. */
+/** A `catch` handler that turns an unreadable file or an unreachable host into null. */
 export function nullIfUnreadable(error: unknown): null {
   if (error instanceof InputFileError) return null
   throw error
 }
 
-/** A file that is needed cannot be read. */
+/** Builds the error for a required file that cannot be read. */
 export function unreadable(path: string, code: string): InputFileError {
   const isDenied = code === 'EACCES' && parseHostPath(path) !== null
   const advice = isDenied ? "; the host prefix must lead to the broker's user or root, as sudo -n does" : ''
   return new InputFileError(`${path}: cannot be read (${code})${advice}`)
 }
 
-/** Up to `length` bytes, and fewer than `least` only at the end of the file. */
+/** Reads up to `length` bytes. It returns fewer than `least` only at the end of the file. */
 export async function bytesAt(file: OpenFile, at: number, length: number, least = length): Promise<Buffer> {
   if (at >= file.size) return Buffer.alloc(0)
   const first = await file.read(at, Math.min(length, file.size - at))
@@ -100,7 +106,7 @@ export async function bytesAt(file: OpenFile, at: number, length: number, least 
   return Buffer.concat([first, await bytesAt(file, at + first.length, least - first.length)])
 }
 
-/** At most the last `most` bytes of a file. Null: there is no such file. */
+/** Reads a file, or only its last `most` bytes. Returns null if the file does not exist. */
 export async function readEnd(files: Files, path: string, most = Number.POSITIVE_INFINITY): Promise<Buffer | null> {
   const file = await files.open(path).catch((error: unknown) => {
     if (errorCode(error) === 'ENOENT') return null

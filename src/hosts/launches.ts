@@ -5,7 +5,7 @@ import { quoted, type Shell } from './shell.js'
 /** How a program that may be Kafka is started. The paths are absolute, as its host spells them. */
 export const launch = z.object({
   file: z.string(),
-  /** Only those of `NEEDED`. */
+  /** The --override settings that match `NEEDED_OVERRIDE`. */
   overrides: z.record(z.string(), z.string()),
   cwd: z.string(),
   /** The files that may be its server log, the best first. */
@@ -18,8 +18,8 @@ export const launch = z.object({
 })
 export type Launch = Readonly<z.infer<typeof launch>>
 
-/** A command line can hold passwords, so every other override is dropped as it is read. */
-const NEEDED =
+/** The overrides that this program needs. All others are dropped as they are read, since they can hold passwords. */
+const NEEDED_OVERRIDE =
   /^(log\.dirs?|metadata\.log\.dir|process\.roles|(node|broker)\.id|zookeeper\.connect|controller\.quorum\.(voters|bootstrap\.servers)|(advertised\.)?listeners|(controller|inter\.broker)\.listener\.names?|remote\.log\.storage\.system\.enable|confluent\.tier\.feature|unclean\.leader\.election\.enable)=(?<value>.*)/s
 
 /**
@@ -30,13 +30,13 @@ export const HELD_LAUNCH_KEY = 'X-KafkaRecoveryLaunch'
 
 const KAFKA_MAIN = /^kafka\.Kafka$|kafka-server-start(\.sh)?$/
 
-async function printed(shell: Shell, script: string): Promise<string> {
+async function scriptOutput(shell: Shell, script: string): Promise<string> {
   return String((await shell.run(script, { uses: 'hosts/scripts/launches.sh' })).output)
 }
 
-/** The Java processes that are given a properties file. @throws HostError */
+/** Lists the launches of the running Java processes that were given a properties file. @throws HostError */
 export async function runningLaunches(shell: Shell): Promise<Launch[]> {
-  const launches = (await printed(shell, 'show_java_processes')).split('\0\x01\0').flatMap((process) => {
+  const launches = (await scriptOutput(shell, 'show_java_processes')).split('\0\x01\0').flatMap((process) => {
     const [cwd = '', stdout, facts = '', ...argv] = process.split('\0')
     const [uid, gid] = [/^Uid:\t\d+\t(\d+)/m, /^Gid:\t\d+\t(\d+)/m].map((line) => Number(line.exec(facts)?.[1]))
     const user = uid !== undefined && gid !== undefined && uid + gid >= 0 ? { uid, gid } : null
@@ -48,13 +48,13 @@ export async function runningLaunches(shell: Shell): Promise<Launch[]> {
   return launches.map(({ one, isMain }) => (isMain && isAlone(one) ? { ...one, isMain } : one))
 }
 
-/** The same of the systemd units, whether they run or not. @throws HostError */
+/** Lists the launches that the systemd units declare, whether they run or not. @throws HostError */
 export async function serviceLaunches(shell: Shell): Promise<Launch[]> {
-  const units = (await printed(shell, 'show_units')).split('\0').slice(0, -1)
+  const units = (await scriptOutput(shell, 'show_units')).split('\0').slice(0, -1)
   // The units of one host mostly share their user and their environment files.
   const answers = new Map<string, Promise<string>>()
   const ask = (script: string): Promise<string> => {
-    const answer = answers.get(script) ?? printed(shell, script)
+    const answer = answers.get(script) ?? scriptOutput(shell, script)
     answers.set(script, answer)
     return answer
   }
@@ -126,7 +126,7 @@ function launchOf(argv: string[], how: Pick<Launch, 'cwd' | 'user' | 'unit'>, lo
   const [file = after(/^[^-]/).find((word) => /^[^-].*\.properties$/.test(word))] = after(KAFKA_MAIN)
   if (file === undefined) return []
   const needed = after(/^--override$/).flatMap((word) => {
-    const match = NEEDED.exec(word)
+    const match = NEEDED_OVERRIDE.exec(word)
     return match === null ? [] : [[match[1], match.groups?.value]]
   })
   const dirs = [words.findLast((word) => word.startsWith('-Dkafka.logs.dir='))?.replace(/.*?=/, ''), logDir]

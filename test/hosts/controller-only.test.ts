@@ -27,7 +27,7 @@ const OTHERS = [
   '',
 ]
 
-test('a controller only has no setting of a broker, and gets its file back byte for byte', () => {
+test('a controller-only file has no broker setting, and is restored byte for byte', () => {
   const files = fc
     .tuple(fc.subarray(OTHERS), fc.constantFrom('\n', '\r\n'), fc.constantFrom('', '\n', '\nlast=continued\\'))
     .chain(([others, newline, end]) => {
@@ -75,7 +75,7 @@ async function node(readOnly = false, sync?: string) {
   return { folder, file, link, bytes, hosts }
 }
 
-test('the file keeps its link and mode, and the layout stays that of the broker', async () => {
+test("a change of roles keeps the file's link and mode, and the broker's layout", async () => {
   const { folder, file, link, bytes, hosts } = await node()
   const before = await hosts.disks().layoutOf(1)
   for (const _ of ['once', 'again']) await setRoles(hosts.disks(), 1, 'controller')
@@ -119,7 +119,7 @@ test.each([
   [`\${env:LISTENERS}`, false],
   [`PLAINTEXT://:9092,\${file:/a:controller}`, false],
   [`PLAINTEXT://:9092,CONTROLLER://\${env:HOST}:9093`, true],
-])('with the listeners %s, whether the roles can be edited is %s', (listeners, expected) => {
+])('with the listeners %s, canSetRoles returns %s', (listeners, expected) => {
   const values = valuesOf(OWN.join('\n')).set('listeners', listeners)
   expect(canSetRoles({ values, file: null, overridden: [], isControllerOnly: false })).toBe(expected)
 })

@@ -57,7 +57,7 @@ describe.each(PREFIXES)('with %s', (_, prefix) => {
     await expect(disks().settingsOf(id)).rejects.toThrow(/was not found .* give --server-properties/)
   })
 
-  it('takes LOG_DIR or stdout for the log, and writes a damaged memory again', async () => {
+  it('finds the log by LOG_DIR or stdout, and rewrites a damaged file of known nodes', async () => {
     const { root, write, java, id, disks, node, memory } = host()
     await java(['KafkaNode', 'start', node('a', id)], { env: { LOG_DIR: 'logs' } })
     expect((await disks().layoutOf(id)).serverLog).toBe(`broker-${id}:${root}/stdout.txt`)
@@ -67,7 +67,7 @@ describe.each(PREFIXES)('with %s', (_, prefix) => {
     expect(JSON.parse(readFileSync(memory(), 'utf8')).nodes).toMatchObject([{ id }])
   })
 
-  it('tells nodes, clusters and tools apart', async () => {
+  it("distinguishes nodes, clusters and Kafka's tools", async () => {
     const { java, id, disks, node, fileOf } = host()
     const controller = node('c', id + 1, `node.id=${id + 1}\nprocess.roles=controller`)
     const broker = node('b', id, `process.roles=broker\nlisteners=PLAINTEXT://:${id}`)
@@ -82,7 +82,7 @@ describe.each(PREFIXES)('with %s', (_, prefix) => {
     expect(await fileOf(id, disks({}, null, [`localhost:${id}`]))).toBe(broker)
   })
 
-  it('lets the options win, with the overrides of the same file alone', async () => {
+  it('prefers the given options, and applies only overrides of the same settings file', async () => {
     const { java, id, disks, node } = host()
     const [running, other] = [node('a', id, `node.id=${id}`), node('b', id)]
     await java(['kafka.Kafka', running, '--override', 'log.dirs=/elsewhere'])

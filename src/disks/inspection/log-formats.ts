@@ -40,7 +40,7 @@ export const PROCESS_DEATH_PATTERN =
   /^(Exception in thread "main"|# There is insufficient|Terminating due to|\S+: .* the OOM killer)/
 
 interface ParsedServerLog {
-  /** Empty if the format is unknown. */
+  /** The log's entries, or none if its format is unknown. */
   readonly entries: readonly ServerLogEntry[]
   /** The lines after the last entry and its stack trace, which Kafka's logger did not write. */
   readonly output: readonly string[]

@@ -71,19 +71,19 @@ describe.each(FAILED)('the log %s', (name, cause) => {
     expect(causeOf(log)).not.toContain('hunter2')
   })
 
-  test('gives the same through each collector', () => {
+  test('gives the same cause through each log collector', () => {
     for (const [collector, wrap] of Object.entries(COLLECTORS)) {
       expect(causeOf(`${log.trimEnd().split('\n').map(wrap).join('\n')}\n`), collector).toBe(causeOf(log))
     }
   })
 
-  test('counts only as the last attempt', () => {
+  test('counts only if it is the last start attempt', () => {
     for (const [earlier] of FAILED) expect(causeOf(logOf(earlier) + log), earlier).toBe(causeOf(log))
     expect(causeOf(log + GOOD)).toBeNull()
   })
 })
 
-test('errors that do no harm are no cause, whatever their phrase', () => {
+test('harmless errors are never reported as the cause, whatever their wording', () => {
   expect(GOOD).toContain(' ERROR ')
   const harmless = `${entry('ERROR Error processing append operation')}a.CorruptRecordException: Permission denied\n`
   const waited = entry(
@@ -129,7 +129,7 @@ test('a log without INFO gives its last attempt', () => {
   expect(causeOf(log)).toMatch(CAUSES.lock!)
 })
 
-test('the end by the OOM killer shows in the journal', () => {
+test('a kill by the OOM killer is found in the journal', () => {
   const killed =
     'Jan 01 10:00:00 a systemd[1]: kafka.service: A process of this unit has been killed by the OOM killer.'
   expect(lastStartInServerLog(GOOD + killed)).toMatchObject({
@@ -145,7 +145,7 @@ test('only what follows an earlier reading counts, also if both end with the sam
   expect(lastStartInServerLog(failed('10:00') + failed('10:01'), end)?.hasExited).toBe(true)
 })
 
-test('a format that is not understood is told from an empty log', () => {
+test('a log in an unknown format is distinguished from an empty log', () => {
   for (const log of ['<event severity="3">Exiting Kafka</event>', '{"sev":3,"text":"Exiting Kafka"}', '{"level":']) {
     expect(lastStartInServerLog(log)).toBeNull()
   }
