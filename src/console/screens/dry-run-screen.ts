@@ -6,6 +6,7 @@ import { buildDryRunPreviewInSlices } from '../../recovery/drive/ceremony.js'
 import type { DryRunPreview } from '../../recovery/drive/operator.js'
 import type { Explanation } from '../../views/document.js'
 import { type DryRunView, dryRunView } from '../../views/dry-run.js'
+import { sentenceLines } from '../../views/layout/sentence.js'
 import { documentScreen } from '../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../app/screen.js'
 import { explainedLines } from '../components/explained-table.js'
@@ -17,6 +18,7 @@ import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
 import { cursorOf } from '../state/list-state.js'
 import { createRows } from '../state/rows.js'
+import { notCurrentText } from '../steps/step-lines.js'
 import { RECOVERY_SCREEN } from './listing/open-recovery.js'
 import { openRow } from './listing/open-row.js'
 
@@ -54,10 +56,10 @@ export function dryRunScreens(services: ConsoleServices): Screen<ConsoleData>[] 
       const [shown, passed] = [viewOf(view.data), rows(view)]
       const explained = shown && explainedLines(shown, panelColumns(width), view.look.glyphs, passed.rows)
       const lines = explained?.within(panelRows(height), cursorOf(view.list, passed).index, view.list.window)
-      const title = `Dry run: ${shown?.title ?? 'no step is left'}`
+      const withoutSteps = notCurrentText(view.data.steps) ?? 'No step is left.'
       const panel = {
-        title,
-        lines: lines ?? [],
+        title: shown === null ? 'Dry run' : `Dry run: ${shown.title}`,
+        lines: lines ?? sentenceLines(withoutSteps, panelColumns(width), 'muted', ''),
         tone: 'key',
         footer: 'Nothing is sent from here',
         width,
@@ -121,7 +123,7 @@ function autoAction(services: ConsoleServices): Action<Context> {
   }
 }
 
-/** `d` opens the dry run from every screen, and `u` starts Auto there and on Recovery. In other lists `u` removes marks. */
+/** `d` opens the dry run unless a plan has its own, and `u` starts Auto there and on Recovery. In other lists `u` removes marks. */
 export function pathActions(services: ConsoleServices): Action<Context>[] {
   const dryRun: Action<Context> = {
     id: 'dryRun',
@@ -131,7 +133,8 @@ export function pathActions(services: ConsoleServices): Action<Context>[] {
     hint: ({ screen }) => (screen.id.startsWith(DRY_RUN_SCREEN) ? '' : 'dry run'),
     hintOrder: 35,
     scope: 'global',
-    enabled: hasSteps,
+    // The screen opens before the steps are known, and fills when they are.
+    enabled: (context) => context.data.steps.assessment === null || hasSteps(context),
     run: ({ control, screen }) => (screen.id === DRY_RUN_SCREEN ? undefined : control.open(DRY_RUN_SCREEN)),
   }
   const options: Action<Context> = {

@@ -95,7 +95,7 @@ export function planActions(services: ConsoleServices, rowsOf: (view: Context) =
     },
     {
       id: 'plan.rehearse',
-      keys: ['t'],
+      keys: ['d', 't'],
       label: 'dry run on a simulated copy of the cluster',
       aliases: ['rehearse', 'rehearse on a simulated copy of the cluster'],
       hint: 'dry run',

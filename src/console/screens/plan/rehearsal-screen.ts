@@ -60,7 +60,7 @@ export function rehearsalScreen(services: ConsoleServices): Screen<ConsoleData> 
         failuresOf(result.rehearsal.report),
       )
     },
-    empty: 'Press t on the Plan screen to try a plan on a simulated copy.',
+    empty: 'Press d on the Plan screen to try a plan on a simulated copy.',
     actions: [
       {
         id: 'rehearsal.whatIf',

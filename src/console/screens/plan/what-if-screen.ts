@@ -164,7 +164,7 @@ function actionWords(change: Change): string {
 }
 
 function readingText(whatIf: WhatIfState | null): string {
-  if (whatIf === null) return 'Press t on the Plan screen to try a plan on a simulated copy.'
+  if (whatIf === null) return 'Press d on the Plan screen to try a plan on a simulated copy.'
   if (whatIf.problem !== null) return 'There is no copy.'
   const { reading } = whatIf
   if (reading === null) return 'reading the whole cluster'
