@@ -6,7 +6,7 @@ import { isEmptyLog } from '../kafka/replication/rank.js'
 import { count, lossText } from '../lib/text/wording.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import type { Glyphs } from './layout/glyphs.js'
-import { plainText, type Span, span, spansOf, type Token, textOf } from './layout/line.js'
+import { type Line, lineWidth, plainText, type Span, span, spansOf, type Token, textOf } from './layout/line.js'
 
 /** One replica, drawn for the election of `leader`. Null: of none. */
 export interface BarRow {
@@ -27,6 +27,7 @@ export function barRows(comparison: Comparison, wanted: number | null = null): B
 /** The gravest last: where two kinds fall into one cell, it shows the later one. */
 const KINDS: Readonly<Record<SegmentKind, { words: string; token: Token; sign(glyphs: Glyphs): string }>> = {
   shared: { words: 'shared', token: 'key', sign: ({ barDone }) => barDone },
+  branch: { words: 'shared by some', token: 'ok', sign: ({ barBranch }) => barBranch },
   expired: { words: "older than the leader's log", token: 'muted', sign: ({ barLeft }) => barLeft },
   kept: { words: 'only here, kept', token: 'ok', sign: ({ barSome }) => barSome },
   unknown: { words: 'without epochs, may differ', token: 'unknown', sign: ({ unknown }) => unknown },
@@ -110,13 +111,17 @@ function brokerCell({ comparison: { state, chosen, isByHand }, replica: { broker
   return onDisk === null ? String(broker) : `${broker} (disk)`
 }
 
-function ifElectedCell({ comparison: { state, candidates }, replica }: BarRow): Span {
+function ifElectedCell({ comparison: { state, candidates, replicas, seemsUnwritten }, replica }: BarRow): Span {
   if (state.leader !== null) return span('muted', '-')
   const candidate = candidates.find(({ broker }) => broker === replica.broker)
   if (candidate === undefined)
     return replica.isAwaited ? span('warning', 'cannot; may hold more') : span('muted', 'cannot be elected')
   const { known, atLeast, all } = candidate.loss
   const offsets = lossText({ known, atLeast })
+  if (all === true && atLeast === 0 && seemsUnwritten)
+    return replicas.some(({ log }) => log === null)
+      ? span('danger', 'may wipe all')
+      : span('warning', 'leaves it EMPTY')
   if (all === true) return span('danger', atLeast === 0 ? 'WIPES ALL' : `WIPES ALL ${offsets}`)
   if (candidate.empty) return span('warning', 'leaves it EMPTY')
   return known === 0 ? span('ok', 'truncates nothing') : span('warning', `truncates ${offsets}`)
@@ -146,9 +151,19 @@ export function spokenRow(row: BarRow): string {
 
 /** The signs that these rows use, each with its meaning. */
 export function barLegend(rows: readonly BarRow[], glyphs: Glyphs): Span[] {
-  const used = new Set(rows.flatMap((row) => segmentsOf(row, row.replica.log).map(({ kind }) => kind)))
-  return ORDER.filter((kind) => used.has(kind)).flatMap((kind) => {
+  const segments = rows.flatMap((row) => segmentsOf(row, row.replica.log))
+  return ORDER.flatMap((kind) => {
+    const starts = segments.flatMap((segment) => (segment.kind === kind ? segment.from : []))
+    if (starts.length === 0) return []
     const { token, sign, words } = KINDS[kind]
-    return [span(token, sign(glyphs)), span('muted', ` ${words}  `)]
+    const point = kind === 'branch' ? `: the logs diverge at ${count(Math.min(...starts))}` : ''
+    return [span(token, sign(glyphs)), span('muted', ` ${words}${point}  `)]
   })
+}
+
+/** The legend on one line, or on two if it is wider than `width`. */
+export function barLegendLines(rows: readonly BarRow[], width: number, glyphs: Glyphs): Line[] {
+  const signs = barLegend(rows, glyphs)
+  const lines = lineWidth(signs) - 2 <= width ? [signs] : [signs.slice(0, 4), signs.slice(4)]
+  return lines.filter(({ length }) => length > 0)
 }

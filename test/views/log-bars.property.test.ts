@@ -38,6 +38,18 @@ describe('the segments of a log', () => {
     )
   })
 
+  it('call no offset shared at which another log holds a different record', () => {
+    fc.assert(
+      fc.property(elections, ({ logs, segments }) => {
+        for (const offset of ofKind(segments.flat(), 'shared')) {
+          const holders = logs.filter((one) => one.logStartOffset <= offset && offset < one.logEndOffset)
+          const epochs = holders.map((one) => one.epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch)
+          expect(new Set(epochs).size).toBe(1)
+        }
+      }),
+    )
+  })
+
   it('draw retention as no loss, on either side', () => {
     const logs = [log(1, 500, 900), log(2, 0, 900)]
     const kinds = (leader: number) => logs.map((one) => logSegments(one, logs, logs[leader]!).map(({ kind }) => kind))

@@ -20,7 +20,7 @@ import { missingWithMore } from '../plan/better-missing.js'
 import type { DecidedPartition } from '../plan/plan.js'
 import { planPartition } from '../plan/plan-partition.js'
 import { rankReason } from '../plan/rank-reason.js'
-import { mayReturnWithRecords } from '../steps/partition.js'
+import { mayReturnWithRecords, seemsUnwritten } from '../steps/partition.js'
 import { historyOf, historyOn } from './replica-history.js'
 import { type Parting, partingOf } from './ruler.js'
 
@@ -79,6 +79,8 @@ export interface Comparison {
   /** The `choice`, else the first by rank; null: no replica can be elected. */
   readonly chosen: number | null
   readonly isByHand: boolean
+  /** No replica was ever seen with a record, and one that kept its disk is empty. */
+  readonly seemsUnwritten: boolean
 }
 
 export interface ComparisonOptions {
@@ -86,6 +88,7 @@ export interface ComparisonOptions {
   /** The leader that was chosen by hand, or that the steps prefer to the first by rank. */
   readonly choice?: number | undefined
   readonly isByHand?: boolean
+  readonly seemsUnwritten?: boolean
   /** Brokers whose records of the partition will not come back. */
   readonly lost?: readonly number[]
   readonly history?: PartitionHistory | undefined
@@ -106,6 +109,7 @@ export function comparisonIn(
     lost: (verdict?.replicas ?? []).filter((replica) => !mayReturnWithRecords(replica)).map(({ broker }) => broker),
     choice: byHand ?? verdict?.leader ?? undefined,
     isByHand: byHand !== undefined,
+    seemsUnwritten: seemsUnwritten({ replicas: verdict?.replicas ?? [] }),
     ...options,
   })
 }
@@ -137,6 +141,7 @@ export function comparePartition(
     kafkaTakes: predictedWinner(state, state.replicas, acceptableAsLeader(state, context.brokers)),
     chosen: choice ?? ranking.eligible[0]?.broker ?? null,
     isByHand,
+    seemsUnwritten: options.seemsUnwritten === true,
   }
 }
 

@@ -1,13 +1,15 @@
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { lossOf } from '../../kafka/replication/loss.js'
 import { agreement, epochsKnownFrom } from '../../kafka/replication/truncation.js'
+import { partingOf } from './ruler.js'
 
 /**
- * shared: another log holds the same records. kept: no other log is known to hold them, and they stay.
+ * shared: another log holds the same records. branch: another log holds the same records, but a third has diverged from both.
+ * kept: no other log is known to hold them, and they stay.
  * truncated: the leader lacks them. expired: the leader has deleted them by retention, which is no loss.
  * unknown: leader epochs are missing, so they may differ from the leader's records.
  */
-export type SegmentKind = 'shared' | 'kept' | 'truncated' | 'expired' | 'unknown'
+export type SegmentKind = 'shared' | 'branch' | 'kept' | 'truncated' | 'expired' | 'unknown'
 
 /** Offsets of one log from (inclusive) to (exclusive). */
 export interface Segment {
@@ -21,14 +23,26 @@ export interface Segment {
  * `logs`: all that were read. Without a leader nothing is truncated.
  */
 export function logSegments(log: ReplicaLog, logs: readonly ReplicaLog[], leader: ReplicaLog | null): Segment[] {
+  const divergence = Math.min(...logs.map((other) => divergenceOf(log, other)))
+  const split = (shared: Segment): Segment[] => [
+    { ...shared, to: Math.min(shared.to, divergence) },
+    { ...shared, kind: 'branch' },
+  ]
   if (leader === null || leader.broker === log.broker) {
     const others = logs.filter(({ broker }) => broker !== log.broker)
-    const shared = others.map((other) => sharedPart(log, other))
+    const shared = others.flatMap((other) => split(sharedPart(log, other)))
     return cover(log, shared, 'kept')
   }
   const { ranges, offsets } = lossOf(leader, log)
   const truncated = ranges.map(({ from, to }): Segment => ({ kind: 'truncated', from, to: to + 1 }))
-  return cover(log, [...truncated, sharedPart(leader, log)], offsets === null ? 'unknown' : 'expired')
+  return cover(log, [...truncated, ...split(sharedPart(leader, log))], offsets === null ? 'unknown' : 'expired')
+}
+
+/** The first offset at which both logs hold a record, but not the same one. It is infinite if one log is only shorter. */
+function divergenceOf(log: ReplicaLog, other: ReplicaLog): number {
+  const parting = partingOf([log, other])
+  const hasDiverged = parting?.compared.length === 2 && parting.at < Math.min(log.logEndOffset, other.logEndOffset)
+  return hasDiverged ? parting.at : Number.POSITIVE_INFINITY
 }
 
 function sharedPart(leader: ReplicaLog, follower: ReplicaLog): Segment {

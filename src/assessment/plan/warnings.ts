@@ -86,9 +86,11 @@ function lossWarning({ loss, evidence }: Chosen): Warning[] {
     const each = losers.map(
       ({ broker, ranges }) => `${holderText(broker, evidence)}: ${count(distinctOffsets(ranges))}`,
     )
-    parts.push(
-      `at least ${offsetsText(loss.atLeast)} ${loss.atLeast === 1 ? 'is' : 'are'} truncated (${each.join(', ')})`,
-    )
+    const [first, second] = losers
+    const where =
+      first !== undefined && second === undefined ? `on ${holderText(first.broker, evidence)}` : `(${each.join(', ')})`
+    const amount = `${loss.known === null ? 'at least ' : ''}${offsetsText(loss.atLeast)}`
+    parts.push(`${amount} ${loss.atLeast === 1 ? 'is' : 'are'} truncated ${where}`)
   }
   if (unknown.length > 0) {
     parts.push(`what ${brokerList(unknown)} would lose is unknown: records without leader epochs cannot be compared`)

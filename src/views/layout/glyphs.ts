@@ -14,6 +14,8 @@ export interface Glyphs {
   readonly barDone: string
   /** A second part of a bar, less grave than the first. */
   readonly barSome: string
+  /** The part of a log from which another log has diverged. */
+  readonly barBranch: string
   readonly barLeft: string
   /** One cell from nearly empty to full. */
   readonly levels: readonly string[]
@@ -38,6 +40,7 @@ const UNICODE: Glyphs = {
   corners: ['╭', '╮', '╰', '╯'],
   barDone: '▇',
   barSome: '▒',
+  barBranch: '▄',
   barLeft: '▁',
   levels: ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'],
   above: '↑',
@@ -59,6 +62,7 @@ const ASCII: Glyphs = {
   corners: ['+', '+', '+', '+'],
   barDone: '#',
   barSome: '=',
+  barBranch: '+',
   barLeft: '.',
   levels: ['.', ':', '-', '=', '+', '*', '%', '#'],
   above: '^',

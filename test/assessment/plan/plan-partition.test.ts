@@ -310,7 +310,7 @@ describe('warnings', () => {
     const evidence = { ...partition(older), replicas: [newest, older], state: { ...quiet.state, replicas: [1, 3] } }
     expect(codesOf(planPartition(evidence, UP))).toEqual(['committedLoss', 'loss', 'longestNotFirst'])
     const [, loss] = planned(planPartition(evidence, UP)).warnings
-    expect(loss?.text).toBe('at least 10 offsets are truncated (broker 3: 10)')
+    expect(loss?.text).toBe('10 offsets are truncated on broker 3')
     expect(planned(planPartition(evidence, UP)).loss.perReplica).toEqual([
       { broker: 3, offsets: 10, ranges: [{ from: 110, to: 119, epoch: 1 }] },
     ])

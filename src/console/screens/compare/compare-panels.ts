@@ -3,8 +3,8 @@ import { partitionName } from '../../../kafka/cluster/snapshot.js'
 import { comparisonNotes, comparisonTitle, replicaFacts } from '../../../views/comparison.js'
 import { type Document, sentences } from '../../../views/document.js'
 import { tableLayout } from '../../../views/layout/columns.js'
-import { type Line, lineWidth, span, spansOf } from '../../../views/layout/line.js'
-import { BAR_COLUMNS, type BarRow, barLegend, barRows, spokenRow } from '../../../views/log-bars.js'
+import { type Line, span, spansOf } from '../../../views/layout/line.js'
+import { BAR_COLUMNS, type BarRow, barLegendLines, barRows, spokenRow } from '../../../views/log-bars.js'
 import { documentLines } from '../../../views/render.js'
 import type { AppView } from '../../app/screen.js'
 import { CURSOR_COLUMNS, listLines } from '../../components/list.js'
@@ -97,10 +97,7 @@ export function comparePanels(view: View, compared: Compared, place: string): Pa
   const leader = rows.rows[0]?.leader ?? null
   const columns = BAR_COLUMNS.filter(({ title }) => !profile.screenReader || title !== 'LOG')
   const layout = tableLayout(columns, rows.rows, width - CURSOR_COLUMNS, glyphs)
-  const signs = profile.screenReader ? [] : barLegend(rows.rows, glyphs)
-  const legend = (lineWidth(signs) - 2 <= width ? [signs] : [signs.slice(0, 4), signs.slice(4)]).filter(
-    ({ length }) => length > 0,
-  )
+  const legend = profile.screenReader ? [] : barLegendLines(rows.rows, width, glyphs)
   const around = PANEL_EDGES + 1 + legend.length
   const height = Math.max(1, Math.min(rows.length, body.rows - around - LEAST_NOTES))
   const isElectable = compared.comparison.candidates.some(

@@ -45,7 +45,11 @@ export function electionNotes(partition: OfflinePartition, { draft, outage }: Co
   const decided = electionOf(partition, draft?.entries.get(partitionName(partition))?.choice, outage)
   if (decided === null) return []
   if (isPlanned(decided)) {
-    const notes = wordedBy(outage.assessment)(decided).warnings.map(({ text }) => sentence(text))
+    const { warnings } = wordedBy(outage.assessment)(decided)
+    // Compare states the loss itself, for the replica under the cursor.
+    const notes = warnings
+      .filter(({ code }) => where !== 'compare' || (code !== 'loss' && code !== 'committedLoss'))
+      .map(({ text }) => sentence(text))
     // The warnings are about an election, and must not read as the cost of another step.
     const isElected = partition.stepKind === null || partition.stepKind === 'elect'
     return notes.map((note, index) => (isElected || index > 0 ? note : `If you elected now: ${note}`))

@@ -119,6 +119,19 @@ it('a leader chosen by hand is marked on the screen and by replicas', async () =
   await console.close()
 })
 
+it('marks where a third log diverges, and states an exact loss once', async () => {
+  const text = flat(compare(await dataOf(loadNamedScenario('save-first')), 'orders-1', undefined, 100, 30))
+  expect(text).toMatch(/2 \(best\) (▇+)▄+▒ 4,700 .* 1 \1x+ 4,301 .*the logs diverge at 4,000/)
+  expect(text.split('Verdict')[1]?.match(/at least|\b301/gi)).toEqual(['301'])
+})
+
+it('does not claim a wipe of a partition in which no record was seen', async () => {
+  const console = new NightConsole(new WatchedNight({ 1: 'down', 2: 'up' }).add('a', 0, { 1: 0, 2: 0 }))
+  await console.read()
+  expect(flat(compare(console.data, 'a-0'))).toMatch(/EMPTY 0 \S+ may wipe all/)
+  await console.close()
+})
+
 const scenarios = [
   ...listNamedScenarios().map(({ name }) => [name, () => loadNamedScenario(name)] as const),
   [
@@ -141,7 +154,7 @@ it.each(withoutSilent(scenarios, 'slow-and-silent'))(
         expect(row).toContain(log === null ? 'not read' : ` ${count(log.logEndOffset)} `)
         const candidate = compared.comparison.candidates.find((one) => one.broker === broker)
         if (candidate === undefined) expect(row).toContain('cannot')
-        else if (candidate.empty) expect(row).toMatch(/ EMPTY .* (WIPES ALL.*|leaves it EMPTY)$/)
+        else if (candidate.empty) expect(row).toMatch(/ EMPTY .* (WIPES ALL.*|may wipe all|leaves it EMPTY)$/)
         else if (candidate.loss.known === 0) expect(row).toMatch(/truncates nothing$/)
         else
           expect(row?.split('truncates ')[1]).toBe(
