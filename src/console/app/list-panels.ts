@@ -23,6 +23,8 @@ export interface ListLook<Data, Row> {
   headTitle?(view: AppView<Data>): Line
   /** The details panel, about the row under the cursor. Null: the cursor is on none. */
   details?(row: Row | null, view: AppView<Data>): Contents
+  /** Stands above the details, if a short list leaves enough rows for both. */
+  picture?(row: Row, view: AppView<Data>): Contents
   /** Absent: "Details". */
   detailsTitle?(row: Row | null, view: AppView<Data>): Line
   /** Rows kept for the details of any row, so that a long list does not change its height under the cursor. */
@@ -104,10 +106,14 @@ export function listPanels<Data, Row>(props: ShownList<Data, Row>): PanelProps[]
   const spare = Math.max(0, height - listOf(Math.min(LEAST_ROWS, rows.total)))
   const kept = side > 0 || rows.length === 0 ? 0 : (look.detailRows?.(inDetails.body.columns) ?? 0)
   const wanted = side > 0 ? 0 : boxed(kept || details.length)
-  const above = shownOrNot(Math.min(boxed(head.length), Math.max(spare - wanted, Math.ceil(spare / 2))))
+  // A single line of each panel would finish no sentence, so a long summary gets the rows of both.
+  const share = spare <= 2 * boxed(1) && boxed(head.length) > spare ? spare : Math.ceil(spare / 2)
+  const above = shownOrNot(Math.min(boxed(head.length), Math.max(spare - wanted, share)))
   const leftByList = height - above - listOf(rows.total)
   const below = wanted === 0 ? 0 : shownOrNot(Math.max(Math.min(wanted, spare - above), leftByList))
   const middle = height - above - below
+  const unused = panelRows(below) - Math.max(kept, details.length)
+  const picture = row !== null && unused > 0 ? linesOf(look.picture?.(row, inDetails), inDetails) : []
 
   const listRows = Math.max(1, panelRows(middle) - titles.length - notes.length)
   const shown = listLines(
@@ -143,6 +149,6 @@ export function listPanels<Data, Row>(props: ShownList<Data, Row>): PanelProps[]
   return [
     above > 0 ? [text(look.headTitle?.(inHead) ?? 'Summary', head, width, above)] : [],
     side > 0 ? [list, text(detailsTitle, details, side, middle)] : [list],
-    below > 0 ? [text(detailsTitle, details, width, below)] : [],
+    below > 0 ? [text(detailsTitle, picture.length <= unused ? [...picture, ...details] : details, width, below)] : [],
   ].filter((panels) => panels.length > 0)
 }

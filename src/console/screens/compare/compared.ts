@@ -5,10 +5,11 @@ import { plannedByHand } from '../../../assessment/plan/draft.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import type { PartitionState } from '../../../kafka/cluster/snapshot.js'
 import type { OfflinePartition, Outage } from '../../../recovery/watch/outage.js'
+import { type Contents, table } from '../../../views/document.js'
 import { tableLayout } from '../../../views/layout/columns.js'
 import { type Line, span } from '../../../views/layout/line.js'
 import { sentenceLines } from '../../../views/layout/sentence.js'
-import { BAR_COLUMNS, barRows, spokenRow } from '../../../views/log-bars.js'
+import { BAR_COLUMNS, barLegendLines, barRows, spokenRow } from '../../../views/log-bars.js'
 import { lastOf } from '../../app/list-screen.js'
 import type { Look } from '../../components/look.js'
 import type { ConsoleData } from '../../model/console-data.js'
@@ -53,6 +54,14 @@ export function comparedPartition({ outage, watched, draft }: ConsoleData, name:
     return [{ kind: 'comparison', partition, comparison, starts: checkStarts(assessment, partition) }]
   }
   return remembered([partition, assessment, choice, byHand, history], make)[0] ?? { kind: 'unknown' }
+}
+
+/** The bars for an election now, with their titles and legend. Empty if the logs are not compared, or the screen is spoken. */
+export function replicaBarTable(data: ConsoleData, name: string, width: number, { glyphs, profile }: Look): Contents {
+  const compared = comparedPartition(data, name)
+  if (compared.kind !== 'comparison' || profile.screenReader) return []
+  const rows = barRows(compared.comparison)
+  return [...table(BAR_COLUMNS, rows), ...barLegendLines(rows, width, glyphs)]
 }
 
 /** Columns. A narrower panel has no room for IF ELECTED beside the bars. */

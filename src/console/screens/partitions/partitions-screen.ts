@@ -16,6 +16,7 @@ import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
 import type { Rows } from '../../state/rows.js'
 import { nothingSentText } from '../activity/activity-screen.js'
+import { replicaBarTable } from '../compare/compared.js'
 import { openCompare } from '../compare/open-compare.js'
 import { groupPlanActions, listPlanActions } from '../listing/list-actions.js'
 import { openPartitions, PARTITIONS_SCREEN, scopeOf, TOPICS_SCREEN } from '../listing/open-partitions.js'
@@ -81,6 +82,7 @@ function partitionsScreen(services: ConsoleServices): Screen<ConsoleData> {
     rows,
     columns: ({ data }) => columnsOf(data),
     details: (row, { data }) => (row === null ? [] : rowNotes(row, data)),
+    picture: (row, { data, body, look }) => replicaBarTable(data, partitionName(row), body.columns, look),
     detailsTitle: (row) => (row === null ? 'Details' : partitionName(row)),
     detailRows: () => 3,
     position: (shown, { data, list, look }) => [
