@@ -6,7 +6,7 @@ import { DISK_STATE_ANSWERS, notComparedText, partitionsText } from '../assessme
 import type { StepPhase } from '../assessment/steps/traits.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
-import { brokerList, capitalized, count, counted, offsetsText } from '../lib/text/wording.js'
+import { brokerList, capitalized, count, counted, LOWER_BOUND, offsetsText } from '../lib/text/wording.js'
 import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/operator.js'
 import { consumersOf } from '../recovery/drive/preflight.js'
 import { consumerSection, consumerSentences } from './consumers.js'
@@ -114,7 +114,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   ]
   const details = [
     ...afterKill.details,
-    ...section('Partitions, worst first', table([stepColumn, ...EFFECT_COLUMNS], effects)),
+    ...section('Partitions, worst first', effectsTable(effects, [stepColumn])),
     ...steps.flatMap(changesOf),
     ...outageSection(steps),
     ...replaySection(path),
@@ -135,7 +135,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ]
     const title = `${own.length === 1 ? 'Step' : 'Steps'} ${number}`
     const tables = [
-      ...section('Partitions', table(EFFECT_COLUMNS, ofPartitions)),
+      ...section('Partitions', effectsTable(ofPartitions)),
       ...(step.kind === 'restoreQuorum' ? votersTable(assessment.reading.snapshot.nodes) : []),
       ...own.flatMap(changesOf),
       ...outageSection(own),
@@ -370,8 +370,20 @@ function unknownCause({ unknownOn, lostOn, tornOn }: Totals): string {
   return causes.filter(Boolean).join(', and ')
 }
 
-/** One row for what a step does to a partition. */
-export const EFFECT_COLUMNS: readonly Column<PartitionEffect>[] = [
+/** One row for what a step does to each partition. `before`: columns that stand before the others. */
+export function effectsTable(
+  effects: readonly PartitionEffect[],
+  before: readonly Column<PartitionEffect>[] = [],
+): Document {
+  const causes = [
+    effects.some(({ truncated, unknownOn }) => truncated > 0 && unknownOn.length > 0) && 'a log is unread or lost',
+    effects.some(({ committed, truncated }) => committed < truncated) && 'more may be committed than the replicas show',
+  ].filter(Boolean)
+  const legend = causes.length === 0 ? null : `${LOWER_BOUND.legend}: ${causes.join(', and ')}.`
+  return [...table([...before, ...EFFECT_COLUMNS], effects), ...sentences([legend], 'muted')]
+}
+
+const EFFECT_COLUMNS: readonly Column<PartitionEffect>[] = [
   { title: 'PARTITION', cut: 'middle', cell: partitionName },
   {
     title: 'LEADER',

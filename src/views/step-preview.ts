@@ -12,7 +12,7 @@ import { commandNotesOf } from '../recovery/drive/operator.js'
 import { skipWarningText } from '../recovery/drive/perform.js'
 import { rewindTable, rewindTexts } from './consumers.js'
 import { type Document, section, sentences, table } from './document.js'
-import { type Confirmable, EFFECT_COLUMNS, totalSentences } from './dry-run.js'
+import { type Confirmable, effectsTable, totalSentences } from './dry-run.js'
 import type { Column } from './layout/columns.js'
 import { replayPreview } from './produce-text.js'
 import { duplicateOutputText } from './recovery-costs.js'
@@ -46,7 +46,7 @@ export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers |
       ...changeTable(step),
       ...(step.kind === 'restoreQuorum' ? votersTable(assessment.reading.snapshot.nodes) : []),
       ...(remedy === undefined ? [] : remedyDetails(remedy)),
-      ...(hasTotals && step.kind !== 'recreate' ? table(EFFECT_COLUMNS, effects) : []),
+      ...(hasTotals && step.kind !== 'recreate' ? effectsTable(effects) : []),
     ],
   }
 }

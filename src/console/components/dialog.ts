@@ -105,7 +105,8 @@ function partsOf(contents: Contents, columns: number, look: Look): Parts {
   const heading = next !== undefined && 'heading' in next ? next.heading : null
   const blocks = body.slice(heading === null ? end : end + 1)
   const rest = linesOf(blocks, columns, look)
-  const titles = blocks.length === 1 && blocks.every((block) => 'table' in block) ? 1 : 0
+  const titles =
+    blocks.length > 0 && blocks.every((block, index) => (index === 0 ? 'table' : 'sentence') in block) ? 1 : 0
   const rule = next === undefined ? [] : [() => ruleLine(heading ?? '', columns, look.glyphs)]
   const first = linesOf(body.slice(0, end), columns, look)
   const parts = { columns, first, divider: [...rule, ...rest.slice(0, titles)], rest: rest.slice(titles) }

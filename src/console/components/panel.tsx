@@ -1,13 +1,16 @@
 import { Box, type BoxProps, useIsScreenReaderEnabled } from 'ink'
 import { createElement, type ReactElement, useMemo } from 'react'
+import { LOWER_BOUND } from '../../lib/text/wording.js'
 import type { Token } from '../../views/layout/line.js'
-import { cutLine, type Line, lineWidth, span, spansOf } from '../../views/layout/line.js'
+import { cutLine, type Line, lineWidth, plainText, span, spansOf } from '../../views/layout/line.js'
 import { Lines } from './lines.js'
 import { type Look, useLook } from './look.js'
 import { firstShown, withMore } from './section.js'
 
 /** Rows, and columns, that the borders of a panel take. */
 export const PANEL_EDGES = 2
+/** Columns of a border that its title or footer cannot use. */
+const AROUND_LABEL = 5
 
 /** The colour of a border. */
 export type Tone = Extract<Token, 'muted' | 'key' | 'ok' | 'warning' | 'offline'>
@@ -79,11 +82,31 @@ export function Panel({ title, width, height, tone = 'muted', lines = [], footer
 /** A screen's body: rows of panels, from top to bottom. Those of a row follow each other where the screen is spoken or only scrolls. */
 export function Panels({ rows }: { readonly rows: readonly (readonly PanelProps[])[] }): ReactElement {
   const flexDirection = useLook().profile.addressable ? 'row' : 'column'
+  const explaining = rows.flat().find(canExplainLowerBound)
   // Panels hold no state, so their places are keys enough.
   const drawn = rows.map((row) =>
-    createElement(Box, { flexDirection, flexShrink: 0 }, ...row.map((panel) => createElement(Panel, panel))),
+    createElement(
+      Box,
+      { flexDirection, flexShrink: 0 },
+      ...row.map((panel) =>
+        createElement(Panel, panel === explaining ? { ...panel, footer: withLegend(panel) } : panel),
+      ),
+    ),
   )
   return createElement(Box, { flexDirection: 'column' }, ...drawn)
+}
+
+/** Whether the panel shows a lower bound, and its bottom border has room for the legend. */
+function canExplainLowerBound(panel: PanelProps): boolean {
+  const shown = panel.lines?.slice(0, panelRows(panel.height)) ?? []
+  return (
+    shown.some((line) => plainText(line).includes(LOWER_BOUND.sign)) &&
+    lineWidth(withLegend(panel)) <= panel.width - AROUND_LABEL
+  )
+}
+
+function withLegend({ footer = '' }: PanelProps): Line {
+  return [...spansOf(footer), lineWidth(footer) === 0 ? '' : '  ', span('muted', LOWER_BOUND.legend)]
 }
 
 /** A panel on more lines than fit, from `top` on. Its title counts those that are hidden. */
@@ -108,7 +131,8 @@ function sideBorders(side: string): NonNullable<BoxProps['borderStyle']> {
 
 /** Ink's borders cannot hold text, so the top and the bottom are lines. */
 function edgeLine(left: string, text: Line, right: string, width: number, tone: Tone, { glyphs }: Look): Line {
-  const label = lineWidth(text) === 0 ? [] : [' ', ...spansOf(cutLine(text, width - 5, glyphs.ellipsis)), ' ']
+  const label =
+    lineWidth(text) === 0 ? [] : [' ', ...spansOf(cutLine(text, width - AROUND_LABEL, glyphs.ellipsis)), ' ']
   const rest = glyphs.rule.repeat(Math.max(0, width - 3 - lineWidth(label)))
   return [span(tone, left + glyphs.rule), ...label, span(tone, rest + right)]
 }

@@ -54,6 +54,9 @@ export function lossText({ known, atLeast, all, allIn }: ShownLoss, form: 'sente
   return form === 'cell' ? `${total}; ${offsets}` : `${offsets} (${total})`
 }
 
+/** How a lower bound is marked in a table, and the words that explain the mark. */
+export const LOWER_BOUND = { sign: ' + ?', legend: 'N + ? means at least N' } as const
+
 /** A loss with its unit: "361 + ? offsets", "ALL records of 1 partition". */
 export function lostOffsetsText({ known, atLeast, allIn }: ShownLoss): string {
   const offsets = known === null ? `${count(atLeast)} + ? offsets` : offsetsText(known)
