@@ -35,16 +35,21 @@ function groupNames(groups: readonly string[]): string {
 }
 
 /** One clause for the partitions in which a group has the same outcome. */
-function groupText({ group, outcome, resetTo }: AffectedGroup, same: readonly AffectedGroup[]): string {
+function groupText(
+  { group, outcome, resetTo }: AffectedGroup,
+  same: readonly AffectedGroup[],
+  willMove: boolean,
+): string {
   // The ranges of several truncations of one partition overlap, so only the largest counts.
   const byPartition = [...groupBy(same, partitionName).values()]
   const total = (key: 'skips' | 'repeats'): number =>
     byPartition.reduce((sum, entries) => sum + Math.max(...entries.map((entry) => entry[key])), 0)
   const names = someNames(byPartition.flatMap((entries) => entries.slice(0, 1)))
   const skipped = `up to ${counted(total('skips'), 'record')} of ${names}`
+  const averted = `is moved back in a last step, so as not to skip ${skipped}`
   const effects: typeof OUTCOME_WORDS = {
-    skips: `will SKIP ${skipped}`,
-    maySkip: `may SKIP ${skipped}`,
+    skips: willMove ? averted : `will SKIP ${skipped} unless it is moved back`,
+    maySkip: willMove ? averted : `may SKIP ${skipped}`,
     noOffset: `has lost its offset in ${names}, so it starts by auto.offset.reset`,
     goesBack: `goes back in ${names} if its client checks leader epochs, as Kafka's does`,
     moved: `was moved back in ${names}`,
@@ -55,10 +60,10 @@ function groupText({ group, outcome, resetTo }: AffectedGroup, same: readonly Af
 }
 
 /** What to do about the groups that skip records. */
-function adviceTexts(groups: readonly AffectedGroup[]): string[] {
+function adviceTexts(groups: readonly AffectedGroup[], isRewindPlanned: boolean): string[] {
   const skipping = groups.filter(({ skips }) => skips > 0)
   const movable = skipping.filter(({ resetTo }) => resetTo === undefined).map(({ group }) => group)
-  const move = `keep the consumers of ${groupNames(movable)} stopped until the optional last step has moved the offsets back (recover --rewind-consumers)`
+  const move = `keep the consumers of ${groupNames(movable)} stopped until the optional last step has moved the offsets back${isRewindPlanned ? '' : ' (recover --rewind-consumers)'}`
   const reset =
     "stop a share group's consumers, and run kafka-share-groups.sh --reset-offsets with the offsets that incident show lists"
   return [...(movable.length > 0 ? [move] : []), ...(movable.length < skipping.length ? [reset] : [])]
@@ -72,30 +77,34 @@ function lostCommitsText({ lostCommits }: ConsumerReport): string {
 }
 
 /** The affected groups, what to do, and what is unknown. */
-export function consumerFacts(report: ConsumerReport | undefined): Fact[] {
+export function consumerFacts(report: ConsumerReport | undefined, isRewindPlanned = false): Fact[] {
   if (report === undefined) return []
   const { groups, lostCommits, notRead } = report
   const kinds = [...groupBy(worstFirst(groups), ({ group, outcome }) => `${outcome} ${group}`).values()]
   const others = kinds.slice(NAMED_GROUPS).flatMap((same) => same.map(({ group }) => group))
   const fact = (text: string, token: Fact[2] = 'warning'): Fact => ['Consumers', text, token]
   return [
-    ...kinds
-      .slice(0, NAMED_GROUPS)
-      .flatMap((same) =>
-        same.slice(0, 1).map((first) => fact(groupText(first, same), first.skips > 0 ? 'danger' : 'plain')),
-      ),
+    ...kinds.slice(0, NAMED_GROUPS).flatMap((same) =>
+      same.slice(0, 1).map((first) => {
+        // The step cannot move a share group.
+        const willMove = isRewindPlanned && first.resetTo === undefined
+        return fact(groupText(first, same, willMove), first.skips > 0 && !willMove ? 'danger' : 'plain')
+      }),
+    ),
     ...(others.length === 0
       ? []
       : [fact(`the truncation also affects ${groupNames(others)}; the dry run and incident show list each`)]),
-    ...adviceTexts(groups).map((text) => fact(text)),
+    ...adviceTexts(groups, isRewindPlanned).map((text) => fact(text)),
     ...(lostCommits.length === 0 ? [] : [fact(lostCommitsText(report))]),
     ...(notRead.length === 0 ? [] : [fact(`the effect on some groups is unknown: ${notRead.join('; ')}`, 'unknown')]),
   ]
 }
 
 /** The same without labels. */
-export function consumerSentences(report: ConsumerReport | undefined): Document {
-  return consumerFacts(report).flatMap(([, text, token]) => sentences([`${capitalized(text)}.`], token))
+export function consumerSentences(report: ConsumerReport | undefined, isRewindPlanned = false): Document {
+  return consumerFacts(report, isRewindPlanned).flatMap(([, text, token]) =>
+    sentences([`${capitalized(text)}.`], token),
+  )
 }
 
 /** One clause for the state of the cluster. Empty if no group is known to be at risk. */

@@ -106,7 +106,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ),
     ...sentences([mayReplayMore(dryRun) ? UNSHOWN_REPLAY : null], 'unknown'),
     ...risksOf(steps),
-    ...consumerSentences(consumers),
+    ...consumerSentences(consumers, path.preflight?.isRewindPlanned),
     ...replayChoiceSentences(path),
     ...steps.flatMap(remedyOf),
     ...steps.flatMap(commandsOf),

@@ -12,20 +12,25 @@ import { withLastStep } from '../steps/advise.js'
  */
 export type RewindChoice = 'never' | 'offered' | { readonly requestedAt: Date }
 
+/** Whether the run ends with that step, provided that a group needs it by then. */
+export function allowsRewind({ incident: { progress }, reading }: Assessment, choice: RewindChoice): boolean {
+  if (choice === 'never' || (choice === 'offered' && !isRecent(progress, reading.snapshot.readAt))) return false
+  return !progress.timeline.some(
+    ({ step, at }) =>
+      step?.kind === 'rewind' && step.result === 'skipped' && (choice === 'offered' || at >= choice.requestedAt),
+  )
+}
+
 /** Adds the step after all others. It is no rule of the recovery: an incident is finished with or without it. */
 export function withRewindStep(assessment: Assessment, choice: RewindChoice): Assessment {
   const { progress } = assessment.incident
   const { snapshot } = assessment.reading
-  if (choice === 'never' || (choice === 'offered' && !isRecent(progress, snapshot.readAt))) return assessment
-  const isSkipped = progress.timeline.some(
-    ({ step, at }) =>
-      step?.kind === 'rewind' && step.result === 'skipped' && (choice === 'offered' || at >= choice.requestedAt),
-  )
+  if (!allowsRewind(assessment, choice)) return assessment
   // A commit with a leader epoch needs no move under Kafka's client, but some clients store an epoch and never check it.
   const isWanted = ({ outcome, isActive }: FollowedGroup): boolean =>
     outcome !== 'goesBack' || (choice !== 'offered' && !isActive)
   const due = progress.partitions
-    .filter((watched) => !isSkipped && watched.truncations !== undefined && hasLeader(watched, snapshot))
+    .filter((watched) => watched.truncations !== undefined && hasLeader(watched, snapshot))
     .map((watched) => ({ watched, moves: movesOf(watched, isWanted) }))
     .filter(({ moves }) => moves.length > 0)
   if (due.length === 0) return assessment

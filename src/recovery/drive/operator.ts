@@ -189,6 +189,8 @@ export interface Preflight {
   readonly transactional: ReadonlyMap<string, boolean>
   /** The incident's progress with the newest commits of consumer groups. */
   readonly withCommits: Progress
+  /** Whether this run ends with the step that moves groups back, if any would skip records. */
+  readonly isRewindPlanned: boolean
 }
 
 /** A dry run, and how its steps on hosts would be done. */

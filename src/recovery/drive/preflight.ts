@@ -24,7 +24,8 @@ export async function readPreflight(assessment: Assessment, ports: PreflightPort
     readTransactionalTopics(assessment, ports),
     ports.groups?.latest(assessment) ?? assessment.incident.progress,
   ])
-  return { room, obstacles: [...obstaclesOfRoom(room), ...ofBrokers], transactional, withCommits }
+  const isRewindPlanned = ports.groups?.plansRewind(assessment) === true
+  return { room, obstacles: [...obstaclesOfRoom(room), ...ofBrokers], transactional, withCommits, isRewindPlanned }
 }
 
 /** Finds the obstacles that hold up a risky step. A missing Read is not among them, since the steps themselves wait for it. */

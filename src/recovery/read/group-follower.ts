@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { type RewindChoice, withRewindStep } from '../../assessment/consumers/rewind.js'
+import { allowsRewind, type RewindChoice, withRewindStep } from '../../assessment/consumers/rewind.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { GroupsReading } from '../../incident/group-events.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
@@ -67,6 +67,10 @@ export class GroupFollower {
     return isRead || !mayHaveGroups
       ? progress
       : { ...progress, groupsNotRead: ['their coordinators have not answered yet'] }
+  }
+
+  plansRewind(assessment: Assessment): boolean {
+    return allowsRewind(assessment, this.options.rewind)
   }
 
   #begin(cluster: GroupsCluster, wanted: readonly PartitionState[], { reading }: Assessment): void {

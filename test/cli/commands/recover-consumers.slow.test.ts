@@ -95,6 +95,13 @@ test('groups beyond a truncation are named, and a script moves them only on requ
   expect((await documentOf(night, ...REWIND)).performed).toEqual([])
 })
 
+test('a dry run says that a group will skip records only if the run does not move it back', async () => {
+  const night = await outage([group('plain', 180)])
+  const dryRun = async (...flags: string[]) => unwrapped((await night.run('recover', '--dry-run', ...flags)).stdout)
+  expect(await dryRun()).toContain('plain will SKIP')
+  expect(await dryRun('--rewind-consumers')).toMatch(/^(?!.*will SKIP).*plain is moved back in a last step/s)
+})
+
 test('a group with members is not moved, and the others are', async () => {
   const night = await outage([{ ...group('busy', 180), active: true }, group('idle', 180)])
   const { exit, stdout } = await night.run(...YES, '--rewind-consumers')
