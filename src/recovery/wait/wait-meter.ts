@@ -62,7 +62,7 @@ export class WaitMeter {
 
   #stall(work: Measurement['work'], atMs: number): string | null {
     const idleMs = atMs - this.#progressMs
-    if (idleMs <= this.stallMs || this.#isShrinking(atMs)) return null
+    if (idleMs <= this.stallMs || this.#trend(atMs, this.stallMs) < 0) return null
     if (atMs - this.#activityMs <= this.stallMs && idleMs <= ACTIVITY_FACTOR * this.stallMs) return null
     const least = -(this.#highest.get('work') ?? 0)
     const hasGrown = work?.unit === 'offset' && work.left > least
@@ -71,15 +71,15 @@ export class WaitMeter {
   }
 
   /**
-   * Whether the work got lower in the second half of the stall time than in the first. Work can shrink for hours without
+   * By how much the work rose from the first half of the last `spanMs` to the second. Work can shrink for hours without
    * reaching a new low. Example: a follower is 1,000 offsets behind, a batch job writes 50 million, and the follower
    * then gains steadily. The lowest values are compared, because a follower that falls behind also gains at each fetch.
    */
-  #isShrinking(atMs: number): boolean {
-    const middle = this.#samples.findIndex((sample) => atMs - sample.atMs < this.stallMs / 2)
+  #trend(atMs: number, spanMs: number): number {
+    const middle = this.#samples.findIndex((sample) => atMs - sample.atMs < spanMs / 2)
     const lowest = (from: number, to?: number): number =>
       this.#samples.slice(from, to).reduce((least, { left }) => Math.min(least, left), Infinity)
-    return middle > 0 && lowest(middle) < lowest(0, middle)
+    return middle > 0 ? lowest(middle) - lowest(0, middle) : 0
   }
 
   #measured({ left, total, unit }: NonNullable<Measurement['work']>, atMs: number) {
@@ -91,9 +91,16 @@ export class WaitMeter {
       this.#samples[0]
     const perMs = since === undefined || since.atMs === atMs ? 0 : (since.left - left) / (atMs - since.atMs)
     const rate = rateText(Math.abs(perMs))
+    // The lag of a throttled follower grows between any two bursts, so only a rise of its lows counts as falling behind.
+    const spanMs = atMs - (this.#samples[0]?.atMs ?? atMs)
+    const isFallingBehind = perMs < 0 && spanMs >= RATE_WINDOW_MS && this.#trend(atMs, spanMs) > 0
     const parts =
       unit === 'offset'
-        ? [`${counted(left, unit)} behind`, perMs !== 0 && `${perMs > 0 ? 'gaining' : 'losing'} ${rate}`]
+        ? [
+            `${counted(left, unit)} behind`,
+            perMs > 0 && `gaining ${rate}`,
+            isFallingBehind && `the lag grows by ${rate}`,
+          ]
         : [`${count(whole - left)} of ${counted(whole, unit)}`, perMs > 0 && rate]
     return {
       share: whole === 0 ? 1 : 1 - left / whole,

@@ -60,8 +60,16 @@ test('only a lag that shrinks has a time left', () => {
     remainingMs: 2_000 * HOUR,
   })
   expect(waited((s) => lag(10 * s))).toMatchObject({
-    amount: '3,050 offsets behind, losing 10/s',
+    amount: '3,050 offsets behind, the lag grows by 10/s',
     remainingMs: null,
     stall: 'No progress was seen for 5 min 5 s. The lag has grown from 0 to 3,050 offsets.',
   })
+})
+
+test.each([7, 11, 25])('a follower that gains in bursts %i s apart is never said to fall behind', (period) => {
+  const meter = new WaitMeter(300_000)
+  for (let second = 0; second < 400; second += 1) {
+    const { amount } = meter.after(lag(1e6 - 10 * second + 500 * (second % period)), second * 1_000)
+    expect(amount).toMatch(/behind(, gaining \S+)?$/)
+  }
 })
