@@ -302,7 +302,7 @@ function stopWords({ broker, cause, endangered, restarts, awaitsQuorum }: Action
     const state = restarts === undefined ? `Node ${broker} has not stopped yet.` : restartsText(broker, restarts)
     return {
       title: `Hold node ${broker} down, to end its restarts.`,
-      reason: `${state} It must not start while its disks are read and remedied.`,
+      reason: `${state} The node must not start while its disks are read and remedied.`,
     }
   }
   if (cause === 'repair') {

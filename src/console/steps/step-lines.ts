@@ -2,6 +2,7 @@ import { idleBrokers } from '../../assessment/left-brokers.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import type { StepSummary } from '../../incident/record.js'
+import { isRestartHold } from '../../incident/restart-holds.js'
 import { brokerList } from '../../lib/text/wording.js'
 import type { AdvisedSteps } from '../../recovery/watch/watch.js'
 import { type Document, facts, sentences } from '../../views/document.js'
@@ -63,7 +64,9 @@ export function brokerStepsText(data: Numbered, broker: number, isUp: boolean): 
   }
   const when = first.state === 'ready' ? 'now' : 'later'
   const hold = isUp || mayStart ? '' : `Do NOT start broker ${broker} yet. `
-  return `${hold}Step ${stepNumber(data, first)}, ${when}: ${first.title} ${first.reason}`
+  // The reason of a hold is the crash loop, which the broker's details show already.
+  const reason = isRestartHold(first) ? '' : ` ${first.reason}`
+  return `${hold}Step ${stepNumber(data, first)}, ${when}: ${first.title}${reason}`
 }
 
 /** "broker 1, step 4" */

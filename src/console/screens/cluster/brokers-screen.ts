@@ -145,15 +145,19 @@ function addressOf({ host, port }: Broker): string {
 }
 
 /** The controllers, which are mostly nodes of their own; the alarms that name no broker; what could not be read. */
-function clusterFacts({ watched: { snapshot }, outage }: ConsoleData): Document {
+function clusterFacts({ watched: { snapshot }, outage, steps }: ConsoleData): Document {
   if (snapshot === null) return []
   const unread = snapshot.problems.flatMap(({ code, text }) => (SHOWN_WITH_BROKERS.has(code) ? [] : text))
   const racks = [...groupBy(snapshot.brokers, ({ rack }) => rack)].flatMap(([rack, members]) => {
     const up = members.filter(({ state }) => state === 'up').length
     return rack === null ? [] : `${rack} ${up}/${members.length} up`
   })
+  const withoutRow = [...(steps.assessment?.reading.supervised ?? [])].filter(([node]) =>
+    snapshot.brokers.every(({ id }) => id !== node),
+  )
   return facts(
     ['Controllers', controllersText(snapshot), snapshot.quorum?.leader === null ? 'danger' : 'plain'],
+    ...withoutRow.flatMap(([id, node]) => supervisedSentences(id, node)).map((text): Fact => ['', text, 'warning']),
     racks.length === 0 ? null : ['Racks', racks.sort().join(', ')],
     ...(outage?.alarms ?? []).map(({ broker, text }): Fact | null =>
       broker === null ? ['ALARM', text, 'danger'] : null,

@@ -6,7 +6,7 @@ import { pad } from '../../../../views/layout/cut.js'
 import type { Glyphs } from '../../../../views/layout/glyphs.js'
 import type { Token } from '../../../../views/layout/line.js'
 import { type Line, lineWidth, span } from '../../../../views/layout/line.js'
-import { supervisedLabel } from '../../../../views/supervised-nodes.js'
+import { supervisedLabel, supervisedSummary } from '../../../../views/supervised-nodes.js'
 import type { AppView } from '../../../app/screen.js'
 import { type PanelProps, panelColumns, panelRows } from '../../../components/panel.js'
 import type { ConsoleData } from '../../../model/console-data.js'
@@ -20,12 +20,15 @@ interface BrokerStanding {
   readonly rank: number
 }
 
-/** "Disk out of service: /data/b on broker 3", for a screen without room for the brokers. Empty: no disk has failed. */
-export function failedDisksLine({ data }: AppView<ConsoleData>): Line {
-  const names = failedDirRows(data).map(({ broker, path }) => `${path} on broker ${broker}`)
-  return names.length === 0
-    ? ''
-    : [span('offline', `${names.length === 1 ? 'Disk' : 'Disks'} out of service: ${names.join(', ')}`)]
+/** The failed disks, crash loops and holds, for a screen without room for the brokers. Empty if there are none. */
+export function troubleLine({ data }: AppView<ConsoleData>): Line {
+  const disks = failedDirRows(data).map(({ broker, path }) => `${path} on broker ${broker}`)
+  const nodes = data.steps.assessment === null ? '' : supervisedSummary(data.steps.assessment.reading)
+  const parts = [
+    nodes !== '' && `Node ${nodes}`,
+    disks.length > 0 && `${disks.length === 1 ? 'Disk' : 'Disks'} out of service: ${disks.join(', ')}`,
+  ].filter(Boolean)
+  return parts.length === 0 ? '' : [span('offline', parts.join('. '))]
 }
 
 /** Brokers and failed disks: a row for each kind of trouble, the gravest first. */
@@ -42,15 +45,16 @@ function standingsOf(data: ConsoleData, glyphs: Glyphs): BrokerStanding[] {
   return (data.watched.snapshot?.brokers ?? []).map((broker): BrokerStanding => {
     const paths = failed.get(broker.id)?.map(({ path }) => path)
     const { state } = broker
+    const label = supervisedLabel(data.steps.assessment?.reading.supervised?.get(broker.id))
     if (paths !== undefined) {
-      const text = `${glyphs.failed} ${state === 'up' ? '' : `${state}, `}${paths.join(', ')} failed`
+      const text = `${glyphs.failed} ${state === 'up' ? '' : `${label || state}, `}${paths.join(', ')} failed`
       return { broker, text, token: 'offline', rank: 0 }
     }
-    const label = supervisedLabel(data.steps.assessment?.reading.supervised?.get(broker.id))
     if (label !== '' && state !== 'up') return { broker, text: `${glyphs.failed} ${label}`, token: 'offline', rank: 2 }
     if (state === 'down') return { broker, text: `${glyphs.failed} down`, token: 'offline', rank: 2 }
     if (state !== 'up') return { broker, text: `${glyphs.warning} ${state}`, token: 'warning', rank: 3 }
     if (alarmed.has(broker.id)) return { broker, text: `${glyphs.warning} up, ALARM`, token: 'danger', rank: 1 }
+    if (label !== '') return { broker, text: `${glyphs.warning} up, ${label}`, token: 'warning', rank: 3 }
     return { broker, text: `${glyphs.ok} up`, token: 'ok', rank: 4 }
   })
 }

@@ -3,7 +3,7 @@ import { PANEL_EDGES, type PanelProps } from '../../../components/panel.js'
 import type { ConsoleData } from '../../../model/console-data.js'
 import { listOf } from '../../../state/ui-state.js'
 import { OFFLINE_LIST } from '../../listing/open-recovery.js'
-import { brokersPanel, failedDisksLine } from './brokers-panel.js'
+import { brokersPanel, troubleLine } from './brokers-panel.js'
 import { nowPanel } from './now-panel.js'
 import { offlinePanel, replicasPanel } from './offline-panel.js'
 import { offlineRows } from './offline-rows.js'
@@ -54,13 +54,13 @@ export function dashboard(view: AppView<ConsoleData>): PanelProps[][] {
       : isBesidePhases || hasOffline
         ? null
         : brokersPanel(view, side, bottom)
-  const failed = isBesidePhases ? '' : failedDisksLine(view)
+  const trouble = isBesidePhases ? '' : troubleLine(view)
   const offline = offlinePanel(view, width - (beside?.width ?? 0), bottom)
   return [
     [now.within(top + rest - bottom)],
     isBesidePhases
       ? [phasesPanel(view, width - side, phases), brokersPanel(view, side, phases)]
-      : [{ ...phasesPanel(view, width, phases), ...(failed !== '' && { footer: failed }) }],
+      : [{ ...phasesPanel(view, width, phases), ...(trouble !== '' && { footer: trouble }) }],
     steps === 0 ? [] : [stepsPanel(view, width, steps, !hasPhases)],
     beside === null ? [offline] : [offline, beside],
   ].filter(([first]) => first !== undefined && first.height > PANEL_EDGES)
