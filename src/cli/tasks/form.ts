@@ -1,5 +1,5 @@
 import { capitalized } from '../../lib/text/wording.js'
-import type { QuestionReply, StepQuestion } from '../../recovery/drive/operator.js'
+import type { HostQuestion, QuestionReply, StepQuestion } from '../../recovery/drive/operator.js'
 import { parseTypedReply } from '../../recovery/drive/statement.js'
 import { type Document, facts, sentences } from '../../views/document.js'
 import { documentText } from '../../views/render.js'
@@ -36,10 +36,12 @@ export async function askForm(
   return replies
 }
 
-export async function askHost(context: CommandContext, broker: number, reason: string): Promise<string | null> {
+export async function askHost(context: CommandContext, { broker, text, refused }: HostQuestion): Promise<string> {
   const { output } = context
-  documentText(sentences([reason]), { width: screenWidth(output.stderrColumns), all: true }).forEach(output.note)
-  return (await ask(context, `Host of broker ${broker}: `)).trim() || null
+  documentText(sentences([refused?.problem ?? text]), { width: screenWidth(output.stderrColumns), all: true }).forEach(
+    output.note,
+  )
+  return (await ask(context, `Host of broker ${broker}: `)).trim()
 }
 
 /** Questions of one kind share their explanation. */

@@ -60,7 +60,7 @@ export async function withOperator<T>(
       stop: context.interruption.signal,
       ask: async (questions) => (isAsked ? askForm(context, questions) : null),
       ...(isAsked && { askOptions: (question) => askOptions(context, question) }),
-      ...(isAsked && { askHost: (broker, reason) => askHost(context, broker, reason) }),
+      ...(isAsked && { askHost: (question) => askHost(context, question) }),
       async confirm(request) {
         printer.endWait()
         const answer = await decide(context, request, options, isAsked, printer.numbers)

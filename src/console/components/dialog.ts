@@ -126,7 +126,7 @@ function formDialog(open: OpenForm, width: number, look: Look): Dialog {
   const left = unanswered(open).length
   const keys = keySpans(
     ...(field?.choices === undefined ? [] : [['left/right', 'choose'] as const]),
-    ['tab', 'next'],
+    ...(fields.length > 1 ? [['tab', 'next'] as const] : []),
     ['enter', left === 0 ? 'submit' : 'go on'],
     ['esc', 'cancel'],
   )

@@ -1,4 +1,4 @@
-import type { QuestionReply, StepQuestion } from '../../recovery/drive/operator.js'
+import type { HostQuestion, QuestionReply, StepQuestion } from '../../recovery/drive/operator.js'
 import { parseTypedReply } from '../../recovery/drive/statement.js'
 import { sentences } from '../../views/document.js'
 import type { ConsoleControl } from '../app/screen.js'
@@ -28,12 +28,14 @@ export async function askForm(
 
 export async function askHost(
   control: ConsoleControl<ConsoleData>,
-  broker: number,
-  reason: string,
+  { broker, text, refused }: HostQuestion,
 ): Promise<string | null> {
-  const fields = [{ id: 'host', label: 'Host', help: [], initial: '', isRequired: false }]
-  const answers = await control.form({ title: `Where is broker ${broker}?`, body: sentences([reason]), fields })
-  return answers?.host?.trim() || null
+  const fields = [
+    { id: 'host', label: 'Host', help: sentences([text]), initial: refused?.host ?? '', isRequired: false },
+  ]
+  const body = sentences([refused?.problem ?? null], 'danger')
+  const answers = await control.form({ title: `Where is broker ${broker}?`, body, fields })
+  return answers?.host ?? null
 }
 
 function fieldsOf(question: StepQuestion, index: number, demo: DemoHands | null): Field[] {

@@ -11,6 +11,7 @@ import {
   commandLinesOf,
   type DriveEvent,
   type HostCommand,
+  type HostQuestion,
   type Operator,
   type OptionsQuestion,
   type OptionsReply,
@@ -77,7 +78,7 @@ export function drive(
       stop: shift.stop,
       ask: (questions) => dialogs.ask(questions),
       askOptions: (question) => dialogs.askOptions(question),
-      askHost: (broker, reason) => dialogs.askHost(broker, reason),
+      askHost: (question) => dialogs.askHost(question),
       confirm: (request) => dialogs.confirm(request),
       progress: (event) => dialogs.progress(event),
       ...(demo && { onHost: demo.onHost }),
@@ -108,8 +109,9 @@ class Dialogs {
   #preview: StepPreview | null = null
   #result: DriveResult | null = null
   #meter = new StepProgressMeter()
-  /** The step that the driver announced last. */
+  /** The step that the driver announced or asked about last. */
   #step: Step | null = null
+  #title: string
   /** What a step on a host waits for. It stays on screen while the cluster is read again and again. */
   #awaited: string | null = null
   /** The step's wait is measured, and its progress stays on screen in the same way. */
@@ -125,17 +127,23 @@ class Dialogs {
     private readonly shift: Shift,
   ) {
     this.#before = control.data.stepRun
+    this.#title = driven.title
   }
 
   async ask(questions: readonly StepQuestion[]): Promise<readonly QuestionReply[] | null> {
     const { demo } = this.services.stepTools
     this.#pause()
+    // Auto asks ahead of the steps, so the driver has not announced these questions.
+    this.#next(questions[0]?.step ?? null, questions.length > 1 ? 'Answer the questions about the disks.' : undefined)
     const replies = await askForm(this.control, questions, demo)
     if (replies === null || demo === null) return replies
     this.#begin('The demo is mounting the disks.')
+    this.#show(() => ({ share: 0 }))
     const mounted = questions.map(async (question, index) => {
       const disks = replies[index]?.disks ?? null
-      return { disks, paths: await demo.pathsOf(question, disks) }
+      const paths = await demo.pathsOf(question, disks)
+      this.#show(({ share }) => ({ share: (share ?? 0) + 1 / questions.length }))
+      return { disks, paths }
     })
     return untilStopped(Promise.all(mounted), this.shift.stop)
   }
@@ -145,9 +153,10 @@ class Dialogs {
     return askOptions(this.control, question)
   }
 
-  askHost(broker: number, reason: string): Promise<string | null> {
+  askHost(question: HostQuestion): Promise<string | null> {
     this.#pause()
-    return askHost(this.control, broker, reason)
+    this.#next(null, `Find the host of broker ${question.broker}.`)
+    return askHost(this.control, question)
   }
 
   async confirm(request: ConfirmationRequest): Promise<ConfirmationAnswer> {
@@ -299,10 +308,6 @@ class Dialogs {
     this.control.update((data) => ({ ...data, numbers: keptNumbers(assessment, data.numbers) }))
   }
 
-  get #title(): string {
-    return this.#step?.title ?? this.driven.title
-  }
-
   #run(text: string): StepRun {
     return {
       title: this.#title,
@@ -316,13 +321,14 @@ class Dialogs {
     }
   }
 
-  #next(step: Step): void {
+  #next(step: Step | null, title = step?.title ?? this.driven.title): void {
+    this.#title = title
     this.#step = step
     this.#notes = []
     this.#isMeasured = false
     this.#isByHand = false
-    this.#awaited = step.kind === 'wait' ? step.reason : null
-    if (this.shift.isHeld) this.#show(() => this.#run(step.reason))
+    this.#awaited = step?.kind === 'wait' ? step.reason : null
+    if (this.shift.isHeld) this.#show(() => this.#run(step?.reason ?? ''))
   }
 
   /** `phrase` null: there is no risk, and one key confirms. A command comes first, since it must be seen whole. */

@@ -4,7 +4,7 @@ import { untilStopped } from '../../lib/deadline.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { RefusedError } from '../../lib/refused.js'
 import { recordDiskDeclaration } from './declare.js'
-import type { Operator, StepQuestion } from './operator.js'
+import type { HostQuestion, Operator, StepQuestion } from './operator.js'
 import { type DiskDeclarationPorts, questionOfStep, statementFromReply } from './statement.js'
 
 /** Asks the questions of `first` and `steps` in one form, and records the replies. Returns false if the operator gives none. */
@@ -20,8 +20,10 @@ export async function askQuestions(
     (broker) => assessment.reading.foundHosts?.get(broker) === null,
   )
   // With its host, a broker's disks are read, and the questions about them may no longer be needed.
-  for (const broker of hostless)
-    if (await askForHost(operator, broker, assessment, (await current(false)).ports)) return true
+  for (const broker of hostless) {
+    const answer = await askForHost(operator, broker, assessment, (await current(false)).ports)
+    if (answer !== 'none') return answer === 'named'
+  }
   let questions = due.flatMap((step) => questionOfStep(step, assessment) ?? [])
   while (questions.length > 0) {
     const replies = await operator.ask(questions)
@@ -49,25 +51,28 @@ export async function askQuestions(
   return true
 }
 
-/** Asks until a host is usable. Returns false if the operator gives none. */
+/** Asks until a host is usable, or the operator gives none or cancels. */
 async function askForHost(
-  { askHost, stop }: Operator,
+  operator: Operator,
   broker: number,
   { reading }: Assessment,
   { nameHost }: DiskDeclarationPorts,
-): Promise<boolean> {
-  if (askHost === undefined || nameHost === undefined) return false
-  let reason: string | null =
-    `The cluster reports no address for broker ${broker} while it is down, and the host prefix needs one.`
-  while (reason !== null) {
-    const host: string | null = await askHost(
-      broker,
-      `${reason} Give its host name, or leave it empty if the host cannot be reached.`,
-    )
-    if (host === null) return false
-    reason = await untilStopped(nameHost(broker, host, reading.snapshot.clusterId), stop)
+): Promise<'named' | 'none' | 'cancelled'> {
+  if (operator.askHost === undefined || nameHost === undefined) return 'none'
+  const text = `The cluster reports no address for broker ${broker} while it is down, and the host prefix needs one. Give its host name, or leave it empty if the host cannot be reached.`
+  let question: HostQuestion = { broker, text, refused: null }
+  for (;;) {
+    const host = await operator.askHost(question)
+    if (host === null) return 'cancelled'
+    if (host === '') return 'none'
+    operator.progress({ type: 'reading', text: `Looking for broker ${broker} on ${host}.` })
+    const problem = await untilStopped(nameHost(broker, host, reading.snapshot.clusterId), operator.stop)
+    if (problem === null) {
+      operator.progress({ type: 'result', isDone: true, text: `The host of broker ${broker} is ${host}.` })
+      return 'named'
+    }
+    question = { ...question, refused: { host, problem } }
   }
-  return true
 }
 
 function belongsInForm(step: Step, steps: readonly Step[]): boolean {

@@ -31,8 +31,8 @@ export interface Operator {
   confirm(request: ConfirmationRequest): Promise<ConfirmationAnswer>
   /** Resolves to null if the operator cancels. Absent where no person answers. */
   readonly askOptions?: (question: OptionsQuestion) => Promise<OptionsReply | null>
-  /** Asks for a broker's host name. Resolves to null if the operator gives none. Absent where no person answers. */
-  readonly askHost?: (broker: number, reason: string) => Promise<string | null>
+  /** Asks for a broker's host name. Resolves to '' if the operator gives none, and to null on a cancel. Absent where no person answers. */
+  readonly askHost?: (question: HostQuestion) => Promise<string | null>
   progress(event: DriveEvent): void
   /** Stops or starts a simulated node at once. Only the demo has it; elsewhere a person or a profile's command does that. */
   readonly onHost?: (step: Step) => Promise<void>
@@ -43,6 +43,13 @@ export interface Operator {
  * `options` answers only a dry run: the operator changes the recovery's options, and then gets a new one.
  */
 export type ConfirmationAnswer = 'yes' | 'skip' | 'no' | 'options'
+
+export interface HostQuestion {
+  readonly broker: number
+  readonly text: string
+  /** The last answer, and why it is not used. Null at first. */
+  readonly refused: { readonly host: string; readonly problem: string } | null
+}
 
 export type OptionsReply = Required<RecoveryOptions>
 
