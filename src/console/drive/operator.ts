@@ -1,6 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { endsAtQuorum } from '../../assessment/steps/phases.js'
 import type { Step } from '../../assessment/steps/step.js'
+import { isRestartHold } from '../../incident/restart-holds.js'
 import { commandText } from '../../lib/text/command-text.js'
 import { errorText } from '../../lib/text/error-text.js'
 import { canDemoPerform } from '../../recovery/drive/ceremony.js'
@@ -38,6 +39,7 @@ import { type Question as Asked, topView } from '../state/ui-state.js'
 import { waitText } from '../steps/wait-text.js'
 import { askForm, askHost } from './form.js'
 import { askOptions, OPTIONS_KEY } from './options-form.js'
+import { RunLog } from './run-log.js'
 import { inShift, type Shift } from './shift.js'
 
 type Control = ConsoleControl<ConsoleData>
@@ -104,6 +106,7 @@ const NARROWEST = 56
 class Dialogs {
   /** What the Recovery screen showed before. It comes back if nothing is done. */
   readonly #before: StepRun | null
+  readonly #log: RunLog
   /** Sentences about the step, for the next question or notice. */
   #notes: string[] = []
   #preview: StepPreview | null = null
@@ -128,6 +131,7 @@ class Dialogs {
   ) {
     this.#before = control.data.stepRun
     this.#title = driven.title
+    this.#log = new RunLog(control)
   }
 
   async ask(questions: readonly StepQuestion[]): Promise<readonly QuestionReply[] | null> {
@@ -167,11 +171,7 @@ class Dialogs {
     }
     if (request.kind === 'dryRun') {
       const view = dryRunView(request, this.control.data.numbers)
-      const beyond = sentences([request.beyond], 'danger')
-      const explanations = view.explanations.map((one) =>
-        one.row === null ? { ...one, whole: [...beyond, ...one.whole] } : one,
-      )
-      const table = { ...view, head: [...beyond, ...view.head], explanations }
+      const table = this.#log.around(view, request.beyond)
       const shortcut = { key: OPTIONS_KEY, answer: 'options' }
       const answer = await this.#asked({ title: `Dry run: ${view.title}`, table, shortcut }, request.phrase)
       const { assessment } = request.dryRun
@@ -184,6 +184,7 @@ class Dialogs {
     const isPlayed = this.services.stepTools.demo !== null && canDemoPerform(step)
     const { summary, details } = stepView(preview, false, this.control.data.numbers)
     const body = [
+      ...this.#log.setback,
       ...headingOf(step),
       ...sentences(this.#notes.splice(0), 'danger'),
       ...summary,
@@ -195,10 +196,13 @@ class Dialogs {
 
   progress(event: DriveEvent): void {
     switch (event.type) {
-      case 'step':
+      case 'step': {
         if (this.control.data.numbers !== null) this.#keepNumbers(event.assessment)
         this.#next(event.step)
+        const change = this.#log.addSteps(event.assessment)
+        if (change !== null && this.shift.isHeld) this.#show(() => ({ lines: [change] }))
         return
+      }
       case 'note':
         this.#notes.push(event.text)
         // No confirmation follows that would show it, as of a broker that loads its logs.
@@ -244,6 +248,7 @@ class Dialogs {
         return
       case 'performed': {
         const { isDone, text, notes } = event.outcome
+        if (this.#step?.kind === 'inspect') this.#log.addDiskNotes(notes)
         // After a failed command, the lines that it printed stay on the screen.
         this.#note(isDone || notes.length > 0 ? { isDone, text, notes } : { isDone, text })
         this.shift.settle()
@@ -300,8 +305,7 @@ class Dialogs {
   /** Keeps a result for the end of the work, and lists it under Activity. */
   #note(result: DriveResult, title = this.#title): void {
     this.#result = result
-    const ran = [`${title} ${result.text}`.trim(), ...(result.notes ?? [])].map((text) => ({ at: new Date(), text }))
-    this.control.update((data) => ({ ...data, ran: [...data.ran, ...ran] }))
+    this.#log.addResult(`${title} ${result.text}`.trim(), result.isDone, result.notes ?? [])
   }
 
   #keepNumbers(assessment: Assessment): void {
@@ -364,8 +368,9 @@ class Dialogs {
 
   #await({ step, assessment, by }: DriveEvent & { readonly type: 'awaiting' }): void {
     const byHand = ['Do this yourself now.', hostAdvice(step, assessment), ...this.#notes].join(' ').trim()
-    const ran = `${this.#result?.text} The step is done when the cluster shows it.`
-    this.#awaited = by === 'hand' ? byHand : 'The program waits until the cluster shows the effect.'
+    const witness = isRestartHold(step) ? 'host' : 'cluster'
+    const ran = `${this.#result?.text} The step is done when the ${witness} shows it.`
+    this.#awaited = by === 'hand' ? byHand : `The program waits until the ${witness} shows the effect.`
     this.#isByHand = by === 'hand'
     if (by === 'demo') this.#note({ isDone: true, text: `Done: ${step.title}` }, '')
     else if (by === 'command') this.#result = { isDone: true, text: ran }

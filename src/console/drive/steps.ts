@@ -1,5 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { endsByItself, type Step } from '../../assessment/steps/step.js'
+import { isRestartHold } from '../../incident/restart-holds.js'
 import { canDemoPerform, isStepOnHost, previewDryRun } from '../../recovery/drive/ceremony.js'
 import { chooseOptions } from '../../recovery/drive/choose-options.js'
 import type { AssessedCluster, DriveSession, StepAttemptResult } from '../../recovery/drive/drive-session.js'
@@ -75,8 +76,12 @@ export function startAuto(control: Control, services: ConsoleServices): Promise<
     const driver = new Driver(session, operator)
     operator.progress({ type: 'reading', text: 'The program is reading the cluster.' })
     const { turn } = await driver.runAuto(await untilStopped(session.read(), operator.stop))
-    const failure = turn === 'failed' ? driver.performed.at(-1)?.outcome : undefined
-    const notes = failure === undefined || failure.isDone ? [] : [failure.text, ...failure.notes]
+    // A failed start is followed by its hold, which succeeds.
+    const last = driver.performed.findLast(({ step, outcome }) => !(isRestartHold(step) && outcome.isDone))
+    const notes =
+      turn === 'failed' && last?.outcome.isDone === false
+        ? [`${last.step.title} ${last.outcome.text}`, ...last.outcome.notes]
+        : []
     if (turn === 'decision') control.notice(AUTO_ENDS.decision, 'muted')
     return turn === 'decision'
       ? null

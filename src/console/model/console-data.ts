@@ -146,6 +146,8 @@ export interface ConsoleData {
 
 /** Something that this console sent and that changes the cluster, as the Activity view shows it. */
 interface SentEntry {
+  /** Replaces SENT or RAN on the Activity screen. */
+  readonly label?: 'NOT DONE' | 'STEPS'
   readonly at: Date
   /** One sentence: "Elected 37 of 40 (plan 1f3a...): 2 failed, 1 stale." Not escaped. */
   readonly text: string

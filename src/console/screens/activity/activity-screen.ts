@@ -77,7 +77,7 @@ export function activityScreen(): Screen<ConsoleData> {
 
 function rowsOf({ notices, sent, ran }: ConsoleData): ActivityRow[] {
   const own = (word: string, entries: ConsoleData['sent']) =>
-    entries.map(({ at, text }): ActivityRow => ({ at, text: `${word}: ${text}`, token: 'title' }))
+    entries.map(({ at, text, label = word }): ActivityRow => ({ at, text: `${label}: ${text}`, token: 'title' }))
   const noticed = notices.map((notice) => ({ at: notice.at, text: noticeSentence(notice), token: noticeToken(notice) }))
   const rows = [...noticed, ...own('SENT', sent), ...own('RAN', ran)].sort((a, b) => a.at.getTime() - b.at.getTime())
   // The time and the text are a row's key, so a note that a step repeats is listed once.

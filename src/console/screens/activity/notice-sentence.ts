@@ -1,7 +1,21 @@
+import type { AlarmCode } from '../../../incident/detectors/alarm.js'
 import { leaderText, someNames } from '../../../kafka/cluster/snapshot.js'
 import { brokerList } from '../../../lib/text/wording.js'
 import type { Notice } from '../../../recovery/watch/notices.js'
 import type { Token } from '../../../views/layout/line.js'
+
+const ALARM_SUBJECTS: Readonly<Record<AlarmCode, string>> = {
+  emptyLogLeads: 'an emptied leader',
+  emptyLogMayLead: 'an empty log that could lead',
+  shorterLogMayLead: 'a shorter log that could lead',
+  unreadLogMayLead: 'an unread log that could lead',
+  uncleanElection: 'unclean election',
+  allLogsEmpty: 'empty logs',
+  wiped: 'wiped records',
+  noQuorum: "the controllers' quorum",
+  memoryFails: 'the incident state',
+  declarationContradicted: 'a contradicted declaration',
+}
 
 /** What was noticed. The event comes first and the names last, since a narrow row loses its end. Not escaped. */
 export function noticeSentence(notice: Notice): string {
@@ -21,8 +35,8 @@ export function noticeSentence(notice: Notice): string {
     case 'alarmEnded':
       // It may have ended because its broker was stopped: started too early, that wipes the others anyway.
       return notice.broker === null
-        ? 'The alarm has cleared.'
-        : `The alarm about broker ${notice.broker} has cleared. Keep a stopped broker down until a step (!) starts it.`
+        ? `The alarm about ${ALARM_SUBJECTS[notice.code]} has cleared.`
+        : `The alarm about broker ${notice.broker} has cleared (${ALARM_SUBJECTS[notice.code]}). Keep a stopped broker down until a step (!) starts it.`
     case 'alarmCameTrue': {
       const { broker, partitions, whole } = notice
       const effect =

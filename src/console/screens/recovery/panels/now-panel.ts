@@ -195,7 +195,8 @@ function nextStep(data: ConsoleData): Explained {
     ...(stopCost === null ? [] : [`The stop ${stopCost}.`]),
   ]
   return {
-    heading: `Step ${stepNumber(data, next)}: ${headline(next.title)}`,
+    // Beside FAILED, a bare title would name the next step as the one that has failed.
+    heading: `${data.stepRun?.state === 'failed' ? 'Next is step' : 'Step'} ${stepNumber(data, next)}: ${headline(next.title)}`,
     tone: endsByItself(next) ? 'warning' : 'key',
     // A small screen cuts the end, so what must not be done comes before the reason.
     texts: [
