@@ -193,6 +193,10 @@ export class Watch {
       if (this.#isBusy()) {
         this.#advised = assessment
         this.#notify()
+        // The header would otherwise contradict a finished stop or start until the next refresh.
+        const { snapshot, isLive } = assessment.reading
+        if (isLive && changedBrokers(this.#seen.snapshot?.brokers ?? [], snapshot.brokers).length > 0)
+          void this.sources.watcher.readNow()
       }
       return assessment
     })
