@@ -96,7 +96,7 @@ it('Enter, pressed again while the demo mounts a disk, does not start the step a
   screen.send('\r')
   await screen.waitFor('Question 1 of')
   screen.send('\r')
-  await screen.waitFor('The demo is mounting the disks.')
+  await screen.waitFor(/RUNNING .*Declare.*\n.*The demo is mounting the disks.*\n.* \d+ %/)
   screen.send('\r')
   await screen.waitFor(/step is running|Recorded: the disks of broker 2/)
   expect(screen.text()).not.toContain('Question 1 of')

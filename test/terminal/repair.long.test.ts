@@ -290,7 +290,7 @@ describe('a command of a repair', () => {
     expect(readFileSync(join(started.home, 'ended'), 'utf8')).toContain('told to end')
     expect(await recordsOf(started)).toMatchObject([{ step: 'checkDisk', broker: 1, end: { kind: 'stopped' } }])
     screen.send('5')
-    await screen.waitFor('RAN: Repair of /data/b: checkDisk of broker 1: stopped')
+    await screen.waitFor('NOT DONE: Repair of /data/b: checkDisk of broker 1: stopped')
   })
 
   it.each([

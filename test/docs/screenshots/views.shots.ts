@@ -36,8 +36,7 @@ async function demo(scenario: string, scheme: Scheme = SCHEMES.dark) {
 it('the first screen, the dry run, and Auto with its form and its confirmation', async () => {
   const { screen, shoot, press } = await demo(DEFAULT_SCENARIO_NAME)
   await shoot('recovery')
-  await press('c', 'IF ELECTED', 'compare')
-  await press('0u', 'Type: stop broker 6')
+  await press('u', 'Type: stop broker 6')
   await press('stop broker 6\r', /6 Saved *\n╭─ What became of the disks/, 'form')
   await press('\r', 'Type: recover demo', 'confirmation')
   await press('\x1b', 'enter do step')
@@ -63,9 +62,9 @@ it('the tabs, once the danger is contained', async () => {
   await press('\r', /Method .*Steps for broker.*\n> /s, 'repair')
 })
 
-it('the records where logs part', async () => {
+it('Compare, and the records where logs part', async () => {
   const { press } = await demo('save-first')
-  await press('c', 'IF ELECTED')
+  await press('c', 'IF ELECTED', 'compare')
   await press('v', 'y confirm')
   await press('y', /4,000 +0 /, 'records')
 })

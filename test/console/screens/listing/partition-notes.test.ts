@@ -81,7 +81,7 @@ describe('a leader chosen by hand', () => {
     const partition = console.data.outage!.partitions.find((one) => one.partition === 1)!
     const said = notesOf(partition, console.data)
     expect(said).toContain('Chosen by hand: broker 2')
-    expect(said).toContain('20 offsets are truncated (broker 1: 20)')
+    expect(said).toContain('20 offsets are truncated on broker 1')
     await console.close()
   })
 })
