@@ -59,7 +59,7 @@ it('sees, compares, plans and elects the best logs; the broker that was away com
 
   // What the logs hold was written by this test: 10 to all, 5 more to 1 and 2, 3 more to 1 alone.
   opened.send('\r')
-  await opened.waitFor('IF ELECTED')
+  await opened.waitFor(/IF ELECTED.*Verdict/s)
   const compared = opened.text()
   expect(compared).toMatch(/^ {3}1 +down, not read +\? +\? +cannot; may hold more/m)
   expect(compared).toMatch(/^> {2}2 \(best\) +\S+ +15 +\d+ +truncates 0 \+ \?/m)

@@ -49,7 +49,7 @@ describe('a night on which records diverged', () => {
     const screen = await started.open()
     await screen.waitFor(readyToElect(2))
     screen.send('\r')
-    await screen.waitFor('IF ELECTED')
+    await screen.waitFor(/IF ELECTED.*Verdict/s)
     screen.send('v')
     await screen.waitFor('Read records of')
     screen.send('y')

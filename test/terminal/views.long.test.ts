@@ -91,7 +91,7 @@ describe('the other views', () => {
     await screen.waitFor('PARTITION ')
     await moveTo(screen, /^> +payments-0 /)
     screen.send('\r')
-    await screen.waitFor('IF ELECTED')
+    await screen.waitFor(/IF ELECTED.*Verdict/s)
   })
 
   it('brokers: the missing first, in the order to start them', async () => {
