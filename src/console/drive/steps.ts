@@ -78,10 +78,7 @@ export function startAuto(control: Control, services: ConsoleServices): Promise<
     const { turn } = await driver.runAuto(await untilStopped(session.read(), operator.stop))
     // A failed start is followed by its hold, which succeeds.
     const last = driver.performed.findLast(({ step, outcome }) => !(isRestartHold(step) && outcome.isDone))
-    const notes =
-      turn === 'failed' && last?.outcome.isDone === false
-        ? [`${last.step.title} ${last.outcome.text}`, ...last.outcome.notes]
-        : []
+    const notes = turn === 'failed' && last?.outcome.isDone === false ? [last.outcome.text, ...last.outcome.notes] : []
     if (turn === 'decision') control.notice(AUTO_ENDS.decision, 'muted')
     return turn === 'decision'
       ? null
