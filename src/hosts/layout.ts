@@ -35,6 +35,8 @@ export interface NodeConfig {
    * controller.quorum.bootstrap.servers do not count, since one of them is enough to find any number of voters.
    */
   readonly voters: number | null
+  /** Set if only the node itself can resolve its list of voters. `voters` is then null. */
+  readonly hasUnreadVoters?: true
   /** Where the metadata log belongs. Null: in ZooKeeper mode, and where the log directories are named by hand. */
   readonly metadataDir: string | null
   /** Whether `metadataDir` is none of log.dirs, so that Kafka looks for no partition in it. */
@@ -137,10 +139,14 @@ export function layoutOf(
   const usesZookeeper = roles.length === 0 && config.has('zookeeper.connect')
   const metadataDir = isComplete && !usesZookeeper ? (ownDirs[0] ?? dataDirs[0] ?? null) : null
   const isOn = (key: string): boolean => config.get(key)?.trim().toLowerCase() === 'true'
+  const voters = listOf(config.get('controller.quorum.voters'))
+  // One reference can stand for any number of voters, and must not pass for a quorum of one.
+  const hasUnreadVoters = voters.some((voter) => voter.includes('${') && !/^\d+@/.test(voter))
   const node: NodeConfig = {
     mode: usesZookeeper ? 'zookeeper' : roles.length > 0 ? 'kraft' : null,
     isController: roles.includes('controller'),
-    voters: listOf(config.get('controller.quorum.voters')).length || null,
+    voters: hasUnreadVoters ? null : voters.length || null,
+    ...(hasUnreadVoters && { hasUnreadVoters }),
     metadataDir,
     isMetadataApart: metadataDir !== null && !dataDirs.includes(metadataDir),
     hasRemoteStorage: ['remote.log.storage.system.enable', 'confluent.tier.feature'].some(isOn),

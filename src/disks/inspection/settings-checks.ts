@@ -83,5 +83,5 @@ export function isUnmigrated({ layout, formattedFor, dirs, role, voters, partiti
 export function lacksStaticVoters(config: NodeConfig | null, { end, damage, voters }: MetadataLog): boolean {
   const isWhole = end !== null && (damage === null || damage.of === 'end')
   const isDynamic = voters?.some(({ directoryId }) => directoryId !== null) === true
-  return config?.isController === true && config.voters === null && isWhole && !isDynamic
+  return config?.isController === true && config.voters === null && !config.hasUnreadVoters && isWhole && !isDynamic
 }

@@ -23,8 +23,9 @@ export function inferNode(pod: Described, running: readonly Described[]): Kubern
     }
   }
   if (!pod.isComplete && models.length === 0) {
-    // Kafka's defaults must not stand in for these, or a disk would look empty, and an election clean.
-    for (const key of ['log.dir', UNCLEAN_SETTING]) values.set(key, values.get(key) ?? unknown(key))
+    // Kafka's defaults must not stand in for these, or a disk would look empty, an election clean, and the voters lost.
+    const quorum = values.has('controller.quorum.bootstrap.servers') ? [] : ['controller.quorum.voters']
+    for (const key of ['log.dir', UNCLEAN_SETTING, ...quorum]) values.set(key, values.get(key) ?? unknown(key))
   }
   const declared = nodeIdIn(new Map([...values].filter(([, value]) => isKnown(value))))
   // Bitnami's chart prefers the id on the disk to the one that it declares, which only the running pods show.

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { layoutOf } from '../../../../src/hosts/layout.js'
 import { inferNode } from '../../../../src/hosts/supervisors/kubernetes/inferred-settings.js'
 import { logDirsOf, noClaimText } from '../../../../src/hosts/supervisors/kubernetes/node.js'
 import { isKnown } from '../../../../src/hosts/supervisors/kubernetes/variables.js'
@@ -55,6 +56,12 @@ it.each([
   const pods = brokers('export KAFKA_LOG_DIRS=$(cat /dirs)')
   const node = inferNode(pods[2]!, [running(pods[0]!, { 'node.id': '10', 'log.dirs': dir })])
   expect(logDirsOf(node!).find(isKnown)).toBe(expected)
+})
+
+it('does not take a computed list of voters for a quorum of one', () => {
+  const [pod] = brokers('export KAFKA_CONTROLLER_QUORUM_VOTERS=$(cat /voters)')
+  const { config } = layoutOf(0, { ...pod!, overridden: [], isControllerOnly: false }, { hostPrefix: [] })
+  expect(config).toMatchObject({ voters: null, hasUnreadVoters: true })
 })
 
 it('assumes no default for settings that a Secret may hold', () => {
