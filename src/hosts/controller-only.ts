@@ -57,9 +57,7 @@ export function asControllerOnly(text: string, { values }: NodeSettings, metadat
     // A data directory that has failed, or is not formatted, must not keep the node from voting.
     'log.dirs': pathOnHost(metadataDir),
   }
-  const escaped = (value: string): string =>
-    value.replace(/[^ -[\]-~]/g, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`)
-  const added = Object.entries(own).flatMap(([key, value]) => (value === '' ? [] : `${key}=${escaped(value)}\n`))
+  const added = Object.entries(own).flatMap(([key, value]) => (value === '' ? [] : `${key}=${propertyText(value)}\n`))
   return `${lines.join('')}${ROLES_BLOCK}${added.join('')}`
 }
 
@@ -87,4 +85,9 @@ export async function setRoles(disks: Disks, node: number, roles: 'controller' |
   await shell.append(draft, Buffer.from(wanted, 'latin1'))
   await change('finish_replacement')
   return true
+}
+
+/** A value as a properties file spells it. */
+export function propertyText(value: string): string {
+  return value.replace(/[^ -[\]-~]/g, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }

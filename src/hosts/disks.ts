@@ -14,6 +14,8 @@ export interface Disks extends Files {
   processOf(broker: number): Promise<NodeProcess>
   /** What the node's supervisor reports, or null if none does. */
   stateOf(broker: number): Promise<SupervisedState | null>
+  /** Asks the supervisor before a write, where locks would not show a start. @throws HostError unless it holds the node */
+  verifyHold(broker: number): Promise<void>
   /** The shell on a broker's host, for scripts that only read. */
   shellOf(broker: number): Shell
   /**

@@ -122,6 +122,7 @@ export class Hosts {
         return processOf(disks, disks.shellOf(broker), settings, logDirs)
       },
       stateOf: (broker) => this.supervisor.stateOf(nodeAt(broker), disks),
+      verifyHold: async (broker) => this.supervisor.verifyHold?.(nodeAt(broker)),
       shellOf: (broker) => connectionTo(broker).shell,
       liveShellOf: (broker, line) => this.#connect(broker, broker === null ? [] : prefixOf(broker), line).shell,
       inOneReading(read) {

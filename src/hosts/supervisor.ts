@@ -1,5 +1,5 @@
 import type { CommandPlace } from '../assessment/repair/repair-commands.js'
-import type { SupervisedState } from '../kafka/cluster/supervision.js'
+import type { SupervisedState, SupervisorRisk } from '../kafka/cluster/supervision.js'
 import type { HostSettings } from '../kafka/config/host-settings.js'
 import type { Disks } from './disks.js'
 import type { NodeSettings } from './layout.js'
@@ -17,18 +17,30 @@ export interface NodePlace extends CommandPlace {
 
 /**
  * - `hold` shuts the node down cleanly, whichever roles it runs with, and keeps it from being started again.
- * - `release` removes the hold, and starts nothing.
+ * - `release` removes the hold, and starts nothing itself.
  * - `start` releases a stopped node, and starts it with its own roles.
  * - `startController` starts a stopped combined node as a controller only.
  * - `restart` shuts a running node down cleanly, and starts it again.
  */
 export type ChangeKind = 'hold' | 'release' | 'start' | 'startController' | 'restart'
 
+/** A change that the supervisor has accepted, and has not applied yet. */
+export interface PendingChange {
+  /** What is awaited, in sentences without changing numbers. */
+  readonly text: string
+  /** Set if the supervisor or the node is known to be at work. */
+  readonly isActive?: true
+  /** Counters that rise as the work advances. */
+  readonly progress?: Readonly<Record<string, number>>
+}
+
 /** What a change may use once the operator has confirmed it. */
 export interface ChangeContext {
   readonly disks: Disks
   /** Runs a command on this machine, and shows its output and progress. Rejects if it fails. */
   run(argv: Argv): Promise<void>
+  /** Repeats `check` until it returns null, and shows the wait. Rejects if it stalls. */
+  waitFor(check: () => Promise<PendingChange | null>): Promise<void>
 }
 
 /**
@@ -57,6 +69,8 @@ export interface Supervisor {
   readonly key: string | null
   /** How long a shell may take to open, if that needs more time than a login. */
   readonly shellStartMs?: number
+  /** What the operator has to accept for each stop and start. */
+  readonly risk?: SupervisorRisk
   /** The nodes that it manages, running or not. Empty if it cannot list them. */
   findNodes(): Promise<readonly NodeAddress[]>
   /** The prefix of a shell on the node's disks, and where its last log is. @throws HostError */
@@ -72,6 +86,8 @@ export interface Supervisor {
    * possible, or null if this supervisor has no such change for the node.
    */
   plan(kind: ChangeKind, node: NodePlace): NodeChange | string | null
+  /** For a supervisor whose shells cannot see the node's process. @throws HostError unless the node is held now */
+  verifyHold?(node: NodeAddress): Promise<void>
   /** Ends what was opened for reading, such as helper containers. Holds stay. */
   close(): void
 }

@@ -2,6 +2,7 @@ import type { Capabilities } from '../kafka/cluster/cluster.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import type { ClusterSnapshot, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { SupervisedNodes } from '../kafka/cluster/supervised-node.js'
+import type { SupervisorRisk } from '../kafka/cluster/supervision.js'
 import type { PlanningContext } from '../kafka/replication/planning-context.js'
 import type { Alarm } from './detectors/alarm.js'
 import type { PossiblyEmptiedLeaders } from './detectors/led-by-emptied.js'
@@ -38,6 +39,8 @@ export interface Reading {
   readonly inspectable?: ReadonlySet<number>
   /** `Hosts.key` of the settings that give a shell on the brokers' hosts. Absent: there are none. */
   readonly hostsVia?: string
+  /** What the operator has to accept for each stop and start by the supervisor. */
+  readonly supervisorRisk?: SupervisorRisk
   /** The hosts of stopped brokers that the cluster reports no address for. Null: the prefix needs one, and none was found. */
   readonly foundHosts?: ReadonlyMap<number, string | null>
   /** The nodes that do not serve or have a mark, as their supervisors and hosts show them. Absent if none was asked. */

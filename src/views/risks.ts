@@ -6,6 +6,9 @@ import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
 import { counted } from '../lib/text/wording.js'
 import type { Document } from './document.js'
 
+export const UNTESTED_STRIMZI_TEXT =
+  "Changes under Strimzi were not run against Strimzi's operator, only checked against its source."
+
 /** What the operator accepts with each code. */
 const RISKS: Readonly<Record<StepRiskCode, string>> = {
   committedLoss: 'This truncates committed records. Saved ones return at new offsets.',
@@ -25,6 +28,7 @@ const RISKS: Readonly<Record<StepRiskCode, string>> = {
   endQuorum:
     'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
   supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
+  untestedStrimzi: UNTESTED_STRIMZI_TEXT,
   wiped: 'The program stops reporting the wiped records.',
   unprovenRemedy: 'The disks do not prove that this remedy is right.',
   destructiveStart: 'Unless you have remedied its disks or saved their records, this start can destroy records.',
@@ -51,6 +55,7 @@ export const RISK_WORDS: Readonly<Record<StepRiskCode, string>> = {
   stopForCopy: 'stop',
   endQuorum: 'quorum',
   supervised: 'restart',
+  untestedStrimzi: 'strimzi',
   wiped: 'wiped',
   unprovenRemedy: 'guess',
   destructiveStart: 'destroy',

@@ -7,6 +7,7 @@ import { counted } from '../lib/text/wording.js'
 const MARK_WORDS: Readonly<Record<NodeMark['kind'], { readonly label: string; readonly text: string }>> = {
   held: { label: 'held', text: 'has a hold by this program' },
   controllerOnly: { label: 'controller only', text: 'was set to run as a controller only by this program' },
+  leftover: { label: 'change left', text: 'is not held, but a change by this program is left' },
 }
 
 /** A node's restarts and marks in a few words. Empty if it has neither. */
@@ -23,7 +24,7 @@ export function supervisedSentences(
   return [
     ...(restarts === null ? [] : [restartsText(id, restarts)]),
     ...(obstacle === undefined ? [] : [obstacle]),
-    ...marks.map(({ kind, undo }) => `Node ${id} ${MARK_WORDS[kind].text}. ${undo}`),
+    ...marks.map(({ kind, undo }) => `Node ${id} ${MARK_WORDS[kind].text}. To undo that by hand: ${undo}`),
   ]
 }
 

@@ -23,6 +23,7 @@ async function change(on: Hosts, kind: ChangeKind, broker: number, isKilled = fa
   const planned = on.supervisor.plan(kind, { broker, host: null, logDir: null })
   if (planned === null || typeof planned === 'string') throw new Error(String(planned))
   await planned.perform({
+    waitFor: async () => {},
     disks: on.disks(),
     async run([program, ...args]) {
       await execa(program, args)

@@ -66,6 +66,7 @@ export function operator(sudo = ['sudo', '-n']) {
       const change = plan(kind)
       if (change === null || typeof change === 'string') return expect.fail(`${change}`)
       await change.perform({
+        waitFor: async () => {},
         disks: hosts.disks(),
         run: async ([program, ...args]) => void (await execa(program, args)),
       })

@@ -127,6 +127,7 @@ export class ModelHosts extends Hosts {
       stateOf: async (broker) => supervisedState(world, broker),
       shellOf,
       liveShellOf: (broker) => shellOf(broker!),
+      verifyHold: async () => {},
       writerOf: shellOf,
       inOneReading: (read) => read(),
     }

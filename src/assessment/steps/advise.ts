@@ -32,7 +32,7 @@ import {
 } from './step.js'
 import { stepTitleAndReason } from './text.js'
 import { STEP_TRAITS } from './traits.js'
-import { buildWorldInSlices, type LazyWorld, worldOf } from './world.js'
+import { buildWorldInSlices, type LazyWorld, type World, worldOf } from './world.js'
 
 /** A forecast may have this many steps per broker, plus `OTHER_STEPS`. A longer one is looping, and is stopped there. */
 const STEPS_PER_BROKER = 10
@@ -58,7 +58,7 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
     for (const proposed of proposals) {
       const id = freeId(proposed.action, usedIds)
       usedIds.add(id)
-      steps.push(stepOf(proposed, id, state))
+      steps.push(stepOf(withSupervisorRisk(world, proposed), id, state))
       yield
       nodes = votersAndUnconfirmedStopsAfter(world, nodes, proposed)
       world = worldAfter(world, proposed)
@@ -68,6 +68,13 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
   const last = steps.length < most ? undefined : steps.pop()
   if (last !== undefined) steps.push({ ...last, reason: `${last.reason} ${FORECAST_CAP}` })
   return { done, steps: withEarlyQuestions(steps, new Set([...lazyWorld.world.settled, ...usedIds])) }
+}
+
+function withSupervisorRisk({ reading: { supervisorRisk } }: World, proposed: ProposedStep): ProposedStep {
+  const { action, accept = [] } = proposed
+  const changesNode =
+    action.kind === 'restoreQuorum' ? action.start !== undefined : ['stop', 'start'].includes(action.kind)
+  return supervisorRisk !== undefined && changesNode ? { ...proposed, accept: [...accept, supervisorRisk] } : proposed
 }
 
 /** Appends a step that no rule proposes. */

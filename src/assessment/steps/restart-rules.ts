@@ -35,7 +35,9 @@ function restartingNodesToHold({ reading, incident, settled, hosts }: World): nu
     const isDue = phase === 'restarting' || ((isFailing || isAllDown) && restarts?.isLoading === false)
     const isUnderWay =
       (phase === 'stopping' || restarts !== null) && begunRestartHold(incident.progress, broker) !== null
-    return isDue || isUnderWay ? broker : []
+    // The mark is all that another machine has of a hold that was interrupted.
+    const isUnfinished = phase === 'stopping' && markOf(reading.supervised?.get(broker), 'held') !== null
+    return isDue || isUnderWay || isUnfinished ? broker : []
   })
 }
 
@@ -58,7 +60,7 @@ function brokersAwaitingVotesOf(world: World, restarting: readonly number[]): nu
     if (process !== 'starting' || supervised === undefined || settled.has(restartHoldId(id))) return []
     const last = stopsAndStartsOf(incident.progress, id).at(-1)?.step
     const asked = incident.progress.asked?.step
-    const isByStep = (last !== undefined && last.kind !== 'stop') || (asked?.broker === id && asked.kind !== 'stop')
+    const isByStep = (last != null && last.kind !== 'stop') || (asked?.broker === id && asked.kind !== 'stop')
     const isAnotherRestarting = restarting.some((other) => other !== id)
     return !isByStep && isAnotherRestarting && supervised.phase !== 'stopped' && !supervised.restarts?.isCrashLoop
       ? id

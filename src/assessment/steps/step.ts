@@ -27,6 +27,7 @@ export const STEP_RISK_CODES = [
   ...REMEDY_RISK_CODES,
   'destructiveStart',
   'staleMetadata',
+  'untestedStrimzi',
 ] as const
 export type StepRiskCode = (typeof STEP_RISK_CODES)[number]
 

@@ -22,6 +22,7 @@ import type { AllOption, JsonOption } from '../options/connection.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
+import { holdUnreadNodes } from '../tasks/hold-unread-nodes.js'
 import { readWithOptions } from '../tasks/incident-options.js'
 import { truncatedTransactionLines } from '../tasks/open-transactions.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
@@ -89,6 +90,7 @@ async function drive(
   const isUnattended = options.yes === true || !(operator.takesTimeToAnswer || options.dryRun === true)
   const driven = { ...driveSession(session, limits), isUnattended }
   const driver = new Driver(driven, operator)
+  if (options.step === undefined) await holdUnreadNodes(context, session, operator, options)
   if (options.takeBack === true) say(output, await takeBackGivingUp((await session.read()).assessment, session.ports))
   const first = await readWithOptions(session, options)
   say(output, ...headingOf(first.assessment.reading.snapshot, session.target, width))

@@ -111,6 +111,7 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
     `set_hold_dirs ${dirs.map(pathWord).join(' ')}`,
     `claim_hold ${pathWord(first)}`,
   ]
+  await disks.verifyHold(broker)
   const rival = /\d+/.exec(await runOrThrow(shell, claim.join('; '), HOLD))?.[0]
   if (rival !== undefined) {
     await runOrThrow(shell, 'drop_claim', HOLD)
@@ -122,6 +123,8 @@ async function hold(disks: Disks, shell: Shell, { broker, dirs }: BrokerDirs): P
   const release = () => runOrThrow(shell, 'release_hold', HOLD)
   try {
     await runOrThrow(shell, 'take_hold', HOLD)
+    // From here on, a broker that starts exits at its meta.properties.
+    await disks.verifyHold(broker)
     for (const dir of dirs) if (await isInUse(disks, dir)) throw runningRefusal(broker, dir)
   } catch (error) {
     await release().catch(() => {})

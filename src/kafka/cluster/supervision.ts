@@ -10,10 +10,14 @@ export interface NodeExit {
 
 /** A temporary change by this program. It is marked where it was made, so that it is found without the state folder. */
 export interface NodeMark {
-  readonly kind: 'held' | 'controllerOnly'
+  /** A `leftover` is the rest of a hold that something else has undone. */
+  readonly kind: 'held' | 'controllerOnly' | 'leftover'
   /** A sentence that says how to undo the change by hand. */
   readonly undo: string
 }
+
+/** The code of a risk in every change that a supervisor makes. */
+export type SupervisorRisk = 'untestedStrimzi'
 
 /** What a supervisor reports about one node. */
 export interface SupervisedState {

@@ -1,10 +1,11 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { nullIfUnreadable } from '../../hosts/files.js'
 import { commandExitText, commandSucceeded } from '../../hosts/run-command.js'
-import type { Argv } from '../../hosts/supervisor.js'
+import type { Argv, ChangeContext } from '../../hosts/supervisor.js'
 import { configuredStallMs } from '../../kafka/config/hold-time.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { awaitShutdown } from '../wait/shutdown.js'
+import { awaitChange } from './await-change.js'
 import type { HostCommand, Operator, PlannedChange } from './operator.js'
 import { brokerDiskAccess, type DrivePorts } from './performing.js'
 import { type HostProbe, runWatchedCommand, shutdownProbe } from './watched-command.js'
@@ -68,7 +69,11 @@ export class NodeChanger {
       this.#text = `The ${name} command: ${commandExitText(result)}.`
       if (!commandSucceeded(result)) throw new InputFileError(this.#text)
     }
-    return planned.change.perform({ disks: this.#disks(), run })
+    const waitFor: ChangeContext['waitFor'] = async (check) => {
+      await awaitChange(check, this.operator, this.ports.clock, timeLimitMs)
+      this.#text = `The supervisor has applied the ${name}.`
+    }
+    return planned.change.perform({ disks: this.#disks(), run, waitFor })
   }
 
   /** A stop command may return before the process has exited. */

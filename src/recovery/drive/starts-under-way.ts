@@ -2,6 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { stepTitleAndReason } from '../../assessment/steps/text.js'
 import type { Hosts } from '../../hosts/hosts.js'
+import { markOf } from '../../kafka/cluster/supervision.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { metadataLagOf } from '../wait/metadata-fetches.js'
 import { pendingStopOrStartCommand } from './host-command.js'
@@ -18,6 +19,8 @@ const HOST_ANSWER_MS = 2_000
 export async function isStartUnderWay(step: Step, assessment: Assessment, hosts: Hosts | undefined): Promise<boolean> {
   const { action, state } = step
   if (action.kind !== 'start') return false
+  // Whatever runs on a held node, its start is unfinished until the hold is removed.
+  if (markOf(assessment.reading.supervised?.get(action.broker), 'held') !== null) return false
   const hasRun = pendingStopOrStartCommand(step, assessment) !== null
   // The host of a broker whose start is not due may be down, and would delay every reading.
   if (state !== 'ready' && !hasRun) return false

@@ -243,6 +243,7 @@ async function assessUnrecorded(read: Reading, before: Incident, ports: AssessPo
     ...read,
     alarms,
     ...(ports.hosts?.key != null && { hostsVia: ports.hosts.key }),
+    ...(ports.hosts?.supervisor.risk && { supervisorRisk: ports.hosts.supervisor.risk }),
     ...(ports.holdMs !== undefined && { holdMs: ports.holdMs }),
   }
   const reading = withInspectableBrokers(withDiskLogs(held, incident), incident.progress, ports.canInspect)

@@ -39,7 +39,7 @@ const RECENT_MS = 60_000
 
 /** Finds the nodes of a KRaft cluster on their hosts, and reads their processes and metadata logs. It writes nothing. */
 export class NodeReader {
-  /** By id and host. */
+  /** By id, host and prefix. */
   readonly #unreachable = new Map<string, { readonly error: Error; readonly at: number }>()
   /** The processes and log ends with which `runsUnseen` last found nothing. Logs that still end there have not grown. */
   #idleState = ''
@@ -95,14 +95,16 @@ export class NodeReader {
 
   /** A string: why the host or its files cannot be read. */
   async #attempt<T>(id: number, host: string | null, read: (disks: Disks) => Promise<T>): Promise<T | string> {
-    const key = `${id} ${host}`
-    const last = this.#unreachable.get(key)
+    let key = `${id} ${host}`
     try {
+      // A hold gives a pod another prefix, which is worth trying at once.
+      key += this.hosts.supervisor.accessTo({ broker: id, host }).hostPrefix.join()
+      const last = this.#unreachable.get(key)
       if (last !== undefined && performance.now() - last.at < RETRY_HOST_MS) throw last.error
       return await read(throughHold(this.hosts.disks(() => host)))
     } catch (error) {
       if (!(error instanceof InputFileError || error instanceof ConfigError)) throw error
-      if (error instanceof HostError && !(error instanceof NoShellError) && error !== last?.error)
+      if (error instanceof HostError && !(error instanceof NoShellError) && error !== this.#unreachable.get(key)?.error)
         this.#unreachable.set(key, { error, at: performance.now() })
       const place = new RegExp(`broker-${UNNAMED_NODE}|(the host of )?broker ${UNNAMED_NODE}`, 'g')
       return error.message.replace(place, host ?? 'its host').replace(/\.$/, '')

@@ -16,7 +16,11 @@ async function commandsRun(kind: ChangeKind, commands: RepairCommands, isHeld = 
   const lines: string[] = []
   const change = withCommands(found, commands).plan(kind, { broker: 2, host: 'b', logDir: null }) as NodeChange
   const stateOf = async () => ({ marks: isHeld ? [{ kind: 'held' }] : [] }) as unknown as SupervisedState
-  await change.perform({ disks: { ...localDisks, stateOf }, run: async (argv) => void lines.push(argv.join(' ')) })
+  await change.perform({
+    waitFor: async () => {},
+    disks: { ...localDisks, stateOf },
+    run: async (argv) => void lines.push(argv.join(' ')),
+  })
   return lines
 }
 

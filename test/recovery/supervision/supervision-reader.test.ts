@@ -56,7 +56,9 @@ test('a slow host is waited for once, and its mark is shown with the way to undo
   const { read } = await readerOf([write(5), kill(1)], { 1: 20_000 })
   const [first, second] = [await read(), await read()]
   expect([first.seconds, second.seconds, supervisedSummary(first.reading)]).toEqual([20, 0, '1: held'])
-  expect(allSupervisedSentences(second.reading)).toEqual(['Node 1 has a hold by this program. Delete its drop-in.'])
+  expect(allSupervisedSentences(second.reading)).toEqual([
+    'Node 1 has a hold by this program. To undo that by hand: Delete its drop-in.',
+  ])
 })
 
 test('a host that never answers delays only the first reading', async () => {

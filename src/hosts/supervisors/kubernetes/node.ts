@@ -60,7 +60,7 @@ export function mountOf({ definition, container }: Pick<Member, 'definition' | '
     .sort((a, b) => b.mountPath.length - a.mountPath.length)
   if (mount === undefined) return null
   const volume = definition.spec.volumes?.find(({ name }) => name === mount.name)
-  return { volume, inVolume: posix.join(mount.subPath ?? '', posix.relative(mount.mountPath, path)) }
+  return { mount, volume, inVolume: posix.join(mount.subPath ?? '', posix.relative(mount.mountPath, path)) }
 }
 
 /** The directory of the metadata log comes first. */

@@ -28,6 +28,7 @@ const container = named.extend({
   command: list(z.string()),
   args: list(z.string()),
   workingDir: text,
+  resources: object({ limits: texts }).optional(),
   env: list(
     named.extend({
       value: text,
@@ -35,6 +36,7 @@ const container = named.extend({
         fieldRef: object({ fieldPath: z.string() }).optional(),
         configMapKeyRef: keyRef,
         secretKeyRef: keyRef,
+        resourceFieldRef: object({ resource: z.string() }).optional(),
       }).optional(),
     }),
   ),
@@ -46,6 +48,7 @@ const container = named.extend({
 const podSpec = object({
   containers: z.array(container),
   initContainers: list(container),
+  ephemeralContainers: list(container),
   volumes: list(
     named.extend({
       persistentVolumeClaim: object({ claimName: z.string() }).optional(),
@@ -68,6 +71,7 @@ const containerStatuses = list(
   named.extend({
     ready: z.boolean(),
     restartCount: z.number(),
+    containerID: text,
     imageID: text,
     state: containerState,
     lastState: containerState,
@@ -87,6 +91,7 @@ export const podSchema = object({
     conditions,
     containerStatuses,
     initContainerStatuses: containerStatuses,
+    ephemeralContainerStatuses: containerStatuses,
   }),
 })
 
@@ -130,6 +135,7 @@ export type Pod = z.infer<typeof podSchema>
 /** A pod as it exists, or as its owner would create it. */
 export type PodDefinition = z.infer<typeof podDefinition>
 export type Container = z.infer<typeof container>
+export type ContainerStatus = NonNullable<z.infer<typeof containerStatuses>>[number]
 export type Owner = z.infer<typeof ownerSchema>
 export type Claim = z.infer<typeof claimSchema>
 export type ConfigMap = z.infer<typeof configMapSchema>

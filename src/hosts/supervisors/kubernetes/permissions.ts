@@ -29,6 +29,18 @@ export const PERMISSIONS: readonly Permission[] = [
   { resource: 'pods/log', verbs: ['get'], purpose: 'to see why a start failed', access: 'read' },
   { resource: 'pods/portforward', verbs: ['create'], purpose: 'to connect to Kafka', access: 'read' },
   { resource: 'pods/exec', verbs: ['create'], purpose: 'to read the disks', access: 'read' },
+  { resource: 'pods', verbs: ['patch'], purpose: 'to hold and start a node', access: 'write' },
+  { resource: 'pods', verbs: ['delete'], purpose: 'to start a held node in a new pod', access: 'write' },
+  { resource: 'pods/ephemeralcontainers', verbs: ['update'], purpose: "to reach a held node's disks", access: 'write' },
+  { resource: 'services', verbs: ['get'], purpose: 'to start a node as a controller only', access: 'write' },
+  {
+    group: 'kafka.strimzi.io',
+    resource: 'kafkas',
+    verbs: ['get'],
+    purpose: 'to see a pause of Strimzi',
+    access: 'read',
+  },
+  { group: 'kafka.strimzi.io', resource: 'kafkas', verbs: ['patch'], purpose: 'to pause Strimzi', access: 'write' },
 ]
 
 /** Asks the API server what the operator may do, as `kubectl auth can-i` does. It stores no review. @throws HostError */

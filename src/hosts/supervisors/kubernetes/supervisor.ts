@@ -1,15 +1,21 @@
 import { posix } from 'node:path'
 import type { HostSettings } from '../../../kafka/config/host-settings.js'
 import { hostPath } from '../../../lib/files/host-path.js'
+import { nullIfUnreadable } from '../../files.js'
 import { keyOf } from '../../key.js'
 import type { FoundNode } from '../../layout.js'
 import { filledSettings } from '../../prefix.js'
 import type { NodeAddress, Supervisor } from '../../supervisor.js'
+import { planChange } from './changes.js'
 import type { ClusterReader } from './cluster-reader.js'
+import { isHeld, isHoldInEffect, lastOwnRunOf, liveContainersOf, shellContainerOf, undoneError } from './held-pod.js'
+import { withOwnChanges } from './held-state.js'
 import { ANSWER_MS, kubectlArgv } from './kubectl.js'
 import type { KubernetesNode } from './node.js'
+import { subPathText } from './own-containers.js'
 import { scriptCall } from './script.js'
 import { allowsExec, supervisedState } from './state.js'
+import { pauseMarksOf, strimziClusterOf } from './strimzi-pause.js'
 
 /** The pods of one cluster. @param given the operator's options, which replace what Kubernetes shows */
 export function kubernetesSupervisor(cluster: ClusterReader, given: Partial<HostSettings>): Supervisor {
@@ -19,13 +25,14 @@ export function kubernetesSupervisor(cluster: ClusterReader, given: Partial<Host
   function accessTo(address: NodeAddress): HostSettings {
     const own = filledSettings({ hostPrefix: [], ...given }, address)
     if (given.hostPrefix !== undefined && !has(address.broker)) return own
-    const { name, container } = cluster.last(address.broker)
-    const logs = kubectlArgv(scope, 'logs', name, '-c', container.name, '--tail', '5000')
+    const node = cluster.last(address.broker)
+    const { name, container } = node
+    const logs = kubectlArgv(scope, 'logs', name, '-c', (lastOwnRunOf(node) ?? container).name, '--tail', '5000')
     return {
       ...(own.serverLog === undefined && { serverLogCommand: scriptCall('show_pod_logs', ...logs) }),
       ...own,
       ...(given.hostPrefix === undefined && {
-        hostPrefix: kubectlArgv(scope, 'exec', '-i', name, '-c', container.name, '--'),
+        hostPrefix: kubectlArgv(scope, 'exec', '-i', name, '-c', shellContainerOf(node) ?? container.name, '--'),
       }),
     }
   }
@@ -33,12 +40,15 @@ export function kubernetesSupervisor(cluster: ClusterReader, given: Partial<Host
   return {
     key: keyOf(['kubernetes', scope, cluster.name, given]),
     shellStartMs: ANSWER_MS,
+    ...(cluster.ids.some((id) => strimziClusterOf(cluster.last(id))) && { risk: 'untestedStrimzi' }),
     findNodes: async () => cluster.ids.map((broker) => ({ broker, host: cluster.last(broker).name })),
     accessTo,
     noShellText({ broker }) {
       if (given.hostPrefix !== undefined) return null
       const node = cluster.last(broker)
-      return allowsExec(node) ? null : `Pod ${node.name} has no running container in which to read its disks.`
+      if (shellContainerOf(node) !== undefined) return subPathText(node)?.concat('.') ?? null
+      const advice = isHeld(node.pod) ? '' : ' The command recover offers to hold it, which adds one.'
+      return allowsExec(node) ? null : `Pod ${node.name} has no running container in which to read its disks.${advice}`
     },
     async settingsOf({ broker }) {
       // Behind the operator's own prefix, the container's paths may lead anywhere.
@@ -64,9 +74,18 @@ export function kubernetesSupervisor(cluster: ClusterReader, given: Partial<Host
     async stateOf({ broker }) {
       if (!has(broker)) return null
       const node = await cluster.readAgain(broker)
-      return supervisedState(node, cluster.events, Date.now())
+      // A pause belongs to the whole cluster, so only its first node reports it.
+      const marks = broker === cluster.ids[0] ? await pauseMarksOf(scope, node).catch(nullIfUnreadable) : null
+      const reported = { ...supervisedState(node, cluster.events, Date.now()), marks: marks ?? [] }
+      return withOwnChanges(reported, scope, node, Date.now())
     },
-    plan: () => null,
+    plan: (kind, { broker }) =>
+      has(broker) ? planChange(kind, scope, cluster.last(broker), () => cluster.readAgain(broker)) : null,
+    async verifyHold({ broker }) {
+      if (given.hostPrefix !== undefined) return
+      const node = await cluster.readAgain(broker)
+      if (!isHoldInEffect(node) || liveContainersOf(node, ['loader']).length > 0) throw undoneError(node)
+    },
     close: () => cluster.forwards.stop(),
   }
 }

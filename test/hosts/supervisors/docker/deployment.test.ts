@@ -182,14 +182,16 @@ describe('the supervisor', () => {
     const { supervisor } = await find()
     expect.soft((await supervisor.stateOf(place(71), localDisks))?.lastExit?.status).toBe(1)
     const change = supervisor.plan('release', place(71))
-    if (typeof change === 'object') await change?.perform({ disks: localDisks, run: async () => {} })
+    if (typeof change === 'object')
+      await change?.perform({ waitFor: async () => {}, disks: localDisks, run: async () => {} })
     expect(calls().filter((call) => call.startsWith('rm '))).toEqual([`rm ${twin.Id}`, `rm ${hold.Id}`])
   })
 
   it('puts no password on a command line', async () => {
     const calls = replay([recorded().a])
     const change = (await find()).supervisor.plan('startController', place(71))
-    if (typeof change === 'object') await change?.perform({ disks: localDisks, run: async () => {} })
+    if (typeof change === 'object')
+      await change?.perform({ waitFor: async () => {}, disks: localDisks, run: async () => {} })
     expect(calls().at(-1)).toContain('receive_settings')
     expect(JSON.stringify([calls(), change])).not.toContain('secret-of')
   })

@@ -62,7 +62,7 @@ test('--override of the listeners rules out only the start as a controller', asy
 test.each([true, false])("a release removes a controller's guard once the roles are restored (%s)", async (isOwn) => {
   const file = fakeHost().write('server.properties', isOwn ? '' : ROLES_BLOCK)
   const { plan, disks, writes } = await unitShowing(`${recorded('held')}HasGuard=yes`, { file })
-  await (plan('release') as NodeChange).perform({ disks, run: async () => {} })
+  await (plan('release') as NodeChange).perform({ waitFor: async () => {}, disks, run: async () => {} })
   expect(['hold.conf', 'controller.conf'].map((name) => writes.join().includes(name))).toEqual([true, isOwn])
 })
 

@@ -1,0 +1,196 @@
+import { HostError } from '../../files.js'
+import { listenersIn } from '../../layout.js'
+import type { ChangeContext, ChangeKind, NodeChange, PendingChange } from '../../supervisor.js'
+import {
+  HELD_SUFFIX,
+  isHeld,
+  isHoldInEffect,
+  mayBeKilledByProbe,
+  originalImageOf,
+  ownContainersOf,
+  undoneError,
+} from './held-pod.js'
+import { KubectlError, kubectlArgv, type Scope } from './kubectl.js'
+import { type KubernetesNode, logDirsOf, mountOf } from './node.js'
+import type { Pod } from './objects.js'
+import { subPathText } from './own-containers.js'
+import { recoverLogs, runController } from './own-runs.js'
+import { imagePatch, PodEditor } from './pod-editor.js'
+import { awaitsLowerOrdinal, isReplaceable } from './replacement.js'
+import { containerStatusOf } from './state.js'
+import { pauseStrimzi, resumeStrimzi, strimziClusterOf } from './strimzi-pause.js'
+import { isKnown } from './variables.js'
+
+/** Plans a change, or says why it is not possible. @param readAgain gives the node as it is after the confirmation */
+export function planChange(
+  kind: ChangeKind,
+  scope: Scope,
+  node: KubernetesNode,
+  readAgain: () => Promise<KubernetesNode>,
+): NodeChange | string {
+  const perform = async (context: ChangeContext): Promise<void> => {
+    const now = await readAgain()
+    const refusal = refusalOf(kind, now)
+    if (refusal !== null) throw new HostError(`${refusal}.`)
+    const editor =
+      now.pod && !now.pod.metadata.deletionTimestamp ? new PodEditor(scope, now, now.pod, readAgain, context) : null
+    if (editor !== null) await CHANGES[kind](editor)
+    else if (!isRelease(kind))
+      throw new HostError(`Pod ${now.name} is deleted. Run this again once its owner has created it.`)
+    if (kind !== 'start' && kind !== 'restart') return
+    await context.waitFor(async () => pendingStart(editor?.node ?? now, await readAgain()))
+    // The helper of a pod that has waited for its machine or its volumes starts only now.
+    if (editor !== null && !isHeld(editor.pod)) await editor.stop('helper')
+  }
+  return refusalOf(kind, node) ?? { ...previewOf(kind, scope, node), perform }
+}
+
+function isRelease(kind: ChangeKind): boolean {
+  return kind === 'start' || kind === 'release'
+}
+
+function refusalOf(kind: ChangeKind, node: KubernetesNode): string | null {
+  if (isRelease(kind) && isHeld(node.pod)) return null
+  const stranger = unknownOwnerOf(node)
+  if (stranger !== null) {
+    const setImage = `kubectl set image pod/${node.name} ${node.container.name}=${originalImageOf(node)}`
+    return `Pod ${node.name} belongs to ${stranger}, so this program only reads it. To hold it by hand, pause what manages it and run "${setImage}@held". To start it, run "${setImage}"`
+  }
+  if (isRelease(kind)) return null
+  if (node.pod === null && awaitsLowerOrdinal(node))
+    return `Pod ${node.name} does not exist, and cannot be held. If you skip this step, it starts as soon as the pods before it are ready`
+  const unmounted = logDirsOf(node).find((dir) => mountOf(node, dir) === null)
+  if (unmounted !== undefined)
+    return `${unmounted} of pod ${node.name} is on no known volume, so a stop could delete its records`
+  if (kind !== 'startController') return null
+  const [bound = [], advertised = []] = ['listeners', 'advertised.listeners'].map((key) =>
+    listenersIn(node.values, key, true),
+  )
+  if (bound.length === 0 || ![...bound, ...advertised].every(isKnown))
+    return `The controller's listener of pod ${node.name} is not known, so no other container can run its controller`
+  return subPathText(node)
+}
+
+/** Another operator may react to a held pod in any way, also if it manages the pod through a StatefulSet. */
+function unknownOwnerOf(node: KubernetesNode): string | null {
+  if (strimziClusterOf(node) !== undefined) return null
+  const [above] = (node.owner ?? node.pod)?.metadata.ownerReferences ?? []
+  if (above !== undefined) return `${above.kind} ${above.name}`
+  return node.owner?.kind === 'StatefulSet' ? null : 'no StatefulSet'
+}
+
+function previewOf(kind: ChangeKind, scope: Scope, node: KubernetesNode): Omit<NodeChange, 'perform'> {
+  const { name, definition } = node
+  const strimzi = strimziClusterOf(node)
+  const held = [
+    `Pod ${name} gets an image name that cannot run, and an ephemeral container that reaches its disks.`,
+    `The kubelet kills a shutdown that takes over ${definition.spec.terminationGracePeriodSeconds ?? 30} s.`,
+  ]
+  const released = `This program's ephemeral containers in pod ${name} are stopped.`
+  const started = [
+    released,
+    'If a probe may have killed the broker, it first recovers its logs in a container without probes, and shuts down cleanly.',
+    ...(strimzi === undefined
+      ? [
+          `If its StatefulSet will create an equal pod at once, pod ${name} is deleted instead of patched. Its claims stay.`,
+        ]
+      : []),
+  ]
+  const notes: Record<ChangeKind, readonly string[]> = {
+    hold: [...held, 'If a temporary controller or broker runs in the pod, it is stopped.'],
+    release: [released],
+    start: started,
+    startController: [...held, `Another ephemeral container runs node ${node.id} with the controller role only.`],
+    restart: [...held, 'Then its image is restored.', ...started],
+  }
+  const paused = `Strimzi's reconciliation of ${strimzi} is paused for as long as one of its pods is held.`
+  const image = originalImageOf(node) + (isRelease(kind) ? '' : HELD_SUFFIX)
+  return {
+    argv: kubectlArgv(scope, ...imagePatch(node, image)),
+    notes: [...notes[kind], ...(strimzi === undefined ? [] : [paused])],
+  }
+}
+
+const CHANGES: Record<ChangeKind, (editor: PodEditor) => Promise<void>> = {
+  async hold(editor) {
+    await hold(editor)
+    await editor.stop('controller', 'loader')
+  },
+  release,
+  async start(editor) {
+    await editor.stop('controller')
+    if (isHeld(editor.pod)) await recoverLogs(editor)
+    if (!(await replace(editor))) await release(editor)
+  },
+  async startController(editor) {
+    await hold(editor)
+    await editor.stop('loader')
+    await runController(editor)
+  },
+  async restart(editor) {
+    await CHANGES.hold(editor)
+    await CHANGES.start(editor)
+  },
+}
+
+/** The image is changed first and restored last. So wherever a run is killed, the next one finds a node that is down. */
+async function hold(editor: PodEditor): Promise<void> {
+  if (!isHeld(editor.pod)) {
+    // A broker must not be stopped for work on its disks that a policy then prevents.
+    await editor.checkAdmission('helper')
+    // The helper of an earlier hold would pass for proof that the kubelet has seen this one.
+    await editor.stop('controller', 'loader', 'helper')
+    await editor.setImage(originalImageOf(editor.node) + HELD_SUFFIX, mayBeKilledByProbe(editor.node))
+  }
+  await pauseStrimzi(editor)
+  const helper = await editor.ensure('helper')
+  await editor.waitFor((node) => {
+    if (!isHeld(node.pod)) throw undoneError(node)
+    if (isHoldInEffect(node) || ownContainersOf(node).at(-1)?.state?.terminated) return null
+    return { text: `Waiting for the kubelet of ${editor.pod.spec.nodeName} to stop Kafka in pod ${node.name}.` }
+  })
+  // A pod without its machine or its volumes is held all the same, and its disks count as not read.
+  if (editor.pod.status.podIP !== undefined && !lacksSandbox(editor.pod)) await editor.awaitRunning(helper)
+}
+
+function lacksSandbox({ status }: Pod): boolean {
+  return status.conditions?.some((one) => one.type === 'PodReadyToStartContainers' && one.status === 'False') === true
+}
+
+/** Unlike other supervisors, the kubelet starts a node as soon as it is released. */
+async function release(editor: PodEditor): Promise<void> {
+  await editor.stop('controller', 'loader')
+  await editor.stop('helper')
+  await resumeStrimzi(editor.scope, editor.node)
+  if (!isHeld(editor.pod)) return
+  await editor.setImage(originalImageOf(editor.node))
+  // Of two releases at the same time, each has left the pause to the other.
+  await resumeStrimzi(editor.scope, editor.node)
+}
+
+/** Deletes a held pod if that is safe and permitted. */
+async function replace(editor: PodEditor): Promise<boolean> {
+  if (!isHeld(editor.pod) || !(await isReplaceable(editor.scope, editor.node))) return false
+  try {
+    await editor.delete()
+    return true
+  } catch (error) {
+    if (error instanceof KubectlError && error.reason === 'Forbidden') return false
+    throw error
+  }
+}
+
+/** A start is done once the kubelet has run the container. Until then, its back-off would pass for a new crash. */
+function pendingStart(before: KubernetesNode, now: KubernetesNode): PendingChange | null {
+  if (now.pod === null || now.pod.metadata.deletionTimestamp) return { text: `Waiting for the new pod ${now.name}.` }
+  if (isHeld(now.pod)) throw new HostError(`Another run has held pod ${now.name} again.`)
+  const { state, containerID } = containerStatusOf(now) ?? {}
+  if (state?.running || (containerID !== undefined && containerID !== containerStatusOf(before)?.containerID))
+    return null
+  if (state?.waiting?.reason === 'CrashLoopBackOff')
+    return {
+      text: `Waiting for the kubelet's back-off of pod ${now.name}, which lasts up to 5 minutes.`,
+      isActive: true,
+    }
+  return { text: `Waiting for Kubernetes to start Kafka in pod ${now.name}.` }
+}

@@ -1,0 +1,113 @@
+import { HostError } from '../../files.js'
+import { scriptSource } from '../../script-source.js'
+import type { Member } from './node.js'
+import type { ContainerStatus, Pod } from './objects.js'
+import { containerStatusOf } from './state.js'
+
+/**
+ * Holds a node when it is appended to the image in its pod. The kubelet stops a container whose image has changed, and
+ * can neither pull nor run this one, since it is no valid name. So one write is the hold, its mark, and the record of
+ * the original. Owners compare revision hashes and not images, so they leave the pod alone.
+ */
+export const HELD_SUFFIX = '@held-by-kafka-recovery'
+/** Records with a hold that a probe may have killed the node. The hold's own stop would hide that. */
+export const PROBE_ANNOTATION = 'kafka-recovery/killed-by-probe'
+
+/**
+ * The ephemeral containers of a held pod. They have its volumes and its address, and no probes.
+ * - The `helper` gives the shells on the disks.
+ * - A `controller` runs the node with that role only.
+ * - A `loader` runs the broker until it has recovered its logs.
+ */
+const PURPOSES = ['helper', 'controller', 'loader'] as const
+export type Purpose = (typeof PURPOSES)[number]
+
+export interface OwnContainer {
+  readonly name: string
+  readonly purpose: Purpose
+  /** Undefined until the kubelet has seen the container. */
+  readonly state: ContainerStatus['state']
+}
+
+export function isHeld(pod: Pod | null): boolean {
+  return pod?.spec.containers.some(({ image }) => image?.endsWith(HELD_SUFFIX)) === true
+}
+
+export function originalImageOf({ container }: Member): string {
+  return (container.image ?? '').replace(HELD_SUFFIX, '')
+}
+
+/**
+ * Whether the last run ended as a probe's kill ends it. The events would prove it, but the kubelet drops most of those
+ * of a long crash loop. Some images turn the status after SIGTERM into 0.
+ */
+export function mayBeKilledByProbe(member: Member): boolean {
+  const { ready, state, lastState } = containerStatusOf(member) ?? {}
+  const exit = state?.terminated ?? lastState?.terminated
+  const hasProbe = 'livenessProbe' in member.container || 'startupProbe' in member.container
+  return (
+    hasProbe &&
+    !ready &&
+    ['Error', 'Completed'].includes(exit?.reason ?? '') &&
+    [0, 137, 143].includes(exit?.exitCode ?? 1)
+  )
+}
+
+/** An ephemeral container runs only once, and its name stays taken. */
+export function nextNameOf(pod: Pod, purpose: Purpose): string {
+  return `recovery-${purpose}-${(pod.spec.ephemeralContainers ?? []).length + 1}`
+}
+
+/** Oldest first. */
+export function ownContainersOf({ pod }: Member): OwnContainer[] {
+  return (pod?.spec.ephemeralContainers ?? []).flatMap(({ name }) => {
+    const purpose = PURPOSES.find((one) => name.replace(/\d+$/, '') === `recovery-${one}-`)
+    const status = pod?.status.ephemeralContainerStatuses?.find((one) => one.name === name)
+    return purpose === undefined ? [] : { name, purpose, state: status?.state }
+  })
+}
+
+/** The containers that run or are about to, for one of these purposes. */
+export function liveContainersOf(member: Member, purposes: readonly Purpose[] = PURPOSES): OwnContainer[] {
+  return ownContainersOf(member).filter(({ purpose, state }) => purposes.includes(purpose) && !state?.terminated)
+}
+
+/**
+ * Whether the Kafka container has stopped, and cannot start. Its status alone does not prove that. Example: a machine
+ * loses its connection to the API server during a back-off, and its kubelet goes on restarting the broker. The helper
+ * is added after the hold, so a kubelet that reports the helper has seen the hold.
+ */
+export function isHoldInEffect(member: Member): boolean {
+  const { pod } = member
+  const isSeen = liveContainersOf(member, ['helper']).some(({ state }) => state !== undefined || !pod?.spec.nodeName)
+  return isHeld(pod) && isSeen && !pod?.metadata.deletionTimestamp && !containerStatusOf(member)?.state?.running
+}
+
+/** The container for a shell on a held node. A shell sees only the processes and locks of its own container. */
+export function shellContainerOf(member: Member): string | undefined {
+  if (!isHeld(member.pod) || containerStatusOf(member)?.state?.running) return undefined
+  const running = ownContainersOf(member).filter(({ state }) => state?.running)
+  return (running.find(({ purpose }) => purpose !== 'helper') ?? running[0])?.name
+}
+
+/** The last controller or loader of the present hold, whether or not it still runs. */
+export function lastOwnRunOf(member: Member): OwnContainer | undefined {
+  const last = ownContainersOf(member).at(-1)
+  return isHeld(member.pod) && last?.purpose !== 'helper' ? last : undefined
+}
+
+/** Calls a function of held-pod.sh in one of this program's containers. */
+export function ownScriptCall(container: string, name: string, ...args: readonly string[]): string[] {
+  return ['sh', '-c', scriptSource('hosts/scripts/held-pod.sh'), 'kafka-recovery', container, name, ...args]
+}
+
+/** The file whose creation stops one of this program's containers. */
+export function stopFileOf(container: string): string {
+  return `/dev/shm/kafka-${container}.stop`
+}
+
+export function undoneError({ name }: Member): HostError {
+  return new HostError(
+    `Pod ${name} is not held, so Kafka may start there at any moment. If something has undone its hold, pause that. Then run recover.`,
+  )
+}

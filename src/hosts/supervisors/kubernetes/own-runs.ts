@@ -1,0 +1,95 @@
+import { z } from 'zod'
+import { propertyText } from '../../controller-only.js'
+import { HostError, nullIfUnreadable } from '../../files.js'
+import { BITNAMI } from '../../image-layouts.js'
+import { listOf } from '../../layout.js'
+import { activityOn } from '../../process-activity.js'
+import {
+  isHoldInEffect,
+  lastOwnRunOf,
+  liveContainersOf,
+  ownContainersOf,
+  PROBE_ANNOTATION,
+  shellContainerOf,
+  undoneError,
+} from './held-pod.js'
+import { kubectlArgv, kubectlJson } from './kubectl.js'
+import { logDirsOf } from './node.js'
+import { isPartial } from './own-containers.js'
+import type { PodEditor } from './pod-editor.js'
+import { isKnown } from './variables.js'
+
+const serviceSchema = z.object({ spec: z.object({ publishNotReadyAddresses: z.boolean().optional() }) }).nullable()
+
+/** Runs a held node as a controller only. */
+export async function runController(editor: PodEditor): Promise<void> {
+  await requirePublishedName(editor)
+  const lines = [...editor.node.values]
+    .filter(([, value]) => isKnown(value))
+    .map(([key, value]) => `${key}=${propertyText(value)}\n`)
+  await startKafka(editor, 'controller', lines.join(''))
+}
+
+/**
+ * Lets a held broker recover its logs where no probe can kill it, if one has done so before.
+ *
+ * A pod's probes cannot be changed, so the broker runs in a loader, shuts down cleanly as soon as it has started, and
+ * then needs no recovery in its own container. That shutdown only restores the state from before this step. Example:
+ * broker 2 alone can lead a partition. It leads for a moment, stays eligible through its clean stop, and leads again.
+ */
+export async function recoverLogs(editor: PodEditor): Promise<void> {
+  if (liveContainersOf(editor.node, ['loader']).length === 0 && !(await needsLoader(editor))) return
+  if (editor.node.values.get('process.roles')?.includes('controller')) await requirePublishedName(editor)
+  const name = await startKafka(editor, 'loader', '')
+  const { disks } = editor.context
+  await editor.waitFor(async (node) => {
+    const status = ownContainersOf(node).find((one) => one.name === name)?.state?.terminated?.exitCode
+    if (status === 0) return null
+    if (status !== undefined) {
+      const logs = kubectlArgv(editor.scope, 'logs', node.name, '-c', name).join(' ')
+      throw new HostError(
+        `Broker ${node.id} has exited with status ${status}, and stays held. Run "${logs}" for the cause.`,
+      )
+    }
+    const activity = await disks
+      .layoutOf(node.id)
+      .then(({ logDirs }) => activityOn(disks, logDirs))
+      .catch(nullIfUnreadable)
+    const text = `Broker ${node.id} recovers its logs in container ${name}, which has no probes.`
+    return { text, isActive: true, progress: { segments: activity?.openSegments ?? 0 } }
+  })
+}
+
+async function needsLoader(editor: PodEditor): Promise<boolean> {
+  const { node, pod } = editor
+  const helper = shellContainerOf(node)
+  if (helper === undefined || pod.metadata.annotations?.[PROBE_ANNOTATION] === undefined) return false
+  // A loader that cannot work in this pod must not block every start.
+  if (lastOwnRunOf(node)?.purpose === 'loader') return false
+  // Without a mounted file or Bitnami's entry point, a broker could run with other settings, such as a shorter retention.
+  if (node.container.volumeMounts?.some(isPartial) || node.layout === BITNAMI) return false
+  if (node.values.get('process.roles')?.trim() === 'controller') return false
+  const dataDirs = node.values.has('log.dirs') ? listOf(node.values.get('log.dirs')) : logDirsOf(node).slice(-1)
+  return (await editor.call(helper, ['list_unclean_dirs', ...dataDirs])) !== ''
+}
+
+async function startKafka(editor: PodEditor, purpose: 'controller' | 'loader', settings: string): Promise<string> {
+  const name = await editor.ensure(purpose)
+  await editor.awaitRunning(name)
+  if (!isHoldInEffect(editor.node)) throw undoneError(editor.node)
+  await editor.call(name, ['request_start'], `${settings}#end\n`)
+  return name
+}
+
+/** A held pod is never ready, and by default only ready pods have a name in DNS. */
+async function requirePublishedName({ scope, pod, node }: PodEditor): Promise<void> {
+  const { subdomain } = pod.spec
+  const voters = node.values.get('controller.quorum.voters') ?? node.values.get('controller.quorum.bootstrap.servers')
+  if (subdomain === undefined || voters?.includes(`.${subdomain}`) === false) return
+  const args = ['get', 'service', subdomain, '--ignore-not-found']
+  const service = await kubectlJson(scope, args, serviceSchema)
+  if (service === null || service.spec.publishNotReadyAddresses === true) return
+  throw new HostError(
+    `The other voters cannot find the held pod ${node.name}. Set publishNotReadyAddresses to true in service ${subdomain}, which restarts nothing, and run this again.`,
+  )
+}

@@ -1,0 +1,138 @@
+import { HostError } from '../../files.js'
+import type { ChangeContext, PendingChange } from '../../supervisor.js'
+import {
+  liveContainersOf,
+  nextNameOf,
+  ownContainersOf,
+  ownScriptCall,
+  PROBE_ANNOTATION,
+  type Purpose,
+} from './held-pod.js'
+import { KubectlError, kubectl, type Scope } from './kubectl.js'
+import type { KubernetesNode, Member } from './node.js'
+import type { Pod } from './objects.js'
+import { ownContainer } from './own-containers.js'
+
+/** The reasons for which a container waits although nothing is wrong. */
+const STARTING_REASONS = ['ContainerCreating', 'PodInitializing']
+
+export function imagePatch({ name, container }: Member, image: string, metadata?: object): string[] {
+  return [
+    'patch',
+    'pod',
+    name,
+    '-p',
+    JSON.stringify({ metadata, spec: { containers: [{ name: container.name, image }] } }),
+  ]
+}
+
+/** The writes to one pod. Each change of the object names its uid, so that none can reach a successor of the same name. */
+export class PodEditor {
+  /** @param node is renewed by every write and wait, as is `pod` */
+  constructor(
+    readonly scope: Scope,
+    public node: KubernetesNode,
+    public pod: Pod,
+    private readonly readAgain: () => Promise<KubernetesNode>,
+    readonly context: ChangeContext,
+  ) {}
+
+  /** Reads the pod again until `pending` returns null. @throws HostError if the pod is deleted meanwhile */
+  waitFor(pending: (node: KubernetesNode) => PendingChange | null | Promise<PendingChange | null>): Promise<void> {
+    return this.context.waitFor(async () => pending(await this.#refresh()))
+  }
+
+  async setImage(image: string, wasKilledByProbe = false): Promise<void> {
+    const annotations = { [PROBE_ANNOTATION]: wasKilledByProbe ? 'true' : null }
+    await kubectl(this.scope, imagePatch(this.node, image, { uid: this.pod.metadata.uid, annotations }))
+    await this.#refresh()
+  }
+
+  async delete(): Promise<void> {
+    const options = { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { uid: this.pod.metadata.uid } }
+    await kubectl(this.scope, ['delete', '--raw', this.#url, '-f', '-'], { input: JSON.stringify(options) })
+  }
+
+  /** Changes nothing. @throws HostError if the permissions or an admission policy forbid such a container */
+  async checkAdmission(purpose: Purpose): Promise<void> {
+    await this.#add(purpose, '?dryRun=All')
+  }
+
+  /** Adds a container unless the pod has a live one for this purpose, and returns its name. */
+  async ensure(purpose: Purpose): Promise<string> {
+    return liveContainersOf(this.node, [purpose])[0]?.name ?? this.#add(purpose)
+  }
+
+  awaitRunning(name: string): Promise<void> {
+    return this.waitFor((node) => {
+      const { running, waiting, terminated } = ownContainersOf(node).find((one) => one.name === name)?.state ?? {}
+      if (running) return null
+      const reason = terminated ? `exit status ${terminated.exitCode}` : waiting?.reason
+      if (reason !== undefined && !STARTING_REASONS.includes(reason))
+        throw new HostError(
+          `Container ${name} of pod ${node.name} does not run (${reason}). Describe the pod for the cause.`,
+        )
+      return { text: `Waiting for the kubelet to start container ${name} of pod ${node.name}.` }
+    })
+  }
+
+  /** Calls a function of held-pod.sh, and returns its output. */
+  async call(container: string, call: readonly [string, ...string[]], input?: string): Promise<string> {
+    const exec = ['exec', ...(input === undefined ? [] : ['-i']), this.node.name, '-c', container, '--']
+    return String(await kubectl(this.scope, [...exec, ...ownScriptCall(container, ...call)], { input: input ?? '' }))
+  }
+
+  /** Shuts the running containers down, however long that takes. One that starts later never starts Kafka by itself. */
+  async stop(...purposes: readonly Purpose[]): Promise<void> {
+    if (liveContainersOf(this.node, purposes).length === 0) return
+    const asked = new Set<string>()
+    await this.waitFor(async (node) => {
+      const name = liveContainersOf(node, purposes).find(({ state }) => state?.running)?.name
+      if (name === undefined) return null
+      const text = `Waiting for container ${name} of pod ${node.name} to exit.`
+      try {
+        if (!asked.has(name)) await this.call(name, ['request_stop'])
+        asked.add(name)
+        return { text, isActive: true }
+      } catch (error) {
+        // The status of a container that has just exited still shows it as running.
+        if (!(error instanceof KubectlError) || error.reason === 'Forbidden') throw error
+        return { text: `${text} It does not answer.` }
+      }
+    })
+  }
+
+  get #url(): string {
+    return `/api/v1/namespaces/${this.scope.namespace}/pods/${this.node.name}`
+  }
+
+  /**
+   * Variables can hold passwords, and of kubectl's commands only `replace` takes this change on stdin. The server reads
+   * only the list of ephemeral containers from it, and refuses a list that lacks one. So no resource version is needed,
+   * which each report of the kubelet would outdate.
+   */
+  async #add(purpose: Purpose, query = ''): Promise<string> {
+    const { metadata, spec } = this.pod
+    const name = nextNameOf(this.pod, purpose)
+    const ephemeralContainers = [...(spec.ephemeralContainers ?? []), ownContainer(this.node, purpose, name)]
+    const pod = {
+      ...this.pod,
+      metadata: { ...metadata, resourceVersion: undefined },
+      spec: { ...spec, ephemeralContainers },
+    }
+    const args = ['replace', '--raw', `${this.#url}/ephemeralcontainers${query}`, '-f', '-']
+    await kubectl(this.scope, args, { input: JSON.stringify(pod) })
+    return name
+  }
+
+  async #refresh(): Promise<KubernetesNode> {
+    const node = await this.readAgain()
+    if (node.pod?.metadata.uid !== this.pod.metadata.uid || node.pod.metadata.deletionTimestamp)
+      throw new HostError(
+        `Something else has deleted pod ${node.name}, so node ${node.id} is not held. Pause what deletes it, and run this again.`,
+      )
+    this.node = node
+    this.pod = node.pod
+    return node
+  }
+}

@@ -1,0 +1,68 @@
+import { z } from 'zod'
+import type { NodeMark } from '../../../kafka/cluster/supervision.js'
+import { isHeld } from './held-pod.js'
+import { kubectl, kubectlArgv, kubectlJson, type Scope } from './kubectl.js'
+import { STRIMZI_CLUSTER_LABEL } from './namespace.js'
+import type { Member } from './node.js'
+import type { PodEditor } from './pod-editor.js'
+
+const KAFKAS = 'kafkas.kafka.strimzi.io'
+const PAUSE = 'strimzi.io/pause-reconciliation'
+/** Marks a pause as this program's. Its value is the one that `PAUSE` had, or empty if there was none. */
+const OWN_PAUSE = 'kafka-recovery/pause-before'
+
+const kafkaSchema = z.object({
+  metadata: z.object({ annotations: z.record(z.string(), z.string()).default({}) }),
+  status: z.object({ conditions: z.array(z.object({ type: z.string().optional() })).optional() }).optional(),
+})
+
+/** The name of the node's Kafka resource, if Strimzi runs it. */
+export function strimziClusterOf({ owner, definition }: Member): string | undefined {
+  return owner?.kind === 'StrimziPodSet' ? definition.metadata.labels?.[STRIMZI_CLUSTER_LABEL] : undefined
+}
+
+function readKafka(scope: Scope, name: string) {
+  return kubectlJson(scope, ['get', KAFKAS, name], kafkaSchema)
+}
+
+/** Pauses Strimzi, whose roller deletes a pod that does not answer. A pause that someone else has set stays theirs. */
+export async function pauseStrimzi(editor: PodEditor): Promise<void> {
+  const [{ scope }, name] = [editor, strimziClusterOf(editor.node)]
+  if (name === undefined) return
+  const before = (await readKafka(scope, name)).metadata.annotations[PAUSE] ?? ''
+  if (before.toLowerCase() !== 'true')
+    await kubectl(scope, ['annotate', '--overwrite', KAFKAS, name, `${PAUSE}=true`, `${OWN_PAUSE}=${before}`])
+  await editor.waitFor(async () =>
+    (await readKafka(scope, name)).status?.conditions?.some(({ type }) => type === 'ReconciliationPaused')
+      ? null
+      : {
+          text: `Waiting for Strimzi's operator to finish its reconciliation of ${name}, and to pause.`,
+          isActive: true,
+        },
+  )
+}
+
+/** The arguments of kubectl that end this program's pause. Null if there is none, or the hold of another node needs it. */
+async function resumeArgs(scope: Scope, member: Member): Promise<string[] | null> {
+  const name = strimziClusterOf(member)
+  const others = member.objects.pods.filter(
+    ({ metadata }) => metadata.name !== member.name && metadata.labels?.[STRIMZI_CLUSTER_LABEL] === name,
+  )
+  if (name === undefined || others.some(isHeld)) return null
+  const before = (await readKafka(scope, name)).metadata.annotations[OWN_PAUSE]
+  if (before === undefined) return null
+  return ['annotate', '--overwrite', KAFKAS, name, before === '' ? `${PAUSE}-` : `${PAUSE}=${before}`, `${OWN_PAUSE}-`]
+}
+
+export async function resumeStrimzi(scope: Scope, member: Member): Promise<void> {
+  const args = await resumeArgs(scope, member)
+  if (args !== null) await kubectl(scope, args)
+}
+
+/** The mark of a pause that has outlasted the holds, as when someone has deleted the held pod. */
+export async function pauseMarksOf(scope: Scope, member: Member): Promise<NodeMark[]> {
+  const args = isHeld(member.pod) ? null : await resumeArgs(scope, member)
+  return args === null
+    ? []
+    : [{ kind: 'leftover', undo: `Resume Strimzi with "${kubectlArgv(scope, ...args).join(' ')}".` }]
+}
