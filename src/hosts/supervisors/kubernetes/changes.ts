@@ -84,7 +84,7 @@ function previewOf(kind: ChangeKind, scope: Scope, node: KubernetesNode): Omit<N
   const strimzi = strimziClusterOf(node)
   const held = [
     `Pod ${name} gets an image name that cannot run, and an ephemeral container that reaches its disks.`,
-    `The kubelet kills a shutdown that takes over ${definition.spec.terminationGracePeriodSeconds ?? 30} s.`,
+    `The kubelet kills a shutdown that lasts longer than ${definition.spec.terminationGracePeriodSeconds ?? 30} s.`,
   ]
   const released = `This program's ephemeral containers in pod ${name} are stopped.`
   const started = [
@@ -149,7 +149,7 @@ async function hold(editor: PodEditor): Promise<void> {
     if (isHoldInEffect(node) || ownContainersOf(node).at(-1)?.state?.terminated) return null
     return { text: `Waiting for the kubelet of ${editor.pod.spec.nodeName} to stop Kafka in pod ${node.name}.` }
   })
-  // A pod without its machine or its volumes is held all the same, and its disks count as not read.
+  // A pod without its machine or its volumes is still held, and its disks count as not read.
   if (editor.pod.status.podIP !== undefined && !lacksSandbox(editor.pod)) await editor.awaitRunning(helper)
 }
 
