@@ -90,7 +90,7 @@ export function wholePathLines({ done, steps }: Pick<Assessment, 'done' | 'steps
 }
 
 const LABEL_WIDTH = 8
-const RECIPES = 'For Kubernetes, see docs/recipes.md in this package.'
+const RECIPES = 'For Kubernetes, see docs/kubernetes.md in this package.'
 
 /** What can cost records at any moment; nothing if there is no such thing. */
 export function dangerLines({ steps }: Pick<Assessment, 'steps'>, width: number): TextLine[] {

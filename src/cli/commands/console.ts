@@ -21,7 +21,7 @@ export interface ScreenOptions {
   readonly ascii?: boolean
 }
 
-export interface ConsoleOptions extends ConnectionOptions, ScreenOptions {
+interface ConsoleOptions extends ConnectionOptions, ScreenOptions {
   readonly electionMethod?: ElectionMethodOption
   readonly replayRate?: number
 }
