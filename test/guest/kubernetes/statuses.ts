@@ -27,13 +27,3 @@ export function reportPod(namespace: Namespace, pod: string, state: keyof typeof
     containerStatuses: [{ name: 'kafka', image: '', imageID: '', ...container }],
   })
 }
-
-/** Waits for so many pods, and reports them as ready and all claims as bound. */
-export async function reportHealthy(namespace: Namespace, count: number): Promise<void> {
-  const pods = await namespace.untilPods(count)
-  const claims = await namespace.list('persistentvolumeclaims')
-  await Promise.all([
-    ...pods.map(({ metadata }) => reportPod(namespace, metadata.name, 'ready')),
-    ...claims.map(({ metadata }) => namespace.setStatus(`pvc/${metadata.name}`, { phase: 'Bound' })),
-  ])
-}
