@@ -8,7 +8,7 @@ const RELEASE_LABEL = 'app.kubernetes.io/instance'
 
 type Described = Member & PodSettings
 
-export interface PodCluster {
+interface PodCluster {
   /** Strimzi's name of the cluster, or else its Helm release if that has no other, or else its first set. */
   readonly name: string
   readonly members: readonly Member[]

@@ -137,8 +137,7 @@ export type PodDefinition = z.infer<typeof podDefinition>
 export type Container = z.infer<typeof container>
 export type ContainerStatus = NonNullable<z.infer<typeof containerStatuses>>[number]
 export type Owner = z.infer<typeof ownerSchema>
-export type Claim = z.infer<typeof claimSchema>
-export type ConfigMap = z.infer<typeof configMapSchema>
+type Claim = z.infer<typeof claimSchema>
 
 /** One reading of a namespace. */
 export interface Objects {
