@@ -36,20 +36,33 @@ function restartLoops(nodeOf: (id: number) => TestBroker) {
 
 const current = sharedCluster({ brokers: 3, combined: true, metadataInLogDir: true, config: BUSY_LOGS })
 
-test('one recover ends a blackout in which two nodes are in a crash loop', async () => {
+interface PowerLoss {
+  readonly replicas: readonly number[]
+  /** This broker dies first, and is fenced before the others die. */
+  readonly first?: number
+  /** These nodes then exit at each start. */
+  readonly looping: readonly number[]
+  readonly torn: readonly number[]
+}
+
+/** All nodes die, and their supervisor starts them again. */
+async function powerLoss(topic: string, { replicas, first, looping, torn }: PowerLoss) {
   const stage = current()
   const { kafka } = stage
-  const load = await stage.load('looping', [ALL, ALL], 2)
+  const load = await stage.load(topic, [replicas, replicas], 2)
   await load.untilFlowing(100)
-  for (const node of kafka.brokers) node.freeze()
-  await Promise.all(kafka.brokers.map((node) => node.kill()))
-  for (const node of [kafka.broker(2), kafka.broker(3)]) {
-    for (const dir of node.logDirs) {
-      for (const kind of ['replication', 'recovery-point'])
-        writeFileSync(join(dir, `${kind}-offset-checkpoint`), Buffer.alloc(80))
-    }
-    for (const partition of [0, 1]) tear(node, { topic: 'looping', partition, share: 0.6 })
+  if (first !== undefined) {
+    await kafka.broker(first).kill()
+    await kafka.untilFenced(first)
   }
+  const running = kafka.brokers.filter(({ isRunning }) => isRunning)
+  for (const node of running) node.freeze()
+  await Promise.all(running.map((node) => node.kill()))
+  for (const dir of looping.flatMap((id) => kafka.broker(id).logDirs)) {
+    for (const kind of ['replication', 'recovery-point'])
+      writeFileSync(join(dir, `${kind}-offset-checkpoint`), Buffer.alloc(80))
+  }
+  for (const id of torn) for (const partition of [0, 1]) tear(kafka.broker(id), { topic, partition, share: 0 })
   const supervisor = restartLoops((id) => kafka.broker(id))
   const robot = await stage.robot(['--profile', 'site'])
   const home = join(kafka.folder, 'broker{broker}')
@@ -58,14 +71,25 @@ test('one recover ends a blackout in which two nodes are in a crash loop', async
     serverProperties: join(home, 'server.properties'),
     serverLog: join(home, 'server.log'),
   })
-  try {
-    await Promise.all(ALL.map(supervisor.start))
-    const output = unwrapped(await robot.succeed('recover', '--yes', '--accept', RISKS))
-    expect(output).toMatch(/Hold node [23] down, to end its restarts. Node [23] is [^.]+\. Its log says/)
-    expect(output).not.toContain('Node 1 is in a crash loop')
-  } finally {
-    supervisor.end()
-  }
+  await Promise.all(ALL.map(supervisor.start))
+  const recover = () => robot.succeed('recover', '--yes', '--accept', RISKS).then(unwrapped).finally(supervisor.end)
+  return { kafka, load, robot, recover }
+}
+
+test('one recover ends a blackout in which two nodes are in a crash loop', async () => {
+  const { load, robot, recover } = await powerLoss('looping', { replicas: ALL, looping: [2, 3], torn: [2, 3] })
+  const output = await recover()
+  expect(output).toMatch(/Hold node [23] down, to end its restarts. Node [23] is [^.]+\. Its log says/)
+  expect(output).not.toContain('Node 1 is in a crash loop')
   expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0 })
   expect(JSON.parse(await robot.succeed('status', '--json')).supervised).toEqual([])
+})
+
+test('no record is lost if the votes of two crash loops have made a torn log the leader', async () => {
+  const { kafka, load, recover } = await powerLoss('torn', { replicas: [1, 3], first: 3, looping: [2, 3], torn: [1] })
+  const broker = kafka.broker(1)
+  await broker.untilStarted()
+  await kafka.untilDescribed('torn', 'broker 1 to lead', (all) => all.every(({ leader }) => leader === 1), { broker })
+  await recover()
+  expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0 })
 })
