@@ -11,5 +11,9 @@ it('a key that works everywhere, as the header suggests it, means nothing else o
   expect(everywhere).toEqual(expect.arrayContaining(['!', 'R', 'W']))
   const elsewhere = createScreens(services).flatMap(({ actions = [] }) => actions)
   expect(elsewhere.length).toBeGreaterThan(50)
-  expect(elsewhere.filter(({ keys }) => keys.some((key) => everywhere.includes(key))).map(({ id }) => id)).toEqual([])
+  const shared = elsewhere.flatMap(({ id, keys, hint }) =>
+    keys.filter((key) => everywhere.includes(key)).map((key) => [id, key, hint]),
+  )
+  // `d` means a dry run on every screen. On Plan, it is the dry run of that plan.
+  expect(shared).toEqual([['plan.rehearse', 'd', 'dry run']])
 })

@@ -96,7 +96,9 @@ test.each([
   await world.play(stop(voters.stopped))
   for (const broker of [2, 3]) await program.declare({ broker, disks: 'intact', logDir: null, mounted: [] })
   const { reading, incident: known } = await program.read()
-  const asked = known.progress.voters!.map((voter) => ({ ...voter, isAsked: voter.id === voters.controller }))
+  const asked = known.progress.voters!.map((voter) =>
+    voter.id === voters.controller ? { ...voter, isAsked: true as const } : voter,
+  )
   const { steps } = assess(reading, { ...known, progress: { ...known.progress, voters: asked } })
   expect(steps.filter(({ kind }) => kind === 'start')).toMatchObject([
     { broker: voters.stopped, accept: [] },

@@ -238,7 +238,7 @@ describe('the choice of topics to replay', () => {
     await night.run('recover', '--skip-replay', 'output')
     expect((await night.run('recover', ...RISKS)).exit).toBe(0)
     expect(await night.text('incident', 'show')).toMatch(
-      /300 records of input-0 output-0, and may read up to 150 records twice/,
+      /300 records of input-0 output-0 unless it is moved back, and may read up to 150 records twice/,
     )
     expect(await night.text('incident', 'show')).toContain('200 saved offsets of output-0')
     const { partitions, folders } = await night.json('incident', 'show')
