@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { PERMISSIONS } from '../../../../src/hosts/supervisors/kubernetes/permissions.js'
 
-const RULE = /apiGroups: \['*(.*?)'*\], resources: \[(.*?)\], verbs: \[(.*?)\]/g
+const RULE = /apiGroups: \["*(.*?)"*\], resources: \[(.*?)\], verbs: \[(.*?)\]/g
 
 it("the manual's Role has exactly the permissions that check asks for", () => {
   const parts = readFileSync('docs/kubernetes.md', 'utf8').split('  # Changes\n')
