@@ -12,12 +12,11 @@ import {
 } from './held-pod.js'
 import { KubectlError, kubectlArgv, type Scope } from './kubectl.js'
 import { type KubernetesNode, logDirsOf, mountOf } from './node.js'
-import type { Pod } from './objects.js'
 import { subPathText } from './own-containers.js'
 import { recoverLogs, runController } from './own-runs.js'
 import { imagePatch, PodEditor } from './pod-editor.js'
 import { awaitsLowerOrdinal, isReplaceable } from './replacement.js'
-import { containerStatusOf } from './state.js'
+import { containerStatusOf, hasCondition } from './state.js'
 import { pauseStrimzi, resumeStrimzi, strimziClusterOf } from './strimzi-pause.js'
 import { isKnown } from './variables.js'
 
@@ -149,12 +148,9 @@ async function hold(editor: PodEditor): Promise<void> {
     if (isHoldInEffect(node) || ownContainersOf(node).at(-1)?.state?.terminated) return null
     return { text: `Waiting for the kubelet of ${editor.pod.spec.nodeName} to stop Kafka in pod ${node.name}.` }
   })
+  const lacksSandbox = hasCondition(editor.pod, 'PodReadyToStartContainers', 'False')
   // A pod without its machine or its volumes is still held, and its disks count as not read.
-  if (editor.pod.status.podIP !== undefined && !lacksSandbox(editor.pod)) await editor.awaitRunning(helper)
-}
-
-function lacksSandbox({ status }: Pod): boolean {
-  return status.conditions?.some((one) => one.type === 'PodReadyToStartContainers' && one.status === 'False') === true
+  if (editor.pod.status.podIP !== undefined && !lacksSandbox) await editor.awaitRunning(helper)
 }
 
 /** Unlike other supervisors, the kubelet starts a node as soon as it is released. */

@@ -2,7 +2,7 @@ import { HostError } from '../../files.js'
 import { scriptSource } from '../../script-source.js'
 import type { Member } from './node.js'
 import type { ContainerStatus, Pod } from './objects.js'
-import { containerStatusOf } from './state.js'
+import { containerStatusOf, lastTerminationOf } from './state.js'
 
 /**
  * Holds a node when it is appended to the image in its pod. The kubelet stops a container whose image has changed, and
@@ -42,8 +42,8 @@ export function originalImageOf({ container }: Member): string {
  * of a long crash loop. Some images turn the status after SIGTERM into 0.
  */
 export function mayBeKilledByProbe(member: Member): boolean {
-  const { ready, state, lastState } = containerStatusOf(member) ?? {}
-  const exit = state?.terminated ?? lastState?.terminated
+  const { ready } = containerStatusOf(member) ?? {}
+  const exit = lastTerminationOf(member)
   const hasProbe = 'livenessProbe' in member.container || 'startupProbe' in member.container
   return (
     hasProbe &&

@@ -10,7 +10,7 @@ import {
 } from './held-pod.js'
 import { kubectlArgv, type Scope } from './kubectl.js'
 import type { Member } from './node.js'
-import { containerStatusOf } from './state.js'
+import { containerStatusOf, lastTerminationOf } from './state.js'
 
 /** Corrects the state of the Kafka container for what this program has done to its pod. */
 export function withOwnChanges(
@@ -41,8 +41,7 @@ export function withOwnChanges(
 function hasNotExitedSinceHold(member: Member): boolean {
   const releasedAt = ownContainersOf(member).findLast(({ purpose }) => purpose === 'helper')?.state?.terminated
     ?.finishedAt
-  const { state, lastState } = containerStatusOf(member) ?? {}
-  return releasedAt != null && ((state?.terminated ?? lastState?.terminated)?.finishedAt ?? '') <= releasedAt
+  return releasedAt != null && (lastTerminationOf(member)?.finishedAt ?? '') <= releasedAt
 }
 
 function marksOf(scope: Scope, member: Member): NodeMark[] {

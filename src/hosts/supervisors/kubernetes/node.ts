@@ -53,6 +53,10 @@ export function dnsNameOf({ name, definition }: Member, namespace: string): stri
   return [name, definition.spec.subdomain, namespace, 'svc'].filter(Boolean).join('.')
 }
 
+export function claimNamesOf({ spec }: PodDefinition): string[] {
+  return (spec.volumes ?? []).flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? [])
+}
+
 /** The volume that holds a path of the container, and the path within it. Null if it is on no volume. */
 export function mountOf({ definition, container }: Pick<Member, 'definition' | 'container'>, path: string) {
   const [mount] = (container.volumeMounts ?? [])

@@ -12,9 +12,7 @@ import { KubectlError, kubectl, type Scope } from './kubectl.js'
 import type { KubernetesNode, Member } from './node.js'
 import type { Pod } from './objects.js'
 import { ownContainer } from './own-containers.js'
-
-/** The reasons for which a container waits although nothing is wrong. */
-const STARTING_REASONS = ['ContainerCreating', 'PodInitializing']
+import { STARTING_REASONS } from './state.js'
 
 export function imagePatch({ name, container }: Member, image: string, metadata?: object): string[] {
   return [

@@ -2,7 +2,8 @@ import { z } from 'zod'
 import { nullIfUnreadable } from '../../files.js'
 import { isHeld } from './held-pod.js'
 import { kubectlJson, type Scope } from './kubectl.js'
-import { type KubernetesNode, logDirsOf, type Member, mountOf, ordinalOf } from './node.js'
+import { claimNamesOf, type KubernetesNode, logDirsOf, type Member, mountOf, ordinalOf } from './node.js'
+import { hasCondition } from './state.js'
 
 const machineSchema = z.object({
   spec: z.object({ unschedulable: z.boolean().optional(), taints: z.array(z.unknown()).optional() }),
@@ -39,8 +40,8 @@ export function awaitsLowerOrdinal(member: Member): boolean {
   if (owner?.kind !== 'StatefulSet' || owner.spec.podManagementPolicy === 'Parallel') return false
   for (let ordinal = owner.spec.ordinals?.start ?? 0; ordinal < ordinalOf(member); ordinal += 1) {
     const pod = objects.pods.find(({ metadata }) => metadata.name === `${owner.metadata.name}-${ordinal}`)
-    const isReady = pod?.status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True')
-    if (pod === undefined || !isReady || isHeld(pod) || pod.metadata.deletionTimestamp) return true
+    if (pod === undefined || !hasCondition(pod, 'Ready', 'True') || isHeld(pod) || pod.metadata.deletionTimestamp)
+      return true
   }
   return false
 }
@@ -52,7 +53,7 @@ function keepsStorage(node: KubernetesNode): boolean {
     return claim !== undefined && !claim.deletionTimestamp && !claim.ownerReferences?.some(({ kind }) => kind === 'Pod')
   }
   const { volumes = [] } = node.definition.spec
-  const claims = volumes.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? [])
+  const claims = claimNamesOf(node.definition)
   // A new pod may get another machine, and with it another host path.
   const areLogsOnClaims = logDirsOf(node).every((dir) => mountOf(node, dir)?.volume?.persistentVolumeClaim)
   return areLogsOnClaims && !volumes.some((volume) => volume.ephemeral) && claims.every(isLasting)

@@ -1,17 +1,29 @@
 import type { NodeExit, SupervisedState } from '../../../kafka/cluster/supervision.js'
 import type { ObjectEvent } from './namespace.js'
-import type { Member } from './node.js'
+import { claimNamesOf, type Member } from './node.js'
+import type { ContainerStatus, Pod } from './objects.js'
 
+/** The reasons for which a container waits although nothing is wrong. */
+export const STARTING_REASONS = ['ContainerCreating', 'PodInitializing']
 /** A container waits for these reasons in every start or restart. */
-const USUAL_WAITS = ['ContainerCreating', 'PodInitializing', 'CrashLoopBackOff']
+const USUAL_WAITS = [...STARTING_REASONS, 'CrashLoopBackOff']
 
 export function containerStatusOf({ pod, container }: Member) {
   return pod?.status.containerStatuses?.find(({ name }) => name === container.name)
 }
 
-export function runIdOf(member: Member): string | null {
+/** The last exit of the Kafka container. The kubelet moves it to `lastState` when it prepares a restart. */
+export function lastTerminationOf(member: Member): NonNullable<ContainerStatus['state']>['terminated'] {
   const { state, lastState } = containerStatusOf(member) ?? {}
-  const startedAt = (state?.running ?? state?.terminated ?? lastState?.terminated)?.startedAt
+  return state?.terminated ?? lastState?.terminated
+}
+
+export function hasCondition(pod: Pod | null, type: string, status: 'True' | 'False'): boolean {
+  return pod?.status.conditions?.some((one) => one.type === type && one.status === status) === true
+}
+
+export function runIdOf(member: Member): string | null {
+  const startedAt = (containerStatusOf(member)?.state?.running ?? lastTerminationOf(member))?.startedAt
   return startedAt ? `${startedAt} ${member.pod?.metadata.uid}` : null
 }
 
@@ -21,8 +33,9 @@ export function allowsExec(member: Member): boolean {
 
 /** When a kubelet stops reporting, Kubernetes marks its pods as not ready, and leaves the rest of their status as it was. */
 function isMachineSilent({ pod }: Member): boolean {
-  const statusOf = (wanted: string) => pod?.status.conditions?.find(({ type }) => type === wanted)?.status
-  return statusOf('Ready') === 'False' && statusOf('ContainersReady') === 'True' && !pod?.spec.readinessGates
+  return (
+    hasCondition(pod, 'Ready', 'False') && hasCondition(pod, 'ContainersReady', 'True') && !pod?.spec.readinessGates
+  )
 }
 
 export function supervisedState(member: Member, events: readonly ObjectEvent[], nowMs: number): SupervisedState {
@@ -52,8 +65,7 @@ function phaseOf(member: Member): SupervisedState['phase'] {
 }
 
 function lastExitOf(member: Member, events: readonly ObjectEvent[]): NodeExit | null {
-  const { state, lastState } = containerStatusOf(member) ?? {}
-  const exit = state?.terminated ?? lastState?.terminated
+  const exit = lastTerminationOf(member)
   if (exit === undefined) return null
   // The kubelet invents a status for a container that it finds gone, as after a power loss.
   const status = exit.reason?.endsWith('Unknown') ? null : exit.exitCode
@@ -103,8 +115,7 @@ function obstacleOf(member: Member, events: readonly ObjectEvent[]): string | un
 }
 
 function unboundClaimText({ definition, objects }: Member, events: readonly ObjectEvent[]): string | undefined {
-  for (const name of definition.spec.volumes?.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []) ??
-    []) {
+  for (const name of claimNamesOf(definition)) {
     const claim = objects.claims.find(({ metadata }) => metadata.name === name)
     if (claim === undefined) return `its claim ${name} does not exist`
     const last = events.findLast(({ involvedObject }) => involvedObject.uid === claim.metadata.uid)
