@@ -92,7 +92,7 @@ test('replicas, plan and the tool of KIP-1275 show the dead replica, and an exac
     logEndOffset: null,
     onDisk: { logEndOffset: 100, lastEpoch: 2, whole: true },
   })
-  const row = /1 \(disk\) +#+x+ +100 +2 +cannot/
+  const row = /1 \(disk\) +#+\++x+ +100 +2 +cannot/
   expect((await run('replicas', 't-0')).stdout).toMatch(row)
   expect((await unclean(ALL, '--show-replica-info', ...server)).stdout).toMatch(row)
 })

@@ -21,7 +21,7 @@ export interface Pressed {
 
 /** The dialog on the screen, from its title on. Null: there is none. */
 function dialogOn(lines: readonly string[]): string | null {
-  if (!/^╰─ (enter confirm|y confirm|.*tab next)/.test(lines.at(-1) ?? '')) return null
+  if (!/^╰─ (enter confirm|y confirm|.*enter (submit|go on))/.test(lines.at(-1) ?? '')) return null
   const dialog = lines.slice(lines.findLastIndex((line) => line.startsWith('╭')))
   // What is being typed makes no other dialog of it.
   return dialog
