@@ -50,6 +50,8 @@ export interface Explanation {
   readonly title: string
   /** Stands below the table. */
   readonly brief: Document
+  /** Follows `brief` as far as the screen has room. Unlike `brief`, it never takes the place of a row. */
+  readonly remarks?: Document
   /** Is one key away, and includes `brief`. */
   readonly whole: Document
 }

@@ -95,6 +95,8 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const room = sentences([saveRoomText(path)])
   const consumers = consumersOf(path)
   const afterKill = otherOutcome(path, risksOf)
+  const onGroups = consumerSentences(consumers, path.preflight?.isRewindPlanned)
+  const groupsSkipRecords = onGroups.some((block) => 'token' in block && block.token === 'danger')
   const risks = [
     ...sentences(
       [
@@ -106,12 +108,13 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ),
     ...sentences([mayReplayMore(dryRun) ? UNSHOWN_REPLAY : null], 'unknown'),
     ...risksOf(steps),
-    ...consumerSentences(consumers, path.preflight?.isRewindPlanned),
+    ...(groupsSkipRecords ? onGroups : []),
     ...replayChoiceSentences(path),
     ...steps.flatMap(remedyOf),
     ...steps.flatMap(commandsOf),
-    ...afterKill.summary,
+    ...(afterKill.addsRisks ? afterKill.summary : []),
   ]
+  const remarks = [...(groupsSkipRecords ? [] : onGroups), ...(afterKill.addsRisks ? [] : afterKill.summary), ...room]
   const details = [
     ...afterKill.details,
     ...section('Partitions, worst first', effectsTable(effects, [stepColumn])),
@@ -143,7 +146,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ]
     return { row, title, brief, whole: [...brief, ...tables] }
   })
-  const brief = [...(risks.length > 0 ? risks : sentences(['No step has a risk that you must accept.'])), ...room]
+  const brief = risks.length > 0 ? risks : sentences(['No step has a risk that you must accept.'])
   const [one, stepTable] = [steps.length === 1, tableOf(STEP_COLUMNS, rows)]
   const online = `${one ? 'brings' : 'bring'} ${counted(totals.recovers, 'partition')} online`
   return {
@@ -151,8 +154,11 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     // On a small screen, the time of a short recovery matters less than a row of the table. Tab shows it.
     head: (path.offline?.seconds ?? 0) < LONG_SAVE_SECONDS ? amounts : head,
     table: stepTable,
-    explanations: [{ row: null, title: 'All steps', brief, whole: [...head, ...brief, ...details] }, ...explanations],
-    summary: [...head, { line: '' }, { table: stepTable }, { line: '' }, ...brief],
+    explanations: [
+      { row: null, title: 'All steps', brief, remarks, whole: [...head, ...brief, ...remarks, ...details] },
+      ...explanations,
+    ],
+    summary: [...head, { line: '' }, { table: stepTable }, { line: '' }, ...brief, ...remarks],
     details,
   }
 }
@@ -180,8 +186,8 @@ function rowsOf(
 function otherOutcome(
   { dryRun, ifKilled, onHosts }: DryRunPreview,
   risksOf: (steps: readonly ForecastStep[]) => Document,
-): Confirmable {
-  if (ifKilled === null) return { summary: [], details: [] }
+): Confirmable & { readonly addsRisks: boolean } {
+  if (ifKilled === null) return { summary: [], details: [], addsRisks: false }
   const brokers = dryRun.steps.flatMap(({ step: { action } }) =>
     action.kind === 'start' && action.recoversIfKilled !== undefined ? action.broker : [],
   )
@@ -195,8 +201,7 @@ function otherOutcome(
       : [...commandLinesOf(by).map((command) => ({ command })), ...sentences(commandNotesOf(by))]
   })
   const who = brokerList(brokers.toSorted((a, b) => a - b))
-  const summary = [
-    ...sentences([`Approving also covers the steps in case ${who} did not stop cleanly.`], 'unknown'),
+  const risks = [
     ...(isWorse(ifKilled.totals, dryRun.totals) ? totalSentences(ifKilled.totals) : []),
     ...outageSentences(ifKilled.steps.filter(({ step }) => !isShown(step))),
     ...risksOf(ifKilled.steps.map((one) => ({ ...one, risks: one.risks.filter((code) => !shown.has(code)) }))),
@@ -209,7 +214,11 @@ function otherOutcome(
     (step) => onHosts.get(step.id) === 'hand',
   )
   return {
-    summary,
+    summary: [
+      ...sentences([`Approving also covers the steps in case ${who} did not stop cleanly.`], 'unknown'),
+      ...risks,
+    ],
+    addsRisks: risks.length > 0,
     details: section(`Steps if ${who} did not stop cleanly`, [{ table: tableOf(STEP_COLUMNS.slice(1), rows) }]),
   }
 }

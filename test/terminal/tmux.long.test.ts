@@ -50,7 +50,7 @@ it("the default demo's approval fits 80x24, and its steps keep their numbers to 
   screen.send('\r')
   await screen.waitFor(/Type: recover demo.*esc cancel/s)
   const approval = screen.text()
-  expect(approval).toMatch(/STEP +ONLINE +TRUNCATED +LOST +RISK.*Replay up to.*── All steps ─.*! moved: .*! repair: /s)
+  expect(approval).toMatch(/STEP +ONLINE +TRUNCATED +LOST +RISK.*Replay up to.*── All steps;.*! moved: .*! repair: /s)
   const starts = (text: string) => [...text.matchAll(/ (\d+) +(Start broker \d)/g)].map((one) => `${one[1]} ${one[2]}`)
   expect(starts(approval)).toHaveLength(4)
   screen.send('recover demo\r')

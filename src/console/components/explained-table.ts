@@ -24,7 +24,8 @@ export function explainedLines(
 ): { readonly wanted: number; within(room: number, at: number, window: ListWindow): Line[] } {
   const linesOf = (document: Document = []): Line[] =>
     documentLines(document, { width, all: true, glyphs }).map((make) => make())
-  const [above, overview] = [linesOf(head), linesOf(explanations[0]?.brief)]
+  const linesAbout = (one?: Explanation): Line[] => [...linesOf(one?.brief), ...linesOf(one?.remarks)]
+  const [above, overview, risks] = [linesOf(head), linesAbout(explanations[0]), linesOf(explanations[0]?.brief)]
   const longest = Math.max(0, ...explanations.slice(1).map(({ brief }) => linesOf(brief).length))
   const indexes = Array.from({ length: table.length }, (_, index) => index)
   const layout = tableLayout(table.columns, indexes, width - 2, glyphs)
@@ -37,14 +38,14 @@ export function explainedLines(
       const top = above.slice(0, Math.max(0, room - 2 - least - LEAST_LINES))
       const shared = room - top.length - 2
       // The risks of all steps weigh more than the last rows of the table.
-      const height = Math.max(least, Math.min(table.length, shared - Math.max(LEAST_LINES, overview.length)))
+      const height = Math.max(least, Math.min(table.length, shared - Math.max(LEAST_LINES, risks.length)))
       const index = Math.max(0, rows.indexOf(selected?.row ?? -1))
       const first = windowTop(window, { index, key: null, gone: null }, height, rows.length)
       const line = (cells: Line, row: number | null): Line =>
         selected?.row === row
           ? selectedLine([`${glyphs.cursor} `, ...spansOf(cells)], width)
           : ['  ', ...spansOf(cells)]
-      const own = linesOf(selected?.brief)
+      const own = linesAbout(selected)
       const left = Math.max(0, shared - height)
       const below = rows.length - first - height
       const notes = [
