@@ -84,6 +84,20 @@ test.each([
   await unit.until(`grep broker roles && cmp template ${SETTINGS} && [ ! -e /etc/systemd/system/${unit.name}.d ]`)
 })
 
+test('a controller whose settings are restored from outside its unit does not start again', async () => {
+  const unit = await standInUnit(DIRECT, `grep ^process.roles $2 >roles; ${SERVE}`, `cp ${SETTINGS} template`)
+  await unit.until('[ -s roles ]')
+  await unit.state()
+  await unit.change('hold')
+  await unit.change('startController')
+  await unit.until('grep =controller roles')
+  await inGuest(
+    `cd ${HOME}; cp template ${SETTINGS}`,
+    `systemctl restart ${unit.name} && exit 1`,
+    'grep =controller roles',
+  )
+})
+
 test("the operator's own condition and mask stay, and a prefix without root only reads", async () => {
   const { name, state, change } = await standInUnit([...DIRECT, '[Unit]', 'ConditionPathExists=/nowhere'])
   const user = operator([])

@@ -24,12 +24,6 @@ export function unitCommands(prefix: readonly string[], unit: string): UnitComma
   }
 }
 
-/** Whether a start runs anything but Kafka itself, and so may generate the settings or wait for the broker. */
-export function hasStartScripts({ get }: UnitFacts): boolean {
-  const isDirect = /^\{ path=(\S*\/)?(java|kafka-server-start(\.sh)?) /.test(get('ExecStart'))
-  return !isDirect || get('ExecStartPre') !== '' || get('ExecStartPost') !== ''
-}
-
 /** Performs one confirmed change of a unit. It finishes a change that an earlier run has left half done. */
 export class UnitChange {
   #unit: UnitFacts
@@ -83,8 +77,7 @@ export class UnitChange {
       throw new InputFileError(`The unit ${own.name} runs with other roles than this start needs. Stop it first.`)
     if (phase === 'stopping' || phase === 'restarting') await this.#hold()
     await setRoles(disks, broker, roles)
-    if (roles === 'controller' && hasStartScripts(this.#unit))
-      await this.#write('write_drop_in', dropInsOf(own.name).guard, guardDropIn(own))
+    if (roles === 'controller') await this.#write('write_drop_in', dropInsOf(own.name).guard, guardDropIn(own))
     await this.#remove(roles === 'own' ? ['guard', 'hold'] : ['hold'])
     if (phase === 'running') return this.context.run(this.commands.start)
     // This clears the start limit. It fails for a unit that systemd has unloaded, which has no limit to clear.

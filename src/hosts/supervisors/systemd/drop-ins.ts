@@ -34,10 +34,10 @@ KillSignal=SIGTERM
 }
 
 /**
- * The drop-in that keeps a unit's scripts from undoing the controller-only settings. If they generated the file again,
- * the node would start as a broker too, and could truncate records. A script with full privileges ignores
- * ReadOnlyPaths, so the file is also checked after the unit's own ExecStartPre. The start has no time limit, because an
- * ExecStartPost may wait for the broker's port.
+ * The drop-in that lets a unit start only with the controller-only settings. If the file were generated again, the node
+ * would start as a broker too, and could truncate records. ReadOnlyPaths binds neither a script with full privileges nor
+ * configuration management, so the file is also checked after the unit's own ExecStartPre. The start has no time limit,
+ * because an ExecStartPost may wait for the broker's port.
  */
 export function guardDropIn({ name, launch }: OwnUnit): string {
   const file = JSON.stringify(launch.file).replaceAll('%', '%%')

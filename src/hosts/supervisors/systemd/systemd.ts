@@ -3,7 +3,7 @@ import { ROLE_CHANGE_TEXT } from '../../controller-only.js'
 import type { Disks } from '../../disks.js'
 import type { Shell } from '../../shell.js'
 import type { ChangeKind, NodePlace, Supervisor } from '../../supervisor.js'
-import { hasStartScripts, UnitChange, unitCommands } from './changes.js'
+import { UnitChange, unitCommands } from './changes.js'
 import { dropInsOf } from './drop-ins.js'
 import { obstacleTo, type UnitNode } from './obstacles.js'
 import { readUnit, STOPPED_WITH, unitStateOf } from './unit-state.js'
@@ -92,8 +92,8 @@ function notesOf(kind: ChangeKind, { unit }: UnitNode, { isControllerOnly }: Nod
     case 'start':
       return isControllerOnly ? [ROLE_CHANGE_TEXT.own, start] : [start]
     case 'startController': {
-      const guarded = `Until then, ${guard} makes the settings read-only for the unit. A script that must generate them fails.`
-      return [ROLE_CHANGE_TEXT.controller, ...(hasStartScripts(unit) ? [guarded] : []), start]
+      const guarded = `Until then, ${guard} lets the unit start only with these settings, and keeps it from changing them.`
+      return [ROLE_CHANGE_TEXT.controller, guarded, start]
     }
   }
 }
