@@ -88,7 +88,7 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
   ])
   const events = new Events(controller, {
     open: async (node) => servers.get(node)?.listen(),
-    close: async (node) => servers.get(node)?.close(),
+    close: async (node) => servers.get(node)?.goDown(),
   })
   const timers = new Set<() => void>()
   const stop = async (): Promise<void> => {
@@ -104,15 +104,15 @@ export async function startSimulator(scenario: Scenario, options: SimulatorOptio
     for (const broker of cluster.brokers.values()) {
       broker.port = port
       if (port > 0) port += 1
-      // Brokers that are down take their port too, for when they return, and let it go.
+      // Brokers that are down take their port too, for when they return.
       await servers.get(broker)?.listen()
     }
     for (const node of cluster.controllerNodes) await servers.get(node)?.listen()
     for (const node of cluster.controllerNodes) {
-      if (!cluster.quorum.running.has(node.id)) await servers.get(node)?.close()
+      if (!cluster.quorum.running.has(node.id)) await servers.get(node)?.goDown()
     }
     for (const broker of cluster.brokers.values()) {
-      if (broker.state.current === 'down') await servers.get(broker)?.close()
+      if (broker.state.current === 'down') await servers.get(broker)?.goDown()
     }
   } catch (error) {
     await stop()

@@ -25,7 +25,7 @@ export async function serve(world: World, onRequest: (api: string) => Promise<vo
       new BrokerServer({ broker, controller, faults, onRequest: ({ api }) => onRequest(api) }),
     ]),
   )
-  world.ports = { open: (broker) => servers.get(broker)!.listen(), close: (broker) => servers.get(broker)!.close() }
+  world.ports = { open: (broker) => servers.get(broker)!.listen(), close: (broker) => servers.get(broker)!.goDown() }
   // All listen first, so that no two brokers get one port.
   for (const broker of servers.keys()) await world.ports.open(broker)
   for (const broker of world.brokers) if (!broker.isUp) await world.ports.close(broker)

@@ -1,4 +1,5 @@
-import { connect } from 'node:net'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
 import { expect, test } from 'vitest'
 import { ApiVersions } from '../../src/kafka/protocol/rpc/api-versions.js'
 import { GetReplicaLogInfo } from '../../src/kafka/protocol/rpc/get-replica-log-info.js'
@@ -128,3 +129,21 @@ test('frames are put together from pieces of any size, each byte touched once', 
     expect(frames.map((frame) => frame.equals(bodies[frames.indexOf(frame)]!))).toEqual([true, true, true, true])
   }
 })
+
+test.runIf(process.platform === 'linux')(
+  'the port of a broker that is down is given to no other listener',
+  async () => {
+    const brokers = Array.from({ length: 60 }, (_, id) => ({ id, logDirs: ['/a'], state: id === 0 ? 'up' : 'down' }))
+    const simulator = await start(scenarioOf({ brokers }))
+    const ports = [...simulator.ports.values()]
+    // Linux chooses among about 7,000 ports, so a dozen of these would hit one that is not reserved.
+    for (let round = 0; round < 1_500; round += 1) {
+      const server = createServer().listen(0, '127.0.0.1')
+      await once(server, 'listening')
+      const { port } = server.address() as AddressInfo
+      server.close()
+      expect(ports).not.toContain(port)
+    }
+    await expect(once(connect(ports[1]!, '127.0.0.1'), 'connect')).rejects.toThrow('ECONNREFUSED')
+  },
+)

@@ -13,6 +13,7 @@ import type { FaultEffect, Faults } from './faults.js'
 import type { AnyResponse, Api, RequestContext } from './handlers/api.js'
 import { frameResponse, type RequestHeader, readRequestHeader } from './request-header.js'
 import type { OnRequest } from './request-log.js'
+import { reservePort } from './reserve-port.js'
 import { reshapeAnswer } from './reshape-answer.js'
 
 const CLOSE: Reply = { kind: 'close' }
@@ -31,6 +32,7 @@ export class BrokerServer {
   readonly #options: BrokerServerOptions
   readonly #connections = new Map<Socket, Connection>()
   #server: Server | null = null
+  #reservation: Socket | null = null
 
   constructor(options: BrokerServerOptions) {
     this.#options = options
@@ -63,8 +65,22 @@ export class BrokerServer {
     if (address !== null && typeof address === 'object') this.#options.broker.port = address.port
   }
 
-  /** Closes the port and every connection. */
-  async close(): Promise<void> {
+  /** Refuses connections, and keeps the port for the node's return. */
+  async goDown(): Promise<void> {
+    if (this.#server === null) return
+    const closed = this.#stopListening()
+    this.#reservation ??= reservePort(this.#options.broker.port)
+    await closed
+  }
+
+  /** Closes every connection, and gives the port up. */
+  close(): Promise<void> {
+    this.#reservation?.destroy()
+    this.#reservation = null
+    return this.#stopListening()
+  }
+
+  async #stopListening(): Promise<void> {
     const server = this.#server
     if (server === null) return
     this.#server = null
