@@ -75,6 +75,7 @@ export function lastStartInServerLog(
   const hasExited = attempt.some(showsExit)
   const loading = hasExited ? null : loadingIn(attempt.map(({ lines }) => lines[0]).join('\n'))
   const isUnfinished = begun >= 0 && !attempt.some(has(STARTED))
+  const hasNotFailedYet = isUnfinished && (failure === null || failure.isFromOutside || failure.wasRetrying)
   return {
     end: streams.map((stream) => stream.slice(-END_LENGTH)),
     hasBegun: begun >= 0,
@@ -82,8 +83,7 @@ export function lastStartInServerLog(
     isStarting: loading !== null || (isUnfinished && !hasExited),
     cause: failure?.text ?? null,
     failureIfStopped: failure ?? killedIn(attempt),
-    failureIfRetried:
-      isUnfinished && (failure === null || failure.isFromOutside) ? failureBefore(entries, begun) : failure,
+    failureIfRetried: hasNotFailedYet ? failureBefore(entries, begun) : failure,
     recovery: loading && recoveryText(loading),
     loading,
   }

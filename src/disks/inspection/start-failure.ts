@@ -8,6 +8,8 @@ export interface StartFailure {
   readonly scope: StartFailureScope
   /** Set if the log shows only that the process was stopped or killed, and not why. */
   readonly isFromOutside?: true
+  /** Set if the broker was still trying to register. Most starts after a crash need several tries. */
+  readonly wasRetrying?: true
 }
 
 export const LAUNCHED_PATTERN = /Registered .?kafka:type=kafka\.Log4jController/
@@ -101,8 +103,9 @@ function rootCauseIn(attempt: readonly ServerLogEntry[]): StartFailure | null {
   for (const [phrase, advice, scope = 'deployment'] of START_FAILURE_CAUSES) {
     const entry = evidence.find(has(phrase))
     const line = entry?.lines.find((one) => phrase.test(one))
-    if (entry && line)
-      return { text: `${quoteText(has(LOGIN_ERROR_PATTERN)(entry) ? null : quotableLogLine(line))} ${advice}`, scope }
+    if (!entry || !line) continue
+    const text = `${quoteText(has(LOGIN_ERROR_PATTERN)(entry) ? null : quotableLogLine(line))} ${advice}`
+    return { text, scope, ...(roots.length === 0 && { wasRetrying: true }) }
   }
   const lines = roots[0]?.lines.filter((line, at) => at === 0 || EXCEPTION_PATTERN.test(line)).map(quotableLogLine)
   return lines === undefined ? null : { text: quoteText(lines.includes(null) ? null : lines.at(-1)), scope: 'files' }

@@ -69,6 +69,10 @@ test.each([true, false])("a release removes a controller's guard once the roles 
 const LAUNCH = 'INFO Registered kafka:type=kafka.Log4jController MBean\nINFO Transition from SHUTDOWN to STARTING\n'
 const LOADING = `${LAUNCH}INFO Loading logs from log dirs /data\n`
 const STOPPED = `${LOADING}INFO Terminating process due to signal SIGTERM\n`
+const waitingFor = (reason: string) =>
+  `${LAUNCH}INFO Unable to register ${reason}\nINFO Terminating process due to signal SIGTERM\n`
+const REFUSED = waitingFor('broker 1 because the controller returned error DUPLICATE_BROKER_REGISTRATION')
+const UNHEARD = waitingFor('the broker because the RPC got timed out before it could be sent.')
 const CRASHED = `${LAUNCH}ERROR Exiting Kafka\njava.net.BindException: in use\n`
 
 test.each([
@@ -81,6 +85,11 @@ test.each([
   ['held-loop', /BindException/, CRASHED + LAUNCH],
   ['restarted', /BindException/, CRASHED + LAUNCH],
   ['held', /^none$/, STOPPED],
+  ['held', /^none$/, REFUSED],
+  ['held', /^none$/, UNHEARD],
+  ['held-loop', /BindException/, CRASHED + REFUSED],
+  ['held-loop', /BindException/, CRASHED + UNHEARD],
+  ['held-loop', /majority of the controllers/, UNHEARD + UNHEARD],
   ['held', /^none$/, `${CRASHED}${LAUNCH}INFO Kafka Server started\n`],
 ])('the last failure joins the exit and the log (%s, %s)', async (name, text, log) => {
   const { state } = await unitShowing(recorded(name))
