@@ -131,7 +131,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
 
 /** Keeps only each partition's last time, so that a broker which comes and goes does not grow the incident state. */
 function withLedAgain(progress: Progress, partitions: readonly string[], { snapshot }: Reading): Progress {
-  if (partitions.length === 0 || (snapshot.uncleanElections ?? snapshot.nodes) === undefined) return progress
+  if (partitions.length === 0) return progress
   const isLedNow = new Set(partitions)
   const earlier = (progress.ledAgain ?? [])
     .map((entry) => ({ ...entry, partitions: entry.partitions.filter((name) => !isLedNow.has(name)) }))

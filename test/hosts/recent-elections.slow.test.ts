@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { runInProcess } from '../cli/in-process.js'
 import { played, unwrapped } from '../cli/played.js'
 import { logOn, OUTAGE, onHosts } from './on-hosts.js'
 
@@ -50,25 +51,29 @@ test('elections are unknown if no host reports them, and the cluster stays healt
   ])
 })
 
-test('an election that ends a watched outage without a loss is no warning, but a later one is', async () => {
-  const logs = { 1: logOn('/a', 60), 2: logOn('/a', 60) }
-  const partitions = [{ partition: 0, assignment: [1, 2], leader: -1, leaderEpoch: 1, isr: [1], logs }]
-  const topics = [{ name: 'orders', config: { 'unclean.leader.election.enable': 'true' }, partitions }]
-  const brokers = [1, 2].map((id) => ({ id, state: 'down', logDirs: ['/a'], startFaults: [] }))
-  const { simulator, run } = await played({
-    ...OUTAGE,
-    bootstrapController: true,
-    brokers: [...brokers, { id: 3, logDirs: ['/a'] }],
-    topics,
-  })
-  const listedAfter = async (...events: object[]) => {
-    for (const event of events) await simulator.apply(event as never)
-    await expect.poll(() => simulator.inspect().partition('orders', 0)?.isr.length, { timeout: 20_000 }).toBe(2)
-    return JSON.parse((await run('status', '--json')).stdout).recentUncleanElections
-  }
-  await run('recover', '--yes', '--step', 'disableUnclean', '--skip')
-  for (const id of [1, 2]) await run('recover', '--yes', '--step', `inspect-${id}`)
-  expect(await listedAfter({ brokerUp: 2 }, { brokerUp: 1 })).toEqual([])
-  const unseen = [{ brokerDown: 1 }, { brokerDown: 2 }, { brokerUp: 1 }, { brokerUp: 2 }]
-  expect(await listedAfter(...unseen)).toMatchObject([{ topic: 'orders', leader: 1 }])
-})
+test.each(['with', 'without'])(
+  'an election that was watched %s the controllers is no warning, but a later one is',
+  async (way) => {
+    const logs = { 1: logOn('/a', 60), 2: logOn('/a', 60) }
+    const partitions = [{ partition: 0, assignment: [1, 2], leader: -1, leaderEpoch: 1, isr: [1], logs }]
+    const topics = [{ name: 'orders', config: { 'unclean.leader.election.enable': 'true' }, partitions }]
+    const brokers = [1, 2].map((id) => ({ id, state: 'down', logDirs: ['/a'], startFaults: [] }))
+    const { simulator, run, server } = await played({
+      ...OUTAGE,
+      bootstrapController: true,
+      brokers: [...brokers, { id: 3, logDirs: ['/a'] }],
+      topics,
+    })
+    const listedAfter = async (...events: object[]) => {
+      for (const event of events) await simulator.apply(event as never)
+      await expect.poll(() => simulator.inspect().partition('orders', 0)?.isr.length, { timeout: 20_000 }).toBe(2)
+      if (way === 'without') await runInProcess(['kafka-recovery', 'status', ...server.slice(0, 2)])
+      return JSON.parse((await run('status', '--json')).stdout).recentUncleanElections
+    }
+    await run('recover', '--yes', '--step', 'disableUnclean', '--skip')
+    for (const id of [1, 2]) await run('recover', '--yes', '--step', `inspect-${id}`)
+    expect(await listedAfter({ brokerUp: 2 }, { brokerUp: 1 })).toEqual([])
+    const unseen = [{ brokerDown: 1 }, { brokerDown: 2 }, { brokerUp: 1 }, { brokerUp: 2 }]
+    expect(await listedAfter(...unseen)).toMatchObject([{ topic: 'orders', leader: 1 }])
+  },
+)
