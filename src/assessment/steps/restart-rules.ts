@@ -1,3 +1,4 @@
+import type { Progress } from '../../incident/record.js'
 import { begunRestartHold, restartHoldId, stopsAndStartsOf } from '../../incident/restart-holds.js'
 import { hasMajorityRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { isBlackout } from '../../kafka/cluster/snapshot.js'
@@ -58,14 +59,22 @@ function brokersAwaitingVotesOf(world: World, restarting: readonly number[]): nu
   return nodes.flatMap(({ id, process }) => {
     const supervised = reading.supervised?.get(id)
     if (process !== 'starting' || supervised === undefined || settled.has(restartHoldId(id))) return []
-    const last = stopsAndStartsOf(incident.progress, id).at(-1)?.step
-    const asked = incident.progress.asked?.step
-    const isByStep = (last != null && last.kind !== 'stop') || (asked?.broker === id && asked.kind !== 'stop')
+    const isByStep = isStartOfStep(incident.progress, id)
     const isAnotherRestarting = restarting.some((other) => other !== id)
     return !isByStep && isAnotherRestarting && supervised.phase !== 'stopped' && !supervised.restarts?.isCrashLoop
       ? id
       : []
   })
+}
+
+/** Whether a step has asked for the start that is under way. A start after the broker has run is its supervisor's. */
+function isStartOfStep(progress: Progress, broker: number): boolean {
+  const asked = progress.asked?.step
+  if (asked?.broker === broker && asked.kind !== 'stop') return true
+  const last = stopsAndStartsOf(progress, broker).at(-1)
+  if (last === undefined || last.step?.kind === 'stop') return false
+  const hasServed = last.step?.kind === 'start' && last.step.result === 'done'
+  return !hasServed && !progress.ranAfter?.some((run) => run.broker === broker && run.at >= last.at)
 }
 
 /** Waits for a broker that its supervisor has started again. It will either serve, or fail and be held. */

@@ -17,7 +17,7 @@ const NODES = {
 } as const
 
 /** The nodes that are held in a blackout of combined nodes, in order. */
-function heldOf(...kinds: (keyof typeof NODES)[]) {
+function heldAfter(progress: object, ...kinds: (keyof typeof NODES)[]) {
   const nodes = kinds.map((kind, index) => ({
     ...NODES[kind],
     id: index + 1,
@@ -36,9 +36,11 @@ function heldOf(...kinds: (keyof typeof NODES)[]) {
   }))
   const snapshot = { ...snapshotOf({ brokers: nodes.map(({ id }) => [id, 'down']) }), nodes }
   const reading = { ...observedNight(snapshot, []).reading, supervised: new Map(nodes.map((node) => [node.id, node])) }
-  const world = worldOf(reading, { remembered: NOTHING_REMEMBERED, progress: NO_PROGRESS })
+  const world = worldOf(reading, { remembered: NOTHING_REMEMBERED, progress: { ...NO_PROGRESS, ...progress } })
   return holdRestartingNodes(world).map(({ action }) => action.kind === 'stop' && action.broker)
 }
+
+const heldOf = (...kinds: (keyof typeof NODES)[]) => heldAfter({}, ...kinds)
 
 test.each(['booted', 'launched', 'restarted', 'loading'] as const)(
   'a %s broker is held before the crash loops whose votes could make it leader',
@@ -51,6 +53,16 @@ test.each(['booted', 'launched', 'restarted', 'loading'] as const)(
 test('a starting broker is left alone if it has a quorum without the crash loop', () => {
   expect(heldOf('looping', 'loading', 'loading')).toEqual([1])
   expect(heldOf('controller', 'looping', 'booted')).toEqual([2])
+})
+
+test.each(['start', 'restoreQuorum'])('a %s step answers for a broker only until that broker has run', (kind) => {
+  const timeline = [{ at: new Date(2), text: '', step: { id: `${kind}-3`, kind, broker: 3, result: 'begun' } }]
+  const heldIfRanAt = (at: number, entries = timeline) =>
+    heldAfter({ timeline: entries, ranAfter: [{ broker: 3, at: new Date(at) }] }, 'looping', 'looping', 'booted')
+  const finished = timeline.map(({ step }) => ({ at: new Date(4), text: '', step: { ...step, result: 'done' } }))
+  expect(heldIfRanAt(1)).toEqual([1, 2])
+  expect(heldIfRanAt(3)).toEqual([3, 1, 2])
+  expect(heldIfRanAt(4, [...timeline, ...finished])).toEqual([3, 1, 2])
 })
 
 test('a controller is not held for the crash loops of others', () => {
