@@ -1,5 +1,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { played } from './incident.js'
+import { GIVEN_UP } from './loss-causes.js'
 import { modelProgram } from './model-program.js'
 import { runRobot } from './robot.js'
 import type { World } from './world.js'
@@ -175,13 +176,17 @@ describe('the steps of a recovery', () => {
         [1, 3],
       ],
     ],
-  ])('stopping an emptied leader %s its follower loses nothing without consent', async (_, partitions) => {
+  ])('stopping an emptied leader %s its follower loses no record', async (_, partitions) => {
     const emptied = [write(10), write(10, 1), stop(3), stop(2), kill(1), replace(1), start(1), start(2)]
     const incident = incidentOfCase({ partitions, history: [...emptied, write(4), write(4, 1)] })
-    const { failures, losses, story } = await runRobot({ ...incident, hasProducers: true }, modelProgram)
-    // Writes between the last save and the last stop are only on that broker's disk, which this operator gives up.
-    const otherLosses = losses.filter(({ cause }) => cause.text !== 'given up by name')
-    expect({ failures, otherLosses }, story).toEqual({ failures: [], otherLosses: [] })
+    const { failures, losses, story } = await runRobot(
+      { ...incident, hasProducers: true, mountsIntact: true },
+      modelProgram,
+    )
+    expect({ failures, losses }, story).toEqual({ failures: [], losses: [] })
+    // Writes between the last save and the stop are only on that broker's disk. An operator who cannot mount it is asked.
+    const unmounted = await runRobot({ ...incident, hasProducers: true }, modelProgram)
+    expect([unmounted.failures, unmounted.losses.filter(({ cause }) => cause !== GIVEN_UP)]).toEqual([[], []])
   })
 
   test.each([
