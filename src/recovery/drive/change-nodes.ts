@@ -65,7 +65,8 @@ export class NodeChanger {
     const probe = name === 'stop' ? shutdownProbe(planned.broker, assessment, this.ports.hosts) : startProbe
     const run = async (argv: Argv): Promise<void> => {
       const result = await runWatchedCommand(this.operator, { name, argv }, { timeLimitMs, probe })
-      if (result.end.kind === 'timedOut' && result.end.leftRunning) this.#leftRunning = planned
+      const { end } = result
+      if (end.kind === 'notSeen' || (end.kind === 'timedOut' && end.leftRunning)) this.#leftRunning = planned
       this.#text = `The ${name} command: ${commandExitText(result)}.`
       if (!commandSucceeded(result)) throw new InputFileError(this.#text)
     }

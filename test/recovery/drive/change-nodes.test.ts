@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest'
+import type { ChangeContext } from '../../../src/hosts/supervisor.js'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { HostError } from '../../../src/hosts/files.js'
 import { NodeChanger } from '../../../src/recovery/drive/change-nodes.js'
 import { assessed, USUAL } from '../../assessment/steps/assessed.js'
@@ -51,3 +52,29 @@ test.each([
     performed: ['start', 'stop'],
   })
 })
+
+test.each([true, false])(
+  'an interrupted command stays pending only if it could not be ended (%s)',
+  async (isDenied) => {
+    const argv = ['sh', '-c', 'echo $$; exec sleep 60'] as const
+    const interruption = new AbortController()
+    const progress = ({ line }: { line?: string }) => {
+      if (line === undefined) return
+      const kill = vi.spyOn(process, 'kill')
+      if (isDenied) {
+        kill.mockImplementation(() => {
+          throw Object.assign(new Error('kill EPERM'), { code: 'EPERM' })
+        })
+        leftPid = Number(line)
+      }
+      interruption.abort()
+      kill.mockRestore()
+    }
+    let leftPid = 0
+    onTestFinished(() => void (leftPid > 0 && process.kill(leftPid)))
+    const job = { assessment: await assessed(USUAL), command: { name: 'start', argv }, beforeStart: async () => {} }
+    const changer = new NodeChanger(job as never, {} as never, { stop: interruption.signal, progress } as never)
+    const change = { argv, notes: [], perform: ({ run }: ChangeContext) => run(argv) }
+    expect(await changer.run({ broker: 1, change })).toMatchObject({ isDone: false, isPending: isDenied })
+  },
+)
