@@ -40,5 +40,6 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
+      - uses: mamba-org/setup-micromamba@v2
       # .ci/run installs Debian packages, so it needs root. sudo would drop the Node.js and Java chosen above.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" CI=true bash .ci/run ${{ matrix.arguments }}
