@@ -1,5 +1,5 @@
 // Second half of `npm run build`: one file for each part of the program that is loaded on its own, out of what tsc made of it and of its dependencies.
-// Node 20 keeps no compiled code, and finding, opening and compiling some 500 small files is a fifth of the time of `status`, and half of the console's until its first frame (docs/performance.md).
+// Node 20 keeps no compiled code, and finding, opening and compiling some 500 small files would delay every command.
 // A dynamic import stays one, so what a command does not need is still not loaded.
 //   node build/bundle.mjs [dist folder]
 import { readdir, rm, writeFile } from 'node:fs/promises'

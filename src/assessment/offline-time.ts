@@ -13,7 +13,7 @@ export interface OfflineTime {
   readonly starts: number
 }
 
-/** Rounded from the benchmarks of docs/performance.md. ms for each partition, and for the reading before each step. */
+/** Rough times on two cores, for each partition of a step and of the reading before it. */
 const PARTITION_MS = { reading: 0.4, save: 1.5, saveFromDisk: 4, inspect: 2.5, elect: 2.5, copy: 50 }
 const STEP_MS = 500
 /** The default limit of a save from one broker. */

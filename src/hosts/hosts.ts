@@ -14,7 +14,7 @@ import { Shell } from './shell.js'
 import { shellFiles } from './shell-files.js'
 import type { NodeAddress, Supervisor } from './supervisor.js'
 
-/** Stands for the node at an address until its settings or its disks name it. No node has so high an id. */
+/** The placeholder id of the node at an address, until its settings or its disks name it. No real id is this high. */
 export const UNNAMED_NODE = 2 ** 31
 
 interface Connection {
@@ -30,7 +30,7 @@ export interface KnownNodesPlace {
 
 /** Keeps one shell for each broker's host, from its first use on. */
 export class Hosts {
-  /** By broker and prefix: a node may be looked for at several addresses. */
+  /** The connections, keyed by broker and prefix, because a node may be looked for at several addresses. */
   readonly #connections = new Map<string, Connection>()
   readonly #noted = new Set<number>()
   /** Gets one line for each node whose settings were found and not given. */
@@ -54,7 +54,7 @@ export class Hosts {
     return new Hosts(this.settings, true, null, this.supervisor)
   }
 
-  /** @param addressOf the host name of a broker. Null, here and for `clusterId`: it is not known. */
+  /** Opens the disks for one task. `addressOf` gives a broker's host name. An unknown name or cluster id is null. */
   disks(addressOf: (broker: number) => string | null = () => null, clusterId: string | null = null): Disks {
     const used = new Map<number, Connection>()
     const nodes = new Map<number, Promise<NodeSettings>>()
@@ -160,5 +160,5 @@ export class Hosts {
   }
 }
 
-/** This machine alone. */
+/** The disks of this machine, without access to any host. */
 export const localDisks: Disks = new Hosts().disks()

@@ -9,17 +9,19 @@ import type { OwnUnit } from './own-unit.js'
 
 /** Where a broker keeps its files, as `hostPath` gives them. */
 export interface Layout {
-  /** With the directory of the metadata log, if that is a separate one. */
+  /** The log directories, including a separate directory of the metadata log. */
   readonly logDirs: readonly string[]
-  /** Whether server.properties gave them, so that none is left out. */
+  /** Whether `logDirs` comes from server.properties, so that no directory is left out. */
   readonly isComplete: boolean
-  /** Null: its server.properties is not named. */
+  /** Null if the node's server.properties is unknown. */
   readonly config: NodeConfig | null
-  /** Null: none is named. */
+  /** The path of server.log, or null if it is unknown. */
   readonly serverLog: string | null
-  /** The broker's user, by its process or its service. Absent or null: only its files show it. */
+  /**
+   * The broker's user, according to its process or its unit. Without it, only the owner of the files shows the user.
+   */
   readonly user?: Launch['user']
-  /** Runs on this machine, and prints the end of the log. It is used in place of `serverLog`. Null: none is named. */
+  /** A command on this machine that prints the end of the server log. If set, it is used in place of `serverLog`. */
   readonly logCommand: readonly string[] | null
   /** The files and the journal command that may show a start which failed before Kafka opened `serverLog`. */
   readonly otherLogs?: { readonly files: readonly string[]; readonly journal: readonly string[] | null }
@@ -27,7 +29,7 @@ export interface Layout {
 
 /** The settings of server.properties that decide what Kafka does with a disk. */
 export interface NodeConfig {
-  /** Null: the file has neither process.roles nor zookeeper.connect, so the start script sets them. */
+  /** Null if the file has neither process.roles nor zookeeper.connect, so that the start script must set them. */
   readonly mode: 'kraft' | 'zookeeper' | null
   readonly isController: boolean
   /**
@@ -37,14 +39,16 @@ export interface NodeConfig {
   readonly voters: number | null
   /** Set if only the node itself can resolve its list of voters. `voters` is then null. */
   readonly hasUnreadVoters?: true
-  /** Where the metadata log belongs. Null: in ZooKeeper mode, and where the log directories are named by hand. */
+  /** The directory of the metadata log. It is null in ZooKeeper mode, and if the log directories are named by hand. */
   readonly metadataDir: string | null
   /** Whether `metadataDir` is none of log.dirs, so that Kafka looks for no partition in it. */
   readonly isMetadataApart: boolean
   readonly hasRemoteStorage: boolean
   /** Set during a migration from ZooKeeper, in which Kafka accepts the disks of either mode. */
   readonly isMigrating?: true
-  /** False: in ZooKeeper mode, a broker without meta.properties then generates a new id. */
+  /**
+   * Whether the settings give an id. If not, a broker in ZooKeeper mode that lacks meta.properties generates a new one.
+   */
   readonly hasNodeId: boolean
 }
 
@@ -55,25 +59,25 @@ const JOURNAL = ['journalctl', '--no-pager', '-n', '5000', '-u']
 
 /** What a node starts with. The values include passwords, so they are never stored or printed. */
 export interface NodeSettings {
-  /** Its server.properties, as `hostPath` gives it. Null: none is known. */
+  /** The path of server.properties in the form of `hostPath`, or null if it is unknown. */
   readonly file: string | null
-  /** Those of the file, and on top of them those of its command line. */
+  /** The settings in the file, with the overrides of the command line applied. */
   readonly values: ReadonlyMap<string, string>
   /** The keys that its command line sets with --override, so that a change of the file does not reach them. */
   readonly overridden: readonly string[]
   /** Whether this program has set the file up for a controller only. `values` are the node's own nevertheless. */
   readonly isControllerOnly: boolean
-  /** Absent: the host showed no process or service of it, and only the options count. */
+  /** How the node was found. It is absent if the host showed no process or unit, so that only the options count. */
   readonly found?: FoundNode
 }
 
 export interface FoundNode extends Pick<Launch, 'cwd' | 'user' | 'unit'> {
   readonly id: number
-  /** Of all nodes that fit the search. */
+  /** The ids of all nodes that match the search. */
   readonly ids: readonly number[]
   /** With `container`, the settings file is in the node's own container, where the shell cannot read it. */
   readonly source: 'process' | 'memory' | 'service' | 'container'
-  /** As `hostPath` gives it. Null: it logs to no file, or --server-log names one. */
+  /** The server log in the form of `hostPath`. It is null if the node logs to no file, or if --server-log names one. */
   readonly log: string | null
   /** Its other log files that exist, such as that of its standard output. */
   readonly otherLogs: readonly string[]
@@ -81,7 +85,7 @@ export interface FoundNode extends Pick<Launch, 'cwd' | 'user' | 'unit'> {
   readonly ownUnit?: OwnUnit | string
 }
 
-/** What was found and not given, as part of a line. Null: nothing was. */
+/** Describes the settings that were detected rather than given, as part of a line. Returns null if there are none. */
 export function assumedText({ file, overridden, found }: NodeSettings): string | null {
   if (file === null || found === undefined) return null
   const { source, log, user, unit } = found
@@ -96,7 +100,10 @@ export function assumedText({ file, overridden, found }: NodeSettings): string |
 
 /** Turns a line of server.properties into a comment while its node runs as a controller only. */
 export const ROLES_MARK = '#kafka-recovery# '
-/** Begins the lines that stand in for those. The empty line ends a value that the file's last line continues. */
+/**
+ * The heading of the settings that are appended for a controller only. Its empty line ends any value that the file's
+ * last line continues.
+ */
 export const ROLES_BLOCK = `\n\n# kafka-recovery runs this node as a controller only. To undo that, delete this line and the settings below it, and each "${ROLES_MARK}" above.\n`
 
 /** Matches `ROLES_BLOCK` and its settings, also after an editor has changed the line ends or the spacing. */
@@ -153,7 +160,7 @@ export function layoutOf(
     ...(isOn('zookeeper.metadata.migration.enable') && { isMigrating: true }),
     hasNodeId: Number(config.get('node.id') ?? config.get('broker.id') ?? -1) >= 0,
   }
-  // The name passes through the host's shell.
+  // The unit's name passes through the host's shell, so only a plain name is used.
   const unit = /^\w[\w@.-]*$/.exec(found?.unit ?? '')?.[0]
   const journal = unit === undefined ? null : [...settings.hostPrefix, ...JOURNAL, unit]
   return {
@@ -178,7 +185,7 @@ export function listOf(text = ''): string[] {
   return text.split(',').flatMap((item) => item.trim() || [])
 }
 
-/** The file holds passwords, so no message quotes it. */
+/** Reads server.properties as it is with the node's own roles. The file holds passwords, so no message quotes it. */
 export async function configIn(files: Files, file: string): Promise<Pick<NodeSettings, 'values' | 'isControllerOnly'>> {
   const bytes = await readEnd(files, file).catch(errorCode)
   if (bytes === null) throw new InputFileError(`${file}: no such file; correct --server-properties`)

@@ -56,7 +56,7 @@ export interface Progress {
   readonly isBlackout?: true
   /**
    * When offline partitions were first seen with a leader again, oldest first. A partition that has lost nothing leaves
-   * `partitions`, and only this then shows that its election was accounted for. Kept only where elections can be read.
+   * `partitions`, and only this then shows that its election was accounted for.
    */
   readonly ledAgain?: readonly { readonly at: Date; readonly partitions: readonly string[] }[]
   /** The voters of the controller quorum. Absent: unknown, or ZooKeeper mode. */

@@ -77,11 +77,11 @@ export function nextLines(
   width: number | null,
 ): string[] {
   if (words.length === 0) return [`next: ${why}`]
-  return [`next: ${why}:`, ...runLines(connects === false ? {} : connection, words, width)]
+  return [`next: ${why}:`, ...formatCommand(connects === false ? {} : connection, words, width)]
 }
 
 /** A kafka-recovery command on this cluster, as it stands. */
-export function runLines(connection: ConnectionOptions, words: readonly string[], width: number | null): string[] {
+export function formatCommand(connection: ConnectionOptions, words: readonly string[], width: number | null): string[] {
   return commandLines([...startedAs('kafka-recovery'), ...words, ...connectionWords(connection)], width)
 }
 

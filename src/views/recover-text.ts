@@ -8,7 +8,7 @@ import { count, counted } from '../lib/text/wording.js'
 import type { DriverStopReason } from '../recovery/drive/drive-session.js'
 import { copyTargetAdvice, suggestHostPrefixOption } from '../recovery/drive/statement.js'
 import type { ConnectionOptions } from './command-line.js'
-import { runLines } from './command-line.js'
+import { formatCommand } from './command-line.js'
 import type { IncidentSummary } from './incident-summary.js'
 import { summaryLines, totalLossLine } from './incident-summary-parts.js'
 import { NO_TOPICS } from './new-cluster.js'
@@ -64,7 +64,7 @@ export interface Rerun {
 export function stoppedLines(step: Step, stop: DriverStopReason, assessment: Assessment, rerun: Rerun): string[] {
   const { connection, width, kept } = rerun
   const say = (text: string): string[] => labelled('', text, 0, width)
-  const run = (...words: readonly string[]): string[] => runLines(connection, words, width)
+  const run = (...words: readonly string[]): string[] => formatCommand(connection, words, width)
   const accept = (codes: readonly string[]): string[] => (codes.length === 0 ? [] : ['--accept', codes.join(',')])
   const again = run('recover', ...(rerun.yes ? ['--yes'] : []), ...accept(rerun.accepted), ...kept)
   const skipping = step.isOptional ? [...say('Or skip this step:'), ...run('recover', '--step', step.id, '--skip')] : []
@@ -118,9 +118,13 @@ function declareLines(
   if (question === 'copy') {
     return [
       ...say(`Stopped: this step needs your answer. ${copyTargetAdvice(step, assessment)} Give --log-dir for each:`),
-      ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'intact', '--log-dir', 'PATH'], width),
+      ...formatCommand(
+        connection,
+        ['declare', '--broker', String(broker), '--disks', 'intact', '--log-dir', 'PATH'],
+        width,
+      ),
       ...say('Or make no copy, and have the records replayed:'),
-      ...runLines(connection, ['recover', '--step', step.id, '--skip'], width),
+      ...formatCommand(connection, ['recover', '--step', step.id, '--skip'], width),
     ]
   }
 
@@ -137,7 +141,7 @@ function declareLines(
     ...say(`Stopped: this step needs your answer.${question === 'mount' ? '' : ' STATE is one of:'}`),
     ...answerLines(step),
     ...say(hints[question]),
-    ...runLines(connection, ['declare', '--broker', String(broker), '--disks', 'STATE', ...directory], width),
+    ...formatCommand(connection, ['declare', '--broker', String(broker), '--disks', 'STATE', ...directory], width),
     ...(hostHint === null ? [] : say(hostHint)),
   ]
 }

@@ -8,7 +8,7 @@ import { pathOnHost } from '../lib/files/host-path.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, counted } from '../lib/text/wording.js'
 import type { ConnectionOptions } from './command-line.js'
-import { runLines } from './command-line.js'
+import { formatCommand } from './command-line.js'
 import type { TextLine } from './lines.js'
 import { wrapLine } from './lines.js'
 
@@ -183,7 +183,7 @@ export function nextStepLines(
   return [
     ...danger,
     ...labelled('DO NOW', words.filter(Boolean).join(' '), LABEL_WIDTH, width),
-    ...runLines(connection, ['recover'], width),
+    ...formatCommand(connection, ['recover'], width),
   ]
 }
 

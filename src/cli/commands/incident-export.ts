@@ -10,7 +10,7 @@ import { checkNewFile, writeNewFile } from '../../lib/files/new-file.js'
 import { counted } from '../../lib/text/wording.js'
 import { reportContents, runByThisUser } from '../../recovery/history/kept-run.js'
 import { reportsOf } from '../../recovery/history/list-runs.js'
-import { runLines } from '../../views/command-line.js'
+import { formatCommand } from '../../views/command-line.js'
 import { incidentSummaryOf, isDuring } from '../../views/incident-summary.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
@@ -61,7 +61,7 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
     `Exported cluster ${clusterId} to ${file}, with ${counted(reports.length, 'report')}.`,
     ...folders.map((folder) => `Not included: the saved records in ${folder}`),
     'Your colleague continues with:',
-    ...runLines({}, ['incident', 'import', file], output.columns),
+    ...formatCommand({}, ['incident', 'import', file], output.columns),
   ])
   return EXIT.done
 }

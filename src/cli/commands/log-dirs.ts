@@ -2,7 +2,7 @@ import type { Directory } from '../../incident/directories.js'
 import type { LogDir } from '../../kafka/cluster/snapshot.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
-import { runLines } from '../../views/command-line.js'
+import { formatCommand } from '../../views/command-line.js'
 import { logDirsReport } from '../../views/log-dirs.js'
 import { documentText } from '../../views/render.js'
 import { dangerLines, nextStepLines, screenWidth } from '../../views/steps-text.js'
@@ -35,7 +35,7 @@ export const logDirs: CommandHandler<ConnectionOptions & JsonOption & AllOption>
         ({ broker, standing }) => broker === failed.broker && standing.kind === 'failed',
       ).length
       const words = ['repair', '--broker', String(failed.broker), ...(several > 1 ? [] : ['--log-dir', failed.path])]
-      output.text(['What its repair costs, and how it is done:', ...runLines(connection, words, output.columns)])
+      output.text(['What its repair costs, and how it is done:', ...formatCommand(connection, words, output.columns)])
     }
     output.text(nextStepLines(assessment, connection, output.columns))
     return exitOf(directories)

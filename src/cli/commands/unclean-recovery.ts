@@ -11,7 +11,7 @@ import { cutsRecords } from '../../salvage/take/expected-salvage.js'
 import { beforeElectionLines, closingLines } from '../../views/advice-text.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
-import { runLines } from '../../views/command-line.js'
+import { formatCommand } from '../../views/command-line.js'
 import { leftOf, skipRemark } from '../../views/plan.js'
 import { planText, requestsText } from '../../views/plan-text.js'
 import { replicasText } from '../../views/replicas-text.js'
@@ -162,7 +162,7 @@ async function writeManualFile(
   await writeNewFile(file, designatedLeadersText(plan))
   output.note(`written: ${file}; Kafka's released kafka-leader-election ignores designatedLeader, so elect with:`)
   const words = electWords(file, plan.partitions, options)
-  for (const line of runLines(connection, words, output.stderrColumns)) output.note(line)
+  for (const line of formatCommand(connection, words, output.stderrColumns)) output.note(line)
 }
 
 /** A report of a run that elects nothing: one outcome for each partition anyway. */

@@ -1,7 +1,7 @@
 import type { RecoveryReport } from '../../election/apply/outcome.js'
 import type { ReadProblem } from '../../kafka/cluster/snapshot.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
-import { runLines } from '../../views/command-line.js'
+import { formatCommand } from '../../views/command-line.js'
 import { type Remark, reasonLines } from '../../views/grouping.js'
 import { failuresOf } from '../../views/report.js'
 import type { Output } from './output.js'
@@ -32,6 +32,6 @@ export function noteFailures(
   noteReported(output, failures, all, !output.json)
   if (report.openJournal !== null) {
     output.note(`some assignments are not known to be as before (${report.openJournal}); restore them with:`)
-    for (const line of runLines(connection, ['restore'], output.stderrColumns)) output.note(line)
+    for (const line of formatCommand(connection, ['restore'], output.stderrColumns)) output.note(line)
   }
 }

@@ -11,7 +11,7 @@ import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { systemProcesses } from '../../lib/files/process-table.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
-import { runLines } from '../../views/command-line.js'
+import { formatCommand } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 
@@ -93,7 +93,7 @@ export async function noteUnfinishedJournals(
     const clusters = [...new Set(found.flatMap(({ contents }) => contents?.clusterId ?? []))]
     if (clusters.length === 0) return
     output.note(`if this is cluster ${clusters.join(' or ')}, that is:`)
-    for (const line of runLines(connection, ['restore'], output.stderrColumns)) output.note(line)
+    for (const line of formatCommand(connection, ['restore'], output.stderrColumns)) output.note(line)
   } catch (error) {
     output.note(`warning: journals of earlier runs cannot be looked for: ${messageOf(error)}`)
   }

@@ -8,7 +8,7 @@ import { readInputFile } from '../../lib/files/input-file.js'
 import { inputName, STANDARD_STREAM } from '../../lib/standard-input.js'
 import { counted } from '../../lib/text/wording.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
-import { runLines } from '../../views/command-line.js'
+import { formatCommand } from '../../views/command-line.js'
 import type { SelectionOptions } from '../options/recovery.js'
 import type { CommandContext } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
@@ -66,7 +66,7 @@ async function namedInFile(
   if (partitions.some(({ designatedLeader }) => designatedLeader !== null)) {
     output.note(`warning: ${file}: designatedLeader is ignored here, leaders are chosen by rank; to elect these:`)
     const words = ['elect', '--plan', path, '--salvage', freeName('saved')]
-    for (const line of runLines(options, words, output.stderrColumns)) output.note(line)
+    for (const line of formatCommand(options, words, output.stderrColumns)) output.note(line)
   }
   return partitions
 }

@@ -32,7 +32,7 @@ export function dialogFor(open: OpenQuestion | OpenForm, width: number, look: Lo
 /** Rows of the part that scrolls, with the line that counts what is hidden. */
 const LEAST_SCROLLED = 3
 /** So many lines of a question are in sight before it is scrolled, on the smallest screen and whatever the header says. */
-export const QUESTION_SHOWS = 7
+export const MIN_VISIBLE_QUESTION_LINES = 7
 
 function questionDialog({ question, edit, note, window, selected }: OpenQuestion, width: number, look: Look): Dialog {
   const { expected, label, table, shortcut, otherwise = 'cancel' } = question
@@ -59,7 +59,7 @@ function questionDialog({ question, edit, note, window, selected }: OpenQuestion
     [expected === null || expected === 'y' || table !== undefined ? 'esc' : 'esc or any other text', otherwise],
     ...(shortcut === undefined ? [] : [[shortcut.key.replace('+', '-'), shortcut.answer] as const]),
   )
-  const least = frame + (rest.length === 0 ? QUESTION_SHOWS + 1 : fixed + LEAST_SCROLLED)
+  const least = frame + (rest.length === 0 ? MIN_VISIBLE_QUESTION_LINES + 1 : fixed + LEAST_SCROLLED)
   return {
     least: explained === null ? Math.min(wanted, least) : wanted,
     wanted: table === undefined ? wanted : Number.POSITIVE_INFINITY,

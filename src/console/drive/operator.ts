@@ -29,7 +29,7 @@ import { keptNumbers } from '../../views/step-numbers.js'
 import { stepView } from '../../views/step-preview.js'
 import { hostAdvice } from '../../views/steps-text.js'
 import type { ConsoleControl } from '../app/screen.js'
-import { QUESTION_SHOWS } from '../components/dialog.js'
+import { MIN_VISIBLE_QUESTION_LINES } from '../components/dialog.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { ConsoleServices } from '../model/services.js'
 import type { StepRun } from '../model/steps-state.js'
@@ -348,7 +348,7 @@ class Dialogs {
         token: 'input',
         hanging: '  ',
       } as const
-      if (wrapSentence(line.sentence, NARROWEST, line.hanging).length > QUESTION_SHOWS) {
+      if (wrapSentence(line.sentence, NARROWEST, line.hanging).length > MIN_VISIBLE_QUESTION_LINES) {
         const why = `repair.commands.${command.name} is too long to be shown whole before it is confirmed`
         this.control.notice(`${why}: run it by hand; nothing was run`, 'danger')
         return 'no'

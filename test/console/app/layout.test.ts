@@ -3,7 +3,7 @@ import { createElement } from 'react'
 import { expect, it } from 'vitest'
 import { layoutOf } from '../../../src/console/app/layout.js'
 import type { ActionContext } from '../../../src/console/app/screen.js'
-import { QUESTION_SHOWS } from '../../../src/console/components/dialog.js'
+import { MIN_VISIBLE_QUESTION_LINES } from '../../../src/console/components/dialog.js'
 import { lookFor } from '../../../src/console/components/look.js'
 import { PANEL_EDGES } from '../../../src/console/components/panel.js'
 import { createRegistry } from '../../../src/console/engine/keys/registry.js'
@@ -47,7 +47,7 @@ it('a question shows its first lines and what is to be typed, whatever the heade
           },
         )
         const lines = layout.dialog!.lines.map(plainText)
-        expect(lines).toEqual(expect.arrayContaining(body.slice(0, QUESTION_SHOWS)))
+        expect(lines).toEqual(expect.arrayContaining(body.slice(0, MIN_VISIBLE_QUESTION_LINES)))
         expect(lines.join(' ')).toContain(text)
         expect(lines).toContain('> sto_')
         expect(layout.header.length + layout.bodySize.rows + lines.length + PANEL_EDGES).toBe(rows)
