@@ -1,21 +1,20 @@
 import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
-import { endsAtQuorum, type PhaseSteps, phaseOf } from '../assessment/steps/phases.js'
+import { endsAtQuorum } from '../assessment/steps/phases.js'
 import { STEP_RISK_CODES, type Step } from '../assessment/steps/step.js'
-import { DISK_STATE_ANSWERS, notComparedText, partitionsText } from '../assessment/steps/text.js'
-import type { StepPhase } from '../assessment/steps/traits.js'
-import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
-import { groupBy } from '../lib/groups.js'
-import { brokerList, capitalized, count, counted, LOWER_BOUND, offsetsText } from '../lib/text/wording.js'
+import { DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
+import { partitionName } from '../kafka/cluster/snapshot.js'
+import { brokerList, count, counted, offsetsText } from '../lib/text/wording.js'
 import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/operator.js'
 import { consumersOf } from '../recovery/drive/preflight.js'
 import { consumerSection, consumerSentences } from './consumers.js'
-import { type Document, type ExplainedTable, facts, section, sentences, table, tableOf } from './document.js'
+import { type Document, type ExplainedTable, facts, section, sentences, tableOf } from './document.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 import { outageSection, outageSentences, replayChoiceSentences, replaySection, saveRoomText } from './recovery-costs.js'
 import { remedyDetails, remedySummary } from './remedy-plan.js'
 import { RISK_WORDS, riskSentences, stepRiskText } from './risks.js'
+import { effectsTable, totalSentences } from './step-effects.js'
 import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 import { votersTable } from './voters.js'
 
@@ -325,139 +324,4 @@ function undecidedText({ steps, totals }: DryRun): string | null {
   const isOpen =
     totals.unknown.length > 0 && (differing > 0 || steps.some(({ effects }) => effects.some(hasUnreadLeader)))
   return isOpen ? `not known until the brokers return${difference}` : null
-}
-
-interface TotalWords {
-  /** When the steps save what is not saved yet. Absent: the table shows it. */
-  readonly savedLater?: string
-  /** Stands for "nothing" where no offset is known to be truncated. */
-  readonly noAmount?: string | null
-}
-
-/** Truncated means removed from a log. Lost means truncated and not saved, or on no disk any more. Total losses come first. */
-export function totalSentences(totals: Totals, { savedLater, noAmount = null }: TotalWords = {}): Document {
-  const { truncated, committed, countedBefore, savedBySteps, lost, lostEntirely, unknown, unread } = totals
-  const isOpen = unknown.length + unread.length + lostEntirely.length > 0
-  const share = (offsets: number): string => (offsets === truncated ? 'all' : count(offsets))
-  const ofThese = committed === 0 ? '' : ` (${committed < truncated ? 'at least ' : ''}${share(committed)} committed)`
-  const amount = `${isOpen ? 'At least ' : ''}${offsetsText(truncated)} ${truncated === 1 ? 'is' : 'are'} truncated${ofThese}`
-  const saved =
-    lost > 0 ? '' : savedBySteps === 0 ? ', and all are saved already' : savedLater ? '' : ', and all are saved'
-  const nothing = `Nothing is truncated${isOpen ? ' in the logs that were read' : ''}.`
-  const later = savedBySteps > 0 && savedLater ? ` Of these, ${share(savedBySteps)} will be saved ${savedLater}.` : ''
-  const earlier = `A change of leader left ${share(countedBefore)} of these behind, so the incident summary has counted them.`
-  return [
-    ...sentences([lostEntirely.length === 0 ? null : `ALL records of ${someNames(lostEntirely)} are LOST.`], 'danger'),
-    ...(truncated === 0 && noAmount !== null
-      ? sentences([`How much is truncated is ${noAmount}.`], 'unknown')
-      : sentences([truncated === 0 ? nothing : `${amount}${saved}.${later}`, countedBefore === 0 ? null : earlier])),
-    ...sentences(
-      [
-        lost === 0
-          ? null
-          : `No step saves ${lost === truncated ? 'them' : `${count(lost)} of them`}, so they are LOST.`,
-      ],
-      'danger',
-    ),
-    ...sentences(
-      [
-        unknown.length === 0 ? null : `The loss in ${partitionsText(unknown)} is unknown: ${unknownCause(totals)}.`,
-        unread.length === 0 ? null : notComparedText(totals.unreadOn, unread),
-      ],
-      'unknown',
-    ),
-  ]
-}
-
-function unknownCause({ unknownOn, lostOn, tornOn }: Totals): string {
-  const unread = unknownOn.filter((broker) => !lostOn.includes(broker) && !tornOn.includes(broker))
-  const causes = [
-    lostOn.length > 0 && `the data of ${brokerList(lostOn)} is lost`,
-    tornOn.length > 0 && `logs of ${brokerList(tornOn)} are damaged`,
-    unread.length > 0 && `the logs of ${brokerList(unread)} have not been read`,
-  ]
-  return causes.filter(Boolean).join(', and ')
-}
-
-/** One row for what a step does to each partition. `before`: columns that stand before the others. */
-export function effectsTable(
-  effects: readonly PartitionEffect[],
-  before: readonly Column<PartitionEffect>[] = [],
-): Document {
-  const causes = [
-    effects.some(({ truncated, unknownOn }) => truncated > 0 && unknownOn.length > 0) && 'a log is unread or lost',
-    effects.some(({ committed, truncated }) => committed < truncated) && 'more may be committed than the replicas show',
-  ].filter(Boolean)
-  const legend = causes.length === 0 ? null : `${LOWER_BOUND.legend}: ${causes.join(', and ')}.`
-  return [...table([...before, ...EFFECT_COLUMNS], effects), ...sentences([legend], 'muted')]
-}
-
-const EFFECT_COLUMNS: readonly Column<PartitionEffect>[] = [
-  { title: 'PARTITION', cut: 'middle', cell: partitionName },
-  {
-    title: 'LEADER',
-    align: 'right',
-    cell: ({ leader }) => String(leader ?? 'best'),
-  },
-  {
-    title: 'TRUNCATED',
-    align: 'right',
-    cell: ({ truncated, isLostEntirely, unknownOn }) => {
-      if (isLostEntirely) return span('danger', 'ALL')
-      if (unknownOn.length === 0) return count(truncated)
-      return span('unknown', truncated === 0 ? 'unknown' : `${count(truncated)} + ?`)
-    },
-  },
-  {
-    title: 'COMMITTED',
-    align: 'right',
-    drop: 1,
-    // A high watermark lags, so the other truncated offsets may be committed too.
-    cell: (effect) => `${part(effect.committed, effect)}${effect.committed < effect.truncated ? ' + ?' : ''}`,
-  },
-  { title: 'SAVED', align: 'right', cell: (effect) => part(effect.truncated - effect.lost, effect) },
-  {
-    title: 'LOST',
-    align: 'right',
-    cell: (effect) => {
-      const { lost, isLostEntirely, unknownOn } = effect
-      if (isLostEntirely) return span('danger', 'ALL')
-      if (lost > 0) return span('danger', `${count(lost)}${unknownOn.length === 0 ? '' : ' + ?'}`)
-      return unknownOn.length === 0 ? part(0, effect) : span('unknown', '?')
-    },
-  },
-]
-
-function part(offsets: number, { truncated, unknownOn }: PartitionEffect): string {
-  return truncated === 0 ? '-' : offsets === truncated && unknownOn.length === 0 ? 'all' : count(offsets)
-}
-
-export function phaseName(phase: StepPhase): string {
-  return capitalized(phase)
-}
-
-/** "[Restore] Step 14: Start broker 2." `number` null: the operator has seen none. */
-export function phasedTitle(step: Step, number: string | null): string {
-  return `[${phaseName(phaseOf(step))}] ${number === null ? '' : `Step ${number}: `}${step.title}`
-}
-
-/** What the steps of each kind are counted as. */
-const NOUNS: Readonly<Record<string, readonly [one: string, many: string]>> = {
-  declare: ['question', 'questions'],
-  inspect: ['disk reading', 'disk readings'],
-  remedy: ['remedy', 'remedies'],
-  save: ['save', 'saves'],
-  elect: ['election', 'elections'],
-  start: ['start', 'starts'],
-  stop: ['stop', 'stops'],
-  restoreQuorum: ['start of a voter', 'starts of voters'],
-  copy: ['copy', 'copies'],
-}
-
-/** What is left of a phase, or else what was done in it: the title of one step, or "2 elections, 3 starts". */
-export function phaseSummary({ left, done }: PhaseSteps): string {
-  const steps = (left.length > 0 ? left : done).filter(({ kind }, _, all) => kind !== 'wait' || all.length === 1)
-  if (steps.length < 2) return steps[0]?.title.replace(/\.$/, '') ?? (left.length > 0 ? 'waiting' : 'nothing to do')
-  const kinds = groupBy(steps, ({ kind }) => NOUNS[kind])
-  return [...kinds].map(([nouns, same]) => counted(same.length, ...(nouns ?? ['other step', 'other steps']))).join(', ')
 }
