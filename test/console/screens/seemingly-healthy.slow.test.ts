@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { newlyWatched } from '../../../src/incident/observe-partitions.js'
 import { checkScenario } from '../../../src/simulator/scenario.js'
 import { logOn } from '../../hosts/on-hosts.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
@@ -29,4 +30,26 @@ test('a broker with stale metadata is named', async () => {
 
 test('a recent unclean election has one line, and needs no recovery', async () => {
   expect(await screenWith(0, 'true')).toMatch(/Nothing to recover.*An unclean election may have cost records of t-0/s)
+})
+
+const TAIL = [{ epoch: 1, from: 5, to: 8 }]
+
+test.each([
+  [/FAILED +Online, but records are lost.*NOT SAVED/s, {}],
+  [/FINISHED +Recovered/, { givenUp: TAIL }],
+  [/FINISHED +Recovered/, { saved: [{ folder: '/saved', ranges: TAIL }] }],
+])('a recovery that has truncated records ends as %s', async (ending, fate) => {
+  const topics = [{ name: 't', partitionCount: 1, replicationFactor: 1, offlineShare: 0, seed: 1 }]
+  const data = await dataOf(
+    checkScenario({ clusterId: 'SIMULATED-ended', brokers: [{ id: 1, logDirs: ['/a'] }], topics }, 'test'),
+  )
+  const { incident } = data.steps.assessment!
+  const partitions = [{ ...newlyWatched({ topic: 't', partition: 0 }), cut: TAIL, ...fate }]
+  const assessment = {
+    ...data.steps.assessment!,
+    done: [{ id: 'start-1', kind: 'start', title: 'Start broker 1.', reason: '', broker: 1, partitions: [] }],
+    incident: { ...incident, progress: { ...incident.progress, id: new Date().toISOString(), partitions } },
+  }
+  const ended = { ...data, steps: { ...data.steps, assessment } } as typeof data
+  expect(new DrawnConsole(ended, { columns: 120, rows: 40 }).show('recovery').text).toMatch(ending)
 })

@@ -2,6 +2,7 @@ import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { recentElectionsText } from '../../../../assessment/recent-elections.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
 import { worstOutageText } from '../../../../assessment/steps/stop-outage.js'
+import { lostWithoutConsent } from '../../../../incident/totals.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
@@ -119,14 +120,30 @@ const TURNS = {
 }
 
 /** Whose turn it is, whichever step the cursor is on. Empty: the steps are not known, or there was nothing to do. */
-function turnOf({ stepRun, steps: { assessment, isCurrent }, outage }: ConsoleData): Span[] {
+function turnOf(data: ConsoleData): Span[] {
+  const { stepRun, outage } = data
+  const { assessment, isCurrent } = data.steps
   if (stepRun?.state === 'running') return [stepRun.isByHand === true ? TURNS.you : TURNS.program, ' ']
   if (!isCurrent || assessment === null) return []
   const [next] = assessment.steps
   if (next === undefined && outage?.partitions.length === 0)
-    return assessment.done.length > 0 ? [TURNS.finished, ' '] : []
+    return assessment.done.length > 0 ? [hasLostRecords(data) ? TURNS.failed : TURNS.finished, ' '] : []
   if (stepRun?.state === 'failed') return [TURNS.failed, ' ']
   return [next !== undefined && endsByItself(next) ? TURNS.cluster : TURNS.you, ' ']
+}
+
+/** A recovery that has lost records which no one gave up has failed, although every partition is online. */
+function hasLostRecords(data: ConsoleData): boolean {
+  const summary = shownSummary(data)
+  return summary !== null && lostWithoutConsent(summary.totals).length > 0
+}
+
+function endingOf(data: ConsoleData, isOnline: boolean): Omit<Explained, 'texts'> {
+  if (!isOnline) return { heading: 'No step can help', tone: 'warning' }
+  if (!data.steps.assessment?.done.length) return { heading: 'Nothing to recover', tone: 'ok' }
+  return hasLostRecords(data)
+    ? { heading: 'Online, but records are lost', tone: 'offline' }
+    : { heading: 'Recovered', tone: 'ok' }
 }
 
 function underWay({ title, step, text, lines }: StepRun, data: ConsoleData): Explained {
@@ -174,8 +191,7 @@ function nextStep(data: ConsoleData): Explained {
     const state =
       offline === 0 ? everyLeader(snapshot) : `No step recovers the ${counted(offline, 'offline partition')}.`
     return {
-      heading: isWell ? (assessment.done.length > 0 ? 'Recovered' : 'Nothing to recover') : 'No step can help',
-      tone: isWell ? 'ok' : 'warning',
+      ...endingOf(data, isWell),
       texts: [
         [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(outage)}`],
         ['offline', unservedText(reachability) ?? ''],
