@@ -25,6 +25,7 @@ import {
   isPrecaution,
   type LogDirChangedSinceLastRun,
   mustKeepBrokerDown,
+  nodesChangedBy,
   type ProposedStep,
   type RecoveryAdvice,
   type Step,
@@ -71,10 +72,8 @@ export function* adviseSteps(lazyWorld: LazyWorld): Generator<void, RecoveryAdvi
 }
 
 function withSupervisorRisk({ reading: { supervisorRisk } }: World, proposed: ProposedStep): ProposedStep {
-  const { action, accept = [] } = proposed
-  const changesNode =
-    action.kind === 'restoreQuorum' ? action.start !== undefined : ['stop', 'start'].includes(action.kind)
-  return supervisorRisk !== undefined && changesNode ? { ...proposed, accept: [...accept, supervisorRisk] } : proposed
+  if (supervisorRisk === undefined || nodesChangedBy(proposed).length === 0) return proposed
+  return { ...proposed, accept: [...(proposed.accept ?? []), supervisorRisk] }
 }
 
 /** Appends a step that no rule proposes. */

@@ -344,3 +344,9 @@ export function isPartOfLogCopy(action: Action): boolean {
 }
 
 export const LOG_COPY_STEP_KEYS: readonly string[] = ['copyTarget', 'stopForCopy', 'copy']
+
+/** The nodes that a step stops or starts. */
+export function nodesChangedBy({ action }: Pick<Step, 'action'>): number[] {
+  if (action.kind === 'restoreQuorum') return action.start ? [action.start.node.id, ...action.start.stops] : []
+  return action.kind === 'stop' || action.kind === 'start' ? [action.broker] : []
+}

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
-import type { Step } from '../../assessment/steps/step.js'
+import { nodesChangedBy, type Step } from '../../assessment/steps/step.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Progress } from '../../incident/record.js'
@@ -122,9 +122,4 @@ function isServing(node: number, { brokers, quorum }: ClusterSnapshot): boolean 
 /** Whether the step saves records from running brokers, or asks a question whose answer can make a stop urgent. */
 function mayProtectRecords({ action }: Partial<Step> = {}): boolean {
   return action?.kind === 'save' ? action.disk === null : action?.kind === 'declare' && action.question === 'returned'
-}
-
-function nodesChangedBy({ action }: Step): number[] {
-  if (action.kind === 'restoreQuorum') return action.start ? [action.start.node.id, ...action.start.stops] : []
-  return action.kind === 'stop' || action.kind === 'start' ? [action.broker] : []
 }
