@@ -115,8 +115,8 @@ export class Approval {
     const isShown = (code: StepRiskCode): boolean =>
       code === 'committedLoss'
         ? this.#hasCommittedLoss ||
-          (fresh.totals.committed > 0 &&
-            effects.every((one) => one.committed === 0 || this.#allowanceOf(one).isUnknown))
+          (effects.some((one) => one.risksCommitted) &&
+            effects.every((one) => !one.risksCommitted || this.#allowanceOf(one).isUnknown))
         : // A forecast does not know whether an election is contested, and the amounts below limit that.
           (code === 'contested' && this.#hasCommittedLoss) || alike.some((approved) => approved.risks.includes(code))
     // Where Kafka was expected to elect these very replicas, their election has no risk that the start had not.

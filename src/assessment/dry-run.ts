@@ -18,7 +18,7 @@ import { countUp } from '../lib/groups.js'
 import { NONE } from '../lib/shared-lists.js'
 import { type Assessment, assessing } from './assessment.js'
 import { recordsAtStakeOn } from './steps/at-stake.js'
-import { committedRanges, isInIsrOrElr } from './steps/cost.js'
+import { committedRanges, isInIsrOrElr, presumedCommittedRanges } from './steps/cost.js'
 import { worldAfter } from './steps/forecast.js'
 import { type Partition, type Replica, replicaOnBroker, seemsUnwritten } from './steps/partition.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from './steps/step.js'
@@ -46,6 +46,8 @@ export interface PartitionEffect extends TopicPartition, Amounts {
   readonly leader: number | null
   /** That leader's log. Null: it has not been read. */
   readonly leaderLog: ReplicaLog | null
+  /** Whether it truncates committed offsets, or offsets of a log whose high watermark is unknown. */
+  readonly risksCommitted: boolean
   /** Whether it comes online. */
   readonly recovers: boolean
   /** Whether it has no leader in the reading, before any step. */
@@ -135,7 +137,8 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
     })
     effects.sort(worstFirst)
     const totals = totalsOf([{ step, effects }])
-    const isImplied = (code: StepRiskCode): boolean => code === 'committedLoss' && totals.committed > 0
+    const isImplied = (code: StepRiskCode): boolean =>
+      code === 'committedLoss' && effects.some((one) => one.risksCommitted)
     const risks = STEP_RISK_CODES.filter((code) => step.accept.includes(code) || isImplied(code))
     const replays =
       step.kind === 'produce'
@@ -336,6 +339,7 @@ function effectOf(step: Step, change: Change, ledger: Ledger, isOfflineNow: bool
     isOfflineNow,
     truncated: all,
     committed: all === 0 ? 0 : distinctOffsets(commonRanges(truncated, committedRanges(state, replicas))),
+    risksCommitted: all > 0 && commonRanges(truncated, presumedCommittedRanges(state, replicas)).length > 0,
     countedBefore: distinctOffsets(commonRanges(truncated, ledger.cut)),
     savedAlready: all - open,
     savedBySteps: open - lost,

@@ -1,4 +1,4 @@
-import { statSync, truncateSync } from 'node:fs'
+import { rmSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { StepJson } from '../../src/cli/json/steps-json.js'
@@ -87,6 +87,22 @@ describe('a follower that an earlier election has left with an old tail', () => 
     await night.simulator.apply({ brokerUp: 3 })
     expect(await night.text('recover', '--yes')).toContain('Truncated: nothing in the logs that were read')
   })
+
+  test.each([true, false])(
+    'counts as committed only with a checkpoint, and is a risk either way (%s)',
+    async (isKept) => {
+      const night = await outage([diverged])
+      const image = await night.image('/a')
+      if (!isKept) rmSync(join(image, 'replication-offset-checkpoint'))
+      await night.declare('intact', [image])
+      await night.doOnly('inspect')
+      expect((await night.json('recover', '--dry-run')).dryRun).toMatchObject({
+        truncated: 200,
+        committed: isKept ? 200 : 0,
+      })
+      expect(await night.text('recover', '--dry-run')).toContain('! moved:')
+    },
+  )
 
   test('stays unread until its own directory is mounted, and is then saved', async () => {
     const night = await outage([diverged, { ...led, logs: { 1: elected, 2: elected, 3: log(50, { logDir: '/b' }) } }])

@@ -160,19 +160,26 @@ function comparedHarms(
 }
 
 /**
- * A lower bound of the committed offsets: those below the high watermark of any replica, or its whole log if that
- * watermark is unknown. A checkpointed high watermark lags by seconds, so if several known logs have a role (ISR, ELR
- * or last known ELR), the offsets that they all hold count too. Example: with logs 0-14 and 0-12 in the ELR, 0-12 are
- * committed even if both checkpoints say 10.
+ * A lower bound of the committed offsets: those below the high watermark of any replica. A checkpointed high watermark
+ * lags by seconds, so if several known logs have a role (ISR, ELR or last known ELR), the offsets that they all hold
+ * count too. Example: with logs 0-14 and 0-12 in the ELR, 0-12 are committed even if both checkpoints say 10.
  */
 export function committedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
   const below = replicas.flatMap(({ held }) =>
-    held === null ? [] : byEpoch(held, held.logStartOffset, held.highWatermark ?? held.logEndOffset),
+    held?.highWatermark == null ? [] : byEpoch(held, held.logStartOffset, held.highWatermark),
   )
   const [first, ...others] = replicas.flatMap(({ broker, held }) =>
     held !== null && hasRole(broker, state) ? [rangesOf(held)] : [],
   )
   return first === undefined || others.length === 0 ? below : below.concat(others.reduce(commonRanges, first))
+}
+
+/** The committed offsets, and every log whose high watermark is unknown, as after the loss of its checkpoint. */
+export function presumedCommittedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
+  const unmarked = replicas.flatMap(({ held }) =>
+    held?.highWatermark === null ? byEpoch(held, held.logStartOffset, held.logEndOffset) : [],
+  )
+  return committedRanges(state, replicas).concat(unmarked)
 }
 
 /**
@@ -191,7 +198,7 @@ function possiblyCommittedRanges(state: PartitionState, replicas: readonly Repli
     const end = (broker === lastLeader(state) ? log.highWatermark : null) ?? log.logEndOffset
     possible = commonRanges(possible, byEpoch(log, log.logStartOffset, end))
   }
-  return possible.concat(committedRanges(state, replicas))
+  return possible.concat(presumedCommittedRanges(state, replicas))
 }
 
 /**
