@@ -84,6 +84,9 @@ test.each([
   ['held-loop', /BindException/, CRASHED + STOPPED],
   ['held-loop', /BindException/, CRASHED + LAUNCH],
   ['restarted', /BindException/, CRASHED + LAUNCH],
+  ['controller', /^none$/, REFUSED + LAUNCH],
+  ['controller', /^none$/, STOPPED + LAUNCH],
+  ['controller', /BindException/, CRASHED + LAUNCH],
   ['held', /^none$/, STOPPED],
   ['held', /^none$/, REFUSED],
   ['held', /^none$/, UNHEARD],
@@ -92,7 +95,7 @@ test.each([
   ['held-loop', /majority of the controllers/, UNHEARD + UNHEARD],
   ['held', /^none$/, `${CRASHED}${LAUNCH}INFO Kafka Server started\n`],
 ])('the last failure joins the exit and the log (%s, %s)', async (name, text, log) => {
-  const { state } = await unitShowing(recorded(name))
+  const { state } = await unitShowing(name === 'controller' ? `${recorded('running')}HasGuard=yes` : recorded(name))
   const disks = {
     ...localDisks,
     stateOf: async () => state,
