@@ -1,6 +1,6 @@
-import type { ChangeContext } from '../../../src/hosts/supervisor.js'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { HostError } from '../../../src/hosts/files.js'
+import type { ChangeContext } from '../../../src/hosts/supervisor.js'
 import { NodeChanger } from '../../../src/recovery/drive/change-nodes.js'
 import { assessed, USUAL } from '../../assessment/steps/assessed.js'
 
