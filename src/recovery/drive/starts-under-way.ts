@@ -19,8 +19,9 @@ const HOST_ANSWER_MS = 2_000
 export async function isStartUnderWay(step: Step, assessment: Assessment, hosts: Hosts | undefined): Promise<boolean> {
   const { action, state } = step
   if (action.kind !== 'start') return false
+  const supervised = assessment.reading.supervised?.get(action.broker)
   // Whatever runs on a held node, its start is unfinished until the hold is removed.
-  if (markOf(assessment.reading.supervised?.get(action.broker), 'held') !== null) return false
+  if (markOf(supervised, 'held') !== null) return false
   const hasRun = pendingStopOrStartCommand(step, assessment) !== null
   // The host of a broker whose start is not due may be down, and would delay every reading.
   if (state !== 'ready' && !hasRun) return false
@@ -29,7 +30,9 @@ export async function isStartUnderWay(step: Step, assessment: Assessment, hosts:
   const onHost = hostsVia === undefined ? null : await answeredWithin(HOST_ANSWER_MS, watch.state())
   if (onHost?.kind === 'loading') return true
   if (action.isFenced || action.restoreRoles || !hasRun) return false
-  return onHost === null ? metadataLagOf(action.broker, snapshot.quorum) === 0 : onHost.isRunning === true
+  if (onHost !== null) return onHost.isRunning === true
+  // A host is slowest to answer while its broker starts.
+  return supervised?.phase === 'launched' || metadataLagOf(action.broker, snapshot.quorum) === 0
 }
 
 /** The ids of the steps for which `isStartUnderWay` holds. */
