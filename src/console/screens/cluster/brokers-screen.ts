@@ -14,7 +14,7 @@ import { lastOf, listScreen } from '../../app/list-screen.js'
 import type { Screen } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { brokerStepsText, stepNumber } from '../../steps/step-lines.js'
-import { controllersText, countsOf, offlineCounts } from '../listing/counts.js'
+import { controllersFact, countsOf, offlineCounts } from '../listing/counts.js'
 import { offlineOn } from '../listing/offline-on.js'
 import { openPartitions } from '../listing/open-partitions.js'
 import { openRow } from '../listing/open-row.js'
@@ -156,7 +156,7 @@ function clusterFacts({ watched: { snapshot }, outage, steps }: ConsoleData): Do
     snapshot.brokers.every(({ id }) => id !== node),
   )
   return facts(
-    ['Controllers', controllersText(snapshot), snapshot.quorum?.leader === null ? 'danger' : 'plain'],
+    controllersFact(snapshot),
     ...withoutRow.flatMap(([id, node]) => supervisedSentences(id, node)).map((text): Fact => ['', text, 'warning']),
     racks.length === 0 ? null : ['Racks', racks.sort().join(', ')],
     ...(outage?.alarms ?? []).map(({ broker, text }): Fact | null =>

@@ -1,9 +1,11 @@
-import type { Broker, ClusterSnapshot, Quorum } from '../../../kafka/cluster/snapshot.js'
+import { hasMajorityRunning } from '../../../kafka/cluster/nodes.js'
+import type { Broker, ClusterSnapshot } from '../../../kafka/cluster/snapshot.js'
 import { type ReplicationCounts, replicationCounts } from '../../../kafka/replication/in-sync.js'
 import { type Reachability, reachabilityOf } from '../../../kafka/replication/reachability.js'
 import { countUp } from '../../../lib/groups.js'
 import { brokerList, counted } from '../../../lib/text/wording.js'
 import type { OfflinePartition, Outage } from '../../../recovery/watch/outage.js'
+import type { Fact } from '../../../views/document.js'
 
 /** Works a figure out once for each snapshot or list: frames come more often. */
 export function onceFor<Key extends object, Value>(make: (key: Key) => Value): (key: Key) => Value {
@@ -76,13 +78,21 @@ export function alarmsSentence({ alarms, notRead, outdated, partitions, assessme
 }
 
 /** "3 voters (1 2 3), active 1"; "not reported". With ZooKeeper there is one controller, a broker. */
-export function controllersText({ quorum, controller }: Pick<ClusterSnapshot, 'quorum' | 'controller'>): string {
-  if (quorum !== null) return quorumText(quorum)
-  if (controller === 'none') return 'NONE ACTIVE'
-  return controller === null ? 'not reported' : `active ${controller}`
-}
-
-function quorumText({ leader, voters }: Quorum): string {
-  const ids = voters.map(({ id }) => id).join(' ')
-  return `${voters.length} ${voters.length === 1 ? 'voter' : 'voters'} (${ids}), ${leader === null ? 'NONE ACTIVE' : `active ${leader}`}`
+export function controllersFact({
+  quorum,
+  controller,
+  nodes,
+}: Pick<ClusterSnapshot, 'quorum' | 'controller' | 'nodes'>): Fact {
+  const fact = (text: string, token: Fact[2] = 'plain'): Fact => ['Controllers', text, token]
+  if (quorum === null) {
+    if (controller === 'none') return fact('NONE ACTIVE', 'danger')
+    return fact(controller === null ? 'not reported' : `active ${controller}`)
+  }
+  const voters = `${counted(quorum.voters.length, 'voter')} (${quorum.voters.map(({ id }) => id).join(' ')})`
+  if (quorum.leader !== null) return fact(`${voters}, active ${quorum.leader}`)
+  // The hosts show which voters run, but not which one leads.
+  const mayHaveLeader = nodes !== undefined && hasMajorityRunning(nodes)
+  return mayHaveLeader
+    ? fact(`${voters}, a majority runs, leader unknown`, 'unknown')
+    : fact(`${voters}, NONE ACTIVE`, 'danger')
 }

@@ -6,19 +6,16 @@ import type { Line } from '../../../views/layout/line.js'
 import { documentLines } from '../../../views/render.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { noticeSentence } from '../activity/notice-sentence.js'
-import { controllersText, countsOf, missingBrokers, reachabilityIn } from '../listing/counts.js'
+import { controllersFact, countsOf, missingBrokers, reachabilityIn } from '../listing/counts.js'
 
 /** The state of a cluster that has a leader for every partition. */
 export function healthFacts({ watched: { snapshot }, notices }: ConsoleData): Document {
   if (snapshot === null) return []
   const last = notices.at(-1)
-  return facts(
-    brokersFact(snapshot),
-    ['Controllers', controllersText(snapshot), snapshot.quorum?.leader === null ? 'danger' : 'plain'],
-    replicasFact(snapshot),
-    logDirsFact(snapshot),
-    ['Last change', last === undefined ? 'none since this console opened' : noticeSentence(last)],
-  )
+  return facts(brokersFact(snapshot), controllersFact(snapshot), replicasFact(snapshot), logDirsFact(snapshot), [
+    'Last change',
+    last === undefined ? 'none since this console opened' : noticeSentence(last),
+  ])
 }
 
 /** The facts that fit whole into this many rows, and at least the first. */
