@@ -10,6 +10,12 @@ import { previewOfReplay } from './perform-produce.js'
 import { planRemedy } from './perform-remedy.js'
 import { salvageFolderOf } from './performing.js'
 
+/** These previews take seconds, in which the operator must not think that the key was lost. */
+const PREVIEW_WORK: Partial<Record<Step['kind'], string>> = {
+  produce: 'Comparing the saved records with the leaders. Nothing is sent yet.',
+  remedy: 'Checking the disks again. Nothing is changed yet.',
+}
+
 /** Shows what the step would change. Sends nothing that writes. */
 export async function previewStep<R extends AssessedCluster>(
   run: DriveRun<R>,
@@ -20,9 +26,8 @@ export async function previewStep<R extends AssessedCluster>(
   const { operator } = run
   const { assessment } = assessed
   const ports = run.stepPortsAt(assessed)
-  if (step.kind === 'produce') {
-    operator.progress({ type: 'reading', text: 'Comparing the saved records with the leaders. Nothing is sent yet.' })
-  }
+  const text = PREVIEW_WORK[step.kind]
+  if (text !== undefined) operator.progress({ type: 'reading', text })
   const replay = await untilStopped(previewOfReplay(assessment, step, ports), operator.stop)
   const copying = await previewOfCopy(assessment, step, salvageFolderOf(assessment, ports), ports.hosts)
   const remedy = await untilStopped(planRemedy(assessment, step, ports), operator.stop)
