@@ -1,4 +1,5 @@
 import { basename } from 'node:path'
+import { METADATA_TOPIC } from '../disks/log-dir/folder-names.js'
 import { faultCausesByUrgency, MAX_CAUSES_SHOWN } from '../incident/start-faults.js'
 import { groupBy } from '../lib/groups.js'
 import { counted } from '../lib/text/wording.js'
@@ -8,7 +9,9 @@ import { changesTable } from './inspection.js'
 import { riskSentences } from './risks.js'
 
 export function remedySummary({ findings, changes, asides }: RemedyPlan, subject = 'The remedy'): Document {
-  const kept = asides.length === 0 ? '' : ` What is moved goes to ${asides.join(', ')}.`
+  const isInLogDir = asides.some((path) => basename(path).startsWith(METADATA_TOPIC))
+  const why = isInLogDir ? ' That name makes Kafka skip the folder, which stays on the same volume.' : ''
+  const kept = asides.length === 0 ? '' : ` What is moved goes to ${asides.join(', ')}.${why}`
   const costs = [...groupBy(findings, ({ cost }) => cost)].flatMap(([cost, same]) =>
     cost === null ? [] : `${[...new Set(same.map(({ paths }) => basename(paths[0] ?? '')))].join(', ')}: ${cost}`,
   )
