@@ -32,6 +32,8 @@ export interface LastBrokerStart {
    * failure of the attempt before.
    */
   readonly failureIfRetried: StartFailure | null
+  /** The same, if a temporary controller was launched after the hold. That launch is no attempt of the broker. */
+  readonly failureBeforeController: StartFailure | null
   /** A sentence about the progress of log recovery, or null if the broker is not loading its logs. */
   readonly recovery: string | null
   /** The numbers behind `recovery`. */
@@ -75,7 +77,7 @@ export function lastStartInServerLog(
   const hasExited = attempt.some(showsExit)
   const loading = hasExited ? null : loadingIn(attempt.map(({ lines }) => lines[0]).join('\n'))
   const isUnfinished = begun >= 0 && !attempt.some(has(STARTED))
-  const hasNotFailedYet = isUnfinished && (failure === null || failure.isFromOutside || failure.wasRetrying)
+  const isOpen = isOpenAttempt(attempt, failure)
   return {
     end: streams.map((stream) => stream.slice(-END_LENGTH)),
     hasBegun: begun >= 0,
@@ -83,7 +85,8 @@ export function lastStartInServerLog(
     isStarting: loading !== null || (isUnfinished && !hasExited),
     cause: failure?.text ?? null,
     failureIfStopped: failure ?? killedIn(attempt),
-    failureIfRetried: hasNotFailedYet ? failureBefore(entries, begun) : failure,
+    failureIfRetried: isOpen ? failureBefore(entries, 0) : failure,
+    failureBeforeController: isOpen ? failureBefore(entries, 1) : failure,
     recovery: loading && recoveryText(loading),
     loading,
   }
@@ -101,12 +104,22 @@ function killedIn(attempt: readonly ServerLogEntry[]): StartFailure | null {
   return !attempt.some(showsExit) && endsWhileLoading(attempt) ? KILLED_WHILE_LOADING : null
 }
 
-/** The failure of the process before the one whose attempt begins at `begun`. One process marks its start twice. */
-function failureBefore(entries: readonly ServerLogEntry[], begun: number): StartFailure | null {
+/** Whether an attempt has neither started nor failed by itself: it is under way, or was interrupted from outside. */
+function isOpenAttempt(attempt: readonly ServerLogEntry[], failure: StartFailure | null): boolean {
+  const isUnfinished = attempt.some(beginsAttempt) && !attempt.some(has(STARTED))
+  return isUnfinished && (failure === null || failure.isFromOutside === true || failure.wasRetrying === true)
+}
+
+/**
+ * The failure of the process before the last one. One process marks its start twice.
+ * @param heldRuns how many of the earlier processes a hold may have interrupted. Those are passed over.
+ */
+function failureBefore(entries: readonly ServerLogEntry[], heldRuns: number): StartFailure | null {
   const launched = entries.findLastIndex(has(LAUNCHED_PATTERN))
-  const earlier = entries.slice(0, launched < 0 ? begun : launched)
+  const earlier = entries.slice(0, launched < 0 ? entries.findLastIndex(beginsAttempt) : launched)
   const attempt = earlier.slice(Math.max(0, earlier.findLastIndex(beginsAttempt)))
-  return failureOfAttempt(attempt, []) ?? killedIn(attempt)
+  const failure = failureOfAttempt(attempt, []) ?? killedIn(attempt)
+  return heldRuns > 0 && isOpenAttempt(attempt, failure) ? failureBefore(earlier, heldRuns - 1) : failure
 }
 
 /**

@@ -52,10 +52,8 @@ export async function lastFailureOfStoppedBroker(
   const isRetried = wasHeld || state?.phase === 'running' || markOf(state, 'held') !== null
   const exit = state?.lastExit ?? null
   const isOutdated = !isRetried && broker !== undefined && (await hasRunSince(disks, broker, exit))
-  const inLog = (isRetried ? log?.failureIfRetried : log?.failureIfStopped) ?? null
-  // The start of a temporary controller is no retry, and the run before it may be the one that a hold has ended.
-  const wasEndedByHold = markOf(state, 'controllerOnly') !== null && (inLog?.isFromOutside || inLog?.wasRetrying)
-  const logged = wasEndedByHold ? null : inLog
+  const inLoop = markOf(state, 'controllerOnly') === null ? log?.failureIfRetried : log?.failureBeforeController
+  const logged = (isRetried ? inLoop : log?.failureIfStopped) ?? null
   const failure = failureWithExit(logged, isOutdated ? null : exit)
   if (failure === null) return null
   const { text, scope } = failure
