@@ -300,10 +300,12 @@ export function uncleanElectionTopics(world: World, stopped: readonly (readonly 
   for (const state of stopped.flat().length === 0 ? [] : snapshot.partitions) {
     if (state.leader !== null && stopped.some((group) => state.isr.every((id) => group.includes(id)))) note(state, true)
   }
-  const controller = snapshot.quorum?.leader ?? null
+  const controller = snapshot.quorum?.leader
   // A controller that is not a broker elects by its own default, which the brokers do not report.
   const isDefaultUnknown =
-    controller !== null && !world.hosts.has(controller) && world.incident.progress.isUncleanOffByDefault !== true
+    typeof controller === 'number' &&
+    !world.hosts.has(controller) &&
+    world.incident.progress.isUncleanOffByDefault !== true
   const switchedOff = new Set(world.settings.map(({ topic }) => topic))
   const on: string[] = []
   const unknown: string[] = []

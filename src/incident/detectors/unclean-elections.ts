@@ -108,7 +108,7 @@ export function mayElectUncleanlyByControllerSetting(
   context: UncleanContext,
   { quorum, brokers }: Pick<ClusterSnapshot, 'quorum' | 'brokers'>,
 ): boolean {
-  const separate = quorum !== null && quorum.leader !== null && !brokers.some(({ id }) => id === quorum.leader)
+  const separate = typeof quorum?.leader === 'number' && !brokers.some(({ id }) => id === quorum.leader)
   const config = context.topicConfigs.get(state.topic)
   if (!separate || config?.uncleanLeaderElection !== false || config.uncleanLeaderElectionOfBroker !== true)
     return false

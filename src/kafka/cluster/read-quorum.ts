@@ -7,7 +7,7 @@ import type { Quorum } from './snapshot.js'
 export type QuorumRead =
   | {
       readonly kind: 'read'
-      readonly quorum: Quorum
+      readonly quorum: Quorum & { readonly leader: number | null }
       /** Brokers whose view of the metadata lags behind the controller's. */
       readonly behind: ReadonlySet<number>
     }

@@ -119,8 +119,8 @@ interface QuorumVoter {
   readonly caughtUp?: boolean
 }
 export interface Quorum {
-  /** Null: no controller leads. */
-  readonly leader: number | null
+  /** Null: no controller leads. Unknown: a majority of the voters runs, but only their disks were read. */
+  readonly leader: number | 'unknown' | null
   readonly highWatermark: number
   readonly voters: readonly QuorumVoter[]
   /** Broker id to the metadata offset that it has applied: how stale its view is. */

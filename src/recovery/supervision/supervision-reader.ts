@@ -116,7 +116,7 @@ export class SupervisionReader implements Supervision {
 function isServing(node: number, { brokers, quorum }: ClusterSnapshot): boolean {
   const state = brokers.find(({ id }) => id === node)?.state
   if (state !== undefined) return state === 'up' || state === 'fenced'
-  return quorum?.leader != null && quorum.voters.some(({ id, caughtUp }) => id === node && caughtUp)
+  return typeof quorum?.leader === 'number' && quorum.voters.some(({ id, caughtUp }) => id === node && caughtUp)
 }
 
 /** Whether the step saves records from running brokers, or asks a question whose answer can make a stop urgent. */

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { controllersFact } from '../../../src/console/screens/listing/counts.js'
+import { type ReadOnDisks, readOnDisks } from '../../../src/kafka/cluster/with-controllers/from-hosts.js'
 
 test.each([
   [['controller'], 'unknown'],
@@ -7,6 +8,7 @@ test.each([
   [['controller', 'stopped', 'stopped'], 'danger'],
 ])('voters that only their hosts show (%s) are shown as %s', (processes, token) => {
   const nodes = processes.map((process, id) => ({ id, process, isVoter: true, problem: null }))
-  const [, text, shown] = controllersFact({ quorum: { leader: null, voters: nodes }, controller: null, nodes } as never)
+  const { quorum } = readOnDisks({ nodes, image: { partitions: [], brokers: [] } } as never) as ReadOnDisks
+  const [, text, shown] = controllersFact({ quorum, controller: null })
   expect([text.includes('NONE ACTIVE'), shown]).toEqual([token === 'danger', token])
 })

@@ -1,4 +1,3 @@
-import { hasMajorityRunning } from '../../../kafka/cluster/nodes.js'
 import type { Broker, ClusterSnapshot } from '../../../kafka/cluster/snapshot.js'
 import { type ReplicationCounts, replicationCounts } from '../../../kafka/replication/in-sync.js'
 import { type Reachability, reachabilityOf } from '../../../kafka/replication/reachability.js'
@@ -78,21 +77,13 @@ export function alarmsSentence({ alarms, notRead, outdated, partitions, assessme
 }
 
 /** "3 voters (1 2 3), active 1"; "not reported". With ZooKeeper there is one controller, a broker. */
-export function controllersFact({
-  quorum,
-  controller,
-  nodes,
-}: Pick<ClusterSnapshot, 'quorum' | 'controller' | 'nodes'>): Fact {
+export function controllersFact({ quorum, controller }: Pick<ClusterSnapshot, 'quorum' | 'controller'>): Fact {
   const fact = (text: string, token: Fact[2] = 'plain'): Fact => ['Controllers', text, token]
   if (quorum === null) {
     if (controller === 'none') return fact('NONE ACTIVE', 'danger')
     return fact(controller === null ? 'not reported' : `active ${controller}`)
   }
   const voters = `${counted(quorum.voters.length, 'voter')} (${quorum.voters.map(({ id }) => id).join(' ')})`
-  if (quorum.leader !== null) return fact(`${voters}, active ${quorum.leader}`)
-  // The hosts show which voters run, but not which one leads.
-  const mayHaveLeader = nodes !== undefined && hasMajorityRunning(nodes)
-  return mayHaveLeader
-    ? fact(`${voters}, a majority runs, leader unknown`, 'unknown')
-    : fact(`${voters}, NONE ACTIVE`, 'danger')
+  if (quorum.leader === 'unknown') return fact(`${voters}, a majority runs, leader unknown`, 'unknown')
+  return quorum.leader === null ? fact(`${voters}, NONE ACTIVE`, 'danger') : fact(`${voters}, active ${quorum.leader}`)
 }

@@ -59,7 +59,7 @@ export function readOnDisks({ clusterId, nodes, image, uncleanLeaderElection }: 
     clusterId,
     nodes,
     active: null,
-    quorum: { leader: null, highWatermark, voters: votes, observers: new Map() },
+    quorum: { leader: hasMajority ? 'unknown' : null, highWatermark, voters: votes, observers: new Map() },
     authorizedOperations: null,
     image: withEachBroker(image === null ? NO_TOPICS : asFirstStartFindsIt(image, nodes), nodes),
     facts: { uncleanLeaderElection, history: image?.history ?? null },

@@ -1,7 +1,7 @@
 import type { AclOperation } from '../../../kafka/cluster/answers.js'
 import type { Capabilities, Cluster } from '../../../kafka/cluster/cluster.js'
 import type { NotReadCause, PartitionEvidence } from '../../../kafka/cluster/replica-log.js'
-import type { Broker, ClusterSnapshot, TopicConfig, TopicPartition } from '../../../kafka/cluster/snapshot.js'
+import type { Broker, ClusterSnapshot, Quorum, TopicConfig, TopicPartition } from '../../../kafka/cluster/snapshot.js'
 import { addTo, groupBy } from '../../../lib/groups.js'
 import { checkMadeScenario, type Scenario, withPartitions } from '../../../simulator/scenario.js'
 import { scenarioDirectories } from './directories.js'
@@ -70,8 +70,9 @@ function personalityOf({ mode, method, replicaLogInfoApiKey }: Capabilities): Sc
   return replicaLogInfoApiKey === 95 ? 'kip1275Moved' : 'kip1275'
 }
 
-function leaderOf({ leader }: { readonly leader: number | null }): { readonly leader: number } {
-  return { leader: leader ?? -1 }
+/** A scenario that names no leader has its first voter lead. */
+function leaderOf({ leader }: Quorum): { readonly leader?: number } {
+  return leader === 'unknown' ? {} : { leader: leader ?? -1 }
 }
 
 /** The controller counts on a broker that only this program cannot reach. */
