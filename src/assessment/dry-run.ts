@@ -326,6 +326,7 @@ function effectOf(step: Step, change: Change, ledger: Ledger, isOfflineNow: bool
   const all = distinctOffsets(truncated)
   const open = distinctOffsets(unsaved)
   const lost = distinctOffsets(withoutRanges(unsaved, ledger.savedBySteps))
+  const committed = all === 0 ? 0 : distinctOffsets(commonRanges(truncated, committedRanges(state, replicas)))
   // A leader that restarts with the empty log of an earlier total loss does not lose those records a second time.
   const isSameLoss = change.beginsAgain && ledger.hasBegunAgain && replicaOnBroker(replicas, leader)?.fate === 'kept'
   const unknownOn = isSameLoss ? change.unknownOn.filter((broker) => broker !== leader) : change.unknownOn
@@ -338,8 +339,9 @@ function effectOf(step: Step, change: Change, ledger: Ledger, isOfflineNow: bool
     recovers,
     isOfflineNow,
     truncated: all,
-    committed: all === 0 ? 0 : distinctOffsets(commonRanges(truncated, committedRanges(state, replicas))),
-    risksCommitted: all > 0 && commonRanges(truncated, presumedCommittedRanges(state, replicas)).length > 0,
+    committed,
+    risksCommitted:
+      committed > 0 || (all > 0 && commonRanges(truncated, presumedCommittedRanges(state, replicas)).length > 0),
     countedBefore: distinctOffsets(commonRanges(truncated, ledger.cut)),
     savedAlready: all - open,
     savedBySteps: open - lost,

@@ -34,6 +34,16 @@ function groupNames(groups: readonly string[]): string {
   return `${names.length === 1 ? 'group' : 'groups'} ${names.slice(0, NAMED_GROUPS).join(', ')}${more}`
 }
 
+/** Whether the last step moves the group back. It cannot move a share group. */
+function willBeMoved({ resetTo }: AffectedGroup, isRewindPlanned: boolean): boolean {
+  return isRewindPlanned && resetTo === undefined
+}
+
+/** Whether a group skips records even after all planned steps. */
+export function hasSkippingGroup(report: ConsumerReport | undefined, isRewindPlanned = false): boolean {
+  return report?.groups.some((group) => group.skips > 0 && !willBeMoved(group, isRewindPlanned)) === true
+}
+
 /** One clause for the partitions in which a group has the same outcome. */
 function groupText(
   { group, outcome, resetTo }: AffectedGroup,
@@ -86,8 +96,7 @@ export function consumerFacts(report: ConsumerReport | undefined, isRewindPlanne
   return [
     ...kinds.slice(0, NAMED_GROUPS).flatMap((same) =>
       same.slice(0, 1).map((first) => {
-        // The step cannot move a share group.
-        const willMove = isRewindPlanned && first.resetTo === undefined
+        const willMove = willBeMoved(first, isRewindPlanned)
         return fact(groupText(first, same, willMove), first.skips > 0 && !willMove ? 'danger' : 'plain')
       }),
     ),

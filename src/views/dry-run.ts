@@ -7,7 +7,7 @@ import { partitionName } from '../kafka/cluster/snapshot.js'
 import { brokerList, count, counted, offsetsText } from '../lib/text/wording.js'
 import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/operator.js'
 import { consumersOf } from '../recovery/drive/preflight.js'
-import { consumerSection, consumerSentences } from './consumers.js'
+import { consumerSection, consumerSentences, hasSkippingGroup } from './consumers.js'
 import { type Document, type ExplainedTable, facts, section, sentences, tableOf } from './document.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
@@ -95,7 +95,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const consumers = consumersOf(path)
   const afterKill = otherOutcome(path, risksOf)
   const onGroups = consumerSentences(consumers, path.preflight?.isRewindPlanned)
-  const groupsSkipRecords = onGroups.some((block) => 'token' in block && block.token === 'danger')
+  const groupsSkipRecords = hasSkippingGroup(consumers, path.preflight?.isRewindPlanned)
   const risks = [
     ...sentences(
       [

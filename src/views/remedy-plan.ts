@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { METADATA_TOPIC } from '../disks/log-dir/folder-names.js'
+import { isInsideLogDir } from '../disks/log-dir/aside-folder.js'
 import { faultCausesByUrgency, MAX_CAUSES_SHOWN } from '../incident/start-faults.js'
 import { groupBy } from '../lib/groups.js'
 import { counted } from '../lib/text/wording.js'
@@ -9,8 +9,7 @@ import { changesTable } from './inspection.js'
 import { riskSentences } from './risks.js'
 
 export function remedySummary({ findings, changes, asides }: RemedyPlan, subject = 'The remedy'): Document {
-  const isInLogDir = asides.some((path) => basename(path).startsWith(METADATA_TOPIC))
-  const why = isInLogDir ? ' That name makes Kafka skip the folder, which stays on the same volume.' : ''
+  const why = asides.some(isInsideLogDir) ? ' Under that name, Kafka leaves the files alone on their volume.' : ''
   const kept = asides.length === 0 ? '' : ` What is moved goes to ${asides.join(', ')}.${why}`
   const costs = [...groupBy(findings, ({ cost }) => cost)].flatMap(([cost, same]) =>
     cost === null ? [] : `${[...new Set(same.map(({ paths }) => basename(paths[0] ?? '')))].join(', ')}: ${cost}`,

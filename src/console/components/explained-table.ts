@@ -25,7 +25,8 @@ export function explainedLines(
   const linesOf = (document: Document = []): Line[] =>
     documentLines(document, { width, all: true, glyphs }).map((make) => make())
   const linesAbout = (one?: Explanation): Line[] => [...linesOf(one?.brief), ...linesOf(one?.remarks)]
-  const [above, overview, risks] = [linesOf(head), linesAbout(explanations[0]), linesOf(explanations[0]?.brief)]
+  const [above, risks] = [linesOf(head), linesOf(explanations[0]?.brief)]
+  const overview = [...risks, ...linesOf(explanations[0]?.remarks)]
   const longest = Math.max(0, ...explanations.slice(1).map(({ brief }) => linesOf(brief).length))
   const indexes = Array.from({ length: table.length }, (_, index) => index)
   const layout = tableLayout(table.columns, indexes, width - 2, glyphs)

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { type Files, unusable } from '../../hosts/files.js'
 import { METADATA_TOPIC } from './folder-names.js'
 
@@ -25,6 +25,11 @@ export async function parentStateOf(files: Files, logDir: string): Promise<Paren
  */
 export function asideFolderOf(realDir: string, parent: ParentState, taken: ReadonlySet<string>): string {
   return parent === 'usable' ? `${realDir}.aside` : join(realDir, asideName(realDir, taken))
+}
+
+/** Whether a result of `asideFolderOf` lies inside its log directory. */
+export function isInsideLogDir(asideFolder: string): boolean {
+  return basename(asideFolder).startsWith(`${METADATA_TOPIC}-`)
 }
 
 /**
