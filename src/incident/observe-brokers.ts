@@ -16,6 +16,7 @@ import { groupBrokersByDeclaration } from './detectors/declarations.js'
 import { hasNoQuorum, observeNodes, startedVoters } from './observe-nodes.js'
 import type { Reading } from './reading.js'
 import {
+  brokerAskedToStart,
   type FailedDir,
   type HandledDisk,
   type Incident,
@@ -137,8 +138,8 @@ function finishedStep(
 }
 
 /** The fenced broker that the operator was asked to start, while its restart has it down. */
-function restarting({ asked, brokers }: Progress, states: ReadonlyMap<number, BrokerState>): number | null {
-  const broker = brokers.find(({ id }) => asked?.step.kind === 'start' && id === asked.step.broker)
+function restarting(progress: Progress, states: ReadonlyMap<number, BrokerState>): number | null {
+  const broker = progress.brokers.find(({ id }) => id === brokerAskedToStart(progress))
   return broker?.state === 'fenced' && states.get(broker.id) === 'down' ? broker.id : null
 }
 

@@ -2,7 +2,7 @@ import { type ClusterSnapshot, isCountedOn } from '../kafka/cluster/snapshot.js'
 import { markOf } from '../kafka/cluster/supervision.js'
 import type { AdvisedNodes } from './event.js'
 import type { Reading } from './reading.js'
-import type { Hold, Progress, TimelineEntry, Voter } from './record.js'
+import { brokerAskedToStart, type Hold, type Progress, type TimelineEntry, type Voter } from './record.js'
 
 type Nodes = Pick<Progress, 'voters' | 'holds'>
 
@@ -13,7 +13,7 @@ export function hasNoQuorum({ problems }: Pick<ClusterSnapshot, 'problems'>): bo
 /** What a view shows of the processes on the brokers' hosts: their votes, and whether protective stops hold. */
 export function observeNodes(progress: Progress, reading: Reading, at: Date): Nodes {
   const { snapshot } = reading
-  const starting = progress.asked?.step.kind === 'start' ? progress.asked.step.broker : null
+  const starting = brokerAskedToStart(progress)
   const known = progress.voters ?? reading.configuredVoters?.map((id): Voter => ({ id }))
   const voters = (snapshot.quorum?.voters ?? known)?.map(({ id }) =>
     observeVoter(known?.find((voter) => voter.id === id) ?? { id }, reading, id === starting, at),

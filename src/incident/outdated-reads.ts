@@ -10,6 +10,7 @@ import type { BrokerDisks } from './disks.js'
 import { EPOCHS_OF_A_LEADERSHIP } from './observe-brokers.js'
 import type { Reading } from './reading.js'
 import {
+  brokerAskedToStart,
   type HandledDisk,
   type Incident,
   type Progress,
@@ -29,7 +30,7 @@ export function withoutOutdatedDiskReads(before: Incident, after: Incident, read
   const read = before.progress.disks.filter(wasRead)
   // A starting broker is fenced while it loads its logs, and follows no leader yet. So a broker that a step has asked
   // to start does not count as running until it is unfenced, and its start remains the next step.
-  const starting = progress.asked?.step.kind === 'start' ? progress.asked.step.broker : null
+  const starting = brokerAskedToStart(progress)
   const isRunning = (id: number): boolean =>
     isCountedOn(planning.brokers.get(id)) || (planning.brokers.get(id) === 'fenced' && id !== starting)
   const returned = before.progress.brokers

@@ -146,6 +146,11 @@ export interface FailedDir {
   readonly partitions: readonly string[]
 }
 
+/** The broker that the operator was last asked to start. Null if a stop was asked for since, or nothing. */
+export function brokerAskedToStart({ asked }: Progress): number | null {
+  return asked?.step.kind === 'start' ? asked.step.broker : null
+}
+
 export function isSameDir(a: Pick<FailedDir, 'broker' | 'path'>, b: Pick<FailedDir, 'broker' | 'path'>): boolean {
   return a.broker === b.broker && a.path === b.path
 }

@@ -1,3 +1,4 @@
+import { brokerAskedToStart } from '../../incident/record.js'
 import { canDestroyRecords } from '../../incident/start-faults.js'
 import { lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
@@ -129,9 +130,8 @@ function stopAgain(world: World, starting: number): ProposedStep | null {
 
 /** Puts first the start that the operator was last asked to do, because the incident state tracks only that step. */
 function withRequestedStartFirst({ incident }: World, starts: readonly ProposedStep[]): readonly ProposedStep[] {
-  const asked = incident.progress.asked?.step
-  const isAsked = ({ action }: ProposedStep): boolean =>
-    action.kind === 'start' && asked?.kind === 'start' && asked.broker === action.broker
+  const asked = brokerAskedToStart(incident.progress)
+  const isAsked = ({ action }: ProposedStep): boolean => action.kind === 'start' && action.broker === asked
   return starts.toSorted((a, b) => Number(isAsked(b)) - Number(isAsked(a)))
 }
 

@@ -1,4 +1,4 @@
-import type { Voter } from '../../incident/record.js'
+import { brokerAskedToStart, type Voter } from '../../incident/record.js'
 import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import { type Action, brokerOfAction, mustKeepBrokerDown, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
@@ -104,12 +104,12 @@ export function voterStoppedByStepThatRestoresQuorum(
   voters: VoterRunModes,
 ): number | null {
   if (reading.snapshot.brokers.some(({ state }) => state === 'unreachable')) return null
-  const { asked, copies = [] } = incident.progress
+  const { copies = [] } = incident.progress
   const combined = [...voters.values()].filter((runs) => runs === 'combined').length
   if (combined + 1 !== countVoters(voters).needed) return null
   const nodes = [
     ...copies.filter(({ phase }) => phase !== 'past').map(({ broker }) => broker),
-    ...(asked?.step.kind === 'start' ? [asked.step.broker] : []),
+    brokerAskedToStart(incident.progress),
   ]
   return nodes.find((id) => id !== null && voters.get(id) === 'stopped') ?? null
 }

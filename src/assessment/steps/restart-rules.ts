@@ -1,4 +1,4 @@
-import type { Progress } from '../../incident/record.js'
+import { brokerAskedToStart, type Progress } from '../../incident/record.js'
 import { begunRestartHold, restartHoldId, stopsAndStartsOf } from '../../incident/restart-holds.js'
 import { hasMajorityRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { isBlackout } from '../../kafka/cluster/snapshot.js'
@@ -69,8 +69,7 @@ function brokersAwaitingVotesOf(world: World, restarting: readonly number[]): nu
 
 /** Whether a step has asked for the start that is under way. A start after the broker has run is its supervisor's. */
 function isStartOfStep(progress: Progress, broker: number): boolean {
-  const asked = progress.asked?.step
-  if (asked?.broker === broker && asked.kind !== 'stop') return true
+  if (brokerAskedToStart(progress) === broker) return true
   const last = stopsAndStartsOf(progress, broker).at(-1)
   if (last === undefined || last.step?.kind === 'stop') return false
   const hasServed = last.step?.kind === 'start' && last.step.result === 'done'

@@ -1,5 +1,5 @@
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
-import type { StepResult } from '../../incident/record.js'
+import { brokerAskedToStart, type StepResult } from '../../incident/record.js'
 import { isRemediable, type StartFault } from '../../incident/start-faults.js'
 import {
   awaitsFencing,
@@ -36,11 +36,11 @@ const CONTROLLER_FAULTS: readonly string[] = [
  */
 export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
   const nodes = nodesAfterForecastStarts(world, found)
-  const asked = world.incident.progress.asked?.step
+  const asked = brokerAskedToStart(world.incident.progress)
   // `atWork` is the node that a step is restarting as a broker. The restart interrupts its vote for a moment, so it
   // still counts as a running voter, and no other step deals with it meanwhile.
   const isAtWork = ({ id, process }: NodeOnHost): boolean =>
-    asked?.kind === 'start' && asked.broker === id && !(process === 'stopped' && awaitsFencing(nodes))
+    asked === id && !(process === 'stopped' && awaitsFencing(nodes))
   const atWork = nodes.length === 1 ? nodes[0] : nodes.find(isAtWork)
   const isStarting = (node: NodeOnHost): boolean => startsUnasked(world.incident, node)
   const hasMajority = hasMajorityRunning(nodes)
@@ -127,7 +127,7 @@ function nodesAfterForecastStarts({ settled, incident }: World, found: readonly 
 }
 
 function startsUnasked({ progress }: World['incident'], { id, process }: NodeOnHost): boolean {
-  return process === 'starting' && progress.asked?.step.broker !== id
+  return process === 'starting' && brokerAskedToStart(progress) !== id
 }
 
 /** The result of the last step that started this node as a voter. Undefined if there was none. */

@@ -21,6 +21,7 @@ import type { Disks } from '../../hosts/disks.js'
 import { unusable } from '../../hosts/files.js'
 import type { Layout } from '../../hosts/layout.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
+import { brokerAskedToStart } from '../../incident/record.js'
 import { needsRemedyBeforeStart } from '../../incident/start-faults.js'
 import { hasRole, isCompacted, isNoBrokerUp, partitionName } from '../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../lib/deadline.js'
@@ -133,9 +134,8 @@ export async function examineBrokerDisks(
   const { incident } = assessment
   const { broker, mounts, disks } = request
   const { clock, stop } = ports
-  const asked = incident.progress.asked?.step
   const isOnHost = mounts.some((path) => parseHostPath(path) !== null)
-  const isStarting = asked?.kind === 'start' && asked.broker === broker
+  const isStarting = brokerAskedToStart(incident.progress) === broker
   // A node that keeps running as a controller never unlocks its metadata directory, so it is not awaited on its host.
   const votes = incident.progress.voters?.some(
     ({ id, isAsked, aloneSince }) => id === broker && (isAsked ?? aloneSince),

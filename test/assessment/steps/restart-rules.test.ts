@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { holdRestartingNodes } from '../../../src/assessment/steps/restart-rules.js'
+import { quorumRecoverySteps } from '../../../src/assessment/steps/voter-rules.js'
 import { worldOf } from '../../../src/assessment/steps/world.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../../src/incident/record.js'
@@ -14,10 +15,10 @@ const NODES = {
   restarted: { process: 'starting', phase: 'launched', restarts: once },
   loading: { process: 'starting', phase: 'launched', restarts: { ...once, isLoading: true } },
   controller: { process: 'controller', phase: 'running', restarts: null },
+  held: { process: 'stopped', phase: 'stopped', restarts: null },
 } as const
 
-/** The nodes that are held in a blackout of combined nodes, in order. */
-function heldAfter(progress: object, ...kinds: (keyof typeof NODES)[]) {
+function blackoutOf(progress: object, ...kinds: (keyof typeof NODES)[]) {
   const nodes = kinds.map((kind, index) => ({
     ...NODES[kind],
     id: index + 1,
@@ -36,8 +37,14 @@ function heldAfter(progress: object, ...kinds: (keyof typeof NODES)[]) {
   }))
   const snapshot = { ...snapshotOf({ brokers: nodes.map(({ id }) => [id, 'down']) }), nodes }
   const reading = { ...observedNight(snapshot, []).reading, supervised: new Map(nodes.map((node) => [node.id, node])) }
-  const world = worldOf(reading, { remembered: NOTHING_REMEMBERED, progress: { ...NO_PROGRESS, ...progress } })
-  return holdRestartingNodes(world).map(({ action }) => action.kind === 'stop' && action.broker)
+  return worldOf(reading, { remembered: NOTHING_REMEMBERED, progress: { ...NO_PROGRESS, ...progress } })
+}
+
+/** The nodes that are held in a blackout of combined nodes, in order. */
+function heldAfter(progress: object, ...kinds: (keyof typeof NODES)[]) {
+  return holdRestartingNodes(blackoutOf(progress, ...kinds)).map(
+    ({ action }) => action.kind === 'stop' && action.broker,
+  )
 }
 
 const heldOf = (...kinds: (keyof typeof NODES)[]) => heldAfter({}, ...kinds)
@@ -67,4 +74,15 @@ test.each(['start', 'restoreQuorum'])('a %s step answers for a broker only until
 
 test('a controller is not held for the crash loops of others', () => {
   expect(heldOf('looping', 'looping', 'controller')).toEqual([1, 2])
+})
+
+test.each([
+  null,
+  { id: 'stopRestarts-3', kind: 'stop', broker: 3 },
+  { id: 'stop-3', kind: 'stop', broker: 3 },
+  { id: 'stopRestarts-2', kind: 'stop', broker: 2 },
+])('no voter gives a quorum to a broker that has started by itself, whichever stop was advised (%j)', (step) => {
+  const world = blackoutOf({ asked: step && { step, at: new Date(0) } }, 'held', 'held', 'booted')
+  const [first] = quorumRecoverySteps(world, world.reading.snapshot.nodes!)
+  expect(first?.action).toMatchObject({ kind: 'restoreQuorum', start: { node: { id: 1 }, stops: [3] } })
 })
