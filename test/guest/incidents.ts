@@ -8,25 +8,24 @@ const RESTARTS_OF_A_LOOP = 2
 
 interface Crash {
   readonly killed: readonly number[]
-  /** These nodes get zeroed checkpoints, on which Kafka exits at each start. */
+  /** The nodes that fail each start from then on. */
   readonly looping: readonly number[]
-  readonly moreDamage?: string
+  /** Commands for the guest's root. */
+  readonly damage: readonly string[]
+}
+
+/** Kafka exits on such checkpoints at each start. */
+function zeroedCheckpoints(deployment: Deployment, node: number): string[] {
+  const folder = deployment.logDirOf(node)
+  return ['replication', 'recovery-point'].map((kind) => `head -c 80 /dev/zero >${folder}/${kind}-offset-checkpoint`)
 }
 
 /** The supervisor restarts a killed node at once, so the disks are damaged while the nodes are frozen. */
-async function crash(deployment: Deployment, { killed, looping, moreDamage = '' }: Crash): Promise<void> {
+export async function crash(deployment: Deployment, { killed, looping, damage }: Crash): Promise<void> {
   const before = await Promise.all(killed.map(async (node) => ({ node, ...(await deployment.processOf(node)) })))
   if (!before.every(({ pid }) => pid > 1)) throw new Error(`a node is not running: ${JSON.stringify(before)}`)
   const pids = before.map(({ pid }) => pid).join(' ')
-  const checkpoints = looping.flatMap((node) =>
-    ['replication', 'recovery-point'].map((kind) => `${deployment.logDirOf(node)}/${kind}-offset-checkpoint`),
-  )
-  await inGuest(
-    `kill -STOP ${pids}`,
-    ...checkpoints.map((file) => `head -c 80 /dev/zero >${file}`),
-    moreDamage,
-    `kill -KILL ${pids}`,
-  )
+  await inGuest(`kill -STOP ${pids}`, ...damage, `kill -KILL ${pids}`)
   for (const { node, restarts } of before.filter((one) => looping.includes(one.node))) {
     const probe = async () => {
       const seen = await deployment.processOf(node)
@@ -38,12 +37,14 @@ async function crash(deployment: Deployment, { killed, looping, moreDamage = '' 
 
 /** Node 2 crashes at each start, while the other two serve. */
 export function crashLoop(deployment: Deployment): Promise<void> {
-  return crash(deployment, { killed: [2], looping: [2] })
+  return crash(deployment, { killed: [2], looping: [2], damage: zeroedCheckpoints(deployment, 2) })
 }
 
 /** All nodes die at once, and two return into a crash loop. The leader of partition 0 has lost half of its log. */
 export function powerLoss(deployment: Deployment, topic: string): Promise<void> {
   const segment = `${deployment.logDirOf(2)}/${topic}-0/${'0'.repeat(20)}.log`
-  const moreDamage = `truncate --size $(($(stat --format %s ${segment}) / 2 + 1)) ${segment}`
-  return crash(deployment, { killed: NODES, looping: [2, 3], moreDamage })
+  const tear = `truncate --size $(($(stat --format %s ${segment}) / 2 + 1)) ${segment}`
+  const looping = [2, 3]
+  const damage = [...looping.flatMap((node) => zeroedCheckpoints(deployment, node)), tear]
+  return crash(deployment, { killed: NODES, looping, damage })
 }

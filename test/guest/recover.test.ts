@@ -2,9 +2,10 @@ import { afterAll, describe, expect, test } from 'vitest'
 import { until } from '../real-brokers/harness/until.js'
 import { startClients, untilHealthy } from './cluster.js'
 import { DEPLOYMENTS, deploy, removeDeployments } from './deployments/all.js'
+import { LONG_RECOVERY_FILE } from './deployments/kubernetes.js'
 import { expectBestElected } from './election.js'
 import { IS_KUBERNETES, inGuest, PATIENTLY } from './guest.js'
-import { crashLoop, powerLoss } from './incidents.js'
+import { crash, crashLoop, powerLoss } from './incidents.js'
 import { Operator } from './operator.js'
 
 /** Neither a disk nor metadata may be given up. Node 1 can come up with the brief votes of the others, whose restart then ends the quorum. */
@@ -61,8 +62,17 @@ describe.each(DEPLOYMENTS.map((one) => [one.name, one] as const))('%s', (_, depl
       expect(await healthyNodes()).toEqual(before)
     }))
 
-  if (IS_KUBERNETES)
+  if (IS_KUBERNETES) {
     test('election through forwarded ports keeps the longest log', () => onCluster('election', expectBestElected))
+
+    test('log recovery that outlasts a probe ends with every record', () =>
+      onCluster('probe', async (operator) => {
+        const file = `${deployment.logDirOf(2)}/${LONG_RECOVERY_FILE}`
+        const damage = [`install --owner 1000 /dev/null ${file}`]
+        await expectRecovery(operator, 'probe', () => crash(deployment, { killed: [2], looping: [2], damage }))
+        await inGuest(`rm ${file}`)
+      }))
+  }
 
   test('power loss of all nodes ends with every record', () =>
     onCluster('power', (operator) => expectRecovery(operator, 'power', () => powerLoss(deployment, 'power'))))

@@ -40,6 +40,18 @@ function volumeOf(node: number): Manifest {
 
 const PROBE = { tcpSocket: { port: 'client' }, timeoutSeconds: 10 }
 
+/** With this file on its disk, a broker's log recovery outlasts its startup probe, as that of gigabytes would. */
+export const LONG_RECOVERY_FILE = 'long-recovery'
+const STARTUP_PROBE = {
+  exec: {
+    command: ['sh', '-c', `cd $KAFKA_LOG_DIRS && [ ! -e ${LONG_RECOVERY_FILE} ] || [ -e .kafka_cleanshutdown ]`],
+  },
+  timeoutSeconds: 60,
+  periodSeconds: 3,
+  failureThreshold: 1,
+  terminationGracePeriodSeconds: 1,
+}
+
 const WORKLOAD = apache(namespace.name, {
   settings: {
     ...NODE_SETTINGS,
@@ -54,6 +66,7 @@ const WORKLOAD = apache(namespace.name, {
   container: {
     image: 'guest/kafka:1',
     env: [{ name: 'KAFKA_OPTS', value: KAFKA_OPTS }],
+    startupProbe: STARTUP_PROBE,
     livenessProbe: { ...PROBE, initialDelaySeconds: 600 },
     readinessProbe: PROBE,
   },
