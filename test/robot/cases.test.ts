@@ -116,6 +116,12 @@ const CASES: Record<string, Case & { readonly steps: string }> = {
     history: [write(5), kill(1), fate(1, 'readable')],
     steps: 'declare inspect save recreate produce',
   },
+  'a partition with fewer replicas than min ISR, and than partition 0, takes its replay': {
+    partitions: [[2, 3], [1]],
+    config: { 'min.insync.replicas': '2' },
+    history: [write(5, 1), kill(1), fate(1, 'readable')],
+    steps: 'declare inspect save recreate produce',
+  },
   'replicas move off brokers that are gone until min ISR holds': {
     partitions: [
       [1, 2],

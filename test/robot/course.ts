@@ -147,7 +147,7 @@ export class Course {
     const { cluster } = this.world
     const changed = changePartition(state.registration, {
       election: 'online',
-      minIsr: cluster.minIsr(this.partition),
+      minIsr: cluster.controllerMinIsr(this.partition),
       elrEnabled: cluster.elrEnabled,
       isAcceptable: (broker) => state.online.has(broker),
       ...request,

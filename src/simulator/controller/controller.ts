@@ -54,7 +54,7 @@ export class Controller {
     return changePartition(partition.registration.current, {
       ...targets,
       election: election ?? 'online',
-      minIsr: cluster.minIsr(partition),
+      minIsr: cluster.controllerMinIsr(partition),
       elrEnabled: cluster.elrEnabled,
       alwaysRaisesEpoch: cluster.usesZookeeper,
       isAcceptable(broker) {

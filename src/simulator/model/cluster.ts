@@ -192,11 +192,14 @@ export class SimulatedCluster {
     return this.isReplicaOnline(partition, broker) && this.brokers.get(broker)?.stoppedAt === null
   }
 
-  minIsr(partition: SimulatedPartition): number {
-    const configured = Number(this.topicConfig(partition.topic, 'min.insync.replicas') ?? '1')
-    // Kafka takes the replication factor of partition 0.
-    const replicas = partition.topic.partitions[0]?.registration.current.replicas.length ?? 1
-    return Math.min(configured, replicas)
+  /** The min ISR that a leader applies to writes and to its high watermark. It is capped by the partition's replicas. */
+  minIsr({ topic, registration }: SimulatedPartition): number {
+    return Math.min(Number(this.topicConfig(topic, 'min.insync.replicas') ?? '1'), registration.current.replicas.length)
+  }
+
+  /** The min ISR that the controller applies to the ELR. It uses that of partition 0 for the whole topic. */
+  controllerMinIsr(partition: SimulatedPartition): number {
+    return this.minIsr(partition.topic.partitions[0] ?? partition)
   }
 
   uncleanElectionEnabled(topic: SimulatedTopic): boolean {
