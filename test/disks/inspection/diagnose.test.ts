@@ -259,6 +259,27 @@ describe('the only folder with records', () => {
       'foreignFolder: exits: no remedy',
       'missingLog: starts: no remedy',
     ],
+    [
+      'holds the start under the name of a partition that is not assigned',
+      { b: { ...ALL, ...logFiles('t-7') } },
+      'unknown',
+      'missingLog: destroys: no remedy',
+      'setAside: starts: no remedy',
+    ],
+    [
+      'does not hold the start of a follower under that name',
+      { b: { ...ALL, ...logFiles('t-7') }, state: FOLLOWER },
+      'starts',
+      'missingLog: starts: no remedy',
+      'setAside: starts: no remedy',
+    ],
+    [
+      "is not taken for the missing log if it has another topic's id",
+      { b: { ...ALL, ...logFiles('u-0', OTHER_ID) } },
+      'starts',
+      'missingLog: starts: no remedy',
+      'setAside: starts: no remedy',
+    ],
   ])
 })
 
