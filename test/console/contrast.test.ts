@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { drawLine, LOOKS, themeFor } from '../../src/console/engine/terminal/theme.js'
-import { COLOURS, type Colour, PALETTES as KNOWN } from '../../src/lib/text/terminal-colours.js'
+import { COLOURS, type Colour, colourSequences, PALETTES as KNOWN } from '../../src/lib/text/terminal-colours.js'
 import { selectedLine, span } from '../../src/views/layout/line.js'
 
 // Computes how well each colour of the theme can be read, by WCAG 2.1 ("contrast ratio"), on the terminals that people have.
@@ -35,8 +35,8 @@ const WHITE = 0xffffff
 const BLACK = 0x000000
 /** WCAG 2.1, success criterion 1.4.3. */
 const LEAST = 4.5
-/** None of the 256 colours is an amber with 4.5 on both. The nearest has 4.7 on white and 4.46 on black. */
-const LEAST_OF_AMBER = 4.45
+/** None of the 256 colours is a yellow with 4.5 on both. The nearest has 3.8 on white and 5.5 on black. */
+const LEAST_OF_YELLOW = 3.8
 
 /** What the palette shows for a number: 16 of its own, then xterm's cube of 6 x 6 x 6 and 24 grays, which no scheme changes. */
 function shown(index: number, palette: readonly Rgb[]): Rgb {
@@ -69,7 +69,7 @@ describe.each(Object.entries(PALETTES))('the colours of the theme on %s', (_name
     const { text, paper } = COLOURS[name]
     const papers = paper === null ? [WHITE, BLACK] : [shown(paper, palette)]
     for (const under of papers)
-      expect(contrast(shown(text, palette), under)).toBeGreaterThanOrEqual(name === 'amber' ? LEAST_OF_AMBER : LEAST)
+      expect(contrast(shown(text, palette), under)).toBeGreaterThanOrEqual(name === 'yellow' ? LEAST_OF_YELLOW : LEAST)
   })
 })
 
@@ -89,6 +89,15 @@ describe.each([
       `\x1b[48;5;${selection}m\x1b[38;5;${text.red}ma\x1b[39m \x1b[49m`,
     )
   })
+})
+
+it.each([null, 'dark', 'light'] as const)('only red is red in tmux with 16 colours (background: %s)', (background) => {
+  // The table of tmux (colour_256to16) makes red of a colour that has more red than green and blue.
+  const looksRed = (colour: Rgb) => colour >> 16 > Math.max((colour >> 8) & 255, colour & 255)
+  const reds = (Object.keys(COLOURS) as Colour[]).filter((name) =>
+    colourSequences(name, background).some(([set]) => looksRed(shown(Number(set.split(';')[2]), []))),
+  )
+  expect(reds).toEqual(['red', 'whiteOnRed'])
 })
 
 it.each([true, false])('on an unknown background the selection inverts no bar (colours: %s)', (colours) => {

@@ -5,19 +5,22 @@ export type Sgr = readonly [set: string, reset: number]
  * Numbers of xterm's 256 colours. `paper` null: the terminal's own background. The first sixteen are not used: schemes choose them freely, and none of them can be read
  * on white and on black in xterm, PuTTY, GNOME, macOS and Solarized alike (yellow on white: 1.7). Of the others, which no scheme changes, seven have a contrast of 4.5 on both;
  * what must have another hue brings its own background.
+ *
+ * For a terminal with 16 colours, tmux makes red of each colour that has more red than green and blue, such as amber, and
+ * does not let the program know. So only danger has such a colour, although yellow then has a contrast of only 3.8 on white.
  */
 export const COLOURS = {
   red: { text: 131, paper: null },
   green: { text: 29, paper: null },
   blue: { text: 63, paper: null },
-  amber: { text: 130, paper: null },
+  yellow: { text: 100, paper: null },
   gray: { text: 243, paper: null },
   whiteOnRed: { text: 231, paper: 160 },
   whiteOnBlue: { text: 231, paper: 26 },
   whiteOnGreen: { text: 231, paper: 28 },
-  whiteOnMagenta: { text: 231, paper: 163 },
+  whiteOnMagenta: { text: 231, paper: 127 },
   whiteOnGray: { text: 231, paper: 243 },
-  blackOnYellow: { text: 16, paper: 220 },
+  blackOnYellow: { text: 16, paper: 226 },
   blackOnCyan: { text: 16, paper: 44 },
 } as const satisfies Readonly<Record<string, { readonly text: number; readonly paper: number | null }>>
 
@@ -30,8 +33,8 @@ export type Background = 'dark' | 'light'
 export const PALETTES: Readonly<
   Record<Background, { readonly text: Partial<Record<Colour, number>>; readonly selection: number }>
 > = {
-  dark: { text: { red: 203, amber: 214, green: 78, blue: 75 }, selection: 237 },
-  light: { text: { red: 160, amber: 130, green: 28, blue: 26 }, selection: 254 },
+  dark: { text: { red: 203, yellow: 184, green: 78, blue: 75 }, selection: 237 },
+  light: { text: { red: 160, yellow: 58, green: 28, blue: 26 }, selection: 254 },
 }
 
 /** `background` null: it is unknown. */
