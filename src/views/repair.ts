@@ -72,7 +72,7 @@ export function repairSummary(repair: Repair): Document {
   const dangers = [impact.noGoAhead, ...keepTexts(repair), impact.emptiedLeads.length > 0 ? erased : null]
   const isAssumed = declared === null && repair.method !== 'keep' && !isEmptied(repair)
   const assumed = isAssumed ? '; until that is declared, the steps keep its data' : ''
-  const method = `${methodText(repair)}${declared === null ? assumed : `; declared ${declared}`}`
+  const method = `${methodText(repair)}${declared === null ? assumed : `; treated as ${declared}`}`
   return facts(
     ...dangers.map((text): Fact | null => (isPending && text !== null ? ['Danger', text, 'danger'] : null)),
     ['Held', heldSummary(repair)],

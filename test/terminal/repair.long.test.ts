@@ -178,7 +178,7 @@ describe('a log directory that fails while the console is open', () => {
     screen.send('hw')
     await screen.waitFor('Type one of: keep, replace, remove')
     screen.send('replace\r')
-    await screen.waitFor('replace the disk (your choice); declared emptied')
+    await screen.waitFor('replace the disk (your choice); treated as emptied')
     expect(started.writes()).toEqual([])
 
     await stepsUntil(screen, /Stop broker 1/)

@@ -46,7 +46,7 @@ export interface Declaration {
   readonly mountAsked?: true
   /** The original disks are back. This overrides earlier readings and the controllers' metadata. */
   readonly isOldDiskBack?: true
-  /** The evidence against the declaration, worded to follow "Broker 2 was declared intact, but". */
+  /** The evidence against the declaration, worded to follow "Broker 2 was treated as intact, but". */
   readonly contradiction?: string
 }
 
@@ -89,7 +89,7 @@ export function contradictedDeclarationAlarms(declarations: readonly Declaration
   return declarations.flatMap(({ broker, disks, logDir, contradiction }): Alarm[] => {
     if (contradiction === undefined) return []
     const subject = logDir === null ? `Broker ${broker}` : `Directory ${logDir} of broker ${broker}`
-    const text = `${subject} was declared ${disks}, but ${contradiction}. Declare its disks again.`
+    const text = `${subject} was treated as ${disks}, but ${contradiction}. Declare its disks again.`
     return [{ code: 'declarationContradicted', text, broker, partitions: [] }]
   })
 }

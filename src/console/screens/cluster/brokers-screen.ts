@@ -111,7 +111,7 @@ const COLUMNS: readonly (Column<BrokerRow> & { readonly has?: (row: BrokerRow) =
   { title: 'BROKER', align: 'right', cell: ({ id }) => String(id) },
   { title: 'STATE', cell: stateCell },
   { title: 'DISKS', cut: 'middle', cell: disksCell },
-  { title: 'DECLARED', cut: 'end', has: ({ declared }) => declared.length, cell: declaredText },
+  { title: 'TREATED AS', cut: 'end', has: ({ declared }) => declared.length, cell: declaredText },
   { title: 'ADDRESS', cut: 'middle', drop: 5, cell: addressOf },
   { title: 'RACK', cut: 'end', drop: 3, has: ({ rack }) => rack, cell: ({ rack }) => rack ?? '' },
   { title: 'CONTROLLER', drop: 4, has: ({ role }) => role, cell: ({ role }) => role ?? '' },
@@ -172,8 +172,11 @@ function brokerDetails(row: BrokerRow, data: ConsoleData): Document {
     ...facts(
       failed?.length ? ['FAILED', `${failed.join(', ')} (2: Log dirs)`, 'danger'] : null,
       ...declared.map(({ disks, logDir, at, contradiction }): Fact => {
-        const text = `${logDir ?? 'all disks'} ${disks}, at ${clockText(at)}`
-        return contradiction ? ['Declared', `${text}; but ${contradiction}`, 'danger'] : ['Declared', text]
+        // The incident state does not record whether the operator has stated this, or a step has read it on the host.
+        const [since, subject] = [`Since ${clockText(at)}`, logDir ?? 'all disks']
+        return contradiction
+          ? [since, `The steps treated ${subject} as ${disks}, but ${contradiction}.`, 'danger']
+          : [since, `The steps treat ${subject} as ${disks}.`]
       }),
     ),
     ...sentences(

@@ -76,7 +76,7 @@ export async function chooseMethod(
   const after = await readRepairNow(control, services, shown)
   if (declaredInstead(method, after) !== null) {
     return control.notice(
-      `Nothing was changed: all disks of broker ${after.broker} are declared ${after.declared}.`,
+      `Nothing was changed: all disks of broker ${after.broker} are treated as ${after.declared}.`,
       'warning',
     )
   }
@@ -151,7 +151,7 @@ export function undoWriteOffs(control: Control, repair: Repair): void {
   const { path, declared } = repair
   changeChoices(control, repair, { writtenOff: new Set() })
   if (declared !== null && declared !== 'intact') {
-    control.notice(`${path} is still declared ${declared}. To keep its data, press w on Repair.`, 'warning')
+    control.notice(`${path} is still treated as ${declared}. To keep its data, press w on Repair.`, 'warning')
   }
 }
 

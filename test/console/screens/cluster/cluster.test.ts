@@ -70,6 +70,9 @@ it('Brokers shows failed disks, alarms, declarations, racks and controllers at 8
   const incident = update(assessment.incident, { type: 'declared', declarations: [gone], isOldDiskBack: false, at })
   const text = shown({ ...night, steps: { ...night.steps, assessment: { ...assessment, incident } } }, 'brokers')
   expect(text).toMatch(/ 2 +DOWN +unknown +gone /)
+  // A reading of the disks is stored like the operator's answer, so the screen must not say who stated it.
+  expect(text).toMatch(/DISKS +TREATED AS .*The steps treat all disks as gone/s)
+  expect(text).not.toMatch(/declared/i)
   expect(text).toMatch(/ 6 +up, ALARM +online /)
   expect(text).toMatch(/ 3 +up +\/data\/b FAILED /)
   expect(text).toMatch(/Controllers +\d voters? \(/)

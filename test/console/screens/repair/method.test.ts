@@ -76,7 +76,7 @@ it('the method is a declaration: an only copy is written off first, and a later 
   const start = removed.assessment.steps.find(({ kind, broker }) => kind === 'start' && broker === 1)
   expect(start).toMatchObject({ state: 'blocked', action: { changed: [{ path: '/data/b', disks: 'emptied' }] } })
   undoWriteOffs(control, removed)
-  expect(notice).toContain('still declared emptied')
+  expect(notice).toContain('still treated as emptied')
 
   const intact = { broker: 1, disks: 'intact', logDirs: ['/data/b'], isOldDiskBack: false } as const
   await recordDiskDeclaration(removed.assessment, intact, recordPorts)
