@@ -12,6 +12,7 @@ import { type ElectionMethodOption, RECOVERY_DEFAULTS } from '../options/recover
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { type Connected, whileConnected } from '../tasks/connected.js'
+import { deploymentOf, noteWait } from '../tasks/deployment.js'
 import { seenFolder } from '../tasks/journals.js'
 import { summaryIn } from '../tasks/read-summary.js'
 import { DEMO_PORTS, recordPortsOf } from '../tasks/session.js'
@@ -51,6 +52,8 @@ function requireWebAssembly(): void {
 /** The console, on a terminal. Without a cluster it offers the saved ones. */
 export const openConsoleCommand: CommandHandler<ConsoleOptions> = async (context, options) => {
   if (!namesCluster(options)) return pick(context, options)
+  const deployment = await deploymentOf(context, options)
+  if (deployment !== null) noteWait(context, `Connecting to ${deployment.name}`)
   const name = options.profile
   const profile = name === undefined ? null : await new Profiles(stateFolders().profiles).get(name, '--profile')
   return whileConnected(context, options, (connected) =>

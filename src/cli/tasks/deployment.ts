@@ -16,12 +16,18 @@ export async function deploymentOf(context: CommandContext, options: GivenOption
   if ((options.docker ?? options.kubernetes) === undefined) return null
   const known = deployments.get(context)
   if (known !== undefined) return known
+  noteWait(context, `Looking for the Kafka nodes in ${options.kubernetes === undefined ? 'Docker' : 'Kubernetes'}`)
   const found = await context.interruption.whileReading(find(options, (names, place) => choose(context, names, place)))
   deployments.set(context, found)
   if (typeof options.docker !== 'string')
     context.output.note(`using ${connectionWords(found.options).join(' ')}: ${found.containers.join(', ')}`)
   for (const warning of found.warnings) context.output.note(`warning: ${warning}`)
   return found
+}
+
+/** Names a wait that can take a minute on a loaded machine. A script gets no such line, so its errors stay one line. */
+export function noteWait({ output }: CommandContext, work: string): void {
+  if (output.stderrColumns !== null) output.note(`${work} ...`)
 }
 
 async function find(options: GivenOptions, chooseCluster: ChooseCluster): Promise<Deployment> {
