@@ -50,7 +50,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const risksOf = (some: readonly ForecastStep[]): Document =>
     riskSentences(
       STEP_RISK_CODES.flatMap((code) => {
-        const at = some.flatMap(({ step, risks }) => (risks.includes(code) ? step : []))
+        const at = some.filter(({ risks }) => risks.includes(code))
         return at.length === 0 ? [] : `${RISK_WORDS[code]}: ${stepRiskText(code, at, assessment)}`
       }),
     )

@@ -1,5 +1,6 @@
 import type { Assessment } from '../assessment/assessment.js'
-import type { Step, StepRiskCode } from '../assessment/steps/step.js'
+import type { ForecastStep } from '../assessment/dry-run.js'
+import type { StepRiskCode } from '../assessment/steps/step.js'
 import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { isInternal, lossEffects } from '../kafka/cluster/system-topics.js'
 import { ACCEPTABLE_CODES } from '../kafka/replication/planning-context.js'
@@ -37,6 +38,10 @@ const RISKS: Readonly<Record<StepRiskCode, string>> = {
   deletedRecords: 'Consumers may read records again that were deleted on purpose.',
 }
 
+/** The risk is also raised for a log without a high watermark, of which no record is known to be committed. */
+const PRESUMED_COMMITTED_LOSS =
+  'This may truncate committed records: a high watermark is unknown. Saved ones return at new offsets.'
+
 /** What the table of a dry run calls each risk. The sentences below the table begin with these words. */
 export const RISK_WORDS: Readonly<Record<StepRiskCode, string>> = {
   committedLoss: 'moved',
@@ -71,7 +76,17 @@ export function riskText(code: StepRiskCode, partitions: readonly TopicPartition
 }
 
 /** A doubt about the leaders of these steps names its partitions, unless an earlier step has yet to make their logs readable. */
-export function stepRiskText(code: StepRiskCode, steps: readonly Step[], { verdicts, reading }: Assessment): string {
+export function stepRiskText(
+  code: StepRiskCode,
+  forecasts: readonly ForecastStep[],
+  { verdicts, reading }: Assessment,
+): string {
+  if (
+    code === 'committedLoss' &&
+    !forecasts.some(({ step, totals }) => totals.committed > 0 || step.accept.includes(code))
+  )
+    return PRESUMED_COMMITTED_LOSS
+  const steps = forecasts.map(({ step }) => step)
   const isMeant = ({ topic }: TopicPartition) =>
     code !== 'internalTopic' || isInternal(topic, reading.planning.internalTopics)
   const risk = riskOf(

@@ -31,7 +31,7 @@ export function stepView(preview: StepPreview, all: boolean, kept: KeptNumbers |
   return {
     summary: [
       ...(hasTotals ? totalSentences(totals, { savedLater: savedLaterText(step, assessment, kept) }) : []),
-      ...riskSentences(step.accept.map((code) => stepRiskText(code, [step], assessment))),
+      ...riskSentences(step.accept.map((code) => stepRiskText(code, [forecast], assessment))),
       ...(remedy === undefined ? [] : remedySummary(remedy)),
       ...sentences([duplicateOutputText(replay?.transactionalTopics ?? [])], 'warning'),
       ...(replay === undefined ? [] : replayPreview(replay, all)),
