@@ -22,7 +22,8 @@ export interface FaultyPath {
   readonly remedy: Remedy | null
 }
 
-type MessageText = string | ((dir: LogDirFacts, facts: BrokerFacts) => string | null)
+/** `paths` are the faulty files or folders that the text is about. */
+type MessageText = string | ((dir: LogDirFacts, facts: BrokerFacts, paths: readonly string[]) => string | null)
 
 /** A check for one kind of fault. Trust its reactions only where test/real-brokers/starts confirms them on a real broker. */
 export interface StartCheck {

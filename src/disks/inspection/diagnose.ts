@@ -208,8 +208,9 @@ function findingOf(
 ): DiagnosedFault {
   const check: StartCheck = START_CHECKS[code]
   const { reaction, remedy } = first
+  const paths = [first, ...more].map(({ path }) => path)
   const words = (text: StartCheck['cost']): string | null =>
-    typeof text === 'function' ? text(dir, facts) : (text ?? null)
+    typeof text === 'function' ? text(dir, facts, paths) : (text ?? null)
   const risk = remedy?.accept === 'deletedRecords' ? DELETED_RECORDS_RISK : remedy?.accept && words(check.risk)
   const others = more.length === 0 ? '' : ` (and ${count(more.length)} more)`
   return {
@@ -221,7 +222,7 @@ function findingOf(
     cost: (remedy && [risk, words(check.cost)].filter(Boolean).join(' ')) || null,
     isAutomatic: remedy !== null && remedy.accept === undefined,
     ...(remedy?.accept !== undefined && { accept: remedy.accept }),
-    paths: [first, ...more].map(({ path }) => path),
+    paths,
     changes: [first, ...more].flatMap((hit) => hit.remedy?.changes ?? []),
   }
 }

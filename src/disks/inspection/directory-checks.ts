@@ -1,6 +1,7 @@
 import { basename, join } from 'node:path'
 import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
 import { bytesText } from '../../lib/text/bytes.js'
+import { count } from '../../lib/text/wording.js'
 import { asideName } from '../log-dir/aside-folder.js'
 import { isDamagedCheckpoint, LOG_START_CHECKPOINT } from '../log-dir/checkpoints.js'
 import { isLogFolder } from '../log-dir/entries.js'
@@ -18,6 +19,9 @@ import {
 } from './check.js'
 import { type BrokerFacts, isCurrentLogWithRecords, mayRevealDeletedRecords } from './scene.js'
 import type { LogDirFacts, LogFacts } from './start-facts.js'
+
+/** Maximum paths that a risk names. */
+const PATHS_SHOWN = 3
 
 /** With less free space, a disk counts as full, as Kafka must write checkpoints and the metadata log to start. */
 const LEAST_FREE = { bytes: 10 * 1024 * 1024, inodes: 100 }
@@ -75,7 +79,7 @@ export const LOG_DIR_CHECKS = {
     reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'is not the folder of a partition',
     remedy: MOVE_OUT_OF_LOG_DIR_TEXT,
-    risk: 'The folder is not empty. If the broker or another program needs its files, they are missing afterwards.',
+    risk: foreignFolderRisk,
     byHand: foreignFolderAdvice,
     find: (dir, facts) =>
       dir.foreign.flatMap((folder) =>
@@ -148,6 +152,16 @@ function moveForeign(
   if (facts.kafkaKind === 'zookeeper' || facts.kafkaKind === null) return null
   const to = join(dir.path, asideName(path, new Set([basename(dir.aside), ...dir.entries.map((entry) => entry.name)])))
   return remedyAutomaticIfProven(isProven, [{ kind: 'rename', path, to }])
+}
+
+/** Names what an unproven move takes along, so that the operator can judge whether anything needs it. */
+function foreignFolderRisk({ foreign }: LogDirFacts, _: BrokerFacts, moved: readonly string[]): string {
+  const paths = foreign
+    .filter(({ path }) => moved.includes(path))
+    .flatMap(({ name, names }) => names?.map((one) => join(name, one)) ?? `the unreadable contents of ${name}`)
+    .sort()
+  const more = paths.length > PATHS_SHOWN ? ` and ${count(paths.length - PATHS_SHOWN)} more` : ''
+  return `The move includes ${paths.slice(0, PATHS_SHOWN).join(', ')}${more}. If the broker or another program needs these files, they are missing afterwards.`
 }
 
 function foreignFolderAdvice({ foreign }: LogDirFacts, { missingLogs: [missing] }: BrokerFacts): string {

@@ -467,6 +467,14 @@ describe('a foreign folder', () => {
       'starts',
     ],
   ])
+
+  test.each([
+    [['ssl/key', 'lost+found/1'], 'The move includes ssl/key. If'],
+    [['ssl/d', 'ssl/c', 'ssl/b', 'ssl/a', 'tmp/e'], 'The move includes ssl/a, ssl/b, ssl/c and 2 more. If'],
+  ])('has its contents named in the risk of the move: %j', async (paths, risk) => {
+    const { findings } = await judged({ b: Object.fromEntries(paths.map((path) => [path, 'x'])) })
+    expect(findings.flatMap(({ cost }) => cost ?? [])).toEqual([expect.stringContaining(risk)])
+  })
 })
 
 test('a damaged topic id is only moved out in ZooKeeper mode', async () => {
