@@ -28,3 +28,11 @@ it('says that nothing has been sent only until a command has run on a host', () 
   expect(after).toContain('RAN: Stop broker 1.')
   expect(after).not.toContain('Nothing has been sent')
 })
+
+it.each([
+  [null, 'The alarm about a contradicted declaration has cleared.'],
+  [2, 'The alarm about broker 2 has cleared (a contradicted declaration).'],
+])('names the alarm that has cleared (broker %s)', (broker, sentence) => {
+  const notices: Notice[] = [{ at, kind: 'alarmEnded', code: 'declarationContradicted', broker, text: '' }]
+  expect(new DrawnConsole({ ...data, notices }, { columns: 120, rows: 24 }, 'activity').drawn()).toContain(sentence)
+})
