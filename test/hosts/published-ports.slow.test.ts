@@ -34,7 +34,7 @@ test.each(['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT'])(
       findBrokers,
     })
     await expect(connectCluster(sessionOptions(settings))).rejects.toMatchObject({
-      attempts: [{ isDown: true, reason: expect.stringContaining('no broker listens behind it') }],
+      attempts: [{ isDown: true, reason: expect.stringMatching(/^\S+: the port is forwarded, but no broker listens/) }],
     })
   },
 )

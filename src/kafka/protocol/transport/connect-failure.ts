@@ -65,7 +65,8 @@ export function describeConnectFailure(
   if (closedReason !== null || code === 'ECONNRESET' || /clos/i.test(cause.message)) {
     return failed('connection', closedHint(settings, cause))
   }
-  return failed('connection', firstLine(cause.message))
+  // A failed ApiVersions request has been described already.
+  return error instanceof TransportError ? error : failed('connection', firstLine(cause.message))
 }
 
 function codeOf(error: Error | null): string | null {
