@@ -6,11 +6,11 @@ import {
   failureOfAttempt,
   isFatalEntry,
   KILLED_WHILE_LOADING,
-  LAUNCHED_PATTERN,
   STARTED,
   STARTING_PATTERN,
   STOPPED_PATTERN,
   type StartFailure,
+  splitIntoRuns,
 } from './start-failure.js'
 
 /** What the end of a broker's server.log shows about its last start. */
@@ -54,6 +54,9 @@ export interface LogLoading {
  */
 const END_LENGTH = 32_000
 
+/** Nothing is being loaded at these entries. A broker begins its start once the metadata log is recovered. */
+const NOT_LOADING = new RegExp(`Loaded \\d+ logs in|${STARTING_PATTERN.source}`, 'g')
+
 /**
  * Reads what server.log shows about the last start. It skips the text up to `after`, which is the `end` of an earlier
  * result. Returns null if the log format is unknown.
@@ -66,34 +69,32 @@ export function lastStartInServerLog(
   const streams = [log].flat()
   const text = streams.map((stream, index) => textAfter(stream, after[index] ?? '')).join('\n')
   const { entries, output } = parseServerLog(text)
-  const begun = entries.findLastIndex(beginsAttempt)
+  const { unmarked, runs } = splitIntoRuns(entries)
+  const hasBegun = runs.length > 0
   // Without INFO lines, nothing marks a start. The last attempt is then taken to begin after the second-to-last exit
   // message, or at the first entry if there are fewer than two exit messages.
   const afterExits = entries.flatMap((entry, index) => (has(EXITED_PATTERN)(entry) ? index + 1 : []))
-  const attempt = entries.slice(begun < 0 ? afterExits.at(-2) : begun)
+  const attempt = runs.at(-1) ?? entries.slice(afterExits.at(-2))
   const failure = failureOfAttempt(attempt, output)
   const isWhole = text === streams.join('\n')
   if (entries.length === 0 && failure === null && isWhole && !/^\s*(-- No entries --\s*)?$/.test(text)) return null
   const hasExited = attempt.some(showsExit)
   const loading = hasExited ? null : loadingIn(attempt.map(({ lines }) => lines[0]).join('\n'))
-  const isUnfinished = begun >= 0 && !attempt.some(has(STARTED))
-  const isOpen = isOpenAttempt(attempt, failure)
+  const isUnfinished = hasBegun && !attempt.some(has(STARTED))
+  const isOpen = hasBegun && isOpenAttempt(attempt, failure)
+  const earlier = [unmarked, ...runs.slice(0, -1)]
   return {
     end: streams.map((stream) => stream.slice(-END_LENGTH)),
-    hasBegun: begun >= 0,
+    hasBegun,
     hasExited,
     isStarting: loading !== null || (isUnfinished && !hasExited),
     cause: failure?.text ?? null,
     failureIfStopped: failure ?? killedIn(attempt),
-    failureIfRetried: isOpen ? failureBefore(entries, 0) : failure,
-    failureBeforeController: isOpen ? failureBefore(entries, 1) : failure,
+    failureIfRetried: isOpen ? lastFailureOf(earlier, 0) : failure,
+    failureBeforeController: isOpen ? lastFailureOf(earlier, 1) : failure,
     recovery: loading && recoveryText(loading),
     loading,
   }
-}
-
-function beginsAttempt(entry: ServerLogEntry): boolean {
-  return entry.isLaunchFailure ?? has(STARTING_PATTERN)(entry)
 }
 
 function showsExit(entry: ServerLogEntry): boolean {
@@ -106,20 +107,19 @@ function killedIn(attempt: readonly ServerLogEntry[]): StartFailure | null {
 
 /** Whether an attempt has neither started nor failed by itself: it is under way, or was interrupted from outside. */
 function isOpenAttempt(attempt: readonly ServerLogEntry[], failure: StartFailure | null): boolean {
-  const isUnfinished = attempt.some(beginsAttempt) && !attempt.some(has(STARTED))
-  return isUnfinished && (failure === null || failure.isFromOutside === true || failure.wasRetrying === true)
+  return (
+    !attempt.some(has(STARTED)) && (failure === null || failure.isFromOutside === true || failure.wasRetrying === true)
+  )
 }
 
 /**
- * The failure of the process before the last one. One process marks its start twice.
- * @param heldRuns how many of the earlier processes a hold may have interrupted. Those are passed over.
+ * The failure of the last of these runs, all of which have ended.
+ * @param heldRuns how many of the last runs a hold may have interrupted. Those are passed over.
  */
-function failureBefore(entries: readonly ServerLogEntry[], heldRuns: number): StartFailure | null {
-  const launched = entries.findLastIndex(has(LAUNCHED_PATTERN))
-  const earlier = entries.slice(0, launched < 0 ? entries.findLastIndex(beginsAttempt) : launched)
-  const attempt = earlier.slice(Math.max(0, earlier.findLastIndex(beginsAttempt)))
+function lastFailureOf(runs: readonly (readonly ServerLogEntry[])[], heldRuns: number): StartFailure | null {
+  const attempt = runs.at(-1) ?? []
   const failure = failureOfAttempt(attempt, []) ?? killedIn(attempt)
-  return heldRuns > 0 && isOpenAttempt(attempt, failure) ? failureBefore(earlier, heldRuns - 1) : failure
+  return heldRuns > 0 && isOpenAttempt(attempt, failure) ? lastFailureOf(runs.slice(0, -1), heldRuns - 1) : failure
 }
 
 /**
@@ -142,7 +142,7 @@ function textAfter(log: string, end: string): string {
 }
 
 function loadingIn(text: string): LogLoading | null {
-  const since = text.slice([...text.matchAll(/Loaded \d+ logs in/g)].at(-1)?.index ?? 0)
+  const since = text.slice([...text.matchAll(NOT_LOADING)].at(-1)?.index ?? 0)
   const dirs = new Map<string, { done: number; total: number }>()
   for (const [, total, dir = ''] of since.matchAll(
     /(?:Recovering|Skipping recovery of) (\d+) logs from (.*?)(?: since |$)/gm,

@@ -12,7 +12,8 @@ export interface StartFailure {
   readonly wasRetrying?: true
 }
 
-export const LAUNCHED_PATTERN = /Registered .?kafka:type=kafka\.Log4jController/
+/** Kafka logs this before anything else. The other phrase of `STARTING_PATTERN` follows in the same process. */
+const LAUNCHED_PATTERN = /Registered .?kafka:type=kafka\.Log4jController/
 export const STARTING_PATTERN = new RegExp(`${LAUNCHED_PATTERN.source}|Transition from SHUTDOWN to STARTING`)
 export const EXITED_PATTERN = /Exiting Kafka|Encountered fatal fault|Shutdown broker because/
 export const STOPPED_PATTERN = /App info kafka\.server for \d+ unregistered|^Halting Kafka/
@@ -41,6 +42,29 @@ export const KILLED_WHILE_LOADING: StartFailure = {
 
 export function isFatalEntry({ isError, isLaunchFailure, lines: [message = ''] }: ServerLogEntry): boolean {
   return isLaunchFailure === true || (isError && FATAL.some((phrase) => phrase.test(message)))
+}
+
+/**
+ * Splits a log into the entries of each process, oldest first. `unmarked` has those before the first marked start: the
+ * end of a run whose beginning is cut off, or a whole log without INFO lines.
+ */
+export function splitIntoRuns(entries: readonly ServerLogEntry[]): {
+  readonly unmarked: readonly ServerLogEntry[]
+  readonly runs: readonly (readonly ServerLogEntry[])[]
+} {
+  const unmarked: ServerLogEntry[] = []
+  const runs: ServerLogEntry[][] = []
+  let awaitsSecondPhrase = false
+  for (const entry of entries) {
+    if (entry.isLaunchFailure ?? has(STARTING_PATTERN)(entry)) {
+      const isFirst = has(LAUNCHED_PATTERN)(entry)
+      if (isFirst || entry.isLaunchFailure || !awaitsSecondPhrase) runs.push([])
+      awaitsSecondPhrase = isFirst
+    }
+    const run = runs.at(-1) ?? unmarked
+    run.push(entry)
+  }
+  return { unmarked, runs }
 }
 
 /** Whether the entries end while the broker loads the logs of its partitions. */

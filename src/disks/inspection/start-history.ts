@@ -6,8 +6,8 @@ import {
   KILLED_WHILE_LOADING,
   LOADING,
   STARTED,
-  STARTING_PATTERN,
   type StartFailure,
+  splitIntoRuns,
 } from './start-failure.js'
 
 /** One process of a node, as its server log shows it. */
@@ -23,25 +23,14 @@ export interface LoggedRun {
 const DAY_MS = 86_400_000
 /** A broker that crashes this soon after its launch has failed to start, even if it has served for a moment. */
 const SHORT_RUN_MS = 120_000
-/** Kafka logs this before anything else. The other phrase of `STARTING_PATTERN` follows in the same process. */
-const FIRST_ENTRY = /kafka\.Log4jController/
 const RECOVERING_PARTITION = /partition=(?!__cluster_metadata).*Recovering unflushed segment/
 
 /** The runs in the end of a server log, oldest first. Empty if no start is marked in it, as without INFO lines. */
 export function runsInServerLog(log: string): LoggedRun[] {
   const { entries, output } = parseServerLog(log)
-  const runs: ServerLogEntry[][] = [[]]
-  let awaitsSecondPhrase = false
-  for (const entry of entries) {
-    if (entry.isLaunchFailure ?? has(STARTING_PATTERN)(entry)) {
-      const isFirst = has(FIRST_ENTRY)(entry)
-      if (isFirst || entry.isLaunchFailure || !awaitsSecondPhrase) runs.push([])
-      awaitsSecondPhrase = isFirst
-    }
-    runs.at(-1)?.push(entry)
-  }
+  const { unmarked, runs } = splitIntoRuns(entries)
   // The first run's beginning is cut off. It counts only if it shows how that start went.
-  const known = runs[0]?.some(has(LOADING)) ? runs : runs.slice(1)
+  const known = unmarked.some(has(LOADING)) ? [unmarked, ...runs] : runs
   const endMs = entries.findLast(({ timeOfDayMs }) => timeOfDayMs !== undefined)?.timeOfDayMs ?? 0
   return known.map((run) => {
     const times = run.flatMap(({ timeOfDayMs }) => timeOfDayMs ?? [])

@@ -73,6 +73,10 @@ const waitingFor = (reason: string) =>
   `${LAUNCH}INFO Unable to register ${reason}\nINFO Terminating process due to signal SIGTERM\n`
 const REFUSED = waitingFor('broker 1 because the controller returned error DUPLICATE_BROKER_REGISTRATION')
 const UNHEARD = waitingFor('the broker because the RPC got timed out before it could be sent.')
+/** A signal during the controller's start leaves the broker's start to fail on what the shutdown has closed. */
+const STOPPED_EARLY = `${LAUNCH.replace('\n', '\nINFO Terminating process due to signal SIGTERM\n')}ERROR Exiting Kafka
+java.lang.NullPointerException: "raftManager" is null
+`
 const CRASHED = `${LAUNCH}ERROR Exiting Kafka\njava.net.BindException: in use\n`
 
 test.each([
@@ -91,6 +95,9 @@ test.each([
   ['controller', /stopped from outside/, STOPPED + STOPPED + LAUNCH],
   ['controller', /majority of the controllers/, UNHEARD + UNHEARD + LAUNCH],
   ['held', /^none$/, STOPPED],
+  ['held', /^none$/, STOPPED_EARLY],
+  ['held-loop', /BindException/, CRASHED + STOPPED_EARLY],
+  ['controller', /BindException/, CRASHED + STOPPED_EARLY + LAUNCH],
   ['held', /^none$/, REFUSED],
   ['held', /^none$/, UNHEARD],
   ['held-loop', /BindException/, CRASHED + REFUSED],
