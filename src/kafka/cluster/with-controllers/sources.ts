@@ -90,10 +90,10 @@ export class Sources {
     return typeof read === 'string' ? read : readOnDisks(read)
   }
 
-  /** The controllers are asked first. Until they have fenced every broker, only the hosts show whether one still runs. */
+  /** The controllers are asked first, and the hosts if they show more. */
   async #answer(session: ClusterSession): Promise<ControllersAnswer | ReadOnDisks> {
     const asked = (await this.reads?.read(this.#brokersId)) ?? null
-    if (typeof asked === 'object' && asked?.image?.brokers.every(({ fenced }) => fenced) === true) return asked
+    if (typeof asked === 'object' && asked !== null && showsEveryNode(asked)) return asked
     const onDisks = await this.#hosts(session)
     if (onDisks !== null && typeof onDisks !== 'string') return onDisks
     if (asked !== null && typeof asked !== 'string') return asked
@@ -177,6 +177,16 @@ export class Sources {
     const mixture = `the brokers belong to cluster ${brokers}, and the controllers to ${controllers}`
     throw new MixedClustersError(mixture, '--bootstrap-controller')
   }
+}
+
+/**
+ * Whether the hosts have nothing to add to the controllers' answer. Only they show whether an unfenced broker still runs,
+ * and what keeps a combined node from voting. Example: after a power loss, the controllers of nodes 1 and 3 are back.
+ * Node 2 has to vote as well before one of those can restart as a broker, and only its settings show how it would elect.
+ */
+function showsEveryNode({ image, quorum }: ControllersRead): boolean {
+  const lacksVote = (id: number): boolean => quorum?.voters.find((voter) => voter.id === id)?.caughtUp === false
+  return image?.brokers.every(({ id, fenced }) => fenced && !lacksVote(id)) === true
 }
 
 /** A connection breaks when the last broker dies during a read: only a new attempt shows that none is left. */
