@@ -24,6 +24,9 @@ export interface NodePlace extends CommandPlace {
  */
 export type ChangeKind = 'hold' | 'release' | 'start' | 'startController' | 'restart'
 
+/** How often a hold repeats SIGTERM to a container, whose start script may have ignored it. */
+export const SIGNAL_AGAIN_MS = 10_000
+
 /** A change that the supervisor has accepted, and has not applied yet. */
 export interface PendingChange {
   /** What is awaited, in sentences without changing numbers. */

@@ -82,3 +82,19 @@ it('holds, reaches and starts a pod under a real kubelet, and leaves it as it wa
   expect(await stateOf(0)).toMatchObject({ phase: 'running', restarts: 0, kinds: [] })
   expect(await ns.describe()).toEqual(before)
 })
+
+it('stops a Kafka whose start script has ignored the signal of the hold', async () => {
+  vi.stubEnv('PATH', GUEST_PATH)
+  const ns = await testNamespace(GUEST_CONTROL_PLANE)
+  const container = {
+    image: 'guest/kafka:1',
+    command: ['sh', '-c', 'sleep 30; exec /etc/kafka/docker/run'],
+    livenessProbe: undefined,
+  }
+  await ns.create(...apache(ns.name, { set: { replicas: 1 }, pod: { terminationGracePeriodSeconds: 300 }, container }))
+  await ns.untilPods(1)
+  await ns.kubectl('wait', 'pod/kafka-0', '--for=jsonpath={.status.phase}=Running', '--timeout=10m')
+  const { change, stateOf } = await newRun(ns.name)
+  await change('hold', 0)
+  expect(await stateOf(0)).toMatchObject({ phase: 'stopped', lastExit: { status: 143, event: null } })
+})

@@ -1,6 +1,6 @@
 # shellcheck shell=dash
-# Runs as "sh -c" in the ephemeral containers of a held pod. Its arguments are the container's name, one of these
-# functions, and that function's arguments. The API cannot stop such a container, so requests are files in its memory.
+# Runs as "sh -c" in the containers of a held pod. Its arguments are the container's name, one of these functions,
+# and that function's arguments. The API cannot stop an ephemeral container, so requests are files in its memory.
 pod_files="/dev/shm/kafka-$1"
 shift
 
@@ -13,6 +13,11 @@ request_stop() {
 request_start() {
   umask 077
   cat >"$pod_files.new" && [ "$(tail -n 1 "$pod_files.new")" = '#end' ] && mv "$pod_files.new" "$pod_files.start"
+}
+
+# Sends SIGTERM to the first process of the Kafka container. Where a pod shares its processes, number 1 is the sandbox.
+repeat_stop_signal() {
+  [ ! /proc/1/root -ef / ] || kill 1
 }
 
 # Prints each log directory that Kafka has not closed cleanly.

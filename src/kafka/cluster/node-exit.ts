@@ -2,7 +2,7 @@ import type { NodeExit } from './supervision.js'
 
 /** A JVM that shuts down cleanly on SIGINT or SIGTERM exits with 128 plus that signal. */
 const CLEAN_STATUSES = [0, 130, 143]
-const KILLED_STATUS = 137
+export const KILLED_STATUS = 137
 
 const EVENT_TEXT: Readonly<Record<NonNullable<NodeExit['event']>, string>> = {
   outOfMemory:

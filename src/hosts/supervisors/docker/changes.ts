@@ -1,14 +1,12 @@
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { nullIfUnreadable } from '../../files.js'
-import type { Argv, ChangeContext, ChangeKind, NodeChange } from '../../supervisor.js'
+import { type Argv, type ChangeContext, type ChangeKind, type NodeChange, SIGNAL_AGAIN_MS } from '../../supervisor.js'
 import { docker } from './client.js'
 import { type Container, storageOf } from './container.js'
 import { type DockerNode, logDirsOf } from './node.js'
 import { ownName, ownOptions, POLICY_LABEL } from './own-containers.js'
 import { heldPolicyOf, type NodeContainers } from './state.js'
 import { createTwin, pathThatTwinLacks, startTwin } from './twin.js'
-
-const SIGNAL_AGAIN_MS = 10_000
 
 type CurrentNode = DockerNode & NodeContainers
 

@@ -1,6 +1,12 @@
-import { HostError } from '../../files.js'
+import { HostError, nullIfUnreadable } from '../../files.js'
 import { listenersIn } from '../../layout.js'
-import type { ChangeContext, ChangeKind, NodeChange, PendingChange } from '../../supervisor.js'
+import {
+  type ChangeContext,
+  type ChangeKind,
+  type NodeChange,
+  type PendingChange,
+  SIGNAL_AGAIN_MS,
+} from '../../supervisor.js'
 import {
   HELD_SUFFIX,
   isHeld,
@@ -16,7 +22,7 @@ import { subPathText } from './own-containers.js'
 import { recoverLogs, runController } from './own-runs.js'
 import { imagePatch, PodEditor } from './pod-editor.js'
 import { awaitsLowerOrdinal, isReplaceable } from './replacement.js'
-import { containerStatusOf, hasCondition } from './state.js'
+import { allowsExec, containerStatusOf, hasCondition } from './state.js'
 import { pauseStrimzi, resumeStrimzi, strimziClusterOf } from './strimzi-pause.js'
 import { isKnown } from './variables.js'
 
@@ -143,14 +149,29 @@ async function hold(editor: PodEditor): Promise<void> {
   }
   await pauseStrimzi(editor)
   const helper = await editor.ensure('helper')
-  await editor.waitFor((node) => {
-    if (!isHeld(node.pod)) throw undoneError(node)
-    if (isHoldInEffect(node) || ownContainersOf(node).at(-1)?.state?.terminated) return null
-    return { text: `Waiting for the kubelet of ${editor.pod.spec.nodeName} to stop Kafka in pod ${node.name}.` }
-  })
+  await awaitKafkaExit(editor)
   const lacksSandbox = hasCondition(editor.pod, 'PodReadyToStartContainers', 'False')
   // A pod without its machine or its volumes is still held, and its disks count as not read.
   if (editor.pod.status.podIP !== undefined && !lacksSandbox) await editor.awaitRunning(helper)
+}
+
+/**
+ * The kubelet sends SIGTERM once. An image's start script ignores it, as any first process without a handler does, and
+ * then starts Kafka, which would vote and lead until the grace period ends. So the signal is repeated, which does not
+ * disturb a shutdown. A preStop hook has to finish before any signal, and only the kubelet knows when it has.
+ */
+function awaitKafkaExit(editor: PodEditor): Promise<void> {
+  let signalledAtMs = performance.now()
+  return editor.waitFor(async (node) => {
+    if (!isHeld(node.pod)) throw undoneError(node)
+    if (isHoldInEffect(node) || ownContainersOf(node).at(-1)?.state?.terminated) return null
+    const isDue = performance.now() - signalledAtMs >= SIGNAL_AGAIN_MS
+    if (isDue && allowsExec(node) && node.container.lifecycle?.preStop === undefined) {
+      await editor.call(node.container.name, ['repeat_stop_signal']).catch(nullIfUnreadable)
+      signalledAtMs = performance.now()
+    }
+    return { text: `Waiting for the kubelet of ${editor.pod.spec.nodeName} to stop Kafka in pod ${node.name}.` }
+  })
 }
 
 /** Unlike other supervisors, the kubelet starts a node as soon as it is released. */

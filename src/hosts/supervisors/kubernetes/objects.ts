@@ -28,6 +28,7 @@ const container = named.extend({
   command: list(z.string()),
   args: list(z.string()),
   workingDir: text,
+  lifecycle: object({ preStop: z.unknown().optional() }).optional(),
   resources: object({ limits: texts }).optional(),
   env: list(
     named.extend({

@@ -1,3 +1,4 @@
+import { KILLED_STATUS } from '../../../kafka/cluster/node-exit.js'
 import type { NodeExit, SupervisedState } from '../../../kafka/cluster/supervision.js'
 import type { ObjectEvent } from './namespace.js'
 import { claimNamesOf, type Member } from './node.js'
@@ -76,7 +77,9 @@ function lastExitOf(member: Member, events: readonly ObjectEvent[]): NodeExit | 
     ({ reason, lastTimestamp }) => reason === 'Killing' && (lastTimestamp ?? '') <= (exit.finishedAt ?? ''),
   )
   const probe = /failed (liveness|startup) probe/.exec(kill?.message ?? '')?.[1]
-  return { ...ended, event: probe === undefined ? null : probe === 'startup' ? 'startTimeout' : 'failedProbe' }
+  if (probe !== undefined) return { ...ended, event: probe === 'startup' ? 'startTimeout' : 'failedProbe' }
+  // The kubelet follows each of its stops with SIGKILL at the end of the grace period.
+  return { ...ended, event: kill !== undefined && status === KILLED_STATUS ? 'stopTimeout' : null }
 }
 
 function containerEvents({ pod, container }: Member, events: readonly ObjectEvent[], since?: string | null) {

@@ -50,6 +50,11 @@ it.each([
   expect(stateOf({ containerStatuses: exited('Error') }, [kill]).lastExit?.event).toBe(expected)
 })
 
+it('explains a kill after any other stop of the kubelet with the grace period', () => {
+  const stop = event('Killing', 'Container kafka definition changed, will be restarted', 3, 'pod')
+  expect(stateOf({ containerStatuses: exited('Error') }, [stop]).lastExit).toMatchObject({ event: 'stopTimeout' })
+})
+
 it('does not take the invented status of a lost container for a kill', () => {
   expect(stateOf({ containerStatuses: exited('ContainerStatusUnknown') }, []).lastExit?.status).toBeNull()
 })
