@@ -181,12 +181,15 @@ export class Sources {
 
 /**
  * Whether the hosts have nothing to add to the controllers' answer. Only they show whether an unfenced broker still runs,
- * and what keeps a combined node from voting. Example: after a power loss, the controllers of nodes 1 and 3 are back.
- * Node 2 has to vote as well before one of those can restart as a broker, and only its settings show how it would elect.
+ * and the state and settings of a combined node that is stopped or restarting. Example: after a power loss, the
+ * controllers of nodes 1 and 3 are back. Node 2 has to vote as well, before one of those can restart as a broker.
  */
-function showsEveryNode({ image, quorum }: ControllersRead): boolean {
-  const lacksVote = (id: number): boolean => quorum?.voters.find((voter) => voter.id === id)?.caughtUp === false
-  return image?.brokers.every(({ id, fenced }) => fenced && !lacksVote(id)) === true
+function showsEveryNode({ image, quorum, facts }: ControllersRead): boolean {
+  const isShown = (id: number): boolean => {
+    const voter = quorum?.voters.find((one) => one.id === id)
+    return voter === undefined || (voter.caughtUp !== false && facts.uncleanLeaderElection !== null)
+  }
+  return image?.brokers.every(({ id, fenced }) => fenced && isShown(id)) === true
 }
 
 /** A connection breaks when the last broker dies during a read: only a new attempt shows that none is left. */

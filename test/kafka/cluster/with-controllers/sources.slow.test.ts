@@ -11,5 +11,13 @@ test('with named controllers, a blackout still starts every voter, and changes n
   expect(kinds.filter((kind) => kind === 'restoreQuorum')).toHaveLength(3)
   expect(kinds).not.toContain('disableUnclean')
   expect(steps.flatMap(({ accept }) => accept)).not.toContain('endQuorum')
-  expect(JSON.parse((await run('status', '--json')).stdout).steps).toEqual([])
+  expect((await run('status')).stdout).toContain('all is well')
+})
+
+test('the hosts show the default that the controllers of combined nodes do not report', async () => {
+  const refuse = [{ resource: 'CLUSTER', operation: 'DESCRIBE_CONFIGS' }]
+  const { walk } = await played({ ...loadNamedScenario('blackout'), bootstrapController: true, refuse })
+  const kinds: string[] = []
+  await walk(async ({ kind }) => kinds.push(kind) > 0 && !['start', 'disableUnclean'].includes(kind))
+  expect(kinds.at(-1)).toBe('start')
 })
