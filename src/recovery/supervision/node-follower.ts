@@ -3,6 +3,7 @@ import type { Disks } from '../../hosts/disks.js'
 import type { Progress } from '../../incident/record.js'
 import { stopsAndStartsOf } from '../../incident/restart-holds.js'
 import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
+import { markOf } from '../../kafka/cluster/supervision.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { RestartTracker } from './restart-tracker.js'
 import { sightNode } from './sight-node.js'
@@ -42,9 +43,11 @@ export class NodeFollower {
     const changes = stopsAndStartsOf(query.progress, this.id)
     const situation = `${query.isServing} ${query.host} ${changes.length}`
     const isSame = this.#answered?.situation === situation
-    const isStopping = changes.at(-1)?.step?.kind === 'stop' && changes.at(-1)?.step?.result === 'begun'
+    const last = changes.at(-1)?.step
+    // An answer from the middle of a start still shows the hold, and the console would then ask for that start again.
+    const isChanging = last?.result === 'begun' && (last.kind === 'stop' || markOf(this.node, 'held') !== null)
     const hasFailed = isSame && this.node === null
-    const isSteady = isSame && this.node?.restarts == null && !isStopping
+    const isSteady = isSame && this.node?.restarts == null && !isChanging
     const overdueMs = this.nowMs() - (this.#answered?.restsUntilMs ?? 0)
     if ((hasFailed || isSteady) && overdueMs < 0) return
     this.#isAwaited = !hasFailed && (!isSteady || overdueMs > LONGEST_REST_MS)
