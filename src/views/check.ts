@@ -50,8 +50,7 @@ export function missingPermissionText({ name, purpose }: SupervisorPermission): 
 export function kubernetesReport(permissions?: readonly SupervisorPermission[]): Document {
   if (permissions === undefined) return []
   const missing = permissions.filter(({ granted }) => !granted).map(missingPermissionText)
-  const last =
-    missing.length === 0 ? `You have all ${permissions.length} permissions.` : 'docs/kubernetes.md has the Role.'
+  const last = missing.length === 0 ? 'Your Role has every permission.' : 'docs/kubernetes.md has the Role.'
   return section('Kubernetes:', sentences([...missing, last]))
 }
 

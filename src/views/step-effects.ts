@@ -24,7 +24,7 @@ export function totalSentences(totals: Totals, { savedLater, noAmount = null }: 
     lost > 0 ? '' : savedBySteps === 0 ? ', and all are saved already' : savedLater ? '' : ', and all are saved'
   const nothing = `Nothing is truncated${isOpen ? ' in the logs that were read' : ''}.`
   const later = savedBySteps > 0 && savedLater ? ` Of these, ${share(savedBySteps)} will be saved ${savedLater}.` : ''
-  const earlier = `A change of leader left ${share(countedBefore)} of these behind, so the incident summary has counted them.`
+  const earlier = `The present leaders already lack ${share(countedBefore)} of these, so the incident's total includes them.`
   return [
     ...sentences([lostEntirely.length === 0 ? null : `ALL records of ${someNames(lostEntirely)} are LOST.`], 'danger'),
     ...(truncated === 0 && noAmount !== null

@@ -114,7 +114,7 @@ describe('a rack outage', () => {
     screen.send('5')
     await screen.waitFor('Broker 8 is up, was down.')
     screen.send('g')
-    await screen.waitFor((lines) => /Online again, by itself, on broker 8: /.test(lines.join(' ')))
+    await screen.waitFor((lines) => /Online again, elected by Kafka, on broker 8: /.test(lines.join(' ')))
 
     // What is left of the plan, as it was seen.
     const first = of('electable', 'waitFor7')

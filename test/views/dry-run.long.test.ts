@@ -6,5 +6,5 @@ test("offsets that the incident's total has already are said not to be new", asy
   const night = await played(loadNamedScenario('night-shift'))
   await night.walk(async ({ kind, broker }) => kind !== 'stop' || broker !== 3)
   const { stdout } = await night.run('recover', '--dry-run')
-  expect(unwrapped(stdout)).toMatch(/5,139 offsets are truncated[^!]* A change of leader left all of these behind/)
+  expect(unwrapped(stdout)).toMatch(/5,139 offsets are truncated[^!]* The present leaders already lack all of these/)
 })

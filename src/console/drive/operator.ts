@@ -369,11 +369,10 @@ class Dialogs {
   #await({ step, assessment, by }: DriveEvent & { readonly type: 'awaiting' }): void {
     const byHand = ['Do this yourself now.', hostAdvice(step, assessment), ...this.#notes].join(' ').trim()
     const witness = isRestartHold(step) ? 'host' : 'cluster'
-    const ran = `${this.#result?.text} The step is done when the ${witness} shows it.`
     this.#awaited = by === 'hand' ? byHand : `The program waits until the ${witness} shows the effect.`
     this.#isByHand = by === 'hand'
     if (by === 'demo') this.#note({ isDone: true, text: `Done: ${step.title}` }, '')
-    else if (by === 'command') this.#result = { isDone: true, text: ran }
+    else if (by === 'command') this.#result = { isDone: true, text: this.#result?.text ?? '' }
     else if (this.driven.isAuto !== true) this.control.notice(byHand, 'warning')
   }
 

@@ -108,7 +108,9 @@ export class BrokerStartWatch {
     }
     // The old process has ended, so the next one that takes the locks is the new one.
     if (this.#before?.isRunning === true) this.#before = observed
-    const text = `No process uses the log directories of broker ${this.broker} yet.`
+    const text = isLaunched
+      ? `Broker ${this.broker} is launched, and has not opened its log directories yet.`
+      : `No process uses the log directories of broker ${this.broker} yet.`
     return { ...loading, kind: 'waiting', text, ...(isLaunched && { isRunning: true }) }
   }
 

@@ -21,7 +21,7 @@ const ALARM_SUBJECTS: Readonly<Record<AlarmCode, string>> = {
 export function noticeSentence(notice: Notice): string {
   switch (notice.kind) {
     case 'leadersCameBack':
-      return `Online again, ${notice.byItself ? 'by itself' : 'elected here'}, on ${leaderText(notice.leader)}: ${someNames(notice.partitions)}.`
+      return `Online again, ${notice.byItself ? 'elected by Kafka' : 'elected here'}, on ${leaderText(notice.leader)}: ${someNames(notice.partitions)}.`
     case 'wentOffline':
       return `Went OFFLINE: ${someNames(notice.partitions)}.`
     case 'vanished':

@@ -9,7 +9,10 @@ const broker = 2_147_483_647
 const data = await dataOf(loadNamedScenario('save-first'))
 
 it.each<[Notice, string]>([
-  [{ at, kind: 'leadersCameBack', partitions, leader: 5, byItself: true }, 'Online again, by itself, on broker 5'],
+  [
+    { at, kind: 'leadersCameBack', partitions, leader: 5, byItself: true },
+    'Online again, elected by Kafka, on broker 5',
+  ],
   [{ at, kind: 'leadersCameBack', partitions, leader: broker, byItself: false }, 'Online again, elected here'],
   [{ at, kind: 'wentOffline', partitions }, 'Went OFFLINE'],
   [{ at, kind: 'vanished', partitions }, 'Deleted, or no longer visible'],
