@@ -98,16 +98,18 @@ export function worldAfterRestartHold(world: World, node: number): World {
 /**
  * The nodes on the hosts, where a broker counts as starting from the launch of its JVM on. Its directories show it only
  * once it locks them. Example: power returns, and systemd starts node 1 with both roles. If node 1 passed for stopped,
- * the start of controller 2 would give it a quorum, and it could lead with a torn log.
+ * the start of controller 2 would give it a quorum, and it could lead with a torn log. The same holds for a broker that
+ * a step has started: the steps would otherwise go on to restart another voter, and end the quorum.
  */
 export function nodesWithLaunchedBrokers({ reading, incident: { progress } }: World): NodeOnHost[] | undefined {
   return reading.snapshot.nodes?.map((node) => {
     const supervised = reading.supervised?.get(node.id)
     if (supervised?.phase !== 'launched' || node.process !== 'stopped' || !node.isBroker) return node
-    const isByStep =
-      stopsAndStartsOf(progress, node.id).at(-1)?.step?.result === 'begun' ||
+    const last = stopsAndStartsOf(progress, node.id).at(-1)?.step
+    const isStoppingOrController =
+      (last?.result === 'begun' && last.kind !== 'start') ||
       progress.voters?.some(({ id, isAsked }) => id === node.id && isAsked && node.rolesFile === null) === true ||
       markOf(supervised, 'controllerOnly') !== null
-    return isByStep ? node : { ...node, process: 'starting' }
+    return isStoppingOrController ? node : { ...node, process: 'starting' }
   })
 }

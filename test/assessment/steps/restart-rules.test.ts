@@ -1,10 +1,11 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { holdRestartingNodes } from '../../../src/assessment/steps/restart-rules.js'
+import { nextStepsWithSafeguards, votersAndUnconfirmedStopsOf } from '../../../src/assessment/steps/safeguards.js'
 import { quorumRecoverySteps } from '../../../src/assessment/steps/voter-rules.js'
 import { worldOf } from '../../../src/assessment/steps/world.js'
 import { NOTHING_REMEMBERED } from '../../../src/incident/detectors/remembered.js'
 import { NO_PROGRESS } from '../../../src/incident/record.js'
-import { snapshotOf } from '../repair/night.js'
+import { partition, snapshotOf } from '../repair/night.js'
 import { observedNight } from '../repair/night-guide.js'
 
 const once = { count: 1, isCrashLoop: false, isLoading: false, cause: null }
@@ -19,6 +20,7 @@ const NODES = {
 } as const
 
 function blackoutOf(progress: object, ...kinds: (keyof typeof NODES)[]) {
+  const isUnfenced = kinds.filter((kind) => kind === 'controller').length < 2
   const nodes = kinds.map((kind, index) => ({
     ...NODES[kind],
     id: index + 1,
@@ -27,15 +29,17 @@ function blackoutOf(progress: object, ...kinds: (keyof typeof NODES)[]) {
     marks: [],
     isVoter: true,
     isBroker: true,
-    isUnfenced: true,
-    isFencedSoon: true,
+    isUnfenced,
+    isFencedSoon: isUnfenced,
     isCurrent: true,
     log: { epoch: 1, offset: 9, isDamaged: false },
     problem: null,
     metadataDir: null,
     rolesFile: null,
   }))
-  const snapshot = { ...snapshotOf({ brokers: nodes.map(({ id }) => [id, 'down']) }), nodes }
+  const partitions = [partition({ replicas: [1, 2, 3], offlineReplicas: [1, 2, 3] })]
+  const topicConfigs = new Map([['orders', { uncleanLeaderElection: false }]])
+  const snapshot = { ...snapshotOf({ brokers: nodes.map(({ id }) => [id, 'down']), partitions }), nodes, topicConfigs }
   const reading = { ...observedNight(snapshot, []).reading, supervised: new Map(nodes.map((node) => [node.id, node])) }
   return worldOf(reading, { remembered: NOTHING_REMEMBERED, progress: { ...NO_PROGRESS, ...progress } })
 }
@@ -85,4 +89,19 @@ test.each([
   const world = blackoutOf({ asked: step && { step, at: new Date(0) } }, 'held', 'held', 'booted')
   const [first] = quorumRecoverySteps(world, world.reading.snapshot.nodes!)
   expect(first?.action).toMatchObject({ kind: 'restoreQuorum', start: { node: { id: 1 }, stops: [3] } })
+})
+
+describe.each(['launched', 'booted'] as const)('while the broker that a step has started is %s', (kind) => {
+  const startOf = (broker: number) => ({ id: `start-${broker}`, kind: 'start', broker })
+
+  test.each([1, 2, 3].flatMap((broker) => [1, 2, 3].map((asked) => ({ broker, asked }))))(
+    'the steps wait for broker $broker, although the start of broker $asked was advised last',
+    ({ broker, asked }) => {
+      const timeline = [{ at: new Date(0), text: '', step: { ...startOf(broker), result: 'begun' } }]
+      const kinds = [1, 2, 3].map((id) => (id === broker ? kind : 'controller'))
+      const world = blackoutOf({ timeline, asked: { step: startOf(asked), at: new Date(0) } }, ...kinds)
+      const [first] = nextStepsWithSafeguards(world, votersAndUnconfirmedStopsOf(world))
+      expect(first?.action).toMatchObject({ kind: 'wait', until: 'started', broker })
+    },
+  )
 })
