@@ -1,7 +1,7 @@
-import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { connectCluster } from '../../../src/kafka/cluster/connect.js'
 import type { ReplicaHistory } from '../../../src/kafka/cluster/controllers/facts.js'
 import {
@@ -26,8 +26,19 @@ const OPERATIONS = ['CLUSTER_ACTION', 'DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER']
 const RETENTION_MS = 15_000
 const SOON = { deadlineMs: 60_000, everyMs: 250 }
 const PARTITIONS = [0, 1, 2, 3, 4, 5]
+const VERSIONS = ['4.4.0', '3.9.2']
 
-describe.each(['4.4.0', '3.9.2'])('the metadata log of Kafka %s', (version) => {
+function metadataFolder({ folder }: TestCluster, id = 100): string {
+  return join(folder, id === 100 ? 'controller' : `controller${id}`, 'metadata', '__cluster_metadata-0')
+}
+
+/** Waits until the folder has a snapshot that ends after this offset. */
+function untilSnapshot(folder: string, offset: number): Promise<boolean> {
+  const isLater = (name: string) => name.endsWith('.checkpoint') && Number(name.slice(0, 20)) > offset
+  return until('a snapshot', () => (readdirSync(folder).some(isLater) ? { done: true } : { seen: 'none' }), SOON)
+}
+
+describe.each(VERSIONS)('the metadata log of Kafka %s', (version) => {
   let kafka: TestCluster
   /** Follows the log from the first test on. */
   let follower: Controllers
@@ -134,6 +145,8 @@ describe.each(['4.4.0', '3.9.2'])('the metadata log of Kafka %s', (version) => {
         listeners: [{ name: 'PLAINTEXT', host: '127.0.0.1', port, securityProtocol: 'PLAINTEXT' }],
       })),
     )
+    // A leader without a snapshot of the frozen controller's epoch would replace that controller's log with a newer one.
+    for (const { id } of kafka.controllers) await untilSnapshot(metadataFolder(kafka, id), 0)
     do {
       const { id, process } = kafka.controllers.find((controller) => controller.id === active)!
       process.freeze()
@@ -264,10 +277,7 @@ describe.each(['4.4.0', '3.9.2'])('the metadata log of Kafka %s', (version) => {
     await untilEqualToBrokers()
     await Promise.all([one.stop(), two.stop()])
 
-    const folder = join(kafka.folder, 'controller', 'metadata', '__cluster_metadata-0')
-    const isNewer = (name: string) =>
-      name.endsWith('.checkpoint') && Number(name.slice(0, 20)) > read.quorum!.highWatermark
-    await until('a later snapshot', () => (readdirSync(folder).some(isNewer) ? { done: true } : { seen: 'none' }), SOON)
+    await untilSnapshot(metadataFolder(kafka), read.quorum!.highWatermark)
     const fresh = await open().read()
     expect([fresh.active, fresh.facts.history?.since, emptiedOf(fresh)]).toEqual([100, null, expected])
   })
@@ -291,4 +301,49 @@ describe.each(['4.4.0', '3.9.2'])('the metadata log of Kafka %s', (version) => {
     expect(emptiedOf(trimmed)).toEqual([])
     expect(replicaOf(trimmed, 'one', 0)?.directory).toBe(replicaOf(before, 'one', 0)?.directory)
   })
+})
+
+test.each(VERSIONS)('on Kafka %s, the history starts at an oldest snapshot of any earlier epoch', async (version) => {
+  const config = { 'metadata.log.max.snapshot.interval.ms': '1000' }
+  const kafka = await startCluster({ version, brokers: 1, config })
+  onTestFinished(() => kafka.dispose())
+  const folder = metadataFolder(kafka)
+  const read = () => {
+    const controllers = openControllers({
+      endpoints: [{ host: '127.0.0.1', port: kafka.controllers[0]!.port }],
+      transport: { clientId: 'test', tls: null, sasl: null, readOnly: true },
+      requestTimeoutMs: 10_000,
+    })
+    return controllers.read().finally(() => controllers.close())
+  }
+  const untilLaterSnapshot = async () => {
+    const quorum = await until('a quorum', async () => {
+      const now = await read()
+      return now.image === null ? { seen: now.problems } : { done: now.quorum! }
+    })
+    await untilSnapshot(folder, quorum.highWatermark)
+  }
+  await kafka.createTopic('one', [[1]])
+  await kafka.broker(1).stop()
+
+  for (const failedElections of [0, 40]) {
+    await untilLaterSnapshot()
+    await kafka.controller.end('SIGTERM')
+    // This is the disk of a voter that has just received a snapshot: the next batch is of a later epoch.
+    const names = readdirSync(folder).sort()
+    const kept = [names.findLast((name) => name.endsWith('.checkpoint')), 'quorum-state', 'partition.metadata']
+    for (const name of names) if (!kept.includes(name)) rmSync(join(folder, name))
+    const state = JSON.parse(readFileSync(join(folder, 'quorum-state'), 'utf8'))
+    state.leaderEpoch += failedElections
+    writeFileSync(join(folder, 'quorum-state'), JSON.stringify(state))
+    const restartedAt = Date.now()
+    await kafka.controller.launch('start')
+    await kafka.controller.untilAnswering()
+    await untilLaterSnapshot()
+
+    const { problems, facts } = await read()
+    expect(problems).toEqual([])
+    expect(facts.history?.since?.getTime()).toBeLessThan(restartedAt)
+  }
+  expect(await kafka.controller.log()).not.toContain('Unexpected error handling request')
 })

@@ -16,8 +16,6 @@ const MAX_EARLIER_OFFSETS = 2_000_000
 const EARLIER_LOG_MS = 10_000
 /** The end of the log that is searched for unclean elections. An idle quorum writes this much in 14 hours. */
 const SEARCHED_OFFSETS = 100_000
-/** The oldest snapshot's epoch is not reported. It is looked for this far below the epoch of the log's first batch. */
-const EPOCHS_TRIED = 4
 /** Kafka's largest metadata batch has 8 MB. A length far above it is damage, and is not buffered. */
 const MAX_BATCH_BYTES = 64 * 1024 * 1024
 /** Snapshots loaded in one read, at most: a log that is trimmed faster than it is read would never end. */
@@ -172,8 +170,10 @@ async function withEarlierHistory(requests: LogSource, cursor: Cursor, logStart:
   const until = performance.now() + EARLIER_LOG_MS
   try {
     // Offset 0 always redirects to the snapshot. It holds the first leader's control record, so nothing is missed.
-    const earlier = logStart === 0 ? emptyCursor({ offset: 1, epoch: 0 }) : await readOldestSnapshot(requests, logStart)
-    if (earlier === null) return null
+    const earlier =
+      logStart === 0
+        ? emptyCursor({ offset: 1, epoch: 0 })
+        : await readSnapshot(requests, await oldestSnapshotId(requests, logStart, cursor.position.epoch))
     earlier.degradedAtStart.clear()
     const end = await readLog(requests, earlier, { until, anyEpochUpTo: logStart === 0 ? cursor.start : -1 })
     return end.kind === 'current' ? earlier : null
@@ -203,16 +203,18 @@ async function addEarlierElections(requests: LogSource, cursor: Cursor, logStart
   }
 }
 
-/** The log starts where the oldest snapshot ends. */
-async function readOldestSnapshot(requests: LogSource, logStart: number): Promise<Cursor | null> {
-  const [first] = batchesIn((await requests.fetch(logStart + 1, null)).records)
-  const newest = first?.leaderEpoch ?? -1
-  for (let epoch = newest; epoch >= 0 && epoch > newest - EPOCHS_TRIED; epoch--) {
-    try {
-      return await readSnapshot(requests, { offset: logStart, epoch })
-    } catch (error) {
-      if (!(error instanceof LogRefusedError) || error.code !== ErrorCode.SNAPSHOT_NOT_FOUND) throw error
-    }
+/**
+ * The id of the oldest snapshot, which ends where the log starts. No answer reports its epoch, and FetchSnapshot must
+ * not guess it: Kafka answers a wrong id with a NullPointerException, and logs that as an error. But a fetch is redirected
+ * to a snapshot exactly if its epoch is below that one, so a binary search finds it. Beyond the log's end, a fetch
+ * brings no records.
+ */
+async function oldestSnapshotId(requests: LogSource, logStart: number, newestEpoch: number): Promise<LogPosition> {
+  let [lowest, highest] = [0, newestEpoch]
+  while (lowest < highest) {
+    const epoch = Math.floor((lowest + highest) / 2)
+    if ((await requests.fetch(Number.MAX_SAFE_INTEGER, epoch)).snapshot === null) highest = epoch
+    else lowest = epoch + 1
   }
-  return null
+  return { offset: logStart, epoch: lowest }
 }
