@@ -142,6 +142,16 @@ describe('the first screen of the default night', () => {
     expect(drawn.show('account').text).toMatch(/may have lost their.*TRUNCATED.*ledger-0.*Timeline/s)
   })
 
+  it('does not call offsets truncated while a step may still save them', () => {
+    const assessment = data.steps.assessment!
+    const partitions = [{ ...newlyWatched(ORDERS), cut: [{ from: 10, to: 15, epoch: 0 }] }]
+    const incident = { ...assessment.incident, progress: { ...assessment.incident.progress, partitions } }
+    const shownWith = (steps: typeof assessment.steps) =>
+      shown({ ...data, steps: { ...data.steps, assessment: { ...assessment, incident, steps } } }, 120, 40)
+    expect(shownWith(assessment.steps)).toContain('So far leaders lack 6 offsets (0 saved), 0 records replayed')
+    expect(shownWith(assessment.steps.filter(({ kind }) => kind !== 'save'))).toContain('6 offsets truncated (0 saved)')
+  })
+
   it('shows the progress, the rate and the time left of a running step in its phase', () => {
     const text = '176 MiB of 293 MiB, 31 MiB/s, 4 s left.'
     const stepRun = {

@@ -30,9 +30,11 @@ export function phasesPanel(view: View, width: number, height: number): PanelPro
   const { lesson } = data.place
   const cells = width < 64 ? 6 : width < 110 ? 12 : 20
   const phases = assessment === null ? [] : phasesOf(assessment)
+  const isSaveLeft = assessment?.steps.some(({ kind }) => kind === 'save') === true
+  const totals = totalsLine(shownSummary(data)?.totals, isSaveLeft)
   return {
     title: progressTitle(view),
-    lines: [...phases.map((phase) => phaseLine(phase, cells, view)), totalsLine(shownSummary(data)?.totals)],
+    lines: [...phases.map((phase) => phaseLine(phase, cells, view)), totals],
     footer: lesson === null ? '' : [span('muted', clauseWithin(`Demo: ${lesson}`, width - 6, look.glyphs.ellipsis))],
     width,
     height,
@@ -67,17 +69,26 @@ function phaseLine(phase: PhaseSteps, cells: number, { data: { stepRun, steps },
   return [`  ${name}`, ...bar('ok'), span(steps.isCurrent ? 'plain' : 'muted', phaseSummary(phase))]
 }
 
-function totalsLine(totals: IncidentTotals | undefined): Line {
+function totalsLine(totals: IncidentTotals | undefined, isSaveLeft: boolean): Line {
   if (totals === undefined) return ''
-  const { cut, saved, produced, lostEntirely } = totals
+  const { cut, produced, lostEntirely } = totals
   const unknown = uncertainOf(totals).length
   return [
     span('muted', '  So far   '),
     span('offline', lostEntirely.length === 0 ? '' : `${counted(lostEntirely.length, 'partition')} LOST ENTIRELY, `),
     span('unknown', unknown === 0 ? '' : `loss unknown in ${counted(unknown, 'partition')}, `),
-    span(cut > saved ? 'offline' : 'plain', cut === 0 ? '' : `${counted(cut, 'offset')} truncated`),
-    cut > 0 ? ` (${count(saved)} saved), ` : unknown + lostEntirely.length === 0 ? 'nothing truncated, ' : '',
+    ...(cut > 0 ? cutParts(totals, isSaveLeft) : unknown + lostEntirely.length === 0 ? ['nothing truncated, '] : []),
     `${counted(produced, 'record')} replayed`,
+  ]
+}
+
+/** Offsets count from when their leader lacks them. A stopped broker's disk may still hold them, until a step saves them. */
+function cutParts({ cut, saved }: IncidentTotals, isSaveLeft: boolean): readonly (Span | string)[] {
+  const offsets = counted(cut, 'offset')
+  const truncated = span(cut > saved ? 'offline' : 'plain', `${offsets} truncated`)
+  return [
+    cut > saved && isSaveLeft ? span('warning', `leaders lack ${offsets}`) : truncated,
+    ` (${count(saved)} saved), `,
   ]
 }
 
