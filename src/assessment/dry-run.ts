@@ -1,4 +1,4 @@
-import { missingFrom, rangesOf } from '../incident/log-ranges.js'
+import { missingFrom, rangesOf, unmatchedIn } from '../incident/log-ranges.js'
 import { isLeftOutOfReplay } from '../incident/recovery-options.js'
 import { hasHadLeaderSince } from '../incident/total-losses.js'
 import { mayBeAheadOfLeader } from '../incident/unknown-losses.js'
@@ -317,10 +317,25 @@ function takeover(before: Partition, leader: Replica | null): Change {
   }
 }
 
+/**
+ * The saved offsets that the new leader lacks, and that no replica holds any more. Example: broker 1 had diverged with
+ * 16-19, which were saved before its disk was replaced. No log shows them, but they count as truncated and are replayed.
+ */
+function heldOnlyBySalvages({ before, leader, recovers, beginsAgain }: Change, ledger: Ledger): readonly LostRange[] {
+  const log = replicaOnBroker(before.replicas, leader)?.log ?? null
+  const saved = ledger.savedAlready.concat(ledger.savedBySteps)
+  // If the log begins again, these offsets must not pass for all that it had.
+  if (!recovers || beginsAgain || log === null || saved.length === 0) return NONE
+  const onReplicas = before.replicas.flatMap(({ held }) => (held === null ? [] : rangesOf(held)))
+  const identified = saved.filter(({ epoch }) => epoch !== null)
+  return unmatchedIn(log, withoutRanges(identified, ledger.cut.concat(onReplicas)))
+}
+
 function effectOf(step: Step, change: Change, ledger: Ledger, isOfflineNow: boolean): PartitionEffect {
   const { before, leader, recovers } = change
   const { state, replicas } = before
-  const truncated = withoutRanges(mergeRanges(change.truncated), ledger.counted)
+  const lacked = mergeRanges(change.truncated.concat(heldOnlyBySalvages(change, ledger)))
+  const truncated = withoutRanges(lacked, ledger.counted)
   ledger.counted = ledger.counted.concat(truncated)
   const unsaved = withoutRanges(truncated, ledger.savedAlready)
   const all = distinctOffsets(truncated)

@@ -138,6 +138,15 @@ test('an approved recovery truncates no more than its dry run showed', {
   expect(judged).toBeGreaterThan(SEEDS.length / 2)
 })
 
+// The first seeds have none of these cases.
+test.each([
+  ['counts saved offsets whose disk has been replaced', 706],
+  ['holds although the start of another broker would elect the target of a copy', 1061],
+])('the dry run %s', async (_case, seed) => {
+  const { read, runs } = await readsOf(await incidentOf(seed))
+  expect(surprises(runs, read.at(-1)!)).toEqual([])
+})
+
 test('a recovery that nothing disturbs needs one approval', { timeout: 60_000 + 2_000 * SEEDS.length }, async () => {
   const seeds = SEEDS.slice(0, Math.ceil(SEEDS.length / 2))
   const found: string[] = []
