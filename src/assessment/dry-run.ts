@@ -242,9 +242,10 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
         if (index === undefined || typeof leader !== 'number') return null
         return takeover(before, replicaOnBroker(before.replicas, action.leaders[index]?.leader ?? null))
       case 'start': {
-        const started = replicaOnBroker(before.replicas, action.broker)
-        if (started?.access !== 'away' || typeof leader !== 'number') return null
+        if (typeof leader !== 'number') return null
         if (before.state.leader === null) return takeover(before, replicaOnBroker(before.replicas, leader))
+        const started = replicaOnBroker(before.replicas, action.broker)
+        if (started?.access !== 'away') return null
         const { known: truncated, unread } = recordsAtStakeOn(world, before, started)
         const unknownOn = unread === 'mayHoldMore' ? [started.broker] : NONE
         return truncated.length + unknownOn.length === 0 ? null : { ...kept, truncated, unknownOn }
@@ -322,12 +323,12 @@ function takeover(before: Partition, leader: Replica | null): Change {
  * 16-19, which were saved before its disk was replaced. No log shows them, but they count as truncated and are replayed.
  */
 function heldOnlyBySalvages({ before, leader, recovers, beginsAgain }: Change, ledger: Ledger): readonly LostRange[] {
-  const log = replicaOnBroker(before.replicas, leader)?.log ?? null
-  const saved = ledger.savedAlready.concat(ledger.savedBySteps)
   // If the log begins again, these offsets must not pass for all that it had.
-  if (!recovers || beginsAgain || log === null || saved.length === 0) return NONE
+  if (!recovers || beginsAgain || ledger.savedAlready.length + ledger.savedBySteps.length === 0) return NONE
+  const log = replicaOnBroker(before.replicas, leader)?.log ?? null
+  if (log === null) return NONE
   const onReplicas = before.replicas.flatMap(({ held }) => (held === null ? [] : rangesOf(held)))
-  const identified = saved.filter(({ epoch }) => epoch !== null)
+  const identified = ledger.savedAlready.concat(ledger.savedBySteps).filter(({ epoch }) => epoch !== null)
   return unmatchedIn(log, withoutRanges(identified, ledger.cut.concat(onReplicas)))
 }
 

@@ -11,6 +11,7 @@ import {
 import { isInternal } from '../../kafka/cluster/system-topics.js'
 import { stateAfterReturn, winnerOfReturn } from '../../kafka/replication/return-effect.js'
 import { brokerLists, NONE } from '../../lib/shared-lists.js'
+import { risksOfPartition } from './findings.js'
 import {
   lacksRecordsOf,
   type Partition,
@@ -318,13 +319,19 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
 /**
  * The world that is expected after the broker starts. In each of its partitions it follows the current leader, or
  * triggers the election that Kafka's rules predict, or only becomes a running replica that a later step can elect.
+ * The controller also looks at every other offline partition, and elects a running replica that is eligible there.
  */
 function afterStart(world: World, broker: number): World {
   const updated = classPreservingUpdater()
   const started = (partition: Partition): Partition => {
     const { state, replicas, isDoubtful } = partition
     const away = replicas.find((replica) => replica.broker === broker && replica.access === 'away')
-    if (away === undefined) return partition
+    if (away === undefined) {
+      const leader = state.leader === null ? risksOfPartition(partition).touched?.broker : undefined
+      return leader === undefined
+        ? partition
+        : updated(partition, ledBy(withPassedOverMarked(world, partition, leader), leader))
+    }
     const returning = { broker, stop: away.stop ?? world.assumedStop }
     const back = withReplica(partition, broker, (replica) => ({
       ...replica,

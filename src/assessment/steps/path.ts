@@ -1,6 +1,6 @@
 import { brokersToFence } from '../../kafka/cluster/nodes.js'
 import { addTo, countUp } from '../../lib/groups.js'
-import { logCopyOffers, pendingLogCopy } from './copy-offers.js'
+import { logCopyOffers } from './copy-offers.js'
 import { addCosts, isCheaper, type RecoveryCost, ZERO_COST } from './cost.js'
 import { partitionsByRisk, risksOfPartition } from './findings.js'
 import { type ElectOrWaitCosts, electOrWaitCostsOf } from './outlook.js'
@@ -40,7 +40,11 @@ export function neededDownOrFencedBrokers({ hosts, reading, incident }: World): 
  */
 export class CheapestRecovery {
   readonly partitions: readonly Partition[]
-  /** The brokers that must not start until a log copy is made or declined, because a new leader would rule the copy out. */
+  /**
+   * The brokers that must not start until a log copy is made or declined, because a new leader would rule the copy out.
+   * These are the replicas' brokers, or all brokers if Kafka would elect a running replica at any start. Example: broker 1
+   * led last, and runs with an empty log. The return of broker 3, which has no replica, would make it the leader.
+   */
   readonly awaitCopy: ReadonlySet<number>
   readonly best: StartOrder
   /**
@@ -56,7 +60,8 @@ export class CheapestRecovery {
   constructor(private readonly world: World) {
     const offered = new Set(logCopyOffers(world).map(({ partition }) => partition))
     const replicas = [...offered].flatMap(({ state }) => state.replicas)
-    this.awaitCopy = new Set(isCopyTargetElectedByAnyStart(world) ? world.hosts.keys() : replicas)
+    const isElectedAtAnyStart = [...offered].some((partition) => risksOfPartition(partition).touched !== null)
+    this.awaitCopy = new Set(isElectedAtAnyStart ? world.hosts.keys() : replicas)
     this.partitions = partitionsByRisk(world).offline.filter((partition) => !offered.has(partition))
     const leads = new Map<number, number>()
     const isFirstStart =
@@ -280,16 +285,4 @@ function withBestPlace(
     if (place >= earliest && isCheaper(cost, costs[best] ?? ZERO_COST)) best = place
   }
   return best === present ? order : others.toSpliced(best, 0, broker)
-}
-
-/**
- * Whether Kafka would elect the running target of a copy as soon as any broker starts, even one without a replica of the
- * partition. Example: broker 1 led last, and runs with an empty log, to which that of broker 4 is to be copied. The
- * return of broker 3 makes the controller look at every offline partition, so broker 1 has to be stopped first.
- */
-function isCopyTargetElectedByAnyStart(world: World): boolean {
-  const copy = pendingLogCopy(world)
-  return (
-    copy?.offers.some(({ partition }) => risksOfPartition(partition).touched?.broker === copy.target.broker) === true
-  )
 }

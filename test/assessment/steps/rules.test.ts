@@ -1,9 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { assess } from '../../../src/assessment/assessment.js'
+import { dryRunning } from '../../../src/assessment/dry-run.js'
 import { startBlockersAssumingDisks } from '../../../src/assessment/steps/advise.js'
 import type { WipedPartition } from '../../../src/incident/detectors/seen-partition.js'
 import type { Reading } from '../../../src/incident/reading.js'
 import { update } from '../../../src/incident/update.js'
+import { runAtOnce } from '../../../src/lib/slices.js'
 import { elect, fate, kill, LAGGING, replace, start, stop, write } from '../../robot/written-incident.js'
 import { assessed, type Outage, pathOf, USUAL } from './assessed.js'
 
@@ -21,6 +23,16 @@ const ONE_DIRECTORY_REPLACED: Outage = {
   ],
   history: [write(5), write(5, 1), stop(2), write(3, 1), kill(1), replace(1), start(1)],
 }
+/** Broker 1 led t-0 last, and runs with an empty log that Kafka elects at any start. Broker 3 has only t-1. */
+const electedAtAnyStart = (other: 'readable' | 'gone'): Outage => ({
+  partitions: [[1, 2], [3]],
+  history: [
+    ...[write(5), write(5, 1), stop(3), stop(2), kill(1)],
+    ...[{ replaceLogDir: { broker: 1, path: '/a', electedAtOnce: false } }, start(1), fate(2, other)],
+  ],
+  declared: { 1: 'emptied', 2: other, 3: 'intact' },
+  mounted: other === 'readable' ? [2] : [],
+})
 const UNCLEAN = {
   ...USUAL,
   partitions: [[1, 2], [3]],
@@ -279,6 +291,22 @@ describe('a voter that runs, but has not caught up', () => {
     const history = [write(5), stop(2), write(3), kill(1), replace(1), start(1)]
     const outage: Outage = { partitions: [[1, 2]], history, declared: { 1: 'emptied' } }
     expect(await pathWhileBehind(outage, 3)).toMatch(/^(disableUnclean |save )*stop-1\(endQuorum\)/)
+  })
+})
+
+describe('the start of a broker without a replica of an offline partition', () => {
+  test('waits for the answer about a copy, which the election that it causes would rule out', async () => {
+    expect(pathOf(await assessed(electedAtAnyStart('readable')))).toMatch(/^copyTarget .*start-3/)
+  })
+
+  test('shows in the dry run the election that it causes, although the operator has excluded that partition', async () => {
+    const { reading, incident } = await assessed(electedAtAnyStart('gone'))
+    const entries = new Map([['t-0', { topic: 't', partition: 0, choice: { kind: 'takenOut' } as const }]])
+    const { steps } = runAtOnce(dryRunning(assess(reading, incident, { entries })))
+    expect(steps.find(({ step }) => step.id === 'start-3')?.effects).toMatchObject([
+      { partition: 0, leader: 1, isLostEntirely: true },
+      { partition: 1, leader: 3, isLostEntirely: false },
+    ])
   })
 })
 
