@@ -1,7 +1,8 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { commonRanges, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
+import { commonRanges, type LostRange, mergeRanges, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
 import { type ConsumerReport, consumerReportOf, consumersField } from './consumer-report.js'
-import type { Progress } from './record.js'
+import { rangesOf } from './log-ranges.js'
+import type { Progress, WatchedPartition } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { isLostEntirely } from './total-losses.js'
 
@@ -22,6 +23,10 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly unknownOn: readonly number[]
   /** Of those, the brokers that lost their disk. Absent: none. */
   readonly lostOn?: readonly number[]
+  /** Offsets of `cut` that are not saved, and were given up or lost with their disks. Absent: none. */
+  readonly givenUp?: number
+  /** Offsets of `cut` that are neither saved nor given up, and that offline replicas held when last read. Absent: none. */
+  readonly stillHeld?: { readonly offsets: number; readonly brokers: readonly number[] }
   /** Saved offsets that the topic may need, and that no replay has sent. Absent: none. */
   readonly unreplayed?: number
   /** The application's records that a replay has left under an older value. Absent: none. */
@@ -84,6 +89,25 @@ export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals)
   return partitions.filter((entry) => entry.safety === 'unsaved' && !acknowledged.has(partitionName(entry)))
 }
 
+/**
+ * The part of `ranges` that offline replicas held when they were last read. A replica truncates only once it follows
+ * its leader. Example: broker 2 leads with offsets 0-9, and the stopped broker 1 has 0-14. The leader lacks 10-14, but
+ * they can be saved until broker 1 starts.
+ */
+function heldByOfflineReplicas(
+  { state, logs }: Pick<WatchedPartition, 'state' | 'logs'>,
+  ranges: readonly LostRange[],
+): NonNullable<PartitionTotals['stillHeld']> {
+  const holders = logs
+    .filter(({ log }) => ranges.length > 0 && state?.offlineReplicas.includes(log.broker) === true)
+    .map(({ log, salvageable }) => ({ broker: log.broker, held: commonRanges(ranges, rangesOf(salvageable ?? log)) }))
+    .filter(({ held }) => held.length > 0)
+  return {
+    offsets: offsetsIn(mergeRanges(holders.flatMap(({ held }) => held))),
+    brokers: holders.map(({ broker }) => broker),
+  }
+}
+
 export function totalsOf(progress: Progress): IncidentTotals {
   const { partitions: watched, unreadBrokers, restartingBrokers = [] } = progress
   const partitions = watched
@@ -92,6 +116,8 @@ export function totalsOf(progress: Progress): IncidentTotals {
       ({
         topic,
         partition,
+        state,
+        logs,
         cut,
         saved,
         givenUp,
@@ -108,6 +134,10 @@ export function totalsOf(progress: Progress): IncidentTotals {
         const savedRanges = holding.flatMap(({ ranges }) => ranges)
         const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
         const unreplayed = Math.max(withheld, offsetsIn(withoutRanges(commonRanges(cut, savedRanges), produced)))
+        const allGivenUp = [...givenUp, ...writtenOff]
+        const notSaved = withoutRanges(cut, savedRanges)
+        const givenUpOffsets = offsetsIn(commonRanges(notSaved, allGivenUp))
+        const stillHeld = heldByOfflineReplicas({ state, logs }, withoutRanges(notSaved, allGivenUp))
         return {
           topic,
           partition,
@@ -118,10 +148,12 @@ export function totalsOf(progress: Progress): IncidentTotals {
             known: cut,
             unread: unknownOn.length > 0 || (cut.length === 0 && totalLoss !== undefined) ? 'mayHoldMore' : null,
             saved: savedRanges,
-            givenUp: [...givenUp, ...writtenOff],
+            givenUp: allGivenUp,
           }).kind,
           unknownOn,
           ...(lost.length > 0 && { lostOn: lost }),
+          ...(givenUpOffsets > 0 && { givenUp: givenUpOffsets }),
+          ...(stillHeld.offsets > 0 && { stillHeld }),
           ...(unreplayed > 0 && { unreplayed }),
           ...(overwritten > 0 && { overwritten }),
           ...(maybeOverwritten > 0 && { maybeOverwritten }),

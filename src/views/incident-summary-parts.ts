@@ -158,16 +158,35 @@ function truncatedText({ cut, saved, unknown, lostEntirely, partitions, unreadBr
   return `${isExact ? '' : 'at least '}${offsetsText(cut)} in ${where}, ${kept} of them saved`
 }
 
-/** The truncated records that no salvage holds, by whether the operator has decided that. */
+/** The offsets that the leader lacks, and that are neither saved nor left to be saved from an offline replica. */
+export function goneOffsets({ cut, saved, stillHeld }: PartitionTotals): number {
+  return cut - saved - (stillHeld?.offsets ?? 0)
+}
+
+/** The records that no salvage holds, by whether they can still be saved, and whether the operator has given them up. */
 function notSavedFacts(totals: IncidentTotals): Fact[] {
-  const fact = (some: readonly PartitionTotals[], [label, why, token]: Fact): Fact[] => {
-    const offsets = some.reduce((sum, { cut, saved }) => sum + cut - saved, 0)
+  const fact = (
+    among: readonly PartitionTotals[],
+    offsetsOf: typeof goneOffsets,
+    [label, why, token]: Fact,
+  ): Fact[] => {
+    const some = among.filter((entry) => offsetsOf(entry) > 0)
+    const offsets = some.reduce((sum, entry) => sum + offsetsOf(entry), 0)
     return some.length === 0 ? [] : [[label, `${offsetsText(offsets)} of ${someNames(some)}${why}`, token ?? 'plain']]
   }
-  const givenUp = totals.partitions.filter(({ safety }) => safety === 'givenUp')
+  const { partitions } = totals
+  const unconsented = lostWithoutConsent(totals)
+  const holders = [...new Set(partitions.flatMap(({ stillHeld }) => stillHeld?.brokers ?? []))].sort((a, b) => a - b)
+  const where = `, last seen in offline replicas on ${brokerList(holders)}`
+  const known = partitions.filter(({ safety }) => safety !== 'notRead')
   return [
-    ...fact(lostWithoutConsent(totals), ['NOT SAVED', ', which no one has given up', 'danger']),
-    ...fact(givenUp, ['Given up', '', 'warning']),
+    ...fact(unconsented, (entry) => goneOffsets(entry) - (entry.givenUp ?? 0), [
+      'NOT SAVED',
+      ', which no one has given up',
+      'danger',
+    ]),
+    ...fact(partitions, ({ stillHeld }) => stillHeld?.offsets ?? 0, ['Not saved yet', where, 'warning']),
+    ...fact(known, ({ givenUp = 0 }) => givenUp, ['Given up', '', 'warning']),
   ]
 }
 

@@ -24,13 +24,39 @@ test('the summary gives the totals, what is unknown and where records are saved'
   const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
   expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
     'Truncated: at least 20 offsets in 2 partitions, 12 of them saved. Replayed: 8 records.',
-    'NOT SAVED: 8 offsets of orders-0 payments-0, which no one has given up.',
+    'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
     'Not replayed: 4 saved offsets of orders-0 payments-0 ("salvage produce FOLDER" replays them, or says why not).',
     'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read, or is damaged.',
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
   ])
   expect(summaryLines(incidentSummaryOf(OPEN))).toEqual(['Truncated: nothing. Replayed: 0 records.'])
+})
+
+const SAMPLE = watchedPartition('orders')
+const withReplicaEndingAt = (logEndOffset: number) =>
+  SAMPLE.logs.map((seen) => ({ ...seen, log: { ...seen.log, logEndOffset } }))
+const GIVEN_UP = [{ from: 19, to: 19, epoch: 4 }]
+
+test.each([
+  ['the offline replica has them', {}, ['Not saved yet: 4 offsets']],
+  ['that replica is online', { state: { ...SAMPLE.state!, offlineReplicas: [] } }, ['NOT SAVED: 4 offsets']],
+  ['that replica has truncated them', { logs: withReplicaEndingAt(10) }, ['NOT SAVED: 4 offsets']],
+  [
+    'that replica has one of them',
+    { logs: withReplicaEndingAt(17) },
+    ['NOT SAVED: 3 offsets', 'Not saved yet: 1 offset'],
+  ],
+  ['one is given up', { givenUp: GIVEN_UP }, ['Not saved yet: 3 offsets', 'Given up: 1 offset']],
+  [
+    'they are gone, and one is given up',
+    { logs: [], givenUp: GIVEN_UP },
+    ['NOT SAVED: 3 offsets', 'Given up: 1 offset'],
+  ],
+  ['the disk of that replica is lost', { writtenOff: SAMPLE.held }, ['Given up: 4 offsets']],
+])('each unsaved offset is reported once, with its fate, if %s', (_case, changes, expected) => {
+  const lines = summaryLines(incidentSummaryOf({ ...OPEN, partitions: [watchedPartition('orders', changes)] }))
+  expect(lines.flatMap((line) => /^(not saved|given up).*?offsets?/i.exec(line)?.[0] ?? [])).toEqual(expected)
 })
 
 test('an unknown loss names the lost disk, and is not shown as a number', () => {

@@ -10,6 +10,7 @@ import { partitionName } from '../../../../src/kafka/cluster/snapshot.js'
 import { loadNamedScenario } from '../../../../src/simulator/scenarios/named.js'
 import { incidentSummaryOf } from '../../../../src/views/incident-summary.js'
 import { plainText } from '../../../../src/views/layout/line.js'
+import { watchedPartition } from '../../../incident/sample-progress.js'
 import { WatchedNight } from '../../../recovery/watch/watched-night.js'
 import { NightConsole } from '../../app/night-console.js'
 import { DrawnConsole, dataOf } from '../shown-scenario.js'
@@ -142,14 +143,17 @@ describe('the first screen of the default night', () => {
     expect(drawn.show('account').text).toMatch(/may have lost their.*TRUNCATED.*ledger-0.*Timeline/s)
   })
 
-  it('does not call offsets truncated while a step may still save them', () => {
+  it.each([
+    ['an offline replica still holds the unsaved ones', {}, 'So far leaders lack 10 offsets (6 saved)'],
+    ['they are gone, although a save of other records is left', { logs: [] }, 'So far 10 offsets truncated (6 saved)'],
+  ])('words the offsets that leaders lack if %s', (_case, changes, line) => {
     const assessment = data.steps.assessment!
-    const partitions = [{ ...newlyWatched(ORDERS), cut: [{ from: 10, to: 15, epoch: 0 }] }]
+    const partitions = [watchedPartition('orders', changes)]
     const incident = { ...assessment.incident, progress: { ...assessment.incident.progress, partitions } }
-    const shownWith = (steps: typeof assessment.steps) =>
-      shown({ ...data, steps: { ...data.steps, assessment: { ...assessment, incident, steps } } }, 120, 40)
-    expect(shownWith(assessment.steps)).toContain('So far leaders lack 6 offsets (0 saved), 0 records replayed')
-    expect(shownWith(assessment.steps.filter(({ kind }) => kind !== 'save'))).toContain('6 offsets truncated (0 saved)')
+    expect(assessment.steps.map(({ kind }) => kind)).toContain('save')
+    expect(shown({ ...data, steps: { ...data.steps, assessment: { ...assessment, incident } } }, 120, 40)).toContain(
+      line,
+    )
   })
 
   it('shows the progress, the rate and the time left of a running step in its phase', () => {

@@ -4,7 +4,7 @@ import { endsByItself } from '../../../../assessment/steps/step.js'
 import { STEP_PHASES } from '../../../../assessment/steps/traits.js'
 import type { IncidentTotals } from '../../../../incident/totals.js'
 import { count, counted } from '../../../../lib/text/wording.js'
-import { uncertainOf } from '../../../../views/incident-summary-parts.js'
+import { goneOffsets, uncertainOf } from '../../../../views/incident-summary-parts.js'
 import { type Line, lineWidth, type Span, span, type Token, withRight } from '../../../../views/layout/line.js'
 import { clauseWithin } from '../../../../views/layout/sentence.js'
 import { phaseName, phaseSummary } from '../../../../views/phases.js'
@@ -30,8 +30,7 @@ export function phasesPanel(view: View, width: number, height: number): PanelPro
   const { lesson } = data.place
   const cells = width < 64 ? 6 : width < 110 ? 12 : 20
   const phases = assessment === null ? [] : phasesOf(assessment)
-  const isSaveLeft = assessment?.steps.some(({ kind }) => kind === 'save') === true
-  const totals = totalsLine(shownSummary(data)?.totals, isSaveLeft)
+  const totals = totalsLine(shownSummary(data)?.totals)
   return {
     title: progressTitle(view),
     lines: [...phases.map((phase) => phaseLine(phase, cells, view)), totals],
@@ -69,7 +68,7 @@ function phaseLine(phase: PhaseSteps, cells: number, { data: { stepRun, steps },
   return [`  ${name}`, ...bar('ok'), span(steps.isCurrent ? 'plain' : 'muted', phaseSummary(phase))]
 }
 
-function totalsLine(totals: IncidentTotals | undefined, isSaveLeft: boolean): Line {
+function totalsLine(totals: IncidentTotals | undefined): Line {
   if (totals === undefined) return ''
   const { cut, produced, lostEntirely } = totals
   const unknown = uncertainOf(totals).length
@@ -77,17 +76,18 @@ function totalsLine(totals: IncidentTotals | undefined, isSaveLeft: boolean): Li
     span('muted', '  So far   '),
     span('offline', lostEntirely.length === 0 ? '' : `${counted(lostEntirely.length, 'partition')} LOST ENTIRELY, `),
     span('unknown', unknown === 0 ? '' : `loss unknown in ${counted(unknown, 'partition')}, `),
-    ...(cut > 0 ? cutParts(totals, isSaveLeft) : unknown + lostEntirely.length === 0 ? ['nothing truncated, '] : []),
+    ...(cut > 0 ? cutParts(totals) : unknown + lostEntirely.length === 0 ? ['nothing truncated, '] : []),
     `${counted(produced, 'record')} replayed`,
   ]
 }
 
 /** Offsets count from when their leader lacks them. A stopped broker's disk may still hold them, until a step saves them. */
-function cutParts({ cut, saved }: IncidentTotals, isSaveLeft: boolean): readonly (Span | string)[] {
+function cutParts({ cut, saved, partitions }: IncidentTotals): readonly (Span | string)[] {
   const offsets = counted(cut, 'offset')
-  const truncated = span(cut > saved ? 'offline' : 'plain', `${offsets} truncated`)
+  const isAnyGone = partitions.some((entry) => goneOffsets(entry) > 0)
+  const truncated = span(isAnyGone ? 'offline' : 'plain', `${offsets} truncated`)
   return [
-    cut > saved && isSaveLeft ? span('warning', `leaders lack ${offsets}`) : truncated,
+    cut > saved && !isAnyGone ? span('warning', `leaders lack ${offsets}`) : truncated,
     ` (${count(saved)} saved), `,
   ]
 }
