@@ -39,9 +39,9 @@ describe('salvage show', () => {
     expect(ran).toMatchObject({ exit: 0, stderr: '' })
     expect(ran.stdout.replaceAll(/ +$/gm, '')).toMatchInlineSnapshot(`
       "made-cluster  saved 2026-12-01 03:00:00 UTC  plan plan-1
-      5 records of 2 partitions, 397 B
+      5 records of 2 partitions, 385 B
 
-      ledger-0, broker 3 (the same on broker 2): offsets 121 to 124, 4 records, 305 B, 02:11:07 to 02:11:07 UTC
+      ledger-0, broker 3 (the same on broker 2): offsets 121 to 124, 4 records, 293 B, 02:11:07 to 02:11:07 UTC
       OFFSET  EPOCH  TIME (UTC)               KEY         VALUE         HEADERS         NOTES
          121      5  2026-12-01 02:11:07.244  key-121     value-121
          122      5  2026-12-01 02:11:07.245  key-122     value-122
