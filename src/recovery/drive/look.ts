@@ -156,7 +156,7 @@ function describeVerdict(
   examined: DiskExamination & DiskExaminationRequest,
   faults: readonly StartFault[],
 ): Pick<StepOutcome, 'text' | 'notes'> {
-  const { broker, findings, joined } = examined
+  const { broker, findings, inspection, joined } = examined
   // No step handles a folder that is or may be of a deleted topic, or a file that Kafka does not know, so the notes name them.
   const unusual = findings.filter(
     ({ code, reaction }) => code === 'otherStray' || code === 'deletedTopic' || reaction === 'unrecognised',
@@ -164,10 +164,12 @@ function describeVerdict(
   // If the operator is asked about the disks next, the notes list the faults and their remedies. No step has shown them
   // yet, and a remedy may change the answer.
   const isAsked = state === null && pending.length === 0
+  // The warnings of a directory are about its checkpoints, which a look reports as faults, with their remedies.
+  const repeated = new Set(faults.length === 0 ? [] : inspection.directories.flatMap(({ warnings }) => warnings))
   const notes = [
     ...(doubt === null ? [] : [placeAdvice(broker)]),
     ...[...(isAsked ? faults : []), ...unusual].map(faultText),
-    ...(areLogsUsable ? joined.notes : []),
+    ...(areLogsUsable ? joined.notes.filter((note) => !repeated.has(note)) : []),
   ]
   if (areLogsUsable && faults.length === 0 && joined.event.logs.length > 0) return { text: joined.text.trim(), notes }
   const ending = isAsked || faults.length === 0 ? '.' : `, and have faults: ${faultCausesText(faults)}`
