@@ -177,6 +177,8 @@ describe('a broker that does not start', () => {
         return (await hasOfflineDir(stage)) ? { done: undefined } : { seen: 'online' }
       })
       await stage.kafka.broker(1).stop()
+      // Log recovery deletes producer snapshots, and the pages that this frees can be enough for the start.
+      execFileSync('find', [disk.b, '-name', '*.snapshot', '-delete'])
       fill()
       expect((await inspected(robot)).faults).toMatchObject([
         { code: 'full', remedy: expect.stringContaining('Delete no segment') },
