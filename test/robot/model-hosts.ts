@@ -36,6 +36,8 @@ function supervisedState(world: World, broker: number): SupervisedState {
   const unit = { name: 'unit kafka.service', runId: 'first', uptimeMs: null, restarts: 3, lastExit: null, marks: [] }
   if (world.broker(broker).isUp) return { ...unit, phase: 'running', uptimeMs: 3_600_000 }
   if (world.booting.has(broker)) return { ...unit, phase: 'running', uptimeMs: 1_000 }
+  // A node that runs as a controller only is still a process of its unit.
+  if (world.cluster.quorum.running.has(broker)) return { ...unit, phase: 'running', uptimeMs: 3_600_000 }
   return { ...unit, phase: world.crashLooping.has(broker) ? 'restarting' : 'stopped' }
 }
 
