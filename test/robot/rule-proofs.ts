@@ -53,7 +53,7 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
     },
     fails: 'repeats wait',
   },
-  awaitSupervisedStarts: {
+  awaitRestartedBrokers: {
     incident: {
       partitions: [[1, 2]],
       history: [write(5), kill(1)],

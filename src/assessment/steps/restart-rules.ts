@@ -3,7 +3,6 @@ import { begunRestartHold, restartHoldId, stopsAndStartsOf } from '../../inciden
 import { hasMajorityRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { isBlackout } from '../../kafka/cluster/snapshot.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
-import { inspectDisksOnHosts } from './host-rules.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
 
@@ -77,40 +76,13 @@ function isStartOfStep(progress: Progress, broker: number): boolean {
   return !hasServed && !progress.ranAfter?.some((run) => run.broker === broker && run.at >= last.at)
 }
 
-/** Waits for the brokers whose start a supervisor is running. Each will either serve, or fail and be held. */
-export function awaitSupervisedStarts(world: World): ProposedStep[] {
-  const { reading, settled, hosts } = world
-  const restarted = [...(reading.supervised ?? [])].flatMap(([broker, { restarts }]) =>
-    restarts === null || !hosts.has(broker) || settled.has(restartHoldId(broker)) ? [] : broker,
+/** Waits for a broker that its supervisor has started again. It will either serve, or fail and be held. */
+export function awaitRestartedBrokers({ reading, settled, hosts }: World): ProposedStep[] {
+  return [...(reading.supervised ?? [])].flatMap(([broker, { restarts }]): ProposedStep | [] =>
+    restarts === null || !hosts.has(broker) || settled.has(restartHoldId(broker))
+      ? []
+      : { action: { kind: 'wait', until: 'started', broker }, partitions: [] },
   )
-  const brokers = new Set([...restarted, ...startingBrokersToInspect(world)])
-  return [...brokers].map((broker) => ({ action: { kind: 'wait', until: 'started', broker }, partitions: [] }))
-}
-
-/**
- * The brokers that a step has started, and whose disks are due to be read.
- *
- * Such a broker counts as down until it opens its port, but it locks its directories before that. A look would fail,
- * and the operator would be asked about the disks of a healthy broker. Example: broker 1 recovers its logs in a
- * container without probes, and briefly leads a partition there. That outdates what was read on its disk, just as its
- * pod starts.
- */
-function startingBrokersToInspect(world: World): number[] {
-  if (world.isForecast) return []
-  return inspectDisksOnHosts(world).flatMap(({ action }) =>
-    action.kind === 'inspect' && action.look?.logDir === null && isStartRunning(world, action.broker)
-      ? action.broker
-      : [],
-  )
-}
-
-/** Whether a step has begun this broker's start, and a process runs that is neither held nor a controller only. */
-function isStartRunning({ reading, incident }: World, broker: number): boolean {
-  const last = stopsAndStartsOf(incident.progress, broker).at(-1)?.step
-  if (last?.kind !== 'start' || last.result !== 'begun') return false
-  const supervised = reading.supervised?.get(broker)
-  if (supervised?.phase !== 'launched' && supervised?.phase !== 'running') return false
-  return markOf(supervised, 'held') === null && markOf(supervised, 'controllerOnly') === null
 }
 
 /** The world in which a restarting node is held. Unlike the stop of a running broker, that says nothing about its disks. */

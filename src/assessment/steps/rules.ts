@@ -19,7 +19,7 @@ import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { inspectViaMountOrProfileCommand } from './inspect-rules.js'
 import { neededDownOrFencedBrokers, runningBrokersWithFailedLogDirs } from './path.js'
 import { produce } from './replay-rules.js'
-import { awaitSupervisedStarts, holdRestartingNodes } from './restart-rules.js'
+import { awaitRestartedBrokers, holdRestartingNodes } from './restart-rules.js'
 import { saveAtRiskRecordsFirst, saveFromDisk } from './save-rules.js'
 import { type DiskQuestion, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
@@ -39,7 +39,7 @@ const RULES: readonly Rule[] = [
   holdRestartingNodes,
   restoreAssignments,
   awaitAnswers,
-  awaitSupervisedStarts,
+  awaitRestartedBrokers,
   inspectDisksOnHosts,
   remedyFaults,
   declare,

@@ -13,8 +13,9 @@ import {
 } from './quorum-rules.js'
 import { holdRestartingNodes, nodesWithLaunchedBrokers } from './restart-rules.js'
 import { nextStepsFromRules } from './rules.js'
+import { awaitingStartingBroker } from './starting-brokers.js'
 import { type Action, holdsRestartingNode, mustKeepBrokerDown, type ProposedStep, type Step } from './step.js'
-import { awaitingStartingBroker, quorumRecoverySteps } from './voter-rules.js'
+import { quorumRecoverySteps } from './voter-rules.js'
 import type { World } from './world.js'
 
 /**
@@ -46,7 +47,7 @@ export function nextStepsWithSafeguards(
   world: World,
   { voters, unheld }: VotersAndUnconfirmedStops,
 ): readonly ProposedStep[] {
-  const guarded = (of: World): ProposedStep[] => {
+  const adapted = (of: World): ProposedStep[] => {
     const proposals = nextStepsFromRules(of)
     // The vote of a restarting node comes and goes, so its hold does not try to keep the quorum.
     if (proposals.some(({ action }) => holdsRestartingNode(action))) return [...proposals]
@@ -56,6 +57,7 @@ export function nextStepsWithSafeguards(
     // Their order is free, so a stopped voter goes before one whose restart would end the quorum.
     return safe.toSorted((a, b) => Number(endsQuorum(a)) - Number(endsQuorum(b))).slice(0, 1)
   }
+  const guarded = (of: World): readonly ProposedStep[] => awaitingStartingBroker(of, adapted(of))
   const nodes = nodesWithLaunchedBrokers(world)
   const isAllDown = nodes !== undefined && world.reading.snapshot.brokers.every(({ state }) => state !== 'up')
   const lost = findActiveAlarm(world, 'noQuorum')
@@ -65,7 +67,7 @@ export function nextStepsWithSafeguards(
   if (holds.length > 0) return holds
   if (isAllDown) {
     const first = quorumRecoverySteps(world, nodes)
-    return first.length > 0 ? first : awaitingStartingBroker(world, nodes, guarded(asIfRestored))
+    return first.length > 0 ? first : guarded(asIfRestored)
   }
   if (lost === undefined) return guarded(world)
   const node = voterStoppedByStepThatRestoresQuorum(world, voters)

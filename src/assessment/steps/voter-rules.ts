@@ -11,6 +11,7 @@ import {
   type NodeOnHost,
 } from '../../kafka/cluster/nodes.js'
 import { inspectDisksOnHosts, knownStartFaults, manualFixBeforeStart, remedyFaults } from './host-rules.js'
+import { waitUntilStarted } from './starting-brokers.js'
 import { brokerOfAction, type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
 import { skippedStepBaseIds, type World } from './world.js'
 
@@ -44,7 +45,7 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
   const atWork = nodes.length === 1 ? nodes[0] : nodes.find(isAtWork)
   const isStarting = (node: NodeOnHost): boolean => startsUnasked(world.incident, node)
   const hasMajority = hasMajorityRunning(nodes)
-  const waitForBroker = hasMajority ? waitUntilStarted(world, nodes.find(isStarting)) : null
+  const waitForBroker = hasMajority ? waitUntilStarted(world, nodes.find(isStarting)?.id) : null
   if (waitForBroker !== null) return [waitForBroker]
   if (nodes.length === 1) return []
 
@@ -79,38 +80,6 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
     return nodes.some((node) => lastStartOf(world, node) !== undefined) || world.isForecast ? [wait] : []
   const isElected = hasMajorityRunning(found) || atWork !== undefined
   return isElected && (isBack || atWork?.isVoter === true) && !awaitsFencing(nodes) ? [] : [wait]
-}
-
-/**
- * Replaces the proposed steps by a wait, if a broker is starting and the rules have already moved on from its start.
- *
- * Kafka registers a broker, unfences it and makes it a leader before the broker opens its port. In between, the metadata
- * shows the effect of the start, while the broker still counts as down. Example: broker 2 is starting, and already leads
- * the partitions for which it was started. The rules would now prefer to start broker 1, as if broker 2 stayed down, and
- * the restart of node 1 could also interrupt the quorum.
- */
-export function awaitingStartingBroker(
-  world: World,
-  nodes: readonly NodeOnHost[],
-  proposals: readonly ProposedStep[],
-): readonly ProposedStep[] {
-  if (world.isForecast || !hasMajorityRunning(nodes)) return proposals
-  const starting = nodes.find(({ process }) => process === 'starting')
-  const wait = waitUntilStarted(world, starting)
-  if (wait === null) return proposals
-  const next = proposals[0]?.action
-  // The start itself stays the next step, because the driver watches it on the host and reports its failure.
-  if (next?.kind === 'start' && next.broker === starting?.id) return proposals
-  // These two steps protect records regardless of which brokers run, so they do not wait.
-  if (next?.kind === 'fixRecord' || next?.kind === 'disableUnclean') return proposals
-  return [wait]
-}
-
-/** The wait for a starting node. Null if there is no such node, or if the operator has skipped that wait. */
-function waitUntilStarted({ settled }: World, node: NodeOnHost | undefined): ProposedStep | null {
-  if (node === undefined) return null
-  const action = { kind: 'wait', until: 'started', broker: node.id } as const
-  return settled.has(stepKey(action)) ? null : { action, partitions: [] }
 }
 
 /**
