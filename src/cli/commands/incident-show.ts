@@ -25,6 +25,7 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
   if (output.json) {
     output.document(summaryToJson(clusterId, summary))
   } else {
+    output.note('This summary is from the last reading. If the cluster has changed since, run "status" first.')
     const document = summaryDocument(clusterId, summary)
     const page = { width: output.columns, all: true }
     output.text(options.markdown === true ? documentMarkdown(document) : documentText(document, page))

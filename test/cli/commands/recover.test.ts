@@ -129,7 +129,9 @@ describe("a profile's commands", () => {
     expect(exit).toBe(1)
     expect(JSON.parse(stdout)).toMatchObject({ stopped: 'failed', performed: [{ id: 'stop-1', done: false }] })
     expect(await ran()).toBe('stop 1\n')
-    expect((await night.run('incident', 'show')).stdout).toContain('exit 7')
+    const summary = await night.run('incident', 'show')
+    expect(summary.stdout).toContain('exit 7')
+    expect(unwrapped(summary.stderr)).toMatch(/from the last reading.* run "status" first/)
   })
 
   test('--yes does not start a broker that it has just stopped for a repair', async () => {
