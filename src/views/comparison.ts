@@ -119,7 +119,7 @@ const KAFKA_REASONS = {
   isr: 'it is in the ISR',
   elr: 'it is in the ELR',
   lastKnownLeader: 'it led last',
-  order: 'it is first in the assignment',
+  order: 'it is the first live replica',
 } as const
 
 function kafkaSentences({ kafkaTakes: takes, chosen }: Comparison): Document {

@@ -59,7 +59,7 @@ describe('on a bad night', () => {
     const best = flat(compare(data, 'orders-0', undefined, 120, 40))
     expect(best).toContain('1 down, not read ? ? cannot; may hold more')
     expect(best).toContain('Electing broker 4 truncates offsets 11,900-12,649 (750) on broker 3.')
-    expect(best).toContain('Kafka would elect broker 3 (it is first in the assignment), not broker 4.')
+    expect(best).toContain('Kafka would elect broker 3 (it is the first live replica), not broker 4.')
     expect(best).toContain('The logs are the same up to offset 11,900.')
     expect(flat(compare(data, 'orders-0', '3', 120, 40))).toContain(
       'truncates offsets 11,900-12,309 (410) on broker 4. At least 380 of these were committed.',
@@ -114,7 +114,7 @@ it('a leader chosen by hand is marked on the screen and by replicas', async () =
   for (const lines of [compare(console.data, 'a-0'), replicas(console.data, 'a-0')]) {
     expect(flat(lines)).toMatch(/1 \(best\) \S+x 100 .* 2 \(chosen\) \S+ 80 /)
     expect(flat(lines)).toContain('Chosen by hand: broker 2')
-    expect(flat(lines)).toContain('Kafka would elect broker 1 (it is first in the assignment), not broker 2.')
+    expect(flat(lines)).toContain('Kafka would elect broker 1 (it is the first live replica), not broker 2.')
   }
   await console.close()
 })
