@@ -3,6 +3,7 @@ import { markOf } from '../kafka/cluster/supervision.js'
 import type { AdvisedNodes } from './event.js'
 import type { Reading } from './reading.js'
 import { brokerAskedToStart, type Hold, type Progress, type TimelineEntry, type Voter } from './record.js'
+import { stopsAndStartsOf } from './restart-holds.js'
 
 type Nodes = Pick<Progress, 'voters' | 'holds'>
 
@@ -72,9 +73,11 @@ function lastOffsetOf(
 }
 
 /** Notes what the steps ask for, because the operator may do it before the next reading. */
-export function advisedNodes({ voters, holds = [] }: Progress, { toHold, controllerOnly }: AdvisedNodes): Nodes {
+export function advisedNodes(progress: Progress, { toHold, controllerOnly }: AdvisedNodes): Nodes {
+  const { voters, holds = [] } = progress
   const kept = holds.filter(
-    ({ broker, quietSince, returns }) => quietSince !== null || returns > 0 || toHold.includes(broker),
+    ({ broker, quietSince, returns }) =>
+      quietSince !== null || returns > 0 || toHold.includes(broker) || mayBeStopping(progress, broker),
   )
   const added = toHold
     .filter((id) => !kept.some(({ broker }) => broker === id))
@@ -84,6 +87,19 @@ export function advisedNodes({ voters, holds = [] }: Progress, { toHold, control
     ...(voters === undefined ? {} : { voters: voters.map(asked) }),
     ...(holds.length + added.length === 0 ? {} : { holds: [...kept, ...added] }),
   }
+}
+
+/**
+ * Whether the broker's stop may be under way, although the steps no longer list it.
+ *
+ * A broker that shuts down stops answering while the metadata still counts on it. A reading in between cannot see its
+ * log, and so finds no reason to stop it. Example: the emptied broker 1 is shutting down, and the only step is to wait
+ * for its answer. If that ended its hold, broker 3 would be started at once, while a supervisor restarts broker 1.
+ */
+function mayBeStopping(progress: Progress, broker: number): boolean {
+  const asked = progress.asked?.step
+  const last = stopsAndStartsOf(progress, broker).at(-1)?.step
+  return (asked?.kind === 'stop' && asked.broker === broker) || (last?.kind === 'stop' && last.result === 'begun')
 }
 
 /** The steps that start a voter, by a command or by hand, and whose effect the view shows for the first time. */

@@ -9,7 +9,7 @@ const pass = (ms: number) => vi.setSystemTime(Date.now() + ms)
 const next = async (night: Played) => (await stepsOf(night))[0]
 
 /** Broker 1 is emptied and was just stopped. All records are on the brokers that are down. */
-async function stopped(parts: object = {}, down = [2]): Promise<Played> {
+async function stopped(parts: object = {}, down = [2], fencedAfterMs = 0): Promise<Played> {
   vi.useFakeTimers({ toFake: ['Date'] })
   const scenario = emptiedScenario([1, 2], [1], down)
   // A broker without replicas keeps the cluster readable.
@@ -17,7 +17,7 @@ async function stopped(parts: object = {}, down = [2]): Promise<Played> {
   vi.stubEnv('KAFKA_RECOVERY_HOLD_MS', String(HOLD_MS))
   for (const broker of down) await night.run('declare', '--broker', String(broker), '--disks', 'intact')
   await night.walk(async ({ kind }) => kind !== 'stop')
-  await night.simulator.apply({ brokerDown: 1 })
+  await night.simulator.apply({ brokerDown: { broker: 1, fencedAfterMs } })
   return night
 }
 
@@ -32,6 +32,16 @@ describe('a protective stop', () => {
     expect((await next(night))?.id).toBe('start-2')
     await night.walk()
     expect(logEnds(night)).toEqual([RECORDS])
+  })
+
+  test.each([0, 1, 2, 3])('holds up the next start after %i readings during the shutdown', async (readings) => {
+    const night = await stopped({}, [2], 3_600_000)
+    for (let left = readings; left > 0; left--) {
+      expect((await next(night))?.kind).not.toBe('stop')
+      pass(HOLD_MS)
+    }
+    await night.simulator.apply({ brokerFenced: 1 })
+    expect((await next(night))?.id).toBe('hold-1')
   })
 
   test('holds up no election, which ends the danger', async () => {
