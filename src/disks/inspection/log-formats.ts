@@ -37,7 +37,7 @@ const STACK_FRAME = /^(\s|#011)+(at |\.\.\. \d+ )/
 export const EXCEPTION_PATTERN = /^\s*(Caused by: )?[\w.$]+(Exception|Error)\b/
 /** Matches the messages in which the JVM or systemd reports that the process died, which have no log level. */
 export const PROCESS_DEATH_PATTERN =
-  /^(Exception in thread "main"|# There is insufficient|Terminating due to|\S+: .* the OOM killer)/
+  /^(Exception in thread "main"|# There is insufficient|Terminating due to|java\.lang\.Error: Cleaner terminated|\S+: .* the OOM killer)/
 
 interface ParsedServerLog {
   /** The log's entries, or none if its format is unknown. */

@@ -22,6 +22,10 @@ describe.each([
   [/Another process has its id/, entries(BEGIN, REFUSED, SIGNAL)],
   [/larger heap/, entries(BEGIN, LOADING, 'ERROR Uncaught\njava.lang.OutOfMemoryError: Java heap space', SIGNAL)],
   [/killed while it loaded/, entries(BEGIN, LOADING)],
+  [
+    /InternalError.*Make room/,
+    `${entries(BEGIN, LOADING)}java.lang.Error: Cleaner terminated abnormally\n\tat a.B.c(B.java:1)\nCaused by: java.lang.InternalError: a fault occurred in a recent unsafe memory access operation\n${entries('INFO App info kafka.server for 1 unregistered')}`,
+  ],
   [/too old for this Kafka/, entries(BEGIN, `${EXIT}\na.BadException: No MetadataVersion with feature level 4. Valid`)],
   [/A newer Kafka/, entries(BEGIN, `${EXIT}\na.BadException: No MetadataVersion with feature level 41. Valid`)],
   [
