@@ -161,24 +161,24 @@ describe('a broker that does not start', () => {
     const stage = current()
     const { disk, expectRecords } = await stoppedWithRecords(stage, 'full')
     const robot = await operator(stage, true)
-    const kept = `${disk.b}.kept`
+    const [kept, image, ballast] = [`${disk.b}.kept`, `${disk.b}.image`, join(disk.b, 'ballast')]
     execFileSync('cp', ['-a', disk.b, kept])
-    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=32m', 'tmpfs', disk.b])
+    // Log recovery frees some blocks. Root's ballast also fills the reserved ones, so Kafka cannot use what it frees.
+    execFileSync('/usr/sbin/mke2fs', ['-q', '-t', 'ext4', '-m', '10', image, '200m'])
+    execFileSync('mount', ['-o', 'loop', image, disk.b])
     try {
+      rmSync(join(disk.b, 'lost+found'), { recursive: true })
       execFileSync('sh', [
         '-c',
         `cp -a --sparse=always ${kept}/. ${disk.b}; chown -R ${BROKER_USER}:${BROKER_USER} ${disk.b}`,
       ])
-      const fill = () => spawnSync('sh', ['-c', `cat /dev/zero >>${disk.b}/ballast`])
-      // It fills up under the running broker. After a clean stop, Kafka can start in the room that its own files free.
+      const fill = () => spawnSync('sh', ['-c', `cat /dev/zero >>${ballast}`])
       await stage.kafka.start(1)
       await until('the full directory to go offline', async () => {
         fill()
         return (await hasOfflineDir(stage)) ? { done: undefined } : { seen: 'online' }
       })
       await stage.kafka.broker(1).stop()
-      // Log recovery deletes producer snapshots, and the pages that this frees can be enough for the start.
-      execFileSync('find', [disk.b, '-name', '*.snapshot', '-delete'])
       fill()
       expect((await inspected(robot)).faults).toMatchObject([
         { code: 'full', remedy: expect.stringContaining('Delete no segment') },
@@ -186,13 +186,14 @@ describe('a broker that does not start', () => {
       expect(await reactionOf(stage, disk.log)).toBe('exits')
       expect((await inspected(robot)).lastStart).toMatch(/No space left on device|InternalError/)
       expect(JSON.parse((await robot.run('recover', '--yes', '--json')).stdout).stopped).toBe('byHand')
-      execFileSync('mount', ['-o', 'remount,size=200m', disk.b])
+      rmSync(ballast)
       await robot.succeed('recover', '--yes')
       await expectRecords()
     } finally {
       await stage.kafka.broker(1).stop()
       execFileSync('umount', [disk.b])
       rmSync(kept, { recursive: true })
+      rmSync(image)
     }
     await stage.kafka.start(1)
   })
