@@ -20,15 +20,15 @@ export function awaitingStartingBroker(world: World, proposals: readonly Propose
   if (world.isForecast) return proposals
   const actions = proposals.map(({ action }) => action)
   const awaited = startingBrokers(world).filter((broker) => mustWaitFor(world, broker, actions))
-  const wait = waitUntilStarted(world, awaited[0])
+  const wait = waitUntilStarted(world, awaited)
   return wait === null ? proposals : [wait]
 }
 
-/** The wait for a starting broker. Null if there is no such broker, or if the operator has skipped that wait. */
-export function waitUntilStarted({ settled }: World, broker: number | undefined): ProposedStep | null {
-  if (broker === undefined) return null
-  const action = { kind: 'wait', until: 'started', broker } as const
-  return settled.has(stepKey(action)) ? null : { action, partitions: [] }
+/** The wait for the first of these starting brokers whose wait the operator has not skipped. Null if there is none. */
+export function waitUntilStarted({ settled }: World, brokers: readonly number[]): ProposedStep | null {
+  const waits = brokers.map((broker): Action => ({ kind: 'wait', until: 'started', broker }))
+  const action = waits.find((wait) => !settled.has(stepKey(wait)))
+  return action === undefined ? null : { action, partitions: [] }
 }
 
 function mustWaitFor({ reading }: World, starting: number, actions: readonly Action[]): boolean {

@@ -45,7 +45,8 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
   const atWork = nodes.length === 1 ? nodes[0] : nodes.find(isAtWork)
   const isStarting = (node: NodeOnHost): boolean => startsUnasked(world.incident, node)
   const hasMajority = hasMajorityRunning(nodes)
-  const waitForBroker = hasMajority ? waitUntilStarted(world, nodes.find(isStarting)?.id) : null
+  const starting = nodes.filter(isStarting).map(({ id }) => id)
+  const waitForBroker = hasMajority ? waitUntilStarted(world, starting) : null
   if (waitForBroker !== null) return [waitForBroker]
   if (nodes.length === 1) return []
 
@@ -69,8 +70,7 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
   if (typeof next !== 'string') {
     const remedy = remedyFaults(world).find(({ action }) => action.kind === 'remedy' && action.broker === next.id)
     if (remedy !== undefined && obstaclesOf(world, next).length > 0) return [remedy]
-    const stops = hasMajority ? [] : nodes.filter(isStarting).map(({ id }) => id)
-    return [startOf(next, nodes, stops)]
+    return [startOf(next, nodes, hasMajority ? [] : starting)]
   }
   if (counted.length < majorityOf(nodes) || next === 'staleMajority') return [blockedQuorumStep(world, nodes, next)]
   const wait: ProposedStep = { action: { kind: 'wait', until: 'fenced', broker: null }, partitions: [] }

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { nextStepsWithSafeguards, votersAndUnconfirmedStopsOf } from '../../../src/assessment/steps/safeguards.js'
 import { awaitingStartingBroker } from '../../../src/assessment/steps/starting-brokers.js'
 import { stepKey } from '../../../src/assessment/steps/step.js'
+import { quorumRecoverySteps } from '../../../src/assessment/steps/voter-rules.js'
 import { worldOf } from '../../../src/assessment/steps/world.js'
 import { blackoutOf } from './blackout-world.js'
 
@@ -18,6 +19,29 @@ describe.each(['launched', 'booted'] as const)('while the broker that a step has
       expect(first?.action).toMatchObject({ kind: 'wait', until: 'started', broker })
     },
   )
+})
+
+describe.each([
+  { skipped: [], awaited: 1 },
+  { skipped: [1], awaited: 2 },
+  { skipped: [2], awaited: 1 },
+  { skipped: [1, 2], awaited: null },
+])('while brokers 1 and 2 are starting, and the waits for $skipped are skipped', ({ skipped, awaited }) => {
+  const waitFor = (broker: number) => ({ kind: 'wait', until: 'started', broker }) as const
+  const skips = skipped.map((broker) => ({ id: stepKey(waitFor(broker)), kind: 'wait', broker, result: 'skipped' }))
+  const timeline = skips.map((step) => ({ at: new Date(0), text: '', step }))
+  const world = blackoutOf({ timeline }, 'booted', 'booted', 'controller', 'controller', 'controller')
+  const waits = awaited === null ? [] : [{ action: waitFor(awaited), partitions: [] }]
+
+  test(`another start waits for broker ${awaited}`, () => {
+    const start = [{ action: { kind: 'start', broker: 3 }, partitions: [] } as never]
+    expect(awaitingStartingBroker(world, start)).toEqual(awaited === null ? start : waits)
+  })
+
+  test(`the steps for the quorum wait for broker ${awaited}`, () => {
+    const steps = quorumRecoverySteps(world, world.reading.snapshot.nodes!)
+    expect(steps.filter(({ action }) => action.kind === 'wait')).toEqual(waits)
+  })
 })
 
 describe.each(['hosts', 'controllers', 'brokers'])('in a state from the %s', (source) => {
