@@ -3,7 +3,7 @@ import { markOf } from '../kafka/cluster/supervision.js'
 import type { AdvisedNodes } from './event.js'
 import type { Reading } from './reading.js'
 import { brokerAskedToStart, type Hold, type Progress, type TimelineEntry, type Voter } from './record.js'
-import { stopsAndStartsOf } from './restart-holds.js'
+import { lastStopOrStartOf } from './restart-holds.js'
 
 type Nodes = Pick<Progress, 'voters' | 'holds'>
 
@@ -98,7 +98,7 @@ export function advisedNodes(progress: Progress, { toHold, controllerOnly }: Adv
  */
 function mayBeStopping(progress: Progress, broker: number): boolean {
   const asked = progress.asked?.step
-  const last = stopsAndStartsOf(progress, broker).at(-1)?.step
+  const last = lastStopOrStartOf(progress, broker)?.step
   return (asked?.kind === 'stop' && asked.broker === broker) || (last?.kind === 'stop' && last.result === 'begun')
 }
 

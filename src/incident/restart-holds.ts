@@ -15,15 +15,20 @@ export function stopsAndStartsOf({ timeline }: Progress, node: number): Timeline
   return timeline.filter(({ step }) => step?.broker === node && ['stop', 'start', 'restoreQuorum'].includes(step.kind))
 }
 
+/** The timeline's latest entry about a stop or start of a node. */
+export function lastStopOrStartOf(progress: Progress, node: number): TimelineEntry | undefined {
+  return stopsAndStartsOf(progress, node).at(-1)
+}
+
 /** The hold of this node whose command has run, and whose effect has not been seen yet. */
 export function begunRestartHold(progress: Progress, node: number): StepSummary | null {
-  const step = stopsAndStartsOf(progress, node).at(-1)?.step
+  const step = lastStopOrStartOf(progress, node)?.step
   return step?.result === 'begun' && isRestartHold(step) ? step : null
 }
 
 /** Whether a hold has ended the node's last process. Its log then shows that stop, and not why the node kept failing. */
 export function wasHeldLast(progress: Progress, node: number): boolean {
-  const step = stopsAndStartsOf(progress, node).at(-1)?.step
+  const step = lastStopOrStartOf(progress, node)?.step
   return step?.result === 'done' && isRestartHold(step)
 }
 

@@ -1,5 +1,5 @@
 import { brokerAskedToStart, type Progress } from '../../incident/record.js'
-import { begunRestartHold, restartHoldId, stopsAndStartsOf } from '../../incident/restart-holds.js'
+import { begunRestartHold, lastStopOrStartOf, restartHoldId } from '../../incident/restart-holds.js'
 import { hasMajorityRunning, type NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { isBlackout } from '../../kafka/cluster/snapshot.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
@@ -31,7 +31,7 @@ function restartingNodesToHold({ reading, incident, settled, hosts }: World): nu
   const isAllDown = isBlackout(reading.snapshot) && hosts.size > 1
   return [...(reading.supervised ?? [])].flatMap(([broker, { phase, restarts }]) => {
     if (phase === 'stopped' || hosts.get(broker)?.state === 'up' || settled.has(restartHoldId(broker))) return []
-    const last = stopsAndStartsOf(incident.progress, broker).at(-1)?.step
+    const last = lastStopOrStartOf(incident.progress, broker)?.step
     const isFailing = restarts?.isCrashLoop === true || (last?.kind !== 'stop' && last?.result === 'failed')
     const isDue = phase === 'restarting' || ((isFailing || isAllDown) && restarts?.isLoading === false)
     const isUnderWay =
@@ -70,7 +70,7 @@ function brokersAwaitingVotesOf(world: World, restarting: readonly number[]): nu
 /** Whether a step has asked for the start that is under way. A start after the broker has run is its supervisor's. */
 function isStartOfStep(progress: Progress, broker: number): boolean {
   if (brokerAskedToStart(progress) === broker) return true
-  const last = stopsAndStartsOf(progress, broker).at(-1)
+  const last = lastStopOrStartOf(progress, broker)
   if (last === undefined || last.step?.kind === 'stop') return false
   const hasServed = last.step?.kind === 'start' && last.step.result === 'done'
   return !hasServed && !progress.ranAfter?.some((run) => run.broker === broker && run.at >= last.at)
@@ -105,7 +105,7 @@ export function nodesWithLaunchedBrokers({ reading, incident: { progress } }: Wo
   return reading.snapshot.nodes?.map((node) => {
     const supervised = reading.supervised?.get(node.id)
     if (supervised?.phase !== 'launched' || node.process !== 'stopped' || !node.isBroker) return node
-    const last = stopsAndStartsOf(progress, node.id).at(-1)?.step
+    const last = lastStopOrStartOf(progress, node.id)?.step
     const isStoppingOrController =
       (last?.result === 'begun' && last.kind !== 'start') ||
       progress.voters?.some(({ id, isAsked }) => id === node.id && isAsked && node.rolesFile === null) === true ||

@@ -1,4 +1,4 @@
-import { stopsAndStartsOf } from '../../incident/restart-holds.js'
+import { lastStopOrStartOf } from '../../incident/restart-holds.js'
 import { hasMajorityRunning } from '../../kafka/cluster/nodes.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import { nodesWithLaunchedBrokers } from './restart-rules.js'
@@ -50,7 +50,7 @@ function startingBrokers(world: World): number[] {
 
 /** Whether a step has begun this broker's start, and a process runs that is neither held nor a controller only. */
 function isStartRunning({ reading, incident }: World, broker: number): boolean {
-  const last = stopsAndStartsOf(incident.progress, broker).at(-1)?.step
+  const last = lastStopOrStartOf(incident.progress, broker)?.step
   if (last?.kind !== 'start' || last.result !== 'begun') return false
   const supervised = reading.supervised?.get(broker)
   if (supervised?.phase !== 'launched' && supervised?.phase !== 'running') return false

@@ -7,7 +7,7 @@ import { prefixSupervisor } from '../../hosts/prefix.js'
 import type { ChangeKind, NodePlace, Supervisor } from '../../hosts/supervisor.js'
 import { isChange, withCommands } from '../../hosts/supervisors/commands.js'
 import type { Progress } from '../../incident/record.js'
-import { stopsAndStartsOf } from '../../incident/restart-holds.js'
+import { lastStopOrStartOf } from '../../incident/restart-holds.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import type { RepairCommands } from '../../kafka/config/profile-schema.js'
 import { utcText } from '../../lib/text/wording.js'
@@ -140,7 +140,7 @@ export function pendingStopOrStartCommand(
   { kind, broker }: Step,
   { incident }: Assessment,
 ): { readonly at: Date; readonly text: string } | null {
-  const last = broker === null ? undefined : stopsAndStartsOf(incident.progress, broker).at(-1)
+  const last = broker === null ? undefined : lastStopOrStartOf(incident.progress, broker)
   if (last?.step?.kind !== kind || last.step.result !== 'begun') return null
   return { at: last.at, text: `The command for this step ran at ${utcText(last.at)}.` }
 }
