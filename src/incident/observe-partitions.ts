@@ -269,7 +269,8 @@ function withLogs(
     leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, known, watched.cut))
   // A follower that is read after its leader may be ahead of it in the present epoch.
   const older = held.filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
-  const cut = leaderLog === undefined ? watched.cut : cutFrom(leaderLog, known, older, watched.cut)
+  const cutBefore = withCutOfTakeover(watched, state, leaderLog)
+  const cut = leaderLog === undefined ? cutBefore : cutFrom(leaderLog, known, older, cutBefore)
   const isFirstWholeRead = (broker: number): boolean =>
     (state.leader === null || state.leader === broker) &&
     watched.state?.leader === null &&
@@ -290,6 +291,37 @@ function withLogs(
     produced: state.leader === null ? NONE : watched.produced,
     unknownOn: orNone(watched.unknownOn.filter((broker) => !isFirstWholeRead(broker))),
   }
+}
+
+/**
+ * Adds the offsets that a new leader lacked when its log was read in the outage, because retention can pass them before
+ * the next reading. Example: broker 2 is elected without 13-14, producers send their backlog, and its log starts at 20.
+ *
+ * If another replica has led in between, the leader may have fetched those offsets. So a log counts only if the leader
+ * epochs rule that out, or if it lies on the disk of a broker that has not run since.
+ */
+function withCutOfTakeover(
+  { state: outage, logs, cut }: WatchedPartition,
+  state: PartitionState,
+  leaderLog: ReplicaLog | undefined,
+): readonly LostRange[] {
+  const leader = logs.find(({ log }) => log.broker === state.leader)
+  if (outage?.leader !== null || leader === undefined || !isExact(leader, outage.leaderEpoch)) return cut
+  if (mayLeadWithOtherLog(leader.log, leaderLog, outage.leaderEpoch)) return cut
+  const isFirstLeader = state.leaderEpoch === outage.leaderEpoch + 1
+  const lacked = logs
+    .filter(({ source }) => isFirstLeader || source === 'disk')
+    .flatMap(({ log, salvageable }) => missingFrom(leader.log, rangesOf(salvageable ?? log)))
+  return lacked.length === 0 ? cut : mergeRanges(cut.concat(lacked))
+}
+
+/**
+ * Whether a leader's log may have been exchanged since it was read in the outage. A blank log may be a disk that was
+ * not mounted yet. Any other was exchanged if it has gained records from before the outage.
+ */
+function mayLeadWithOtherLog(inOutage: ReplicaLog, now: ReplicaLog | undefined, outageEpoch: number): boolean {
+  const older = now === undefined ? NONE : rangesOf(now).filter(({ epoch }) => epoch !== null && epoch <= outageEpoch)
+  return inOutage.logEndOffset === 0 || missingFrom(inOutage, older).length > 0
 }
 
 /**

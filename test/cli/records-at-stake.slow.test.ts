@@ -159,6 +159,25 @@ describe('a follower that an earlier election has left with an old tail', () => 
   })
 })
 
+test.each([150, 350])(
+  "a dead broker's records are saved although retention reaches offset %i right after the election",
+  async (offset) => {
+    const night = await outage([offline({ 1: log(100), 3: log(200) })])
+    await night.declare('readable', [await night.image('/a')])
+    await night.run('recover', '--step', (await night.doOnly('inspect')).id, '--skip')
+    let isDue = true
+    night.beforeEachRequest(async (api) => {
+      if (!isDue || api === 'ElectLeaders' || !night.writes.includes('ElectLeaders')) return
+      isDue = false
+      await night.simulator.apply({ appendRecords: { topic: 't', partition: 0, records: 300 } })
+      await night.simulator.apply({ deleteRecords: { topic: 't', partition: 0, offset } })
+    })
+    await night.doOnly('elect')
+    const { exit, stdout } = await night.run('recover', '--yes', '--json')
+    expect([isDue, exit, JSON.parse(stdout).totals]).toMatchObject([false, 0, { cut: 100, saved: 100 }])
+  },
+)
+
 describe.each([
   ['with one replica', {}, 300],
   ['with a stale second replica', { 1: log(50) }, 200],
