@@ -8,6 +8,11 @@ export function rangesOf(log: ReplicaLog): LostRange[] {
   return byEpoch(log, log.logStartOffset, log.logEndOffset).filter(({ epoch }) => epoch !== null)
 }
 
+/** The ranges that are known to have been written before a leader epoch. */
+export function olderThan(leaderEpoch: number, ranges: readonly LostRange[]): LostRange[] {
+  return ranges.filter(({ epoch }) => epoch !== null && epoch < leaderEpoch)
+}
+
 /**
  * The parts of `ranges`, which all come from one other log, that `log` lacks. Two logs that have one offset in the same
  * epoch are equal below it, even if their epoch histories differ there. A follower notes an epoch at the first record

@@ -17,7 +17,7 @@ import { NONE, orNone } from '../lib/shared-lists.js'
 import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
-import { compactedGaps, cutFrom, missingFrom, rangesOf } from './log-ranges.js'
+import { compactedGaps, cutFrom, missingFrom, olderThan, rangesOf } from './log-ranges.js'
 import { withTruncations } from './observe-truncations.js'
 import type { Reading } from './reading.js'
 import type { Incident, Progress, SeenLog, WatchedPartition } from './record.js'
@@ -268,7 +268,7 @@ function withLogs(
   const held =
     leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, known, watched.cut))
   // A follower that is read after its leader may be ahead of it in the present epoch.
-  const older = held.filter(({ epoch }) => epoch !== null && epoch < state.leaderEpoch)
+  const older = olderThan(state.leaderEpoch, held)
   const cutBefore = withCutOfTakeover(watched, state, leaderLog)
   const cut = leaderLog === undefined ? cutBefore : cutFrom(leaderLog, known, older, cutBefore)
   const isFirstWholeRead = (broker: number): boolean =>
@@ -305,8 +305,9 @@ function withCutOfTakeover(
   state: PartitionState,
   leaderLog: ReplicaLog | undefined,
 ): readonly LostRange[] {
+  if (outage?.leader !== null) return cut
   const leader = logs.find(({ log }) => log.broker === state.leader)
-  if (outage?.leader !== null || leader === undefined || !isExact(leader, outage.leaderEpoch)) return cut
+  if (leader === undefined || !isExact(leader, outage.leaderEpoch)) return cut
   if (mayLeadWithOtherLog(leader.log, leaderLog, outage.leaderEpoch)) return cut
   const isFirstLeader = state.leaderEpoch === outage.leaderEpoch + 1
   const lacked = logs
@@ -320,7 +321,7 @@ function withCutOfTakeover(
  * not mounted yet. Any other was exchanged if it has gained records from before the outage.
  */
 function mayLeadWithOtherLog(inOutage: ReplicaLog, now: ReplicaLog | undefined, outageEpoch: number): boolean {
-  const older = now === undefined ? NONE : rangesOf(now).filter(({ epoch }) => epoch !== null && epoch <= outageEpoch)
+  const older = now === undefined ? NONE : olderThan(outageEpoch + 1, rangesOf(now))
   return inOutage.logEndOffset === 0 || missingFrom(inOutage, older).length > 0
 }
 

@@ -1,10 +1,9 @@
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../kafka/cluster/replica-log.js'
 import { hasRole, knownLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
-import type { LostRange } from '../kafka/replication/ranges.js'
 import { withoutRanges } from '../kafka/replication/ranges.js'
 import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
-import { rangesOf } from './log-ranges.js'
+import { olderThan, rangesOf } from './log-ranges.js'
 import type { WatchedPartition } from './record.js'
 import type { Knowledge } from './unknown-losses.js'
 
@@ -74,10 +73,6 @@ export function hasHadLeaderSince(lost: Lost, { leader, leaderEpoch }: Partition
 /** Whether the log starts at offset 0, and has no record from before this epoch. */
 function beginsAgain({ logStartOffset, logEndOffset, epochs: [first] }: ReplicaLog, leaderEpoch: number): boolean {
   return logStartOffset === 0 && (logEndOffset === 0 || (first?.startOffset === 0 && first.epoch >= leaderEpoch))
-}
-
-function olderThan(leaderEpoch: number, ranges: readonly LostRange[]): LostRange[] {
-  return ranges.filter(({ epoch }) => epoch !== null && epoch < leaderEpoch)
 }
 
 /** Whether the partition has lost its whole log, and the salvages do not make up for all that was seen of it. */

@@ -1,4 +1,4 @@
-import { missingFrom, rangesOf } from '../../incident/log-ranges.js'
+import { missingFrom, olderThan, rangesOf } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { byEpoch, lossOf } from '../../kafka/replication/loss.js'
@@ -326,9 +326,7 @@ export function rangesTruncatedOnReturn(
 ): readonly LostRange[] {
   const leaderLog = replicas.find(({ broker }) => broker === state.leader)?.log ?? null
   if (leaderLog === null || held === null) return NONE
-  const lacked = missingFrom(leaderLog, rangesOf(held)).filter(
-    ({ epoch }) => epoch !== null && epoch < state.leaderEpoch,
-  )
+  const lacked = olderThan(state.leaderEpoch, missingFrom(leaderLog, rangesOf(held)))
   return passedByRetention === null ? lacked : mergeRanges(lacked.concat(passedByRetention))
 }
 
