@@ -308,10 +308,11 @@ test.each(VERSIONS)('on Kafka %s, the history starts at an oldest snapshot of an
   const kafka = await startCluster({ version, brokers: 1, config })
   onTestFinished(() => kafka.dispose())
   const folder = metadataFolder(kafka)
+  const clientId = 'history-reader'
   const read = () => {
     const controllers = openControllers({
       endpoints: [{ host: '127.0.0.1', port: kafka.controllers[0]!.port }],
-      transport: { clientId: 'test', tls: null, sasl: null, readOnly: true },
+      transport: { clientId, tls: null, sasl: null, readOnly: true },
       requestTimeoutMs: 10_000,
     })
     return controllers.read().finally(() => controllers.close())
@@ -345,5 +346,7 @@ test.each(VERSIONS)('on Kafka %s, the history starts at an oldest snapshot of an
     expect(problems).toEqual([])
     expect(facts.history?.since?.getTime()).toBeLessThan(restartedAt)
   }
-  expect(await kafka.controller.log()).not.toContain('Unexpected error handling request')
+  // A controller also logs an error if its own registration arrives before it is active, so the client id must match.
+  const lines = (await kafka.controller.log()).split('\n')
+  expect(lines.filter((line) => line.includes(' ERROR ') && line.includes(`clientId=${clientId},`))).toEqual([])
 })
