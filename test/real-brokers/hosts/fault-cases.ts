@@ -58,8 +58,8 @@ export async function inspected(
 
 /**
  * Defines a test for each selected fault. The fault is diagnosed, Kafka is started on it to see that it reacts as
- * predicted, and the recovery keeps every record. The faults are divided between two files, because the check runs whole
- * files and all of them together would exceed its time limit.
+ * predicted, and the recovery keeps every record. The faults are divided between two files, because the check assigns
+ * whole files to its shares, and one long file would make them uneven.
  */
 export function testFaults(isSelected: (fault: Fault) => boolean): void {
   const current = sharedCluster({ brokers: 1, uid: BROKER_USER })

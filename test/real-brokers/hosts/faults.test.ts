@@ -10,7 +10,7 @@ import { hasOfflineDir, inspected, reactionOf } from './fault-cases.js'
 import { BROKER_USER, operatorsOverSsh } from './reached.js'
 import { stoppedWithRecords } from './stopped.js'
 
-// These faults are harmless or need a person. Those that the program remedies are in fault-cases.ts.
+// Each of these faults needs steps of its own. Those that share one sequence of steps are tested by fault-cases.ts.
 
 describe('a broker that does not start', () => {
   const current = sharedCluster({ brokers: 1, uid: BROKER_USER })
