@@ -37,7 +37,8 @@ try {
   )
   await until(() => offlineIn(text()) !== null, text)
   console.log(`  first counts          ${seconds().padStart(8)}   ${memory(terminal.pid)}`)
-  await until(() => /Recovery: \d+ of [\d,]+ steps done/.test(text()), text)
+  // A frame can arrive in parts, so the screen must show the count together with the steps.
+  await until(() => /Recovery: \d+ of [\d,]+ steps done/.test(text()) && offlineIn(text()) !== null, text)
   console.log(
     `  first steps           ${seconds().padStart(8)}   ${memory(terminal.pid)}   ${offlineIn(text())} offline`,
   )
