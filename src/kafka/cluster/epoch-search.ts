@@ -60,6 +60,7 @@ function endsBefore(
  * - For an E below the first epoch the broker answers {E, start of the first epoch}: epochs that never existed. Where the history
  *   reaches down to the log start, its first epoch is known beforehand (ListOffsets), and nothing below it is asked. Elsewhere an
  *   end that repeats shows such answers, and they are dropped; so is an answer for E = 0, which no further answer can confirm.
+ *   An epoch 0 in the answer for a greater E is real. No epoch lies below it, so it reaches down to the log start.
  * - A leader notes its epoch at its log end when it takes over, also when it never writes: epochs that end where the one before
  *   them ends are empty and left out. A first repeat at the log end only means that, and the walk goes on.
  * - Producers append between any two requests, so the log is described as of the answer that gave its newest epoch. Only an end
@@ -127,9 +128,12 @@ export class EpochSearch {
     return this.#phase === 'moved'
   }
 
-  /** Stop after the last written epoch is known: for re-checks that need no history. */
+  /**
+   * A re-check that needs no history may stop here. Without an epoch at the log start it goes on, because only the oldest
+   * epoch shows whether the history is whole.
+   */
   get lastWrittenKnown(): boolean {
-    if (this.#phase === 'walk down') return this.#lastWrittenIndex() !== null
+    if (this.#phase === 'walk down') return this.#first !== null && this.#lastWrittenIndex() !== null
     return this.#phase === 'done' || this.#phase === 'confirm'
   }
 
@@ -180,7 +184,9 @@ export class EpochSearch {
       this.#answered = asked
       this.#ends[0] = { epoch: answer.epoch, endOffset: answer.endOffset }
       // A newer epoch can only be an empty one: the broker itself named this as the last that was written.
-      if (asked === this.#hint && answer.epoch === asked && answer.endOffset === this.#end) this.#above = asked + 1
+      // Without an epoch at the log start, the same answer can be an invented one.
+      const isHinted = this.#first !== null && asked === this.#hint
+      if (isHinted && answer.epoch === asked && answer.endOffset === this.#end) this.#above = asked + 1
     }
     if (this.#above - this.#answered <= 1) {
       this.#lastFound()
@@ -248,18 +254,12 @@ export class EpochSearch {
     } else this.#probe = epoch - 1
   }
 
-  /** The answer for E = 0 may name an epoch 0 that starts above the log start, or the start of a later first epoch. */
+  /** Below epoch 1, the walk asks for E = 0 itself. That answer is the same whether or not the log has an epoch 0. */
   #dropUnconfirmed(): void {
-    const lowest = this.#ends.at(-1)
-    if (lowest === undefined) return
-    if (this.#ends.length > 1) {
-      this.#ends.pop()
-      this.#oldestStart = lowest.endOffset
-    } else {
-      // The log's only epoch. Where it starts was not asked, and does not matter: nothing is truncated at it. No leader notes epoch 0
-      // at the end of a log that has records (a partition begins with it), so the last record is of it.
-      this.#oldestStart = this.#end - 1
-    }
+    const [newer, lowest] = this.#ends.slice(-2)
+    if (newer?.epoch !== 1 || lowest === undefined) return
+    this.#ends.pop()
+    this.#oldestStart = lowest.endOffset
   }
 
   /** Index in #ends of the newest epoch that is certain to hold records; null: not known yet. */
@@ -288,7 +288,7 @@ export class EpochSearch {
     if (last === undefined) return NO_EPOCHS
     return {
       lastWrittenEpoch: writtenEpoch(last.epoch),
-      epochCoverage: this.#first === null ? 'partial' : 'whole',
+      epochCoverage: this.#first !== null || epochs[0]?.epoch === 0 ? 'whole' : 'partial',
       // A list that has grown keeps room for more: a copy has none, and it is kept for long.
       epochs: epochs.slice(),
     }

@@ -176,21 +176,43 @@ describe('EpochSearch', () => {
         const found = run(shifted, leaderEpoch)
         expect(found.moved).toBe(false)
         const real = shifted.cache.filter(({ startOffset }) => startOffset < shifted.end)
-        // Nothing confirms an epoch 0 above the log start, unless it is the only one.
-        const confirmed =
-          real[0]?.epoch !== 0
-            ? real
-            : shifted.cache.length > 1
-              ? real.slice(1)
-              : [{ epoch: 0, startOffset: shifted.end - 1 }]
+        // An epoch 0 reaches down to the log start, but nothing confirms one that epoch 1 follows.
+        const oldest = shifted.cache[1]?.epoch === 1 ? [] : [{ epoch: 0, startOffset: 0 }]
+        const confirmed = real[0]?.epoch === 0 ? [...oldest, ...real.slice(1)] : real
         expect(found.epochs).toEqual(confirmed)
-        expect(found.epochCoverage).toBe(confirmed.length === 0 ? 'none' : 'partial')
+        const coverage = confirmed[0]?.epoch === 0 ? 'whole' : 'partial'
+        expect(found.epochCoverage).toBe(confirmed.length === 0 ? 'none' : coverage)
         expect(found.lastWrittenEpoch).toEqual(
           confirmed.length === 0 ? { kind: 'unknown' } : { kind: 'epoch', epoch: written.at(-1)?.epoch },
         )
         expect(found.probes).toBeLessThanOrEqual(30 + shifted.cache.length)
       }),
     )
+  })
+
+  it.each([
+    ['alone', []],
+    ['below an epoch without records', [{ epoch: 2, startOffset: 15 }]],
+    [
+      'below later epochs',
+      [
+        { epoch: 2, startOffset: 10 },
+        { epoch: 3, startOffset: 12 },
+      ],
+    ],
+  ])('extends an epoch 0 to the log start, also in a re-check without history: %s', (_, later) => {
+    const log = { start: 3, end: 15, cache: [{ epoch: 0, startOffset: 8 }, ...later] }
+    const written = [{ epoch: 0, startOffset: 3 }, ...later.filter(({ startOffset }) => startOffset < log.end)]
+    expect(run(log, 4)).toMatchObject({ epochs: written, epochCoverage: 'whole' })
+    const recheck = new EpochSearch(log.start, log.end, 4, null)
+    while (!recheck.lastWrittenKnown) recheck.accept(brokerAnswer(log, recheck.probe()!))
+    expect(recheck.result().epochCoverage).toBe('whole')
+  })
+
+  it('takes no invented answer for the epoch that the log had before', () => {
+    const before = { epochs: [{ epoch: 0, startOffset: 0 }], logEndOffset: 9 }
+    const found = run({ start: 0, end: 15, cache: [{ epoch: 7, startOffset: 15 }] }, 7, { log: before })
+    expect(found).toMatchObject({ epochs: [], epochCoverage: 'none' })
   })
 
   it('takes DeleteRecords and a crash for unknown epochs, not for an epoch 0 that never was (issue 10)', () => {

@@ -34,6 +34,14 @@ async function powerLoss(stage: Stage, name: string): Promise<LiveLoad> {
   return load
 }
 
+/** A broker can shorten its epoch history before it deletes the expired segment. A kill in between leaves this state. */
+function interruptRetention(node: TestBroker, topic: string): void {
+  const file = join(node.logDirOf(topic, 0), `${topic}-0`, 'leader-epoch-checkpoint')
+  const [version, count, first, ...later] = readFileSync(file, 'latin1').split('\n')
+  const [epoch, startOffset] = first!.split(' ').map(Number)
+  writeFileSync(file, [version, count, `${epoch} ${startOffset! + 1}`, ...later].join('\n'))
+}
+
 describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => {
   const current = sharedCluster({ ...setup, brokers: 3, combined: true, uid: BROKER_USER, config: BUSY_LOGS })
   const operator = operatorsOverSsh()
@@ -43,6 +51,7 @@ describe.each(SETUPS)('three combined nodes of $version lose power', (setup) => 
     const { kafka } = stage
     const before = propertiesOf(stage)
     const load = await powerLoss(stage, 'torn')
+    for (const node of kafka.brokers) interruptRetention(node, 'torn-expiring')
     for (const id of [2, 3]) {
       const node = kafka.broker(id)
       for (const dir of node.logDirs) {
