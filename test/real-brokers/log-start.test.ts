@@ -22,7 +22,8 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
   let whole: number
 
   beforeAll(async () => {
-    kafka = await startCluster({ version })
+    // No kill may come after the checkpoint of the log start by chance.
+    kafka = await startCluster({ version, config: { 'log.flush.start.offset.checkpoint.interval.ms': '3600000' } })
     await kafka.createTopic(TOPIC, [[3, 2, 1]])
     await write(7, 'agreed')
     await lose(2)
@@ -39,11 +40,7 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
     )
     await write(8, 'of 2 and 1')
     whole = (await listOffset(kafka.broker(2), TOPIC, 0, EARLIEST_TIMESTAMP)).leaderEpoch
-    const { topics } = await kafka.broker(2).rpc(DeleteRecords, 2, {
-      topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 12n }] }],
-      timeoutMs: 20_000,
-    })
-    expect(topics[0]?.partitions[0]).toMatchObject({ errorCode: 0, lowWatermark: 12n })
+    await deleteBelow(12n, 2)
     await lose(2)
     await write(1, 'of 1 alone')
     await lose(1)
@@ -59,8 +56,16 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
   })
 
   /** One batch for each record: a follower that keeps a part of a batch cannot append the rest, and never is in sync again. */
-  async function write(count: number, text: string): Promise<void> {
-    for (let n = 0; n < count; n++) await kafka.produce(TOPIC, 0, [`${text} ${n}`], { acks: -1 })
+  async function write(count: number, text: string, topic = TOPIC): Promise<void> {
+    for (let n = 0; n < count; n++) await kafka.produce(topic, 0, [`${text} ${n}`], { acks: -1 })
+  }
+
+  async function deleteBelow(offset: bigint, leader: number, topic = TOPIC): Promise<void> {
+    const { topics } = await kafka.broker(leader).rpc(DeleteRecords, 2, {
+      topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset }] }],
+      timeoutMs: 20_000,
+    })
+    expect(topics[0]?.partitions[0]).toMatchObject({ errorCode: 0, lowWatermark: offset })
   }
 
   async function lose(id: number): Promise<void> {
@@ -115,5 +120,40 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
       ['of 2 and 1 1', 'of 3 alone 1'],
       ['of 2 and 1 2', 'of 2 and 1 2'],
     ])
+  })
+
+  it('knows the loss between two followers that share a record of their only epoch', async () => {
+    const topics = ['first-epoch', 'later-epoch']
+    await kafka.start(1)
+    await kafka.createTopic('first-epoch', [[1, 2, 3]])
+    await kafka.createTopic('later-epoch', [[2, 3, 1]])
+    await kafka.reorder('later-epoch', 0, [1, 2, 3])
+    await kafka.elect('preferred', 'later-epoch', 0)
+    await kafka.untilDescribed('later-epoch', '1 to lead', ([view]) => view?.leader === 1)
+    for (const topic of topics) {
+      await write(8, 'agreed', topic)
+      await deleteBelow(5n, 1, topic)
+    }
+    await lose(2)
+    for (const topic of topics) await write(2, 'of 3 and 1', topic)
+    await lose(3)
+    for (const topic of topics) await write(1, 'of 1 alone', topic)
+    await lose(1)
+    await kafka.start(2, 3)
+    for (const topic of topics) {
+      await kafka.untilDescribed(topic, 'only 1 offline', ([view]) => view?.offlineReplicas.join() === '1')
+      for (const id of [2, 3]) {
+        const first = await listOffset(kafka.broker(id), topic, 0, EARLIEST_TIMESTAMP)
+        expect(first).toMatchObject({ offset: 0, leaderEpoch: -1 })
+      }
+    }
+
+    const server = ['--bootstrap-server', kafka.bootstrapServers]
+    const plan = documentOf(await recovery('plan', '--all-offline-partitions', ...server, '--json'))
+    for (const topic of topics) {
+      const planned = plan.partitions.find((one: { topic: string }) => one.topic === topic)
+      expect(planned).toMatchObject({ designatedLeader: 3, loss: { perReplica: [{ broker: 2, offsets: 0 }] } })
+      expect(planned.warnings.map(({ code }: { code: string }) => code)).not.toContain('divergence')
+    }
   })
 })

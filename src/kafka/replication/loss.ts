@@ -25,11 +25,27 @@ export function lossOf(leader: EpochHistory, follower: EpochHistory & { readonly
   const [from, to] = [Math.max(logStartOffset, leader.logStartOffset), agreement(leader, follower)]
   // A list that has grown keeps room for more: this one has none, and many are kept.
   const ranges = byEpoch(follower, to > from ? to : deletedUpTo(leader, follower), logEndOffset).slice()
-  const isUnknown =
-    to > from ? Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower)) > from : mayHaveDiverged(leader, follower)
+  const isUnknown = to > from ? !isSameBetween(leader, follower, from, to) : mayHaveDiverged(leader, follower)
   if (ranges.length === 0) return withoutRanges(broker, isUnknown ? null : 0)
   if (isUnknown) return { broker, offsets: null, ranges }
   return { broker, offsets: ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0), ranges }
+}
+
+/**
+ * Whether both logs are known to hold the same records in [from, to), which Kafka does not truncate.
+ *
+ * Logs that have a record of the same epoch at the same offset are equal below it (KIP-101), so one such record also
+ * answers for older ones whose epochs are missing. Example: two followers were killed while retention raised their log
+ * start from 100 to 500. Both return with offsets from 100 on, and with epoch 7 from 500 on. They are equal.
+ *
+ * That proof is not trusted if either log shows a change of leader among those older records. Kafka truncates nothing
+ * below an epoch history, so a replica may have rejoined with different records there.
+ */
+function isSameBetween(leader: EpochHistory, follower: EpochHistory, from: number, to: number): boolean {
+  const knownFrom = Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower))
+  const oldestEpoch = ({ epochs }: EpochHistory): number | undefined =>
+    (epochs.findLast(({ startOffset }) => startOffset <= from) ?? epochs[0])?.epoch
+  return knownFrom <= from || (knownFrom < to && oldestEpoch(leader) === oldestEpoch(follower))
 }
 
 /**

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
 import { committedLossAtLeast, distinctOffsets, lossOf, lossUnder } from '../../../src/kafka/replication/loss.js'
 import type { LostRange } from '../../../src/kafka/replication/ranges.js'
-import { agreement } from '../../../src/kafka/replication/truncation.js'
+import { agreement, epochsKnownFrom } from '../../../src/kafka/replication/truncation.js'
 import { histories, REPLICAS } from '../../recovery/histories.js'
 import {
   keptUnder,
@@ -114,7 +114,7 @@ function forgetful(broker: number, log: SimulatedLog, forgotten: number): Replic
   return { ...told, epochs, epochCoverage: 'partial' }
 }
 
-// The epochs of the oldest records are unknown on one side or on both: nothing of them can be promised.
+// The epochs of the oldest records are unknown on one side or on both.
 describe('loss where a history does not reach down to the log start', () => {
   const forgotten = fc.tuple(fc.nat(12), fc.nat(12))
 
@@ -135,6 +135,41 @@ describe('loss where a history does not reach down to the log start', () => {
       }),
       RUNS,
     )
+  })
+
+  it('stays known where the logs share a record of the epoch that they have forgotten', () => {
+    fc.assert(
+      fc.property(histories(), pair, forgotten, (logs, [l, f], [ofLeader, ofFollower]) => {
+        const [leader, follower] = [forgetful(l, logs[l]!, ofLeader), forgetful(f, logs[f]!, ofFollower)]
+        const from = Math.max(leader.logStartOffset, follower.logStartOffset)
+        const knownFrom = Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower))
+        const epochs = [logs[l]!, logs[f]!].flatMap((log) =>
+          [from, knownFrom].map((at) => log.records.find(({ offset }) => offset === at)?.epoch),
+        )
+        fc.pre(knownFrom > from && epochs.every((epoch) => epoch !== undefined && epoch === epochs[0]))
+        expect(lossOf(leader, follower).offsets).toBe(lostUnder(logs[l]!, logs[f]!).length)
+      }),
+      { numRuns: runs(100) },
+    )
+  })
+
+  it('is unknown where a follower may have rejoined with different records below the history', () => {
+    const returned = replicaLog(2, { logStartOffset: 0, logEndOffset: 15, epochs: [[1, 12]] })
+    const rejoined = replicaLog(3, {
+      logStartOffset: 0,
+      logEndOffset: 15,
+      epochs: [
+        [0, 0],
+        [1, 9],
+      ],
+    })
+    expect([lossOf(returned, rejoined).offsets, lossOf(rejoined, returned).offsets]).toEqual([null, null])
+  })
+
+  it('is unknown where the logs have the same epoch, but no record of it in common', () => {
+    const returned = replicaLog(2, { logStartOffset: 0, logEndOffset: 15, epochs: [[1, 12]] })
+    const shorter = replicaLog(3, { logStartOffset: 0, logEndOffset: 12, epochs: [[1, 0]] })
+    expect(lossOf(returned, shorter).offsets).toBeNull()
   })
 
   it('is unknown after DeleteRecords and a crash, where Kafka cuts nothing and leaves the logs different (issue 10)', () => {
