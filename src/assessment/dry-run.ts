@@ -58,6 +58,8 @@ export interface PartitionEffect extends TopicPartition, Amounts {
   readonly lostOn: readonly number[]
   /** Those of them whose log was read, and has lost its end. */
   readonly tornOn: readonly number[]
+  /** Those of them whose log was read, but cannot be compared with the leader's because leader epochs are missing. */
+  readonly uncomparedOn: readonly number[]
   /** It begins again without its records, and they are not all saved. */
   readonly isLostEntirely: boolean
 }
@@ -71,6 +73,7 @@ export interface Totals extends Amounts {
   readonly unknownOn: readonly number[]
   readonly lostOn: readonly number[]
   readonly tornOn: readonly number[]
+  readonly uncomparedOn: readonly number[]
   /** Further partitions that a start can truncate unread, although nothing shows that it will, and the brokers of those logs. */
   readonly unread: readonly TopicPartition[]
   readonly unreadOn: readonly number[]
@@ -346,12 +349,13 @@ function effectOf(step: Step, change: Change, ledger: Ledger, isOfflineNow: bool
   // A leader that restarts with the empty log of an earlier total loss does not lose those records a second time.
   const isSameLoss = change.beginsAgain && ledger.hasBegunAgain && replicaOnBroker(replicas, leader)?.fate === 'kept'
   const unknownOn = isSameLoss ? change.unknownOn.filter((broker) => broker !== leader) : change.unknownOn
+  const leaderLog = replicaOnBroker(replicas, leader)?.log ?? null
   return {
     topic: state.topic,
     partition: state.partition,
     step,
     leader,
-    leaderLog: replicaOnBroker(replicas, leader)?.log ?? null,
+    leaderLog,
     recovers,
     isOfflineNow,
     truncated: all,
@@ -365,8 +369,14 @@ function effectOf(step: Step, change: Change, ledger: Ledger, isOfflineNow: bool
     unknownOn,
     lostOn: unknownOn.filter((broker) => isEmptied(replicaOnBroker(replicas, broker))),
     tornOn: unknownOn.filter((broker) => replicaOnBroker(replicas, broker)?.tear === 'unknownLoss'),
+    uncomparedOn: unknownOn.filter((broker) => lacksEpochs(leaderLog, replicaOnBroker(replicas, broker))),
     isLostEntirely: change.beginsAgain && (all === 0 ? !isSameLoss : lost > 0),
   }
+}
+
+function lacksEpochs(leaderLog: ReplicaLog | null, replica: Replica | null): boolean {
+  const log = replica?.log ?? null
+  return leaderLog !== null && log !== null && log !== leaderLog && lossOf(leaderLog, log).offsets === null
 }
 
 function isEmptied(replica: Replica | null): boolean {
@@ -394,7 +404,7 @@ function totalsOf(steps: readonly Pick<ForecastStep, 'step' | 'effects'>[]): Tot
     })
   }
   const isUnknown = ({ unknownOn, isLostEntirely }: PartitionEffect): boolean => unknownOn.length > 0 && !isLostEntirely
-  const brokers = (key: 'unknownOn' | 'lostOn' | 'tornOn'): number[] =>
+  const brokers = (key: 'unknownOn' | 'lostOn' | 'tornOn' | 'uncomparedOn'): number[] =>
     [...new Set(effects.filter(isUnknown).flatMap((effect) => effect[key]))].sort((a, b) => a - b)
   return {
     truncated: sum('truncated'),
@@ -410,6 +420,7 @@ function totalsOf(steps: readonly Pick<ForecastStep, 'step' | 'effects'>[]): Tot
     unknownOn: brokers('unknownOn'),
     lostOn: brokers('lostOn'),
     tornOn: brokers('tornOn'),
+    uncomparedOn: brokers('uncomparedOn'),
     ...unreadAtStarts(
       steps.map(({ step }) => step),
       partitions(isUnknown),

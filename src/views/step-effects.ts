@@ -48,11 +48,14 @@ export function totalSentences(totals: Totals, { savedLater, noAmount = null }: 
   ]
 }
 
-function unknownCause({ unknownOn, lostOn, tornOn }: Totals): string {
-  const unread = unknownOn.filter((broker) => !lostOn.includes(broker) && !tornOn.includes(broker))
+function unknownCause({ unknownOn, lostOn, tornOn, uncomparedOn }: Totals): string {
+  const explained = [...lostOn, ...tornOn, ...uncomparedOn]
+  const unread = unknownOn.filter((broker) => !explained.includes(broker))
   const causes = [
     lostOn.length > 0 && `the data of ${brokerList(lostOn)} is lost`,
     tornOn.length > 0 && `logs of ${brokerList(tornOn)} are damaged`,
+    uncomparedOn.length > 0 &&
+      `logs of ${brokerList(uncomparedOn)} cannot be compared with the leader's, because leader epochs are missing`,
     unread.length > 0 && `the logs of ${brokerList(unread)} have not been read`,
   ]
   return causes.filter(Boolean).join(', and ')
