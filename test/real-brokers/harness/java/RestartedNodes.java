@@ -56,6 +56,7 @@ public final class RestartedNodes {
         volatile boolean hasExited;
         volatile boolean isKilled;
         volatile Object server;
+        volatile Thread failingThread;
 
         Node(String name, String logFile) throws IOException {
             super(name);
@@ -320,7 +321,14 @@ public final class RestartedNodes {
             } catch (IOException error) {
                 setError();
             }
-            if (FATAL.matcher(line).find()) node.exited();
+            if (FATAL.matcher(line).find()) node.failingThread = Thread.currentThread();
+        }
+
+        /** The logger flushes after an entry's stack trace. An earlier exit would let a test read the log without its cause. */
+        @Override
+        public void flush() {
+            Node node = currentNode();
+            if (node != null && node.failingThread == Thread.currentThread()) node.exited();
         }
     }
 
