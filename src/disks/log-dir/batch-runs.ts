@@ -1,4 +1,5 @@
 import type { EpochStart } from '../../kafka/cluster/replica-log.js'
+import { epochAt } from '../../kafka/replication/truncation.js'
 import { type BatchHeader, type Extent, NO_EPOCH, type OffsetBounds } from './intact-batches.js'
 
 /** Adjacent batches of one leader epoch. Every offset of a run is in a batch, or was removed by compaction. */
@@ -96,11 +97,6 @@ export function appendAscending(runs: Run[], run: Run, isAnchored: (run: Run) =>
   const leavesRoom = (runs[kept - 1]?.to ?? -1) + displaced < run.from
   const wins = (overlapping.length > 0 && isAnchored(run)) || lead > 0 || (lead === 0 && leavesRoom)
   if (wins) runs.splice(kept, rivals.length, run)
-}
-
-/** Returns the leader epoch of an offset, or null if the history starts after it. */
-export function epochAt(epochs: readonly EpochStart[], offset: number): number | null {
-  return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? null
 }
 
 export function fitsEpochs({ from, to, epoch }: Extent, epochs: readonly EpochStart[]): boolean {

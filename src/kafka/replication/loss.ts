@@ -11,7 +11,7 @@ import {
 import { lastLeader } from '../cluster/snapshot.js'
 import type { LostRange } from './ranges.js'
 import { SharedParts } from './shared-parts.js'
-import { agreement, type EpochHistory, epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
+import { agreement, type EpochHistory, epochAt, epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
 
 /**
  * What `follower` loses when `leader` leads: its tail from where the two part, without what `leader` has deleted.
@@ -43,8 +43,7 @@ export function lossOf(leader: EpochHistory, follower: EpochHistory & { readonly
  */
 function isSameBetween(leader: EpochHistory, follower: EpochHistory, from: number, to: number): boolean {
   const knownFrom = Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower))
-  const oldestEpoch = ({ epochs }: EpochHistory): number | undefined =>
-    (epochs.findLast(({ startOffset }) => startOffset <= from) ?? epochs[0])?.epoch
+  const oldestEpoch = ({ epochs }: EpochHistory): number | undefined => epochAt(epochs, from) ?? epochs[0]?.epoch
   return knownFrom <= from || (knownFrom < to && oldestEpoch(leader) === oldestEpoch(follower))
 }
 

@@ -9,6 +9,11 @@ export function hasUnknownEpochs(log: Pick<ReplicaLog, 'logStartOffset' | 'logEn
   return log.logEndOffset > log.logStartOffset && log.epochs.length === 0
 }
 
+/** Returns the leader epoch of an offset, or null if the history starts after it. */
+export function epochAt(epochs: readonly EpochStart[], offset: number): number | null {
+  return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? null
+}
+
 /**
  * From which offset on the epochs of this log's records are known: its log start, or above it where the history does not reach
  * down to it.
