@@ -11,7 +11,6 @@ import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import { record } from '../salvage/made-salvage.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { produceWithJava } from './harness/java-producer.js'
-import { DeleteRecords } from './harness/rpcs.js'
 
 // What inspect reads on a stopped broker's disks is what that broker reports once it has loaded them.
 
@@ -74,8 +73,7 @@ async function write(round: number): Promise<void> {
     const { responses } = await kafka.broker(1).ask(Produce, { acks: -1, timeoutMs: 20_000, topicData })
     for (const { partitionResponses } of responses) expect(partitionResponses).toMatchObject([{ errorCode: 0 }])
   }
-  const topics = [{ name: 'deleted', partitions: [{ partitionIndex: 0, offset: BigInt(end - 32) }] }]
-  await kafka.broker(1).rpc(DeleteRecords, 2, { topics, timeoutMs: 20_000 })
+  await kafka.deleteRecords('deleted', 0, end - 32, 1)
   // The broker's background work has to be over: it would go on after the restart.
   await vi.waitFor(() => {
     const cleanedTo = Number.parseInt(segmentsOf('compacted').at(-1)!, 10)

@@ -9,7 +9,6 @@ import { startCluster, type TestCluster } from './harness/cluster.js'
 import { untilReplicaOnline, untilSessionOver } from './harness/emptied-leader.js'
 import { PartitionWriter } from './harness/partition-writer.js'
 import { listOffset } from './harness/raw-reads.js'
-import { DeleteRecords } from './harness/rpcs.js'
 import { until } from './harness/until.js'
 
 // After an emptied replica has become leader: what its followers keep on disk of what they were made to cut, for how long, and how it is
@@ -50,12 +49,8 @@ function segments(broker: number, topic: string): { readonly live: number[]; rea
   return { live: found('.log'), deleted: found('.log.deleted') }
 }
 
-async function trim(topic: string, offset: bigint, firstSegment = Number(offset)): Promise<void> {
-  const { topics } = await kafka.broker(1).rpc(DeleteRecords, 2, {
-    topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset }] }],
-    timeoutMs: 10_000,
-  })
-  expect(topics[0]!.partitions[0]!.errorCode).toBe(0)
+async function trim(topic: string, offset: number, firstSegment = offset): Promise<void> {
+  await kafka.deleteRecords(topic, 0, offset, 1)
   await until('segments before it to be gone everywhere', () => {
     const seen = [1, 2, 3].map((id) => segments(id, topic).live)
     return seen.every(([first]) => first === firstSegment) ? { done: undefined } : { seen }
@@ -72,8 +67,8 @@ async function linkCutSegments(broker: number, topic: string): Promise<string[]>
 test('cut followers keep .deleted segments, not the first one from offset 0; renamed while they are down, they are read again', async () => {
   const writer = await PartitionWriter.onNew(kafka, TOPICS)
   for (let batch = 0; batch < 4; batch++) await writer.write(4, [1, 2, 3])
-  await trim('trimmed', 8n)
-  await trim('one-trimmed', 8n, 0)
+  await trim('trimmed', 8)
+  await trim('one-trimmed', 8, 0)
   await kafka.broker(3).kill()
   await writer.untilIsr([1, 2])
   await writer.write(4, [1, 2])

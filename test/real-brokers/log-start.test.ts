@@ -3,7 +3,6 @@ import { EARLIEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js
 import { documentOf, ownFolder, recovery, unclean } from '../cli/harness.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { divergingEpoch, listOffset } from './harness/raw-reads.js'
-import { DeleteRecords } from './harness/rpcs.js'
 
 // A log start that lies below the first entry of the leader epoch history. DeleteRecords writes the shortened history to disk at once, the log
 // start only once a minute: a broker that is killed in between returns with all its records, and with the epochs of the newest ones alone.
@@ -40,7 +39,7 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
     )
     await write(8, 'of 2 and 1')
     whole = (await listOffset(kafka.broker(2), TOPIC, 0, EARLIEST_TIMESTAMP)).leaderEpoch
-    await deleteBelow(12n, 2)
+    await kafka.deleteRecords(TOPIC, 0, 12, 2)
     await lose(2)
     await write(1, 'of 1 alone')
     await lose(1)
@@ -58,14 +57,6 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
   /** One batch for each record: a follower that keeps a part of a batch cannot append the rest, and never is in sync again. */
   async function write(count: number, text: string, topic = TOPIC): Promise<void> {
     for (let n = 0; n < count; n++) await kafka.produce(topic, 0, [`${text} ${n}`], { acks: -1 })
-  }
-
-  async function deleteBelow(offset: bigint, leader: number, topic = TOPIC): Promise<void> {
-    const { topics } = await kafka.broker(leader).rpc(DeleteRecords, 2, {
-      topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset }] }],
-      timeoutMs: 20_000,
-    })
-    expect(topics[0]?.partitions[0]).toMatchObject({ errorCode: 0, lowWatermark: offset })
   }
 
   async function lose(id: number): Promise<void> {
@@ -132,7 +123,7 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
     await kafka.untilDescribed('later-epoch', '1 to lead', ([view]) => view?.leader === 1)
     for (const topic of topics) {
       await write(8, 'agreed', topic)
-      await deleteBelow(5n, 1, topic)
+      await kafka.deleteRecords(topic, 0, 5, 1)
     }
     await lose(2)
     for (const topic of topics) await write(2, 'of 3 and 1', topic)

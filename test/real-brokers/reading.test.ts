@@ -10,7 +10,6 @@ import { startCluster, type TestCluster } from './harness/cluster.js'
 import { leaveTwoBehind } from './harness/diverge.js'
 import type { DivergedPartition } from './harness/partition-writer.js'
 import { divergingEpoch, listOffset } from './harness/raw-reads.js'
-import { DeleteRecords } from './harness/rpcs.js'
 import { until } from './harness/until.js'
 
 // What real brokers answer to the requests from which this program learns what a replica's log holds. The program's rules for
@@ -137,11 +136,7 @@ describe('with every broker up', () => {
         [3, 20],
       ])
     }
-    const { topics } = await cluster.broker(2).rpc(DeleteRecords, 2, {
-      topics: [{ name: 'trimmed', partitions: [{ partitionIndex: 0, offset: 12n }] }],
-      timeoutMs: 20_000,
-    })
-    expect(topics[0]?.partitions[0]).toMatchObject({ errorCode: 0, lowWatermark: 12n })
+    await cluster.deleteRecords('trimmed', 0, 12, 2)
     for (const id of [1, 2, 3]) {
       expect((await listOffset(cluster.broker(id), 'trimmed', 0, EARLIEST_TIMESTAMP)).offset).toBe(12)
       expect(await epochsUpTo3(id, 'trimmed')).toEqual([

@@ -14,7 +14,7 @@ import { KafkaProcess } from './kafka-process.js'
 import { removeFolder, temporaryFolder } from './leftovers.js'
 import { describePartitions, type PartitionView } from './partition-view.js'
 import { recordBatch, type StoredRecord, storedRecords } from './records.js'
-import { CreateTopics } from './rpcs.js'
+import { CreateTopics, DeleteRecords } from './rpcs.js'
 import { brokerProperties, combinedSettings, controllerProperties, type Settings } from './server-properties.js'
 import { type UntilOptions, until } from './until.js'
 
@@ -346,6 +346,17 @@ export class TestCluster {
       at = BigInt(last.offset + 1)
     }
     return found
+  }
+
+  /** Raises a partition's log start to `offset` with DeleteRecords, and throws unless the leader confirms it. */
+  async deleteRecords(topic: string, partition: number, offset: number, leader: number): Promise<void> {
+    const { topics } = await this.broker(leader).rpc(DeleteRecords, 2, {
+      topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset: BigInt(offset) }] }],
+      timeoutMs: 20_000,
+    })
+    const { errorCode, lowWatermark } = only(only(topics).partitions)
+    if (errorCode !== 0 || lowWatermark !== BigInt(offset))
+      throw new Error(`DeleteRecords of ${topic}-${partition} returned error ${errorCode}, log start ${lowWatermark}`)
   }
 
   /** AlterPartitionReassignments for one partition; resolves to the code answered for it. */

@@ -1,7 +1,6 @@
 import { basename, dirname, join } from 'node:path'
 import type { TestCluster } from '../harness/cluster.js'
 import { untilSessionOver } from '../harness/emptied-leader.js'
-import { DeleteRecords } from '../harness/rpcs.js'
 import { until } from '../harness/until.js'
 import type { Twin, TwinTopic } from './twin.js'
 
@@ -58,12 +57,7 @@ export class RealTwin implements Twin {
 
   async deleteRecords(topic: string, partition: number, offset: number): Promise<void> {
     const leader = (await this.#cluster.describe(topic)).find((view) => view.partition === partition)?.leader ?? -1
-    const { topics } = await this.#cluster.broker(leader).rpc(DeleteRecords, 2, {
-      topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset: BigInt(offset) }] }],
-      timeoutMs: 20_000,
-    })
-    const code = topics[0]?.partitions[0]?.errorCode
-    if (code !== 0) throw new Error(`DeleteRecords of ${topic}-${partition} was answered with ${code}`)
+    await this.#cluster.deleteRecords(topic, partition, offset, leader)
   }
 
   async kill(...brokers: readonly number[]): Promise<void> {
