@@ -1,0 +1,79 @@
+import { afterAll, expect, test } from 'vitest'
+import { EARLIEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'
+import { ownFolder, recovery } from '../cli/harness.js'
+import { startCluster, type TestCluster } from './harness/cluster.js'
+import { listOffset } from './harness/raw-reads.js'
+
+// A broker that is killed after DeleteRecords returns with its old log start, its old high watermark, and only its
+// newest leader epoch. That resembles a log that was emptied and began again, but it is the best log.
+
+const TOPICS = ['behind', 'diverged']
+const NEVER_MS = '3600000'
+
+ownFolder()
+let kafka: TestCluster
+afterAll(() => kafka?.dispose())
+
+async function write(topic: string, count: number, text: string): Promise<void> {
+  for (let n = 0; n < count; n++) await kafka.produce(topic, 0, [`${text} ${n}`], { acks: -1 })
+}
+
+async function lose(id: number): Promise<void> {
+  await kafka.broker(id).kill()
+  await kafka.untilFenced(id)
+}
+
+async function untilEach(what: string, leader: number, inSync?: number): Promise<void> {
+  for (const topic of TOPICS) {
+    await kafka.untilDescribed(
+      topic,
+      what,
+      ([view]) => view?.leader === leader && (inSync === undefined || view.isr.length === inSync),
+    )
+  }
+}
+
+test('recover elects the longest log although its epoch history was shortened', async () => {
+  kafka = await startCluster({
+    version: '4.4.0',
+    config: {
+      'log.flush.start.offset.checkpoint.interval.ms': NEVER_MS,
+      'replica.high.watermark.checkpoint.interval.ms': NEVER_MS,
+    },
+  })
+  for (const topic of TOPICS) {
+    await kafka.createTopic(topic, [[1, 3, 2]])
+    await write(topic, 5, 'agreed')
+  }
+  await lose(2)
+  await lose(3)
+  await write('diverged', 3, 'of 1 alone')
+  await lose(1)
+  await kafka.start(2, 3)
+  await untilEach('no leader', -1)
+  for (const topic of TOPICS) await kafka.elect('unclean', topic, 0)
+  await untilEach('2 in sync under 3', 3, 2)
+  const acknowledged = new Map()
+  for (const topic of TOPICS) {
+    await write(topic, 10, 'of 3 and 2')
+    acknowledged.set(topic, await kafka.consume(topic, 0))
+    await kafka.deleteRecords(topic, 0, 12, 3)
+  }
+  await lose(2)
+  await lose(3)
+  await kafka.start(1, 2)
+  for (const topic of TOPICS) {
+    await kafka.untilDescribed(topic, 'only 3 offline', ([view]) => view?.offlineReplicas.join() === '3')
+    expect(await listOffset(kafka.broker(2), topic, 0, EARLIEST_TIMESTAMP)).toMatchObject({
+      offset: 0,
+      leaderEpoch: -1,
+    })
+  }
+
+  const server = ['--bootstrap-server', kafka.bootstrapServers]
+  expect((await recovery('declare', '--broker', '3', '--disks', 'gone', ...server)).stdout).toContain('are gone')
+  const ran = await recovery('recover', '--yes', '--accept', 'betterMissing', ...server)
+  expect(ran.exit).toBe(0)
+
+  for (const topic of TOPICS) expect(await kafka.consume(topic, 0), topic).toEqual(acknowledged.get(topic))
+})
