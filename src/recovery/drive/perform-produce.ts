@@ -99,7 +99,11 @@ export async function performReplay(job: StepJob<'produce'>, performer: Confirme
     const [records, found] = [stored.get(partitionName(watched)), findingsOf.get(partitionName(watched))]
     if (records === undefined && found === undefined) return []
     const { topic, partition } = watched
-    const ranges = records === undefined ? [] : rangesToReplay(watched, reading.missingFolders)
+    // The incident state tracks no truncation below an epoch history, but the folders' replay has covered those records.
+    const withoutEpoch = watched.saved
+      .filter(({ folder }) => job.action.folders.includes(folder))
+      .flatMap(({ ranges }) => ranges.filter(({ epoch }) => epoch === null))
+    const ranges = records === undefined ? [] : [...rangesToReplay(watched, reading.missingFolders), ...withoutEpoch]
     return [{ topic, partition, records: records ?? 0, ranges, leftWrong: leftWrong(found ?? []) }]
   })
   const hanging = await untilStopped(hangingTransactions(cluster, job.step.partitions), stop).catch(() => [])

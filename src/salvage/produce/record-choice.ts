@@ -238,14 +238,16 @@ function unsavedOffsets(
   log: EpochHistory,
   present: readonly SentBatch[],
 ): readonly Span[] {
-  const savedIn = (some: readonly SavedSource[]): Span[] =>
-    withEpochs(some.flatMap(({ saved }) => saved.files.flatMap(({ ranges }) => ranges)))
+  const savedIn = (some: readonly SavedSource[]): LostRange[] =>
+    some.flatMap(({ saved }) => saved.files.flatMap(({ ranges }) => ranges))
   const named = sources.filter(({ isNamed }) => isNamed)
-  const held = new PlaceSet([...spansFrom(log, log.logStartOffset), ...savedIn(sources)])
+  const held = new PlaceSet([...spansFrom(log, log.logStartOffset), ...withEpochs(savedIn(sources))])
   for (const { origins } of present) for (const span of origins) held.addSpan(span)
   const known = held.spans
-  const gaps = new PlaceSet(savedIn(named)).spans.flatMap(({ epoch, from }) => {
-    const before = known.filter((span) => span.epoch <= epoch && span.from < from)
+  // Records that were saved from below an epoch history have no epoch in the manifest, and precede every known one.
+  const predecessors = [...known, ...savedIn(sources).filter(({ epoch }) => epoch === null)]
+  const gaps = new PlaceSet(withEpochs(savedIn(named))).spans.flatMap(({ epoch, from }) => {
+    const before = predecessors.filter((span) => (span.epoch ?? epoch) <= epoch && span.from < from)
     const end = before.reduce((highest, { to }) => Math.max(highest, to + 1), log.logStartOffset)
     return end < from ? { epoch, from: end, to: from - 1 } : []
   })
