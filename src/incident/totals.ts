@@ -56,6 +56,8 @@ export interface IncidentTotals extends Totals {
   readonly unknown: number
   /** Brokers whose disks were never read: what they truncated when they started is in no total. */
   readonly unreadBrokers: readonly number[]
+  /** Partitions whose replicas may keep different records below an epoch history, as election reports show. Absent: none. */
+  readonly mayDiffer?: readonly TopicPartition[]
   /** Absent: no consumer group is affected, and none is unknown. */
   readonly consumers?: ConsumerReport
 }

@@ -243,7 +243,7 @@ export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): Parti
 
 /** Each unknown loss with its cause. */
 function unknownTexts(totals: IncidentTotals): string[] {
-  const { lostEntirely } = totals
+  const { lostEntirely, mayDiffer = [] } = totals
   const uncertain = uncertainOf(totals)
   const named = new Set([
     ...uncertain.flatMap(({ unknownOn }) => unknownOn),
@@ -259,6 +259,7 @@ function unknownTexts(totals: IncidentTotals): string[] {
     return some.length === 0 ? [] : [`${partitionsText(some)} may have lost ${whose} newest records${cause}${named}`]
   }
   const unread = `the logs on ${brokerList(unreadBrokers)} were not compared with the leaders. Nothing shows a loss there, but an earlier unclean election or a killed leader can have caused one`
+  const differ = `the replicas of ${someNames(mayDiffer)} may hold different records at their oldest offsets, where leader epochs are missing. Kafka does not repair that, so a change of leader can change what consumers read there`
   return [
     ...mayHaveLost(({ lostOn = [] }) => lostOn, ' when % lost its disk', ' when % lost their disks'),
     ...mayHaveLost(
@@ -268,5 +269,6 @@ function unknownTexts(totals: IncidentTotals): string[] {
     ),
     ...(lostEntirely.length === 0 ? [] : [`nothing shows how many records ${partitionsText(lostEntirely)} held`]),
     ...(unreadBrokers.length === 0 ? [] : [unread]),
+    ...(mayDiffer.length === 0 ? [] : [differ]),
   ]
 }

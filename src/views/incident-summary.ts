@@ -4,7 +4,7 @@ import { electedOf } from '../election/note-election.js'
 import { newlyWatched } from '../incident/observe-partitions.js'
 import type { Progress, StepResult, TimelineEntry, WatchedPartition } from '../incident/record.js'
 import { type IncidentTotals, totalsOf } from '../incident/totals.js'
-import { byTopicPartition, partitionName, someNames } from '../kafka/cluster/snapshot.js'
+import { byTopicPartition, partitionName, someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { mergeRanges, offsetsIn } from '../kafka/replication/ranges.js'
 import { count } from '../lib/text/wording.js'
 import type { KeptReport } from '../recovery/history/list-runs.js'
@@ -47,6 +47,7 @@ export function incidentSummaryOf(
 ): IncidentSummary {
   const elections = reports.filter(({ run }) => isDuring(progress, run.endedAt))
   const partitions = withElections(progress, elections)
+  const mayDiffer = possiblyDiverged(elections)
   const timeline = [
     ...recordedEntries(progress.timeline),
     ...elections.map(electionEntry),
@@ -58,7 +59,7 @@ export function incidentSummaryOf(
     startedAt: progress.id === null ? null : new Date(progress.id),
     finishedAt: progress.finishedAt,
     timeline: timeline.sort((a, b) => a.at.getTime() - b.at.getTime()),
-    totals: totalsOf({ ...progress, partitions }),
+    totals: { ...totalsOf({ ...progress, partitions }), ...(mayDiffer.length > 0 && { mayDiffer }) },
     folders: [...new Set(partitions.flatMap(({ saved }) => saved.map(({ folder }) => folder)))].sort(),
   }
 }
@@ -88,6 +89,15 @@ function electionEntry({ path, run: { endedAt, by, report, plan } }: KeptReport)
   const elected = report.outcome.filter(({ result }) => result === 'elected')
   const text = `Election ${plan.planId.slice(0, 8)}${who}: ${countsInWords(report.summary, count).join(', ')}.`
   return { at: endedAt, source: 'election', text, result: null, report: path, remark: someNames(elected) }
+}
+
+/** The partitions that were elected with a `divergence` warning. Later readings cannot show it, because the replicas look in sync. */
+function possiblyDiverged(elections: readonly KeptReport[]): TopicPartition[] {
+  const warned = elections
+    .flatMap(({ run }) => electedOf(run.plan.partitions, run.report))
+    .filter(({ warnings }) => warnings.some(({ code }) => code === 'divergence'))
+    .map(({ topic, partition }) => ({ topic, partition }))
+  return [...new Map(warned.map((one) => [partitionName(one), one])).values()].sort(byTopicPartition)
 }
 
 /** Adds what the elections cut and saved. Ranges are united, so offsets that the record has too count once. */

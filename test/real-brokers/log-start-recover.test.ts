@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from 'vitest'
 import { EARLIEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'
-import { ownFolder, recovery } from '../cli/harness.js'
+import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { listOffset } from './harness/raw-reads.js'
 
@@ -33,7 +33,7 @@ async function untilEach(what: string, leader: number, inSync?: number): Promise
   }
 }
 
-test('recover elects the longest log although its epoch history was shortened', async () => {
+test('recover elects the longest log despite its shortened epoch history, and says that replicas may differ', async () => {
   kafka = await startCluster({
     version: '4.4.0',
     config: {
@@ -76,4 +76,12 @@ test('recover elects the longest log although its epoch history was shortened', 
   expect(ran.exit).toBe(0)
 
   for (const topic of TOPICS) expect(await kafka.consume(topic, 0), topic).toEqual(acknowledged.get(topic))
+
+  const { totals } = documentOf(await recovery('incident', 'show', '--json', ...server))
+  expect(totals.mayDiffer).toContainEqual({ topic: 'diverged', partition: 0 })
+  await untilEach('1 in sync under 2', 2, 2)
+  await kafka.reorder('diverged', 0, [1, 2, 3])
+  await kafka.elect('preferred', 'diverged', 0)
+  await kafka.untilDescribed('diverged', '1 to lead', ([view]) => view?.leader === 1)
+  expect((await kafka.consume('diverged', 0))[5]?.value).toBe('of 1 alone 0')
 })
