@@ -71,7 +71,12 @@ test('recover elects the longest log despite its shortened epoch history, and sa
   }
 
   const server = ['--bootstrap-server', kafka.bootstrapServers]
-  expect((await recovery('declare', '--broker', '3', '--disks', 'gone', ...server)).stdout).toContain('are gone')
+  const declare = async (disks: string) =>
+    expect((await recovery('declare', '--broker', '3', '--disks', disks, ...server)).stdout).toContain(`are ${disks}`)
+  // Broker 2 must not pass for a follower that has copied the emptied log of broker 3.
+  await declare('emptied')
+  expect.soft((await recovery('recover', '--dry-run', ...server)).stdout).toContain('Elect broker 2')
+  await declare('gone')
   const ran = await recovery('recover', '--yes', '--accept', 'betterMissing', ...server)
   expect(ran.exit).toBe(0)
 
@@ -80,6 +85,16 @@ test('recover elects the longest log despite its shortened epoch history, and sa
   const { totals } = documentOf(await recovery('incident', 'show', '--json', ...server))
   expect(totals.mayDiffer).toContainEqual({ topic: 'diverged', partition: 0 })
   await untilEach('1 in sync under 2', 2, 2)
+
+  await lose(1)
+  await untilEach('2 alone', 2, 1)
+  await declare('emptied')
+  const { stdout } = await recovery('status', ...server)
+  expect(stdout).toContain('Start broker 1')
+  expect(stdout).not.toContain('emptied log')
+  await kafka.start(1)
+  await untilEach('1 in sync under 2', 2, 2)
+
   await kafka.reorder('diverged', 0, [1, 2, 3])
   await kafka.elect('preferred', 'diverged', 0)
   await kafka.untilDescribed('diverged', '1 to lead', ([view]) => view?.leader === 1)

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { ownFolder, recovery, simulators } from '../cli/harness.js'
 import { scenarioOf } from '../simulator/client.js'
 
@@ -44,4 +44,35 @@ test.each([
   const said = await recovered(follower, SHORTENED)
   expect(said).toContain('No step is left')
   expect(said.includes('the replicas of t-0 may hold different records')).toBe(mayDiffer)
+})
+
+describe('beside a broker that is declared emptied', () => {
+  /** The dry run for an old log on broker 1, a newer one on broker 2 with epoch 3 from `from`, and none on broker 3. */
+  async function dryRun(leader: number, policy: string, from: number): Promise<string> {
+    const log = { logDir: '/a', logStartOffset: 0, highWatermark: 5 }
+    const logs = {
+      1: { ...log, logEndOffset: 8, epochs: [[0, 0]] },
+      2: { ...log, logEndOffset: 15, highWatermark: 15, epochs: [[3, from]] },
+      3: { ...log, logEndOffset: 0, highWatermark: 0, epochs: [] },
+    }
+    const isLed = leader === 2
+    const brokers = [1, 2, 3].map((id) => ({ id, logDirs: ['/a'], ...(isLed && id !== 2 && { state: 'down' }) }))
+    const partitions = [{ partition: 0, assignment: [1, 2, 3], leader, leaderEpoch: 5, isr: isLed ? [2] : [], logs }]
+    const topics = [{ name: 't', config: { 'cleanup.policy': policy }, partitions }]
+    const { server } = await start(scenarioOf({ clusterId: `SIMULATED-${++clusters}`, brokers, topics }))
+    await recovery('declare', '--broker', '3', '--disks', 'emptied', ...server)
+    return (await recovery('recover', '--dry-run', ...server)).stdout
+  }
+
+  test.each([
+    ['was shortened', 'delete', 12, false],
+    ['begins at offset 0', 'delete', 0, true],
+    ['may begin late through compaction', 'compact', 12, true],
+    ['may begin late through compaction', 'compact,delete', 12, true],
+  ])('a log whose epoch history %s (%s, from %i) counts as refilled: %s', async (_, policy, from, isRefilled) => {
+    expect.soft(await dryRun(-1, policy, from)).toContain(`Elect broker ${isRefilled ? 1 : 2} for t-0`)
+    const led = await dryRun(2, policy, from)
+    expect(led).toContain('Start broker 1')
+    expect(led.includes('Stop broker 2')).toBe(isRefilled)
+  })
 })

@@ -98,7 +98,7 @@ export function saveFromBrokers(
  * urgent stop. A leader's log, which producers keep extending, is left out after `MAX_SAVES_OF_EMPTIED_LEADER` saves.
  */
 function unreachableAfterStop(
-  { partitions }: World,
+  { partitions, reading }: World,
   isSource: (replica: Replica) => boolean,
   extent: SaveExtent,
   wanted: readonly Wanted[],
@@ -118,9 +118,10 @@ function unreachableAfterStop(
   const share = precautionShareOf(contested.map(({ own }) => own))
   return contested.flatMap(({ partition, own }) => {
     const { broker, log } = own
+    const config = reading.snapshot.topicConfigs.get(partition.state.topic)
     const isWhole =
       log !== null &&
-      isSoleIsrLeaderWithSuspectLog(broker, partition.state, log) &&
+      isSoleIsrLeaderWithSuspectLog(broker, partition.state, log, config) &&
       (log.sizeBytes ?? 0) <= PRECAUTION_BYTES
     const newest = extent === 'newest' ? newestRecords(partition, own, share, false) : []
     const ranges = isWhole ? withoutRanges(rangesOf(log), partition.secured) : newest

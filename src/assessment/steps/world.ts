@@ -1,5 +1,5 @@
 import { type BrokersByDeclaration, groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
-import { hasRecordsBeforeEpoch, logOfLeader } from '../../incident/detectors/held-logs.js'
+import { hasRecordsBeforeEpoch, isTrimmed, logOfLeader } from '../../incident/detectors/held-logs.js'
 import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
 import { isSurelyEmptied, seenEmptyLogLookup } from '../../incident/detectors/seen-empty.js'
 import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
@@ -15,6 +15,7 @@ import {
   isCountedOn,
   type PartitionState,
   partitionName,
+  type TopicConfig,
 } from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
 import { commonRanges, within } from '../../kafka/replication/ranges.js'
@@ -193,6 +194,7 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
   const saved = watched?.saved.filter(({ folder }) => !facts.reading.missingFolders.has(folder)) ?? NONE
   const givenUp = watched?.givenUp ?? NONE
   const replicas = holdersOf(state, watched).map((broker) => replicaOf(broker, state, name, evidence, watched, facts))
+  const config = facts.reading.snapshot.topicConfigs.get(state.topic)
   return {
     state,
     replicas,
@@ -208,7 +210,8 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
     findings: null,
     isInternal: isInternal(state.topic, facts.reading.planning.internalTopics),
     isDoubtful:
-      facts.doubtful.has(name) || replicas.some(({ broker, log }) => isSoleIsrLeaderWithSuspectLog(broker, state, log)),
+      facts.doubtful.has(name) ||
+      replicas.some(({ broker, log }) => isSoleIsrLeaderWithSuspectLog(broker, state, log, config)),
   }
 }
 
@@ -317,9 +320,14 @@ function accessOf(isAway: boolean, hasNotAnswered: boolean): Replica['access'] {
  * Whether the broker leads a replicated partition as the only ISR member, with a log that looks emptied: it begins at
  * offset 0, in epoch `MIN_EPOCH_OF_EMPTIED_LEADER` or later. A partition first written that late looks the same.
  */
-export function isSoleIsrLeaderWithSuspectLog(broker: number, state: PartitionState, log: ReplicaLog | null): boolean {
+export function isSoleIsrLeaderWithSuspectLog(
+  broker: number,
+  state: PartitionState,
+  log: ReplicaLog | null,
+  config: TopicConfig | undefined,
+): boolean {
   if (state.leader !== broker || state.isr.length > 1 || state.replicas.length === 1) return false
-  return log?.logStartOffset === 0 && (log.epochs[0]?.epoch ?? 0) >= MIN_EPOCH_OF_EMPTIED_LEADER
+  return log !== null && !isTrimmed(log, config) && (log.epochs[0]?.epoch ?? 0) >= MIN_EPOCH_OF_EMPTIED_LEADER
 }
 
 /**
@@ -345,7 +353,8 @@ function showsRefill(
   if (seen !== undefined && isSurelyEmptied(seen)) return log === null || !hasRecordsBeforeEpoch(seen.leaderEpoch, log)
   const { emptied } = facts.declared
   // The remaining signs all need a log that begins at offset 0. Each also needs some broker to be declared emptied.
-  if (log === null || log.logStartOffset > 0) return false
+  const config = facts.reading.snapshot.topicConfigs.get(state.topic)
+  if (log === null || isTrimmed(log, config)) return false
   const [first] = log.epochs
   // The partition was seen with records of an epoch that is older than anything in this log.
   const lacksHistory =
@@ -354,7 +363,7 @@ function showsRefill(
   if (state.leader !== null) {
     return (
       emptied.has(broker) &&
-      (isSoleIsrLeaderWithSuspectLog(broker, state, log) || (state.leader === broker && lacksHistory))
+      (isSoleIsrLeaderWithSuspectLog(broker, state, log, config) || (state.leader === broker && lacksHistory))
     )
   }
   if (first === undefined) return isEmptyLog(log) && emptied.has(broker)

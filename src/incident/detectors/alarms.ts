@@ -60,7 +60,7 @@ export function alarmsAndPossiblyEmptiedLeaders(
     context.brokers,
     remembered.seenEmpty,
     remembered.declarations,
-    snapshot.controllers,
+    snapshot,
   )
   const doubtful = new Set(electionsOfMaybeUnwrittenLogs(touches, offline, snapshot, remembered.seenEmpty))
   const certain = doubtful.size === 0 ? touches : touches.filter((election) => !doubtful.has(election))

@@ -1,5 +1,11 @@
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
-import { lastLeader, type PartitionState, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import {
+  isCompacted,
+  lastLeader,
+  type PartitionState,
+  type TopicConfig,
+  type TopicPartition,
+} from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { PartitionAtEpoch, ReplicaLogEnd } from './seen-partition.js'
 
@@ -43,6 +49,19 @@ export function logEndsOfOtherReplicas(
 
 export function firstEpochOfLog(log: ReplicaLog | null): number | null {
   return log === null || isEmptyLog(log) ? null : (log.epochs[0]?.epoch ?? null)
+}
+
+/**
+ * Whether retention or DeleteRecords has passed the log's first records. Its first epoch then does not show when the log
+ * began, and is no sign that it was emptied.
+ *
+ * Kafka shortens the epoch history on disk before it checkpoints the new log start. Example: a broker that is killed in
+ * between returns with offsets 0-399 and with epoch 3 from 300. That counts like a log start of 300. It does not count
+ * if the topic is or may be compacted, because a follower of a compacted log also notes its first epoch late.
+ */
+export function isTrimmed(log: ReplicaLog, config: TopicConfig | undefined): boolean {
+  const mayBeCompacted = config?.cleanupPolicy == null || isCompacted(config)
+  return log.logStartOffset > 0 || (log.epochCoverage === 'partial' && !mayBeCompacted)
 }
 
 export function hasRecordsBeforeEpoch(epoch: number, log: ReplicaLog): boolean {

@@ -3,6 +3,7 @@ import {
   byTopicPartition,
   type ClusterSnapshot,
   type PartitionState,
+  type TopicConfig,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
@@ -13,7 +14,7 @@ import {
   type DirectoryWithRecords,
   type EmptiedLogPredicate,
 } from './emptied-or-unwritten.js'
-import { hasRecordsBeforeEpoch, logOfLeader, logReadFromBroker } from './held-logs.js'
+import { hasRecordsBeforeEpoch, isTrimmed, logOfLeader, logReadFromBroker } from './held-logs.js'
 import {
   type BrokerStates,
   firstRecordEpochKind,
@@ -100,7 +101,7 @@ export function findEmptiedLeaders(
   brokers: BrokerStates,
   seen: readonly BrokerSeenEmpty[],
   declarations: readonly Declaration[] = [],
-  controllers?: ClusterSnapshot['controllers'],
+  { controllers, topicConfigs }: Pick<ClusterSnapshot, 'controllers' | 'topicConfigs'> = { topicConfigs: new Map() },
 ): EmptiedLeaderFindings {
   if (suspects.length === 0) return NO_EMPTIED_LEADERS
   const declared = groupBrokersByDeclaration(declarations)
@@ -115,7 +116,7 @@ export function findEmptiedLeaders(
   // that the directories of those leaders were not replaced.
   const leaderLogsWithOldRecords = suspects.flatMap((evidence) => {
     const log = logOfLeader(evidence.state, evidence)
-    const isOld = log !== null && logAgeOf(log, evidence.state) === 'older'
+    const isOld = log !== null && logAgeOf(log, evidence.state, topicConfigs.get(evidence.state.topic)) === 'older'
     return isOld && logOf(log.broker, evidence.state) === undefined ? log : []
   })
   const known: LeaderEvidence = {
@@ -128,6 +129,7 @@ export function findEmptiedLeaders(
       nothingWritten && !anyLogHasRecords(offline),
     ),
     controllers,
+    topicConfigs,
   }
   const emptied = new Map<number, EmptiedLeaderAccumulator>()
   const unsure = new Map<PossiblyEmptiedLeaders['why'], UnsureLeaderParts>()
@@ -179,10 +181,14 @@ export function findEmptiedLeaders(
 }
 
 /** Classifies a leader's log as `FirstRecordEpochKind` describes. Records without leader epochs count as `older`. */
-function logAgeOf(log: ReplicaLog, { leaderEpoch }: PartitionState): 'older' | 'begins' | 'late' {
+function logAgeOf(
+  log: ReplicaLog,
+  { leaderEpoch }: PartitionState,
+  config: TopicConfig | undefined,
+): 'older' | 'begins' | 'late' {
   if (isEmptyLog(log)) return log.logEndOffset === 0 ? 'begins' : 'older'
   const [first] = log.epochs
-  return log.logStartOffset > 0 || first === undefined ? 'older' : firstRecordEpochKind(first.epoch, leaderEpoch)
+  return isTrimmed(log, config) || first === undefined ? 'older' : firstRecordEpochKind(first.epoch, leaderEpoch)
 }
 
 /** Returns the leader's id. A leader without an address on this listener is known only if it is alone in the ISR. */
@@ -197,6 +203,7 @@ interface LeaderEvidence {
   readonly hasNothing: ReturnType<typeof rememberedEmptyReplicaLookup>
   readonly looksEmptied: EmptiedLogPredicate
   readonly controllers: ClusterSnapshot['controllers']
+  readonly topicConfigs: ClusterSnapshot['topicConfigs']
 }
 
 /** Judges whether the leader of one partition has an emptied log. It returns `well` if nothing suggests so. */
@@ -233,7 +240,7 @@ function judgeLeader(
     return 'well'
   // An unread leader is reported only if it is alone in the ISR. Otherwise a later reading tries again.
   if (log === null) return alone ? 'unread' : 'well'
-  const begins = logAgeOf(log, state)
+  const begins = logAgeOf(log, state, known.topicConfigs.get(state.topic))
   if (begins === 'older') {
     // A log that was once suspected of having been emptied stays suspect, however many epochs have passed. Only records
     // in the leader's log from before the epoch of that suspicion clear it.
