@@ -57,12 +57,26 @@ describe('the segments of a log', () => {
     expect(kinds(1)).toEqual([['shared'], ['kept', 'shared']])
   })
 
-  it('never call records without epochs shared', () => {
+  it('call the records beside a log without epochs neither shared nor only here', () => {
     const logs = [log(1, 0, 900), log(2, 0, 900, [])]
     expect(logs.map((one) => logSegments(one, logs, logs[0]!))).toEqual([
-      [{ kind: 'kept', from: 0, to: 900 }],
+      [{ kind: 'unknown', from: 0, to: 900 }],
       [{ kind: 'unknown', from: 0, to: 900 }],
     ])
+  })
+
+  it('judge the records below an epoch history as the loss does, and never call them only here', () => {
+    const follower = fc.record({ epoch: fc.nat(2), from: fc.nat(29), end: fc.integer({ min: 1, max: 30 }) })
+    fc.assert(
+      fc.property(fc.integer({ min: 1, max: 29 }), follower, (knownFrom, { epoch, from, end }) => {
+        const logs = [log(1, 0, 30, [[2, knownFrom]]), log(2, 0, end, [[epoch, Math.min(from, end - 1)]])]
+        const kind = lossOf(logs[0]!, logs[1]!).offsets === null ? 'unknown' : 'shared'
+        const both = offsetsOf([{ from: 0, to: Math.min(knownFrom, end) }])
+        for (const one of logs) {
+          expect(ofKind(logSegments(one, logs, logs[0]!), kind)).toEqual(expect.arrayContaining(both))
+        }
+      }),
+    )
   })
 })
 

@@ -1,13 +1,13 @@
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { lossOf } from '../../kafka/replication/loss.js'
+import { isSameBetween, lossOf } from '../../kafka/replication/loss.js'
 import { agreement, epochsKnownFrom } from '../../kafka/replication/truncation.js'
 import { partingOf } from './ruler.js'
 
 /**
  * shared: another log holds the same records. branch: another log holds the same records, but a third has diverged from both.
- * kept: no other log is known to hold them, and they stay.
+ * kept: no other log holds them, and they stay.
  * truncated: the leader lacks them. expired: the leader has deleted them by retention, which is no loss.
- * unknown: leader epochs are missing, so they may differ from the leader's records.
+ * unknown: leader epochs are missing, so they may differ from another log's records.
  */
 export type SegmentKind = 'shared' | 'branch' | 'kept' | 'truncated' | 'expired' | 'unknown'
 
@@ -31,7 +31,7 @@ export function logSegments(log: ReplicaLog, logs: readonly ReplicaLog[], leader
   if (leader === null || leader.broker === log.broker) {
     const others = logs.filter(({ broker }) => broker !== log.broker)
     const shared = others.flatMap((other) => split(sharedPart(log, other)))
-    return cover(log, shared, 'kept')
+    return cover(log, [...shared, ...others.map((other) => partWithoutEpochs(log, other))], 'kept')
   }
   const { ranges, offsets } = lossOf(leader, log)
   const truncated = ranges.map(({ from, to }): Segment => ({ kind: 'truncated', from, to: to + 1 }))
@@ -46,8 +46,17 @@ function divergenceOf(log: ReplicaLog, other: ReplicaLog): number {
 }
 
 function sharedPart(leader: ReplicaLog, follower: ReplicaLog): Segment {
-  const from = Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower))
-  return { kind: 'shared', from, to: Math.min(agreement(leader, follower), leader.logEndOffset) }
+  const start = Math.max(leader.logStartOffset, follower.logStartOffset)
+  const to = Math.min(agreement(leader, follower), leader.logEndOffset)
+  const knownFrom = Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower))
+  return { kind: 'shared', from: isSameBetween(leader, follower, start, to) ? start : knownFrom, to }
+}
+
+/** The offsets that both logs hold, and for which at least one of them has no leader epoch. */
+function partWithoutEpochs(log: ReplicaLog, other: ReplicaLog): Segment {
+  const withoutEpochs = [log, other].filter((one) => epochsKnownFrom(one) > one.logStartOffset)
+  const to = Math.min(other.logEndOffset, Math.max(0, ...withoutEpochs.map(epochsKnownFrom)))
+  return { kind: 'unknown', from: other.logStartOffset, to }
 }
 
 /** Each offset of the log gets the kind of the first part that has it, else `rest`. */

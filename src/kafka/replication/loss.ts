@@ -41,7 +41,7 @@ export function lossOf(leader: EpochHistory, follower: EpochHistory & { readonly
  * That proof is not trusted if either log shows a change of leader among those older records. Kafka truncates nothing
  * below an epoch history, so a replica may have rejoined with different records there.
  */
-function isSameBetween(leader: EpochHistory, follower: EpochHistory, from: number, to: number): boolean {
+export function isSameBetween(leader: EpochHistory, follower: EpochHistory, from: number, to: number): boolean {
   const knownFrom = Math.max(epochsKnownFrom(leader), epochsKnownFrom(follower))
   const oldestEpoch = ({ epochs }: EpochHistory): number | undefined => epochAt(epochs, from) ?? epochs[0]?.epoch
   return knownFrom <= from || (knownFrom < to && oldestEpoch(leader) === oldestEpoch(follower))
