@@ -75,5 +75,5 @@ export function endOfEpoch(
 export function partialEpochsText(log: ReplicaLog): string | null {
   if (log.epochCoverage !== 'partial') return null
   const known = count(epochsKnownFrom(log))
-  return `the log of broker ${log.broker} starts at ${count(log.logStartOffset)}, but its leader epochs are known only from ${known}; below ${known} Kafka detects no difference, so replicas may keep different records`
+  return `the log of broker ${log.broker} starts at ${count(log.logStartOffset)}, but its leader epochs are known only from ${known}: older records may have been deleted and be readable again, and Kafka does not detect whether they differ between replicas`
 }
