@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { expect, onTestFinished, test } from 'vitest'
+import type { Operator } from '../../src/recovery/drive/operator.js'
 import { runInProcess } from '../cli/in-process.js'
 import { unwrapped } from '../cli/played.js'
 import { fakeHost } from './fake-nodes.js'
@@ -47,3 +48,31 @@ test('a crash loop is shown, held before the remedy, and held again after the fa
   expect(unwrapped(stdout + stderr)).toMatch(/The last run of broker 1 failed[^[]*Address already in use/)
   expect([exit, existsSync(enabled), stdout.match(/The start command: /g)?.length]).toEqual([1, false, 1])
 }, 90_000)
+
+test.each(['inspect', 'remedy'])('a JVM that is launched while the %s step is confirmed is awaited', async (kind) => {
+  const { night, host, hosts, disk, dirs } = await onHosts()
+  mkdirSync(join(disk.a, 'backup'))
+  const before = dirs()
+  await night.run('profiles', 'add', 'site', ...hosts)
+  const seen: string[] = []
+  let endJvm: (() => Promise<void>) | undefined
+  const operator: Partial<Operator> = {
+    takesTimeToAnswer: true,
+    async confirm(request) {
+      if (seen.includes('remedy')) return 'no'
+      if (request.kind === 'step' && request.step.kind === kind)
+        endJvm ??= await fakeHost().java(['kafka.Kafka', join(host, 'server.properties')])
+      return 'yes'
+    },
+    progress(event) {
+      if (event.type === 'performing' && event.step.kind !== 'save') seen.push(event.step.kind)
+      if (event.type !== 'waiting' || seen.includes('wait')) return
+      seen.push('wait')
+      expect(dirs()).toEqual(before)
+      void endJvm?.()
+    },
+  }
+  await night.auto(operator, 'site')
+  expect(seen).toEqual(kind === 'inspect' ? ['wait', 'inspect', 'remedy'] : ['inspect', 'wait', 'remedy'])
+  expect(existsSync(join(disk.a, 'backup'))).toBe(false)
+})

@@ -1,8 +1,9 @@
 import { lastStopOrStartOf } from '../../incident/restart-holds.js'
 import { hasMajorityRunning } from '../../kafka/cluster/nodes.js'
+import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import { nodesWithLaunchedBrokers } from './restart-rules.js'
-import { type Action, type ProposedStep, stepKey } from './step.js'
+import { type Action, brokerExaminedBy, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** These steps protect records regardless of which brokers run, so they never wait for a start. */
@@ -17,10 +18,11 @@ const PROTECTIVE_STEPS: readonly Action['kind'][] = ['fixRecord', 'disableUnclea
  * and the restart of node 2 could also interrupt the quorum.
  */
 export function awaitingStartingBroker(world: World, proposals: readonly ProposedStep[]): readonly ProposedStep[] {
-  if (world.isForecast) return proposals
   const actions = proposals.map(({ action }) => action)
-  const awaited = startingBrokers(world).filter((broker) => mustWaitFor(world, broker, actions))
-  const wait = waitUntilStarted(world, awaited)
+  const awaited = world.isForecast ? [] : startingBrokers(world).filter((id) => mustWaitFor(world, id, actions))
+  // A look or a remedy may run out of turn, so the forecast must not offer one either.
+  const launched = proposals.flatMap((step) => brokerExaminedBy(step) ?? []).filter((id) => isLaunched(world, id))
+  const wait = waitUntilStarted(world, [...awaited, ...launched])
   return wait === null ? proposals : [wait]
 }
 
@@ -48,11 +50,25 @@ function startingBrokers(world: World): number[] {
   return [...onHosts, ...byStep].map(({ id }) => id)
 }
 
-/** Whether a step has begun this broker's start, and a process runs that is neither held nor a controller only. */
+/** Whether a step has begun this broker's start, and its process runs. */
 function isStartRunning({ reading, incident }: World, broker: number): boolean {
   const last = lastStopOrStartOf(incident.progress, broker)?.step
-  if (last?.kind !== 'start' || last.result !== 'begun') return false
+  return last?.kind === 'start' && last.result === 'begun' && runsAsBroker(reading.supervised?.get(broker))
+}
+
+/**
+ * Whether a down broker has a new process, whoever has launched it. Its disks are about to be locked, and it would load
+ * whatever a remedy leaves there. Example: broker 1 has a torn log, and exits once on a damaged checkpoint. That is no
+ * crash loop yet. If the checkpoint were remedied while the next JVM boots, broker 1 would start and lead out of turn.
+ * A broker that a step has stopped is still shutting down, which the look itself waits for.
+ */
+function isLaunched({ reading, hosts }: World, broker: number): boolean {
   const supervised = reading.supervised?.get(broker)
+  return supervised?.phase === 'launched' && runsAsBroker(supervised) && hosts.get(broker)?.disks.isAsLastRead === false
+}
+
+/** Whether a process runs that is neither held nor a controller only. */
+function runsAsBroker(supervised: SupervisedNode | undefined): boolean {
   if (supervised?.phase !== 'launched' && supervised?.phase !== 'running') return false
   return markOf(supervised, 'held') === null && markOf(supervised, 'controllerOnly') === null
 }

@@ -345,6 +345,12 @@ export function isPartOfLogCopy(action: Action): boolean {
 
 export const LOG_COPY_STEP_KEYS: readonly string[] = ['copyTarget', 'stopForCopy', 'copy']
 
+/** The stopped broker whose disks a step looks at or remedies on its host. Null for any other step. */
+export function brokerExaminedBy({ action }: Pick<Step, 'action'>): number | null {
+  const isLook = action.kind === 'inspect' && action.look?.logDir === null
+  return isLook || action.kind === 'remedy' ? action.broker : null
+}
+
 /** The nodes that a step stops or starts. */
 export function nodesChangedBy({ action }: Pick<Step, 'action'>): number[] {
   if (action.kind === 'restoreQuorum') return action.start ? [action.start.node.id, ...action.start.stops] : []

@@ -31,7 +31,7 @@ export class NodeFollower {
   readonly #tracker = new RestartTracker()
   #asking: { readonly done: Promise<void>; readonly sinceMs: number } | null = null
   #isAwaited = false
-  #answered: { readonly situation: string; readonly restsUntilMs: number } | null = null
+  #answered: { readonly situation: string; readonly askedAtMs: number; readonly restsUntilMs: number } | null = null
 
   constructor(
     private readonly id: number,
@@ -54,6 +54,13 @@ export class NodeFollower {
     this.#asking ??= { done: this.#ask(query, situation), sinceMs: performance.now() }
   }
 
+  /** Asks the host in spite of its rest, unless it was asked since that time. A host that has failed keeps its rest. */
+  askIfOlder(sinceMs: number, query: NodeQuery): void {
+    if (this.node === null || this.#answered === null || this.#answered.askedAtMs >= sinceMs) return
+    this.#answered = null
+    this.ask(query)
+  }
+
   /** Waits until the question is `patienceMs` old at most. A recent answer of a steady node stands, and so does an error. */
   async answer(patienceMs: number): Promise<void> {
     if (this.#asking === null || !this.#isAwaited) return
@@ -65,7 +72,7 @@ export class NodeFollower {
     // The step that needs this host reports why it cannot be read.
     this.node = await this.#read(query).catch(() => null)
     const restMs = this.node === null ? RETRY_MS : Math.min(LONGEST_REST_MS, REST_FACTOR * (this.nowMs() - begunMs))
-    this.#answered = { situation, restsUntilMs: this.nowMs() + restMs }
+    this.#answered = { situation, askedAtMs: begunMs, restsUntilMs: this.nowMs() + restMs }
     this.#asking = null
   }
 

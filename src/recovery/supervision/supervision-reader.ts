@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import { lastKnownHostname } from '../../assessment/steps/inspect-rules.js'
-import { nodesChangedBy, type Step } from '../../assessment/steps/step.js'
+import { diskStepsDueNow } from '../../assessment/steps/phases.js'
+import { brokerExaminedBy, nodesChangedBy, type Step } from '../../assessment/steps/step.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Progress } from '../../incident/record.js'
@@ -9,7 +10,7 @@ import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
 import type { SupervisedNodes } from '../../kafka/cluster/supervised-node.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import type { Supervision } from '../read/read-assessment.js'
-import { NodeFollower } from './node-follower.js'
+import { NodeFollower, type NodeQuery } from './node-follower.js'
 
 /** How long a host is waited for by a reading that is only shown, and by one whose steps are performed. */
 export const HOST_PATIENCE_MS = { shown: 8_000, performed: 60_000 } as const
@@ -41,6 +42,7 @@ export class SupervisionReader implements Supervision {
   ): Promise<Assessment> {
     if (this.hosts.key === null) return assess(reading)
     const { snapshot } = reading
+    const begunMs = this.nowMs()
     // A node that serves can have a mark left, too. That is read once, where the supervisor lists its nodes.
     this.#listed ??= this.hosts.supervisor.findNodes().then((nodes) => nodes.map(({ broker }) => broker))
     const listed = (await answeredWithin(QUICK_ANSWER_MS, this.#listed)) ?? []
@@ -53,6 +55,8 @@ export class SupervisionReader implements Supervision {
 
     const changed = first.steps.flatMap(nodesChangedBy)
     this.#ask(changed.filter(isNew), reading, progress)
+    for (const id of brokersToAskAfresh(first))
+      this.#followers.get(id)?.askIfOlder(begunMs, this.#query(id, reading, progress))
     const urgent = first.steps.filter(({ isUrgent }) => isUrgent)
     // An urgent stop waits only for its own host, since its command may be the supervisor's.
     if (urgent.length > 0) await this.#answers(urgent.flatMap(nodesChangedBy).filter(isNew), HOST_PATIENCE_MS.shown)
@@ -91,10 +95,14 @@ export class SupervisionReader implements Supervision {
     for (const id of ids) {
       const follower = this.#followers.get(id) ?? new NodeFollower(id, this.nowMs)
       this.#followers.set(id, follower)
-      const host = lastKnownHostname(id, reading, progress)
-      const disks = this.hosts.disks(() => host, reading.snapshot.clusterId)
-      follower.ask({ disks, host, progress, isServing: isServing(id, reading.snapshot) })
+      follower.ask(this.#query(id, reading, progress))
     }
+  }
+
+  #query(id: number, reading: Reading, progress: Progress): NodeQuery {
+    const host = lastKnownHostname(id, reading, progress)
+    const disks = this.hosts.disks(() => host, reading.snapshot.clusterId)
+    return { disks, host, progress, isServing: isServing(id, reading.snapshot) }
   }
 
   async #answers(ids: readonly number[], patienceMs: number): Promise<void> {
@@ -117,6 +125,18 @@ function isServing(node: number, { brokers, quorum }: ClusterSnapshot): boolean 
   const state = brokers.find(({ id }) => id === node)?.state
   if (state !== undefined) return state === 'up' || state === 'fenced'
   return typeof quorum?.leader === 'number' && quorum.voters.some(({ id, caughtUp }) => id === node && caughtUp)
+}
+
+/**
+ * The brokers whose next step is right only while their process stays stopped, or stays launched. A supervisor can
+ * change that at any moment, so an answer from an earlier reading is not enough.
+ */
+function brokersToAskAfresh(assessment: Assessment): number[] {
+  const due = [...assessment.steps.filter(({ state }) => state === 'ready'), ...diskStepsDueNow(assessment)]
+  return due.flatMap(
+    ({ action }) =>
+      (action.kind === 'wait' && action.until === 'started' ? action.broker : brokerExaminedBy({ action })) ?? [],
+  )
 }
 
 /** Whether the step saves records from running brokers, or asks a question whose answer can make a stop urgent. */

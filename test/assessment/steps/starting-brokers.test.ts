@@ -105,6 +105,21 @@ describe.each(['hosts', 'controllers', 'brokers'])('in a state from the %s', (so
     expect(nextAfter(step, supervised)).toMatchObject(LOOK)
   })
 
+  test.each([{ result: 'failed' }, { id: 'start-2', broker: 2, result: 'skipped' }])(
+    'a broker that no step is starting is neither looked at nor remedied while it is launched (%j)',
+    (step) => {
+      const look = { action: LOOK, partitions: [] } as never
+      const remedy = { action: { kind: 'remedy', broker: 1, faults: [] }, partitions: [] } as never
+      const other = { action: { ...LOOK, broker: 2 }, partitions: [] } as never
+      const offered = (phase: string) =>
+        [look, remedy, other].map((one) => awaitingStartingBroker(worldAfter(step, { phase }), [one])[0]?.action.kind)
+      expect(offered('launched')).toEqual(['wait', 'wait', source === 'hosts' ? 'wait' : 'inspect'])
+      expect(offered('stopped')).toEqual(['inspect', 'remedy', 'inspect'])
+      // An old process that the cluster does not see is hung or cut off, which the look then reports.
+      expect(offered('running')).toEqual(['inspect', 'remedy', 'inspect'])
+    },
+  )
+
   test('its disks are read if the operator has skipped the wait', () => {
     const id = stepKey(WAIT)
     expect(nextAfter({}, { phase: 'launched' }, [{ id, kind: 'wait', broker: 1, result: 'skipped' }])).toMatchObject(

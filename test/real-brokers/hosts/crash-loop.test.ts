@@ -1,38 +1,13 @@
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { unwrapped } from '../../cli/played.js'
-import { saveProfile } from '../guided/host-commands.js'
 import { sharedCluster } from '../guided/stage.js'
-import type { TestBroker } from '../harness/broker.js'
 import { BUSY_LOGS } from '../harness/busy-logs.js'
 import { tear } from '../harness/torn-segment.js'
+import { damageCheckpoints, underRestartLoops } from './restart-loops.js'
 
 const ALL = [1, 2, 3]
 /** Broker 1 may come up with the brief votes of the others. The restart of a later voter then interrupts the quorum. */
 const RISKS = 'committedLoss,endQuorum,unread,unknownEpoch,contested,betterMissing,internalTopic'
-const RESTART_MS = 100
-
-/** A supervisor that the program does not know. It restarts each started node whenever that exits, until it is stopped. */
-function restartLoops(nodeOf: (id: number) => TestBroker) {
-  const started = new Set<number>()
-  const timer = setInterval(() => {
-    for (const id of started) if (!nodeOf(id).isRunning) void nodeOf(id).launch()
-  }, RESTART_MS)
-  onTestFinished(() => clearInterval(timer))
-  return {
-    end: () => started.clear(),
-    async start(id: number) {
-      started.add(id)
-      await sleep(RESTART_MS)
-    },
-    stop(id: number) {
-      started.delete(id)
-      return nodeOf(id).stop()
-    },
-  }
-}
 
 const current = sharedCluster({ brokers: 3, combined: true, metadataInLogDir: true, config: BUSY_LOGS })
 
@@ -58,19 +33,9 @@ async function powerLoss(topic: string, { replicas, first, looping, torn }: Powe
   const running = kafka.brokers.filter(({ isRunning }) => isRunning)
   for (const node of running) node.freeze()
   await Promise.all(running.map((node) => node.kill()))
-  for (const dir of looping.flatMap((id) => kafka.broker(id).logDirs)) {
-    for (const kind of ['replication', 'recovery-point'])
-      writeFileSync(join(dir, `${kind}-offset-checkpoint`), Buffer.alloc(80))
-  }
+  for (const id of looping) damageCheckpoints(kafka.broker(id))
   for (const id of torn) for (const partition of [0, 1]) tear(kafka.broker(id), { topic, partition, share: 0 })
-  const supervisor = restartLoops((id) => kafka.broker(id))
-  const robot = await stage.robot(['--profile', 'site'])
-  const home = join(kafka.folder, 'broker{broker}')
-  await saveProfile(robot.home, 'site', kafka.bootstrapServers, supervisor, {
-    hostPrefix: ['env'],
-    serverProperties: join(home, 'server.properties'),
-    serverLog: join(home, 'server.log'),
-  })
+  const { supervisor, robot } = await underRestartLoops(stage)
   await Promise.all(ALL.map(supervisor.start))
   const recover = () => robot.succeed('recover', '--yes', '--accept', RISKS).then(unwrapped).finally(supervisor.end)
   return { kafka, load, robot, recover }
