@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { expect, onTestFinished, test } from 'vitest'
@@ -75,4 +75,13 @@ test.each(['inspect', 'remedy'])('a JVM that is launched while the %s step is co
   await night.auto(operator, 'site')
   expect(seen).toEqual(kind === 'inspect' ? ['wait', 'inspect', 'remedy'] : ['inspect', 'wait', 'remedy'])
   expect(existsSync(join(disk.a, 'backup'))).toBe(false)
+})
+
+test.each(['booting', 'loading'])('the running replicas are saved before the wait for a %s broker', async (stage) => {
+  const { host, disk, open } = await onHosts()
+  expect((await open())[0]).toBe('inspect-1')
+  const lock = stage === 'loading' ? join(disk.a, '.lock') : ''
+  appendFileSync(join(host, 'server.properties'), 'listeners=PLAINTEXT://127.0.0.1:1\n')
+  await fakeHost().java(['kafka.Kafka', join(host, 'server.properties')], { lock })
+  expect(await open()).toEqual(['save', expect.stringMatching(/^wait-.*1/)])
 })

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { blackoutOf, incidentOf } from './incident.js'
 import { modelProgram } from './model-program.js'
 import { runRobot } from './robot.js'
+import { incidentOfCase, kill, write } from './written-incident.js'
 
 const INCIDENTS = Math.ceil(10 * Number(process.env.FC_RUNS ?? 1))
 
@@ -16,4 +17,12 @@ test.each([
     expect(failures, story).toEqual([])
     if (story.includes('to end its restarts')) left -= 1
   }
+})
+
+test('a broker that its supervisor has restarted is awaited, and not looked at', async () => {
+  const recovery = { reachesHosts: true, restartsDownBrokers: 'all' } as const
+  const incident = incidentOfCase({ partitions: [[1, 2]], history: [write(5), kill(1)], recovery })
+  const { failures, story } = await runRobot(incident, modelProgram)
+  expect(failures, story).toEqual([])
+  expect(story).toContain('step 1: Wait for broker 1')
 })

@@ -47,8 +47,11 @@ export interface Incident {
   readonly hasBusyProducers?: boolean
   /** Running brokers that a supervisor starts again after each stop. */
   readonly supervised?: readonly number[]
-  /** Which down brokers a supervisor restarts. Those with a fault are in a crash loop. No seed draws this. */
-  readonly restartsDownBrokers?: 'faulty' | 'all'
+  /**
+   * Which down brokers a supervisor restarts. Those with a fault are in a crash loop. With `afterLook`, the others are
+   * restarted once a step has read their disks. No seed draws this.
+   */
+  readonly restartsDownBrokers?: 'faulty' | 'all' | 'afterLook'
   /** auto.leader.rebalance.enable */
   readonly balancesLeaders: boolean
   readonly mishaps: readonly Mishap[]

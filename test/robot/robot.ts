@@ -197,6 +197,7 @@ class Robot {
       await this.program.run(step, isKilled)
     } else if (step.args !== null) await this.program.run(step, isKilled)
     else throw new Stuck(`no one can do ${kind}`, step.title)
+    if (kind === 'inspect' && this.incident.restartsDownBrokers === 'afterLook') booting.add(step.broker!)
   }
 
   /**

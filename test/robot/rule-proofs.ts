@@ -57,7 +57,7 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
     incident: {
       partitions: [[1, 2]],
       history: [write(5), kill(1)],
-      recovery: { reachesHosts: true, restartsDownBrokers: 'all' },
+      recovery: { reachesHosts: true, restartsDownBrokers: 'afterLook' },
     },
     fails: 'works on a node that its supervisor is restarting',
   },

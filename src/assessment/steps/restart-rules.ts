@@ -68,7 +68,7 @@ function brokersAwaitingVotesOf(world: World, restarting: readonly number[]): nu
 }
 
 /** Whether a step has asked for the start that is under way. A start after the broker has run is its supervisor's. */
-function isStartOfStep(progress: Progress, broker: number): boolean {
+export function isStartOfStep(progress: Progress, broker: number): boolean {
   if (brokerAskedToStart(progress) === broker) return true
   const last = lastStopOrStartOf(progress, broker)
   if (last === undefined || last.step?.kind === 'stop') return false

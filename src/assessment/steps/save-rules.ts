@@ -14,7 +14,9 @@ import {
   type UnsavedOffsets,
 } from './partition.js'
 import { exceedsShare, newestRecords, PRECAUTION_BYTES, PRECAUTION_CAP, precautionShareOf } from './precaution.js'
-import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
+import { isStartOfStep } from './restart-rules.js'
+import { isLaunched } from './starting-brokers.js'
+import { brokerExaminedBy, type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import { isSoleIsrLeaderWithSuspectLog, type World } from './world.js'
 
 interface Wanted {
@@ -45,10 +47,17 @@ const UNSAVED_FINDINGS: DueRecords = (partition) => risksOfPartition(partition).
 /**
  * Saves at-risk records from running brokers before any decision. While a look at a host is still due, the extent is
  * only 'urgent', because reading the unknown logs on that host may make the precautionary save needless.
+ *
+ * A broker that someone else has launched is not looked at, and may lead with an unread log within seconds. So the
+ * newest records are saved at once, and then as many as before a step's own start.
  */
 export function saveAtRiskRecordsFirst(world: World): ProposedStep | null {
-  const isLookDue = inspectDisksOnHosts(world).some(({ action }) => !world.settled.has(stepKey(action)))
-  return saveFromBrokers(world, null, UNSAVED_FINDINGS, isLookDue ? 'urgent' : 'newest')
+  const looks = inspectDisksOnHosts(world).filter(({ action }) => !world.settled.has(stepKey(action)))
+  const mayLeadUnread = looks
+    .flatMap((look) => brokerExaminedBy(look) ?? [])
+    .some((broker) => isLaunched(world, broker) && !isStartOfStep(world.incident.progress, broker))
+  const first = saveFromBrokers(world, null, UNSAVED_FINDINGS, looks.length > 0 && !mayLeadUnread ? 'urgent' : 'newest')
+  return first ?? (mayLeadUnread ? saveBeforeUnreadReplicaMayLead(world) : null)
 }
 
 /** Saves the records that a start or an election would truncate. Returns null once all that can be read are saved. */

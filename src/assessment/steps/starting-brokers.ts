@@ -57,12 +57,12 @@ function isStartRunning({ reading, incident }: World, broker: number): boolean {
 }
 
 /**
- * Whether a down broker has a new process, whoever has launched it. Its disks are about to be locked, and it would load
+ * Whether a down broker has a new process, with or without a step. Its disks are about to be locked, and it would load
  * whatever a remedy leaves there. Example: broker 1 has a torn log, and exits once on a damaged checkpoint. That is no
  * crash loop yet. If the checkpoint were remedied while the next JVM boots, broker 1 would start and lead out of turn.
  * A broker that a step has stopped is still shutting down, which the look itself waits for.
  */
-function isLaunched({ reading, hosts }: World, broker: number): boolean {
+export function isLaunched({ reading, hosts }: World, broker: number): boolean {
   const supervised = reading.supervised?.get(broker)
   return supervised?.phase === 'launched' && runsAsBroker(supervised) && hosts.get(broker)?.disks.isAsLastRead === false
 }
