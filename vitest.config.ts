@@ -178,6 +178,7 @@ export default defineConfig({
             'test/bench/soak/*.soak.ts',
             'test/contract/record.ts',
             'test/guest/by-hand.ts',
+            'test/real-brokers/random/survey.ts',
           ],
           disableConsoleIntercept: true,
           testTimeout: 900_000,
