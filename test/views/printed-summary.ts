@@ -1,0 +1,203 @@
+import { stripVTControlCharacters } from 'node:util'
+
+// Reads the incident summary as an operator does. It imports nothing of the program, so it cannot share a fault with it.
+
+/** The partitions of one statement. The summary names only the first few, so `count` can exceed the names. */
+export interface Named {
+  /** Such as orders-0. */
+  readonly names: readonly string[]
+  readonly count: number
+}
+
+export interface NamedOffsets extends Named {
+  readonly offsets: number
+}
+
+export interface NamedBrokers extends Named {
+  readonly brokers: readonly number[]
+}
+
+/** A row of the table that `incident show` prints. */
+export interface PrintedRow {
+  readonly name: string
+  /** Offsets. A lower bound unless `isExact`. */
+  readonly truncated: number
+  readonly isExact: boolean
+  readonly isLostEntirely: boolean
+  readonly saved: number
+  readonly replayed: number
+  readonly unknownOn: readonly number[]
+}
+
+/** A statement that was not printed has zeros and empty lists. */
+export interface PrintedSummary {
+  /** Offsets. A lower bound unless `isExact`, so "unknown" is 0. */
+  readonly truncated: number
+  /** False for "at least" and "unknown". "Nothing in the logs that were read" is exact, and has `notCompared`. */
+  readonly isExact: boolean
+  readonly truncatedPartitions: number
+  /** Offsets of `truncated`. */
+  readonly saved: number
+  /** Records. */
+  readonly replayed: number
+  /** Saved offsets that needed no replay. */
+  readonly needless: number
+  /** The offsets include those of internal topics, whose partitions are neither named nor counted. */
+  readonly notReplayed: NamedOffsets
+  readonly notSaved: NamedOffsets
+  readonly notSavedYet: NamedOffsets
+  readonly givenUp: NamedOffsets
+  readonly lostEntirely: NamedBrokers
+  /** The partitions that "may have lost" their newest records. */
+  readonly unknown: NamedBrokers
+  /** The brokers whose logs were not compared with the leaders. */
+  readonly notCompared: readonly number[]
+  readonly mayDiffer: Named
+  /** The partitions in which a replay has, or may have, replaced newer values. */
+  readonly overwritten: Named
+  /** Null for `recover`, which prints no table. */
+  readonly rows: readonly PrintedRow[] | null
+}
+
+const NUMBER = String.raw`\d+(?:,\d{3})*`
+const NAME = String.raw`[\w.-]+-\d+`
+const NAMES = `(?<names>${NAME}(?: (?:and )?${NAME})*)(?: and (?<more>${NUMBER}) more)?`
+const BROKERS = String.raw`brokers? (?<brokers>\d+(?:(?:,| and) \d+)*)`
+const OFFSETS_OF = `(?<offsets>${NUMBER}) (?:saved )?offsets? of ${NAMES}`
+const INTERNAL = `(?<internal>${NUMBER}) offsets? of internal topics(?:, so consumers may read records again)?`
+const MAY_HAVE_LOST = `may have lost (?:its|their) newest records(?: when|: the logs? on) ${BROKERS} [a-z, ]+(?:disks?|damaged)`
+const TOTAL_LOSS = String.raw`${NAMES} \((?:no replica has any records left|began again at offset 0)(?:; the data of ${BROKERS} is lost)?\)`
+
+/** The forms of the text behind each label, with the name under which a match is kept. */
+const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: string])[]>> = {
+  Truncated: [
+    ['truncated', '(?<open>unknown)|nothing(?: in the logs that were read)?'],
+    [
+      'truncated',
+      `(?<open>at least )?(?<offsets>${NUMBER}) offsets? in (?<partitions>${NUMBER}) partitions?, (?:(?<all>all)|none|(?<saved>${NUMBER})) of them saved`,
+    ],
+  ],
+  Replayed: [
+    ['replayed', `(?<records>${NUMBER}) records?(?:; (?<needless>${NUMBER}) saved offsets? needed no replay .*)?`],
+  ],
+  'LOST ENTIRELY': [['lostEntirely', TOTAL_LOSS]],
+  'NOT SAVED': [['notSaved', `${OFFSETS_OF}, which no one has given up`]],
+  'Not saved yet': [['notSavedYet', `${OFFSETS_OF}, last seen in offline replicas on ${BROKERS}`]],
+  'Given up': [['givenUp', OFFSETS_OF]],
+  'Not replayed': [
+    ['notReplayed', String.raw`${OFFSETS_OF} \(.*?\)`],
+    ['notReplayed', INTERNAL],
+  ],
+  Overwritten: [['overwritten', `the replay [a-z ]+ ${NUMBER} keys? of ${NAMES}[;,] .*`]],
+  Unknown: [
+    ['unknown', `${NAMES} ${MAY_HAVE_LOST}`],
+    ['unknown', String.raw`${NUMBER} partitions ${MAY_HAVE_LOST} \(${NAMES}\)`],
+    ['notCompared', `the logs on ${BROKERS} were not compared with the leaders`],
+    ['mayDiffer', `the replicas of ${NAMES} may hold different records .*`],
+    ['other', 'nothing shows how many records .* held'],
+  ],
+  'Tiered storage': [['other', '.*']],
+  Consumers: [['other', '.*']],
+}
+
+/** A known label, or any other one in front of a figure. `recover` puts a colon behind it, and `incident show` a gap. */
+const LABEL = new RegExp(
+  String.raw`^(${Object.keys(FORMS).join('|')}|[A-Z][A-Za-z]+(?: [A-Za-z]+){0,2}(?=(?::\s| {2,})\d))(?::\s| {2})`,
+  'm',
+)
+
+type Groups = Readonly<Record<string, string | undefined>>
+
+/**
+ * Reads the last summary in the output of `recover` or `incident show`. Lines may be wrapped between any two words.
+ * @returns null if there is none, because steps are left or no incident is recorded
+ * @throws on a total that it does not understand, and on a table that a narrow terminal has shortened
+ */
+export function readPrintedSummary(output: string): PrintedSummary | null {
+  const text = stripVTControlCharacters(output).replace(/[ \r]+$/gm, '')
+  const start = [...text.matchAll(/^(?:LOST ENTIRELY:[^:]*?\)\.\n)?No step is left|^(Incident of cluster)/gm)].at(-1)
+  if (start === undefined) return null
+  const [facts = '', ...sections] = text.slice(start.index).split('\n\n')
+  const statements = statementsIn(facts)
+  if (statements.length === 0) return null
+  const all = (key: string): Groups[] => statements.flatMap(([own, groups]) => (own === key ? groups : []))
+  const [[truncated], [replayed]] = [all('truncated'), all('replayed')]
+  if (truncated === undefined || replayed === undefined) throw notUnderstood(facts)
+  const sum = (key: string, group: string): number => all(key).reduce((total, one) => total + numberOf(one[group]), 0)
+  const named = (key: string): Named => {
+    const names = all(key).flatMap((one) => one.names?.split(/ (?:and )?/) ?? [])
+    return { names, count: names.length + sum(key, 'more') }
+  }
+  const offsets = (key: string): NamedOffsets => ({
+    ...named(key),
+    offsets: sum(key, 'offsets') + sum(key, 'internal'),
+  })
+  const brokers = (key: string): number[] => idsIn(`${all(key).map((one) => one.brokers)}`)
+  const table = sections.find((section) => section.startsWith('Partitions\n')) ?? ''
+  return {
+    truncated: numberOf(truncated.offsets),
+    isExact: truncated.open === undefined,
+    truncatedPartitions: numberOf(truncated.partitions),
+    saved: numberOf(truncated.all === undefined ? truncated.saved : truncated.offsets),
+    replayed: numberOf(replayed.records),
+    needless: numberOf(replayed.needless),
+    notReplayed: offsets('notReplayed'),
+    notSaved: offsets('notSaved'),
+    notSavedYet: offsets('notSavedYet'),
+    givenUp: offsets('givenUp'),
+    lostEntirely: { ...named('lostEntirely'), brokers: brokers('lostEntirely') },
+    unknown: { ...named('unknown'), brokers: brokers('unknown') },
+    notCompared: brokers('notCompared'),
+    mayDiffer: named('mayDiffer'),
+    overwritten: named('overwritten'),
+    rows: start[1] === undefined ? null : table.split('\n').slice(2).map(rowOf),
+  }
+}
+
+function statementsIn(facts: string): (readonly [key: string, groups: Groups])[] {
+  const [, ...parts] = facts.replace(/\.\s+Replayed:/, '.\nReplayed:').split(LABEL)
+  return parts.flatMap((label, index) => {
+    if (index % 2 === 1) return []
+    const clauses = parts[index + 1]!.trim()
+      .replace(/\s+/g, ' ')
+      .split(/(?<=\)); /)
+    return clauses.map((clause) => {
+      for (const [key, pattern] of FORMS[label] ?? []) {
+        // Sentences without a label may follow the full stop.
+        const match = new RegExp(`^(?:${pattern})(?:\\.?$|\\. )`).exec(clause)
+        if (match !== null) return [key, match.groups ?? {}] as const
+      }
+      throw notUnderstood(`${label}: ${clause}`)
+    })
+  })
+}
+
+const ROW = new RegExp(
+  String.raw`^(${NAME}) +(unknown|(?:at least )?${NUMBER}|ALL(?: \(${NUMBER} seen\))?) +(${NUMBER}) +(${NUMBER}) +(-|broker.*)$`,
+)
+
+function rowOf(line: string): PrintedRow {
+  const [, name, truncated = '', saved, replayed, cause = ''] = ROW.exec(line) ?? []
+  if (name === undefined || line.includes('...')) throw notUnderstood(line)
+  return {
+    name,
+    truncated: numberOf(truncated),
+    isExact: /^\d/.test(truncated),
+    isLostEntirely: truncated.startsWith('ALL'),
+    saved: numberOf(saved),
+    replayed: numberOf(replayed),
+    unknownOn: idsIn(cause),
+  }
+}
+
+function numberOf(text = ''): number {
+  return Number(text.replace(/\D/g, ''))
+}
+
+function idsIn(text: string): number[] {
+  return [...new Set(text.match(/\d+/g)?.map(Number))].sort((a, b) => a - b)
+}
+
+function notUnderstood(text: string): Error {
+  return new Error(`the printed summary is not understood: ${text}`)
+}
