@@ -120,6 +120,8 @@ class Dialogs {
   /** The step's wait is measured, and its progress stays on screen in the same way. */
   #isMeasured = false
   #isByHand = false
+  /** What is shown of the present work while nothing measures it. */
+  #workText = ''
   /** When the confirmed work began. Null: it has not. */
   #beganMs: number | null = null
 
@@ -260,8 +262,13 @@ class Dialogs {
       case 'awaiting':
         this.#await(event)
         return
+      case 'counted':
+        // The meter times the next phase from here, even if it has the same name.
+        this.#meter.after(event, this.#workedMs)
+        if (this.shift.isHeld) this.#show(() => ({ text: this.#workText, share: null }))
+        return
       default: {
-        const measured = this.#meter.after(event, performance.now() - (this.#beganMs ?? 0))
+        const measured = this.#meter.after(event, this.#workedMs)
         if (measured !== null) this.#show(() => ({ text: `${stepProgressText(measured)}.`, share: measured.share }))
       }
     }
@@ -300,6 +307,10 @@ class Dialogs {
       }),
       'now',
     )
+  }
+
+  get #workedMs(): number {
+    return performance.now() - (this.#beganMs ?? 0)
   }
 
   /** Keeps a result for the end of the work, and lists it under Activity. */
@@ -385,6 +396,7 @@ class Dialogs {
   /** Shows that work is in progress. From now on no key starts a step. */
   #begin(text: string): void {
     const { control, shift, driven } = this
+    this.#workText = text
     if (shift.isHeld) {
       this.#show(() => ({ text, share: null, isByHand: this.#isByHand }))
       return

@@ -29,7 +29,7 @@ import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { awaitShutdown } from '../wait/shutdown.js'
 import { compareDiskWithLeaders, type DiskReadResult, startFaultEvents } from './join-inspection.js'
-import { partitionCountReporter } from './meter.js'
+import { withPartitionCount } from './meter.js'
 import type { StepOutcome } from './operator.js'
 import { brokerDiskAccess, type StepJob, type StepPortsWithOptionalCluster } from './performing.js'
 
@@ -172,10 +172,13 @@ async function examineStoppedDisks(
     isCompacted: (topic) => isCompacted(reading.snapshot.topicConfigs.get(topic)),
     unchanged,
     stop,
-    onCount: partitionCountReporter(ports.onEvent, 'read disk'),
   }
   const cache = isOnHost && isNoBrokerUp(reading.snapshot) ? ports.inspectedLogs : undefined
-  const inspection = await (cache?.inspect(dirs, options) ?? inspectDirs(dirs, options))
+  const inspection = await withPartitionCount(
+    ports.onEvent,
+    'read disk',
+    (onCount) => cache?.inspect(dirs, { ...options, onCount }) ?? inspectDirs(dirs, { ...options, onCount }),
+  )
   const joined = await compareDiskWithLeaders(assessment, inspection, mounts, ports)
   const spare = joined.event.logs.filter(({ matters, state }) => !matters && !hasRole(broker, state))
   const expected = startCheckContextFromAssessment(assessment, broker, layout)

@@ -17,12 +17,26 @@ export interface StepProgress {
 
 type Count = DriveEvent & { readonly type: 'count' }
 
-/** Returns a callback that reports how many partitions a phase of a step has processed. */
-export function partitionCountReporter(
+/**
+ * Runs a preparatory phase, and reports how many partitions it has processed, and then its end.
+ *
+ * No other event shows that end. A dry run reads disks outside any step, and a reading that fails never reaches its
+ * total. Its other partitions may still be counted after the failure, so late counts are dropped.
+ */
+export async function withPartitionCount<T>(
   onEvent: ((event: DriveEvent) => void) | undefined,
   phase: NonNullable<Count['phase']>,
-): OnCount {
-  return (done, total) => onEvent?.({ type: 'count', phase, done, total, unit: 'partition' })
+  work: (onCount: OnCount) => Promise<T>,
+): Promise<T> {
+  let isRunning = true
+  try {
+    return await work((done, total) => {
+      if (isRunning) onEvent?.({ type: 'count', phase, done, total, unit: 'partition' })
+    })
+  } finally {
+    isRunning = false
+    onEvent?.({ type: 'counted' })
+  }
 }
 
 /** A rate is shown only after this much time, because an earlier one would be unreliable. */

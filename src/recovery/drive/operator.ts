@@ -271,5 +271,7 @@ export type DriveEvent =
       readonly total: number
       readonly unit: 'record' | 'partition' | 'byte' | 'file'
     }
+  /** The `phase` of the preceding counts has finished or failed. */
+  | { readonly type: 'counted' }
 
 export { untilStopped } from '../../lib/deadline.js'

@@ -12,7 +12,7 @@ import { leftWrong } from '../../salvage/produce/findings.js'
 import { rememberedSalvages, rememberSalvage } from '../../salvage/produce/history-folders.js'
 import { findingsIn, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
-import { partitionCountReporter } from './meter.js'
+import { withPartitionCount } from './meter.js'
 import type { StepOutcome } from './operator.js'
 import type { ConfirmedStepPorts, StepJob, StepPortsWithOptionalCluster } from './performing.js'
 
@@ -55,8 +55,10 @@ function replayPlanOf(
   }
   const knownSalvages = (clusterId: string): ReturnType<typeof rememberedSalvages> =>
     rememberedSalvages(folders.salvageIndex, clusterId)
-  const ports = { clock, knownSalvages, onCount: partitionCountReporter(onEvent, 'compare'), ...(stop && { stop }) }
-  return planProduce(cluster, assessment.reading.snapshot.clusterId, action.folders, choice, ports)
+  const ports = { clock, knownSalvages, ...(stop && { stop }) }
+  return withPartitionCount(onEvent, 'compare', (onCount) =>
+    planProduce(cluster, assessment.reading.snapshot.clusterId, action.folders, choice, { ...ports, onCount }),
+  )
 }
 
 /** Limits each partition to the number of records that the operator saw in the preview. */

@@ -26,7 +26,7 @@ import type { PartitionLoss } from '../../salvage/take/partition-salvage.js'
 import type { ClusterToSave } from '../../salvage/take/take.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'
 import { withEmptyLeader } from '../../salvage/whole-disks/whole-logs.js'
-import { partitionCountReporter } from './meter.js'
+import { withPartitionCount } from './meter.js'
 import type { StepOutcome } from './operator.js'
 import { brokerDiskAccess, type StepJob, type StepPortsWithOptionalCluster, salvageFolderOf } from './performing.js'
 import { mergeRangesByPartition, recordingSavedPart, salvageSavedEvent } from './record-salvage.js'
@@ -113,8 +113,9 @@ async function saveFromDisk(
   if (opened === null) return outcome
   const notice = (text: string): void => onEvent({ type: 'note', text })
   return saveInPasses(disks, opened, { clock, stop, requestTimeoutMs, notice }, async (dirs) => {
-    const reading = { depth: 'tail', stop, onCount: partitionCountReporter(onEvent, 'read disk') } as const
-    const found = await unlessStopped(openDisk(dirs, snapshot, states, reading), stop)
+    const found = await withPartitionCount(onEvent, 'read disk', (onCount) =>
+      unlessStopped(openDisk(dirs, snapshot, states, { depth: 'tail', stop, onCount }), stop),
+    )
     if (found === null) return outcome
     // An end that was not read is not damaged, and the step knows from the inspection where it is.
     const partitions = found.plan.partitions.map((partition) =>
