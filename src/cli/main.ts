@@ -3,7 +3,7 @@ import type { BuildProgram, CommandContext } from './process/context.js'
 import { CliError, EXIT, exitOfError, messageOf } from './process/exit.js'
 import type { Interruption } from './process/interruption.js'
 import { leaveProcess } from './process/interruption.js'
-import type { OutputStreams } from './process/output.js'
+import type { OutputStreams } from './process/terminal.js'
 
 const PROGRAMS: Readonly<Record<string, () => Promise<BuildProgram>>> = {
   'kafka-recovery': async () => (await import('./programs/kafka-recovery.js')).kafkaRecovery,
@@ -37,9 +37,6 @@ export async function main(
   leaveProcess(await runCommandLine(program, argv, process, listenForSignals(), firstUncaught()))
 }
 
-/** Clears the line of a progress bar, and shows the cursor that the bar has hidden. */
-const END_OF_BAR = '\r\u001b[K\u001b[?25h'
-
 /** Resolves to the first exception or rejection that no code catches. Node.js would print it with all its values. */
 function firstUncaught(): Promise<unknown> {
   return new Promise((resolve) => {
@@ -47,7 +44,6 @@ function firstUncaught(): Promise<unknown> {
     process.on('uncaughtException', (error) => {
       // An open console listens too. It restores the terminal, and then throws the error itself.
       if (process.listenerCount('uncaughtException') > listeners) return
-      if (process.stderr.isTTY) process.stderr.write(END_OF_BAR)
       resolve(uncaughtError(error))
     })
   })
@@ -61,12 +57,13 @@ export async function runCommandLine(
   interruption: Interruption,
   uncaught: Promise<unknown> = new Promise(() => {}),
 ): Promise<number> {
-  const output = (await import('./process/output.js')).processOutput(asksForJson(argv), streams)
+  const terminal = new (await import('./process/terminal.js')).Terminal(streams)
+  const output = (await import('./process/output.js')).processOutput(asksForJson(argv), terminal)
   onInternalError((await import('./process/internal-error.js')).internalErrorReporter(program))
   let exit: number
   try {
     const crashed = uncaught.then((error) => Promise.reject(error))
-    exit = await Promise.race([run({ output, interruption, program }, argv), crashed])
+    exit = await Promise.race([run({ output, interruption, program }, argv), crashed]).finally(() => terminal.finish())
     exit = interruption.exit ?? exit
   } catch (error) {
     exit = interruption.exit ?? exitOfError(error)

@@ -24,6 +24,8 @@ export function contextOf(program: string, json: boolean, stdout: string[], stde
       columns: null,
       stderrColumns: null,
       canAsk: false,
+      ask: async () => '',
+      showStatus: () => () => {},
       closed: false,
       failure: null,
       get hasDocument() {

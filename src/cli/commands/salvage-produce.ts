@@ -133,7 +133,7 @@ function produceWithProgress(
 ): Promise<ProduceReport> {
   let stored = 0
   const progress = startProgress(output)
-  interruption.deferTo(() => progress.note('the batches that are being sent are finished; please wait'))
+  interruption.deferTo(() => output.note('the batches that are being sent are finished; please wait'))
   const ports = { clock: systemClock, processes: systemProcesses }
   const producing = produceSaved(cluster, plan, ports, {
     requestTimeoutMs,

@@ -48,7 +48,7 @@ async function undo(context: CommandContext, options: UndoCopyOptions, folder: s
   await confirm(context, `undo ${possible.length} broker ${target.broker}`, options.yes === true)
 
   const progress = startProgress(output)
-  interruption.deferTo(() => progress.note('Stopping cleanly, please wait.'))
+  interruption.deferTo(() => output.note('Stopping cleanly, please wait.'))
   const stores = localStores()
   const result = await undoLogCopyAndUpdateIncident(
     stores,

@@ -1,10 +1,8 @@
-import { createInterface } from 'node:readline/promises'
 import { mismatchText } from '../../assessment/plan/election-policy.js'
 import { terminalText } from '../../lib/text/terminal-text.js'
 import { isTyped } from '../../lib/text/wording.js'
 import type { CommandContext } from './context.js'
 import { CliError, EXIT, InterruptedError } from './exit.js'
-import { openKeyboard } from './keyboard.js'
 
 /**
  * Lets a person confirm a write by typing `phrase` exactly. Without a terminal nothing prompts: refused. `yes`: confirmed
@@ -38,23 +36,11 @@ export function mismatch(answer: string, phrase: string): CliError {
 }
 
 /** One line from the terminal; empty at the end of the input. */
-export async function ask({ interruption }: CommandContext, question: string): Promise<string> {
-  const keyboard = openKeyboard()
-  const lines = createInterface({ input: keyboard.input, output: process.stderr })
-  // readline takes ctrl-c for itself while it asks.
-  lines.on('SIGINT', () => process.kill(process.pid, 'SIGINT'))
+export async function ask({ output, interruption }: CommandContext, question: string): Promise<string> {
   try {
-    return await interruption.whileReading(
-      // Ctrl-D ends the input: that is no answer, and no failure of ours.
-      lines.question(question).catch(() => ''),
-    )
+    return await interruption.whileReading(output.ask(question, interruption.signal))
   } catch (error) {
     if (!(error instanceof InterruptedError)) throw error
-    // The cursor still stands behind the question.
-    process.stderr.write('\n')
     throw new CliError(error.exit, `${error.message} before it was confirmed: nothing was sent`)
-  } finally {
-    lines.close()
-    keyboard.close()
   }
 }

@@ -7,7 +7,15 @@ import { standardInput } from '../../lib/standard-input.js'
 
 const TERMINAL = '/dev/tty'
 
-export function hasKeyboard(): boolean {
+export interface Keyboard {
+  isPresent(): boolean
+  /** The caller closes it after the answer. */
+  open(): { readonly input: NodeJS.ReadableStream; close(): void }
+}
+
+export const systemKeyboard: Keyboard = { isPresent: hasKeyboard, open: openKeyboard }
+
+function hasKeyboard(): boolean {
   if (standardInput() === null) return process.stdin.isTTY === true
   try {
     closeSync(openSync(TERMINAL, 'r'))
@@ -17,8 +25,7 @@ export function hasKeyboard(): boolean {
   }
 }
 
-/** The caller closes it after the answer. */
-export function openKeyboard(): { readonly input: NodeJS.ReadableStream; close(): void } {
+function openKeyboard(): ReturnType<Keyboard['open']> {
   if (standardInput() === null) return { input: process.stdin, close(): void {} }
   const input = new ReadStream(openSync(TERMINAL, 'r'))
   return { input, close: () => input.destroy() }

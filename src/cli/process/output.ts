@@ -1,14 +1,13 @@
-import type { Writable } from 'node:stream'
 import { terminalJson, terminalText } from '../../lib/text/terminal-text.js'
 import { isCommand, lookOf, plainText, type TextLine, wrapLine } from '../../views/lines.js'
 import { exitOfError, messageOf } from './exit.js'
-import { hasKeyboard } from './keyboard.js'
+import type { Terminal } from './terminal.js'
 
 /**
  * Where a command's words go: data to stdout, everything else to stderr. Each line is made safe for a terminal here, once for all,
  * and on a terminal it is broken at words where it is wider than that.
  */
-export interface Output {
+export interface Output extends Pick<Terminal, 'ask' | 'showStatus'> {
   readonly json: boolean
   /** Width of the terminal that stdout is; null: a pipe or a file, where nothing is cut. */
   readonly columns: number | null
@@ -37,52 +36,35 @@ export interface Output {
   flushed(): Promise<void>
 }
 
-type OutputStream = Writable & { readonly isTTY?: boolean; readonly columns?: number }
-
-export interface OutputStreams {
-  readonly stdout: OutputStream
-  readonly stderr: OutputStream
-}
-
 /** Written at once, of a long document. */
 const BLOCK_CHARACTERS = 64 * 1024
 
-export function processOutput(json: boolean, { stdout, stderr }: OutputStreams): Output {
-  let closed = false
+export function processOutput(json: boolean, terminal: Terminal): Output {
   let hasDocument = false
-  let failure: string | null = null
-  // `head` that has seen enough closes the pipe: that ends the output, not the command.
-  stdout.on('error', (error: NodeJS.ErrnoException) => {
-    closed = true
-    if (error.code !== 'EPIPE') failure = error.code ?? 'unknown error'
-  })
-  stderr.on('error', () => {})
-  const write = (text: string) => {
-    if (!closed) stdout.write(text)
-  }
+  const write = (text: string) => terminal.write('stdout', text)
   const linesOf = (line: TextLine, width: number | null) => {
     const safe = terminalText(plainText(line))
     if (width === null) return [safe]
     const [set, reset] = lookOf(line, process.env)
     return wrapLine(safe, width, isCommand(line) ? ' \\' : '').map((part) => set + part + reset)
   }
-  // A terminal that does not report its size has 0 columns.
-  const widthOf = (stream: OutputStream) => (stream.isTTY ? stream.columns || 80 : null)
   return {
     json,
     // Looked up each time: a terminal may be resized while a status is watched.
     get columns() {
-      return widthOf(stdout)
+      return terminal.columnsOf('stdout')
     },
     get stderrColumns() {
-      return widthOf(stderr)
+      return terminal.columnsOf('stderr')
     },
     get canAsk() {
-      return stderr.isTTY === true && hasKeyboard()
+      return terminal.canAsk
     },
+    ask: (question, stop) => terminal.ask(question, stop),
+    showStatus: (render) => terminal.showStatus(render),
     text(lines) {
       let block = ''
-      const width = widthOf(stdout)
+      const width = terminal.columnsOf('stdout')
       for (const line of lines) for (const part of linesOf(line, width)) block += `${part}\n`
       write(block)
     },
@@ -103,8 +85,8 @@ export function processOutput(json: boolean, { stdout, stderr }: OutputStreams):
           if (block.length < BLOCK_CHARACTERS) continue
           write(block)
           block = ''
-          if (stdout.writableNeedDrain && !closed) await drained(stdout)
-          if (closed) return
+          await terminal.flushed()
+          if (terminal.stdoutError !== null) return
         }
       } catch (error) {
         ending = `],"error":${terminalJson({ exit: exitOfError(error), message: messageOf(error) })}}`
@@ -114,38 +96,17 @@ export function processOutput(json: boolean, { stdout, stderr }: OutputStreams):
       }
     },
     note(line) {
-      for (const part of linesOf(line, widthOf(stderr))) stderr.write(`${part}\n`)
+      for (const part of linesOf(line, terminal.columnsOf('stderr'))) terminal.write('stderr', `${part}\n`)
     },
     get hasDocument() {
       return hasDocument
     },
     get closed() {
-      return closed
+      return terminal.stdoutError !== null
     },
     get failure() {
-      return failure
+      return terminal.stdoutError === 'EPIPE' ? null : terminal.stdoutError
     },
-    async flushed() {
-      for (const stream of [stdout, stderr]) {
-        if (stream.writableLength > 0 && !stream.destroyed) {
-          await new Promise<void>((resolve) => {
-            stream.write('', () => resolve())
-          })
-        }
-      }
-      // A write that failed at once (a file on a full disk) is reported as an event one turn later.
-      await new Promise((resolve) => setImmediate(resolve))
-    },
+    flushed: () => terminal.flushed(),
   }
-}
-
-/** Resolves when the stream takes more, or nothing can be written any longer. */
-function drained(stream: OutputStream): Promise<void> {
-  return new Promise((resolve) => {
-    const done = () => {
-      stream.off('drain', done).off('error', done)
-      resolve()
-    }
-    stream.on('drain', done).on('error', done)
-  })
 }

@@ -63,7 +63,7 @@ export async function withOperator<T>(
       ...(isAsked && { askOptions: (question) => askOptions(context, question) }),
       ...(isAsked && { askHost: (question) => askHost(context, question) }),
       async confirm(request) {
-        printer.endWait()
+        printer.stopBar()
         const answer = await decide(context, request, options, isAsked, printer.numbers)
         // A compact dry run shows no steps, so their numbers would mean nothing. One that ends at the quorum lacks most.
         const isWhole = request.kind === 'dryRun' && !endsAtQuorum(request.dryRun.assessment.steps.at(-1))
@@ -160,6 +160,18 @@ async function typed(
   }
 }
 
+/** These events measure work or comment on it. Any other one means that the work is finished, and removes its bar. */
+const EVENTS_DURING_WORK: ReadonlySet<DriveEvent['type']> = new Set([
+  'count',
+  'salvage',
+  'election',
+  'waiting',
+  'reading',
+  'output',
+  'note',
+  'warning',
+])
+
 /** Prints what the driver reports: steps and results as data, progress and output on stderr. */
 class Printer {
   /** Null: no dry run was approved, and titles have no numbers. */
@@ -172,7 +184,6 @@ class Printer {
   #bar: Progress | null = null
   /** The last measurement of the present step's wait. */
   #waited: WaitProgress | null = null
-  #hasWaitBar = false
 
   constructor(
     private readonly context: CommandContext,
@@ -185,7 +196,7 @@ class Printer {
     const { all = false } = this.options
     // Without a bar, a step's title and result already say what the first line and the phases of a small job would.
     const isQuiet = this.#performing !== null && output.stderrColumns === null
-    if (event.type !== 'waiting' && event.type !== 'reading' && event.type !== 'output') this.endWait()
+    if (!EVENTS_DURING_WORK.has(event.type)) this.stopBar()
     switch (event.type) {
       case 'waiting':
         this.#wait(event)
@@ -203,12 +214,12 @@ class Printer {
       case 'warning':
         output.note(`warning: ${event.text}`)
         return
+      case 'counted':
       case 'ended':
       case 'reading':
       case 'saving':
         return
       case 'preview':
-        this.stopBar()
         if (!this.#isBrief) this.#preview(stepView(event, all, this.numbers))
         if (event.command === null) return
         say(
@@ -219,21 +230,21 @@ class Printer {
         return
       case 'performing':
         this.#performing = event.step
-        interruption.deferTo(() => this.#progress.note('Stopping cleanly, please wait.'))
+        interruption.deferTo(() => output.note('Stopping cleanly, please wait.'))
         return
       case 'electing':
         // The signal's own line speaks of batches and assignments, which only an election has.
-        interruption.deferTo(this.#progress.note)
+        interruption.deferTo(output.note)
         return
       case 'running':
         interruption.deferTo(() => {
           // The first signal is reported before it aborts the work.
           if (interruption.signal.aborted) return
-          this.#progress.note(`ending ${event.command.name}: SIGTERM now, SIGKILL if that does not help`)
+          output.note(`ending ${event.command.name}: SIGTERM now, SIGKILL if that does not help`)
         })
         return
       case 'output':
-        this.#progress.note(`  | ${event.line}`)
+        output.note(`  | ${event.line}`)
         return
       case 'performed':
         this.#report(event.outcome)
@@ -246,7 +257,6 @@ class Printer {
         if (event.by !== 'demo') this.#tell('Waiting until the cluster shows it ...')
         return
       case 'saved':
-        this.stopBar()
         if (!interruption.signal.aborted) return
         output.note(`${event.report.folder}: what was saved stays. To go on, run the same command again.`)
         return
@@ -274,27 +284,16 @@ class Printer {
     this.#bar = null
   }
 
-  /** Removes the bar of a wait, so that text can follow. */
-  endWait(): void {
-    if (this.#hasWaitBar) this.stopBar()
-    this.#hasWaitBar = false
-  }
-
   #wait(progress: WaitProgress): void {
     const { text, commands, stall } = progress
     if (text !== '' && text !== this.#waited?.text) {
-      this.endWait()
       this.#tell(text)
       for (const argv of commands) say(this.context.output, ...commandLines(argv, this.#width))
     }
-    if (stall !== null && this.#waited?.stall == null) {
-      this.endWait()
-      this.#tell(stall)
-    }
+    if (stall !== null && this.#waited?.stall == null) this.#tell(stall)
     this.#waited = progress
     // A compact run has only short waits.
     if (this.options.isCompact === true) return
-    this.#hasWaitBar = true
     this.#progress.wait(progress)
   }
 
@@ -341,7 +340,6 @@ class Printer {
 
   #report({ isDone, text, notes, undo, produced }: StepOutcome): void {
     const { all = false } = this.options
-    this.stopBar()
     const shown = listsEach(notes.length, all)
       ? notes
       : [...notes.slice(0, EXAMPLES), `--all shows ${counted(notes.length - EXAMPLES, 'more line')}`]

@@ -1,5 +1,3 @@
-import type { SingleBar } from 'cli-progress'
-import cliProgress from 'cli-progress'
 import type { RecoveryEvent } from '../../election/apply/outcome.js'
 import { NOT_STARTED, progressAfter, remainingMs, shareDone } from '../../election/apply/progress.js'
 import { isDone } from '../../election/apply/report.js'
@@ -25,8 +23,7 @@ export interface Progress {
   /** A job that only counts. */
   readonly count: (phase: string, done: number, total: number, unit?: 'record' | 'partition' | 'byte' | 'file') => void
   readonly wait: (progress: StepProgress) => void
-  /** A line for the operator while the job goes on: the bar makes room for it. */
-  readonly note: (line: string) => void
+  /** Removes the bar for good: work that was abandoned may still report. */
   readonly stop: () => void
 }
 
@@ -48,7 +45,8 @@ interface Shown {
 }
 
 function bar(output: Output, width: number): Progress {
-  let single: SingleBar | null = null
+  let removeStatus: (() => void) | null = null
+  let isStopped = false
   let shown: Shown = { phase: '', amount: '', share: 0, remainingMs: null }
   let run = NOT_STARTED
   let stopping = false
@@ -74,33 +72,13 @@ function bar(output: Output, width: number): Progress {
         : [`${Math.round(seconds)} s${toGo === null ? '' : `, some ${count(toGo)} s to go`}`]),
     ].join('  ')
   }
-  const stop = () => {
-    single?.stop()
-    single = null
+  const hide = () => {
+    removeStatus?.()
+    removeStatus = null
   }
   const show = (next: Shown) => {
     shown = next
-    if (single !== null) return
-    single = new cliProgress.SingleBar({
-      // Worked out for each frame: the time goes on while nothing else does.
-      format: line,
-      stream: process.stderr,
-      // Switched off it stays so for a message that comes in between, which is then cut.
-      linewrap: true,
-      // A signal lets the job end in order: the bar stays until then.
-      gracefulExit: false,
-      hideCursor: true,
-      clearOnComplete: true,
-      fps: 10,
-    })
-    single.start(1, 0)
-  }
-  /** A line between two frames of the bar. */
-  const say = (text: string) => {
-    const wasShown = single !== null
-    stop()
-    output.note(text)
-    if (wasShown) show(shown)
+    if (!isStopped) removeStatus ??= output.showStatus(line)
   }
   let saved = NO_SALVAGE
   let total = 0
@@ -113,8 +91,10 @@ function bar(output: Output, width: number): Progress {
       remainingMs: remainingMs(run, performance.now() - begun, stopping),
     })
   return {
-    stop,
-    note: say,
+    stop() {
+      isStopped = true
+      hide()
+    },
     wait: (progress) => show({ phase: 'wait', amount: stepProgressText(progress), share: progress.share ?? 0 }),
     count(name, done, all, unit = 'record') {
       if (shown.phase !== name) begun = performance.now()
@@ -123,13 +103,13 @@ function bar(output: Output, width: number): Progress {
     },
     readingLogs({ answered, failed, asked }) {
       const done = answered + failed
-      if (done >= asked) return stop()
+      if (done >= asked) return hide()
       const phase = failed === 0 ? 'read logs, brokers' : `read logs, brokers (${counted(failed, 'failure')})`
       show({ phase, amount: `${count(answered)}/${count(asked)}`, share: done / asked, remainingMs: null })
     },
     salvage(event) {
       if (event.type === 'started') begun = performance.now()
-      if (event.type === 'notice') say(event.text)
+      if (event.type === 'notice') output.note(event.text)
       saved = salvageAfter(saved, event)
       const elapsed = performance.now() - begun
       show({
@@ -155,7 +135,7 @@ function bar(output: Output, width: number): Progress {
           return
         case 'stopping':
           stopping = true
-          return say(eventLine(event))
+          return output.note(eventLine(event))
         case 'outcome': {
           const { result } = event.outcome
           // What the plan left out is not being worked on: it counts neither as done nor as failed.
@@ -168,12 +148,12 @@ function bar(output: Output, width: number): Progress {
           return
         }
         case 'finished':
-          stop()
+          hide()
           return
         case 'request':
           return
         default:
-          say(eventLine(event))
+          output.note(eventLine(event))
       }
     },
   }
@@ -196,7 +176,6 @@ function lines(output: Output): Progress {
       output.note(`wait: ${share}${stepProgressText(progress)}`)
     },
     stop: () => {},
-    note: output.note,
     readingLogs: () => {},
     count(name, done, total, unit = 'record') {
       const now = performance.now()
