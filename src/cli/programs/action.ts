@@ -1,6 +1,8 @@
 import { Command, type OptionValues } from 'commander'
+import { markAsReading } from '../process/access.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { pinDeployment } from './deployment-options.js'
+import { onlyReads } from './reading-commands.js'
 
 /**
  * A commander action that loads its handler when it runs. Commander's values are what the program definition beside it says:
@@ -14,6 +16,7 @@ export function handledBy<Options>(
   return async (...given) => {
     const command = given.at(-1)
     if (!(command instanceof Command)) throw new TypeError('commander hands the command over last')
+    if (onlyReads(command)) markAsReading(context)
     await pinDeployment(context, command)
     const handle = await load()
     finish(await handle(context, command.opts<Options & OptionValues>(), command.args))

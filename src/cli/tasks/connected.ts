@@ -5,7 +5,7 @@ import type { RememberedFactsStore } from '../../incident/detectors/remembered.j
 import { progressAt } from '../../incident/store.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { type ConnectedCluster, connectCluster } from '../../kafka/cluster/connect.js'
-import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
+import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
 import { type ConnectOptions, sessionOptions } from '../../kafka/cluster/session-options.js'
 import { type ClusterSnapshot, fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { serversToAdd, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
@@ -29,6 +29,7 @@ import {
   seenEmptyIn,
   seenFolder,
 } from './journals.js'
+import { TargetGuard } from './target-guard.js'
 
 /** docs/commands.md, --request-timeout-ms: a whole read by status and check takes at most so many of them. */
 const WHOLE_READ_TIMEOUTS = 3
@@ -108,8 +109,14 @@ export interface Target
     Connected,
     'name' | 'deployment' | 'readOnly' | 'journals' | 'memory' | 'repairCommands' | 'hosts' | 'servers' | 'recordFolder'
   > {
-  /** `others`: brokers to try beside the bootstrap servers. The caller closes the cluster. */
-  connect(others?: readonly Endpoint[]): Promise<Connected>
+  /** The caller closes the cluster. @throws NoBrokerReachableError, RefusedError */
+  connect(remembered?: RememberedBrokers): Promise<Connected>
+}
+
+/** Addresses to try beside the bootstrap servers. They count only while this cluster answers there. */
+export interface RememberedBrokers {
+  readonly clusterId: string
+  readonly addresses: readonly Endpoint[]
 }
 
 /** What the options, the profile and the properties say together. Connects to no broker. */
@@ -144,7 +151,7 @@ export async function resolveTarget(
   context: CommandContext,
   options: ConnectionOptions,
   journalFolder?: string,
-): Promise<Target> {
+): Promise<Target & { readonly guard: TargetGuard }> {
   const { output } = context
   const { settings, warnings, ignored, profile } = await resolveOptions(context, options)
   for (const warning of warnings) output.note(`warning: ${warning}`)
@@ -173,12 +180,26 @@ export async function resolveTarget(
     servers,
     recordFolder: journalFolder ?? seenFolder(),
   }
+  const guard = new TargetGuard(context, settings, local)
+  await guard.checkChoice()
   return {
     ...local,
-    connect(others = []) {
+    guard,
+    async connect(remembered) {
       // Behind a tunnel, all brokers are listed already, and a remembered address may mean another machine here.
-      const bootstrapServers = [...settings.bootstrapServers, ...(settings.tunnel ? [] : others)]
-      return connect(context, options, settings, bootstrapServers, commandConfig, local)
+      const all = [...settings.bootstrapServers, ...(settings.tunnel ? [] : (remembered?.addresses ?? []))]
+      const connected = await connect(context, options, settings, all, commandConfig, local).catch(onlyIfAllDown)
+      if (connected instanceof NoBrokerReachableError) {
+        await guard.checkConnection(null)
+        throw connected
+      }
+      try {
+        await guard.checkConnection(connected.cluster.found, remembered?.clusterId)
+        return connected
+      } catch (error) {
+        await connected.cluster.close()
+        throw error
+      }
     },
   }
 }

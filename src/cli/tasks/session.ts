@@ -2,8 +2,6 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { fillCommand } from '../../assessment/repair/repair-commands.js'
 import { NO_CHOICES } from '../../assessment/steps/choices.js'
 import type { Progress } from '../../incident/record.js'
-import { progressAt } from '../../incident/store.js'
-import { isOpen } from '../../incident/update.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
 import type { Broker } from '../../kafka/cluster/snapshot.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
@@ -20,8 +18,9 @@ import { type ReadOptions, type RecordPorts, readAssessment } from '../../recove
 import { SupervisionReader } from '../../recovery/supervision/supervision-reader.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
-import { type Connected, resolveTarget, type Target } from './connected.js'
+import { type Connected, type RememberedBrokers, resolveTarget, type Target } from './connected.js'
 import { noteRemembered } from './journals.js'
+import { AddressTakenError } from './target-guard.js'
 import { noteUnreachedNodes } from './unreached-nodes.js'
 
 /** The steps of a cluster that answers, or those that the incident record gives while no broker does. */
@@ -85,8 +84,8 @@ export async function withSession<T>(
   const ports = { ...recordPortsOf(target), supervision: new SupervisionReader(target.hosts, hostPatienceMs), ...own }
   const folder = target.recordFolder
   let connected: Connected | null = null
-  const readLive = async (others: readonly Endpoint[]): Promise<SessionRead> => {
-    connected ??= await target.connect(others)
+  const readLive = async (remembered?: RememberedBrokers): Promise<SessionRead> => {
+    connected ??= await target.connect(remembered)
     const options = { durationMs: connected.requestTimeoutMs }
     const assessment = await context.interruption.whileReading(readAssessment(connected.forWholeRead(), ports, options))
     return { assessment, connected, connection: connected.connection }
@@ -96,22 +95,25 @@ export async function withSession<T>(
     connected = null
   }
   const read = async (): Promise<SessionRead> => {
-    const first = await readLive([]).catch(onlyIfAllDown)
+    const first = await readLive().catch(onlyIfAllDown)
     if (!(first instanceof NoBrokerReachableError)) return first
     await disconnect()
-    const [known, ...others] = (await progressAt(folder, target.servers)).filter(({ progress }) => isOpen(progress))
+    const known = await target.guard.openIncident()
     // A step may have stopped the only broker that the operator named.
-    const addresses = known === undefined || others.length > 0 ? [] : addressesOf(known.progress, target.servers)
-    const second = addresses.length === 0 ? first : await readLive(addresses).catch(onlyIfAllDown)
+    const addresses = known === null ? [] : addressesOf(known.progress, target.servers)
+    const second =
+      known === null || addresses.length === 0
+        ? first
+        : await readLive({ clusterId: known.clusterId, addresses }).catch(onlyIfAllDown)
     if (!(second instanceof NoBrokerReachableError)) return second
     await disconnect()
-    const isKnown = known !== undefined && others.length === 0
-    const assessment = isKnown ? await assessFromRecord(ports, known.clusterId, new Date()) : null
+    const assessment = known && (await assessFromRecord(ports, known.clusterId, new Date()))
     if (assessment === null) {
       await noteRemembered(context, target.servers, stateFolder)
       throw first
     }
-    return { assessment, connected: null, connection: withServers(options, addresses), error: first }
+    const connection = second instanceof AddressTakenError ? options : withServers(options, addresses)
+    return { assessment, connected: null, connection, error: first }
   }
   try {
     return await use({ target, ports, folder, read })

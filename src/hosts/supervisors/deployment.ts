@@ -1,3 +1,4 @@
+import type { Endpoint } from '../../kafka/config/endpoint.js'
 import type { SupervisorOptions } from '../../kafka/config/host-settings.js'
 import type { Routes } from '../../kafka/config/routes.js'
 import { InputFileError } from '../../lib/input-file-error.js'
@@ -9,6 +10,10 @@ export interface Deployment extends Routes {
   readonly name: string
   /** The options that mean this cluster in any folder, and whichever context is current. */
   readonly options: SupervisorOptions
+  /** A clause that says why the operator may mean another cluster. Null if a name, the place or an answer chose it. */
+  readonly doubt: string | null
+  /** Absent if the supervisor publishes no ports. @throws HostError */
+  ownerOf?(server: Endpoint): Promise<ServerOwner>
   /** The names of its containers or pods. */
   readonly containers: readonly string[]
   readonly warnings: readonly string[]
@@ -18,6 +23,12 @@ export interface Deployment extends Routes {
   /** Absent if the supervisor has no permissions of its own. @throws HostError */
   checkPermissions?(): Promise<SupervisorPermission[]>
 }
+
+/** Whether an address is a published port of this cluster, or of another one under the same supervisor. */
+export type ServerOwner =
+  | { readonly kind: 'own'; readonly isRunning: boolean }
+  | { readonly kind: 'other'; readonly name: string }
+  | { readonly kind: 'unknown' }
 
 export interface SupervisorPermission {
   /** Such as `create pods/exec`. */
@@ -41,24 +52,24 @@ interface ClusterSearch {
   readonly place: string
   /** The text before a cluster's name on the command line. */
   readonly option: string
-  readonly wanted: string | null
-  /** The clusters to offer if none fits. */
-  readonly all: readonly Named[]
+}
+
+/** A clause that offers the option for each of these clusters. */
+export function namingAdvice(option: string, clusters: readonly Named[]): string {
+  return `give ${clusters.map(({ name }) => option + name).join(' or ')}`
 }
 
 /** The only cluster that fits, or the one that the operator chooses. @throws InputFileError in one line */
 export async function chooseCluster<Cluster extends Named>(
   fitting: readonly Cluster[],
-  { place, option, wanted, all }: ClusterSearch,
+  { place, option }: ClusterSearch,
   choose: ChooseCluster,
 ): Promise<Cluster> {
-  const advice = (clusters: readonly Named[]): string =>
-    `give ${clusters.map(({ name }) => option + name).join(' or ')}`
-  if (fitting.length === 0) throw new InputFileError(`${place} has no Kafka cluster named ${wanted}: ${advice(all)}`)
   const names = fitting.map(({ name }) => name)
   const chosen = names.length === 1 ? names[0] : await choose(names, place)
   const cluster = fitting.find(({ name }) => name === chosen)
-  if (cluster === undefined) throw new InputFileError(`${place} has several Kafka clusters: ${advice(fitting)}`)
+  if (cluster === undefined)
+    throw new InputFileError(`${place} has several Kafka clusters: ${namingAdvice(option, fitting)}`)
   return cluster
 }
 

@@ -22,7 +22,17 @@ import { ClusterSession, type SessionOptions } from './session.js'
 import type { ClusterSnapshot } from './snapshot.js'
 import { cancelMoves, elect, pendingMoves, reorder, writingTarget } from './write.js'
 
+/** Which cluster a connection found when it was opened. */
+export interface FoundCluster {
+  readonly id: string
+  /** `network` means that a broker or a controller answered. */
+  readonly source: 'network' | 'disks'
+  /** The ports that its brokers have registered, if nothing ties them to the bootstrap servers. Otherwise null. */
+  readonly otherPorts: readonly number[] | null
+}
+
 export interface ConnectedCluster extends Cluster {
+  readonly found: FoundCluster
   /**
    * The same cluster for one job of reading that takes at most `timeMs` in all, however many brokers are silent: what has not
    * answered by then is a problem in what was read.
@@ -37,14 +47,13 @@ export interface ConnectedCluster extends Cluster {
  */
 export async function connectCluster(options: SessionOptions): Promise<ConnectedCluster> {
   const session = new ClusterSession(options)
-  try {
-    await session.clusterId()
-  } catch (error) {
+  const id = await session.clusterId().catch(async (error: unknown) => {
     await session.close()
     throw error
-  }
+  })
   return {
     ...clusterOf(session),
+    found: { id, source: 'network', otherPorts: null },
     within: (timeMs) => clusterOf(session.within(timeMs)),
     records: recordsOf(session),
   }

@@ -1,5 +1,5 @@
 import { throughHold } from '../../disks/copy/held-dirs.js'
-import { metaIn } from '../../disks/log-dir/mounted-log-dir.js'
+import { type Identity, metaIn } from '../../disks/log-dir/mounted-log-dir.js'
 import type { Disks } from '../../hosts/disks.js'
 import { HostError, nullIfUnreadable } from '../../hosts/files.js'
 import { nodeIdIn } from '../../hosts/find-node.js'
@@ -16,14 +16,19 @@ import { errorText } from '../../lib/text/error-text.js'
 export type HostIdentity =
   { readonly kind: 'own' } | { readonly kind: 'blank' | 'other' | 'unknown'; readonly problem: string }
 
+/** What the readable log directories of a node say about their owner. @throws InputFileError in one line */
+export async function identitiesOn(disks: Disks, node: number): Promise<Identity[]> {
+  const { logDirs } = await disks.layoutOf(node)
+  const read = await Promise.all(logDirs.map((dir) => metaIn(throughHold(disks), dir).catch(nullIfUnreadable)))
+  return read.filter((meta) => meta !== null)
+}
+
 /** It only reads, and never rejects. */
 export async function identifyHost(disks: Disks, broker: number, clusterId: string): Promise<HostIdentity> {
   try {
     const id = nodeIdIn((await disks.settingsOf(broker)).values) ?? broker
     if (id !== broker) return { kind: 'other', problem: `It has node ${id}.` }
-    const { logDirs } = await disks.layoutOf(broker)
-    const read = await Promise.all(logDirs.map((dir) => metaIn(throughHold(disks), dir).catch(nullIfUnreadable)))
-    const metas = read.filter((meta) => meta !== null)
+    const metas = await identitiesOn(disks, broker)
     if (metas.some((meta) => meta.broker === broker && meta.clusterId === clusterId)) return { kind: 'own' }
     const other = metas.find((meta) => meta.broker !== broker || meta.clusterId !== null)
     if (other === undefined) return { kind: 'blank', problem: 'Its disks name no cluster.' }

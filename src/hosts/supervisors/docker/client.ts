@@ -84,8 +84,14 @@ export interface Daemon {
   readonly clockOffsetMs: number
 }
 
+/**
+ * Finds the daemon, and keeps its context for the whole run. Containers are followed by name, so "docker context use"
+ * in another shell would otherwise send the next stop to a namesake on another daemon.
+ */
 export async function findDaemon(): Promise<Daemon> {
-  const [address = ''] = await linesOf(['context', 'inspect', '--format', '{{.Endpoints.docker.Host}}'])
+  const [line = ''] = await linesOf(['context', 'inspect', '--format', '{{.Endpoints.docker.Host}}|{{.Name}}'])
+  const [address = '', context] = line.split('|')
+  if (context && !process.env.DOCKER_HOST) process.env.DOCKER_CONTEXT ||= context
   const host = /^(tcp|ssh):/.test(address) && URL.canParse(address) ? new URL(address).hostname : ''
   if (host === '') return { host: 'localhost', clockOffsetMs: 0 }
   const [time = ''] = await linesOf(['info', '--format', '{{.SystemTime}}'])

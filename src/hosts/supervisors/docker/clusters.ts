@@ -2,9 +2,10 @@ import type { HostSettings } from '../../../kafka/config/host-settings.js'
 import { groupBy, linkedGroups } from '../../../lib/groups.js'
 import { imageLayoutOf } from '../../image-layouts.js'
 import { isLoopback, quorumAddressesIn } from '../listeners.js'
+import { projectOf } from './compose-project.js'
 import { type Container, hostNamesOf } from './container.js'
 import { type DockerNode, readNode } from './node.js'
-import { OWN_LABEL, PROJECT_LABEL } from './own-containers.js'
+import { OWN_LABEL } from './own-containers.js'
 
 export interface DockerCluster {
   /** What --docker takes: the Compose project if this is its only cluster, and else the first container. */
@@ -15,16 +16,13 @@ export interface DockerCluster {
 /** Swarm and Kubernetes replace a container that is stopped, so theirs cannot be held. */
 const FOREIGN_LABELS = [OWN_LABEL, 'com.docker.swarm.task.id', 'io.kubernetes.pod.name']
 
-const projectOf = ({ labels }: Container): string => labels[PROJECT_LABEL] ?? ''
-
 /**
  * The clusters that the operator may mean. Only the settings of their projects are read.
- * @param name a Compose project or a container. Null means the project of `folder`, or else every cluster.
+ * @param wanted the name of a Compose project or a container, or the containers whose clusters are wanted
  */
 export async function findClusters(
   all: readonly Container[],
-  name: string | null,
-  folder: string,
+  wanted: string | readonly Container[],
   given: Partial<HostSettings>,
 ): Promise<DockerCluster[]> {
   const candidates = all.flatMap((container) => {
@@ -34,10 +32,9 @@ export async function findClusters(
     return layout === null ? [] : { container, layout }
   })
   const containers = candidates.map(({ container }) => container)
-  const meant =
-    name === null
-      ? nearestTo(folder, containers)
-      : containers.filter((one) => [projectOf(one) || null, one.name].includes(name))
+  const meant = containers.filter((one) =>
+    typeof wanted === 'string' ? [projectOf(one) || null, one.name].includes(wanted) : wanted.includes(one),
+  )
   const read = candidates
     .filter(({ container }) => meant.map(projectOf).includes(projectOf(container)))
     .map(({ container, layout }) => readNode(container, layout, given))
@@ -48,20 +45,10 @@ export async function findClusters(
       nodes: group,
     })),
   )
-  const exact = clusters.filter((cluster) => cluster.name === name)
+  const exact = clusters.filter((cluster) => cluster.name === wanted)
   return (exact.length > 0 ? exact : clusters)
     .filter((cluster) => cluster.nodes.some(({ container }) => meant.includes(container)))
     .sort((a, b) => a.name.localeCompare(b.name))
-}
-
-/** The containers of the innermost Compose project around a folder, or all if there is none. */
-function nearestTo(folder: string, containers: readonly Container[]): Container[] {
-  const depthOf = ({ labels }: Container): number => {
-    const home = labels[`${PROJECT_LABEL}.working_dir`]
-    return home && `${folder}/`.startsWith(`${home}/`) ? home.length : 0
-  }
-  const deepest = Math.max(...containers.map(depthOf))
-  return containers.filter((container) => depthOf(container) === deepest)
 }
 
 /** A job that formats a disk or creates topics may share a node's variables, but has a command of its own. */

@@ -1,12 +1,24 @@
+import type { Endpoint } from '../../../kafka/config/endpoint.js'
 import type { HostSettings } from '../../../kafka/config/host-settings.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
-import { type ChooseCluster, chooseCluster, type Deployment, refuseSharedIds } from '../deployment.js'
+import {
+  type ChooseCluster,
+  chooseCluster,
+  type Deployment,
+  namingAdvice,
+  refuseSharedIds,
+  type ServerOwner,
+} from '../deployment.js'
 import { allContainers, findDaemon } from './client.js'
-import { findClusters } from './clusters.js'
-import { brokersOf } from './endpoints.js'
+import { type DockerCluster, findClusters } from './clusters.js'
+import { type ComposeProject, composeProjectAt } from './compose-project.js'
+import type { Container } from './container.js'
+import { brokersOf, publishes } from './endpoints.js'
 import { noVolumeText } from './node.js'
 import { removeLeftovers } from './own-containers.js'
 import { dockerSupervisor } from './supervisor.js'
+
+const OPTION = '--docker '
 
 /** Finds the cluster that --docker means. @throws InputFileError in one line */
 export async function findDeployment(
@@ -15,28 +27,54 @@ export async function findDeployment(
   choose: ChooseCluster,
 ): Promise<Deployment> {
   const [all, daemon] = await Promise.all([allContainers(), findDaemon()])
-  const [clusters] = await Promise.all([
-    findClusters(all, name, process.cwd(), given),
+  const project = name === null ? composeProjectAt(process.cwd(), all) : null
+  const [proven] = await Promise.all([
+    findClusters(all, name ?? project?.own ?? [], given),
     removeLeftovers(all, Date.now() + daemon.clockOffsetMs),
   ])
-  const offered = clusters.length === 0 && name !== null ? await findClusters(all, null, '', {}) : clusters
-  if (offered.length === 0)
-    throw new InputFileError(
-      'Docker has no container of a Kafka node, running or stopped. Check "docker ps --all" and "docker context ls".',
-    )
-  const cluster = await chooseCluster(
-    clusters,
-    { place: 'Docker', option: '--docker ', wanted: name, all: offered },
-    choose,
-  )
+  const clusters = proven.length > 0 || name !== null ? proven : await findClusters(all, project?.similar ?? all, given)
+  if (clusters.length === 0) throw new InputFileError(noNodeText(name, project, await findClusters(all, all, {})))
+  const cluster = await chooseCluster(clusters, { place: 'Docker', option: OPTION }, choose)
   const named = cluster.nodes.map(({ id, container }) => ({ id, name: container.name }))
   refuseSharedIds(named, 'Containers', '--docker')
+  const doubt =
+    project === null ? 'this folder is in no Compose project' : 'it was created from another folder or Compose file'
   return {
     name: cluster.name,
     options: { docker: cluster.name },
+    doubt: proven.length === 0 && clusters.length === 1 ? doubt : null,
+    ownerOf: (server) => ownerOf(server, cluster, all, daemon.host),
     containers: cluster.nodes.map(({ container }) => container.name),
     warnings: cluster.nodes.flatMap((node) => noVolumeText(node) ?? []),
     findBrokers: ({ protocol }) => brokersOf(cluster.nodes, protocol, daemon.host, all),
     supervisor: dockerSupervisor(cluster, daemon, given),
   }
+}
+
+function noNodeText(name: string | null, project: ComposeProject | null, others: readonly DockerCluster[]): string {
+  const subject = project?.title ?? (name === null ? 'Docker' : `The project or container "${name}"`)
+  return [
+    `${subject} has no container of a Kafka node, running or stopped.`,
+    'After "docker compose down", run "docker compose create", which starts nothing.',
+    'If its image is not recognised, use --bootstrap-server and --host-prefix.',
+    'Check "docker ps --all" and "docker context ls".',
+    ...(others.length === 0 ? [] : [`If you mean another cluster, ${namingAdvice(OPTION, others)}.`]),
+  ].join(' ')
+}
+
+/** One cluster may span several projects, so another project's container is foreign only if a node id occurs in both. */
+async function ownerOf(
+  server: Endpoint,
+  { nodes }: DockerCluster,
+  all: readonly Container[],
+  daemonHost: string,
+): Promise<ServerOwner> {
+  const publishers = all.filter((container) => publishes(container, server, daemonHost))
+  const running = publishers.filter(({ phase }) => phase !== 'stopped')
+  if (nodes.some(({ container }) => running.includes(container))) return { kind: 'own', isRunning: true }
+  const others = await findClusters(all, running, {})
+  const other = others.find((cluster) => cluster.nodes.some(({ id }) => nodes.some((node) => node.id === id)))
+  if (other !== undefined) return { kind: 'other', name: other.name }
+  const isOwn = running.length === 0 && nodes.some(({ container }) => publishers.includes(container))
+  return isOwn ? { kind: 'own', isRunning: false } : { kind: 'unknown' }
 }

@@ -1,4 +1,4 @@
-import { endpointText } from '../../../kafka/config/endpoint.js'
+import { type Endpoint, endpointText } from '../../../kafka/config/endpoint.js'
 import type { FoundBroker } from '../../../kafka/config/routes.js'
 import { boundHostOf, brokerListenersIn, isLoopback, protocolOf } from '../listeners.js'
 import { type Container, hostNamesOf } from './container.js'
@@ -31,6 +31,14 @@ export function brokersOf(
       return unreachable(`is stopped, and container ${rival.name} has taken its port ${route.endpoint.port}`)
     return { id, endpoint: route.endpoint, isAdvertised: route.isAdvertised }
   })
+}
+
+/** Whether this machine reaches a published port of the container at this address. */
+export function publishes({ ports }: Container, { host, port }: Endpoint, daemonHost: string): boolean {
+  if (isLoopback(host) && !isLoopback(daemonHost)) return false
+  const isBoundTo = (address: string | null): boolean =>
+    address === null ? host === daemonHost || isLoopback(host) : address === (host === 'localhost' ? '127.0.0.1' : host)
+  return ports.some(({ address, outside }) => outside === port && isBoundTo(address))
 }
 
 function occupies({ phase, ports }: Container, { address, outside }: Container['ports'][number]): boolean {

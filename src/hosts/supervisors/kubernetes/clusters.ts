@@ -44,6 +44,15 @@ export function findClusters(pods: readonly Described[], wanted: string | null):
   return (exact.length > 0 ? exact : byMember).sort((a, b) => a.name.localeCompare(b.name))
 }
 
+/** Whether a set with these labels is of the Helm release of one of these pods. */
+export function sharesRelease(
+  labels: Readonly<Record<string, string>> | undefined,
+  members: readonly Member[],
+): boolean {
+  const release = labels?.[RELEASE_LABEL]
+  return release !== undefined && members.some((one) => labelOf(one, RELEASE_LABEL) === release)
+}
+
 /** The broker's image also runs clients. A set with claims counts even if its settings are hidden. */
 function isNode({ values, isComplete, owner, definition }: Described): boolean {
   if (values.has('process.roles') || values.has('zookeeper.connect')) return true

@@ -4,14 +4,14 @@ import { printable } from '../../../kafka/config/printable.js'
 import { InputFileError } from '../../../lib/input-file-error.js'
 import { nullIfUnreadable } from '../../files.js'
 import { STRIMZI } from '../../image-layouts.js'
-import { type ChooseCluster, chooseCluster, type Deployment, refuseSharedIds } from '../deployment.js'
+import { type ChooseCluster, chooseCluster, type Deployment, namingAdvice, refuseSharedIds } from '../deployment.js'
 import { ClusterReader } from './cluster-reader.js'
-import { findClusters } from './clusters.js'
+import { findClusters, sharesRelease } from './clusters.js'
 import { KubectlError, kubectlJson, type Scope } from './kubectl.js'
 import { kafkaContainerOf, membersIn } from './members.js'
 import { readObjects } from './namespace.js'
 import { noClaimText } from './node.js'
-import type { Objects } from './objects.js'
+import type { Objects, Owner } from './objects.js'
 import { checkPermissions } from './permissions.js'
 import { routesTo } from './routes.js'
 import { PodSettingsReader } from './settings-reader.js'
@@ -60,8 +60,13 @@ async function deploymentIn(
   const pods = await settings.declared(membersIn(objects))
   const all = findClusters(pods, null)
   if (all.length === 0) throw new InputFileError(noNodeText(scope, objects))
-  const search = { place: placeText(scope), option: `--kubernetes ${namespace}/`, wanted, all }
-  const { name, members } = await chooseCluster(findClusters(pods, wanted), search, choose)
+  const [place, option, fitting] = [placeText(scope), `--kubernetes ${namespace}/`, findClusters(pods, wanted)]
+  if (fitting.length === 0)
+    throw new InputFileError(`${place} has no Kafka cluster named ${wanted}: ${namingAdvice(option, all)}`)
+  const { name, members } = await chooseCluster(fitting, { place, option }, choose)
+  // A cluster without pods is not found, so the only one that is found need not be the only one of the namespace.
+  const idle = idleSetsIn(objects).find(({ metadata }) => !sharesRelease(metadata.labels, members))
+  const isGuess = idle !== undefined && wanted === null && fitting.length === 1
   const nodes = await settings.nodes(members)
   refuseSharedIds(nodes, 'Pods', '--kubernetes')
   const unnamed = members.flatMap((member) =>
@@ -75,6 +80,7 @@ async function deploymentIn(
   return {
     name: context === null ? kubernetes : `${kubernetes} in ${context}`,
     options: { kubernetes, ...(context !== null && { kubeContext: context }) },
+    doubt: isGuess ? `the namespace also has StatefulSet ${idle.metadata.name}, which is scaled to 0` : null,
     containers: nodes.map((node) => node.name),
     warnings: [...unnamed, ...nodes.flatMap((node) => noClaimText(node) ?? [])],
     network: `${context ?? ''}/${namespace}`,
@@ -92,10 +98,14 @@ function placeText({ namespace, context }: Scope): string {
   return `Namespace ${namespace}${context === null ? '' : ` of context ${printable(context)}`}`
 }
 
-function noNodeText(scope: Scope, { owners }: Objects): string {
-  const idle = owners.find(
+function idleSetsIn({ owners }: Objects): Owner[] {
+  return owners.filter(
     (owner) => owner.kind === 'StatefulSet' && owner.spec.replicas === 0 && kafkaContainerOf(owner.spec.template.spec),
   )
+}
+
+function noNodeText(scope: Scope, objects: Objects): string {
+  const [idle] = idleSetsIn(objects)
   const advice = idle
     ? `StatefulSet ${idle.metadata.name} is scaled to 0. To read its claims before a start, see docs/recipes.md.`
     : 'Check the namespace, and "kubectl config get-contexts".'

@@ -1,6 +1,6 @@
 import type { AclOperation, AllowedOperations, Permissions, RefreshedSnapshot } from '../answers.js'
 import type { Capabilities, Cluster, PartitionsRead, PendingMove, SnapshotOptions } from '../cluster.js'
-import { type ConnectedCluster, clusterOf, recordsOf } from '../connect.js'
+import { type ConnectedCluster, clusterOf, type FoundCluster, recordsOf } from '../connect.js'
 import { NoBrokerReachableError } from '../connections.js'
 import type { Controllers, ControllersRead } from '../controllers/reader/controllers.js'
 import { pickPartitions } from '../read-partitions.js'
@@ -38,21 +38,25 @@ export async function connectWithControllers(
   const cluster = decorated(session, sources, reads?.controllers ?? null)
   // The metadata log is fetched while the brokers are being connected.
   void reads?.read()
-  try {
-    await sources.either<unknown>(
-      session,
-      () => sources.besideBrokers(session),
-      () => null,
-    )
-  } catch (error) {
+  const fromBrokers = async (): Promise<FoundCluster> => {
+    await sources.besideBrokers(session)
+    return { id: await session.clusterId(), source: 'network', otherPorts: null }
+  }
+  const found = await sources.either(session, fromBrokers, foundIn).catch(async (error: unknown) => {
     await cluster.close()
     throw error
-  }
+  })
   return {
     ...cluster,
+    found,
     within: (timeMs) => decorated(session.within(timeMs), sources, reads?.controllers ?? null),
     records: recordsOf(session),
   }
+}
+
+function foundIn({ clusterId, read, image, isConfirmed }: Outage): FoundCluster {
+  const ports = image.brokers.flatMap(({ listeners }) => listeners.map(({ port }) => port))
+  return { id: clusterId, source: 'nodes' in read ? 'disks' : 'network', otherPorts: isConfirmed ? null : ports }
 }
 
 /** What is not listed here needs a broker, and fails as it does without controllers. */

@@ -20,18 +20,16 @@ describe('finding a cluster', () => {
         .map((call) => call.split(' ')[0])
         .sort(),
     ).toEqual(['context', 'cp', 'cp', 'cp', 'inspect', 'ps'])
-    const values = (await findClusters(await allContainers(), null, '/', {}))[0]?.nodes[0]?.values
+    const values = (await findClusters(await allContainers(), 'stand-in', {}))[0]?.nodes[0]?.values
     expect(Object.fromEntries(values ?? [])).toMatchObject({
       'ssl.key.password': 'secret-of-file',
       'log.dirs': '/var/lib/kafka/data',
     })
   })
 
-  it("takes the folder's project, a name or an answer, and never guesses", async () => {
+  it('takes one of several only by its name or by an answer', async () => {
     const { all, b } = recorded()
     replay([...all, copyOf(b, 'other-1', 'other')])
-    const inProject = await findClusters(await allContainers(), null, '/srv/test/guest/stand-in/sub', {})
-    expect(inProject.map(({ name }) => name)).toEqual(['stand-in'])
     expect((await find('other-1')).name).toBe('other')
     expect((await findDeployment(null, {}, async () => 'other')).containers).toEqual(['other-1'])
     for (const name of [null, '', 'typo'])

@@ -1,6 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 
 const FOLDER = resolve('test/hosts/supervisors/docker')
@@ -34,6 +35,14 @@ export function copyOf(original: Inspected, name: string, project: string, ...va
   return { ...structuredClone(original), Id: name, Name: `/${name}`, Config }
 }
 
+/** A node of the project that Compose has created from this file. */
+export function createdFrom(file: string, project: string): Inspected {
+  const node = copyOf(recorded().b, `${project}-1`, project)
+  node.Config.Labels['com.docker.compose.project.working_dir'] = dirname(file)
+  node.Config.Labels['com.docker.compose.project.config_files'] = file
+  return node
+}
+
 /** Puts a docker command on the PATH that shows these containers. Returns a function that lists its calls. */
 export function replay(containers: readonly Inspected[], answers: Record<string, string> = {}): () => string[] {
   const folder = mkdtempSync(join(tmpdir(), 'docker-'))
@@ -46,11 +55,13 @@ export function replay(containers: readonly Inspected[], answers: Record<string,
     ...answers,
   }
   for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content)
+  for (const name of ['COMPOSE_PROJECT_NAME', 'COMPOSE_FILE']) vi.stubEnv(name, undefined)
   vi.stubEnv('REPLAY', folder)
   vi.stubEnv('PATH', `${FOLDER}:${process.env.PATH}`)
   onTestFinished(() => {
     vi.unstubAllEnvs()
-    rmSync(folder, { recursive: true })
+    // A helper that has just ended may still note its removal.
+    return rm(folder, { recursive: true, maxRetries: 5 })
   })
   return () => readFileSync(join(folder, 'calls'), 'utf8').trim().split('\n')
 }

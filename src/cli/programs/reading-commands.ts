@@ -1,0 +1,15 @@
+import type { Command } from 'commander'
+import { fullName } from './given-options.js'
+
+/** `incident import` belongs here because its file names the cluster. */
+const READING = /^kafka-recovery (status|check|replicas|plan|log-dirs|inspect|capture|salvage take|incident( \w+)?)$/
+
+/** Whether this command line changes no cluster, node or disk, and records no decision about one. */
+export function onlyReads(command: Command): boolean {
+  const { dryRun, rehearse, run, writeOff = [], takeBack, automatedRecovery } = command.opts()
+  const name = fullName(command)
+  if (writeOff.length > 0 || takeBack) return false
+  if (dryRun || rehearse) return true
+  if (name === 'kafka-recovery repair') return !run
+  return name === 'kafka-unclean-recovery' ? !automatedRecovery : READING.test(name)
+}
