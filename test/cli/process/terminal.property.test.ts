@@ -33,7 +33,7 @@ function emulated(columns: number, isTeed = false) {
     screen.write('', () => {
       isParsed = true
     })
-    while (!isParsed) vi.advanceTimersByTime(1)
+    while (!isParsed) await vi.advanceTimersByTimeAsync(1)
     const { active } = screen.buffer
     const all = Array.from({ length: active.length }, (_, row) => active.getLine(row)!.translateToString(true))
     return all.map((row) => row.trimEnd()).filter((row) => row !== '')
@@ -105,7 +105,8 @@ test('the screen shows all text, and below it the open prompt or else the newest
     terminal.write('stderr', 'end\n')
     expect(await rows()).toEqual(wrapped([...printed, ...promptLines(), ...held, 'end']))
   })
-  await fc.assert(property, { numRuns: runs(300) })
+  // Shrinking takes longer than a test may, and the rows that differ show the fault.
+  await fc.assert(property, { numRuns: runs(300), endOnFailure: true })
 })
 
 test('neither a status line nor a prompt overwrites an unfinished line', async () => {
