@@ -20,8 +20,7 @@ const GRANTED = {
   noLog: ['DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER'],
 }
 
-/** The check of each change has time for one version. */
-const VERSIONS = process.env.KAFKA_NEWEST_ONLY === '1' ? ['4.4.0'] : ['4.4.0', '3.9.2']
+const VERSIONS = ['4.4.0', '3.9.2']
 
 describe.each(VERSIONS)('Kafka %s', (version) => {
   let kafka: TestCluster
