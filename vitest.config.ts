@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config'
 import { importingBuild } from './test/build.js'
-import { FileOrder } from './test/file-order.js'
-import { SAMPLED_FILES } from './test/runs.js'
+import { FileOrder } from './test/ci/file-order.js'
+import { MOCKING_FILES, SAMPLED_FILES } from './test/runs.js'
 import { scratchInMemory } from './test/scratch.js'
 
 // CONTRIBUTING.md names the command of each project. Real-broker files run one after the other: two cores.
@@ -17,6 +17,9 @@ const EXECUTABLES = { TEST_EXECUTABLES: '1' }
 
 /** Sources are transformed again only when they have changed. */
 const TRANSFORM_CACHE = { fsModuleCache: true, fsModuleCachePath: '.cache/transformed' }
+
+/** Goes with `importingBuild`. It turns the cache off, because a cached test would import the build of older sources. */
+const ON_BUILD = { experimental: {}, server: { deps: { external: [/\/test-builds\//] } } }
 
 // A test that is not about supervisors does not wait for a protective stop to hold. Workers inherit this.
 process.env.KAFKA_RECOVERY_HOLD_MS ??= '0'
@@ -42,6 +45,7 @@ const unit = {
   // Ending a pty's program can take as long as a test on a busy machine.
   hookTimeout: 90_000,
 }
+const slow = { ...unit, globalSetup: ['test/build.ts'], env: { ...unit.env, FC_RUNS: process.env.FC_RUNS ?? '0.25' } }
 const SLOW_FILES = 'test/**/*.slow.test.ts'
 const NOT_UNIT = ['test/real-brokers/**', 'test/guest/**', 'test/system/**', 'test/**/*.long.test.ts']
 
@@ -49,30 +53,24 @@ export default defineConfig({
   test: {
     sequence: { sequencer: FileOrder },
     projects: [
-      // `quick` and `slow` together, for running any of their files by name.
+      // `quick`, `slow` and `slow-mocks` together, for running any of their files by name.
       { test: { ...unit, name: 'unit', globalSetup: ['test/build.ts'], exclude: NOT_UNIT } },
       {
         plugins: [importingBuild()],
         test: {
           ...unit,
           name: 'quick',
-          // A cached test would import the build of older sources.
-          experimental: {},
-          server: { deps: { external: [/\/test-builds\//] } },
+          ...ON_BUILD,
           globalSetup: ['test/build.ts'],
           exclude: [...NOT_UNIT, SLOW_FILES],
           env: { ...unit.env, TEST_SAMPLE: '1' },
         },
       },
       {
-        test: {
-          ...unit,
-          name: 'slow',
-          globalSetup: ['test/build.ts'],
-          include: [SLOW_FILES, ...SAMPLED_FILES],
-          env: { ...unit.env, FC_RUNS: process.env.FC_RUNS ?? '0.25' },
-        },
+        plugins: [importingBuild()],
+        test: { ...slow, name: 'slow', ...ON_BUILD, include: [SLOW_FILES, ...SAMPLED_FILES], exclude: MOCKING_FILES },
       },
+      { test: { ...slow, name: 'slow-mocks', include: MOCKING_FILES } },
       {
         test: {
           name: 'long',
@@ -90,13 +88,15 @@ export default defineConfig({
         },
       },
       {
+        plugins: [importingBuild()],
         test: {
           // Random runs of `unit`, forty times as many, and all cases of what runs some there.
           name: 'long-properties',
           expect,
           chaiConfig,
           isolate: false,
-          experimental: TRANSFORM_CACHE,
+          ...ON_BUILD,
+          globalSetup: ['test/build.ts'],
           env: { FC_RUNS: process.env.FC_RUNS ?? '4', ...SCRATCH },
           setupFiles: ['test/seed.ts', 'test/restore-environment.ts'],
           include: [

@@ -17,6 +17,13 @@ export function someOf<T>(cases: readonly T[]): readonly T[] {
 /** `npm test` runs a sample of these files' cases, and `npm run test:slow` runs all of them. */
 export const SAMPLED_FILES: readonly string[] = ['test/robot/robot.property.test.ts']
 
+/** These slow files run on the sources, because their mocks would not reach into the build. */
+export const MOCKING_FILES = [
+  'test/disks/copy/killed.slow.test.ts',
+  'test/safety/faults/campaign.slow.test.ts',
+  'test/safety/hostile/shown-names.slow.test.ts',
+]
+
 /** In `npm test` every third case; all elsewhere. Its file belongs in SAMPLED_FILES. */
 export function sampleOf<T>(cases: readonly T[]): readonly T[] {
   return cases.filter((_, index) => process.env.TEST_SAMPLE !== '1' || index % 3 === 0)

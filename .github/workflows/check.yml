@@ -5,7 +5,7 @@ on:
     branches: [main]
   pull_request:
   schedule:
-    # Nightly, and on request: every part of .ci/run full
+    # Nightly, and on request: every part of .ci/run full but the guest's
     - cron: "17 1 * * *"
   workflow_dispatch:
 
@@ -24,15 +24,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        arguments: >-
-          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '[""]' ||
-          '["full unit", "full long", "full kafka-1", "full kafka-2", "full kafka-3", "full versions-kraft", "full versions-zookeeper", "full production-size", "full audit"]') }}
+        part: >-
+          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["gate"]' ||
+          '["gate", "tests-1", "tests-2", "tests-3", "tests-4", "tests-5", "tests-6", "tests-7", "tests-8",
+          "newest-node", "versions-kraft", "versions-zookeeper", "production-size", "bench", "audit"]') }}
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-          # .ci/run counts the commits to choose a share of the tests.
-          fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
           node-version-file: .nvmrc
@@ -42,4 +41,4 @@ jobs:
           java-version: 17
       - uses: mamba-org/setup-micromamba@v2
       # .ci/run installs Debian packages, so it needs root. sudo would drop the Node.js and Java chosen above.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" CI=true bash .ci/run ${{ matrix.arguments }}
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" CI=true bash .ci/run full ${{ matrix.part }}

@@ -1,12 +1,13 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { SAMPLED_FILES } from '../runs.js'
+import { MOCKING_FILES, SAMPLED_FILES } from '../runs.js'
 
 /** The suites that test several folders of src/ at once. CONTRIBUTING.md describes them. */
 const CROSSING_SUITES = [
   'architecture',
   'bench',
+  'ci',
   'contract',
   'docs',
   'guest',
@@ -28,6 +29,12 @@ describe('the layout of test/', () => {
 
   it('marks slow and long files with the endings that the projects select', () => {
     expect(testFiles.filter((path) => !/^[^.]+(\.property)?(\.slow|\.long)?\.test\.ts$/.test(path))).toEqual([])
+  })
+
+  it('lists every quick or slow file that mocks a module, so that it runs on the sources', () => {
+    const unitFiles = testFiles.filter((path) => !/\.long\.|^test\/(real-brokers|system|guest)\//.test(path))
+    const mocking = unitFiles.filter((path) => /\bvi\.(mock|doMock)\(/.test(readFileSync(path, 'utf8')))
+    expect(mocking.sort()).toEqual(MOCKING_FILES)
   })
 
   it('lists every file that samples its cases, so that test:slow runs all of them', () => {
