@@ -75,6 +75,19 @@ export const GUIDED_STORIES: readonly Story[] = [
     steps: [STORED_ACCOUNT, ...BACK_EMPTY, RECOVER, SAME_INCIDENT],
   },
   {
+    name: 'a packed incident',
+    scenario: 'diverged',
+    before: [run('status'), EMPTIED],
+    packsIncident: true,
+    steps: [STORED_ACCOUNT, RECOVER, SAME_INCIDENT],
+  },
+  {
+    name: 'a rewind, and a topic that is not replayed',
+    scenario: 'consumed',
+    before: [EMPTIED, { line: `${RECOVER.line} --skip-replay t`, exit: 1 }, ...BACK_EMPTY],
+    steps: [run('recover --dry-run --rewind-consumers'), { line: `${RECOVER.line} --rewind-consumers` }, SAME_INCIDENT],
+  },
+  {
     name: 'an open incident while no broker answers',
     scenario: 'diverged',
     before: [run('status'), { brokerDown: 1 }, { brokerDown: 2 }],

@@ -92,6 +92,12 @@ export const HOST_STORIES: readonly Story[] = [
     ],
   },
   {
+    name: 'remembered hosts',
+    ...INTACT,
+    before: [run(`status --host-prefix 'env BROKER_HOST={host}' --server-properties ${serverProperties}`)],
+    steps: [],
+  },
+  {
     name: 'an inspection with faults',
     ...DAMAGED,
     before: [run(`${INSPECT} --output $WORK/inspection.json`)],

@@ -3,10 +3,13 @@ import { dirname } from 'node:path'
 import { readEntries, readHeader } from '../../src/disks/copy/journal.js'
 import { parseInspection } from '../../src/disks/inspection/inspection.js'
 import { readRemedy } from '../../src/disks/remedy/remedy.js'
+import { knownAddresses, knownAddressesFile } from '../../src/hosts/known-addresses.js'
 import { parseRememberedFacts, serializeRememberedFacts } from '../../src/incident/detectors/seen-empty-file.js'
 import { parseExport } from '../../src/incident/export-file.js'
 import { progressOf, progressText } from '../../src/incident/record-file.js'
 import { seenPlacementsOf, seenPlacementsText } from '../../src/incident/seen-placements-file.js'
+import { type Entry, ProducedBefore } from '../../src/salvage/produce/produce-journal.js'
+import { unpackedPartitions } from './packed-incident.js'
 
 // No command prints all of these files. What the program keeps of one, written again, shows that nothing was dropped.
 
@@ -38,10 +41,38 @@ function exported(file: string): object {
   }
 }
 
+async function addresses(file: string): Promise<object> {
+  const known = await knownAddresses(knownAddressesFile(dirname(file), /addresses-([^/]*)\.json$/.exec(file)![1]!))
+  return { brokers: [...known].map(([id, host]) => ({ id, host })) }
+}
+
+/** The entries of format 2 in a replay's journal, by their route. The program keeps none of format 1. */
+function entriesByRoute(file: string): Record<string, Entry[]> {
+  const routes: Record<string, Entry[]> = {}
+  for (const line of readFileSync(file, 'utf8').split('\n').filter(Boolean)) {
+    const { format, entry } = JSON.parse(line)
+    const route = JSON.stringify(entry.route)
+    if (format === 2) routes[route] = [...(routes[route] ?? []), entry]
+  }
+  return routes
+}
+
+async function produced(file: string): Promise<object> {
+  const journal = await ProducedBefore.read(dirname(file))
+  const entriesOf = (route: string) =>
+    journal.entriesOf(JSON.parse(route)).map((entry) => ({
+      ...entry,
+      ...(entry.type === 'sending' && { origins: [...entry.origins].map(({ epoch, from, to }) => [epoch, from, to]) }),
+    }))
+  return Object.fromEntries(Object.keys(entriesByRoute(file)).map((route) => [route, entriesOf(route)]))
+}
+
 const READERS: readonly [RegExp, Reader][] = [
   [/\/seen\/incident-.*\.json$/, (file) => progress(readFileSync(file))],
   [/\/seen\/seen-empty-.*\.json$/, (file) => remembered(readFileSync(file))],
   [/\/seen\/seen-placements-.*\.json$/, (file) => placements(readFileSync(file))],
+  [/\/seen\/addresses-.*\.json$/, addresses],
+  [/\/produced\.jsonl$/, produced],
   [/^export\.json$/, exported],
   [/^inspection\.json$/, (file) => parseInspection(readFileSync(file), file)],
   [/\/remedy\.json$/, (file) => readRemedy(dirname(file))],
@@ -62,6 +93,8 @@ export function readerOf(path: string): Reader | undefined {
 
 /** Without the keys that only identify and protect the file. */
 export function contentsOf(file: string): object {
+  if (file.endsWith('.jsonl')) return entriesByRoute(file)
   const { kind, format, placementsVersion, sha256, checksum, ...contents } = JSON.parse(readFileSync(file, 'utf8'))
-  return contents
+  const isPacked = format === 2 && file.includes('/seen/incident-')
+  return isPacked ? { ...contents, partitions: unpackedPartitions(contents.partitions) } : contents
 }

@@ -9,6 +9,7 @@ import { writeConsoleFiles } from './console-files.js'
 import { readFiles, readTimes, writeFiles } from './files.js'
 import { GUIDED_SCENARIOS, GUIDED_STORIES } from './guided-stories.js'
 import { HOST_SCENARIOS, HOST_STORIES } from './host-stories.js'
+import { packIncident } from './packed-incident.js'
 import type { Call, ClusterEvent, RecordedCommand, RecordedStory, Recording } from './recording.js'
 import { moduleLoader } from './release-modules.js'
 import { shapeOf, valueAt, withoutAdvice } from './shape.js'
@@ -43,6 +44,9 @@ const SAMPLES: Readonly<Record<string, readonly string[]>> = {
   '--accept': [codes],
   '--host-log-dirs': ['/data/a,/data/b', '/data/{broker}'],
   '--host-prefix': ["'ssh {host} sudo -n'", `'["docker","exec","-i","kafka-{broker}"]'`],
+  '--kubernetes': ['shop', 'shop/kafka'],
+  '--replay-rate': ['1000000', '20MiB'],
+  '--skip-replay': ['a,b'],
   '--refresh-ms': ['200'],
   '--server-log': ['/var/log/kafka/server.log'],
   '--server-log-command': ["'kubectl logs kafka-{broker} --tail 5000'"],
@@ -51,8 +55,9 @@ const SAMPLES: Readonly<Record<string, readonly string[]>> = {
   '--wait-for-better': ['90s', '10m', '1h'],
 }
 
-function usesOf({ long = '', short, required, argChoices }: Option, command: Command): string[] {
+function usesOf({ long = '', short, required, optional, argChoices }: Option, command: Command): string[] {
   if (long === '--accept' && command.name() === 'recover') return [`${long} ${STEP_RISK_CODES.join()}`]
+  if (optional && !required) return [long, `${long} name`]
   if (!required) return short === undefined ? [long] : [long, short]
   return (argChoices ?? SAMPLES[long] ?? ['1']).map((value) => `${long} ${value}`)
 }
@@ -96,7 +101,7 @@ async function recordStory({
   before = [],
   ...story
 }: Story): Promise<RecordedStory> {
-  let onRequest = (_api: string) => {}
+  let onRequest = async (_api: string) => {}
   const stage = await setStage(scenarios[scenario]!, env, { onRequest: ({ api }) => onRequest(api) })
   /** The release chooses the names of the folders of a copy and of a remedy. */
   const filled = (line: string) =>
@@ -107,15 +112,23 @@ async function recordStory({
         (_, kind: string) =>
           `$WORK/saved/${readdirSync(join(stage.work, 'saved')).find((name) => name.startsWith(`${kind.toLowerCase()}-`))}`,
       )
-  const execute = async ({ line, killAt, killAtMove, stdout }: Run) => {
+  const history: (Write | ClusterEvent)[] = []
+  const execute = async ({ line, beforeProduce, killAt, killAtMove, stdout }: Run) => {
     const child = startExecutable(
       root,
       stage.words(filled(line)),
       killAtMove === undefined ? {} : killingAtMove(killAtMove),
     )
     let seen = 0
-    onRequest = (api) => {
+    let race = beforeProduce
+    onRequest = async (api) => {
       if (api === killAt?.[0] && ++seen === killAt[1]) child.kill('SIGKILL')
+      if (api !== 'Produce' || race === undefined) return
+      const event = race
+      race = undefined
+      await stage.apply(event)
+      // The request is in the history already, but takes effect after the event.
+      history.splice(-1, 0, event)
     }
     const ended = await child
     if (stdout !== undefined) writeFileSync(join(stage.work, stdout), ended.stdout)
@@ -129,7 +142,6 @@ async function recordStory({
     if (contents === null) rmSync(join(stage.work, path))
     else writeFiles(stage.work, { [path]: contents }, stage.fill)
   }
-  const history: (Write | ClusterEvent)[] = []
   const stopWatching = watchWrites(stage.simulator, (write) => history.push(write))
   for (const step of before) {
     if ('line' in step) {
@@ -143,6 +155,7 @@ async function recordStory({
   stopWatching()
   if (story.onAnotherMachine) rmSync(join(stage.work, 'home'), { recursive: true })
   if (story.consoleFiles) await writeConsoleFiles(root, stage.work)
+  if (story.packsIncident) await packIncident(root, stage.work)
   const files = readFiles(stage.work, stage.anonymize)
   const times = readTimes(
     stage.work,

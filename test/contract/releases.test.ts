@@ -15,7 +15,7 @@ import { missingFrom, shapeOf, valueAt, withoutAdvice } from './shape.js'
 import { lastDocument, setStage, startExecutable, wordsOf } from './stage.js'
 import { replayWrite } from './writes.js'
 
-const RELEASES = ['22750e41', 'a1a74a9f', '8fdefc8a', '456514c2', '457d897e']
+const RELEASES = ['22750e41', 'a1a74a9f', '8fdefc8a', '456514c2', '457d897e', '78c58f5d']
 const FOLDER = new URL('releases/', import.meta.url)
 
 /** `simulate` needs a process to send a signal to; everything else is quicker in this one. */
@@ -30,7 +30,10 @@ function withoutProse(json: string): object {
   return JSON.parse(json, (key, value) => (/^(text|reason|error)$/.test(key) ? undefined : value))
 }
 
-const isOfIncident = (path: string) => /incident|export|inspection/.test(path)
+const recordingOf = (release: string): Recording => JSON.parse(readFileSync(new URL(`${release}.json`, FOLDER), 'utf8'))
+
+const hasIncident = ({ files }: Pick<RecordedStory, 'files'>) =>
+  Object.keys(files).some((path) => /incident|export|inspection/.test(path))
 
 /** Parts of an incident record expire, so the test's clock runs on from the last time in the files. */
 function continueFromLastTime(files: Files): void {
@@ -41,12 +44,10 @@ function continueFromLastTime(files: Files): void {
 }
 
 describe.each(RELEASES)('release %s', (release) => {
-  const { commands, scenarios, stories }: Recording = JSON.parse(
-    readFileSync(new URL(`${release}.json`, FOLDER), 'utf8'),
-  )
+  const { commands, scenarios, stories } = recordingOf(release)
 
   async function restored({ scenario, env, files, times = {}, history }: RecordedStory) {
-    if (Object.keys(files).some(isOfIncident)) continueFromLastTime(files)
+    if (hasIncident({ files })) continueFromLastTime(files)
     const stage = await setStage(scenarios[scenario]!, env)
     writeFiles(stage.work, files, stage.fill)
     writeTimes(stage.work, times)
@@ -109,7 +110,7 @@ describe.each(RELEASES)('release %s', (release) => {
     })
   }
 
-  for (const story of stories.filter(({ files }) => Object.keys(files).some(isOfIncident))) {
+  for (const story of stories.filter(hasIncident)) {
     test(`the files of the guided recovery open whole: ${story.name}`, async () => {
       const { work } = await restored(story)
       for (const path of Object.keys(story.files)) {
@@ -153,6 +154,19 @@ describe.each(RELEASES)('release %s', (release) => {
     const [again] = Object.values(readFiles(join(work, 'again'), String))
     expect(JSON.parse(String(again))).toMatchObject(stored('home/drafts/'))
   })
+})
+
+test('the files of release 78c58f5d that are opened whole have each of its new formats', () => {
+  const opened = recordingOf('78c58f5d')
+    .stories.filter(hasIncident)
+    .flatMap(({ files }) => Object.entries(files).flatMap(([path, text]) => (readerOf(path) ? `${path} ${text}` : [])))
+  const formats = [
+    /remedy\.json .*"format": 3/s,
+    /incident-\S+ \{"format":2.*\n"\w/,
+    /addresses-\S+ \{"format":1.*"host"/,
+    /produced\.jsonl .*"followed".*"kept":\[\{.*"settled":\[\{/s,
+  ]
+  expect(formats.filter((format) => !opened.some((file) => format.test(file)))).toEqual([])
 })
 
 test('additions keep the contract; a removed key, another type or a renamed code breaks it', () => {

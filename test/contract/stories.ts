@@ -10,6 +10,8 @@ export interface Run {
   readonly values?: readonly string[]
   /** Kills the program when the cluster receives this request for the nth time. */
   readonly killAt?: readonly [api: string, nth: number]
+  /** In `before`: happens just before the cluster handles the first Produce request. */
+  readonly beforeProduce?: ClusterEvent
   /** Kills the shell on a host, as a power loss would, just before it moves a file of this name. */
   readonly killAtMove?: string
   /** In `before`: the exit code that the release has to give. Default 0. */
@@ -31,6 +33,8 @@ export interface Story {
   readonly before?: readonly (Run | ClusterEvent)[]
   /** After `before`, also stores what the release's console would: see console-files.ts. */
   readonly consoleFiles?: true
+  /** After `before`, the release packs the incident state: see packed-incident.ts. */
+  readonly packsIncident?: true
   /** After `before`, the state folder is removed. */
   readonly onAnotherMachine?: true
   readonly steps: readonly (Run | ClusterEvent)[]
@@ -62,8 +66,26 @@ const diverged = {
   ],
 }
 
+const compacted = {
+  ...diverged,
+  topics: diverged.topics.map((topic) => ({ ...topic, config: { ...topic.config, 'cleanup.policy': 'compact' } })),
+}
+
+/** A stopped group has read records of t-0 that the election truncates. */
+const consumed = {
+  ...diverged,
+  topics: [
+    ...diverged.topics,
+    {
+      name: '__consumer_offsets',
+      partitions: [{ partition: 0, assignment: [2], leader: 2, leaderEpoch: 0, isr: [2], logs: { 2: log(1) } }],
+    },
+  ],
+  groups: [{ id: 'billing', offsets: [{ topic: 't', partition: 0, offset: 15 }] }],
+}
+
 /** Beside those that come with the release. */
-export const OWN_SCENARIOS: Readonly<Record<string, object>> = { diverged }
+export const OWN_SCENARIOS: Readonly<Record<string, object>> = { diverged, compacted, consumed }
 
 export const local = (words: string, ...values: string[]): Run => ({ line: `kafka-recovery ${words} --json`, values })
 export const run = (words: string, ...values: string[]): Run => local(`${words} --bootstrap-server $SERVERS`, ...values)
@@ -76,6 +98,11 @@ const PLAN = run(`plan ${ALL} ${ACCEPT} --output $WORK/plan.json`)
 const ELECT = `elect --plan $WORK/plan.json ${ACCEPT}`
 const SAVE = [PLAN, run(`${ELECT} --yes --salvage $WORK/saved`)]
 const PRODUCE = 'salvage produce $WORK/saved'
+/** An application writes so many records that some have the keys of the first replayed batch. */
+const RACED: Run = {
+  ...run(`${PRODUCE} --yes`),
+  beforeProduce: { appendRecords: { topic: 't', partition: 0, records: 500 } },
+}
 const REPAIR = 'repair --broker 1 --log-dir /data/b'
 const PROFILE = run(
   `profiles add prod --label Production --color red --read-only --broker-endpoint 1=$BROKER(1) --repair-stop 'echo stop {broker}'`,
@@ -253,6 +280,12 @@ export const STORIES: readonly Story[] = [
     scenario: 'diverged',
     before: [...SAVE, { ...run(`${PRODUCE} --yes`), killAt: ['Produce', 2] }],
     steps: [run(`${PRODUCE} --yes`, 'records')],
+  },
+  {
+    name: 'a replay that was killed after it covered newer values',
+    scenario: 'compacted',
+    before: [...SAVE, { ...RACED, killAt: ['Produce', 3] }],
+    steps: [run(`${PRODUCE} --yes --replay-rate 20MiB`, 'records')],
   },
   {
     name: 'a capture',

@@ -1,0 +1,24 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { inflateSync } from 'node:zlib'
+import { expect } from 'vitest'
+import { moduleLoader } from './release-modules.js'
+
+/**
+ * Stores the incident state of `work` again, in format 2. A command does that only above 10,000 partitions, which no
+ * recording should hold, so this calls the release's own writer.
+ */
+export async function packIncident(root: string, work: string): Promise<void> {
+  const { progressOf, progressLines } = await moduleLoader(root)('incident/record-file.js')
+  const folder = join(work, 'home/seen')
+  const file = join(folder, readdirSync(folder).find((name) => /^incident-.*\.json$/.test(name))!)
+  const { clusterId, value } = progressOf(readFileSync(file))
+  // No placeholder can replace a path in a packed string.
+  expect(JSON.stringify(value.partitions)).not.toContain(work)
+  writeFileSync(file, [...progressLines(clusterId, value, true)].join(''))
+}
+
+/** Unpacks partitions as the releases have packed them. The program's own function would hide a change of it. */
+export function unpackedPartitions(packed: readonly string[]): unknown[] {
+  return packed.flatMap((text) => JSON.parse(String(inflateSync(Buffer.from(text, 'base64')))))
+}
