@@ -38,6 +38,7 @@ export function buildCluster(scenario: Scenario, clock: Timers): SimulatedCluste
         stoppedCleanly: broker.stopped !== 'kill',
         notOnListener: broker.notOnListener ?? false,
         startFaults: broker.startFaults,
+        strayLogs: broker.strayLogs,
       }),
   )
   const cluster = new SimulatedCluster({

@@ -41,6 +41,7 @@ export class SimulatedBroker {
   brokerEpoch: number
   /** What its first log directory has, and keeps it from starting. */
   startFaults: readonly StartFault[]
+  readonly strayLogs: readonly { readonly topic: string; readonly partition: number; readonly sizeBytes: number }[]
   /** By path. */
   readonly #directoryIds = new Map<string, string>()
 
@@ -56,6 +57,7 @@ export class SimulatedBroker {
     readonly stoppedCleanly: boolean
     readonly notOnListener: boolean
     readonly startFaults?: readonly StartFault[] | undefined
+    readonly strayLogs?: SimulatedBroker['strayLogs'] | undefined
   }) {
     this.id = init.id
     this.rack = init.rack
@@ -68,6 +70,7 @@ export class SimulatedBroker {
     this.state = new History(init.state)
     this.stoppedCleanly = init.stoppedCleanly
     this.notOnListener = init.notOnListener
+    this.strayLogs = init.strayLogs ?? []
     this.brokerEpoch = init.id
     this.startFaults = init.startFaults ?? []
   }

@@ -91,6 +91,8 @@ const broker = z.strictObject({
   takesCopy: z.boolean().optional(),
   /** It does not start while its first log directory has these. With this key on any broker, `demo` reaches the hosts. */
   startFaults: z.array(z.enum(['lostAndFound', 'zeroedCheckpoint'])).optional(),
+  /** Logs in its first directory that are not assigned to it. Only DescribeLogDirs shows them, as in ZooKeeper mode. */
+  strayLogs: z.array(z.strictObject({ topic: name, partition: id, sizeBytes: offset })).optional(),
 })
 
 const brokerOnly = z.union([id, z.strictObject({ broker: id })])

@@ -35,6 +35,16 @@ export const describeLogDirs = api({
         isFutureKey: false,
       })
     }
+    const [first] = replicas.values()
+    for (const { topic, partition, sizeBytes } of broker.strayLogs) {
+      if (first === undefined || (wanted !== null && !wanted.get(topic)?.has(partition))) continue
+      addTo(first, topic, {
+        partitionIndex: partition,
+        partitionSize: BigInt(sizeBytes),
+        offsetLag: 0n,
+        isFutureKey: false,
+      })
+    }
     const size = diskSize(used.values())
     const results = broker.logDirs.map((logDir) => {
       if (!broker.isOnline(logDir)) {
