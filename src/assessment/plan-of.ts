@@ -1,6 +1,8 @@
 import { brokersToStopForAlarms } from '../incident/detectors/alarm.js'
 import { emptiedBrokersUnsafeToStart } from '../incident/detectors/seen-empty.js'
+import { awaitedStrayHolders } from '../incident/stray-logs.js'
 import type { Capabilities } from '../kafka/cluster/cluster.js'
+import { findPartition } from '../kafka/cluster/partition-map.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { AcceptableCode, PlanningContext, Strategy } from '../kafka/replication/planning-context.js'
 import { brokerList } from '../lib/text/wording.js'
@@ -98,7 +100,13 @@ export function wordedBy(assessment: Assessment): (planned: PlannedPartition) =>
   const alarmed = brokersToStopForAlarms(assessment.reading.alarms)
   const seenEmpty = lostLogsOf(assessment)
   const hasDeclarations = (assessment.incident.remembered.declarations ?? []).length > 0
+  const strays = awaitedStrayHolders(assessment.reading, assessment.incident).filter(({ isKnown }) => isKnown)
   const missingWarnings = (planned: PlannedPartition, warning: Warning): Warning[] => {
+    const holders = strays.filter(({ partitions }) => findPartition(partitions, planned)).map(({ broker }) => broker)
+    if (holders.length > 0) {
+      const text = `${warning.text}; a stray log on ${brokerList(holders)} may have these records, so follow the steps of kafka-recovery status first`
+      return [{ ...warning, text }]
+    }
     const missing = betterMissingBrokers(planned)
     const empty = missing.filter((broker) => seenEmpty.get(broker)?.has(partitionName(planned)))
     const replicas = hasDeclarations ? (assessment.verdicts.of(planned)?.replicas ?? []) : []
@@ -114,7 +122,7 @@ export function wordedBy(assessment: Assessment): (planned: PlannedPartition) =>
   }
   return (planned) => {
     const { designatedLeader } = planned
-    if (!alarmed.has(designatedLeader) && seenEmpty.size === 0 && !hasDeclarations) return planned
+    if (!alarmed.has(designatedLeader) && seenEmpty.size + strays.length === 0 && !hasDeclarations) return planned
     const warnings = planned.warnings.flatMap((one) =>
       one.code === 'betterMissing' ? missingWarnings(planned, one) : one,
     )

@@ -18,7 +18,7 @@ export function totalLossOf(
   watched: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-  { disks, isInLostDir, wasReplaced, seenEmptyIn, lossKnownIn }: Knowledge,
+  { disks, isInLostDir, wasReplaced, seenEmptyIn, lossKnownIn, heldElsewhere }: Knowledge,
   at: Date,
 ): Lost | undefined {
   const { state: before, lost, held, logs } = watched
@@ -27,6 +27,7 @@ export function totalLossOf(
   if (lost !== undefined && hasHadLeaderSince(lost, state)) {
     return read.some((log) => hasRecordsBeforeEpoch(lost.leaderEpoch, log)) ? undefined : lost
   }
+  if (heldElsewhere.has(state)) return undefined
   const outage = state.leader === null || before === null ? state : before
   const leaderEpoch = Math.min(
     lost?.leaderEpoch ?? outage.leaderEpoch + (outage.leader === null || outage === state ? 0 : 1),

@@ -17,6 +17,7 @@ import { isSurelyEmptied, seenEmptyLogLookup } from './detectors/seen-empty.js'
 import { type BrokerDisks, brokerDisksLookup } from './disks.js'
 import type { Reading } from './reading.js'
 import { type Incident, isUntruncated, type SeenLog, type WatchedPartition } from './record.js'
+import { awaitedStrayHolders } from './stray-logs.js'
 
 /** What the record and a view say about the disks behind the logs. */
 export interface Knowledge {
@@ -37,6 +38,8 @@ export interface Knowledge {
   readonly seenEmptyIn: (broker: number, partition: TopicPartition) => number | undefined
   /** Whether the partition's wipe was reported, or chosen by an election. */
   readonly lossKnownIn: (state: PartitionState) => boolean
+  /** The offline partitions whose records are, or may be, on a running broker to which they are not assigned. */
+  readonly heldElsewhere: ReadonlySet<PartitionState>
 }
 
 export function knowledgeOf(incident: Incident, reading: Reading): Knowledge {
@@ -54,6 +57,7 @@ export function knowledgeOf(incident: Incident, reading: Reading): Knowledge {
   const wipedNames = new Set(wiped.map(partitionName))
   return {
     disks: brokerDisksLookup(incident),
+    heldElsewhere: new Set(awaitedStrayHolders(reading, incident).flatMap(({ partitions }) => partitions)),
     wasEmptied: (broker, partition, log) =>
       isSurelyEmptied(emptyLog(broker, partition)) || (emptied.has(broker) && (log === null || mayHaveBegunAgain(log))),
     isOriginal: (log, partition) => (intact.has(log.broker) && !emptied.has(log.broker)) || hasHistory(log, partition),

@@ -30,6 +30,7 @@ import { withoutOutdatedDiskReads } from './outdated-reads.js'
 import type { Reading } from './reading.js'
 import { type Incident, NO_PROGRESS, type Progress, type StepSummary } from './record.js'
 import { mergePlacements } from './seen-placements.js'
+import { withoutRefutedLosses } from './stray-logs.js'
 
 /** Trouble within this time after the last step belongs to the same incident. ms */
 const SAME_INCIDENT_MS = 12 * 3_600_000
@@ -199,7 +200,8 @@ export function* observing(
   { reading, servers, at }: EventOf<'observed'>,
 ): Generator<void, Incident> {
   const before = begun(incident, at)
-  const withBrokers = withoutOutdatedDiskReads(before, observeBrokers(before, reading, at), reading, at)
+  const observed = withoutRefutedLosses(observeBrokers(before, reading, at), reading)
+  const withBrokers = withoutOutdatedDiskReads(before, observed, reading, at)
   if (!reading.isLive && reading.snapshot.nodes === undefined) return withBrokers
   const { remembered, progress } = reading.isLive ? yield* observingPartitions(withBrokers, reading) : withBrokers
   const { isBlackout: _, isRoutine = progress.servers.length === 0, ...known } = progress

@@ -316,6 +316,7 @@ function undecidedText({ steps, totals }: DryRun): string | null {
   const actions = steps.map(({ step }) => step.action)
   const differing = actions.reduce((sum, action) => sum + (action.kind === 'save' ? action.offsets : 0), 0)
   const difference = differing === 0 ? '' : `; the logs that were read differ by ${offsetsText(differing)}`
+  if (actions.some(({ kind }) => kind === 'returnLogs')) return 'not known until any stray logs are returned'
   if (actions.some((action) => action.kind === 'declare' && action.question in DISK_STATE_ANSWERS))
     return `not known until the disks are declared${difference}`
   if (actions.some(({ kind }) => kind === 'inspect')) return `not known until the disks are read${difference}`

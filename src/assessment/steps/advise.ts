@@ -164,7 +164,7 @@ function freeId(action: Action, used: ReadonlySet<string>): string {
 
 function idWithoutNumber(action: Action): string {
   if (
-    ['wait', 'remedy', 'fix'].includes(action.kind) ||
+    ['wait', 'remedy', 'fix', 'returnLogs'].includes(action.kind) ||
     isPartOfLogCopy(action) ||
     isPrecaution(action) ||
     holdsRestartingNode(action)

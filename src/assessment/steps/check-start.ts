@@ -1,6 +1,7 @@
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { hasInspection } from '../../incident/disk-reads.js'
 import { forbidsTruncation, safetyOf } from '../../incident/record-safety.js'
+import { awaitedStrayHolders } from '../../incident/stray-logs.js'
 import { isReadDenied } from '../../kafka/cluster/replica-log.js'
 import {
   hasRole,
@@ -41,6 +42,7 @@ export interface Blocker {
    * - waitsFor: fewer records are lost if the unavailable broker `holder` starts first.
    * - onlyCopy: a disk that is about to be emptied holds the only copy of an offline partition.
    * - unheld: `holder` was stopped so recently that a supervisor may still be restarting it.
+   * - stray: the broker would start without a log that the running broker `holder` has, or may have.
    */
   readonly code:
     | StartRisk['code']
@@ -53,6 +55,7 @@ export interface Blocker {
     | 'doubt'
     | 'onlyCopy'
     | 'unheld'
+    | 'stray'
   /** The broker whose records are at risk, or whose log is the danger. Null if the blocker concerns the whole cluster. */
   readonly holder: number | null
   readonly partition: TopicPartition | null
@@ -158,6 +161,10 @@ export function startBlockersOf(world: World, broker: number): Blocker[] {
   const host = world.hosts.get(broker)
   if (host !== undefined && needsDiskRead(world, host))
     blockers.push({ code: 'unreadDisk', holder: broker, partition: null })
+  for (const { broker: holder, partitions } of awaitedStrayHolders(world.reading, world.incident)) {
+    for (const partition of partitions)
+      if (partition.replicas.includes(broker)) blockers.push({ code: 'stray', holder, partition })
+  }
   // Any start can trigger the election of a dangerous replica, whichever broker it is on.
   for (const [holder, partitions] of brokersToStop(world)) {
     for (const { state } of partitions)

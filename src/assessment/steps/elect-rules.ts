@@ -1,3 +1,4 @@
+import { strayHoldersIn } from '../../incident/stray-logs.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { isReadDenied } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
@@ -221,6 +222,12 @@ function whyStillOffline(world: World, partition: Partition): string {
     })
   const isAnyLeft = [...world.hosts.values()].some(({ state, disks }) => state !== 'down' || disks.returns)
   if (!isAnyLeft) return 'no broker will return, so start a new one, with a new id and empty disks'
+  if (
+    isAbandoned(world, partition) &&
+    movesOf(world, [partition.state]).length === 0 &&
+    world.reading.snapshot.strayLogs
+  )
+    return `every running broker has a stray log of ${partitionName(partition.state)}, so stop one, move that folder out of its log directory, and start it again`
   const plan = plannedElection(world, partition, electionCandidateOf(world, partition)?.broker ?? null)
   return plan === null || isPlanned(plan) ? 'no running broker can serve it' : plan.reason
 }
@@ -231,9 +238,16 @@ export function recreateLostPartitionsEmpty(world: World): ProposedStep | null {
     .offline.filter((partition) => isAbandoned(world, partition) && partition.choice?.kind !== 'takenOut')
     .map(({ state }) => state)
   const moves = movesOf(world, states)
-  return moves.length === 0
-    ? null
-    : { action: { kind: 'recreate', moves }, partitions: moves, accept: ['recreateEmpty'] }
+  if (moves.length === 0) return null
+  const { brokers, partitions, quorum } = world.reading.snapshot
+  const newBrokers = (quorum === null ? [] : brokers)
+    .filter(({ id, state }) => state === 'up' && !partitions.some(({ replicas }) => replicas.includes(id)))
+    .map(({ id }) => id)
+  return {
+    action: { kind: 'recreate', moves, ...(newBrokers.length > 0 && { newBrokers }) },
+    partitions: moves,
+    accept: ['recreateEmpty'],
+  }
 }
 
 /** Replaces the replicas on brokers that will not return, in partitions whose other replicas are too few for min ISR. */
@@ -261,12 +275,20 @@ function returns({ hosts }: World, broker: number): boolean {
   return host !== undefined && (host.state === 'up' || host.disks.returns)
 }
 
-/** Picks the new replicas. It prefers a rack that the partition does not use yet, then the broker with the fewest replicas. */
+/**
+ * Picks the new replicas. It prefers a rack that the partition does not use yet, then the broker with the fewest
+ * replicas. It never picks a broker with a stray log of the partition, which Kafka would truncate or serve.
+ */
 function movesOf(world: World, states: readonly PartitionState[]): AssignmentChange[] {
   if (states.length === 0) return []
   const { snapshot, moveTargets } = world.reading
   const racks = new Map(snapshot.brokers.map(({ id, rack }) => [id, rack]))
   const running = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
+  const strays = new Map(
+    strayHoldersIn(snapshot)
+      .filter(({ isKnown }) => isKnown)
+      .map(({ broker, partitions }) => [broker, new Set(partitions.map(partitionName))]),
+  )
   const load = new Map<number, number>()
   for (const { replicas } of snapshot.partitions) for (const id of replicas) countUp(load, id)
   return states.flatMap((state): AssignmentChange[] => {
@@ -280,7 +302,7 @@ function movesOf(world: World, states: readonly PartitionState[]): AssignmentCha
       const sharesRack = (id: number): number =>
         to.filter((other) => racks.get(id) != null && racks.get(other) === racks.get(id)).length
       const [next] = running
-        .filter((id) => !to.includes(id))
+        .filter((id) => !to.includes(id) && !strays.get(id)?.has(partitionName(state)))
         .sort((a, b) => sharesRack(a) - sharesRack(b) || (load.get(a) ?? 0) - (load.get(b) ?? 0) || a - b)
       if (next === undefined) break
       to.push(next)

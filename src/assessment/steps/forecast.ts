@@ -117,6 +117,7 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
     case 'restoreAssignments':
     case 'acknowledgeWiped':
     case 'chooseLeader':
+    case 'returnLogs':
     case 'reassign':
     case 'wait':
     case 'rewind':

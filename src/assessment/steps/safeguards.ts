@@ -15,6 +15,7 @@ import { holdRestartingNodes, nodesWithLaunchedBrokers } from './restart-rules.j
 import { nextStepsFromRules } from './rules.js'
 import { awaitingStartingBroker } from './starting-brokers.js'
 import { type Action, holdsRestartingNode, mustKeepBrokerDown, type ProposedStep, type Step } from './step.js'
+import { returningStrayLogsFirst } from './stray-rules.js'
 import { quorumRecoverySteps } from './voter-rules.js'
 import type { World } from './world.js'
 
@@ -48,7 +49,7 @@ export function nextStepsWithSafeguards(
   { voters, unheld }: VotersAndUnconfirmedStops,
 ): readonly ProposedStep[] {
   const adapted = (of: World): ProposedStep[] => {
-    const proposals = nextStepsFromRules(of)
+    const proposals = returningStrayLogsFirst(of, nextStepsFromRules(of))
     // The vote of a restarting node comes and goes, so its hold does not try to keep the quorum.
     if (proposals.some(({ action }) => holdsRestartingNode(action))) return [...proposals]
     const safe = proposals.map((proposed) => adaptedToKeepQuorum(of, voters, keepingHolds(of, unheld, proposed)))
@@ -77,9 +78,13 @@ export function nextStepsWithSafeguards(
   return onHosts.length > 0 ? onHosts : [restoreQuorumStep(world, voters, lost.text)]
 }
 
-/** Whether the forecast ends after this step. Without a quorum the metadata may be stale, so later steps cannot be known. */
+/**
+ * Whether the forecast ends after this step, because later steps cannot be known. Without a quorum the metadata may be
+ * stale, and stray logs cannot be read before they are returned.
+ */
 export function endsForecast(world: World, action: Action): boolean {
   if (action.kind === 'wait' && (action.until === 'fenced' || action.until === 'started')) return true
+  if (action.kind === 'returnLogs') return true
   if (action.kind === 'restoreQuorum') return action.start === undefined
   if (holdsRestartingNode(action)) return false
   const isPreparing = world.reading.snapshot.nodes !== undefined && ['inspect', 'remedy'].includes(action.kind)

@@ -4,6 +4,7 @@ import type { GroupMove } from '../../incident/group-events.js'
 import type { Progress, StepSummary } from '../../incident/record.js'
 import { restartHoldId } from '../../incident/restart-holds.js'
 import { canDestroyRecords, REMEDY_RISK_CODES, type StartFault } from '../../incident/start-faults.js'
+import { type StrayHolder, strayStepId } from '../../incident/stray-logs.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
@@ -243,8 +244,14 @@ export type Action =
        */
       readonly alternative?: { readonly brokers: readonly number[]; readonly extra: RecoveryCost } | null
     }
+  | ({ readonly kind: 'returnLogs' } & Omit<StrayHolder, 'partitions'>)
   | { readonly kind: 'rewind'; readonly moves: readonly GroupMove[] }
-  | { readonly kind: 'recreate' | 'reassign'; readonly moves: readonly AssignmentChange[] }
+  | {
+      readonly kind: 'recreate' | 'reassign'
+      readonly moves: readonly AssignmentChange[]
+      /** The running KRaft brokers without any replica. One may be an old broker, since KRaft reports no stray logs. */
+      readonly newBrokers?: readonly number[]
+    }
   | {
       readonly kind: 'wait'
       readonly until: 'answers' | 'caughtUp' | 'minIsr' | 'freshView' | 'vote' | 'voterCaughtUp' | 'started' | 'fenced'
@@ -290,6 +297,7 @@ export function stepKey(action: Action): string {
   if (holdsRestartingNode(action)) return restartHoldId(action.broker)
   if (action.kind === 'declare' && action.isEarly) return `offerDisk-${action.broker}`
   if (action.kind === 'declare') return `declare-${action.broker}-${action.logDir ?? action.question}`
+  if (action.kind === 'returnLogs') return strayStepId(action)
   if (action.kind === 'remedy') {
     const [first] = action.faults
     return `remedy-${action.broker}${first?.accept === undefined ? '' : `-${first.code}`}`

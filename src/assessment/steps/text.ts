@@ -35,6 +35,8 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
       return { title: 'Fix the incident state.', reason: sentence(action.problem) }
     case 'chooseLeader':
       return { title: `Remove what blocks the election of ${names}.`, reason: sentence(action.problem) }
+    case 'returnLogs':
+      return strayWords(action, names)
     case 'restoreAssignments':
       return {
         title: 'Restore the assignments of an interrupted election.',
@@ -104,7 +106,7 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
     case 'recreate':
       return {
         title: `Bring ${names} back EMPTY on running brokers.`,
-        reason: 'No broker with a replica will return, so the offsets start again at 0.',
+        reason: `No broker with a replica will return, so the offsets start again at 0.${action.newBrokers ? ` If ${brokerList(action.newBrokers)} started on old disks under a new id, look there first for -stray folders with the records.` : ''}`,
       }
     case 'reassign':
       return {
@@ -126,6 +128,34 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
             ? 'The new leaders do not have these records.'
             : `The leaders lack up to ${count(action.offsets)} of the saved records.`,
       }
+  }
+}
+
+function strayWords({ broker, isKnown, formerIds, hasOwnReplicas }: ActionOf<'returnLogs'>, names: string): Words {
+  if (!isKnown) {
+    return {
+      title: `Check whether broker ${broker} holds logs of ${names}.`,
+      reason: `Broker ${broker} did not report its log directories. If it runs on another broker's disks, it may hold the only records that are left. Make it reachable with Describe permission on the cluster, or skip this step if its disks have no folders of these partitions.`,
+    }
+  }
+  const holds = `Broker ${broker} holds records of ${names}, but is not a replica.`
+  const skip = 'Skip this step only if the logs are leftovers, such as those of a deleted topic.'
+  const former = formerIds.length === 1 ? formerIds.join() : null
+  const match =
+    formerIds.length === 0
+      ? ''
+      : ` Its logs match broker ${formerIds.join(' or ')}, whose disks therefore do not count as lost.`
+  const lookUp = former === null ? ' Do not guess the old id: the old server.log has it after "KafkaServer id=".' : ''
+  const setId = `set broker.id${former === null ? ' to the old id' : `=${former}`} in meta.properties`
+  const declare = formerIds.length === 0 ? ' Declare the disks of that id intact first.' : ''
+  const how = hasOwnReplicas
+    ? `Stop broker ${broker}, move the disk or these folders back, ${setId} there, and start both brokers. If both are one machine, reassign the partitions of broker ${broker} first, and change only the id.`
+    : `Stop broker ${broker}, ${setId} of each log directory, and start it. If its settings have a broker.id, change that too.`
+  return {
+    title: hasOwnReplicas
+      ? `Return the stray logs on broker ${broker} to ${former === null ? 'their old broker' : `broker ${former}`}.`
+      : `Bring broker ${broker} back ${former === null ? 'under its old id' : `as broker ${former}`}.`,
+    reason: `${holds}${match}${lookUp}${declare} ${how} ${skip}`,
   }
 }
 
@@ -529,6 +559,7 @@ export function blockersText(blockers: readonly Blocker[]): string[] {
       emptiedLeader: `it would truncate ${names} to the emptied log of ${holders}`,
       silent: `${holders} did not report the logs of ${names}`,
       unheld: `${holders} may still be restarted by a supervisor`,
+      stray: `its logs of ${names} may be on ${holders}`,
       onlyCopy: `the only copy of ${names} is on the disk that would be emptied`,
       unsaved: `records of ${names} on ${holders} are not saved yet`,
       unreadDisk: `the disk of ${holders} may hold records${partitions.length === 0 ? '' : ` of ${names}`} that are not saved`,

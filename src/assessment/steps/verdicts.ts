@@ -162,5 +162,5 @@ function decisionsOf(steps: readonly Step[]): PartitionMap<Decision> {
  */
 function decides({ action }: Step): boolean {
   if (action.kind === 'declare') return action.question === 'returned' || action.question === 'copy'
-  return ['elect', 'start', 'stop', 'copy', 'recreate', 'chooseLeader'].includes(action.kind)
+  return ['elect', 'start', 'stop', 'copy', 'recreate', 'chooseLeader', 'returnLogs'].includes(action.kind)
 }

@@ -23,6 +23,8 @@ export interface StepJson {
   readonly restoreRoles?: true
   /** The broker is starting already, and must not be started again. */
   readonly inProgress?: true
+  /** The stopped brokers whose disks the stray logs on this broker match. */
+  readonly formerIds?: readonly number[]
 }
 
 export function stepsToJson({ done, steps }: RecoveryAdvice): StepJson[] {
@@ -39,6 +41,7 @@ export function stepsToJson({ done, steps }: RecoveryAdvice): StepJson[] {
         ...(action.kind === 'start' ? { disks: action.changed } : {}),
         ...('unread' in action ? { unread: namesOf(action.unread) } : {}),
         ...('controllerOnly' in action ? { controllerOnly: action.controllerOnly } : {}),
+        ...('formerIds' in action ? { formerIds: action.formerIds } : {}),
         ...('isUnderWay' in action ? { inProgress: action.isUnderWay } : {}),
         ...('restoreRoles' in action ? { restoreRoles: action.restoreRoles } : {}),
       }),

@@ -79,6 +79,7 @@ export function needText(data: Numbered, step: Step): string {
     elect: 'election',
     copy: 'copy',
     recreate: 'recreate',
+    returnLogs: `broker ${broker}`,
   }
   return `${texts[kind] ?? 'choose'}, step ${stepNumber(data, step)}`
 }

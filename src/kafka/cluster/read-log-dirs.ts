@@ -4,22 +4,23 @@ import { DescribeLogDirs } from '../protocol/rpc/describe-log-dirs.js'
 import type { LogDirsRead } from './answers.js'
 import type { BrokerLink } from './broker-link.js'
 import { knownOffsetFromWire, offsetFromWire } from './offset.js'
-import type { PartitionMap } from './partition-map.js'
 import type { LogDir, ReplicaPlacement, TopicPartition } from './snapshot.js'
 import { partitionsByTopic } from './snapshot.js'
+
+/** Which replicas a reading lists: all, none, or those for which the function is true. */
+export type WantedPlacements = boolean | ((topic: string, partition: number, broker: number) => boolean)
 
 /**
  * The log directories of one broker. A failed one is listed with error 56, without replicas and sizes; a merely cordoned one is
  * no failure (measured on 4.4.0).
  * @param only null: every replica; else just these, which saves bytes
- * @param placements which replicas, not just how many: all, none, or those in the map
  * @throws TransportError
  */
 export async function readLogDirs(
   link: BrokerLink,
   broker: number,
   only: readonly TopicPartition[] | null,
-  placements: boolean | PartitionMap<unknown>,
+  placements: WantedPlacements,
   timeoutMs: number,
 ): Promise<LogDirsRead> {
   const topics = only === null ? null : partitionsByTopic(only)
@@ -40,7 +41,7 @@ export async function readLogDirs(
       totalBytes: knownOffsetFromWire(result.totalBytes),
       usableBytes: knownOffsetFromWire(result.usableBytes),
       replicaCount: failed ? null : result.topics.reduce((count, topic) => count + topic.partitions.length, 0),
-      replicas: failed || placements === false ? null : placementsOf(result.topics, placements),
+      replicas: failed || placements === false ? null : placementsOf(result.topics, broker, placements),
     }
   })
   noteLogDirs(logDirs.map(({ path }) => path))
@@ -53,14 +54,13 @@ function placementsOf(
     name: string
     partitions: readonly { partitionIndex: number; partitionSize: bigint; isFutureKey: boolean }[]
   }[],
-  wanted: true | PartitionMap<unknown>,
+  broker: number,
+  wanted: Exclude<WantedPlacements, false>,
 ): ReplicaPlacement[] {
   const placed: ReplicaPlacement[] = []
   for (const { name, partitions } of topics) {
-    const ofTopic = wanted === true ? null : wanted.ofTopic(name)
-    if (ofTopic === undefined) continue
     for (const { partitionIndex, partitionSize, isFutureKey } of partitions) {
-      if (ofTopic?.has(partitionIndex) === false) continue
+      if (wanted !== true && !wanted(name, partitionIndex, broker)) continue
       placed.push({
         topic: name,
         partition: partitionIndex,

@@ -12,7 +12,7 @@ import { chooseSourceInZookeeperMode, compareViews } from './compare-views.js'
 import { listOffsets } from './list-offsets.js'
 import { PartitionMap } from './partition-map.js'
 import { listedBrokers, PROBE_TIMEOUT_MS, readBrokers, unreachableBy } from './read-brokers.js'
-import { readLogDirs } from './read-log-dirs.js'
+import { readLogDirs, type WantedPlacements } from './read-log-dirs.js'
 import type { MetadataRead } from './read-metadata.js'
 import { readMetadata } from './read-metadata.js'
 import { NOBODYS_TOPIC } from './read-permissions.js'
@@ -24,11 +24,14 @@ import type { ClusterSession } from './session.js'
 import type { UnservedPartition } from './snapshot.js'
 import {
   type Broker,
+  byTopicPartition,
   type ClusterSnapshot,
   INTERNAL_TOPICS,
+  isCountedOn,
   type LogDir,
   type PartitionState,
   type ReadProblem,
+  type ReplicaPlacement,
   servedReplicas,
   type TopicConfig,
   type TopicPartition,
@@ -81,9 +84,16 @@ async function readFromSource(
   if (elr !== null) problems.push(...elr.problems)
   const answered = new Map(brokers.map((broker) => [broker.id, broker]))
   const onDisk = { names: new Set<string>(), brokers: new Set<number>() }
-  const offline = options.offlinePlacements === true && options.placements !== true ? offlineAmong(states) : null
-  const placements = offline ?? options.placements === true
+  const offline = offlineAmong(options.logDirs ? states : [])
+  const isWanted = (topic: string, partition: number, broker: number): boolean => {
+    const state = offline.ofTopic(topic)?.get(partition)
+    return state !== undefined && (options.offlinePlacements === true || !state.replicas.includes(broker))
+  }
+  const placements = options.placements === true || (offline.size > 0 && isWanted)
   const logDirs = options.logDirs ? await readAllLogDirs(session, answered, placements, problems, onDisk) : null
+  // A KRaft broker sets unassigned logs aside as it starts, so only one in ZooKeeper mode can still have them loaded.
+  const mayHaveStrays = logDirs !== null && offline.size > 0 && known.kind === 'notOffered'
+  const strayLogs = mayHaveStrays ? strayLogsOf([...answered.values()], logDirs, offline) : null
   const source = session.brokerAt(view.link)
   if (options.quorum) {
     const found = await compareViews(session, { source, metadata, quorum: known }, [...answered.values()])
@@ -120,9 +130,9 @@ async function readFromSource(
       ...INTERNAL_TOPICS,
       ...metadata.topics.filter((topic) => topic.internal).map((topic) => topic.name),
     ]),
-    ...(offline === null || logDirs === null
-      ? { logDirs }
-      : { logDirs: logDirs.map((dir) => ({ ...dir, replicas: null })), offlinePlacements: logDirs }),
+    logDirs: placements === true || logDirs === null ? logDirs : logDirs.map((dir) => ({ ...dir, replicas: null })),
+    ...(options.offlinePlacements === true && logDirs !== null && { offlinePlacements: logDirs }),
+    ...(strayLogs !== null && strayLogs.size > 0 && { strayLogs }),
     ...(refused.length === 0 ? {} : { refused }),
     topicConfigs: configs,
     quorum: options.quorum && known.kind === 'read' ? known.quorum : null,
@@ -131,10 +141,24 @@ async function readFromSource(
   }
 }
 
-function offlineAmong(states: readonly PartitionState[]): PartitionMap<true> {
-  const offline = new PartitionMap<true>()
-  for (const state of states) if (state.leader === null) offline.set(state, true)
+function offlineAmong(states: readonly PartitionState[]): PartitionMap<PartitionState> {
+  const offline = new PartitionMap<PartitionState>()
+  for (const state of states) if (state.leader === null) offline.set(state, state)
   return offline
+}
+
+function strayLogsOf(brokers: readonly Broker[], logDirs: readonly LogDir[], offline: PartitionMap<PartitionState>) {
+  const strays = new Map<number, readonly ReplicaPlacement[] | null>()
+  for (const { id, state } of brokers.toSorted((a, b) => a.id - b.id)) {
+    const dirs = logDirs.filter(({ broker }) => broker === id)
+    const logs = dirs.flatMap(
+      ({ replicas }) => replicas?.filter((log) => offline.get(log)?.replicas.includes(id) === false) ?? [],
+    )
+    if (logs.length > 0) strays.set(id, logs.sort(byTopicPartition))
+    else if (isCountedOn(state) && (dirs.length === 0 || dirs.some((dir) => dir.state === 'unknown')))
+      strays.set(id, null)
+  }
+  return strays
 }
 
 function activeController(read: QuorumRead, named: number | null): ClusterSnapshot['controller'] {
@@ -209,7 +233,7 @@ async function readConfigs(
 async function readAllLogDirs(
   session: ClusterSession,
   brokers: Map<number, Broker>,
-  placements: boolean | PartitionMap<unknown>,
+  placements: WantedPlacements,
   problems: ReadProblem[],
   onDisk: { readonly names: Set<string>; readonly brokers: Set<number> },
 ): Promise<LogDir[]> {

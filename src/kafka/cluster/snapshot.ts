@@ -197,6 +197,11 @@ export interface ClusterSnapshot {
   readonly logDirs: readonly LogDir[] | null
   /** The log directories, each listing only its replicas of offline partitions. Absent: not asked for. */
   readonly offlinePlacements?: readonly LogDir[]
+  /**
+   * By running broker, its logs of offline partitions that are not assigned to it, or null if it may have some and did
+   * not report its directories. They are read with the log directories. Absent: no broker has or may have any.
+   */
+  readonly strayLogs?: ReadonlyMap<number, readonly ReplicaPlacement[] | null>
   /** Partitions that their leaders refused. They are asked with the log directories. Absent: none did. */
   readonly refused?: readonly UnservedPartition[]
   /** Only topics whose configuration was asked for. */

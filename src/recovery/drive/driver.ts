@@ -73,7 +73,7 @@ export class Driver<R extends AssessedCluster> {
 
   async #autoTurn(step: Step, assessed: R): Promise<StepAttemptResult> {
     const { assessment } = assessed
-    if (step.kind === 'fixRecord' || step.kind === 'chooseLeader') {
+    if (step.kind === 'fixRecord' || step.kind === 'chooseLeader' || step.kind === 'returnLogs') {
       this.#run.announce(step, assessment)
       return 'byHand'
     }
