@@ -1,6 +1,5 @@
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
-import { maySkipRecords } from '../../incident/consumer-report.js'
-import { type IncidentTotals, isRecent, lostWithoutConsent } from '../../incident/totals.js'
+import type { IncidentTotals } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { previewDryRun } from '../../recovery/drive/ceremony.js'
 import { Driver, type DriverResult, type DriverStopReason } from '../../recovery/drive/driver.js'
@@ -12,7 +11,7 @@ import { costsNewerValues, leftWrong } from '../../salvage/produce/findings.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import { dryRunView } from '../../views/dry-run.js'
 import type { TextLine } from '../../views/lines.js'
-import { endLines, isServed, stoppedLines } from '../../views/recover-text.js'
+import { endLines, stoppedLines } from '../../views/recover-text.js'
 import { headingOf, lossLines } from '../../views/status-screen.js'
 import { labelled, nextStepLines, screenWidth } from '../../views/steps-text.js'
 import { voterLines } from '../../views/voters.js'
@@ -27,6 +26,7 @@ import { readWithOptions } from '../tasks/incident-options.js'
 import { truncatedTransactionLines } from '../tasks/open-transactions.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
 import { readSummary } from '../tasks/read-summary.js'
+import { recoverExit } from '../tasks/recover-exit.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
@@ -117,14 +117,8 @@ async function drive(
   for (const line of await truncatedTransactionLines(ended.lastAssessed, options.all === true)) output.note(line)
   if (output.json)
     output.document({ ...recoverToJson(driver, ended, summary.totals), ...(path && { dryRun: pathToJson(path) }) })
-  // An election that another broker has won is failed, and no longer a step.
-  const isFailedStep = options.step !== undefined && ended.turn === 'next' && hasFailed(driver)
-  // A loss fails the run that ends the incident. Later runs find nothing to do.
-  const hasEndedIncident = summary.finishedAt !== null && summary.finishedAt >= first.assessment.reading.snapshot.readAt
-  const hasLostRecords = hasEndedIncident && path === null && lostWithoutConsent(summary.totals).length > 0
-  const mayStillSkip =
-    options.rewindConsumers === true && step === undefined && path === null && maySkipRecords(summary.totals.consumers)
-  return isFailedStep || hasLostRecords || mayStillSkip ? EXIT.failed : exitOf(ended, options)
+  const run = { first: first.assessment, last: assessment, turn: ended.turn, summary }
+  return recoverExit({ ...run, hasBroker: hasBroker(ended.lastAssessed), hasFailedStep: hasFailed(driver) }, options)
 }
 
 /** "Nothing was sent", as other commands end, would be untrue of the steps before. */
@@ -185,22 +179,6 @@ function recoverToJson(
     steps: stepsToJson(assessment),
     totals,
   }
-}
-
-function exitOf({ lastAssessed, turn }: Ended, options: RecoverOptions): number {
-  const { assessment } = lastAssessed
-  if (turn === 'next' && options.step !== undefined) return EXIT.done
-  if (!hasBroker(lastAssessed)) return EXIT.unreachable
-  if (turn === 'decision' && options.yes !== true && assessment.steps[0]?.kind !== 'declare') return EXIT.refused
-  const { progress } = assessment.incident
-  // No run can clear offsets that were cleaned unread, so they must not fail every later run.
-  const isReported = isRecent(progress, assessment.reading.snapshot.readAt)
-  const isOverwritten = progress.partitions.some(({ leftWrong }) =>
-    isReported ? costsNewerValues(leftWrong) : leftWrong?.overwritten,
-  )
-  return turn === 'next' && (options.dryRun === true || (isServed(assessment) && !isOverwritten))
-    ? EXIT.done
-    : EXIT.failed
 }
 
 type Ended = DriverResult<SessionRead>
