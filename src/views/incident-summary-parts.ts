@@ -243,13 +243,14 @@ export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): Parti
 
 /** Each unknown loss with its cause. */
 function unknownTexts(totals: IncidentTotals): string[] {
-  const { lostEntirely, mayDiffer = [] } = totals
+  const { lostEntirely, unreadBrokers, mayDiffer = [] } = totals
   const uncertain = uncertainOf(totals)
   const named = new Set([
     ...uncertain.flatMap(({ unknownOn }) => unknownOn),
     ...lostEntirely.flatMap(({ brokers }) => brokers),
   ])
-  const unreadBrokers = totals.unreadBrokers.filter((broker) => !named.has(broker))
+  // A broker that is named for one partition may have truncated others too, so it stays in this list.
+  const logs = unreadBrokers.some((broker) => named.has(broker)) ? 'any other logs' : 'the logs'
   const mayHaveLost = (brokersOf: (entry: PartitionTotals) => readonly number[], one: string, many: string) => {
     const some = uncertain.filter((entry) => brokersOf(entry).length > 0)
     const brokers = [...new Set(some.flatMap(brokersOf))].sort((a, b) => a - b)
@@ -258,7 +259,10 @@ function unknownTexts(totals: IncidentTotals): string[] {
     const named = some.length > 2 ? ` (${someNames(some)})` : ''
     return some.length === 0 ? [] : [`${partitionsText(some)} may have lost ${whose} newest records${cause}${named}`]
   }
-  const unread = `the logs on ${brokerList(unreadBrokers)} were not compared with the leaders. Nothing shows a loss there, but an earlier unclean election or a killed leader can have caused one`
+  const caveat = unreadBrokers.every((broker) => named.has(broker))
+    ? ''
+    : '. Nothing shows a loss there, but an earlier unclean election or a killed leader can have caused one'
+  const unread = `${logs} on ${brokerList(unreadBrokers)} were not compared with the leaders${caveat}`
   const differ = `the replicas of ${someNames(mayDiffer)} may hold different records at their oldest offsets, where leader epochs are missing. Kafka does not repair that, so a change of leader can change what consumers read there`
   return [
     ...mayHaveLost(({ lostOn = [] }) => lostOn, ' when % lost its disk', ' when % lost their disks'),

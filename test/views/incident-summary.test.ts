@@ -27,10 +27,20 @@ test('the summary gives the totals, what is unknown and where records are saved'
     'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
     'Not replayed: 4 saved offsets of orders-0 payments-0 ("salvage produce FOLDER" replays them, or says why not).',
     'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read, or is damaged.',
+    'Unknown: any other logs on broker 3 were not compared with the leaders.',
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
   ])
   expect(summaryLines(incidentSummaryOf(OPEN))).toEqual(['Truncated: nothing. Replayed: 0 records.'])
+})
+
+test.each([
+  ['an unread log', { unknownOn: [3] }],
+  ['a lost directory', { unknownOn: [3], lostOn: [3] }],
+  ['a total loss', { lost: { at: BEGAN, leaderEpoch: 5, brokers: [3] } }],
+])('%s of one partition does not hide that the other logs of its broker are unread', (_case, changes) => {
+  const summary = incidentSummaryOf({ ...OPEN, unreadBrokers: [3], partitions: [watchedPartition('orders', changes)] })
+  expect(summaryLines(summary).join(' ')).toContain('any other logs on broker 3 were not compared')
 })
 
 const SAMPLE = watchedPartition('orders')

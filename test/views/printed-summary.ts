@@ -92,7 +92,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   Unknown: [
     ['unknown', `${NAMES} ${MAY_HAVE_LOST}`],
     ['unknown', String.raw`${NUMBER} partitions ${MAY_HAVE_LOST} \(${NAMES}\)`],
-    ['notCompared', `the logs on ${BROKERS} were not compared with the leaders`],
+    ['notCompared', `(?:the|any other) logs on ${BROKERS} were not compared with the leaders`],
     ['mayDiffer', `the replicas of ${NAMES} may hold different records .*`],
     ['other', 'nothing shows how many records .* held'],
   ],
@@ -120,7 +120,7 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
   const [facts = '', ...sections] = text.slice(start.index).split('\n\n')
   const statements = statementsIn(facts)
   if (statements.length === 0) return null
-  const all = (key: string): Groups[] => statements.flatMap(([own, groups]) => (own === key ? groups : []))
+  const all = (key: string): Groups[] => statements.flatMap(([own, groups]) => (own === key ? [groups] : []))
   const [[truncated], [replayed]] = [all('truncated'), all('replayed')]
   if (truncated === undefined || replayed === undefined) throw notUnderstood(facts)
   const sum = (key: string, group: string): number => all(key).reduce((total, one) => total + numberOf(one[group]), 0)
