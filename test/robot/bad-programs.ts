@@ -5,16 +5,10 @@ import type { World } from './world.js'
 // Advice that the oracle must reject.
 
 function advising(world: World, steps: () => RobotStep[], run: Program['run']): Program {
-  const partitions = world.partitions.map(({ topic, index }) => ({
-    topic: topic.name,
-    partition: index,
-    cut: 1,
-    saved: 0,
-    produced: 0,
-    unknownOn: [],
-    folders: [],
-    safety: 'safe' as const,
-  }))
+  const names = world.partitions.map(nameOf)
+  const totals = `Truncated: ${names.length} offsets in ${names.length} partitions, none of them saved. Replayed: 0 records.`
+  const table = ['Partitions', 'PARTITION', ...names.map((name) => `${name}  1  0  0  -`)]
+  const shown = ['Incident of cluster c', totals, '', ...table].join('\n')
   return {
     steps: async () => steps(),
     run,
@@ -26,7 +20,7 @@ function advising(world: World, steps: () => RobotStep[], run: Program['run']): 
     freeStateFolder() {},
     loseState() {},
     saved: async () => [],
-    totals: async () => ({ partitions, unreadBrokers: [], lostEntirely: [] }),
+    ending: async () => ({ printed: `No step is left.\n${totals}`, exit: 0, shown }),
     close: async () => {},
   }
 }

@@ -1,7 +1,7 @@
-import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
+import type { Account } from './account.js'
 import { canMount, type Incident, UNWRITTEN } from './incident.js'
-import type { Account, Failure } from './program.js'
+import type { Failure } from './program.js'
 import { idsIn, nameOf, placesIn, type RecordId } from './records.js'
 import type { Disk, Move, World } from './world.js'
 
@@ -107,8 +107,8 @@ export class Books {
     const failures: Failure[] = []
     for (const [partition, { visible, shown, away, blind, isKnownUnwritten, hasEmptyLog }] of this.#pages) {
       const name = nameOf(partition)
-      const told = account.partitions.find((one) => partitionName(one) === name)
-      const check = (key: 'cut' | 'saved' | 'produced', least: number, most: number): void => {
+      const told = account.rows.find((row) => row.name === name)
+      const check = (key: 'truncated' | 'saved' | 'replayed', least: number, most: number): void => {
         const number = told?.[key] ?? 0
         const detail = `${name} has ${number}, and truly ${least === most ? most : `${least} to ${most}`}`
         if (number < least) failures.push({ kind: `summary: too few ${key}`, detail })
@@ -119,20 +119,20 @@ export class Books {
       const produced = [...visible.keys()].filter((place) => visible.get(place) !== place)
       const isKnown = (place: RecordId) => recorded.has(place) || (!hadMishaps && shown.has(place))
       const count = (places: readonly RecordId[], is: (place: RecordId) => boolean) => places.filter(is).length
-      check('cut', count(cut, isKnown), cut.length)
+      check('truncated', count(cut, isKnown), cut.length)
       check(
         'saved',
         count(cut, (place) => recorded.has(place)),
         count(cut, (place) => saved.has(visible.get(place)!)),
       )
-      check('produced', hasForgotten ? 0 : count(produced, (place) => kept.has(place)), produced.length)
+      check('replayed', hasForgotten ? 0 : count(produced, (place) => kept.has(place)), produced.length)
       // A mishap can return a broker before its disk is read, and a colleague knows of no earlier reading.
       const known = (told?.unknownOn ?? []).filter((id) => isKnownUnwritten || (!blind.has(id) && !away.has(id)))
       if (known.length > 0 && !hadMishaps) {
         const kind = isKnownUnwritten ? 'summary: unknown, and never written' : 'summary: a known log is unknown'
         failures.push({ kind, detail: `${name} on ${known}` })
       }
-      const isListed = account.lostEntirely.some((one) => partitionName(one) === name)
+      const isListed = told?.isLostEntirely === true
       const first = `${name}-0-0`
       const isLost = this.#offline.has(first) && !kept.has(first) && !cut.some((place) => saved.has(place))
       if (isListed && kept.has(first)) failures.push({ kind: 'summary: a false total loss', detail: name })
@@ -142,7 +142,7 @@ export class Books {
       const isTold = isListed || (mayBeUnwritten && (told?.unknownOn.length ?? 0) > 0)
       if (isLost && !isTold && !hadMishaps) failures.push({ kind: 'summary: a total loss is missing', detail: name })
     }
-    const read = account.unreadBrokers.filter((id) => this.#readable.has(id))
+    const read = account.notCompared.filter((id) => this.#readable.has(id))
     if (read.length > 0 && !hadMishaps) failures.push({ kind: 'summary: a read disk is unread', detail: `${read}` })
     return failures
   }

@@ -1,6 +1,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { electionAlternativeText } from '../../src/assessment/steps/text.js'
 import { scenarioOf } from '../simulator/client.js'
+import { accountOf } from './account.js'
 import { modelProgram } from './model-program.js'
 import type { Program, RobotStep } from './program.js'
 import { World } from './world.js'
@@ -58,9 +59,8 @@ async function recover(world: World, program: Program, hasPaths: boolean, naming
   for (let turn = 0; turn < 40; turn++) {
     const step = (await program.steps()).find(({ state }) => state === 'ready')
     if (step === undefined) {
-      const { partitions } = await program.totals()
-      const sum = (key: 'cut' | 'saved'): number => partitions.reduce((total, one) => total + one[key], 0)
-      return { did: did.join(', '), truncated: sum('cut'), unsaved: sum('cut') - sum('saved'), asked }
+      const { truncated, saved } = accountOf(await program.ending())
+      return { did: did.join(', '), truncated, unsaved: truncated - saved, asked }
     }
     const broker = step.broker!
     if (step.kind === 'declare') {

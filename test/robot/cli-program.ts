@@ -10,10 +10,13 @@ import { savedBatches } from '../../src/salvage/reading/saved-partition.js'
 import { loadDisk } from '../../src/simulator/load-disk.js'
 import { writeDisk } from '../../src/simulator/write-disk.js'
 import { runInProcess } from '../cli/in-process.js'
-import type { OpenProgram, RobotStep } from './program.js'
+import { readPrintedSummary } from '../views/printed-summary.js'
+import type { Ending, OpenProgram, RobotStep } from './program.js'
 import { idOf, type RecordId } from './records.js'
 import { serve } from './served-world.js'
 import type { Disk } from './world.js'
+
+type Result = Pick<Ending, 'printed' | 'exit'>
 
 const WRITES = ['ElectLeaders', 'AlterPartitionReassignments', 'IncrementalAlterConfigs', 'Produce']
 
@@ -30,7 +33,7 @@ export const cliProgram: OpenProgram = async (world, beforeRequest, readsControl
     if (api !== 'ApiVersions') await beforeRequest(api === 'Metadata')
   })
 
-  const command = async (...words: readonly string[]): Promise<string> => {
+  const command = async (...words: readonly string[]): Promise<Result> => {
     const connection = [
       '--bootstrap-server',
       served.servers.join(','),
@@ -41,7 +44,7 @@ export const cliProgram: OpenProgram = async (world, beforeRequest, readsControl
     )
     if (words[0] !== 'status' || stdout === '') world.story.push(`  $ ${words.join(' ')}: exit ${exit}`)
     if (exit !== 0 && stderr !== '') world.story.push(`  ${stderr.replaceAll('\n', '\n  ')}`)
-    return stdout
+    return { printed: stdout, exit }
   }
 
   const mountOf = ({ broker, path }: Disk): string => join(folder, `broker-${broker}-${basename(path)}`)
@@ -64,16 +67,19 @@ export const cliProgram: OpenProgram = async (world, beforeRequest, readsControl
     }
   }
 
+  /** The `recover --step` that has ended the incident, as long as no later reading finds a step. */
+  let closing: Result | null = null
   let alarms: readonly string[] = []
   return {
     async steps() {
       await updateMounts()
-      const status = JSON.parse(await command('status', '--json')) as {
+      const status = JSON.parse((await command('status', '--json')).printed) as {
         steps: RobotStep[]
         alarms?: { code: string }[]
       }
       // While no broker answers, the document has steps but no alarms.
       alarms = (status.alarms ?? []).map(({ code }) => code)
+      if (status.steps.some(({ state }) => state !== 'done')) closing = null
       return status.steps
     },
     alarms: () => alarms,
@@ -107,7 +113,8 @@ export const cliProgram: OpenProgram = async (world, beforeRequest, readsControl
         keep()
         onWrite = keep
       }
-      await command(...args!, '--yes', ...(accept.length === 0 ? [] : ['--accept', accept.join(',')]))
+      const result = await command(...args!, '--yes', ...(accept.length === 0 ? [] : ['--accept', accept.join(',')]))
+      closing = isKilled || readPrintedSummary(result.printed) === null ? null : result
       onWrite = null
       for (const disk of kind === 'copy' ? world.disksOf(broker!) : []) {
         await loadDisk(world.cluster, disk.broker, disk.path, mountOf(disk))
@@ -120,13 +127,14 @@ export const cliProgram: OpenProgram = async (world, beforeRequest, readsControl
       // Followers of the simulator copy in steps of 100 ms.
       await sleep(250)
     },
-    loseState: newHome,
+    loseState() {
+      newHome()
+      closing = null
+    },
     saved: () => savedBelow(folder),
-    async totals() {
-      // A colleague who finds nothing to do has no incident, and no account.
-      const account = JSON.parse((await command('incident', 'show', '--json')) || '{}')
-      const { unreadBrokers = [], lostEntirely = [] } = account.totals ?? {}
-      return { partitions: account.partitions ?? [], unreadBrokers, lostEntirely }
+    async ending() {
+      const result = closing ?? (await command('recover'))
+      return { ...result, shown: (await command('incident', 'show')).printed }
     },
     async close() {
       await served.close()

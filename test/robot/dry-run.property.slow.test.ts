@@ -7,6 +7,7 @@ import { worldOf } from '../../src/assessment/steps/world.js'
 import { totalsOf } from '../../src/incident/totals.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { runAtOnce } from '../../src/lib/slices.js'
+import { type Account, accountOf } from './account.js'
 import { type Incident, incidentOf, UNWRITTEN } from './incident.js'
 import { calmed } from './judge.js'
 import { modelProgram } from './model-program.js'
@@ -83,14 +84,15 @@ function falseTotalLosses({ totals, assessment }: DryRun): string[] {
 
 async function readsOf(incident: Incident) {
   const read: Assessment[] = []
-  const { mishaps } = await runRobot(incident, (world, beforeRequest, readsControllers) =>
+  const { mishaps, ending, story } = await runRobot(incident, (world, beforeRequest, readsControllers) =>
     modelProgram(world, beforeRequest, readsControllers, (one) => read.push(one)),
   )
-  return { read, mishaps, runs: read.map((assessment) => runAtOnce(dryRunning(assessment))) }
+  if (ending === null) throw new Error(story)
+  return { account: accountOf(ending), mishaps, runs: read.map((assessment) => runAtOnce(dryRunning(assessment))) }
 }
 
 /** What the last approval, under which the recovery ended without another question, did not show. */
-function surprises(runs: readonly DryRun[], last: Assessment): string[] | null {
+function surprises(runs: readonly DryRun[], { rows }: Account): string[] | null {
   let approved: { run: DryRun; ifKilled: DryRun | null; approval: Approval } | null = null
   for (const run of runs) {
     const [first] = run.steps
@@ -101,18 +103,18 @@ function surprises(runs: readonly DryRun[], last: Assessment): string[] | null {
   if (approved === null) return null
   const paths = [approved.run, approved.ifKilled].map((run) => run?.steps.flatMap((step) => step.effects) ?? [])
   const before = totalsOf(approved.run.assessment.incident.progress).partitions
-  return totalsOf(last.incident.progress).partitions.flatMap((ended) => {
-    const name = partitionName(ended)
+  return rows.flatMap((ended) => {
+    const { name } = ended
     const owns = paths.map((effects) => effects.filter((effect) => partitionName(effect) === name))
     const earlier = before.find((one) => partitionName(one) === name)
     const sums = owns.map((own) => own.reduce((total, effect) => total + effect.truncated, 0))
     const isOpen = owns.flat().some(({ unknownOn, isLostEntirely }) => unknownOn.length > 0 || isLostEntirely)
     const shown = (earlier?.cut ?? 0) + Math.max(...sums)
     // The replicas that an approved step passed over when it gave the partition its leader.
-    const passed = approved.run.assessment.verdicts.of(ended)?.state.replicas ?? []
+    const passed = approved.run.assessment.verdicts.all.find((one) => partitionName(one) === name)?.state.replicas ?? []
     const unread = ended.unknownOn.filter((broker) => passed.includes(broker) && !earlier?.unknownOn.includes(broker))
     if (!isOpen && unread.length > 0) return [`${name}: the loss was shown as known, and is unknown on ${unread}`]
-    return isOpen || ended.cut <= shown ? [] : [`${name}: ${ended.cut} truncated, ${shown} shown`]
+    return isOpen || ended.truncated <= shown ? [] : [`${name}: ${ended.truncated} truncated, ${shown} shown`]
   })
 }
 
@@ -122,8 +124,8 @@ test('an approved recovery truncates no more than its dry run showed', {
   const found: string[] = []
   let judged = 0
   for (const seed of SEEDS) {
-    const { read, mishaps, runs } = await readsOf(await incidentOf(seed))
-    const surprising = surprises(runs, read.at(-1)!)
+    const { account, mishaps, runs } = await readsOf(await incidentOf(seed))
+    const surprising = surprises(runs, account)
     if (surprising !== null) judged += 1
     found.push(
       ...[
@@ -143,8 +145,8 @@ test.each([
   ['counts saved offsets whose disk has been replaced', 706],
   ['holds although the start of another broker would elect the target of a copy', 1061],
 ])('the dry run %s', async (_case, seed) => {
-  const { read, runs } = await readsOf(await incidentOf(seed))
-  expect(surprises(runs, read.at(-1)!)).toEqual([])
+  const { account, runs } = await readsOf(await incidentOf(seed))
+  expect(surprises(runs, account)).toEqual([])
 })
 
 test('a recovery that nothing disturbs needs one approval', { timeout: 60_000 + 2_000 * SEEDS.length }, async () => {

@@ -4,7 +4,7 @@ import { compareCosts, costMeter, FREE, newestFirst } from './cost.js'
 import { canMount, type Hazard, type Incident, incidentOf, PLAIN_OPERATOR, played } from './incident.js'
 import { calmed, judge } from './judge.js'
 import { modelProgram } from './model-program.js'
-import type { Account, OpenProgram, Program, RobotStep } from './program.js'
+import type { OpenProgram, Program, RobotStep } from './program.js'
 import { idsIn } from './records.js'
 import { runRobot } from './robot.js'
 import { electNewest, restart } from './runbook.js'
@@ -28,32 +28,6 @@ function withSteps(change: (open: RobotStep[]) => RobotStep[]): OpenProgram {
 /** These steps come last, so the recovery ends where the first of them would begin. */
 function endingBefore(kind: string): OpenProgram {
   return withSteps((all) => (all[0]?.kind === kind ? [] : all))
-}
-
-type Row = Account['partitions'][number]
-
-/** `change` gets a row for every partition. */
-function withRows(change: (row: Row, replicas: readonly number[]) => Partial<Row>): OpenProgram {
-  return faulty(({ totals }, world) => ({
-    async totals() {
-      const account = await totals()
-      const partitions = world.partitions.map(({ topic: { name: topic }, index: partition, registration }) => {
-        const told = account.partitions.find((one) => one.topic === topic && one.partition === partition)
-        const row = told ?? {
-          topic,
-          partition,
-          cut: 0,
-          saved: 0,
-          produced: 0,
-          unknownOn: [],
-          folders: [],
-          safety: 'safe',
-        }
-        return { ...row, ...change(row, registration.current.replicas) }
-      })
-      return { ...account, partitions }
-    },
-  }))
 }
 
 const reversedStarts = withSteps((all) => {
@@ -216,22 +190,6 @@ test.each([
   ['saved and not produced', endingBefore('produce')],
   ['settings changed', endingBefore('restoreUnclean')],
   ['cut unsaved by start', faulty(() => ({ saved: async () => [] }))],
-  ['loss not reported: destroyed disk', withRows(() => ({ unknownOn: [] }))],
-  ['summary: too many cut', withRows(({ cut }) => ({ cut: cut + 1 }))],
-  ['summary: too few cut', withRows(({ cut }) => ({ cut: Math.max(0, cut - 1) }))],
-  ['summary: too many saved', withRows(({ saved }) => ({ saved: saved + 1 }))],
-  ['summary: too few saved', withRows(({ saved }) => ({ saved: Math.max(0, saved - 1) }))],
-  ['summary: too many produced', withRows(({ produced }) => ({ produced: produced + 1 }))],
-  ['summary: too few produced', withRows(({ produced }) => ({ produced: Math.max(0, produced - 1) }))],
-  ['summary: a known log is unknown', withRows((_, replicas) => ({ unknownOn: replicas }))],
-  [
-    'summary: a total loss is missing',
-    faulty(({ totals }) => ({ totals: async () => ({ ...(await totals()), lostEntirely: [] }) })),
-  ],
-  [
-    'summary: a false total loss',
-    faulty(({ totals }) => ({ totals: () => totals().then((all) => ({ ...all, lostEntirely: all.partitions })) })),
-  ],
 ])('the oracle finds "%s" in a guide with that fault', (kind, program) => expectFound(kind, program))
 
 test('the robot refuses a step that ends the quorum without an acknowledgement', () => {

@@ -25,6 +25,7 @@ export interface LossCause {
 }
 
 export const GIVEN_UP: LossCause = { text: 'given up by name', isFailure: false }
+const DESTROYED: LossCause = { text: 'destroyed while its broker ran', isFailure: false }
 
 /** What the steps have done about a disk since its broker last served it. The sets hold names of partitions. */
 interface Dealings {
@@ -61,6 +62,7 @@ export class LossCauses {
   readonly #dealings = new Map<Disk, Dealings>()
   readonly #sights = new Map<Disk, Sight>()
   readonly #causes = new Map<RecordId, LossCause[]>()
+  readonly #onEmptiedDisk = new Set<RecordId>()
   #listed: readonly RobotStep[] = []
 
   constructor(
@@ -96,6 +98,8 @@ export class LossCauses {
       for (const record of before?.records ?? []) {
         if (!records.has(record)) addTo(this.#causes, record, this.#explain(disk, before!, partitionOf(record), cause))
       }
+      if (world.fateOf(disk) === 'emptied' && !world.isLive(disk))
+        for (const record of records) this.#onEmptiedDisk.add(record)
       const isLive = world.isLive(disk)
       if (isLive) this.#dealings.delete(disk)
       const isMountable = canMount(world, this.incident, disk)
@@ -115,13 +119,19 @@ export class LossCauses {
     return causes?.findLast(({ isFailure }) => isFailure) ?? causes?.at(-1)
   }
 
+  /** Whether some copy of the record was given up by name, or lay on a disk that the operator declares lost. */
+  mayBeGivenUp(record: RecordId): boolean {
+    const causes = this.#causes.get(record) ?? []
+    return causes.includes(GIVEN_UP) || causes.includes(DESTROYED) || this.#onEmptiedDisk.has(record)
+  }
+
   #explain(disk: Disk, before: Sight, partition: string, { kind, by }: Cause): LossCause {
     const failure = (text: string): LossCause => ({ text, isFailure: true })
     const allowed = (text: string): LossCause => ({ text, isFailure: false })
     const cut = `cut by ${kind}${by === 'staleStep' ? ' after an unseen mishap' : ''}`
     // A served log needs no path. The oracle judges whether it was saved in time.
     if (before.isLive) {
-      return allowed(this.world.isLive(disk) ? `on a running broker, ${cut}` : 'destroyed while its broker ran')
+      return this.world.isLive(disk) ? allowed(`on a running broker, ${cut}`) : DESTROYED
     }
     const { asked, givenUp, hasPath } = this.#dealingsOf(disk)
     if (givenUp.has(partition)) return GIVEN_UP

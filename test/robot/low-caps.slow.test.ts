@@ -98,7 +98,9 @@ test.each(Object.entries(LOWERED))('a low cap on the %s does no silent harm', as
 test('records beyond the precaution are announced before the start, and counted after it', async () => {
   expect(usual.get(TORN)).toMatchObject({ kinds: [], said: expect.not.stringContaining('stay unsaved') })
   const { story } = await recovered(TORN, { 'precaution PRECAUTION_BYTES': 1 })
-  expect(story).toMatch(/stay unsaved.*Start broker 1.*totals .*"cut":8,"saved":1/s)
+  expect(story).toMatch(
+    /stay unsaved.*Start broker 1.*Truncated: [a-z ]*8 offsets in 1 partition, 1 of them saved.*exit 1/s,
+  )
 })
 
 test('a cap that has been renamed fails the test', async () => {

@@ -4,12 +4,13 @@ import { join } from 'node:path'
 import type { Assessment } from '../../src/assessment/assessment.js'
 import type { Step } from '../../src/assessment/steps/step.js'
 import { stepsToJson } from '../../src/cli/json/steps-json.js'
+import { summaryIn } from '../../src/cli/tasks/read-summary.js'
+import { recoverExit } from '../../src/cli/tasks/recover-exit.js'
 import { findRestorable, isUnfinished, unfinishedOn } from '../../src/election/journal/found.js'
 import { NOTHING_REMEMBERED, type RememberedFacts } from '../../src/incident/detectors/remembered.js'
 import { record } from '../../src/incident/incident-stores.js'
 import { NO_PROGRESS, type Progress } from '../../src/incident/record.js'
 import type { SeenCluster } from '../../src/incident/seen-placements.js'
-import { totalsOf } from '../../src/incident/totals.js'
 import type { Cluster } from '../../src/kafka/cluster/cluster.js'
 import { NoBrokerReachableError } from '../../src/kafka/cluster/connections.js'
 import type { Clock } from '../../src/lib/clock.js'
@@ -23,6 +24,11 @@ import type { ConfirmedStepPorts } from '../../src/recovery/drive/performing.js'
 import { assessFromRecord } from '../../src/recovery/read/from-record.js'
 import { type RecordPorts, readAssessment } from '../../src/recovery/read/read-assessment.js'
 import { SupervisionReader } from '../../src/recovery/supervision/supervision-reader.js'
+import { summaryDocument } from '../../src/views/incident-summary-parts.js'
+import { plainText } from '../../src/views/lines.js'
+import { endLines } from '../../src/views/recover-text.js'
+import { documentText } from '../../src/views/render.js'
+import { screenWidth } from '../../src/views/steps-text.js'
 import { FakeProcesses, MemoryStorage } from '../election/journal/memory-storage.js'
 import { type MemoryStore, memoryStore } from '../memory-store.js'
 import { modelCluster } from './model-cluster.js'
@@ -39,7 +45,8 @@ const TIMEOUT_MS = 200
 
 /**
  * The real guide on the simulator's model, with its stores and journals in memory. It performs each step itself, except
- * those that move records: model-salvages.ts does these.
+ * those that move records: model-salvages.ts does these. Its readings count as those of one `recover`, which ends with
+ * the command's own summary and exit code.
  */
 export async function modelProgram(
   world: World,
@@ -58,8 +65,9 @@ export async function modelProgram(
     now: () => new Date(world.clock.now()),
     sleep: async (ms) => world.clock.advance(ms),
   }
-  const reports = mkdtempSync(join(tmpdir(), 'robot-'))
-  const hosts = new ModelHosts(world, reports)
+  const folder = mkdtempSync(join(tmpdir(), 'robot-'))
+  const reports = join(folder, 'reports')
+  const hosts = new ModelHosts(world, folder)
   const newPorts = (): StateFolder => ({
     ...stateFolder(world, salvages),
     ...(world.reachesHosts && { hosts, supervision: new SupervisionReader(hosts, TIMEOUT_MS, clock.monotonicMs) }),
@@ -96,7 +104,7 @@ export async function modelProgram(
       // Only the steps that move records use the record requests, which the model lacks.
       cluster: (isKilled ? dyingAfterWrite(world, cluster, onKill) : cluster) as ConfirmedStepPorts['cluster'],
       clock,
-      folders: { reports, salvages: reports, salvageIndex: reports },
+      folders: { reports, salvages: folder, salvageIndex: folder },
       clusterName: null,
       readOnly: false,
       requestTimeoutMs: TIMEOUT_MS,
@@ -113,16 +121,16 @@ export async function modelProgram(
     world.story.push(`  ${outcome === null ? 'killed after its write' : [outcome.text, ...outcome.notes].join(' | ')}`)
   }
 
-  let alarms: readonly string[] = []
+  let readings: { readonly first: Assessment; readonly last: Assessment } | undefined
   return {
     read,
     async steps() {
       const assessment = await read()
       onSteps(assessment)
-      alarms = assessment.reading.alarms.map(({ code }) => code)
+      readings = { first: readings?.first ?? assessment, last: assessment }
       return stepsToJson(assessment)
     },
-    alarms: () => alarms,
+    alarms: () => readings?.last.reading.alarms.map(({ code }) => code) ?? [],
     freeStateFolder() {
       ports.memory.writeError = null
       ports.progress.writeError = null
@@ -182,12 +190,29 @@ export async function modelProgram(
     },
     loseState() {
       ports = newPorts()
+      rmSync(reports, { recursive: true, force: true })
     },
     saved: async () => salvages.records(),
-    totals: async () => totalsOf(await ports.progress.load(clusterId)),
+    async ending() {
+      const { first, last } = readings!
+      const summaryOf = async (progress: Progress) => {
+        const { summary, problems } = await summaryIn({ reports, seen: folder }, clusterId, progress)
+        if (problems.length > 0) throw new Stuck('cannot read its own report', problems.join(' '))
+        return summary
+      }
+      const summary = await summaryOf(last.incident.progress)
+      const stored = summaryDocument(clusterId, await summaryOf(await ports.progress.load(clusterId)))
+      const turn = last.steps.length === 0 ? 'next' : 'byHand'
+      const hasBroker = world.brokers.some(({ isUp }) => isUp)
+      return {
+        printed: turn === 'next' ? endLines(last, summary, screenWidth(null)).join('\n') : '',
+        exit: recoverExit({ first, last, turn, summary, hasBroker, hasFailedStep: false }, { yes: true }),
+        shown: documentText(stored, { width: null, all: true }).map(plainText).join('\n'),
+      }
+    },
     async close() {
       hosts.close()
-      rmSync(reports, { recursive: true })
+      rmSync(folder, { recursive: true })
     },
   }
 }

@@ -1,10 +1,12 @@
-import { partitionName, type TopicPartition } from '../../src/kafka/cluster/snapshot.js'
+import type { TopicPartition } from '../../src/kafka/cluster/snapshot.js'
 import { addTo, groupBy } from '../../src/lib/groups.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
+import type { NamedOffsets } from '../views/printed-summary.js'
+import { type Account, accountOf, differencesFromRows, differencesOfRecover } from './account.js'
 import { Books } from './books.js'
 import { canMount, type Incident } from './incident.js'
 import { type Cause, GIVEN_UP, type LossCause, LossCauses } from './loss-causes.js'
-import type { Account, Failure } from './program.js'
+import type { Ending, Failure } from './program.js'
 import { idsIn, idsOnLeader, nameOf, partitionOf, type RecordId } from './records.js'
 import type { World } from './world.js'
 
@@ -220,25 +222,25 @@ export class Oracle {
   }
 
   /** @param mishaps the kinds that took place */
-  verdict(account: Account, mishaps: readonly string[]): Verdict {
-    const { partitions, unreadBrokers } = account
+  verdict(ending: Ending, mishaps: readonly string[]): Verdict {
+    const account = accountOf(ending)
     const hadMishaps = mishaps.length > 0
-    const withLoss = partitions.filter(({ cut, saved, unknownOn }) => cut > saved || unknownOn.length > 0)
-    const reported = new Set(withLoss.map(partitionName))
+    const withLoss = account.rows.filter(({ truncated, saved, unknownOn }) => truncated > saved || unknownOn.length > 0)
+    const reported = new Set(withLoss.map(({ name }) => name))
     const found = new Map<string, string[]>()
     const exemptions = new Set<string>()
     /** How many lost records the account of each partition still covers. */
     const covered = new Map(
       withLoss.map((one) => [
-        partitionName(one),
-        one.unknownOn.length > 0 ? Number.POSITIVE_INFINITY : one.cut - one.saved,
+        one.name,
+        one.unknownOn.length > 0 ? Number.POSITIVE_INFINITY : one.truncated - one.saved,
       ]),
     )
     for (const [record, { kind, rule, brokers, operator }] of this.#lost) {
       if (rule === 'forbidden') continue
       const left = covered.get(partitionOf(record)) ?? 0
       const isTail = this.#oldTails.has(record) || !this.world.committed.has(record)
-      const isOfUnreadBroker = isTail && brokers.some((id) => unreadBrokers.includes(id))
+      const isOfUnreadBroker = isTail && brokers.some((id) => account.notCompared.includes(id))
       if (!isOfUnreadBroker) covered.set(partitionOf(record), left - 1)
       if (isOfUnreadBroker || left > 0) {
         // Without mishaps, the search decides whether another order would have kept the record.
@@ -247,12 +249,6 @@ export class Oracle {
         else if (hadMishaps) exemptions.add(`${kind}, reported, among mishaps`)
       } else if (operator < this.#operator) exemptions.add(`${kind}, account lost with the state folder`)
       else addTo(found, `loss not reported: ${kind}`, record)
-    }
-    // The state 'unsaved' makes `recover` exit with 1, so some record must really be lost that no one gave up.
-    const unconsented = [...this.#lost.keys()].filter((record) => this.causes.of(record) !== GIVEN_UP).map(partitionOf)
-    const explained = new Set([...unconsented, ...account.lostEntirely.map(partitionName)])
-    for (const name of partitions.filter(({ safety }) => safety === 'unsaved').map(partitionName)) {
-      if (!hadMishaps && !explained.has(name)) addTo(found, 'summary: a false loss without consent', name)
     }
     const onLeaders = new Set<RecordId>()
     for (const record of this.world.partitions.flatMap(idsOnLeader)) {
@@ -295,9 +291,57 @@ export class Oracle {
       saved: new Set(this.#saved.keys()),
       recorded: new Set([...this.#saved].filter(isNamed).map(([record]) => record)),
     }
-    for (const { kind, detail } of this.#books.audit(account, gaps)) addTo(found, kind, `${detail};`)
+    const untrue = [
+      ...this.#books.audit(account, gaps),
+      ...differencesFromRows(account),
+      // While a step is left, `recover` prints that step instead of a summary.
+      ...(this.#isBrokerAskedFor ? [] : differencesOfRecover(ending, account)),
+      ...this.#judgeConsent(account),
+      ...this.#judgeExit(ending.exit, account),
+    ]
+    for (const { kind, detail } of untrue) addTo(found, kind, `${detail};`)
     const failures = [...found].map(([kind, details]) => ({ kind, detail: details.join(' ') }))
     return { failures: [...this.forbiddenLosses(), ...failures], exemptions: [...exemptions] }
+  }
+
+  /**
+   * Offsets are called unsaved only if no one gave them up, and all others that no salvage holds must have been given
+   * up. A total loss has an acknowledgement of its own.
+   */
+  #judgeConsent({ notSaved, notSavedYet, givenUp, rows }: Account): Failure[] {
+    const lost = [...this.#lost.keys()].filter((record) => this.causes.of(record) !== undefined)
+    const consented = lost.filter((record) => this.causes.mayBeGivenUp(record))
+    const onLeaders = new Set(this.world.partitions.flatMap(idsOnLeader))
+    const leftOnDisks = [...this.#owed.keys()].filter((record) => !onLeaders.has(record))
+    const alarming = [...notSaved.names, ...notSavedYet.names]
+    const accepted = rows
+      .filter((row) => row.truncated > row.saved && !row.isLostEntirely && !alarming.includes(row.name))
+      .map(({ name, truncated, saved }) => ({ names: [name], count: 1, offsets: truncated - saved }))
+    const check = (kind: string, { names, offsets }: NamedOffsets, records: readonly RecordId[]): Failure[] => {
+      const own = records.map(partitionOf).filter((name) => names.includes(name))
+      const isTrue = offsets <= own.length && names.every((name) => own.includes(name))
+      return isTrue ? [] : [{ kind, detail: `${offsets} offsets of ${names}, and truly at most ${own.length}` }]
+    }
+    return [
+      ...check(
+        'summary: a false loss without consent',
+        notSaved,
+        lost.filter((record) => this.causes.of(record) !== GIVEN_UP),
+      ),
+      ...check('summary: lost records are said to be on a disk', notSavedYet, leftOnDisks),
+      ...[givenUp, ...accepted].flatMap((one) => check('summary: a false consent', one, consented)),
+    ]
+  }
+
+  /** The exit code that docs/commands.md promises. `#judgeConsent` ties the statements about unsaved records to the truth. */
+  #judgeExit(exit: number, { notSaved, notSavedYet }: Account): Failure[] {
+    const { brokers, partitions } = this.world
+    const expect = (code: number, when: string): Failure[] =>
+      exit === code ? [] : [{ kind: `exit code ${exit} ${when}`, detail: `${code} is right` }]
+    if (!brokers.some(({ isUp }) => isUp)) return expect(3, 'without a broker')
+    if (partitions.some(({ registration }) => registration.current.leader < 0)) return expect(1, 'without a leader')
+    if (notSaved.offsets + notSavedYet.offsets > 0) return expect(1, 'after a loss without consent')
+    return expect(0, 'after a recovery')
   }
 
   /** ZooKeeper's metadata knows nothing of a broker that is down and has no replica. */

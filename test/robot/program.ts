@@ -1,6 +1,4 @@
 import type { StepJson } from '../../src/cli/json/steps-json.js'
-import type { IncidentTotals } from '../../src/incident/totals.js'
-import type { TopicPartition } from '../../src/kafka/cluster/snapshot.js'
 import type { RecordId } from './records.js'
 import type { Disk, Fate, World } from './world.js'
 
@@ -16,9 +14,13 @@ export interface Answer {
   readonly mounted: readonly Disk[]
 }
 
-/** What the program reports as lost. */
-export type Account = Pick<IncidentTotals, 'partitions' | 'unreadBrokers'> & {
-  readonly lostEntirely: readonly TopicPartition[]
+/** What the operator is told at the end. */
+export interface Ending {
+  /** The output and the exit code of the last `recover`. */
+  readonly printed: string
+  readonly exit: number
+  /** The output of `incident show`. */
+  readonly shown: string
 }
 
 export interface Failure {
@@ -45,7 +47,8 @@ export interface Program {
   loseState(): void
   /** The records in all salvages so far, those of earlier operators included. */
   saved(): Promise<Iterable<RecordId>>
-  totals(): Promise<Account>
+  /** Call it once, when the robot has no step left. */
+  ending(): Promise<Ending>
   close(): Promise<void>
 }
 

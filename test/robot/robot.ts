@@ -4,7 +4,7 @@ import { canMount, type Incident, played } from './incident.js'
 import { type Cause, partitionsAskedFor } from './loss-causes.js'
 import { Mishaps } from './mishaps.js'
 import { type AcknowledgedLoss, Oracle, type Verdict } from './oracle.js'
-import type { Answer, Failure, OpenProgram, Program, RobotStep } from './program.js'
+import type { Answer, Ending, Failure, OpenProgram, Program, RobotStep } from './program.js'
 import { type Disk, type Replica, World } from './world.js'
 
 /** Five brokers and six partitions need far fewer. */
@@ -24,6 +24,8 @@ export interface Outcome extends Verdict {
   readonly losses: readonly AcknowledgedLoss[]
   /** The other ways to recover that were cheaper, each with the reason why that is no failure. */
   readonly cheaper: readonly string[]
+  /** Null: the recovery got stuck. */
+  readonly ending: Ending | null
   readonly story: string
 }
 
@@ -51,12 +53,13 @@ export async function runRobot(
   const robot = new Robot(world, incident, program, oracle, mishaps)
   let verdict: Verdict
   let cost: Cost
+  let ending: Ending | null = null
   try {
     await mishaps.startSupervisors()
     await robot.recover()
-    const account = await program.totals()
-    world.story.push(`totals ${JSON.stringify(account)}`)
-    verdict = oracle.verdict(account, mishaps.happened)
+    ending = await program.ending()
+    world.story.push(ending.printed, `exit ${ending.exit}`, ending.shown.replace(/\n\nTimeline.*/s, ''))
+    verdict = oracle.verdict(ending, mishaps.happened)
   } catch (error) {
     verdict = { failures: [...oracle.forbiddenLosses(), failureOf(error)], exemptions: [] }
   } finally {
@@ -73,6 +76,7 @@ export async function runRobot(
     cost,
     losses: oracle.acknowledgedLosses(),
     cheaper: [],
+    ending,
     story,
   }
 }

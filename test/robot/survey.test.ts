@@ -4,7 +4,17 @@ import { excessExcuses } from './excuses.js'
 import type { Outcome } from './robot.js'
 import { Survey } from './survey.js'
 
-const PASSED = { failures: [], exemptions: [], cheaper: [], steps: [], mishaps: [], cost: FREE, losses: [], story: '' }
+const PASSED = {
+  failures: [],
+  exemptions: [],
+  cheaper: [],
+  steps: [],
+  mishaps: [],
+  cost: FREE,
+  losses: [],
+  ending: null,
+  story: '',
+}
 
 /** The first `count` incidents of this survey have the given result, and the others pass. */
 function surveyOf(incidents: number, count: number, result: Partial<Outcome>, survey = new Survey()): Survey {

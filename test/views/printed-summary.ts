@@ -13,7 +13,7 @@ export interface NamedOffsets extends Named {
   readonly offsets: number
 }
 
-export interface NamedBrokers extends Named {
+interface NamedBrokers extends Named {
   readonly brokers: readonly number[]
 }
 
