@@ -11,6 +11,7 @@ import { type Account, accountOf } from './account.js'
 import { type Incident, incidentOf, UNWRITTEN } from './incident.js'
 import { calmed } from './judge.js'
 import { modelProgram } from './model-program.js'
+import { contradictionsDuring } from './random-choices.js'
 import { runRobot } from './robot.js'
 import { selectedSeeds } from './survey.js'
 
@@ -88,7 +89,12 @@ async function readsOf(incident: Incident) {
     modelProgram(world, beforeRequest, readsControllers, (one) => read.push(one)),
   )
   if (ending === null) throw new Error(story)
-  return { account: accountOf(ending), mishaps, runs: read.map((assessment) => runAtOnce(dryRunning(assessment))) }
+  return {
+    read,
+    account: accountOf(ending),
+    mishaps,
+    runs: read.map((assessment) => runAtOnce(dryRunning(assessment))),
+  }
 }
 
 /** What the last approval, under which the recovery ended without another question, did not show. */
@@ -118,13 +124,15 @@ function surprises(runs: readonly DryRun[], { rows }: Account): string[] | null 
   })
 }
 
-test('an approved recovery truncates no more than its dry run showed', {
-  timeout: 60_000 + 2_000 * SEEDS.length,
+// The recoveries take most of the time, so both properties are checked on the same ones.
+test('a recovery truncates no more than its dry run showed, and no view contradicts a step', {
+  timeout: 120_000 + 4_000 * SEEDS.length,
 }, async () => {
   const found: string[] = []
+  const seen = new Set<string | undefined>()
   let judged = 0
   for (const seed of SEEDS) {
-    const { account, mishaps, runs } = await readsOf(await incidentOf(seed))
+    const { read, account, mishaps, runs } = await readsOf(await incidentOf(seed))
     const surprising = surprises(runs, account)
     if (surprising !== null) judged += 1
     found.push(
@@ -133,11 +141,14 @@ test('an approved recovery truncates no more than its dry run showed', {
         ...runs.flatMap(emptyRows),
         ...runs.flatMap(falseTotalLosses),
         ...(surprising ?? []),
+        ...contradictionsDuring(read, seed, seen),
       ].map((line) => `ROBOT_SEED=${seed} [${mishaps}]: ${line}`),
     )
   }
   expect(found).toEqual([])
   expect(judged).toBeGreaterThan(SEEDS.length / 2)
+  const kinds = ['ready', 'waiting', 'undecided', 'held', 'leader', 'outdated', 'takenOut']
+  if (SEEDS.length >= 30) expect([...seen]).toEqual(expect.arrayContaining(kinds))
 })
 
 // The first seeds have none of these cases.

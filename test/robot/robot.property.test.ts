@@ -71,12 +71,14 @@ test.each(sampleOf(Object.entries(RARE_WITH_HOSTS)))('the steps recover an incid
   }
 })
 
-test.each([
-  ['a broker returns during the first read of a colleague', 1606],
-  ['a stop raises the epoch of a partition whose disk was read', 1234],
-  ['a broker returns by itself after a question about another one', 1064],
-  ['the state folder is lost while a node runs as a controller only', 191],
-])('the steps recover an incident in which %s', async (_, seed) => {
+test.each(
+  sampleOf<[string, number]>([
+    ['a broker returns during the first read of a colleague', 1606],
+    ['a stop raises the epoch of a partition whose disk was read', 1234],
+    ['a broker returns by itself after a question about another one', 1064],
+    ['the state folder is lost while a node runs as a controller only', 191],
+  ]),
+)('the steps recover an incident in which %s', async (_, seed) => {
   const { failures, story } = await judge(await incidentOf(seed), modelProgram)
   expect(failures, story).toEqual([])
 })
