@@ -24,7 +24,7 @@ const PROBE = 'after-the-recovery'
 export class Auditor {
   constructor(
     private readonly java: JavaClients,
-    private readonly kafka: TestCluster,
+    private readonly kafka: Pick<TestCluster, 'brokers' | 'describe'>,
   ) {}
 
   /** The topic's own settings as NAME=VALUE, sorted. */
@@ -35,6 +35,11 @@ export class Auditor {
   /** The values that a read_committed consumer gets. */
   committedValues(topic: string, partition: number): Promise<string[]> {
     return this.#ask(topic, `read ${partition}`)
+  }
+
+  /** Writes, reads and commits with new clients, and rejects if one of them cannot. Resolves to the values that were read. */
+  probe(topic: string, partition: number): Promise<string[]> {
+    return this.#ask(topic, `probe ${partition}`)
   }
 
   async deleteTopic(topic: string): Promise<void> {

@@ -2,6 +2,8 @@
 export interface Entry {
   readonly offset: number
   readonly value: number
+  /** Only an acknowledgement has it. In ms since the epoch. */
+  readonly timestamp?: number
 }
 
 /** The key of a record is its value modulo this number. */

@@ -17,6 +17,8 @@ const JVM_OPTIONS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
 export interface LiveLoad {
   /** By partition name, as in `orders-0`. They grow while the clients run. */
   readonly ledgers: ReadonlyMap<string, Ledger>
+  /** The values of the transactions that were never asked to commit, by partition name. */
+  readonly aborted: ReadonlyMap<string, readonly number[]>
   /** Until so many further records of each partition are acknowledged, and the group has got as far. */
   untilFlowing(records?: number): Promise<void>
   /** Ends the clients once they have caught up, and judges the leaders' logs. Every partition has to take writes. */
@@ -37,11 +39,21 @@ export async function startLoad(
   return load
 }
 
-/** Starts the clients without waiting for records. `firstValue` keeps their records and group apart from those of earlier clients. */
+interface LoadOptions {
+  readonly slowdown?: number
+  /** Keeps the records and the group apart from those of earlier clients. */
+  readonly firstValue?: number
+  /** Each key gets this many values, and is never used again. `finish` cannot judge such a load. */
+  readonly valuesPerKey?: number
+  /** This topic is written in transactions. The group does not read it, so `untilFlowing` and `finish` cannot be used. */
+  readonly transactional?: string
+}
+
+/** Starts the clients without waiting for records. */
 export async function launchLoad(
   kafka: Pick<TestCluster, 'bootstrapServers' | 'consume'>,
   topics: readonly TopicToCreate[],
-  { slowdown = 1, firstValue = 0 },
+  { slowdown = 1, firstValue = 0, valuesPerKey, transactional }: LoadOptions,
 ): Promise<LiveLoad> {
   const partitions = topics.flatMap(({ name, assignment, config }) =>
     assignment.map((_, index) => ({ name, index, config })),
@@ -49,16 +61,20 @@ export async function launchLoad(
   const ledgers = new Map<string, Ledger>(
     partitions.map(({ name, index }) => [`${name}-${index}`, { acknowledged: [], processed: [] }]),
   )
+  const aborted = new Map([...ledgers.keys()].map((name): [string, number[]] => [name, []]))
   const errors = new Set<string>()
   let isFlushed = false
 
   const { classpath } = await kafkaJars(CLIENT_VERSION)
-  const sizes = topics.map(({ name, assignment }) => `${name}:${assignment.length}`)
+  const sizes = topics.map(
+    ({ name, assignment }) => `${name}:${assignment.length}${name === transactional ? ':transactional' : ''}`,
+  )
   const options = [
     ...JVM_OPTIONS,
     '-Dorg.slf4j.simpleLogger.defaultLogLevel=off',
     `-Dslowdown=${slowdown}`,
     `-DfirstValue=${firstValue}`,
+    ...(valuesPerKey === undefined ? [] : [`-DvaluesPerKey=${valuesPerKey}`]),
   ]
   const java = execa('java', [...options, '-cp', classpath, SOURCE, kafka.bootstrapServers, ...sizes], {
     buffer: false,
@@ -66,10 +82,12 @@ export async function launchLoad(
     stderr: 'inherit',
   })
   createInterface({ input: java.stdout }).on('line', (line) => {
-    const [event, partition = '', offset, value] = line.split(' ')
+    const [event, partition = '', ...figures] = line.split(' ')
+    const [offset, value, timestamp] = figures
     if (event === 'flushed') isFlushed = true
+    else if (event === 'aborted') aborted.get(partition)?.push(...figures.map(Number))
     else if (event !== 'acknowledged' && event !== 'processed') errors.add(line)
-    else ledgers.get(partition)?.[event].push(...entryOf(offset, value))
+    else ledgers.get(partition)?.[event].push(...entryOf(offset, value, timestamp))
   })
   const end = async (): Promise<void> => {
     java.stdin.end()
@@ -110,7 +128,7 @@ export async function launchLoad(
     return judge(finished)
   }
 
-  return { ledgers, untilFlowing, finish }
+  return { ledgers, aborted, untilFlowing, finish }
 }
 
 function cleanupOf(config: Settings = {}): Pick<FinishedLedger, 'cleanup'> {
@@ -119,6 +137,7 @@ function cleanupOf(config: Settings = {}): Pick<FinishedLedger, 'cleanup'> {
 }
 
 /** None for a record of another writer, whose value must not be a number. */
-function entryOf(offset: number | string | undefined, value = ''): Entry[] {
-  return /^\d+$/.test(value) ? [{ offset: Number(offset), value: Number(value) }] : []
+function entryOf(offset: number | string | undefined, value = '', timestamp?: string): Entry[] {
+  if (!/^\d+$/.test(value)) return []
+  return [{ offset: Number(offset), value: Number(value), ...(timestamp && { timestamp: Number(timestamp) }) }]
 }

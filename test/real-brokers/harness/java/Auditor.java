@@ -5,12 +5,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -23,10 +25,14 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * one line: "ok" and the results, all separated by tabs, or the exception. The commands:
  * read PARTITION          the values that a read_committed consumer gets
  * write PARTITION VALUE   with acks=all
+ * probe PARTITION         writes a record, reads the log up to it with read_committed, and commits; gives the values before it
  * overrides               NAME=VALUE of each setting of the topic itself
  * delete                  deletes the topic
  */
 public final class Auditor {
+    /** The time limit of each part of a probe. */
+    private static final int PROBE_MS = 20_000;
+
     public static void main(String[] args) throws Exception {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
@@ -49,6 +55,9 @@ public final class Auditor {
         switch (words[2]) {
             case "read" -> {
                 return read(config, new TopicPartition(topic, Integer.parseInt(words[3])));
+            }
+            case "probe" -> {
+                return probe(config, new TopicPartition(topic, Integer.parseInt(words[3])));
             }
             case "write" -> {
                 config.putAll(Map.of("acks", "all", "linger.ms", 0, "delivery.timeout.ms", 60_000));
@@ -83,6 +92,34 @@ public final class Auditor {
             default -> throw new IllegalArgumentException(words[2]);
         }
         return List.of();
+    }
+
+    private static List<String> probe(Map<String, Object> config, TopicPartition partition) throws Exception {
+        config.putAll(Map.of("request.timeout.ms", PROBE_MS / 4, "default.api.timeout.ms", PROBE_MS, "max.block.ms", PROBE_MS,
+            "delivery.timeout.ms", PROBE_MS, "acks", "all", "linger.ms", 0));
+        long written;
+        var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+        try {
+            var record = new ProducerRecord<>(partition.topic(), partition.partition(), "probe", "probe");
+            written = producer.send(record).get(PROBE_MS, TimeUnit.MILLISECONDS).offset();
+        } finally {
+            producer.close(Duration.ZERO);
+        }
+        config.putAll(Map.of("group.id", "probe-" + System.nanoTime(), "enable.auto.commit", false, "isolation.level", "read_committed",
+            "auto.offset.reset", "earliest", "fetch.max.wait.ms", 20));
+        try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(partition));
+            List<String> values = new ArrayList<>();
+            long deadline = System.currentTimeMillis() + PROBE_MS;
+            while (consumer.position(partition) <= written) {
+                if (System.currentTimeMillis() > deadline) {
+                    throw new IllegalStateException("a consumer stops at offset " + consumer.position(partition) + " of " + written);
+                }
+                for (var record : consumer.poll(Duration.ofMillis(200))) if (record.offset() < written) values.add(record.value());
+            }
+            consumer.commitSync(Map.of(partition, new OffsetAndMetadata(written + 1)));
+            return values;
+        }
     }
 
     private static List<String> read(Map<String, Object> config, TopicPartition partition) {

@@ -6,21 +6,26 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * An application that runs through an incident: SERVERS TOPIC:PARTITIONS...
+ * An application that runs through an incident: SERVERS TOPIC:PARTITIONS[:transactional]...
  * A producer with acks=all sends the values 0, 1, 2 ... to each partition, 50 a second, under the key "key (value % 5)". A consumer
  * group of one member reads them. A line on standard input ends the producer, and the end of the input ends the program. It prints:
- * acknowledged TOPIC-PARTITION OFFSET VALUE
+ * acknowledged TOPIC-PARTITION OFFSET VALUE TIMESTAMP     in a transactional topic, once the commit is acknowledged
+ * aborted TOPIC-PARTITION VALUE                           its transaction is never asked to commit
  * processed TOPIC-PARTITION OFFSET VALUE
  * error TEXT       a send or a poll has failed
  * flushed          the producer has ended, and every send has its answer
  */
 public final class LiveLoad {
     private static final int KEYS = 5;
+    /** If set, each key gets this many values and is never used again, so that later records do not hide the loss of a key. */
+    private static final Integer VALUES_PER_KEY = Integer.getInteger("valuesPerKey");
+    private static final int VALUES_PER_TRANSACTION = 5;
     private static final int SLOWDOWN = Integer.getInteger("slowdown", 1);
     private static final int FIRST_VALUE = Integer.getInteger("firstValue", 0);
     private static final int PAUSE_MS = 20 * SLOWDOWN;
@@ -31,14 +36,17 @@ public final class LiveLoad {
 
     public static void main(String[] args) throws Exception {
         List<TopicPartition> partitions = new ArrayList<>();
+        List<TopicPartition> transactional = new ArrayList<>();
         for (String topic : List.of(args).subList(1, args.length)) {
             String[] parts = topic.split(":");
-            for (int index = 0; index < Integer.parseInt(parts[1]); index++) partitions.add(new TopicPartition(parts[0], index));
+            List<TopicPartition> list = parts.length > 2 ? transactional : partitions;
+            for (int index = 0; index < Integer.parseInt(parts[1]); index++) list.add(new TopicPartition(parts[0], index));
         }
         Map<String, Object> common = Map.of("bootstrap.servers", args[0], "reconnect.backoff.max.ms", 500, "request.timeout.ms", 10_000,
             "retry.backoff.ms", Math.min(100 * SLOWDOWN, 1_000));
         new Thread(() -> produce(new HashMap<>(common), partitions)).start();
         new Thread(() -> consume(new HashMap<>(common), partitions)).start();
+        if (!transactional.isEmpty()) new Thread(() -> transact(new HashMap<>(common), transactional)).start();
         while (System.in.read() >= 0) producing = false;
         Runtime.getRuntime().halt(0);
     }
@@ -47,10 +55,10 @@ public final class LiveLoad {
         config.putAll(Map.of("acks", "all", "linger.ms", 0, "delivery.timeout.ms", PATIENCE_MS, "max.block.ms", PATIENCE_MS));
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
             for (int n = FIRST_VALUE; producing; n++) {
-                String value = Integer.toString(n);
+                int value = n;
                 for (TopicPartition to : partitions) {
-                    producer.send(new ProducerRecord<>(to.topic(), to.partition(), "key " + n % KEYS, value), (sent, error) -> {
-                        if (error == null) System.out.println("acknowledged " + to + " " + sent.offset() + " " + value);
+                    producer.send(record(to, value), (sent, error) -> {
+                        if (error == null) System.out.println(acknowledgement(sent, value));
                         else report(error);
                     });
                 }
@@ -60,6 +68,51 @@ public final class LiveLoad {
             report(error);
         }
         System.out.println("flushed");
+    }
+
+    /** Aborts every third transaction. After an error, a new producer takes over, as it does when an application restarts. */
+    private static void transact(Map<String, Object> config, List<TopicPartition> partitions) {
+        config.putAll(Map.of("transactional.id", "load", "linger.ms", 0, "delivery.timeout.ms", PATIENCE_MS, "max.block.ms", PATIENCE_MS));
+        int value = FIRST_VALUE;
+        while (producing) {
+            var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+            try {
+                Thread.sleep(PAUSE_MS);
+                producer.initTransactions();
+                for (int transaction = 1; producing; transaction++) {
+                    boolean aborts = transaction % 3 == 0;
+                    List<String> acknowledgements = new ArrayList<>();
+                    producer.beginTransaction();
+                    for (int sent = 0; sent < VALUES_PER_TRANSACTION; sent++) {
+                        value++;
+                        for (TopicPartition to : partitions) {
+                            if (aborts) System.out.println("aborted " + to + " " + value);
+                            acknowledgements.add(acknowledgement(producer.send(record(to, value)).get(), value));
+                        }
+                        Thread.sleep(PAUSE_MS);
+                    }
+                    if (aborts) {
+                        producer.abortTransaction();
+                    } else {
+                        producer.commitTransaction();
+                        acknowledgements.forEach(System.out::println);
+                    }
+                }
+            } catch (Exception error) {
+                report(error);
+            } finally {
+                producer.close(Duration.ZERO);
+            }
+        }
+    }
+
+    private static ProducerRecord<String, String> record(TopicPartition to, int value) {
+        int key = VALUES_PER_KEY == null ? value % KEYS : value / VALUES_PER_KEY;
+        return new ProducerRecord<>(to.topic(), to.partition(), "key " + key, Integer.toString(value));
+    }
+
+    private static String acknowledgement(RecordMetadata sent, int value) {
+        return "acknowledged " + sent.topic() + "-" + sent.partition() + " " + sent.offset() + " " + value + " " + sent.timestamp();
     }
 
     private static void consume(Map<String, Object> config, List<TopicPartition> partitions) {
