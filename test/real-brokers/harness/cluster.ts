@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { chown, mkdir, writeFile } from 'node:fs/promises'
+import { chmod, chown, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { AlterPartitionReassignments } from '../../../src/kafka/protocol/rpc/alter-partition-reassignments.js'
 import { ElectLeaders } from '../../../src/kafka/protocol/rpc/elect-leaders.js'
@@ -9,7 +9,7 @@ import { Metadata } from '../../../src/kafka/protocol/rpc/metadata.js'
 import { Produce } from '../../../src/kafka/protocol/rpc/produce.js'
 import { TestBroker } from './broker.js'
 import { freePorts } from './free-ports.js'
-import { kafkaJars, readableByAll } from './jars.js'
+import { kafkaJars } from './jars.js'
 import { KafkaProcess } from './kafka-process.js'
 import { removeFolder, temporaryFolder } from './leftovers.js'
 import { describePartitions, type PartitionView } from './partition-view.js'
@@ -74,9 +74,9 @@ const FETCH_BYTES = 10_000_000
 /** Starts a controller and brokers on loopback, and returns when all brokers are unfenced. Dispose it, whatever happens. */
 export async function startCluster(options: ClusterOptions): Promise<TestCluster> {
   const { version, brokers: count = 3, logDirsPerBroker = 2, config = {}, systemProperties = {}, elr } = options
-  const cached = await kafkaJars(version)
+  const jars = await kafkaJars(version)
   const folder = temporaryFolder()
-  const jars = options.uid === undefined ? cached : await readableByAll(cached, folder)
+  if (options.uid !== undefined) await chmod(folder, 0o755)
   const clusterId = newClusterId()
   const { combined = false } = options
   const firstVoter = combined ? 1 : CONTROLLER_ID

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
-import { basename, dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ExecaError, execa } from 'execa'
 
@@ -17,11 +17,10 @@ export interface KafkaJars {
   readonly messages: string
 }
 
-const LAUNCHER_SOURCE = fileURLToPath(new URL('java/KafkaNode.java', import.meta.url))
-
-/** Where jars are kept between runs: $KAFKA_RECOVERY_TEST_CACHE, else ~/.cache/kafka-recovery-test. */
+/** Where jars are kept between runs. Root runs some brokers as another user, who cannot enter root's home. */
 function cacheFolder(): string {
-  return process.env.KAFKA_RECOVERY_TEST_CACHE ?? join(homedir(), '.cache', 'kafka-recovery-test')
+  const caches = process.getuid?.() === 0 ? '/var/cache' : join(homedir(), '.cache')
+  return process.env.KAFKA_RECOVERY_TEST_CACHE ?? join(caches, 'kafka-recovery-test')
 }
 
 /**
@@ -33,7 +32,7 @@ export async function kafkaJars(version: string): Promise<KafkaJars> {
   const folder = join(cacheFolder(), version)
   if (!existsSync(folder)) await installAtomically(folder, (temporary) => download(version, temporary))
   const libraries = join(folder, 'libs')
-  const launcher = await compiledLauncher(folder, libraries)
+  const launcher = await compiledJar('KafkaNode', version, join(libraries, '*'))
   return {
     version,
     classpath: `${launcher}:${join(libraries, '*')}`,
@@ -42,20 +41,13 @@ export async function kafkaJars(version: string): Promise<KafkaJars> {
   }
 }
 
-/** A copy in this folder, for a user who cannot enter the cache. */
-export async function readableByAll(jars: KafkaJars, folder: string): Promise<KafkaJars> {
-  const [launcher = '', libraries = ''] = jars.classpath.split(':')
-  await execa('cp', ['-R', launcher, dirname(libraries), folder])
-  await execa('chmod', ['-R', 'a+rX', folder])
-  const classpath = `${join(folder, basename(launcher))}:${join(folder, 'libs', '*')}`
-  return { ...jars, classpath, classArchive: join(folder, 'none.jsa') }
-}
-
 async function installAtomically(folder: string, fill: (temporary: string) => Promise<void>): Promise<void> {
   await mkdir(join(folder, '..'), { recursive: true })
   const temporary = await mkdtemp(`${folder}.incomplete-`)
   try {
     await fill(temporary)
+    await execa('chmod', ['-R', 'a+rX', temporary])
+    await execa('chmod', ['a+x', cacheFolder()])
     await rename(temporary, folder)
   } catch (error) {
     await rm(temporary, { recursive: true, force: true })
@@ -123,20 +115,32 @@ export async function metadataDefinitions({ version }: KafkaJars): Promise<strin
 const JDK_HINT =
   'the tests with real brokers need a JDK, version 17 or newer (Debian: apt-get install openjdk-17-jdk-headless)'
 
-/** The launcher lies beside the jars, named after its source: an edited source is compiled again. As a jar, since class archives allow no folders. */
-async function compiledLauncher(folder: string, libraries: string): Promise<string> {
-  const source = await readFile(LAUNCHER_SOURCE)
-  const name = createHash('sha256').update(source).digest('hex').slice(0, 16)
-  const compiled = join(folder, `node-${name}`)
-  const launcher = join(compiled, 'launcher.jar')
-  if (!existsSync(launcher)) {
+/** The arguments of `java` that run a program of java/ with this version's clients. */
+export async function javaProgram(
+  version: string,
+  program: string,
+  moreJars: readonly string[] = [],
+): Promise<string[]> {
+  const classpath = [(await kafkaJars(version)).classpath, ...moreJars].join(':')
+  return ['-cp', `${classpath}:${await compiledJar(program, version, classpath)}`, program]
+}
+
+/** A program's folder is named after its source, so only an edited source is compiled again. Class archives need a jar. */
+async function compiledJar(program: string, version: string, classpath: string): Promise<string> {
+  const source = fileURLToPath(new URL(`java/${program}.java`, import.meta.url))
+  const hash = createHash('sha256')
+    .update(await readFile(source))
+    .digest('hex')
+    .slice(0, 16)
+  const compiled = join(cacheFolder(), version, `${program}-${hash}`)
+  if (!existsSync(compiled)) {
     await installAtomically(compiled, async (temporary) => {
-      await run('javac', ['-cp', join(libraries, '*'), '-d', temporary, LAUNCHER_SOURCE], temporary, JDK_HINT)
+      await run('javac', ['-proc:none', '-cp', classpath, '-d', temporary, source], temporary, JDK_HINT)
       const classes = (await readdir(temporary)).filter((name) => name.endsWith('.class'))
-      await run('jar', ['--create', '--file', 'launcher.jar', ...classes], temporary, JDK_HINT)
+      await run('jar', ['--create', '--file', 'program.jar', ...classes], temporary, JDK_HINT)
     })
   }
-  return launcher
+  return join(compiled, 'program.jar')
 }
 
 async function run(command: string, args: readonly string[], cwd: string, hint: string): Promise<void> {

@@ -1,7 +1,6 @@
 import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import { kafkaJars } from './jars.js'
+import { javaProgram } from './jars.js'
 
 /** Kafka's own consumer and transactional producer, in one JVM. */
 export interface JavaClients {
@@ -22,11 +21,10 @@ export async function startJavaClients(
     | 'MixedWorkload' = 'ConsumersAndTransactions',
   moreJars: readonly string[] = [],
 ): Promise<JavaClients> {
-  const source = fileURLToPath(new URL(`java/${program}.java`, import.meta.url))
-  const classpath = [(await kafkaJars(version)).classpath, ...moreJars].join(':')
+  const main = await javaProgram(version, program, moreJars)
   const running = execa(
     'java',
-    ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off', '-cp', classpath, source],
+    ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off', ...main],
     { buffer: false, reject: false },
   )
   const answers = createInterface({ input: running.stdout })[Symbol.asyncIterator]()

@@ -1,14 +1,12 @@
 import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
 import { onTestFinished } from 'vitest'
 import type { TestCluster, TopicToCreate } from './cluster.js'
-import { kafkaJars } from './jars.js'
+import { javaProgram } from './jars.js'
 import { type Entry, type FinishedLedger, judge, type Ledger, type Verdict } from './ledger.js'
 import type { Settings } from './server-properties.js'
 import { until } from './until.js'
 
-const SOURCE = fileURLToPath(new URL('java/LiveLoad.java', import.meta.url))
 /** These clients work with every supported broker, and their producer is idempotent, so a duplicate is the recovery's fault. */
 const CLIENT_VERSION = '4.4.0'
 const JVM_OPTIONS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
@@ -65,7 +63,7 @@ export async function launchLoad(
   const errors = new Set<string>()
   let isFlushed = false
 
-  const { classpath } = await kafkaJars(CLIENT_VERSION)
+  const main = await javaProgram(CLIENT_VERSION, 'LiveLoad')
   const sizes = topics.map(
     ({ name, assignment }) => `${name}:${assignment.length}${name === transactional ? ':transactional' : ''}`,
   )
@@ -76,7 +74,7 @@ export async function launchLoad(
     `-DfirstValue=${firstValue}`,
     ...(valuesPerKey === undefined ? [] : [`-DvaluesPerKey=${valuesPerKey}`]),
   ]
-  const java = execa('java', [...options, '-cp', classpath, SOURCE, kafka.bootstrapServers, ...sizes], {
+  const java = execa('java', [...options, ...main, kafka.bootstrapServers, ...sizes], {
     buffer: false,
     reject: false,
     stderr: 'inherit',

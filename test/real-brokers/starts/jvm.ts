@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import { kafkaJars, readableByAll } from '../harness/jars.js'
+import { kafkaJars } from '../harness/jars.js'
 import { noteEnded, noteStarted } from '../harness/leftovers.js'
 import type { Setup } from './setups.js'
 
@@ -36,14 +36,14 @@ const OPTIONS = [
 const ANSWER_MS = 70_000
 const KILL_MS = 5_000
 
-/** Puts Kafka's jars and our classes into a folder that the brokers' user can read, and gives the classpath. */
+/** Puts our classes into a folder that the brokers' user can read, and gives the classpath. */
 export async function installKafka({ version, isTiered }: Setup, folder: string): Promise<string> {
-  const { classpath } = await readableByAll(await kafkaJars(version), folder)
+  const { classpath } = await kafkaJars(version)
   const names = ['RestartedNodes', 'DiskWorkload', ...(isTiered ? ['RemoteFiles', 'DeletingRemoteFiles'] : [])]
   const sources = names.map((name) => fileURLToPath(new URL(`../harness/java/${name}.java`, import.meta.url)))
   const classes = join(folder, 'classes')
   await execa('javac', ['-J-XX:TieredStopAtLevel=1', '-proc:none', '-cp', classpath, '-d', classes, ...sources])
-  await execa('chmod', ['-R', 'a+rX', classes])
+  await execa('chmod', ['-R', 'a+rX', folder])
   return `${classes}:${classpath}`
 }
 
