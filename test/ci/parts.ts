@@ -14,6 +14,10 @@ export const GATE_FILES = [
   'test/real-brokers/crash.test.ts',
   'test/real-brokers/hosts/blackout.test.ts',
   'test/real-brokers/hosts/guide.test.ts',
+  'test/real-brokers/new-ids.test.ts',
+  'test/real-brokers/random/draw.test.ts',
+  'test/real-brokers/random/judge.test.ts',
+  'test/real-brokers/random/sample.test.ts',
 ]
 
 const BALANCED_PARTS = 8

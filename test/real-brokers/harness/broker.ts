@@ -13,7 +13,7 @@ import { WireClient } from './wire.js'
 const STORAGE_ERROR = 56
 // A directory under the name of the checkpoint's temporary file: its next writing, within 5 s, fails, and Kafka takes the
 // log directory offline. The data stays (docs/contributing/kafka.md).
-const CHECKPOINT_IN_THE_WAY = 'replication-offset-checkpoint.tmp'
+export const CHECKPOINT_IN_THE_WAY = 'replication-offset-checkpoint.tmp'
 
 export interface StartOptions {
   /** Formats log directories that have no meta.properties first, as an operator does after replacing a disk. */

@@ -13,8 +13,12 @@ const VERSION = '4.4.0'
  * Before the tests with real brokers: one start and stop of a node writes down its loaded classes, once on a machine. It halves the processor time of
  * each later start (from some 3.5 s to 1.7 s on 4.4.0). Without the archive, or with that of another JVM, brokers start as always.
  */
-export async function setup(): Promise<void> {
-  const jars = await kafkaJars(VERSION)
+export function setup(): Promise<void> {
+  return archiveClasses(VERSION)
+}
+
+export async function archiveClasses(version: string): Promise<void> {
+  const jars = await kafkaJars(version)
   if (existsSync(jars.classArchive)) return
   const folder = await mkdtemp(join(tmpdir(), 'kafka-recovery-classes-'))
   const [port, controllerPort] = await freePorts(2)
@@ -32,7 +36,7 @@ export async function setup(): Promise<void> {
   // Written beside it first: an archive that was cut short is none.
   const unfinished = `${jars.classArchive}.${process.pid}`
   const node = new KafkaProcess({
-    name: `the node that archives classes (Kafka ${VERSION})`,
+    name: `the node that archives classes (Kafka ${version})`,
     jars: { ...jars, classArchive: unfinished },
     properties,
     logFile: join(folder, 'server.log'),

@@ -10,6 +10,8 @@ type EncodeRecord = (record: { offsetDelta: number; key: Buffer | null; value: B
 type EncodeBatch = (batch: { lastOffsetDelta: number; records: readonly Encoder[] }) => Promise<Encoder>
 interface DecodedBatch {
   readonly partitionLeaderEpoch: number
+  readonly producerId: string
+  readonly inTransaction: boolean
   readonly records: readonly { readonly offset: string; readonly value: Buffer; readonly isControlRecord: boolean }[]
 }
 interface Decoder {
@@ -23,6 +25,7 @@ const decodeBatch = require('kafkajs/src/protocol/recordBatch/v0/decoder') as (
   decoder: Decoder,
 ) => Promise<DecodedBatch>
 const Decoder = require('kafkajs/src/protocol/decoder') as new (buffer: Buffer) => Decoder
+const crc32C = require('kafkajs/src/protocol/recordBatch/crc32C') as (bytes: Buffer) => number
 
 /** Size of a batch before its records: less than this at the end of a fetch is a piece that was cut off. */
 const BATCH_OVERHEAD_BYTES = 49
@@ -40,6 +43,16 @@ export async function recordBatch(values: readonly string[], isKeyed = false): P
     encodeRecord({ offsetDelta, key: isKeyed ? Buffer.from(value.split('=')[0]!) : null, value: Buffer.from(value) }),
   )
   return (await encodeBatch({ lastOffsetDelta: values.length - 1, records })).buffer
+}
+
+/** The checksum of a batch stands at this position, and covers everything behind it. */
+const CHECKSUM_AT = 17
+
+/** Decodes the bytes of one batch. Null: its checksum is wrong. */
+export async function intactBatch(bytes: Buffer): Promise<DecodedBatch | null> {
+  if (bytes.length < BATCH_OVERHEAD_BYTES) return null
+  const isIntact = crc32C(bytes.subarray(CHECKSUM_AT + 4)) === bytes.readUInt32BE(CHECKSUM_AT)
+  return isIntact ? decodeBatch(new Decoder(bytes)) : null
 }
 
 /** The records of a Fetch answer, control records left out. */

@@ -14,15 +14,20 @@ const TOOLS = {
   'kafka-run-class.sh': '',
 }
 
-/** Runs a shell script with the tools of 4.4.0 in PATH, as Kafka's download has them. `folder`: theirs, of this test. */
-export async function runWithTools(folder: string, script: string) {
+/** Writes the tools of 4.4.0 into a folder, as Kafka's download has them. Returns a PATH that begins with it. */
+export async function pathWithTools(folder: string): Promise<string> {
   const { classpath } = await kafkaJars('4.4.0')
   const java = `java -Xmx200m -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=off -cp '${classpath}'`
   for (const [name, main] of Object.entries(TOOLS)) {
     writeFileSync(join(folder, name), `#!/bin/sh\nexec ${java} ${main} "$@"\n`)
     chmodSync(join(folder, name), 0o755)
   }
-  const env = { PATH: `${folder}:${process.env.PATH ?? ''}` }
+  return `${folder}:${process.env.PATH ?? ''}`
+}
+
+/** Runs a shell script with those tools in PATH. `folder`: theirs, of this test. */
+export async function runWithTools(folder: string, script: string) {
+  const env = { PATH: await pathWithTools(folder) }
   const { exitCode, all } = await execa('sh', [script], { env, all: true, reject: false, stdin: 'ignore' })
   return { exit: exitCode, said: all }
 }

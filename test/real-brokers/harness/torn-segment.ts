@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, rmSync, truncateSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { batchesIn } from '../../../src/kafka/records/read-batches.js'
 import type { TestBroker } from './broker.js'
@@ -15,6 +15,8 @@ export interface Tear {
   readonly share: number
   /** Whether the torn batch has an entry in the offset index. */
   readonly isIndexed?: boolean
+  /** Whether the file keeps its size, and has zeros in place of the lost bytes. */
+  readonly isZeroed?: boolean
 }
 
 /**
@@ -24,7 +26,7 @@ export interface Tear {
  * in index.interval.bytes, so an entry for the torn batch proves that the log has lost records. So does the time index of
  * a rolled segment. A cut at a fixed offset would hit either kind of batch by chance, so the caller chooses the kind.
  */
-export function tear(node: TestBroker, { topic, partition, share, isIndexed = false }: Tear): void {
+export function tear(node: TestBroker, { topic, partition, share, isIndexed = false, isZeroed = false }: Tear): void {
   const folder = join(node.logDirOf(topic, partition), `${topic}-${partition}`)
   const files = readdirSync(folder).sort()
   const batches = files
@@ -44,7 +46,10 @@ export function tear(node: TestBroker, { topic, partition, share, isIndexed = fa
   const torn = batches.findLast(({ offset, hasEntry }) => hasEntry === isIndexed && offset <= wanted)
   if (torn === undefined) throw new Error(`${folder} has no batch ${isIndexed ? 'with' : 'without'} an index entry`)
   for (const name of files) if (Number.parseInt(name, 10) > Number.parseInt(torn.name, 10)) rmSync(join(folder, name))
-  truncateSync(join(folder, torn.name), torn.middle)
+  const segment = join(folder, torn.name)
+  const { size } = statSync(segment)
+  truncateSync(segment, torn.middle)
+  if (isZeroed) truncateSync(segment, size)
 }
 
 /** The index of an active segment is padded with zeros. */

@@ -9,11 +9,14 @@ import type { TestBroker } from '../harness/broker.js'
 const RESTART_MS = 100
 
 /** A supervisor that the program does not know. It restarts each started node whenever that exits, until it is stopped. */
-function restartLoops(nodeOf: (id: number) => TestBroker) {
+export function restartLoops(
+  nodeOf: (id: number) => Pick<TestBroker, 'isRunning' | 'launch' | 'stop'>,
+  everyMs = RESTART_MS,
+) {
   const started = new Set<number>()
   const timer = setInterval(() => {
     for (const id of started) if (!nodeOf(id).isRunning) void nodeOf(id).launch()
-  }, RESTART_MS)
+  }, everyMs)
   onTestFinished(() => clearInterval(timer))
   return {
     end: () => started.clear(),

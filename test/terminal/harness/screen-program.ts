@@ -20,6 +20,8 @@ export interface ScreenProgram {
   /** The same with the borders. */
   drawn(): string[]
   text(): string
+  /** Every line that scrolling back shows. The rows of a line that the terminal has broken are joined. */
+  history(): string[]
   /** The same with colours and attributes: what a picture is made from. */
   cells(): ScreenCell[][]
   /** A frame has arrived only in part, and `cells` shows that part. */
@@ -90,7 +92,7 @@ export function startProgram(file: string, args: readonly string[], options: Pro
     encoding: null,
   })
   readToTheEnd(process_)
-  const screen = new Terminal({ cols: columns, rows, scrollback: 1000, allowProposedApi: true })
+  const screen = new Terminal({ cols: columns, rows, scrollback: 10_000, allowProposedApi: true })
   const chunks: Buffer[] = []
   let bytes = 0
   let cursorVisible = true
@@ -150,6 +152,16 @@ export function startProgram(file: string, args: readonly string[], options: Pro
     )
   }
 
+  function history(): string[] {
+    const buffer = screen.buffer.normal
+    const joined: string[] = []
+    for (let row = 0; row < buffer.length; row++) {
+      const line = buffer.getLine(row)
+      joined.push((line?.isWrapped ? (joined.pop() ?? '') : '') + line?.translateToString())
+    }
+    return joined.map((line) => line.trimEnd())
+  }
+
   const send = (keys: string) => {
     const { readableEnded, destroyed } = socketOf(process_)
     if (!readableEnded && !destroyed) process_.write(keys)
@@ -176,6 +188,7 @@ export function startProgram(file: string, args: readonly string[], options: Pro
     },
     lines,
     drawn,
+    history,
     text: () => lines().join('\n'),
     cells: () => screenCells(screen),
     get isDrawing() {

@@ -1,0 +1,162 @@
+import { Random } from '../../robot/random.js'
+import { OPTIONAL_TOPICS, type OptionalTopic } from './topics.js'
+
+/** How often each event is drawn. README.md says what each one does. */
+const WEIGHTS = {
+  kill: 40,
+  stop: 20,
+  freeze: 7,
+  lag: 15,
+  restart: 50,
+  replace: 20,
+  lose: 20,
+  jbod: 20,
+  tear: 20,
+  zero: 15,
+  purge: 20,
+  retention: 10,
+  move: 12,
+  panic: 30,
+  supervisor: 15,
+}
+export type EventKind = keyof typeof WEIGHTS
+export const EVENT_KINDS = Object.keys(WEIGHTS) as EventKind[]
+
+const DETAILS: Partial<Record<EventKind, readonly string[]>> = {
+  lose: ['gone', 'readable'],
+  jbod: ['disk1:intact', 'disk2:intact', 'disk1:emptied', 'disk2:emptied'],
+  tear: ['truncated', 'zeroed'],
+  zero: ['recovery-point-offset', 'replication-offset', 'log-start-offset', 'leader-epoch'],
+  supervisor: ['0.1', '1', '3', '10'],
+}
+
+export interface IncidentEvent {
+  readonly kind: EventKind
+  readonly broker: number
+  readonly detail?: string
+  /** Whether the next event follows at once. Otherwise Kafka reacts first, and the clients write to what is left. */
+  readonly isSudden?: boolean
+}
+
+/** A cluster, the means of its operator, and what goes wrong. */
+export interface Incident {
+  readonly version: string
+  /** With `combined`, the brokers are the voters. With `kraft`, one dedicated controller runs. */
+  readonly mode: 'kraft' | 'combined' | 'zookeeper'
+  readonly brokers: 1 | 3
+  readonly topics: readonly OptionalTopic[]
+  readonly frontEnd: 'prompts' | 'console' | 'yes'
+  /** Whether the profile has a host prefix. */
+  readonly ssh: boolean
+  /** Whether the profile names the dedicated controller. */
+  readonly controllers: boolean
+  /** Whether the operator can give the paths of an intact disk. */
+  readonly mounts: boolean
+  /** Whether the operator accepts the copy of a log. */
+  readonly copy: boolean
+  /** Each outage is recovered and judged before the next begins. */
+  readonly outages: readonly (readonly IncidentEvent[])[]
+}
+
+export function drawIncident(seed: number): Incident {
+  const random = new Random(seed)
+  const brokers = random.chance(0.15) ? 1 : 3
+  // With an only broker or the voters down, nothing but the hosts can answer.
+  const ssh = brokers === 1 || random.chance(0.55)
+  const mode = random.weighted({ kraft: brokers === 1 ? 0 : 7, combined: ssh ? 3 : 0, zookeeper: 2 })
+  const outages = [drawOutage(random, brokers)]
+  const has = (kind: EventKind): boolean => outages.flat().some((event) => event.kind === kind)
+  if (random.chance(0.35) && !has('lose')) outages.push(drawOutage(random, brokers))
+  const needed = [has('move') && 'pair', has('retention') && 'brief']
+  return {
+    version: random.pick(mode === 'zookeeper' ? ['3.9.2', '2.8.2'] : ['4.4.0', '3.9.2'])!,
+    mode,
+    brokers,
+    topics: OPTIONAL_TOPICS.filter((topic) => random.chance(0.7) || needed.includes(topic)),
+    frontEnd: random.weighted({ prompts: 2, console: 1, yes: 1 }),
+    ssh,
+    controllers: mode === 'kraft' && random.chance(0.5),
+    mounts: random.chance(0.5),
+    copy: random.chance(0.5),
+    outages,
+  }
+}
+
+export function destroysDisk({ kind, detail }: IncidentEvent): boolean {
+  return kind === 'replace' || kind === 'lose' || detail?.endsWith('emptied') === true
+}
+
+/** Draws until most brokers were hit, and something is left that does not heal by itself. */
+function drawOutage(random: Random, brokers: number): IncidentEvent[] {
+  for (;;) {
+    const events: IncidentEvent[] = []
+    const length = brokers === 1 ? random.between(1, 4) : random.between(3, 6)
+    for (let attempt = 0; events.length < length && attempt < 100; attempt++) {
+      const kind = random.weighted(WEIGHTS)
+      const detail = random.pick(DETAILS[kind] ?? [])
+      const event = {
+        kind,
+        broker: random.between(1, brokers),
+        ...(detail && { detail }),
+        isSudden: random.chance(0.25),
+      }
+      if (canFollow(events, event, brokers)) events.push(event)
+    }
+    const hit = brokersHit(events)
+    if (hit.length > brokers / 2 && hit.some((broker) => needsHelp(events, broker))) return events
+  }
+}
+
+function canFollow(events: readonly IncidentEvent[], event: IncidentEvent, brokers: number): boolean {
+  const state = stateAfter(events, event.broker)
+  if (destroysDisk(event) && events.some(destroysDisk)) return false
+  switch (event.kind) {
+    case 'supervisor':
+      return !isSupervised(events)
+    case 'restart':
+      return state === 'down'
+    case 'panic':
+      return state === 'down' && brokersHit(events).length > 1
+    case 'replace':
+      return state !== 'stuck'
+    // Without its only broker, no cluster would be left.
+    case 'lose':
+      return state !== 'stuck' && brokers > 1
+    case 'lag':
+    case 'move':
+      return state === 'up' && brokers > 1
+    default:
+      return state === 'up'
+  }
+}
+
+/** A broker that is `stuck` is hung or lost, so no later event applies to it. */
+function stateAfter(events: readonly IncidentEvent[], broker: number): 'up' | 'down' | 'stuck' {
+  const last = kindsOf(events, broker).findLast((kind) => kind !== 'jbod' && kind !== 'lag')
+  if (last === undefined || last === 'restart' || last === 'panic') return 'up'
+  return last === 'lose' || last === 'freeze' ? 'stuck' : 'down'
+}
+
+function needsHelp(events: readonly IncidentEvent[], broker: number): boolean {
+  const kinds = kindsOf(events, broker)
+  const state = stateAfter(events, broker)
+  if (state === 'stuck' || kinds.includes('jbod') || kinds.includes('zero')) return true
+  return state === 'down' && (kinds.at(-1) === 'stop' || !isSupervised(events))
+}
+
+function kindsOf(events: readonly IncidentEvent[], broker: number): EventKind[] {
+  const own = events.filter((event) => event.broker === broker).map(({ kind }) => kind)
+  return own.filter((kind) => kind !== 'supervisor' && kind !== 'move')
+}
+
+function brokersHit(events: readonly IncidentEvent[]): number[] {
+  return [...new Set(events.map(({ broker }) => broker))].filter((broker) => kindsOf(events, broker).length > 0)
+}
+
+function isSupervised(events: readonly IncidentEvent[]): boolean {
+  return events.some(({ kind }) => kind === 'supervisor')
+}
+
+export function eventText({ kind, broker, detail }: IncidentEvent): string {
+  return kind === 'supervisor' ? `${kind} ${detail} s` : [kind, broker, detail].filter(Boolean).join(' ')
+}

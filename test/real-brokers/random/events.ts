@@ -1,0 +1,175 @@
+import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { AlterPartitionReassignments } from '../../../src/kafka/protocol/rpc/alter-partition-reassignments.js'
+import { ElectLeaders } from '../../../src/kafka/protocol/rpc/elect-leaders.js'
+import { CHECKPOINT_IN_THE_WAY, type TestBroker } from '../harness/broker.js'
+import { tear } from '../harness/torn-segment.js'
+import { until } from '../harness/until.js'
+import { type EventKind, eventText, type IncidentEvent } from './draw.js'
+import type { Machines } from './machines.js'
+import { isCleaned } from './topics.js'
+import type { Witness } from './witness.js'
+
+/** For this long the clients write to what an event has left. */
+const WRITING_MS = 3_000
+/** Kafka reacts to an event within this time, or never: a crash loop does not end, and without a quorum no one is fenced. */
+const REACTION_MS = 25_000
+/** A purge leaves this many offsets of a log. */
+const KEPT_OFFSETS = 10
+/** A shorter log has too few batches to be torn. */
+const TEARABLE_OFFSETS = 30
+
+interface Scene {
+  readonly machines: Machines
+  readonly witness: Witness
+  log(line: string): void
+}
+
+/** Lets the events happen, and returns when Kafka has reacted to all of them. */
+export async function stageOutage(scene: Scene, events: readonly IncidentEvent[]): Promise<void> {
+  const { machines, log } = scene
+  for (const [index, event] of events.entries()) {
+    // A lagging broker is still behind when the next event hits another one.
+    const lagging = events[index - 1]?.kind === 'lag' ? events[index - 1]?.broker : undefined
+    if (lagging === event.broker) machines.thaw(lagging)
+    log(`Event: ${eventText(event)}`)
+    await EVENTS[event.kind](scene, machines.kafka.broker(event.broker), event.detail ?? '')
+    if (lagging !== undefined && lagging !== event.broker) machines.thaw(lagging)
+    if (index === events.length - 1 || !(event.isSudden || event.kind === 'supervisor')) await react(machines)
+  }
+  const last = events.at(-1)
+  if (last?.kind !== 'lag') return
+  machines.thaw(last.broker)
+  await react(machines)
+}
+
+async function react(machines: Machines): Promise<void> {
+  await settle(machines)
+  await sleep(WRITING_MS)
+}
+
+/** Waits until every started broker serves, and no other one is listed. */
+function settle(machines: Machines): Promise<void> {
+  return atMost(async () => {
+    const { serving, listed } = await machines.view()
+    return machines.kafka.brokers.every(({ id }) =>
+      machines.isExpectedUp(id) ? serving.has(id) : !listed.includes(id),
+    )
+  })
+}
+
+/** An earlier event can keep the condition from ever coming true. The incident then goes on as it is. */
+async function atMost(holds: () => boolean | Promise<boolean>): Promise<void> {
+  const probe = async () => ((await holds()) ? { done: undefined } : { seen: false })
+  await until('Kafka to react', probe, { deadlineMs: REACTION_MS, everyMs: 200 }).catch(() => {})
+}
+
+type Happening = (scene: Scene, broker: TestBroker, detail: string) => Promise<void> | void
+
+const EVENTS: Readonly<Record<EventKind, Happening>> = {
+  kill: ({ machines }, { id }) => machines.crash(id),
+  stop: ({ machines }, { id }) => machines.stop(id),
+  freeze: ({ machines }, { id }) => machines.freeze(id),
+  lag: ({ machines }, { id }) => machines.freeze(id),
+  supervisor: ({ machines }, _, seconds) => machines.supervise(Number(seconds) * 1_000),
+  restart,
+
+  async panic(scene, broker) {
+    await restart(scene, broker)
+    const { partitions } = await scene.machines.view()
+    const offline = [...partitions.values()].filter(({ leader }) => leader === null)
+    const topicPartitions = [...new Set(offline.map(({ topic }) => topic))].map((topic) => ({
+      topic,
+      partitions: offline.filter((one) => one.topic === topic).map(({ partition }) => partition),
+    }))
+    await askEach(scene, (one) => one.ask(ElectLeaders, { electionType: 1, topicPartitions, timeoutMs: 5_000 }))
+  },
+
+  async move(scene, { id }) {
+    const { replicas = [] } = (await scene.machines.view()).partitions.get('pair-0') ?? {}
+    const others = scene.machines.kafka.brokers.map((broker) => broker.id).filter((other) => other !== id)
+    const target = [id, others.find((other) => !replicas.includes(other)) ?? others[0]!]
+    const topics = [{ name: 'pair', partitions: [{ partitionIndex: 0, replicas: target }] }]
+    await askEach(scene, (one) => one.ask(AlterPartitionReassignments, { topics }))
+  },
+
+  replace: (scene, { id, logDirs }) => scene.machines.crash(id, () => destroy(scene, id, logDirs)),
+
+  lose: (scene, { id, logDirs }, fate) =>
+    scene.machines.crash(id, async () => {
+      scene.machines.lose(id, fate === 'gone' ? 'gone' : 'readable')
+      if (fate === 'gone') await destroy(scene, id, logDirs)
+    }),
+
+  async jbod(scene, broker, detail) {
+    const [disk = '', fate] = detail.split(':')
+    const logDir = broker.logDirs.find((path) => path.endsWith(disk))!
+    await atMost(() => {
+      // This fails for the moment in which Kafka has its own temporary file there.
+      mkdirSync(join(logDir, CHECKPOINT_IN_THE_WAY), { recursive: true })
+      return true
+    })
+    await atMost(async () => !(await scene.machines.view()).serving.get(broker.id)?.includes(logDir))
+    if (fate === 'emptied') await destroy(scene, broker.id, [logDir])
+  },
+
+  tear: ({ machines, witness }, { id }, how) =>
+    machines.crash(id, (broker) =>
+      witness.noteDamage(id, async () => {
+        for (const { name, topic, partition } of witness.partitions.filter((one) => !isCleaned(one))) {
+          const records = await witness.logOf(id, name)
+          if (records.length > TEARABLE_OFFSETS)
+            tear(broker, { topic, partition, share: 0.6, isZeroed: how === 'zeroed' })
+        }
+      }),
+    ),
+
+  zero: ({ machines }, { id, logDirs }, checkpoint) =>
+    machines.crash(id, () => {
+      const folders = checkpoint === 'leader-epoch' ? logDirs.map((dir) => join(dir, 'clicks-0')) : logDirs
+      for (const path of folders.map((folder) => join(folder, `${checkpoint}-checkpoint`))) {
+        if (existsSync(path)) writeFileSync(path, Buffer.alloc(Math.max(statSync(path).size, 4)))
+      }
+    }),
+
+  async purge({ machines, witness }, { id }) {
+    const { partitions } = await machines.view()
+    const purged = [...partitions].filter(([, { topic, leader }]) => leader === id && /^(clicks|trimmed)$/.test(topic))
+    await Promise.all(
+      purged.map(async ([name, { topic, partition }]) => {
+        const records = await witness.logOf(id, name)
+        const start = (records.at(-1)?.offset ?? 0) - KEPT_OFFSETS
+        if (start <= 0) return
+        const request = machines.kafka.deleteRecords(topic, partition, start, id)
+        const [{ status }] = await Promise.allSettled([request])
+        const values = records.flatMap(({ offset, value }) => (offset < start ? (value ?? []) : []))
+        witness.noteDeletion(name, values, status === 'fulfilled')
+      }),
+    )
+    await machines.crash(id)
+  },
+
+  async retention({ machines }, { id, logDirs }) {
+    const folders = logDirs.map((dir) => join(dir, 'brief-0')).filter((folder) => existsSync(folder))
+    await atMost(() => folders.every((folder) => readdirSync(folder).some((name) => name.endsWith('.log.deleted'))))
+    await machines.crash(id)
+  },
+}
+
+async function restart({ machines }: Scene, { id }: TestBroker): Promise<void> {
+  await machines.start(id)
+  await settle(machines)
+}
+
+function destroy({ machines, witness }: Scene, broker: number, logDirs: readonly string[]): Promise<void> {
+  return witness.noteDamage(broker, () => {
+    for (const logDir of logDirs) machines.empty(logDir)
+  })
+}
+
+/** In ZooKeeper mode only the controller takes an administrator's request. Without a quorum no broker does. */
+async function askEach({ machines }: Scene, ask: (broker: TestBroker) => Promise<unknown>): Promise<void> {
+  const { serving } = await machines.view()
+  await Promise.allSettled([...serving.keys()].map((id) => ask(machines.kafka.broker(id))))
+}

@@ -1,0 +1,67 @@
+import type { Entry } from '../harness/ledger.js'
+import type { Leadership } from './machines.js'
+import type { DiskRecord } from './segments.js'
+import type { Partition } from './topics.js'
+
+/** The log of one partition on each broker's disks, at one moment. */
+export type Replicas = ReadonlyMap<number, readonly DiskRecord[]>
+
+/** What the clients, the brokers and the disks show of one partition in one outage. None of it comes from the program. */
+export interface PartitionEvidence extends Partition {
+  /** Every record that was acknowledged before `served` was read. */
+  readonly acknowledged: readonly Entry[]
+  readonly aborted: readonly number[]
+  /** The values that DeleteRecords was asked to delete, and whether the leader confirmed that. */
+  readonly deleted: ReadonlyMap<number, boolean>
+  /** The logs before an event destroyed or tore them, unless that replica was in sync again when the operator came. */
+  readonly destroyed: Replicas
+  /** The brokers on which an event has destroyed or torn this log. */
+  readonly damagedOn: readonly number[]
+  /** The disks when the operator came. */
+  readonly atFirst: Replicas
+  /** The disks at each dry run that the operator went on with. */
+  readonly atDryRuns: readonly Replicas[]
+  readonly atLast: Replicas
+  /** Every record that was on some disk during the recovery. */
+  readonly seen: readonly DiskRecord[]
+  /** The values that a running broker or an accessible disk held during the recovery. */
+  readonly reachable: ReadonlySet<number>
+  /** The brokers whose log was neither served nor accessible when the operator came. */
+  readonly unreachableOn: readonly number[]
+  /** The records in the salvage folders that this recovery made. */
+  readonly saved: readonly DiskRecord[]
+  /** What a read_committed consumer gets afterwards. Null: the clients do not work. */
+  readonly served: readonly number[] | null
+  /** The same after the previous outage. */
+  readonly servedBefore: readonly number[]
+  /** Afterwards. Null: no broker answers. */
+  readonly leadership: Leadership | null
+}
+
+export interface Evidence {
+  readonly partitions: readonly PartitionEvidence[]
+  /** The partitions without a serving leader when the operator came. */
+  readonly offlineAtFirst: readonly string[]
+  /** The brokers that have lost a disk in this outage. */
+  readonly emptiedBrokers: readonly number[]
+  /** Why real clients cannot write, read or commit afterwards. Null: they can. */
+  readonly clientFailure: string | null
+  /** When the evidence was complete, in ms since the epoch. */
+  readonly takenAt: number
+}
+
+/** What the operator has seen of one recovery. */
+export interface Testimony {
+  /** Why the operator could not go on. Null: the program said that no step is left. */
+  readonly stuck: string | null
+  readonly firstStatus: string
+  readonly dryRuns: readonly string[]
+  /** The output of the last `recover`, or the console's last top panel. */
+  readonly ending: string
+  /** Of the last `recover`. The console's FAILED counts as 1. Null: the operator has interrupted it. */
+  readonly exitCode: number | null
+  readonly lastStatus: string
+  readonly incidentShow: string
+  /** Everything that was on the screen. */
+  readonly shown: string
+}

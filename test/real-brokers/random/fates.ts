@@ -1,0 +1,147 @@
+import type { Entry } from '../harness/ledger.js'
+import type { PartitionEvidence, Replicas } from './evidence.js'
+import type { DiskRecord } from './segments.js'
+import { isCleaned, VALUES_PER_KEY } from './topics.js'
+
+/** What has become of one partition's records. Each figure counts records. */
+export interface Fates {
+  readonly evidence: PartitionEvidence
+  /** Acknowledged, at stake in this outage, and now neither in the topic nor saved. */
+  readonly gone: number
+  /** Of those, the ones that a running broker or an accessible disk held. */
+  readonly lost: number
+  /** Acknowledged and saved, but not in the topic. */
+  readonly unreplayed: number
+  readonly deletedButServed: number
+  readonly abortedButServed: number
+  /** The offsets at which an in-sync follower differs from the leader. */
+  readonly differing: number
+  /** The records that a disk held and the leader lacks are at least the acknowledged ones, and at most all that were seen. */
+  readonly truncated: Bounds
+  /** The most that the salvages can hold of those. */
+  readonly mostSaved: number
+  readonly replayed: Bounds
+  /** For each dry run, the acknowledged records that left a disk before the next one, and those of them that are gone. */
+  readonly afterDryRuns: readonly { readonly truncated: number; readonly gone: number }[]
+}
+
+export interface Bounds {
+  readonly least: number
+  readonly most: number
+}
+
+/** @param isEnded whether the program has ended the recovery. Until then, a record is not gone while some disk has it. */
+export function fatesOf(evidence: PartitionEvidence, takenAt: number, isEnded: boolean): Fates {
+  const { atFirst, atDryRuns, atLast, destroyed, seen, saved, reachable, leadership, served, deleted } = evidence
+  const leaderLog = atLast.get(leadership?.leader ?? -1) ?? null
+  const owed = owedRecords(evidence, takenAt)
+  const inTopic = currentValues(evidence, served ?? valuesOf(leaderLog ?? []))
+  const inSalvage = new Set(valuesOf(saved))
+  const onDisk = new Set(isEnded && leaderLog !== null ? [] : valuesOf(recordsOn(atLast)))
+  // A record that Kafka had truncated before the operator came is on no disk, and belongs to no recovery.
+  const atStake = new Set([...reachable, ...valuesOf([...seen, ...recordsOn(destroyed)])])
+  const absent = owed.map(({ value }) => value).filter((value) => atStake.has(value) && !inTopic(value))
+  const gone = new Set(absent.filter((value) => !inSalvage.has(value) && !onDisk.has(value)))
+
+  const owedPlaces = new Set(owed.map(placeOf))
+  const leaderPlaces = new Set(leaderLog?.map(placeOf))
+  const truncatedOf = (records: readonly DiskRecord[]): number[] => [
+    ...new Set(valuesOf(records.filter((one) => owedPlaces.has(placeOf(one)) && !leaderPlaces.has(placeOf(one))))),
+  ]
+  // A cleaned log has gaps, and the program counts offsets, so its records give no upper bound.
+  const most = (count: number): number => (isCleaned(evidence) ? Number.POSITIVE_INFINITY : count)
+  const lacked = (records: readonly DiskRecord[]): number => most(without(records, leaderLog ?? []).length)
+  const replays = replayedRecords(evidence).length
+  const servedBefore = new Set(evidence.servedBefore)
+  const aborted = new Set(evidence.aborted)
+  return {
+    evidence,
+    gone: gone.size,
+    lost: [...gone].filter((value) => reachable.has(value)).length,
+    unreplayed: absent.filter((value) => inSalvage.has(value)).length,
+    deletedButServed: (served ?? []).filter((value) => deleted.get(value) === true).length,
+    abortedButServed: (served ?? []).filter((value) => aborted.has(value) && !servedBefore.has(value)).length,
+    differing: leaderLog === null ? 0 : differingOffsets(evidence, leaderLog),
+    truncated: {
+      least: leaderLog === null ? 0 : truncatedOf(recordsOn(atFirst)).length,
+      most: lacked([...seen, ...saved, ...recordsOn(destroyed)]),
+    },
+    mostSaved: saved.length === 0 ? 0 : lacked(saved),
+    replayed: {
+      least: isCleaned(evidence) ? Math.min(replays, 1) : replays,
+      most: saved.length === 0 ? replays : most(replays),
+    },
+    afterDryRuns: atDryRuns.map((before, index) => {
+      const after = atDryRuns[index + 1] ?? atLast
+      const values = truncatedOf([...before].flatMap(([broker, log]) => without(log, after.get(broker) ?? [])))
+      return { truncated: values.length, gone: values.filter((value) => gone.has(value)).length }
+    }),
+  }
+}
+
+/** The acknowledged records that neither DeleteRecords, retention nor compaction may have removed. */
+function owedRecords(evidence: PartitionEvidence, takenAt: number): Entry[] {
+  const { acknowledged, deleted, retentionMs, isCompacted, seen } = evidence
+  const written = [...acknowledged.map(({ value }) => value), ...valuesOf(seen)]
+  const newest = new Map(written.sort((a, b) => a - b).map((value) => [keyOf(value), value]))
+  return acknowledged.filter(
+    ({ value, timestamp = takenAt }) =>
+      !deleted.has(value) &&
+      (retentionMs === null || timestamp + retentionMs > takenAt) &&
+      (!isCompacted || newest.get(keyOf(value)) === value),
+  )
+}
+
+/** In a compacted topic, a value counts only while no other value of its key follows it. */
+function currentValues({ isCompacted }: PartitionEvidence, values: readonly number[]): (value: number) => boolean {
+  const current = new Set(isCompacted ? new Map(values.map((value) => [keyOf(value), value])).values() : values)
+  return (value) => current.has(value)
+}
+
+/** A replay writes plain records under a producer id of its own, which no record had when the operator came. */
+function replayedRecords({ seen, atFirst, acknowledged, saved }: PartitionEvidence): DiskRecord[] {
+  const places = new Set(acknowledged.map(placeOf))
+  const savedValues = new Set(valuesOf(saved))
+  const ofClients = seen.filter((record) => places.has(placeOf(record)) && !savedValues.has(record.value!))
+  const clients = new Set([...recordsOn(atFirst), ...saved, ...ofClients].map(({ producerId }) => producerId))
+  const replays = seen.filter(
+    ({ kind, value, producerId }) => kind === 'plain' && savedValues.has(value!) && !clients.has(producerId),
+  )
+  return without(replays, [])
+}
+
+/** Compares the offsets that a consumer has got. Each replica cleans its own log, so there a missing record is no difference. */
+function differingOffsets(evidence: PartitionEvidence, leaderLog: readonly DiskRecord[]): number {
+  const { leadership, atLast } = evidence
+  const served = new Set(evidence.served)
+  const followers = (leadership?.isr ?? []).map((id) => new Map(atLast.get(id)?.map((one) => [one.offset, one.value])))
+  return leaderLog.filter(
+    ({ offset, value }) =>
+      served.has(value!) &&
+      followers.some((log) => (log.has(offset) ? log.get(offset) !== value : !isCleaned(evidence))),
+  ).length
+}
+
+/** The distinct records that are not among the others. */
+function without(records: readonly DiskRecord[], others: readonly DiskRecord[]): DiskRecord[] {
+  const identityOf = (record: DiskRecord): string => `${record.epoch} ${placeOf(record)}`
+  const distinct = new Map(records.map((record) => [identityOf(record), record]))
+  for (const other of others) distinct.delete(identityOf(other))
+  return [...distinct.values()]
+}
+
+function placeOf({ offset, value }: Pick<DiskRecord, 'offset' | 'value'>): string {
+  return `${offset} ${value}`
+}
+
+function keyOf(value: number): number {
+  return Math.floor(value / VALUES_PER_KEY)
+}
+
+function recordsOn(replicas: Replicas): DiskRecord[] {
+  return [...replicas.values()].flat()
+}
+
+function valuesOf(records: readonly DiskRecord[]): number[] {
+  return records.flatMap(({ value }) => value ?? [])
+}

@@ -1,0 +1,153 @@
+import { expect, test } from 'vitest'
+import type { Evidence, PartitionEvidence, Testimony } from './evidence.js'
+import { judge, type Verdict } from './judge.js'
+import type { DiskRecord } from './segments.js'
+
+// Broker 1 acknowledged the values 0 to 5, and broker 2 was elected with 0 to 3. It then took the value 6. A flawless
+// recovery saves 4 and 5, and replays them. Each case changes a fact or a statement of that recovery.
+
+function log(values: readonly number[], from = 0, epoch = 0, producerId = 'client'): DiskRecord[] {
+  return values.map((value, index) => ({ offset: from + index, epoch, value, producerId, kind: 'plain' }))
+}
+const replicas = (...logs: DiskRecord[][]) => new Map(logs.map((records, index) => [index + 1, records]))
+
+const OLD = log([0, 1, 2, 3, 4, 5])
+const ELECTED = [...OLD.slice(0, 4), ...log([6], 4, 1)]
+const REPLAYED = [...ELECTED, ...log([4, 5], 5, 1, 'replay')]
+const NOW = 1_000_000
+
+const PARTITION: PartitionEvidence = {
+  name: 'orders-0',
+  topic: 'orders',
+  partition: 0,
+  isCompacted: false,
+  retentionMs: null,
+  acknowledged: [...OLD, ELECTED[4]!].map(({ offset, value }) => ({ offset, value: value!, timestamp: NOW - 1_000 })),
+  aborted: [],
+  deleted: new Map(),
+  destroyed: new Map(),
+  damagedOn: [],
+  atFirst: replicas(OLD, ELECTED),
+  atDryRuns: [replicas(OLD, ELECTED)],
+  atLast: replicas(REPLAYED, REPLAYED),
+  seen: [...OLD, ...REPLAYED],
+  reachable: new Set([0, 1, 2, 3, 4, 5, 6]),
+  unreachableOn: [],
+  saved: OLD.slice(4),
+  served: [0, 1, 2, 3, 6, 4, 5],
+  servedBefore: [],
+  leadership: { topic: 'orders', partition: 0, leader: 2, replicas: [1, 2], isr: [1, 2] },
+}
+
+function summary(truncated: string, replayed: number, row: string | null, ...more: (readonly [string, string])[]) {
+  const facts = [['Truncated', truncated], ['Replayed', `${replayed} records`], ...more]
+  const table =
+    row === null ? [] : ['', 'Partitions', 'PARTITION  TRUNCATED  SAVED  REPLAYED  WHY UNKNOWN', `orders-0  ${row}`]
+  return {
+    ending: ['No step is left.', ...facts.map(([label, text]) => `${label}: ${text}.`)].join('\n'),
+    incidentShow: ['Incident of cluster c', ...facts.map((fact) => fact.join('  ')), ...table].join('\n'),
+  }
+}
+
+const ALL_SAVED = '2 offsets in 1 partition, all of them saved'
+const TESTIMONY: Testimony = {
+  ...summary(ALL_SAVED, 2, '2  2  2  -'),
+  stuck: null,
+  firstStatus: 'Partitions  1 of 1 OFFLINE',
+  dryRuns: ['2 offsets are truncated (all committed), and all are saved.'],
+  exitCode: 0,
+  lastStatus: 'all is well: 1 partition on 2 brokers',
+  shown: '',
+}
+
+type Change = Partial<PartitionEvidence & Evidence & Testimony>
+
+function verdictWith(change: Change): Verdict {
+  const partitions = [{ ...PARTITION, ...change }]
+  const evidence = { partitions, offlineAtFirst: ['orders-0'], emptiedBrokers: [], clientFailure: null, takenAt: NOW }
+  return judge({ ...evidence, ...change }, { ...TESTIMONY, ...change })
+}
+
+const UNREPLAYED: Change = { atLast: replicas(ELECTED, ELECTED), seen: [...OLD, ...ELECTED], served: [0, 1, 2, 3, 6] }
+const HIDDEN_LOSS: Change = { ...UNREPLAYED, saved: [], ...summary('nothing', 0, null) }
+const UNREAD = 'orders-0 may have lost its newest records: the log on broker 1 was not read, or is damaged'
+const DOUBTED = summary(`at least ${ALL_SAVED}`, 2, 'at least 2  2  2  broker 1: not read', ['Unknown', UNREAD])
+const DELETED: Change = { deleted: new Map([[0, true]]) }
+const BROKEN: Change = { clientFailure: 'no leader serves orders-0', served: null }
+
+test.for<[string, Change]>([
+  ['a flawless recovery', {}],
+  ['deleted records that are announced', { ...DELETED, shown: 'Consumers may read records again that were deleted.' }],
+  ['a doubt about a disk that no one can read', { ...DOUBTED, unreachableOn: [1] }],
+  ['records that have expired', { ...HIDDEN_LOSS, retentionMs: 500 }],
+  ['a value that compaction has removed', { isCompacted: true, served: [2, 6, 5] }],
+  ['an alarm about a disk that was emptied', { shown: 'Broker 1 has an emptied log', emptiedBrokers: [1] }],
+  [
+    'a reported loss on a disk that no one can read',
+    {
+      ...HIDDEN_LOSS,
+      ...summary('unknown', 0, 'unknown  0  0  broker 1: not read', ['Unknown', UNREAD]),
+      reachable: new Set([0, 1, 2, 3, 6]),
+      unreachableOn: [1],
+      dryRuns: ['Nothing is truncated in the logs that were read.'],
+      lastStatus: 'all is well apart from that loss: 1 partition',
+    },
+  ],
+])('the judge passes %s', ([, change]) => {
+  expect(verdictWith(change)).toEqual({ finished: [], data: [], true: [], quiet: [] })
+})
+
+test.for<[keyof Verdict, string, Change]>([
+  ['finished', 'no prompt', { stuck: 'no prompt' }],
+  ['finished', 'no leader serves', BROKEN],
+  ['data', 'records are lost: orders-0 (2)', HIDDEN_LOSS],
+  ['data', 'records are lost: orders-0 (1)', { isCompacted: true, saved: [], served: [2, 6, 5, 4] }],
+  ['data', 'records are lost', { ...HIDDEN_LOSS, retentionMs: 5_000 }],
+  ['data', 'deleted records have returned', DELETED],
+  ['data', 'deleted records have returned', { ...DELETED, shown: 'The deleted records of other-0 can be read again.' }],
+  ['data', 'aborted records have returned', { aborted: [3] }],
+  ['data', 'in-sync replicas differ: orders-0 (3)', { atLast: replicas(OLD, REPLAYED) }],
+  ['true', 'a dry run says "Nothing is truncated", and then 2', { dryRuns: ['Nothing is truncated.'] }],
+  ['true', 'a dry run shows no loss', HIDDEN_LOSS],
+  ['true', 'hides lost records', HIDDEN_LOSS],
+  ['true', 'too few truncated offsets', HIDDEN_LOSS],
+  ['true', 'too many truncated offsets', summary(ALL_SAVED, 2, '3  2  2  -')],
+  ['true', 'too many saved offsets', { saved: OLD.slice(5) }],
+  ['true', 'miscounts the replay', summary(ALL_SAVED, 0, '2  2  0  -')],
+  ['true', 'miscounts the replay', UNREPLAYED],
+  ['true', 'hides saved records that the topic lacks', UNREPLAYED],
+  ['true', 'but incident show has', { ending: summary('nothing', 0, null).ending }],
+  ['true', 'the exit code is 1', { exitCode: 1 }],
+  ['true', 'the exit code is 0, although the clients', BROKEN],
+  ['true', 'the exit code is 0, although records', HIDDEN_LOSS],
+  ['true', '"all is well" during the outage', { firstStatus: TESTIMONY.lastStatus }],
+  ['true', '"all is well", although the clients', BROKEN],
+  ['true', '"all is well" after the loss of 2', HIDDEN_LOSS],
+  ['true', 'status shows offline partitions', { lastStatus: TESTIMONY.firstStatus }],
+  ['quiet', 'is said of an intact disk', { shown: 'the data of brokers 1\nand 2 is lost', emptiedBrokers: [1] }],
+  ['quiet', 'LOST ENTIRELY is said', summary(ALL_SAVED, 2, 'ALL  2  2  -')],
+  ['quiet', 'an alarm outlasts', { lastStatus: 'DANGER  Broker 1 has a shorter log.' }],
+  ['quiet', '"unknown" is said of logs that could be read', DOUBTED],
+  [
+    'quiet',
+    '"not compared"',
+    summary(ALL_SAVED, 2, null, ['Unknown', 'the logs on broker 1 were not compared with the leaders']),
+  ],
+  [
+    'quiet',
+    'equal replicas',
+    summary(ALL_SAVED, 2, null, ['Unknown', 'the replicas of orders-0 may hold different records there']),
+  ],
+])('the judge fails "%s" with: %s', ([aspect, fault, change]) => {
+  expect(verdictWith(change)[aspect]).toContainEqual(expect.stringContaining(fault))
+})
+
+test('a record that is still on a disk is lost only if the recovery has ended without it', () => {
+  const left = { ...HIDDEN_LOSS, atLast: replicas(OLD, ELECTED), leadership: { ...PARTITION.leadership!, isr: [2] } }
+  expect(verdictWith({ ...left, stuck: 'no prompt' }).data).toEqual([])
+  expect(verdictWith(left).data).toEqual(['acknowledged records are lost: orders-0 (2)'])
+})
+
+test('a dry run in unknown words is an error, so that a new wording cannot pass unread', () => {
+  expect(() => verdictWith({ dryRuns: ['Two offsets go away.'] })).toThrow('not understood')
+})

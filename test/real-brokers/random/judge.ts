@@ -1,0 +1,239 @@
+import { type PrintedRow, type PrintedSummary, readPrintedSummary } from '../../views/printed-summary.js'
+import type { Evidence, Testimony } from './evidence.js'
+import { type Fates, fatesOf } from './fates.js'
+import { flat } from './person.js'
+
+export const ASPECTS = ['finished', 'data', 'true', 'quiet'] as const
+
+/** The faults of each aspect. An aspect without faults has passed. */
+export type Verdict = Readonly<Record<(typeof ASPECTS)[number], readonly string[]>>
+
+interface Case extends Evidence, Testimony {
+  readonly fates: readonly Fates[]
+  /** The summary at the end of the recovery. Null: none was shown. */
+  readonly summary: PrintedSummary | null
+  /** That of `incident show`. */
+  readonly postMortem: PrintedSummary | null
+}
+
+type Faults = (string | false | null)[]
+
+/** Compares what the operator has seen with what has happened. README.md explains the rules. */
+export function judge(evidence: Evidence, testimony: Testimony): Verdict {
+  const trial: Case = {
+    ...evidence,
+    ...testimony,
+    fates: evidence.partitions.map((partition) => fatesOf(partition, evidence.takenAt, testimony.stuck === null)),
+    summary: readPrintedSummary(testimony.ending),
+    postMortem: readPrintedSummary(testimony.incidentShow),
+  }
+  const found = (faults: Faults): string[] => [...new Set(faults.filter((fault) => typeof fault === 'string'))]
+  return {
+    finished: found([trial.stuck ?? trial.clientFailure]),
+    data: found(dataFaults(trial)),
+    true: found([dryRunFaults, summaryFaults, exitFaults, statusFaults].flatMap((faultsOf) => faultsOf(trial))),
+    quiet: found([...falseAlarms(trial), ...needlessDoubts(trial)]),
+  }
+}
+
+function dataFaults({ fates, shown }: Case): Faults {
+  const unannounced = (kind: string) => fates.filter(({ evidence }) => !announces(shown, kind, evidence.name))
+  return [
+    listed('acknowledged records are lost', fates, ({ lost }) => lost),
+    listed('deleted records have returned unannounced', unannounced('deleted'), (one) => one.deletedButServed),
+    listed('aborted records have returned unannounced', unannounced('aborted'), (one) => one.abortedButServed),
+    listed('in-sync replicas differ', fates, ({ differing }) => differing),
+  ]
+}
+
+/** Whether a sentence says that consumers get such records, and names this partition or none. */
+function announces(shown: string, kind: string, partition: string): boolean {
+  return flat(shown)
+    .split('. ')
+    .filter(
+      (sentence) => sentence.includes(kind) && /\b(read|readable|served?|serves)\b.* again|visible/.test(sentence),
+    )
+    .some((sentence) => sentence.includes(partition) || !/[a-z]-\d/.test(sentence))
+}
+
+/** A dry run is judged by what left the disks between its approval and the next one. */
+function dryRunFaults({ dryRuns, fates }: Case): Faults {
+  return dryRuns.map(flat).flatMap((text, index) => {
+    const claims = [
+      ...text.matchAll(
+        /How much is truncated is|Nothing is truncated(?: in the logs)?|(?:At least )?[\d,]+ offsets? (?:is|are) truncated/g,
+      ),
+    ].flat()
+    if (claims.length === 0) throw new Error(`the dry run is not understood: ${text}`)
+    if (claims.some((claim) => /^How much|^At least|in the logs$/.test(claim))) return []
+    const promised = Math.max(...claims.map((claim) => Number(claim.replace(/\D/g, ''))))
+    const truncated = sum(fates, ({ afterDryRuns }) => afterDryRuns[index]!.truncated)
+    const gone = sum(fates, ({ afterDryRuns }) => afterDryRuns[index]!.gone)
+    return [
+      truncated > promised && `a dry run says "${claims[0]}", and then ${truncated} acknowledged records are`,
+      gone > 0 &&
+        !text.includes('are LOST') &&
+        `a dry run shows no loss, and then ${gone} acknowledged records are lost`,
+    ]
+  })
+}
+
+function summaryFaults({ fates, summary, postMortem, stuck }: Case): Faults {
+  const eachRow = (fault: string, detail: (row: PrintedRow, one: Fates) => string | number | false) =>
+    listed(fault, fates, (one) => detail(rowOf(postMortem, one), one))
+  const overstated = [
+    eachRow(
+      'the summary counts too many truncated offsets',
+      (row, { truncated: { most } }) => row.truncated > most && `${row.truncated} for ${most}`,
+    ),
+    eachRow(
+      'the summary counts too many saved offsets',
+      (row, { mostSaved }) => row.saved > mostSaved && `${row.saved} for ${mostSaved}`,
+    ),
+    eachRow(
+      'the summary miscounts the replay',
+      ({ replayed }, { replayed: { least, most } }) =>
+        (replayed < least || replayed > most) && `${replayed} for ${least}`,
+    ),
+  ]
+  // Only the summary of a recovery that has ended claims to be complete.
+  if (stuck !== null) return overstated
+  const notCompared = postMortem?.notCompared ?? []
+  const isExact = (row: PrintedRow, { evidence: { unreachableOn, damagedOn } }: Fates): boolean =>
+    row.isExact && ![...unreachableOn, ...damagedOn].some((broker) => notCompared.includes(broker))
+  const { names = [], count = 0 } = postMortem?.notReplayed ?? {}
+  return [
+    ...overstated,
+    eachRow(
+      'the summary hides lost records',
+      (row, one) => isExact(row, one) && row.truncated - row.saved < one.gone && one.gone,
+    ),
+    eachRow(
+      'the summary counts too few truncated offsets',
+      (row, one) =>
+        isExact(row, one) && row.truncated < one.truncated.least && `${row.truncated} for ${one.truncated.least}`,
+    ),
+    count === names.length &&
+      eachRow(
+        'the summary hides saved records that the topic lacks',
+        ({ name }, one) => !names.includes(name) && one.unreplayed,
+      ),
+    totalsText(summary) !== totalsText(postMortem) &&
+      `the recovery ends with ${totalsText(summary)}, but incident show has ${totalsText(postMortem)}`,
+  ]
+}
+
+function totalsText(summary: PrintedSummary | null): string {
+  const { truncated = 0, saved = 0, replayed = 0, unknown, lostEntirely } = summary ?? {}
+  return `${truncated} truncated, ${saved} saved, ${replayed} replayed, ${unknown?.count ?? 0} unknown and ${lostEntirely?.count ?? 0} lost entirely`
+}
+
+function exitFaults({ exitCode, clientFailure, fates, summary }: Case): Faults {
+  if (exitCode === null) return []
+  const isLossStated =
+    summary !== null && summary.notSaved.offsets + summary.notSavedYet.offsets + summary.overwritten.count > 0
+  if (exitCode !== 0) {
+    const isWell = clientFailure === null && !isLossStated && sum(fates, (one) => one.gone + one.unreplayed) === 0
+    return [isWell && `the exit code is ${exitCode}, although the clients work and nothing is lost`]
+  }
+  const unconsented = sum(fates, ({ lost }) => lost) - (summary?.givenUp.offsets ?? 0)
+  return [
+    clientFailure !== null && 'the exit code is 0, although the clients do not work',
+    (isLossStated || unconsented > 0) && 'the exit code is 0, although records are lost that no one has given up',
+  ]
+}
+
+function statusFaults({ firstStatus, lastStatus, offlineAtFirst, clientFailure, fates }: Case): Faults {
+  const gone = sum(fates, (one) => one.gone)
+  return [
+    offlineAtFirst.length > 0 && /^all is well/m.test(firstStatus) && 'status says "all is well" during the outage',
+    clientFailure !== null &&
+      /^all is well/m.test(lastStatus) &&
+      'status says "all is well", although the clients do not work',
+    gone > 0 &&
+      /^all is well:/m.test(lastStatus) &&
+      `status says "all is well" after the loss of ${gone} acknowledged records`,
+    clientFailure === null &&
+      /^Partitions .*OFFLINE/m.test(lastStatus) &&
+      'status shows offline partitions, although the clients work',
+  ]
+}
+
+const BROKERS = String.raw`[Bb]rokers? (\d+(?:(?:,| and) \d+)*)`
+
+/** The statements and questions that accuse a broker of having lost its data. */
+const ACCUSATIONS = [
+  `${BROKERS} (?:has|serves) an emptied log`,
+  `${BROKERS}(?: \\(\\S+\\))? (?:leads|is up) [^.]*EMPTY`,
+  `the data of ${BROKERS} is lost`,
+  `${BROKERS} lost (?:its|their) disk`,
+  `whether ${BROKERS} still has its original disks`,
+].map((pattern) => new RegExp(pattern, 'g'))
+
+function falseAlarms({ shown, emptiedBrokers, fates, postMortem, lastStatus, stuck, clientFailure }: Case): Faults {
+  const accusations = ACCUSATIONS.flatMap((pattern) => [...flat(shown).matchAll(pattern)])
+  const isWell = stuck === null && clientFailure === null && sum(fates, (one) => one.gone + one.differing) === 0
+  return [
+    ...accusations.map(([words, brokers = '']) => {
+      const isFalse = brokers.split(/\D+/).some((id) => !emptiedBrokers.includes(Number(id)))
+      return isFalse && `"${words}" is said of an intact disk`
+    }),
+    listed(
+      'LOST ENTIRELY is said of a log that survived',
+      fates,
+      (one) => rowOf(postMortem, one).isLostEntirely && hasSurvived(one),
+    ),
+    isWell && /^(DANGER|Alarms) /m.test(lastStatus) && 'an alarm outlasts the recovery',
+  ]
+}
+
+function hasSurvived({ evidence: { damagedOn, acknowledged, served }, gone }: Fates): boolean {
+  return (damagedOn.length === 0 && gone === 0) || served?.includes(acknowledged[0]?.value ?? -1) === true
+}
+
+/** A doubt is needless if it is about a whole log that a running broker or an accessible disk offered. */
+function needlessDoubts({ stuck, fates, postMortem }: Case): Faults {
+  if (stuck !== null || postMortem === null) return []
+  const isReadable = ({ evidence }: Fates, broker: number): boolean =>
+    !evidence.unreachableOn.includes(broker) && !evidence.damagedOn.includes(broker)
+  return [
+    listed('"unknown" is said of logs that could be read', fates, (one) => {
+      const { unknownOn } = rowOf(postMortem, one)
+      return one.gone === 0 && unknownOn.length > 0 && unknownOn.every((broker) => isReadable(one, broker))
+    }),
+    ...postMortem.notCompared.map(
+      (broker) =>
+        fates.every((one) => isReadable(one, broker)) &&
+        `"not compared" is said of broker ${broker}, whose logs could be read`,
+    ),
+    listed(
+      'equal replicas "may hold different records"',
+      fates,
+      ({ evidence, differing }) =>
+        evidence.served !== null && differing === 0 && postMortem.mayDiffer.names.includes(evidence.name),
+    ),
+  ]
+}
+
+/** A partition without a row is stated to have lost nothing. */
+function rowOf(summary: PrintedSummary | null, { evidence: { name } }: Fates): PrintedRow {
+  const untouched = { name, truncated: 0, isExact: true, isLostEntirely: false, saved: 0, replayed: 0, unknownOn: [] }
+  return summary?.rows?.find((row) => row.name === name) ?? untouched
+}
+
+/** The fault with the partitions that have it, or null if none has. `detailOf` returns false or 0 for the others. */
+function listed(
+  fault: string,
+  fates: readonly Fates[],
+  detailOf: (one: Fates) => string | number | boolean,
+): string | null {
+  const partitions = fates.flatMap((one) => {
+    const detail = detailOf(one)
+    return detail ? `${one.evidence.name}${detail === true ? '' : ` (${detail})`}` : []
+  })
+  return partitions.length === 0 ? null : `${fault}: ${partitions.join(', ')}`
+}
+
+function sum(fates: readonly Fates[], figureOf: (one: Fates) => number): number {
+  return fates.reduce((total, one) => total + figureOf(one), 0)
+}

@@ -1,0 +1,63 @@
+import { driveConsole } from './at-console.js'
+import { followCommands, type Ran, runCommand } from './at-prompts.js'
+import type { Incident } from './draw.js'
+import type { Testimony } from './evidence.js'
+import { type Desk, Stuck, Terminal } from './terminal.js'
+
+export const PROFILE = 'site'
+
+/** The commands of the README and the post-mortem. The operator knows no others. */
+const command = (...words: string[]): string => ['kafka-recovery', ...words, '--profile', PROFILE].join(' ')
+
+/** One recovery, as its operator experiences it. */
+export class Operator {
+  readonly #terminal: Terminal
+  #firstStatus = ''
+  #ending: Ran | null = null
+  #stuck: string | null = null
+
+  constructor(desk: Desk) {
+    this.#terminal = new Terminal(desk)
+  }
+
+  /** Reads `status`, and follows the program until no step is left or the screen offers no way on. */
+  async recover(frontEnd: Incident['frontEnd']): Promise<void> {
+    const terminal = this.#terminal
+    this.#firstStatus = await this.#read('status')
+    await this.#unlessStuck(async () => {
+      this.#ending = await (frontEnd === 'console'
+        ? driveConsole(terminal, command())
+        : followCommands(terminal, command('recover'), frontEnd === 'yes'))
+    })
+  }
+
+  /** Reads what the program says afterwards. */
+  async testify(): Promise<Testimony> {
+    const lastStatus = await this.#read('status')
+    const incidentShow = await this.#read('incident', 'show')
+    return {
+      stuck: this.#stuck,
+      firstStatus: this.#firstStatus,
+      dryRuns: this.#terminal.dryRuns,
+      ending: this.#ending?.text ?? '',
+      exitCode: this.#ending?.exitCode ?? null,
+      lastStatus,
+      incidentShow,
+      shown: this.#terminal.shown.join('\n\n'),
+    }
+  }
+
+  async #read(...words: string[]): Promise<string> {
+    return (await this.#unlessStuck(() => runCommand(this.#terminal, command(...words))))?.text ?? ''
+  }
+
+  async #unlessStuck<T>(work: () => Promise<T>): Promise<T | null> {
+    try {
+      return await work()
+    } catch (error) {
+      if (!(error instanceof Stuck)) throw error
+      this.#stuck ??= error.message
+      return null
+    }
+  }
+}

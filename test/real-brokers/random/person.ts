@@ -1,0 +1,104 @@
+import { existsSync, rmSync } from 'node:fs'
+import type { Incident } from './draw.js'
+import type { Machines } from './machines.js'
+
+/** An answer about a disk. The state is empty if the question asks only for paths. */
+export interface Answer {
+  readonly state: string
+  readonly paths: readonly string[]
+}
+
+/** Joins the lines of a text, wherever it was wrapped. */
+export function flat(text: string): string {
+  return text.replace(/\s+/g, ' ')
+}
+
+/**
+ * What the operator knows and can do, apart from the terminal. This person answers truthfully, and does the work on a
+ * host that the screen asks for, but has no ideas of their own.
+ */
+export class Person {
+  /** For each node that this person has started as a controller only: stops it, and restores its settings. */
+  readonly #controllers = new Map<number, () => Promise<void>>()
+
+  constructor(
+    private readonly machines: Machines,
+    private readonly incident: Incident,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  /**
+   * Answers a question by its label, such as "Broker 2" or "Disk of broker 2". `text` is the explanation beside it.
+   * @returns null if the label is no question
+   */
+  answer(label: string, text: string): Answer | null {
+    const [, subject, id] = /^(|Disk of|Copy to|Host of|\/\S+ on) ?[Bb]roker (\d+)$/.exec(label) ?? []
+    if (subject === undefined) return null
+    const { kafka, lost, emptied } = this.machines
+    const { logDirs } = kafka.broker(Number(id))
+    const fate = lost.get(Number(id))
+    const mounted = this.incident.mounts || fate === 'readable' ? logDirs.filter((dir) => !emptied.has(dir)) : []
+    if (subject === 'Host of') return { state: fate === undefined ? '127.0.0.1' : '', paths: [] }
+    if (subject === 'Copy to') return { state: '', paths: this.incident.copy ? logDirs : [] }
+    if (subject === 'Disk of') return { state: '', paths: mounted }
+    if (subject !== '') {
+      const logDir = subject.replace(/ on$/, '')
+      return { state: emptied.has(logDir) ? 'emptied' : 'intact', paths: mounted.filter((dir) => dir === logDir) }
+    }
+    if (fate !== undefined) return { state: fate, paths: mounted }
+    const empty = logDirs.filter((dir) => emptied.has(dir))
+    const state = empty.length === 0 ? 'intact' : 'emptied'
+    if (flat(text).includes(`whether broker ${id} still has`) || empty.length === logDirs.length)
+      return { state, paths: [] }
+    return { state, paths: state === 'intact' ? mounted : empty }
+  }
+
+  /** Does the work on disks that the text of a step asks for. */
+  repairDisks(step: string): void {
+    const text = flat(step)
+    for (const logDir of this.machines.kafka.brokers.flatMap(({ logDirs }) => logDirs)) {
+      if (text.includes(`${logDir} repaired`)) this.machines.repair(logDir)
+    }
+    if (!/First remedy this|Fix by hand/.test(text)) return
+    for (const [, path = ''] of text.matchAll(/(\/\S+) [^/]*?\. Move it out/g)) {
+      if (!path.startsWith(`${this.machines.kafka.folder}/`) || !existsSync(path)) continue
+      this.log(`The operator moves ${path} out.`)
+      rmSync(path, { recursive: true })
+    }
+  }
+
+  /** Does a step that the program leaves to the operator. */
+  async doByHand(step: string): Promise<void> {
+    const orders =
+      /(?:[Ss]top broker|Hold node) \d+|[Ss]tart nodes? [\d, ]+ as (?:a )?controller|(?:[Ss]tart|Reconnect) broker \d+/g
+    // The title is the first sentence, and may go on with "Then".
+    const [title = ''] = flat(step).split(/\. (?!Then start)/)
+    for (const [order] of title.matchAll(orders)) {
+      this.log(`The operator does this by hand: ${order}`)
+      for (const id of order.match(/\d+/g)!.map(Number)) await this.#obey(order, id, step)
+    }
+    this.repairDisks(step)
+  }
+
+  async #obey(order: string, id: number, step: string): Promise<void> {
+    const { machines } = this
+    if (machines.lost.has(id)) return
+    const restore = this.#controllers.get(id)
+    this.#controllers.delete(id)
+    if (restore !== undefined || !/^start broker/i.test(order)) await machines.stop(id)
+    await restore?.()
+    if (/^(stop|hold)/i.test(order)) return
+    this.repairDisks(step)
+    if (!order.endsWith('controller')) return machines.start(id)
+    const launched = machines.kafka.broker(id).launchWith((own) => {
+      const listeners = own.listeners!.replace(/^PLAINTEXT[^,]*,/, '')
+      return {
+        'process.roles': 'controller',
+        listeners,
+        'advertised.listeners': listeners,
+        'log.dirs': own['metadata.log.dir']!,
+      }
+    })
+    this.#controllers.set(id, await launched)
+  }
+}

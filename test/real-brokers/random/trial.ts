@@ -1,0 +1,135 @@
+import { mkdirSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { onTestFinished } from 'vitest'
+import { startSshServer } from '../../system/ssh/ssh-server.js'
+import { saveProfile } from '../guided/host-commands.js'
+import { BUSY_LOGS } from '../harness/busy-logs.js'
+import { archiveClasses } from '../harness/class-archive.js'
+import { startCluster, type TestCluster } from '../harness/cluster.js'
+import { startJavaClients } from '../harness/java-clients.js'
+import { removeFolder, temporaryFolder } from '../harness/leftovers.js'
+import { launchLoad } from '../harness/live-load.js'
+import { pathWithTools } from '../harness/tools-in-path.js'
+import { startZookeeperCluster } from '../harness/zookeeper.js'
+import { checkClients, untilAcknowledged } from './clients.js'
+import type { Incident } from './draw.js'
+import { stageOutage } from './events.js'
+import type { Evidence, Testimony } from './evidence.js'
+import { Machines } from './machines.js'
+import { Operator, PROFILE } from './operator.js'
+import { Person } from './person.js'
+import { partitionsOf, TRANSACTIONAL_TOPIC, topicsOf, UNWRITTEN_TOPIC, VALUES_PER_KEY } from './topics.js'
+import { Witness } from './witness.js'
+
+/** Each partition gets ten records a second. */
+const SLOWDOWN = 5
+/** Each partition has this many new records before an outage. */
+const RECORDS_BEFORE = 30
+
+export interface Recovery {
+  readonly evidence: Evidence
+  readonly testimony: Testimony
+}
+
+/**
+ * Starts a cluster with its clients, and has each outage of the incident recovered. An outage that is not recovered is
+ * the last one. Everything ends with the test.
+ * @param program the path of bin/kafka-recovery.js
+ */
+export async function tryIncident(
+  incident: Incident,
+  program: string,
+  log: (text: string) => void,
+): Promise<Recovery[]> {
+  // The archive is made by a KRaft node, which does not start on Kafka 2.
+  if (!incident.version.startsWith('2.')) await archiveClasses(incident.version)
+  const kafka = await clusterOf(incident)
+  onTestFinished(() => kafka.dispose())
+  const topics = topicsOf(incident.topics, incident.brokers)
+  await kafka.createTopics(topics)
+  const load = await launchLoad(
+    kafka,
+    topics.filter(({ name }) => name !== UNWRITTEN_TOPIC),
+    { slowdown: SLOWDOWN, valuesPerKey: VALUES_PER_KEY, transactional: TRANSACTIONAL_TOPIC },
+  )
+  const java = await startJavaClients('4.4.0', 'Auditor')
+  onTestFinished(() => java.stop())
+  const machines = new Machines(kafka)
+  const home = join(kafka.folder, 'home')
+  const witness = new Witness(partitionsOf(topics), machines, load, incident, join(home, 'salvages'))
+  const env = await install(program, home, incident, machines, witness)
+  const person = new Person(machines, incident, log)
+
+  const recoveries: Recovery[] = []
+  for (const events of incident.outages) {
+    await untilAcknowledged(load, RECORDS_BEFORE, 150_000)
+    await stageOutage({ machines, witness, log }, events)
+    const operator = new Operator({ person, env, log, onDryRun: () => witness.noteDryRun() })
+    await witness.during(() => operator.recover(incident.frontEnd))
+    const evidence = await witness.testify(await checkClients(machines, load, java, witness.partitions))
+    const testimony = await operator.testify()
+    recoveries.push({ evidence, testimony })
+    if (testimony.stuck !== null || evidence.clientFailure !== null) break
+    machines.endSupervision()
+    machines.emptied.clear()
+  }
+  return recoveries
+}
+
+function clusterOf({ version, mode, brokers }: Incident): Promise<TestCluster> {
+  // Only the topics that are cleaned roll their segments, since a power loss tears no segment that was flushed.
+  const { 'log.roll.ms': _, ...busy } = BUSY_LOGS
+  const config = {
+    ...busy,
+    'offsets.topic.replication.factor': String(brokers),
+    'offsets.topic.num.partitions': '2',
+    'transaction.state.log.replication.factor': String(brokers),
+    'transaction.state.log.num.partitions': '2',
+    'replica.lag.time.max.ms': '10000',
+    'zookeeper.session.timeout.ms': '5000',
+    'zookeeper.connection.timeout.ms': '30000',
+  }
+  if (mode === 'zookeeper') return startZookeeperCluster({ version, brokers, config })
+  if (mode === 'combined') return startCluster({ version, brokers, config, combined: true })
+  // With its metadata elsewhere, a broker survives the failure of either log directory.
+  const metadata = temporaryFolder()
+  onTestFinished(() => removeFolder(metadata))
+  return startCluster({
+    version,
+    brokers,
+    config,
+    brokerConfig: ({ id }) => ({ 'metadata.log.dir': join(metadata, `${id}`) }),
+  })
+}
+
+/** Puts the program and Kafka's tools on the PATH, and saves the profile. Returns the environment of the operator's shell. */
+async function install(program: string, home: string, incident: Incident, machines: Machines, witness: Witness) {
+  const { kafka } = machines
+  const bin = join(kafka.folder, 'bin')
+  for (const folder of [bin, home]) mkdirSync(folder, { mode: 0o700 })
+  symlinkSync(program, join(bin, 'kafka-recovery'))
+  const commands = {
+    stop: (id: number) => machines.stop(id),
+    async start(id: number) {
+      await witness.readDisks()
+      await machines.start(id)
+    },
+  }
+  await saveProfile(home, PROFILE, kafka.bootstrapServers, commands, {
+    ...(incident.controllers && { bootstrapControllers: kafka.bootstrapControllers }),
+    ...(incident.ssh && (await hostSettings(machines))),
+  })
+  return { PATH: await pathWithTools(bin), KAFKA_RECOVERY_HOME: home }
+}
+
+async function hostSettings(machines: Machines) {
+  const { folder, controllers } = machines.kafka
+  const ssh = await startSshServer()
+  onTestFinished(() => ssh.stop())
+  for (const { id } of controllers) symlinkSync('controller', join(folder, `broker${id}`))
+  return {
+    hostPrefix: machines.hostPrefix(ssh.prefix),
+    serverProperties: join(folder, 'broker{broker}', 'server.properties'),
+    serverLog: join(folder, 'broker{broker}', 'server.log'),
+  }
+}

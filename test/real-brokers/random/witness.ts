@@ -1,0 +1,192 @@
+import { existsSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { LiveLoad } from '../harness/live-load.js'
+import type { ClientCheck } from './clients.js'
+import type { Incident } from './draw.js'
+import type { Evidence, Replicas } from './evidence.js'
+import type { ClusterView, Machines } from './machines.js'
+import { type DiskRecord, SegmentReader } from './segments.js'
+import type { Partition } from './topics.js'
+
+/** The pause between two readings of all disks. */
+const PAUSE_MS = 2_000
+
+/** The notes on one partition. `PartitionEvidence` explains the fields. */
+class Notes {
+  readonly destroyed = new Map<number, readonly DiskRecord[]>()
+  readonly damagedOn: number[] = []
+  atFirst: Replicas = new Map()
+  readonly atDryRuns: Replicas[] = []
+  readonly seen = new Set<DiskRecord>()
+  readonly reachable = new Set<number>()
+  unreachableOn: number[] = []
+
+  constructor(
+    readonly deleted = new Map<number, boolean>(),
+    readonly servedBefore: readonly number[] = [],
+  ) {}
+}
+
+/** Watches the brokers' disks through an incident, and gathers the evidence for the judge. */
+export class Witness {
+  readonly #reader = new SegmentReader()
+  readonly #notes: Map<string, Notes>
+  #earlierSalvages: readonly string[] = []
+  #offlineAtFirst: readonly string[] = []
+  /** The log directories that were served at the last reading. */
+  #served: readonly string[] = []
+
+  constructor(
+    readonly partitions: readonly Partition[],
+    private readonly machines: Machines,
+    private readonly load: LiveLoad,
+    private readonly incident: Incident,
+    private readonly salvages: string,
+  ) {
+    this.#notes = new Map(partitions.map(({ name }) => [name, new Notes()]))
+  }
+
+  async logOf(broker: number, name: string): Promise<DiskRecord[]> {
+    const { logDirs } = this.machines.kafka.broker(broker)
+    return (await Promise.all(logDirs.map((dir) => this.#reader.read(join(dir, name))))).flat()
+  }
+
+  /** Does the damage, and keeps the logs that it has shortened or removed. */
+  async noteDamage(broker: number, damage: () => void | Promise<void>): Promise<void> {
+    const read = async (name: string) => ({ folders: this.#dirsOf(broker, name), log: await this.logOf(broker, name) })
+    const before = await Promise.all(this.partitions.map(async ({ name }) => ({ name, ...(await read(name)) })))
+    await damage()
+    for (const { name, folders, log } of before) {
+      const after = await read(name)
+      const isShorter = (after.log.at(-1)?.offset ?? -1) < (log.at(-1)?.offset ?? -1)
+      if (!isShorter && after.folders.length >= folders.length) continue
+      const { destroyed, damagedOn } = this.#notes.get(name)!
+      destroyed.set(broker, [...(destroyed.get(broker) ?? []), ...log])
+      damagedOn.push(broker)
+    }
+  }
+
+  noteDeletion(name: string, values: readonly number[], isConfirmed: boolean): void {
+    const { deleted } = this.#notes.get(name)!
+    for (const value of values) deleted.set(value, isConfirmed || deleted.get(value) === true)
+  }
+
+  async noteDryRun(): Promise<void> {
+    for (const [name, notes] of this.#notes) notes.atDryRuns.push(await this.#readReplicas(name))
+  }
+
+  /** Reads the disks before and during a recovery. */
+  async during<T>(recover: () => Promise<T>): Promise<T> {
+    await this.#noteArrival()
+    const acknowledged = new Map([...this.load.ledgers].map(([name, ledger]) => [name, ledger.acknowledged.length]))
+    let isOver = false
+    const recovery = recover().finally(() => {
+      isOver = true
+    })
+    while (!isOver) {
+      await Promise.race([sleep(PAUSE_MS), recovery])
+      const served = servedDirs(await this.machines.view())
+      // A starting follower truncates its log at once, so a log counts as served only from its second reading on.
+      this.#served = served.filter((dir) => this.#served.includes(dir))
+      await this.readDisks()
+      this.#served = served
+    }
+    // A running broker has held each record that it acknowledged, even if no reading has caught that.
+    for (const [name, ledger] of this.load.ledgers) {
+      for (const { value } of ledger.acknowledged.slice(acknowledged.get(name)))
+        this.#notes.get(name)!.reachable.add(value)
+    }
+    return recovery
+  }
+
+  async readDisks(): Promise<void> {
+    for (const { name } of this.partitions) await this.#readReplicas(name)
+  }
+
+  /** Completes the evidence of this outage, and begins that of the next. */
+  async testify({ acknowledged, served, failure }: ClientCheck): Promise<Evidence> {
+    const { kafka, emptied } = this.machines
+    const view = await this.machines.view()
+    const salvages = foldersIn(this.salvages).filter((folder) => !this.#earlierSalvages.includes(folder))
+    const partitions = await Promise.all(
+      this.partitions.map(async (partition) => {
+        const { name } = partition
+        const atLast = await this.#readReplicas(name)
+        const notes = this.#notes.get(name)!
+        this.#notes.set(name, new Notes(new Map(notes.deleted), served.get(name)))
+        const savedIn = salvages.flatMap((salvage) => foldersIn(join(salvage, name)))
+        return {
+          ...partition,
+          ...notes,
+          seen: [...notes.seen],
+          acknowledged: acknowledged.get(name) ?? [],
+          aborted: [...(this.load.aborted.get(name) ?? [])],
+          atLast,
+          saved: (await Promise.all(savedIn.map((folder) => this.#reader.read(folder)))).flat(),
+          served: served.get(name) ?? null,
+          leadership: view.partitions.get(name) ?? null,
+        }
+      }),
+    )
+    return {
+      partitions,
+      offlineAtFirst: this.#offlineAtFirst,
+      emptiedBrokers: kafka.brokers.flatMap(({ id, logDirs }) => (logDirs.some((dir) => emptied.has(dir)) ? id : [])),
+      clientFailure: failure,
+      takenAt: Date.now(),
+    }
+  }
+
+  async #noteArrival(): Promise<void> {
+    const view = await this.machines.view()
+    this.#served = servedDirs(view)
+    this.#earlierSalvages = foldersIn(this.salvages)
+    this.#offlineAtFirst = [...this.#notes.keys()].filter((name) => view.partitions.get(name)?.leader == null)
+    for (const [name, notes] of this.#notes) {
+      notes.atFirst = await this.#readReplicas(name)
+      notes.unreachableOn = [...notes.atFirst.keys()].filter((broker) => !this.#isReachable(broker, name))
+      const { leader = null, isr = [] } = view.partitions.get(name) ?? {}
+      for (const broker of leader === null ? [] : isr) if (view.serving.has(broker)) notes.destroyed.delete(broker)
+    }
+  }
+
+  async #readReplicas(name: string): Promise<Replicas> {
+    const { seen, reachable } = this.#notes.get(name)!
+    const replicas = new Map<number, DiskRecord[]>()
+    for (const { id } of this.machines.kafka.brokers) {
+      const log = await this.logOf(id, name)
+      replicas.set(id, log)
+      for (const record of log) seen.add(record)
+      if (this.#isReachable(id, name)) for (const value of decidedValues(log)) reachable.add(value)
+    }
+    return replicas
+  }
+
+  #isReachable(broker: number, name: string): boolean {
+    const { ssh, mounts } = this.incident
+    if (ssh || mounts || this.machines.lost.get(broker) === 'readable') return true
+    return this.#dirsOf(broker, name).every((dir) => this.#served.includes(dir))
+  }
+
+  #dirsOf(broker: number, name: string): string[] {
+    return this.machines.kafka.broker(broker).logDirs.filter((dir) => existsSync(join(dir, name)))
+  }
+}
+
+/** A log holds a transaction only together with its marker, because without that no one can know that it was committed. */
+function decidedValues(log: readonly DiskRecord[]): number[] {
+  const markers = new Map(log.filter(({ kind }) => kind === 'marker').map((one) => [one.producerId, one.offset]))
+  return log.flatMap(({ kind, offset, producerId, value }) =>
+    kind === 'plain' || offset < (markers.get(producerId) ?? 0) ? (value ?? []) : [],
+  )
+}
+
+function servedDirs({ serving }: ClusterView): string[] {
+  return [...serving.values()].flat()
+}
+
+function foldersIn(folder: string): string[] {
+  const entries = existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : []
+  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(folder, name))
+}

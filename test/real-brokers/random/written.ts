@@ -1,0 +1,39 @@
+import type { Incident } from './draw.js'
+import { OPTIONAL_TOPICS } from './topics.js'
+
+const USUAL = {
+  version: '4.4.0',
+  mode: 'kraft',
+  brokers: 3,
+  topics: OPTIONAL_TOPICS,
+  frontEnd: 'prompts',
+  ssh: true,
+  controllers: false,
+  mounts: false,
+  copy: false,
+} as const
+
+/** Incidents that are written out, so that they stay the same when the generator changes. */
+export const WRITTEN: Readonly<Record<string, Incident>> = {
+  // The disk is read for the remedy just before the approval, whose prompt a progress bar must not erase.
+  'damaged-checkpoint': {
+    ...USUAL,
+    mode: 'combined',
+    brokers: 1,
+    outages: [[{ kind: 'zero', broker: 1, detail: 'recovery-point-offset' }]],
+  },
+  // Only the disk of broker 1 has the records that it acknowledged alone, and the others have gone on without them.
+  'unclean-election': {
+    ...USUAL,
+    topics: ['compacted'],
+    frontEnd: 'console',
+    outages: [
+      [
+        { kind: 'stop', broker: 3, isSudden: true },
+        { kind: 'stop', broker: 2 },
+        { kind: 'kill', broker: 1, isSudden: true },
+        { kind: 'panic', broker: 2 },
+      ],
+    ],
+  },
+}
