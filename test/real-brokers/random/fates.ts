@@ -25,7 +25,7 @@ export interface Fates {
   readonly afterDryRuns: readonly { readonly truncated: number; readonly gone: number }[]
 }
 
-export interface Bounds {
+interface Bounds {
   readonly least: number
   readonly most: number
 }
