@@ -26,6 +26,13 @@ class Notes {
     readonly deleted = new Map<number, boolean>(),
     readonly servedBefore: readonly number[] = [],
   ) {}
+
+  /** A deleted record that has returned in this outage is not held against the next recovery. */
+  forNextOutage(served: readonly number[]): Notes {
+    const deleted = new Map(this.deleted)
+    for (const value of served) if (deleted.has(value)) deleted.set(value, false)
+    return new Notes(deleted, served)
+  }
 }
 
 /** Watches the brokers' disks through an incident, and gathers the evidence for the judge. */
@@ -114,7 +121,7 @@ export class Witness {
         const { name } = partition
         const atLast = await this.#readReplicas(name)
         const notes = this.#notes.get(name)!
-        this.#notes.set(name, new Notes(new Map(notes.deleted), served.get(name)))
+        this.#notes.set(name, notes.forNextOutage(served.get(name) ?? []))
         const savedIn = salvages.flatMap((salvage) => foldersIn(join(salvage, name)))
         return {
           ...partition,
