@@ -103,6 +103,7 @@ export default defineConfig({
             'test/**/*.property.test.ts',
             'test/**/*.property.slow.test.ts',
             'test/console/screens/views.slow.test.ts',
+            'test/disks/remedy/remedies.slow.test.ts',
             'test/safety/crash/damaged-journal.slow.test.ts',
             'test/safety/hostile/files.slow.test.ts',
             'test/kafka/replication/loss.test.ts',

@@ -25,10 +25,15 @@ import { type Disk, makeHarmless, makeOtherCluster, REMEDIED, setProperty } from
 import { writeMetadataLog } from '../../hosts/metadata-log.js'
 import { contentsOf, logOn, OUTAGE, onHosts } from '../../hosts/on-hosts.js'
 import { PREFIXES } from '../../hosts/prefixes.js'
+import { RUNS } from '../../runs.js'
 import { salvageFolder } from '../../salvage/take/salvage-bench.js'
 
-describe.each(PREFIXES)('with %s on the host', (_, prefix) => {
-  test.each(Object.entries(REMEDIED))('%s is diagnosed, remedied without a deletion, and undone', async (__, fault) => {
+describe.each(PREFIXES)('with %s on the host', (tools, prefix) => {
+  // In the slow tests the kinds of host take turns, and in the long ones each gets every fault.
+  const faults = Object.entries(REMEDIED).filter(
+    (_, index) => RUNS >= 1 || PREFIXES[index % PREFIXES.length]![0] === tools,
+  )
+  test.each(faults)('%s is diagnosed, remedied without a deletion, and undone', async (__, fault) => {
     const { host, disk, run, json, open, dirs, remedyFolder } = await onHosts(OUTAGE, prefix())
     const { code, accept } = fault
     fault.make(disk)
