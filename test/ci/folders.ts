@@ -73,6 +73,7 @@ export const CROSSING_TESTS: Readonly<Record<string, readonly string[]>> = {
     ...below('real-brokers', 'automated-recovery controllers/commands guided/approval'),
     'docs/',
     'safety/hostile/',
+    'safety/secrets/',
   ],
   'test/real-brokers/harness/': ['real-brokers/harness'],
 }

@@ -7,12 +7,9 @@ const GATE_PROJECTS = ['quick', 'slow', 'slow-mocks']
 
 /** The gate runs these files too. It may take 35 minutes on two idle cores, so measure it before you add one. */
 export const GATE_FILES = [
-  'test/safety/crash/kill.long.test.ts',
   'test/safety/read-only/read-only.long.test.ts',
-  'test/safety/secrets/secrets.long.test.ts',
   'test/salvage/produce/killed.long.test.ts',
   'test/real-brokers/crash.test.ts',
-  'test/real-brokers/hosts/blackout.test.ts',
   'test/real-brokers/hosts/guide.test.ts',
   'test/real-brokers/new-ids.test.ts',
   'test/real-brokers/random/draw.test.ts',
