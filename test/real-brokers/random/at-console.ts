@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { unwrapped } from '../../cli/played.js'
 import type { ScreenProgram } from '../../terminal/harness/screen-program.js'
 import { ATTEMPTS, type Ran } from './at-prompts.js'
-import { flat } from './person.js'
 import { lastWords, READING_MS, Stuck, type Terminal } from './terminal.js'
 
 interface Panel {
@@ -36,7 +36,7 @@ export async function driveConsole(terminal: Terminal, command: string): Promise
     if (title !== noted) terminal.note(`${title}\n${first.text}`)
     noted = title
     const step = stepIn(first)
-    if (flat(first.text).includes('Do this yourself now') && title !== doneByHand) {
+    if (unwrapped(first.text).includes('Do this yourself now') && title !== doneByHand) {
       doneByHand = title
       await person.doByHand(step)
     }
@@ -55,7 +55,7 @@ export async function driveConsole(terminal: Terminal, command: string): Promise
     else if (footer.includes('y confirm')) screen.send('y')
     else if (footer.includes('enter confirm')) screen.send(`${/^Type: (.*?)(?: {2}>.*)?$/m.exec(panel.text)?.[1]}\r`)
     else {
-      if (flat(panel.text).includes('do the next step by hand')) await person.doByHand(step)
+      if (unwrapped(panel.text).includes('do the next step by hand')) await person.doByHand(step)
       screen.send('u')
     }
     return false
@@ -79,7 +79,7 @@ function activePanel(screen: ScreenProgram): Panel {
   const isTop = (line: string): boolean => line.startsWith('╭')
   const top = DIALOG_KEYS.test(lines.at(-1) ?? '') ? lines.findLastIndex(isTop) : lines.findIndex(isTop)
   const bottom = lines.findIndex((line, row) => row > top && line.startsWith('╰'))
-  const inBorder = (line = ''): string => flat(line.replace(/[╭╮╰╯─]/g, '')).trim()
+  const inBorder = (line = ''): string => unwrapped(line.replace(/[╭╮╰╯─]/g, '')).trim()
   return {
     title: inBorder(lines[top]),
     text: lines

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { flat, type Person } from './person.js'
+import { unwrapped } from '../../cli/played.js'
+import type { Person } from './person.js'
 import { lastWords, READING_MS, Stuck, type Terminal } from './terminal.js'
 
 /** An operator tries the same thing this many times. */
@@ -77,7 +78,7 @@ function replyTo(prompt: string, explanation: string, person: Person): string | 
 /** The command lines of a program that a text offers, as they can be pasted into a shell. */
 function commandsIn(text: string, program = 'kafka-recovery'): string[] {
   const lines = text.replaceAll('\\\n', '').split('\n')
-  return lines.filter((line) => /^ +(\S+) /.exec(line)?.[1] === program).map((line) => flat(line).trim())
+  return lines.filter((line) => /^ +(\S+) /.exec(line)?.[1] === program).map((line) => unwrapped(line).trim())
 }
 
 /**
@@ -101,7 +102,7 @@ export async function followCommands(terminal: Terminal, recover: string, isUnat
     const next = (await nextCommand(terminal.desk.person, ran.text)) ?? (ran.exitCode === 0 ? recover : null)
     if (next === null) throw new Stuck(`exit code ${ran.exitCode}, and no command to go on: "${lastWords(ran.text)}"`)
     if (endings.filter((one) => one === ending).length === ATTEMPTS)
-      throw new Stuck(`the same ending ${ATTEMPTS} times: "${flat(lastStep(ran.text)).slice(0, 400)}"`)
+      throw new Stuck(`the same ending ${ATTEMPTS} times: "${unwrapped(lastStep(ran.text)).slice(0, 400)}"`)
     command = next
   }
   throw new Stuck(`the recovery has not ended after ${MAX_COMMANDS} commands`)
@@ -111,7 +112,7 @@ export async function followCommands(terminal: Terminal, recover: string, isUnat
 async function nextCommand(person: Person, text: string): Promise<string | null> {
   const closing = text.split(/^(?=Stopped: |DO NOW |next: )/m).at(-1)!
   const [command = null, alternative = null] = commandsIn(closing).filter((one) => !one.includes(' undo-'))
-  const [, work] = flat(closing).split('this step needs work by hand. ')
+  const [, work] = unwrapped(closing).split('this step needs work by hand. ')
   if (work !== undefined) await person.doByHand(work)
   else if (closing.startsWith('Stopped: ')) person.repairDisks(lastStep(text))
   if (command === null || !/ (STATE|PATH)\b/.test(command)) return command
@@ -125,6 +126,6 @@ async function nextCommand(person: Person, text: string): Promise<string | null>
   }
   const logDir = /--log-dir (\S+)/.exec(command)?.[1]
   const answer = answerTo(logDir === undefined ? '' : `${logDir} on `)
-  const { paths } = flat(closing).includes('Give the same STATE as before') ? answerTo('Disk of ') : answer
+  const { paths } = unwrapped(closing).includes('Give the same STATE as before') ? answerTo('Disk of ') : answer
   return command.replace('STATE', answer.state) + options(paths)
 }

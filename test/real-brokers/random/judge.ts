@@ -1,7 +1,7 @@
+import { unwrapped } from '../../cli/played.js'
 import { type PrintedRow, type PrintedSummary, readPrintedSummary } from '../../views/printed-summary.js'
 import type { Evidence, Testimony } from './evidence.js'
 import { type Fates, fatesOf } from './fates.js'
-import { flat } from './person.js'
 
 export const ASPECTS = ['finished', 'data', 'true', 'quiet'] as const
 
@@ -48,7 +48,7 @@ function dataFaults({ fates, shown }: Case): Faults {
 
 /** Whether a sentence says that consumers get such records, and names this partition or none. */
 function announces(shown: string, kind: string, partition: string): boolean {
-  return flat(shown)
+  return unwrapped(shown)
     .split('. ')
     .filter(
       (sentence) => sentence.includes(kind) && /\b(read|readable|served?|serves)\b.* again|visible/.test(sentence),
@@ -58,7 +58,7 @@ function announces(shown: string, kind: string, partition: string): boolean {
 
 /** A dry run is judged by what left the disks between its approval and the next one. */
 function dryRunFaults({ dryRuns, fates }: Case): Faults {
-  return dryRuns.map(flat).flatMap((text, index) => {
+  return dryRuns.map(unwrapped).flatMap((text, index) => {
     const claims = [
       ...text.matchAll(
         /How much is truncated is|Nothing is truncated(?: in the logs)?|(?:At least )?[\d,]+ offsets? (?:is|are) truncated/g,
@@ -171,7 +171,7 @@ const ACCUSATIONS = [
 ].map((pattern) => new RegExp(pattern, 'g'))
 
 function falseAlarms({ shown, emptiedBrokers, fates, postMortem, lastStatus, stuck, clientFailure }: Case): Faults {
-  const accusations = ACCUSATIONS.flatMap((pattern) => [...flat(shown).matchAll(pattern)])
+  const accusations = ACCUSATIONS.flatMap((pattern) => [...unwrapped(shown).matchAll(pattern)])
   const isWell = stuck === null && clientFailure === null && sum(fates, (one) => one.gone + one.differing) === 0
   return [
     ...accusations.map(([words, brokers = '']) => {

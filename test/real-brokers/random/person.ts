@@ -1,4 +1,5 @@
 import { existsSync, rmSync } from 'node:fs'
+import { unwrapped } from '../../cli/played.js'
 import type { Incident } from './draw.js'
 import type { Machines } from './machines.js'
 
@@ -6,11 +7,6 @@ import type { Machines } from './machines.js'
 export interface Answer {
   readonly state: string
   readonly paths: readonly string[]
-}
-
-/** Joins the lines of a text, wherever it was wrapped. */
-export function flat(text: string): string {
-  return text.replace(/\s+/g, ' ')
 }
 
 /**
@@ -48,14 +44,14 @@ export class Person {
     if (fate !== undefined) return { state: fate, paths: mounted }
     const empty = logDirs.filter((dir) => emptied.has(dir))
     const state = empty.length === 0 ? 'intact' : 'emptied'
-    if (flat(text).includes(`whether broker ${id} still has`) || empty.length === logDirs.length)
+    if (unwrapped(text).includes(`whether broker ${id} still has`) || empty.length === logDirs.length)
       return { state, paths: [] }
     return { state, paths: state === 'intact' ? mounted : empty }
   }
 
   /** Does the work on disks that the text of a step asks for. */
   repairDisks(step: string): void {
-    const text = flat(step)
+    const text = unwrapped(step)
     for (const logDir of this.machines.kafka.brokers.flatMap(({ logDirs }) => logDirs)) {
       if (text.includes(`${logDir} repaired`)) this.machines.repair(logDir)
     }
@@ -72,7 +68,7 @@ export class Person {
     const orders =
       /(?:[Ss]top broker|Hold node) \d+|[Ss]tart nodes? [\d, ]+ as (?:a )?controller|(?:[Ss]tart|Reconnect) broker \d+/g
     // The title is the first sentence, and may go on with "Then".
-    const [title = ''] = flat(step).split(/\. (?!Then start)/)
+    const [title = ''] = unwrapped(step).split(/\. (?!Then start)/)
     for (const [order] of title.matchAll(orders)) {
       this.log(`The operator does this by hand: ${order}`)
       for (const id of order.match(/\d+/g)!.map(Number)) await this.#obey(order, id, step)

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { unwrapped } from '../../cli/played.js'
 import { type ScreenProgram, startProgram } from '../../terminal/harness/screen-program.js'
 import type { Person } from './person.js'
 
@@ -68,5 +69,5 @@ export class Terminal {
 }
 
 export function lastWords(text: string): string {
-  return text.replace(/\s+/g, ' ').trim().slice(-240)
+  return unwrapped(text).trim().slice(-240)
 }
