@@ -11,11 +11,11 @@ import {
 } from '../deployment.js'
 import { allContainers, findDaemon } from './client.js'
 import { type DockerCluster, findClusters } from './clusters.js'
-import { type ComposeProject, composeProjectAt } from './compose-project.js'
+import { type ComposeProject, composeProjectAt, projectOf } from './compose-project.js'
 import type { Container } from './container.js'
 import { brokersOf, publishes } from './endpoints.js'
 import { noVolumeText } from './node.js'
-import { removeLeftovers } from './own-containers.js'
+import { OWN_LABEL, removeLeftovers } from './own-containers.js'
 import { dockerSupervisor } from './supervisor.js'
 
 const OPTION = '--docker '
@@ -37,18 +37,31 @@ export async function findDeployment(
   const cluster = await chooseCluster(clusters, { place: 'Docker', option: OPTION }, choose)
   const named = cluster.nodes.map(({ id, container }) => ({ id, name: container.name }))
   refuseSharedIds(named, 'Containers', '--docker')
-  const doubt =
-    project === null ? 'this folder is in no Compose project' : 'it was created from another folder or Compose file'
   return {
     name: cluster.name,
     options: { docker: cluster.name },
-    doubt: proven.length === 0 && clusters.length === 1 ? doubt : null,
+    doubt: proven.length === 0 && clusters.length === 1 ? doubtOf(cluster, project, all) : null,
     ownerOf: (server) => ownerOf(server, cluster, all, daemon.host),
     containers: cluster.nodes.map(({ container }) => container.name),
     warnings: cluster.nodes.flatMap((node) => noVolumeText(node) ?? []),
     findBrokers: ({ protocol }) => brokersOf(cluster.nodes, protocol, daemon.host, all),
     supervisor: dockerSupervisor(cluster, daemon, given),
   }
+}
+
+/**
+ * Why the operator may mean another cluster than the only one that was found.
+ *
+ * Outside every Compose project, --docker means the containers that are outside every project too. If all of those are
+ * nodes of the cluster, nothing else can be meant. Any other one may be a broker whose image is not recognised.
+ */
+function doubtOf({ nodes }: DockerCluster, project: ComposeProject | null, all: readonly Container[]): string | null {
+  if (project !== null) return 'it was created from another folder or Compose file'
+  if (nodes.some(({ container }) => projectOf(container) !== '')) return 'this folder is not in its Compose project'
+  const other = all.find(
+    (one) => projectOf(one) === '' && !(OWN_LABEL in one.labels) && !nodes.some(({ container }) => container === one),
+  )
+  return other === undefined ? null : `Docker has other containers, such as ${other.name}`
 }
 
 function noNodeText(name: string | null, project: ComposeProject | null, others: readonly DockerCluster[]): string {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { findDeployment } from '../../../../src/hosts/supervisors/docker/deployment.js'
-import { createdFrom, recorded, replay } from './replay.js'
+import { copyOf, createdFrom, recorded, replay } from './replay.js'
 
 interface Place {
   /** The Compose file of each project that has a container. */
@@ -12,18 +12,22 @@ interface Place {
   readonly files?: Readonly<Record<string, string>>
   readonly cwd?: string
   readonly env?: Readonly<Record<string, string>>
+  /** The containers that belong to no project. */
+  readonly plain?: readonly string[]
+  /** The project or plain container whose image is not recognised. */
   readonly unrecognised?: string
 }
 
-async function choiceIn({ projects, files, cwd = 'mine', env, unrecognised }: Place): Promise<string> {
+async function choiceIn({ projects, files, cwd = 'mine', env, plain = [], unrecognised }: Place): Promise<string> {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'compose-')))
   for (const [path, text] of Object.entries({ 'mine/compose.yaml': '', ...files })) {
     mkdirSync(dirname(join(root, path)), { recursive: true })
     writeFileSync(join(root, path), text)
   }
   symlinkSync('mine', join(root, 'link'))
-  const containers = Object.entries(projects).map(([name, file]) => {
-    const node = createdFrom(join(root, file), name)
+  const containers = [...Object.keys(projects), ...plain].map((name) => {
+    const file = projects[name]
+    const node = file === undefined ? copyOf(recorded().b, name, '') : createdFrom(join(root, file), name)
     return name === unrecognised ? { ...node, Path: 'own.sh', Args: [], Config: { ...node.Config, Env: [] } } : node
   })
   replay(containers)
@@ -53,6 +57,17 @@ test.each<[string, Place, string]>([
   ['COMPOSE_FILE', { projects: { mine, other }, env: { COMPOSE_FILE: `../${other}:more.yaml` } }, 'other'],
   ['.env', { projects: { a: mine, b: mine }, files: { 'mine/.env': 'COMPOSE_PROJECT_NAME=b' }, cwd: 'mine/a' }, 'b'],
   ['no project', { projects: { other }, cwd: 'x' }, 'guessed other'],
+  ['the only container outside a project', { projects: {}, plain: ['k'], cwd: 'x' }, 'k'],
+  [
+    'that one beside a project without Kafka',
+    { projects: { other }, plain: ['k'], unrecognised: 'other', cwd: 'x' },
+    'k',
+  ],
+  [
+    'that one beside another container',
+    { projects: {}, plain: ['k', 'own'], unrecognised: 'own', cwd: 'x' },
+    'guessed k',
+  ],
   ['another checkout', { projects: { mine: `old/${mine}`, other } }, 'guessed mine'],
   ['the name in the file', { projects: { other }, files: { [mine]: 'name: other' } }, 'guessed other'],
   ['a second project of the folder', { projects: { ci: 'mine/ci.yaml' } }, 'guessed ci'],
@@ -71,6 +86,10 @@ test.each<[string, Place]>([
   ['is that of COMPOSE_FILE', { projects: { other }, cwd: 'other', env: { COMPOSE_FILE: `../${mine}` } }],
 ])('no other project stands in for one that %s', async (_, place) => {
   expect(await choiceIn(place)).toMatch(/has no container.*docker compose create.*give --docker other\.$/)
+})
+
+test('a container outside every project does not stand in for a project that was removed', async () => {
+  expect(await choiceIn({ projects: {}, plain: ['k'] })).toMatch(/has no container.*give --docker k\.$/)
 })
 
 test.each([
