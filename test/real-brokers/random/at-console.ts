@@ -45,7 +45,7 @@ export async function driveConsole(terminal: Terminal, command: string): Promise
     const panel = activePanel(screen)
     if (panel.title !== title || panel.footer !== footer) return false
     if (ENDINGS.test(title)) {
-      ending = { text: `No step is left. ${panel.text}`, exitCode: /FAILED|No step can help/.test(title) ? 1 : 0 }
+      ending = { text: `No step is left.\n${panel.text}`, exitCode: /FAILED|No step can help/.test(title) ? 1 : 0 }
       return true
     }
     attempt(panel)
