@@ -1,10 +1,10 @@
 import { findPartition } from '../kafka/cluster/partition-map.js'
-import { type ClusterSnapshot, isCountedOn, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
+import { isCountedOn, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { countUp } from '../lib/groups.js'
 import { anyLogHasRecords } from './detectors/all-empty.js'
 import { declaresAllDisksLost } from './detectors/declarations.js'
 import { brokerDisksLookup } from './disks.js'
-import type { Reading } from './reading.js'
+import type { Reading, StrayFolders } from './reading.js'
 import type { Incident } from './record.js'
 
 /**
@@ -18,6 +18,8 @@ export interface StrayHolder {
   readonly broker: number
   /** False if the broker did not report its log directories, so that it only may hold `partitions`. */
   readonly isKnown: boolean
+  /** Whether it is a KRaft broker, which has renamed the logs to -stray folders and will not touch them again. */
+  readonly isRenamed: boolean
   readonly partitions: readonly PartitionState[]
   /** The stopped brokers whose whole disks its logs match. There are several if those have the same partitions. */
   readonly formerIds: readonly number[]
@@ -25,30 +27,39 @@ export interface StrayHolder {
   readonly hasOwnReplicas: boolean
 }
 
-/** Every holder that a snapshot shows. An empty log counts only as a sign of the former id. */
-export function strayHoldersIn(snapshot: ClusterSnapshot): StrayHolder[] {
+/** Every holder that the brokers report, or that their hosts show. An empty log counts only as a sign of the former id. */
+export function strayHoldersIn({ snapshot, strayFolders }: Pick<Reading, 'snapshot' | 'strayFolders'>): StrayHolder[] {
   const { strayLogs, partitions, brokers, logDirs } = snapshot
-  if (strayLogs === undefined) return []
+  const renamed = [...(strayFolders ?? [])].filter(([, { logs }]) => logs.length > 0)
+  if (strayLogs === undefined && renamed.length === 0) return []
   const offline = partitions.filter(({ leader }) => leader === null)
   const [assigned, assignedOffline] = [replicasPerBroker(partitions), replicasPerBroker(offline)]
-  return [...strayLogs].map(([broker, logs]) => {
+
+  /** `count` is the number of all its stray logs, and `logs` has those of offline partitions. */
+  function holderOf(broker: number, logs: StrayFolders['logs'] | null, count: number, isRenamed: boolean): StrayHolder {
     const isStray = ({ replicas }: PartitionState): boolean => !replicas.includes(broker)
-    const statesOf = (some: NonNullable<typeof logs>): PartitionState[] =>
+    const statesOf = (some: StrayFolders['logs']): PartitionState[] =>
       [...new Set(some.flatMap((log) => findPartition(offline, log) ?? []))].filter(isStray)
-    const own = assigned.get(broker) ?? 0
-    const onDisk = (logDirs ?? []).reduce((sum, dir) => sum + (dir.broker === broker ? (dir.replicaCount ?? 0) : 0), 0)
     const shared = replicasPerBroker(statesOf(logs ?? []))
     const most = Math.max(...shared.values())
     const isMatch = (id: number): boolean =>
-      shared.get(id) === most && assignedOffline.get(id) === most && onDisk - own >= (assigned.get(id) ?? 0)
+      shared.get(id) === most && assignedOffline.get(id) === most && count >= (assigned.get(id) ?? 0)
     return {
       broker,
       isKnown: logs !== null,
+      isRenamed,
       partitions: logs === null ? offline.filter(isStray) : statesOf(logs.filter(({ sizeBytes }) => sizeBytes > 0)),
       formerIds: brokers.filter(({ id, state }) => !isCountedOn(state) && isMatch(id)).map(({ id }) => id),
-      hasOwnReplicas: own > 0,
+      hasOwnReplicas: assigned.has(broker),
     }
-  })
+  }
+
+  const loadedOn = (broker: number): number =>
+    (logDirs ?? []).reduce((sum, dir) => sum + (dir.broker === broker ? (dir.replicaCount ?? 0) : 0), 0)
+  return [
+    ...[...(strayLogs ?? [])].map(([id, logs]) => holderOf(id, logs, loadedOn(id) - (assigned.get(id) ?? 0), false)),
+    ...renamed.map(([id, { logs, count }]) => holderOf(id, logs, count, true)),
+  ]
 }
 
 function replicasPerBroker(partitions: readonly PartitionState[]): Map<number, number> {
@@ -67,16 +78,16 @@ export function strayStepId({ broker, isKnown }: Pick<StrayHolder, 'broker' | 'i
  * A stopped broker's whole disks always count. Other strays are common leftovers, and count once a replica's own disk
  * is declared not to return. A broker that could not be asked counts only where no other record is left.
  */
-export function awaitedStrayHolders({ snapshot, logs }: Reading, incident: Incident): StrayHolder[] {
+export function awaitedStrayHolders(reading: Reading, incident: Incident): StrayHolder[] {
   const { timeline, partitions: watched } = incident.progress
-  return strayHoldersIn(snapshot).flatMap((holder) => {
+  return strayHoldersIn(reading).flatMap((holder) => {
     if (timeline.some(({ step }) => step?.result === 'skipped' && step.id === strayStepId(holder))) return []
     const disks = brokerDisksLookup(incident)
     const partitions = holder.partitions.filter((state) => {
       const seenOn = (id: number) => findPartition(watched, state)?.logs.find(({ log }) => log.broker === id)
       const isLost = (id: number): boolean => disks(id).fateOf(state, seenOn(id)) !== 'kept'
       if (holder.isKnown) return holder.formerIds.length > 0 || state.replicas.some(isLost)
-      const evidence = logs.get(partitionName(state))
+      const evidence = reading.logs.get(partitionName(state))
       const isAnswered = (id: number) => evidence?.replicas.some(({ broker, kind }) => broker === id && kind === 'read')
       return state.replicas.every((id) => isLost(id) || isAnswered(id)) && !(evidence && anyLogHasRecords([evidence]))
     })

@@ -13,6 +13,7 @@ import { brokerDiskAccess } from './drive/performing.js'
 import type { DiskDeclarationPorts } from './drive/statement.js'
 import { HostFinder } from './read/host-finder.js'
 import type { RecordPorts } from './read/read-assessment.js'
+import { StrayFolderReader } from './read/stray-folders.js'
 
 /** What a front end has of a cluster before it is connected. */
 export interface LocalState {
@@ -40,7 +41,7 @@ export function localPorts({
     directories: nodeDirectoriesStore(folder),
     runs: nodeRunRecords(folder),
     servers,
-    ...(hosts && { hosts }),
+    ...(hosts && { hosts, strayFolders: new StrayFolderReader(hosts) }),
     ...(finder && { findHosts: finder.complete.bind(finder), nameHost: finder.name.bind(finder) }),
     async leftByElections(clusterId) {
       // That the journals cannot be read is said when a command starts, and refuses every election.

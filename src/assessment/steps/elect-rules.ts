@@ -239,10 +239,12 @@ export function recreateLostPartitionsEmpty(world: World): ProposedStep | null {
     .map(({ state }) => state)
   const moves = movesOf(world, states)
   if (moves.length === 0) return null
-  const { brokers, partitions, quorum } = world.reading.snapshot
+  const { snapshot, strayFolders } = world.reading
+  const { brokers, partitions, quorum } = snapshot
   const newBrokers = (quorum === null ? [] : brokers)
     .filter(({ id, state }) => state === 'up' && !partitions.some(({ replicas }) => replicas.includes(id)))
     .map(({ id }) => id)
+    .filter((id) => strayFolders?.has(id) !== true)
   return {
     action: { kind: 'recreate', moves, ...(newBrokers.length > 0 && { newBrokers }) },
     partitions: moves,
@@ -277,7 +279,7 @@ function returns({ hosts }: World, broker: number): boolean {
 
 /**
  * Picks the new replicas. It prefers a rack that the partition does not use yet, then the broker with the fewest
- * replicas. It never picks a broker with a stray log of the partition, which Kafka would truncate or serve.
+ * replicas. It never picks a broker that has loaded a stray log of the partition, which Kafka would truncate or serve.
  */
 function movesOf(world: World, states: readonly PartitionState[]): AssignmentChange[] {
   if (states.length === 0) return []
@@ -285,7 +287,7 @@ function movesOf(world: World, states: readonly PartitionState[]): AssignmentCha
   const racks = new Map(snapshot.brokers.map(({ id, rack }) => [id, rack]))
   const running = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
   const strays = new Map(
-    strayHoldersIn(snapshot)
+    strayHoldersIn({ snapshot })
       .filter(({ isKnown }) => isKnown)
       .map(({ broker, partitions }) => [broker, new Set(partitions.map(partitionName))]),
   )

@@ -249,7 +249,7 @@ export type Action =
   | {
       readonly kind: 'recreate' | 'reassign'
       readonly moves: readonly AssignmentChange[]
-      /** The running KRaft brokers without any replica. One may be an old broker, since KRaft reports no stray logs. */
+      /** The running KRaft brokers without any replica whose hosts were not searched. One may be an old broker. */
       readonly newBrokers?: readonly number[]
     }
   | {

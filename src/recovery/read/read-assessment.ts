@@ -42,6 +42,7 @@ import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './r
 import type { GroupsCluster } from './read-groups.js'
 import { brokersReturned, type Facts, type LogOptions, type LogsCluster, readLogs } from './read-logs.js'
 import { withStopCosts } from './read-stop-costs.js'
+import type { StrayFolderReader } from './stray-folders.js'
 
 export type ClusterToRead = LogsCluster & DirectoryCluster & GroupsCluster & Pick<Cluster, 'pendingMoves'>
 
@@ -70,6 +71,8 @@ export interface RecordPorts extends IncidentStores {
   readonly hosts?: Hosts
   /** Adds `foundHosts` to a reading, and remembers the addresses in it. */
   readonly findHosts?: (reading: Reading, progress: Progress) => Promise<Reading>
+  /** Absent: no host is searched for the stray logs of KRaft brokers. */
+  readonly strayFolders?: StrayFolderReader
   /** Absent where no node is stopped, started or shown, so that no host is waited for. */
   readonly supervision?: Supervision
   /** How long a protective stop must be seen to hold. Absent: the default. ms */
@@ -194,7 +197,10 @@ async function configuredVoters(
 }
 
 type AssessPorts = IncidentStores &
-  Pick<RecordPorts, 'servers' | 'canInspect' | 'holdMs' | 'choices' | 'hosts' | 'findHosts' | 'supervision'>
+  Pick<
+    RecordPorts,
+    'servers' | 'canInspect' | 'holdMs' | 'choices' | 'hosts' | 'findHosts' | 'strayFolders' | 'supervision'
+  >
 
 /** Notes a view in the record and advises from both. A healthy cluster without an open incident leaves no trace. */
 export async function observeAndAssess(
@@ -203,7 +209,8 @@ export async function observeAndAssess(
   ports: AssessPorts,
   trouble: string | null = null,
 ): Promise<Assessment> {
-  const read = (await ports.findHosts?.(given, before.progress)) ?? given
+  const located = (await ports.findHosts?.(given, before.progress)) ?? given
+  const read = (await ports.strayFolders?.complete(located, before.remembered.declarations)) ?? located
   const at = read.snapshot.readAt
   const assess = (from: Reading): Promise<Assessment> => assessUnrecorded(from, before, ports)
   const advice = await (ports.supervision?.assess(read, before.progress, assess) ?? assess(read))

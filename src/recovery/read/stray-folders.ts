@@ -1,0 +1,96 @@
+import { join } from 'node:path'
+import { foldersOf, parseFolder, withoutSuffix } from '../../disks/log-dir/folder-names.js'
+import { readTopicIdOfFolder } from '../../disks/log-dir/log-copies.js'
+import { listLogFiles } from '../../disks/log-dir/log-files.js'
+import type { Disks } from '../../hosts/disks.js'
+import type { Hosts } from '../../hosts/hosts.js'
+import type { Declaration } from '../../incident/detectors/declarations.js'
+import type { Reading, StrayFolders } from '../../incident/reading.js'
+import { type Broker, type ClusterSnapshot, type PartitionState, sameTopic } from '../../kafka/cluster/snapshot.js'
+import { answeredWithin } from '../../lib/deadline.js'
+import { groupBy } from '../../lib/groups.js'
+
+/** How long a reading waits for a host's listing. ms */
+const LISTING_PATIENCE_MS = 5_000
+
+/**
+ * Finds the stray logs of running KRaft brokers on their hosts. Such a broker renames each log that is not assigned to
+ * it to a -stray folder as it starts, and reports it in no answer.
+ */
+export class StrayFolderReader {
+  /** The listings that have not ended, by broker. A host that hangs therefore delays only one reading. */
+  readonly #listings = new Map<number, Promise<StrayFolders | null>>()
+
+  constructor(private readonly hosts: Hosts) {}
+
+  /** Adds `strayFolders` to a reading. It never rejects. */
+  async complete(reading: Reading, declarations: readonly Declaration[] = []): Promise<Reading> {
+    const { snapshot } = reading
+    if (this.hosts.key === null || snapshot.quorum === null) return reading
+    const offline = snapshot.partitions.filter(({ leader }) => leader === null)
+    const listings = brokersToSearch(snapshot, offline, declarations).map(async (broker) => {
+      const folders = await this.#list(broker, snapshot.clusterId, offline)
+      return folders === null ? [] : [[broker.id, folders] as const]
+    })
+    const found = (await Promise.all(listings)).flat()
+    return found.length === 0 ? reading : { ...reading, strayFolders: new Map(found) }
+  }
+
+  #list({ id, host }: Broker, clusterId: string, offline: readonly PartitionState[]): Promise<StrayFolders | null> {
+    const pending = this.#listings.get(id)
+    if (pending !== undefined) return pending
+    const disks = this.hosts.disks(() => host, clusterId)
+    const reading = readStrayFolders(disks, id, offline).finally(() => this.#listings.delete(id))
+    const listing = answeredWithin(LISTING_PATIENCE_MS, reading)
+    this.#listings.set(id, listing)
+    return listing
+  }
+}
+
+/**
+ * A broker without any replica may be an old one under a new id, so it is searched in every outage. The others are
+ * searched only if an offline partition may have no copy left, since each search needs a shell. A declaration that has
+ * ended still counts, because the stray logs that ended it must be found again.
+ */
+function brokersToSearch(
+  { brokers, partitions }: ClusterSnapshot,
+  offline: readonly PartitionState[],
+  declarations: readonly Declaration[],
+): Broker[] {
+  if (offline.length === 0) return []
+  const lost = new Set(declarations.filter(({ disks }) => disks !== 'intact').map(({ broker }) => broker))
+  const mayLackCopy = offline.some(({ replicas }) => replicas.every((id) => lost.has(id)))
+  const hasReplicas = (id: number): boolean => partitions.some(({ replicas }) => replicas.includes(id))
+  return brokers.filter(({ id, state }) => state === 'up' && (mayLackCopy || !hasReplicas(id)))
+}
+
+async function readStrayFolders(
+  disks: Disks,
+  broker: number,
+  offline: readonly PartitionState[],
+): Promise<StrayFolders> {
+  const { logDirs } = await disks.layoutOf(broker)
+  const inDirs = logDirs.map(async (dir) => {
+    const names = (await disks.list(dir)).filter((name) => parseFolder(name)?.role === 'stray')
+    const folders = groupBy(names, withoutSuffix)
+    const logs = (names.length === 0 ? [] : offline).flatMap((state) =>
+      foldersOf(folders, state).map((name) => readStrayLog(disks, join(dir, name), state)),
+    )
+    return { count: names.length, logs: (await Promise.all(logs)).flat() }
+  })
+  const dirs = await Promise.all(inDirs)
+  return { count: dirs.reduce((sum, { count }) => sum + count, 0), logs: dirs.flatMap(({ logs }) => logs) }
+}
+
+/** Returns no log if the folder is left from a deleted topic of the same name. */
+async function readStrayLog(
+  disks: Disks,
+  folder: string,
+  { topic, partition, topicId }: PartitionState,
+): Promise<StrayFolders['logs']> {
+  const [found, { bytes }] = await Promise.all([
+    readTopicIdOfFolder(disks, folder),
+    listLogFiles(disks, folder, () => {}),
+  ])
+  return sameTopic({ topicId }, found) ? [{ topic, partition, sizeBytes: bytes }] : []
+}
