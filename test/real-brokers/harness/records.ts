@@ -12,7 +12,12 @@ interface DecodedBatch {
   readonly partitionLeaderEpoch: number
   readonly producerId: string
   readonly inTransaction: boolean
-  readonly records: readonly { readonly offset: string; readonly value: Buffer; readonly isControlRecord: boolean }[]
+  readonly records: readonly {
+    readonly offset: string
+    readonly key: Buffer
+    readonly value: Buffer
+    readonly isControlRecord: boolean
+  }[]
 }
 interface Decoder {
   readonly offset: number

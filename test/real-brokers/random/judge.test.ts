@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Evidence, PartitionEvidence, Testimony } from './evidence.js'
 import { judge, type Verdict } from './judge.js'
-import type { DiskRecord } from './segments.js'
+import { committedValues, type DiskRecord } from './segments.js'
 
 // Broker 1 acknowledged the values 0 to 5, and broker 2 was elected with 0 to 3. It then took the value 6. A flawless
 // recovery saves 4 and 5, and replays them. Each case changes a fact or a statement of that recovery.
@@ -150,4 +150,25 @@ test('a record that is still on a disk is lost only if the recovery has ended wi
 
 test('a dry run in unknown words is an error, so that a new wording cannot pass unread', () => {
   expect(() => verdictWith({ dryRuns: ['Two offsets go away.'] })).toThrow('not understood')
+})
+
+test('a log holds a transactional record only with its commit marker', () => {
+  const kinds = [
+    'transactional',
+    'commit',
+    'transactional',
+    'abort',
+    'plain',
+    'transactional',
+    'commit',
+    'transactional',
+  ] as const
+  const records = kinds.map((kind, offset) => ({
+    offset,
+    epoch: 0,
+    kind,
+    value: kind === 'commit' || kind === 'abort' ? null : offset,
+    producerId: kind === 'plain' ? 'other' : 'client',
+  }))
+  expect(committedValues(records).sort()).toEqual([0, 4, 5])
 })

@@ -8,7 +8,7 @@ export interface DiskRecord {
   /** Null for a transaction's marker, and for the record of a probe. */
   readonly value: number | null
   readonly producerId: string
-  readonly kind: 'plain' | 'transactional' | 'marker'
+  readonly kind: 'plain' | 'transactional' | 'commit' | 'abort'
 }
 
 /** A batch begins with its first offset and the length of the rest. */
@@ -42,17 +42,34 @@ export class SegmentReader {
     const batch = await intactBatch(bytes)
     if (batch === null) return null
     const records = batch.records.map(
-      ({ offset, value, isControlRecord }): DiskRecord => ({
+      ({ offset, key, value, isControlRecord }): DiskRecord => ({
         offset: Number(offset),
         epoch: batch.partitionLeaderEpoch,
         value: /^\d+$/.test(String(value)) ? Number(String(value)) : null,
         producerId: batch.producerId,
-        kind: isControlRecord ? 'marker' : batch.inTransaction ? 'transactional' : 'plain',
+        kind: isControlRecord ? markerOf(key) : batch.inTransaction ? 'transactional' : 'plain',
       }),
     )
     this.#batches.set(identity, { bytes: Buffer.from(bytes), records })
     return records
   }
+}
+
+/** The key of a marker has its version, and then its type. */
+function markerOf(key: Buffer): 'commit' | 'abort' {
+  return key.readInt16BE(2) === 1 ? 'commit' : 'abort'
+}
+
+/**
+ * The values that a log holds for consumers. A transactional one counts only with its commit marker, since nothing else
+ * shows that it was committed. Example: a power loss tears that marker off, and Kafka then aborts the transaction.
+ */
+export function committedValues(log: readonly DiskRecord[]): number[] {
+  const nextMarkers = new Map<string, DiskRecord['kind']>()
+  return log.toReversed().flatMap(({ kind, producerId, value }) => {
+    if (kind === 'commit' || kind === 'abort') nextMarkers.set(producerId, kind)
+    return kind === 'plain' || nextMarkers.get(producerId) === 'commit' ? (value ?? []) : []
+  })
 }
 
 /** The cleaner replaces segments by way of a `.swap` file, so a listing may be outdated by the time that it is read. */

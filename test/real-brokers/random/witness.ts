@@ -6,7 +6,7 @@ import type { ClientCheck } from './clients.js'
 import type { Incident } from './draw.js'
 import type { Evidence, Replicas } from './evidence.js'
 import type { ClusterView, Machines } from './machines.js'
-import { type DiskRecord, SegmentReader } from './segments.js'
+import { committedValues, type DiskRecord, SegmentReader } from './segments.js'
 import type { Partition } from './topics.js'
 
 /** The pause between two readings of all disks. */
@@ -165,7 +165,7 @@ export class Witness {
       const log = await this.logOf(id, name)
       replicas.set(id, log)
       for (const record of log) seen.add(record)
-      if (this.#isReachable(id, name)) for (const value of decidedValues(log)) reachable.add(value)
+      if (this.#isReachable(id, name)) for (const value of committedValues(log)) reachable.add(value)
     }
     return replicas
   }
@@ -179,14 +179,6 @@ export class Witness {
   #dirsOf(broker: number, name: string): string[] {
     return this.machines.kafka.broker(broker).logDirs.filter((dir) => existsSync(join(dir, name)))
   }
-}
-
-/** A log holds a transaction only together with its marker, because without that no one can know that it was committed. */
-function decidedValues(log: readonly DiskRecord[]): number[] {
-  const markers = new Map(log.filter(({ kind }) => kind === 'marker').map((one) => [one.producerId, one.offset]))
-  return log.flatMap(({ kind, offset, producerId, value }) =>
-    kind === 'plain' || offset < (markers.get(producerId) ?? 0) ? (value ?? []) : [],
-  )
 }
 
 function servedDirs({ serving }: ClusterView): string[] {
