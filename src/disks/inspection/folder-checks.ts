@@ -108,7 +108,7 @@ export const REPLICA_FOLDER_CHECKS = {
     remedy: RENAME_BACK,
     risk: OLD_TOPIC,
     find: faultInEachLogWhere(
-      (log, facts) => log.role === 'stray' && isOnlyCopy(log, facts) && wasInSyncOrOnlyReplica(log, facts),
+      (log, facts) => log.role === 'stray' && isOnlyCopy(log, facts) && mayBeNeededToLead(log, facts),
       '',
       renameBack,
     ),
@@ -294,6 +294,15 @@ function isOnlyCopy(log: LogFacts, facts: BrokerFacts): boolean {
       .flatMap(({ logs }) => logs.filter(isCandidate))
       .sort((a, b) => endOffsetOfLog(b) - endOffsetOfLog(a))[0] === log
   )
+}
+
+/**
+ * Whether a -stray folder may be the best log of its partition. In an offline partition, that of a replica which has
+ * left the ISR can be too. Example: two brokers die one after the other, and the last leader loses its unflushed tail.
+ */
+function mayBeNeededToLead(log: LogFacts, facts: BrokerFacts): boolean {
+  const isOffline = partitionStateOfLog(log, facts)?.leader === null
+  return wasInSyncOrOnlyReplica(log, facts) || (isOffline && hasCurrentTopicId(log, facts))
 }
 
 /**

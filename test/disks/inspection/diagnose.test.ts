@@ -242,6 +242,13 @@ describe('the only folder with records', () => {
   const renamed = (suffix: string): DiskFiles => ({ ...ALL, ...logFiles(`t-0${SUFFIX}-${suffix}`) })
   judge([
     ['is renamed back from a stray', { b: renamed('stray') }, 'starts', 'stray: empty: automatic'],
+    [
+      'is renamed back for an offline partition, also outside the ISR',
+      { b: renamed('stray'), state: { leader: null, isr: [2] } },
+      'starts',
+      'stray: empty: automatic',
+    ],
+    ['stays a stray of a follower whose leader runs', { b: renamed('stray'), state: FOLLOWER }, 'starts'],
     ['holds the start as a future log', { b: renamed('future') }, 'unknown', 'onlyCopy: destroys: unprovenRemedy'],
     [
       'does so without a cluster too',
