@@ -1,5 +1,5 @@
 import { findPartition } from '../kafka/cluster/partition-map.js'
-import { isCountedOn, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
+import { isCountedOn, type PartitionState, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { countUp } from '../lib/groups.js'
 import { anyLogHasRecords } from './detectors/all-empty.js'
 import { declaresAllDisksLost } from './detectors/declarations.js'
@@ -93,6 +93,27 @@ export function awaitedStrayHolders(reading: Reading, incident: Incident): Stray
     })
     return partitions.length === 0 ? [] : { ...holder, partitions }
   })
+}
+
+/** The running brokers on which records of a partition can remain when it is recreated. */
+export interface StrayLogsLeftOut {
+  /** The holders whose steps were skipped. */
+  readonly skipped: readonly number[]
+  /** The KRaft brokers without any replica whose hosts were not searched. One may be an old broker under a new id. */
+  readonly unsearched: readonly number[]
+}
+
+export function strayLogsLeftOut(reading: Reading, recreated: readonly TopicPartition[]): StrayLogsLeftOut {
+  const { brokers, partitions, quorum } = reading.snapshot
+  const names = new Set(recreated.map(partitionName))
+  const isUnsearched = (id: number): boolean =>
+    quorum !== null && !reading.strayFolders?.has(id) && !partitions.some(({ replicas }) => replicas.includes(id))
+  return {
+    skipped: strayHoldersIn(reading)
+      .filter((holder) => holder.isKnown && holder.partitions.some((state) => names.has(partitionName(state))))
+      .map(({ broker }) => broker),
+    unsearched: brokers.filter(({ id, state }) => state === 'up' && isUnsearched(id)).map(({ id }) => id),
+  }
 }
 
 /**

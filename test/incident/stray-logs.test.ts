@@ -116,6 +116,7 @@ test('after a skip, a partition is recreated only on brokers without a stray log
   await night.skip('returnLogs-11')
   await night.declare('gone')
   await night.skip('returnLogs-12')
+  expect(await night.ready()).toMatchObject([{ reason: expect.stringContaining('Stray logs on broker 11 still hold') }])
   expect(unwrapped((await night.run(...RECOVER)).stdout)).toContain('Every running broker has a stray log of t-1')
   expect(JSON.parse((await night.run('replicas', 't-0', '--json')).stdout).partitions).toMatchObject([{ leader: 12 }])
 })

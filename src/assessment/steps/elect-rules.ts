@@ -1,4 +1,4 @@
-import { strayHoldersIn } from '../../incident/stray-logs.js'
+import { strayHoldersIn, strayLogsLeftOut } from '../../incident/stray-logs.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { isReadDenied } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
@@ -239,14 +239,8 @@ export function recreateLostPartitionsEmpty(world: World): ProposedStep | null {
     .map(({ state }) => state)
   const moves = movesOf(world, states)
   if (moves.length === 0) return null
-  const { snapshot, strayFolders } = world.reading
-  const { brokers, partitions, quorum } = snapshot
-  const newBrokers = (quorum === null ? [] : brokers)
-    .filter(({ id, state }) => state === 'up' && !partitions.some(({ replicas }) => replicas.includes(id)))
-    .map(({ id }) => id)
-    .filter((id) => strayFolders?.has(id) !== true)
   return {
-    action: { kind: 'recreate', moves, ...(newBrokers.length > 0 && { newBrokers }) },
+    action: { kind: 'recreate', moves, strays: strayLogsLeftOut(world.reading, moves) },
     partitions: moves,
     accept: ['recreateEmpty'],
   }

@@ -4,7 +4,7 @@ import type { GroupMove } from '../../incident/group-events.js'
 import type { Progress, StepSummary } from '../../incident/record.js'
 import { restartHoldId } from '../../incident/restart-holds.js'
 import { canDestroyRecords, REMEDY_RISK_CODES, type StartFault } from '../../incident/start-faults.js'
-import { type StrayHolder, strayStepId } from '../../incident/stray-logs.js'
+import { type StrayHolder, type StrayLogsLeftOut, strayStepId } from '../../incident/stray-logs.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
@@ -249,8 +249,8 @@ export type Action =
   | {
       readonly kind: 'recreate' | 'reassign'
       readonly moves: readonly AssignmentChange[]
-      /** The running KRaft brokers without any replica whose hosts were not searched. One may be an old broker. */
-      readonly newBrokers?: readonly number[]
+      /** Of a recreation only. */
+      readonly strays?: StrayLogsLeftOut
     }
   | {
       readonly kind: 'wait'

@@ -1,6 +1,10 @@
+import type { StrayLogsLeftOut } from '../../incident/stray-logs.js'
+import { brokerList } from '../../lib/text/wording.js'
 import type { Action, Step } from './step.js'
 
 type Holder = Action & { readonly kind: 'returnLogs' }
+
+const NEW_MACHINE = 'If its machine is gone, set up a new broker with the old id, on any machine.'
 
 /** The title and the reason of a `returnLogs` step. `names` is the text for its partitions. */
 export function strayWords(holder: Holder, names: string): Pick<Step, 'title' | 'reason'> {
@@ -33,7 +37,7 @@ export function strayWords(holder: Holder, names: string): Pick<Step, 'title' | 
 function howToReturnLogs({ broker, hasOwnReplicas }: Holder, former: string | null): string {
   const setId = `set broker.id${former === null ? ' to the old id' : `=${former}`} in meta.properties`
   return hasOwnReplicas
-    ? `Stop broker ${broker}, move the disk or these folders back, ${setId} there, and start both brokers. If both are one machine, reassign the partitions of broker ${broker} first, and change only the id.`
+    ? `Stop broker ${broker}, and take the disk out of its log.dirs, or move these folders out. Give them to the old broker, ${setId} there, and start both brokers. ${NEW_MACHINE}`
     : `Stop broker ${broker}, ${setId} of each log directory, and start it. If its settings have a broker.id, change that too.`
 }
 
@@ -44,7 +48,18 @@ function howToReturnLogs({ broker, hasOwnReplicas }: Holder, former: string | nu
 function howToReturnFolders({ broker, hasOwnReplicas }: Holder, former: string | null): string {
   const renumber = `set node.id${former === null ? ' to the old id' : `=${former}`} in its settings and in each meta.properties, and delete the directory.id line of those files`
   const move = hasOwnReplicas
-    ? `Move these folders into a log directory of the old broker. If both are one machine, reassign the partitions of broker ${broker} first, stop it, ${renumber}.`
+    ? `Move these folders into a log directory of the old broker, which must be stopped. ${NEW_MACHINE}`
     : `Stop broker ${broker}, ${renumber}.`
-  return `${move} Do not start the old broker: run recover again, which renames the folders back first.`
+  return `${move} Leave that broker stopped, and run recover again, which renames the folders back before it starts the broker.`
+}
+
+/** The sentences with which a recreation names the brokers that have, or may have, records of its partitions. */
+export function leftOutWords(strays: StrayLogsLeftOut | undefined): string[] {
+  const { skipped = [], unsearched = [] } = strays ?? {}
+  return [
+    skipped.length > 0 &&
+      `Stray logs on ${brokerList(skipped)} still hold records of these partitions. If they are no leftovers, do not go on: give them to a broker with the old id, and declare its disks intact.`,
+    unsearched.length > 0 &&
+      `If ${brokerList(unsearched)} started on old disks under a new id, the records are in -stray folders there. With --host-prefix, the program finds them and brings them back.`,
+  ].filter((sentence) => sentence !== false)
 }

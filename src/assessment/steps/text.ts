@@ -9,7 +9,7 @@ import type { Blocker } from './check-start.js'
 import { type HarmKind, isCheaper, worstHarmOf, ZERO_COST } from './cost.js'
 import { asControllersOnlyText, quorumStepTitleAndReason } from './quorum-text.js'
 import type { Action, DiskStateQuestion, LogDirChangedSinceLastRun, ProposedStep, Step } from './step.js'
-import { strayWords } from './stray-text.js'
+import { leftOutWords, strayWords } from './stray-text.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
 type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }
@@ -107,7 +107,10 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
     case 'recreate':
       return {
         title: `Bring ${names} back EMPTY on running brokers.`,
-        reason: `No broker with a replica will return, so the offsets start again at 0.${action.newBrokers ? ` If ${brokerList(action.newBrokers)} started on old disks under a new id, look there first for -stray folders with the records.` : ''}`,
+        reason: [
+          'No broker with a replica will return, so the offsets start again at 0.',
+          ...leftOutWords(action.strays),
+        ].join(' '),
       }
     case 'reassign':
       return {

@@ -78,11 +78,13 @@ test('a recreation names the broker whose host could not be searched', async () 
   expect(await night.ready()).toMatchObject([{ kind: 'recreate', reason: expect.stringContaining('If broker 11') }])
 })
 
-test('after a skip, the partition is recreated', async () => {
+test('after a skip, the recreation names the holders', async () => {
   const night = await outage()
   for (const broker of [2, 11]) night.setAside(broker)
   await night.declareGone()
   for (const broker of [2, 11]) await night.run('recover', '--step', `returnLogs-${broker}`, '--skip')
   await night.declareGone()
-  expect(await night.ready()).toMatchObject([{ kind: 'recreate' }])
+  expect(await night.ready()).toMatchObject([
+    { kind: 'recreate', reason: expect.stringContaining('brokers 2 and 11 still') },
+  ])
 })
