@@ -117,9 +117,15 @@ function toReadAgain({ isProvisional, ...disk }: HandledDisk): HandledDisk {
   return isProvisional ? { ...disk, read: [] } : disk
 }
 
-/** The offline partitions that the broker led last; null while the metadata does not show them. */
+/**
+ * The offline partitions that the broker led last; null while the metadata does not show them.
+ *
+ * Metadata from the disks has a killed broker as their leader until it is fenced. An only node is fenced by its own next
+ * start. If its list counted as empty before that, the partitions that then go offline would pass for a sign of a run.
+ */
 export function ledLastBy(broker: number, { snapshot, isLive }: Reading): Declaration['lastLed'] {
-  if (!isLive || brokersToFence(snapshot.nodes).length > 0) return null
+  const isStillUnfenced = snapshot.nodes?.some(({ id, isUnfenced }) => id === broker && isUnfenced) === true
+  if (!isLive || isStillUnfenced || brokersToFence(snapshot.nodes).length > 0) return null
   return snapshot.partitions
     .filter((state) => state.leader === null && lastLeader(state) === broker)
     .map(({ topic, partition, leaderEpoch }) => ({ topic, partition, leaderEpoch }))
