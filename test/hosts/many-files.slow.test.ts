@@ -61,10 +61,11 @@ test.each(Object.entries(DAMAGES))('with %s, ten times the logs take about as ma
     const staged = await withLogs(count, [process.execPath, DISTANT_SHELL, '0', join(reports, 'of')])
     const rounds = async (args: string[], done: RegExp): Promise<number> => {
       expect(unwrapped((await staged.run(...args)).stdout)).toMatch(done)
-      const [report = ''] = readdirSync(reports).map((name) => join(reports, name))
-      const found = Number(readFileSync(report, 'utf8'))
-      rmSync(report)
-      return found
+      // Each broker's shell has a report, and the shells work side by side.
+      const shells = readdirSync(reports).map((name) => join(reports, name))
+      const found = shells.map((report) => Number(readFileSync(report, 'utf8')))
+      for (const report of shells) rmSync(report)
+      return Math.max(...found)
     }
     damage(staged)
     return [
