@@ -1,12 +1,12 @@
 import { groupBrokersByDeclaration } from '../incident/detectors/declarations.js'
 import { brokerDisksLookup } from '../incident/disks.js'
-import { mayHideTopics } from '../kafka/cluster/snapshot.js'
+import { hasReplicas, mayHideTopics } from '../kafka/cluster/snapshot.js'
 import { brokerList, capitalized } from '../lib/text/wording.js'
 import type { Assessment } from './assessment.js'
 
 /** Brokers that are down and can start at any time: they hold no replica, and neither a step nor the record names them. */
 export function idleBrokers({ reading, incident, steps }: Assessment): number[] {
-  const { brokers, partitions } = reading.snapshot
+  const { brokers } = reading.snapshot
   if (!reading.isLive || mayHideTopics(reading.snapshot)) return []
   const { withoutRecords } = groupBrokersByDeclaration(incident.remembered.declarations)
   return brokers
@@ -14,18 +14,18 @@ export function idleBrokers({ reading, incident, steps }: Assessment): number[] 
       ({ id, state }) => state === 'down' && !withoutRecords.has(id) && steps.every(({ broker }) => broker !== id),
     )
     .map(({ id }) => id)
-    .filter((id) => !partitions.some(({ replicas }) => replicas.includes(id)))
+    .filter((id) => !hasReplicas(reading.snapshot, id))
 }
 
 /** What to do about the brokers that are still down after the last step. Null: nothing is known to do. */
 export function leftBrokersText(assessment: Assessment): string | null {
-  const { brokers, partitions } = assessment.reading.snapshot
+  const { brokers } = assessment.reading.snapshot
   const disks = brokerDisksLookup(assessment.incident)
   const idle = idleBrokers(assessment)
   const gone = brokers
     .filter(({ id, state }) => state === 'down' && !disks(id).returns)
     .map(({ id }) => id)
-    .filter((id) => partitions.some(({ replicas }) => replicas.includes(id)))
+    .filter((id) => hasReplicas(assessment.reading.snapshot, id))
   const holds = idle.length === 1 ? 'holds' : 'hold'
   const silent = brokers.filter(({ state, host }) => state === 'unreachable' && host !== null).map(({ id }) => id)
   const sentences = [

@@ -4,6 +4,7 @@ import { isReadDenied } from '../kafka/cluster/replica-log.js'
 import {
   type BrokerState,
   type ClusterSnapshot,
+  hasReplicas,
   isCountedOn,
   lastLeader,
   type PartitionState,
@@ -310,7 +311,7 @@ function unreadBrokersOf(
       .filter(({ id, state }) => (state === 'down' || returned.includes(id)) && !wasDown(id) && !isStopped(id))
       .map(({ id }) => id),
     ...lacking(failedDirs, progress.failedDirs),
-  ].filter((id) => snapshot.partitions.some(({ replicas }) => replicas.includes(id)))
+  ].filter((id) => hasReplicas(snapshot, id))
   const repaired = lacking(progress.failedDirs, failedDirs)
   const back = snapshot.brokers
     .filter(({ id, state }) => state === 'up' && progress.unreadBrokers.includes(id))

@@ -1,20 +1,12 @@
 import type { Capabilities } from '../kafka/cluster/cluster.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
-import type { ClusterSnapshot, TopicPartition } from '../kafka/cluster/snapshot.js'
+import type { ClusterSnapshot, StrayLogsByBroker, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { SupervisedNodes } from '../kafka/cluster/supervised-node.js'
 import type { SupervisorRisk } from '../kafka/cluster/supervision.js'
 import type { PlanningContext } from '../kafka/replication/planning-context.js'
 import type { Alarm } from './detectors/alarm.js'
 import type { PossiblyEmptiedLeaders } from './detectors/led-by-emptied.js'
 import type { DirectoryReading } from './directories.js'
-
-/** The -stray folders in the log directories of one running KRaft broker. */
-export interface StrayFolders {
-  /** The number of all its -stray folders. */
-  readonly count: number
-  /** Those of offline partitions. */
-  readonly logs: readonly (TopicPartition & { readonly sizeBytes: number })[]
-}
 
 /** What is known of a cluster at one moment. The steps follow from this and the incident record alone. */
 export interface Reading {
@@ -51,8 +43,8 @@ export interface Reading {
   readonly supervisorRisk?: SupervisorRisk
   /** The hosts of stopped brokers that the cluster reports no address for. Null: the prefix needs one, and none was found. */
   readonly foundHosts?: ReadonlyMap<number, string | null>
-  /** By running broker whose host was searched for them. Absent: none was. */
-  readonly strayFolders?: ReadonlyMap<number, StrayFolders>
+  /** The -stray folders of the running KRaft brokers whose hosts were searched. Absent: none was. */
+  readonly strayFolders?: StrayLogsByBroker
   /** The nodes that do not serve or have a mark, as their supervisors and hosts show them. Absent if none was asked. */
   readonly supervised?: SupervisedNodes
   /** The voters in a running broker's configuration. They are read only where no quorum reports them. */

@@ -1,10 +1,18 @@
 import { findPartition } from '../kafka/cluster/partition-map.js'
-import { isCountedOn, type PartitionState, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import {
+  type ClusterSnapshot,
+  hasReplicas,
+  isCountedOn,
+  type PartitionState,
+  partitionName,
+  type StrayLogs,
+  type TopicPartition,
+} from '../kafka/cluster/snapshot.js'
 import { countUp } from '../lib/groups.js'
 import { anyLogHasRecords } from './detectors/all-empty.js'
 import { declaresAllDisksLost } from './detectors/declarations.js'
 import { brokerDisksLookup } from './disks.js'
-import type { Reading, StrayFolders } from './reading.js'
+import type { Reading } from './reading.js'
 import type { Incident } from './record.js'
 
 /**
@@ -16,7 +24,7 @@ import type { Incident } from './record.js'
  */
 export interface StrayHolder {
   readonly broker: number
-  /** False if the broker did not report its log directories, so that it only may hold `partitions`. */
+  /** False if its log directories could not be listed, so that it only may hold `partitions`. */
   readonly isKnown: boolean
   /** Whether it is a KRaft broker, which has renamed the logs to -stray folders and will not touch them again. */
   readonly isRenamed: boolean
@@ -29,16 +37,16 @@ export interface StrayHolder {
 
 /** Every holder that the brokers report, or that their hosts show. An empty log counts only as a sign of the former id. */
 export function strayHoldersIn({ snapshot, strayFolders }: Pick<Reading, 'snapshot' | 'strayFolders'>): StrayHolder[] {
-  const { strayLogs, partitions, brokers, logDirs } = snapshot
-  const renamed = [...(strayFolders ?? [])].filter(([, { logs }]) => logs.length > 0)
+  const { strayLogs, partitions, brokers } = snapshot
+  const renamed = [...(strayFolders ?? [])].filter(([, found]) => found?.logs.length !== 0)
   if (strayLogs === undefined && renamed.length === 0) return []
   const offline = partitions.filter(({ leader }) => leader === null)
   const [assigned, assignedOffline] = [replicasPerBroker(partitions), replicasPerBroker(offline)]
 
-  /** `count` is the number of all its stray logs, and `logs` has those of offline partitions. */
-  function holderOf(broker: number, logs: StrayFolders['logs'] | null, count: number, isRenamed: boolean): StrayHolder {
+  function holderOf(broker: number, found: StrayLogs | null, isRenamed: boolean): StrayHolder {
+    const { logs, count } = found ?? { logs: null, count: 0 }
     const isStray = ({ replicas }: PartitionState): boolean => !replicas.includes(broker)
-    const statesOf = (some: StrayFolders['logs']): PartitionState[] =>
+    const statesOf = (some: StrayLogs['logs']): PartitionState[] =>
       [...new Set(some.flatMap((log) => findPartition(offline, log) ?? []))].filter(isStray)
     const shared = replicasPerBroker(statesOf(logs ?? []))
     const most = Math.max(...shared.values())
@@ -54,11 +62,9 @@ export function strayHoldersIn({ snapshot, strayFolders }: Pick<Reading, 'snapsh
     }
   }
 
-  const loadedOn = (broker: number): number =>
-    (logDirs ?? []).reduce((sum, dir) => sum + (dir.broker === broker ? (dir.replicaCount ?? 0) : 0), 0)
   return [
-    ...[...(strayLogs ?? [])].map(([id, logs]) => holderOf(id, logs, loadedOn(id) - (assigned.get(id) ?? 0), false)),
-    ...renamed.map(([id, { logs, count }]) => holderOf(id, logs, count, true)),
+    ...[...(strayLogs ?? [])].map(([id, logs]) => holderOf(id, logs, false)),
+    ...renamed.map(([id, folders]) => holderOf(id, folders, true)),
   ]
 }
 
@@ -95,24 +101,28 @@ export function awaitedStrayHolders(reading: Reading, incident: Incident): Stray
   })
 }
 
+/** The running brokers without any replica. Each may be an old broker that has returned under a new id. */
+export function brokersWithPossiblyNewIds(snapshot: ClusterSnapshot): number[] {
+  return snapshot.brokers.filter(({ id, state }) => state === 'up' && !hasReplicas(snapshot, id)).map(({ id }) => id)
+}
+
 /** The running brokers on which records of a partition can remain when it is recreated. */
 export interface StrayLogsLeftOut {
   /** The holders whose steps were skipped. */
   readonly skipped: readonly number[]
-  /** The KRaft brokers without any replica whose hosts were not searched. One may be an old broker under a new id. */
+  /** The KRaft brokers that may have a new id, and whose hosts were not searched for want of host access. */
   readonly unsearched: readonly number[]
 }
 
 export function strayLogsLeftOut(reading: Reading, recreated: readonly TopicPartition[]): StrayLogsLeftOut {
-  const { brokers, partitions, quorum } = reading.snapshot
+  const { snapshot, strayFolders } = reading
   const names = new Set(recreated.map(partitionName))
-  const isUnsearched = (id: number): boolean =>
-    quorum !== null && !reading.strayFolders?.has(id) && !partitions.some(({ replicas }) => replicas.includes(id))
   return {
     skipped: strayHoldersIn(reading)
       .filter((holder) => holder.isKnown && holder.partitions.some((state) => names.has(partitionName(state))))
       .map(({ broker }) => broker),
-    unsearched: brokers.filter(({ id, state }) => state === 'up' && isUnsearched(id)).map(({ id }) => id),
+    unsearched:
+      snapshot.quorum === null ? [] : brokersWithPossiblyNewIds(snapshot).filter((id) => !strayFolders?.has(id)),
   }
 }
 

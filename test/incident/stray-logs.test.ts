@@ -153,7 +153,7 @@ test("a snapshot without placements, as the console's, has the strays of offline
     async (session) =>
       (await session.read()).connected!.cluster.snapshot({ logDirs: true, elr: true, configs: true, quorum: true }),
   )
-  expect([...strayLogs!]).toMatchObject([[11, [{ partition: 0 }]]])
+  expect([...strayLogs!]).toMatchObject([[11, { logs: [{ partition: 0 }] }]])
 })
 
 test('a repair may not start the old id while another broker has its logs', async () => {

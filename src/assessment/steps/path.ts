@@ -1,4 +1,5 @@
 import { brokersToFence } from '../../kafka/cluster/nodes.js'
+import { hasReplicas } from '../../kafka/cluster/snapshot.js'
 import { addTo, countUp } from '../../lib/groups.js'
 import { logCopyOffers } from './copy-offers.js'
 import { addCosts, isCheaper, type RecoveryCost, ZERO_COST } from './cost.js'
@@ -25,9 +26,7 @@ export function neededDownOrFencedBrokers({ hosts, reading, incident }: World): 
     return missing
   const isAsked = (id: number): boolean =>
     incident.progress.voters?.some((one) => one.id === id && one.isAsked) === true
-  return missing.filter(
-    ({ id }) => isAsked(id) || reading.snapshot.partitions.some(({ replicas }) => replicas.includes(id)),
-  )
+  return missing.filter(({ id }) => isAsked(id) || hasReplicas(reading.snapshot, id))
 }
 
 /**

@@ -246,12 +246,8 @@ export type Action =
     }
   | ({ readonly kind: 'returnLogs' } & Omit<StrayHolder, 'partitions'>)
   | { readonly kind: 'rewind'; readonly moves: readonly GroupMove[] }
-  | {
-      readonly kind: 'recreate' | 'reassign'
-      readonly moves: readonly AssignmentChange[]
-      /** Of a recreation only. */
-      readonly strays?: StrayLogsLeftOut
-    }
+  | { readonly kind: 'recreate'; readonly moves: readonly AssignmentChange[]; readonly strays: StrayLogsLeftOut }
+  | { readonly kind: 'reassign'; readonly moves: readonly AssignmentChange[] }
   | {
       readonly kind: 'wait'
       readonly until: 'answers' | 'caughtUp' | 'minIsr' | 'freshView' | 'vote' | 'voterCaughtUp' | 'started' | 'fenced'

@@ -10,9 +10,18 @@ const NEW_MACHINE = 'If its machine is gone, set up a new broker with the old id
 export function strayWords(holder: Holder, names: string): Pick<Step, 'title' | 'reason'> {
   const { broker, isKnown, isRenamed, formerIds, hasOwnReplicas } = holder
   if (!isKnown) {
+    const [failure, fix] = isRenamed
+      ? [
+          `The log directories of broker ${broker} could not be listed on its host`,
+          'Repair the host access, which "check" tests',
+        ]
+      : [
+          `Broker ${broker} did not report its log directories`,
+          'Make it reachable with Describe permission on the cluster',
+        ]
     return {
       title: `Check whether broker ${broker} holds logs of ${names}.`,
-      reason: `Broker ${broker} did not report its log directories. If it runs on another broker's disks, it may hold the only records that are left. Make it reachable with Describe permission on the cluster, or skip this step if its disks have no folders of these partitions.`,
+      reason: `${failure}. If it runs on another broker's disks, it may hold the only records that are left. ${fix}, or skip this step if its disks have no folders of these partitions.`,
     }
   }
   const former = formerIds.length === 1 ? formerIds.join() : null
@@ -54,8 +63,7 @@ function howToReturnFolders({ broker, hasOwnReplicas }: Holder, former: string |
 }
 
 /** The sentences with which a recreation names the brokers that have, or may have, records of its partitions. */
-export function leftOutWords(strays: StrayLogsLeftOut | undefined): string[] {
-  const { skipped = [], unsearched = [] } = strays ?? {}
+export function leftOutWords({ skipped, unsearched }: StrayLogsLeftOut): string[] {
   return [
     skipped.length > 0 &&
       `Stray logs on ${brokerList(skipped)} still hold records of these partitions. If they are no leftovers, do not go on: give them to a broker with the old id, and declare its disks intact.`,

@@ -21,7 +21,6 @@ import { readTopicConfigs } from './read-topic-configs.js'
 import { readElr } from './read-topic-partitions.js'
 import { keepSame } from './same-reads.js'
 import type { ClusterSession } from './session.js'
-import type { UnservedPartition } from './snapshot.js'
 import {
   type Broker,
   byTopicPartition,
@@ -31,10 +30,12 @@ import {
   type LogDir,
   type PartitionState,
   type ReadProblem,
-  type ReplicaPlacement,
+  type StrayLogs,
+  type StrayLogsByBroker,
   servedReplicas,
   type TopicConfig,
   type TopicPartition,
+  type UnservedPartition,
 } from './snapshot.js'
 
 /** Brokers that are asked for all their directories at once: each answer takes memory for every replica it names. */
@@ -93,7 +94,7 @@ async function readFromSource(
   const logDirs = options.logDirs ? await readAllLogDirs(session, answered, placements, problems, onDisk) : null
   // A KRaft broker sets unassigned logs aside as it starts, so only one in ZooKeeper mode can still have them loaded.
   const mayHaveStrays = logDirs !== null && offline.size > 0 && known.kind === 'notOffered'
-  const strayLogs = mayHaveStrays ? strayLogsOf([...answered.values()], logDirs, offline) : null
+  const strayLogs = mayHaveStrays ? strayLogsOf([...answered.values()], logDirs, states, offline) : null
   const source = session.brokerAt(view.link)
   if (options.quorum) {
     const found = await compareViews(session, { source, metadata, quorum: known }, [...answered.values()])
@@ -147,15 +148,23 @@ function offlineAmong(states: readonly PartitionState[]): PartitionMap<Partition
   return offline
 }
 
-function strayLogsOf(brokers: readonly Broker[], logDirs: readonly LogDir[], offline: PartitionMap<PartitionState>) {
-  const strays = new Map<number, readonly ReplicaPlacement[] | null>()
+function strayLogsOf(
+  brokers: readonly Broker[],
+  logDirs: readonly LogDir[],
+  states: readonly PartitionState[],
+  offline: PartitionMap<PartitionState>,
+): StrayLogsByBroker {
+  const strays = new Map<number, StrayLogs | null>()
   for (const { id, state } of brokers.toSorted((a, b) => a.id - b.id)) {
     const dirs = logDirs.filter(({ broker }) => broker === id)
     const logs = dirs.flatMap(
       ({ replicas }) => replicas?.filter((log) => offline.get(log)?.replicas.includes(id) === false) ?? [],
     )
-    if (logs.length > 0) strays.set(id, logs.sort(byTopicPartition))
-    else if (isCountedOn(state) && (dirs.length === 0 || dirs.some((dir) => dir.state === 'unknown')))
+    if (logs.length > 0) {
+      const loaded = dirs.reduce((sum, { replicaCount }) => sum + (replicaCount ?? 0), 0)
+      const assigned = states.filter(({ replicas }) => replicas.includes(id)).length
+      strays.set(id, { count: loaded - assigned, logs: logs.sort(byTopicPartition) })
+    } else if (isCountedOn(state) && (dirs.length === 0 || dirs.some((dir) => dir.state === 'unknown')))
       strays.set(id, null)
   }
   return strays

@@ -74,6 +74,17 @@ export interface ReplicaPlacement {
   readonly isFuture: boolean
 }
 
+/** The logs on a running broker that are not assigned to it. */
+export interface StrayLogs {
+  /** The number of all of them. */
+  readonly count: number
+  /** Those of offline partitions. */
+  readonly logs: readonly (TopicPartition & { readonly sizeBytes: number })[]
+}
+
+/** Null: the broker may have stray logs, and the attempt to list them has failed. */
+export type StrayLogsByBroker = ReadonlyMap<number, StrayLogs | null>
+
 export interface LogDir {
   readonly broker: number
   readonly path: string
@@ -197,11 +208,8 @@ export interface ClusterSnapshot {
   readonly logDirs: readonly LogDir[] | null
   /** The log directories, each listing only its replicas of offline partitions. Absent: not asked for. */
   readonly offlinePlacements?: readonly LogDir[]
-  /**
-   * By running broker, its logs of offline partitions that are not assigned to it, or null if it may have some and did
-   * not report its directories. They are read with the log directories. Absent: no broker has or may have any.
-   */
-  readonly strayLogs?: ReadonlyMap<number, readonly ReplicaPlacement[] | null>
+  /** The stray logs that brokers have loaded. They are read with the log directories. Absent: no broker has or may have any. */
+  readonly strayLogs?: StrayLogsByBroker
   /** Partitions that their leaders refused. They are asked with the log directories. Absent: none did. */
   readonly refused?: readonly UnservedPartition[]
   /** Only topics whose configuration was asked for. */
@@ -217,6 +225,11 @@ export interface ClusterSnapshot {
   /** What the hosts show of the brokers and voters. They are read only while no broker answers, or there is no quorum. */
   readonly nodes?: readonly NodeOnHost[]
   readonly problems: readonly ReadProblem[]
+}
+
+/** Whether any partition is assigned to the broker. */
+export function hasReplicas({ partitions }: Pick<ClusterSnapshot, 'partitions'>, broker: number): boolean {
+  return partitions.some(({ replicas }) => replicas.includes(broker))
 }
 
 /** Whether the hosts show that no broker runs. Until a quorum fences them, the metadata on the disks names dead leaders. */

@@ -5,8 +5,15 @@ import { listLogFiles } from '../../disks/log-dir/log-files.js'
 import type { Disks } from '../../hosts/disks.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import type { Declaration } from '../../incident/detectors/declarations.js'
-import type { Reading, StrayFolders } from '../../incident/reading.js'
-import { type Broker, type ClusterSnapshot, type PartitionState, sameTopic } from '../../kafka/cluster/snapshot.js'
+import type { Reading } from '../../incident/reading.js'
+import { brokersWithPossiblyNewIds } from '../../incident/stray-logs.js'
+import {
+  type Broker,
+  type ClusterSnapshot,
+  type PartitionState,
+  type StrayLogs,
+  sameTopic,
+} from '../../kafka/cluster/snapshot.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { groupBy } from '../../lib/groups.js'
 
@@ -19,7 +26,7 @@ const LISTING_PATIENCE_MS = 5_000
  */
 export class StrayFolderReader {
   /** The listings that have not ended, by broker. A host that hangs therefore delays only one reading. */
-  readonly #listings = new Map<number, Promise<StrayFolders | null>>()
+  readonly #listings = new Map<number, Promise<StrayLogs | null>>()
 
   constructor(private readonly hosts: Hosts) {}
 
@@ -28,15 +35,14 @@ export class StrayFolderReader {
     const { snapshot } = reading
     if (this.hosts.key === null || snapshot.quorum === null) return reading
     const offline = snapshot.partitions.filter(({ leader }) => leader === null)
-    const listings = brokersToSearch(snapshot, offline, declarations).map(async (broker) => {
-      const folders = await this.#list(broker, snapshot.clusterId, offline)
-      return folders === null ? [] : [[broker.id, folders] as const]
-    })
-    const found = (await Promise.all(listings)).flat()
+    const listings = brokersToSearch(snapshot, offline, declarations).map(
+      async (broker) => [broker.id, await this.#list(broker, snapshot.clusterId, offline)] as const,
+    )
+    const found = await Promise.all(listings)
     return found.length === 0 ? reading : { ...reading, strayFolders: new Map(found) }
   }
 
-  #list({ id, host }: Broker, clusterId: string, offline: readonly PartitionState[]): Promise<StrayFolders | null> {
+  #list({ id, host }: Broker, clusterId: string, offline: readonly PartitionState[]): Promise<StrayLogs | null> {
     const pending = this.#listings.get(id)
     if (pending !== undefined) return pending
     const disks = this.hosts.disks(() => host, clusterId)
@@ -48,27 +54,23 @@ export class StrayFolderReader {
 }
 
 /**
- * A broker without any replica may be an old one under a new id, so it is searched in every outage. The others are
+ * A broker that may have a new id is searched in every outage. The others are
  * searched only if an offline partition may have no copy left, since each search needs a shell. A declaration that has
  * ended still counts, because the stray logs that ended it must be found again.
  */
 function brokersToSearch(
-  { brokers, partitions }: ClusterSnapshot,
+  snapshot: ClusterSnapshot,
   offline: readonly PartitionState[],
   declarations: readonly Declaration[],
 ): Broker[] {
   if (offline.length === 0) return []
   const lost = new Set(declarations.filter(({ disks }) => disks !== 'intact').map(({ broker }) => broker))
   const mayLackCopy = offline.some(({ replicas }) => replicas.every((id) => lost.has(id)))
-  const hasReplicas = (id: number): boolean => partitions.some(({ replicas }) => replicas.includes(id))
-  return brokers.filter(({ id, state }) => state === 'up' && (mayLackCopy || !hasReplicas(id)))
+  const suspects = brokersWithPossiblyNewIds(snapshot)
+  return snapshot.brokers.filter(({ id, state }) => (mayLackCopy ? state === 'up' : suspects.includes(id)))
 }
 
-async function readStrayFolders(
-  disks: Disks,
-  broker: number,
-  offline: readonly PartitionState[],
-): Promise<StrayFolders> {
+async function readStrayFolders(disks: Disks, broker: number, offline: readonly PartitionState[]): Promise<StrayLogs> {
   const { logDirs } = await disks.layoutOf(broker)
   const inDirs = logDirs.map(async (dir) => {
     const names = (await disks.list(dir)).filter((name) => parseFolder(name)?.role === 'stray')
@@ -87,7 +89,7 @@ async function readStrayLog(
   disks: Disks,
   folder: string,
   { topic, partition, topicId }: PartitionState,
-): Promise<StrayFolders['logs']> {
+): Promise<StrayLogs['logs']> {
   const [found, { bytes }] = await Promise.all([
     readTopicIdOfFolder(disks, folder),
     listLogFiles(disks, folder, () => {}),

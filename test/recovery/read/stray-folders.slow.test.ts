@@ -71,11 +71,23 @@ test.each([
   expect(await night.ready()).toMatchObject([{ kind: 'recreate', reason: expect.not.stringContaining('-stray') }])
 })
 
-test('a recreation names the broker whose host could not be searched', async () => {
+test.each([2, 11])('nothing is recreated or called lost while broker %d cannot be searched', async (broker) => {
+  const night = await outage()
+  rmSync(night.diskOf(broker), { recursive: true })
+  await night.declareGone()
+  const text = unwrapped((await night.run('recover', '--yes', '--accept', 'recreateEmpty,fewerReplicas')).stdout)
+  expect(text).toContain(`The log directories of broker ${broker} could not be listed on its host`)
+  expect(text).not.toMatch(/LOST ENTIRELY|are LOST/)
+  expect(night.writes).toEqual([])
+
+  await night.run('recover', '--step', `findLogs-${broker}`, '--skip')
+  expect(await night.ready()).toMatchObject([{ kind: 'recreate' }])
+})
+
+test('a broker that cannot be searched holds nothing up while a replica may return', async () => {
   const night = await outage()
   rmSync(night.diskOf(11), { recursive: true })
-  await night.declareGone()
-  expect(await night.ready()).toMatchObject([{ kind: 'recreate', reason: expect.stringContaining('If broker 11') }])
+  expect((await night.ready()).map(({ kind }) => kind)).not.toContain('returnLogs')
 })
 
 test('after a skip, the recreation names the holders', async () => {
