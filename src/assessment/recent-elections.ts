@@ -1,3 +1,4 @@
+import { isDuring } from '../incident/lifecycle.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { utcText } from '../lib/text/wording.js'
 import type { Assessment } from './assessment.js'
@@ -21,18 +22,17 @@ export function recentUncleanElections({ reading, incident, done }: Assessment):
   if (recent.length === 0) return []
   recent.sort((a, b) => a.at.getTime() - b.at.getTime())
   const last = new Map(recent.map((one) => [`${one.topicId} ${one.partition}`, one]))
-  const { id: began, finishedAt, partitions: watched, ledAgain = [] } = incident.progress
+  const { partitions: watched, ledAgain = [] } = incident.progress
   const watchedUntil = new Map([
     ...ledAgain.flatMap(({ at, partitions: names }) => names.map((name) => [name, at.getTime()] as const)),
     ...watched.map((one) => [partitionName(one), Number.POSITIVE_INFINITY] as const),
   ])
-  const isInIncident = (at: Date): boolean => began !== null && at >= new Date(began) && at <= (finishedAt ?? at)
   return partitions.flatMap(({ topic, topicId, partition, replicas }) => {
     const election = last.get(`${topicId} ${partition}`)
     if (election === undefined || replicas.length < 2) return []
     const { leader, at } = election
     const wasWatched = at.getTime() <= (watchedUntil.get(partitionName({ topic, partition })) ?? 0)
-    return done.length > 0 && wasWatched && isInIncident(at) ? [] : { topic, partition, leader, at }
+    return done.length > 0 && wasWatched && isDuring(incident.progress, at) ? [] : { topic, partition, leader, at }
   })
 }
 

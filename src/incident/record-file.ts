@@ -134,6 +134,7 @@ const watched = z.object({
   unknownOn: ids,
   lostOn: ids.exactOptional(),
   lost: z.object({ at: date, leaderEpoch: z.int(), brokers: ids }).exactOptional(),
+  mayDiffer: flag,
   isUnwritten: flag,
   commits: z.array(commit).exactOptional(),
   truncations: z.array(truncation).exactOptional(),

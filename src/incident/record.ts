@@ -265,6 +265,8 @@ export interface WatchedPartition extends TopicPartition {
    * `brokers`: those that had lost their data. Absent: some replica has one, or may.
    */
   readonly lost?: { readonly at: Date; readonly leaderEpoch: number; readonly brokers: readonly number[] }
+  /** Its leader was elected although the logs could not be compared at their oldest offsets. The replicas still look in sync. */
+  readonly mayDiffer?: true
   /** In `state`, the original disk of its leader or last leader showed that nothing was ever written to it. */
   readonly isUnwritten?: true
   /** The commits of groups as they were read while it was offline. Absent: none. */

@@ -1,7 +1,9 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { commonRanges, type LostRange, mergeRanges, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
+import { offsetsIn } from '../kafka/replication/ranges.js'
+import { NONE } from '../lib/shared-lists.js'
 import { type ConsumerReport, consumerReportOf, consumersField } from './consumer-report.js'
-import { rangesOf } from './log-ranges.js'
+import { brokersHolding, foldersHolding, ledgerOf } from './ledger.js'
+import { isRecent } from './lifecycle.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { isLostEntirely } from './total-losses.js'
@@ -56,23 +58,15 @@ export interface IncidentTotals extends Totals {
   readonly unknown: number
   /** Brokers whose disks were never read: what they truncated when they started is in no total. */
   readonly unreadBrokers: readonly number[]
-  /** Partitions whose replicas may keep different records below an epoch history, as election reports show. Absent: none. */
+  /** Partitions whose replicas may keep different records below an epoch history. Absent: none. */
   readonly mayDiffer?: readonly TopicPartition[]
   /** Absent: no consumer group is affected, and none is unknown. */
   readonly consumers?: ConsumerReport
 }
 
-/** How long after its last step an incident's total losses still stand above the state of the cluster. ms */
-const SHOWN_MS = 12 * 3_600_000
-
 /** The total losses that the state of the cluster at this time is shown with. */
 export function recentTotalLosses(progress: Progress, now: Date): TotalLoss[] {
   return isRecent(progress, now) ? totalLossesOf(progress.partitions) : []
-}
-
-/** Whether the incident is open, or has ended so recently that its losses are still reported. */
-export function isRecent({ finishedAt }: Progress, now: Date): boolean {
-  return finishedAt === null || now.getTime() - finishedAt.getTime() <= SHOWN_MS
 }
 
 function totalLossesOf(watched: Progress['partitions']): TotalLoss[] {
@@ -91,79 +85,13 @@ export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals)
   return partitions.filter((entry) => entry.safety === 'unsaved' && !acknowledged.has(partitionName(entry)))
 }
 
-/**
- * The part of `ranges` that offline replicas held when they were last read. A replica truncates only once it follows
- * its leader. Example: broker 2 leads with offsets 0-9, and the stopped broker 1 has 0-14. The leader lacks 10-14, but
- * they can be saved until broker 1 starts.
- */
-function heldByOfflineReplicas(
-  { state, logs }: Pick<WatchedPartition, 'state' | 'logs'>,
-  ranges: readonly LostRange[],
-): NonNullable<PartitionTotals['stillHeld']> {
-  const holders = logs
-    .filter(({ log }) => ranges.length > 0 && state?.offlineReplicas.includes(log.broker) === true)
-    .map(({ log, salvageable }) => ({ broker: log.broker, held: commonRanges(ranges, rangesOf(salvageable ?? log)) }))
-    .filter(({ held }) => held.length > 0)
-  return {
-    offsets: offsetsIn(mergeRanges(holders.flatMap(({ held }) => held))),
-    brokers: holders.map(({ broker }) => broker),
-  }
-}
-
 export function totalsOf(progress: Progress): IncidentTotals {
   const { partitions: watched, unreadBrokers, restartingBrokers = [] } = progress
   const partitions = watched
     .filter((entry) => entry.cut.length + entry.unknownOn.length + entry.producedRecords > 0 || isLostEntirely(entry))
-    .map(
-      ({
-        topic,
-        partition,
-        state,
-        logs,
-        cut,
-        saved,
-        givenUp,
-        writtenOff = [],
-        produced,
-        producedRecords,
-        leftWrong,
-        unknownOn,
-        lostOn = [],
-        lost: totalLoss,
-      }): PartitionTotals => {
-        const lost = lostOn.filter((broker) => unknownOn.includes(broker))
-        const holding = saved.filter(({ ranges }) => commonRanges(cut, ranges).length > 0)
-        const savedRanges = holding.flatMap(({ ranges }) => ranges)
-        const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
-        const unreplayed = Math.max(withheld, offsetsIn(withoutRanges(commonRanges(cut, savedRanges), produced)))
-        const allGivenUp = [...givenUp, ...writtenOff]
-        const notSaved = withoutRanges(cut, savedRanges)
-        const givenUpOffsets = offsetsIn(commonRanges(notSaved, allGivenUp))
-        const stillHeld = heldByOfflineReplicas({ state, logs }, withoutRanges(notSaved, allGivenUp))
-        return {
-          topic,
-          partition,
-          cut: offsetsIn(cut),
-          saved: offsetsIn(commonRanges(cut, savedRanges)),
-          produced: producedRecords,
-          safety: safetyOf({
-            known: cut,
-            unread: unknownOn.length > 0 || (cut.length === 0 && totalLoss !== undefined) ? 'mayHoldMore' : null,
-            saved: savedRanges,
-            givenUp: allGivenUp,
-          }).kind,
-          unknownOn,
-          ...(lost.length > 0 && { lostOn: lost }),
-          ...(givenUpOffsets > 0 && { givenUp: givenUpOffsets }),
-          ...(stillHeld.offsets > 0 && { stillHeld }),
-          ...(unreplayed > 0 && { unreplayed }),
-          ...(overwritten > 0 && { overwritten }),
-          ...(maybeOverwritten > 0 && { maybeOverwritten }),
-          folders: holding.map(({ folder }) => folder),
-        }
-      },
-    )
+    .map((entry) => partitionTotalsOf(entry))
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
+  const mayDiffer = watched.flatMap(({ topic, partition, mayDiffer }) => (mayDiffer ? { topic, partition } : []))
   return {
     lostEntirely: totalLossesOf(watched),
     cut: sum('cut'),
@@ -173,5 +101,34 @@ export function totalsOf(progress: Progress): IncidentTotals {
     unknown: partitions.filter(({ unknownOn }) => unknownOn.length > 0).length,
     unreadBrokers: unreadBrokers.filter((id) => !restartingBrokers.includes(id)),
     ...consumersField(consumerReportOf(progress)),
+    ...(mayDiffer.length > 0 && { mayDiffer }),
+  }
+}
+
+function partitionTotalsOf(watched: WatchedPartition): PartitionTotals {
+  const { topic, partition, cut, producedRecords, leftWrong, unknownOn } = watched
+  const ledger = ledgerOf(watched)
+  const saved = ledger.replayed.concat(ledger.saved)
+  const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
+  const unreplayed = Math.max(withheld, offsetsIn(ledger.saved))
+  const lostOn = (watched.lostOn ?? NONE).filter((broker) => unknownOn.includes(broker))
+  const mayHoldMore = unknownOn.length > 0 || (cut.length === 0 && watched.lost !== undefined)
+  return {
+    topic,
+    partition,
+    cut: offsetsIn(cut),
+    saved: offsetsIn(saved),
+    produced: producedRecords,
+    safety: safetyOf({ known: cut, unread: mayHoldMore ? 'mayHoldMore' : null, saved, givenUp: ledger.givenUp }).kind,
+    unknownOn,
+    ...(lostOn.length > 0 && { lostOn }),
+    ...(ledger.givenUp.length > 0 && { givenUp: offsetsIn(ledger.givenUp) }),
+    ...(ledger.onDisk.length > 0 && {
+      stillHeld: { offsets: offsetsIn(ledger.onDisk), brokers: brokersHolding(watched, ledger.onDisk) },
+    }),
+    ...(unreplayed > 0 && { unreplayed }),
+    ...(overwritten > 0 && { overwritten }),
+    ...(maybeOverwritten > 0 && { maybeOverwritten }),
+    folders: foldersHolding(watched, cut),
   }
 }

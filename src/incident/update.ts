@@ -5,7 +5,7 @@ import { runAtOnce } from '../lib/slices.js'
 import { changed } from './change-watched.js'
 import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } from './copies.js'
 import { detected, sighted } from './detect.js'
-import { type Declaration, declarationAppliesToNextStart } from './detectors/declarations.js'
+import { type Declaration } from './detectors/declarations.js'
 import type { RememberedFacts } from './detectors/remembered.js'
 import { hasNothingToRemember } from './detectors/remembered.js'
 import { rememberedEmptyReplicaLookup, withLossesMarkedReported } from './detectors/seen-empty.js'
@@ -20,6 +20,7 @@ import { applyDiskRead, withLogsMarkedRead, withoutUnknownLossOnBroker } from '.
 import type { FactEvent, IncidentEvent } from './event.js'
 import { withGivingUpTakenBack, withLogsGivenUp } from './giving-up.js'
 import { withHostRead } from './host-reads.js'
+import { begun, finished } from './lifecycle.js'
 import { mergeProgress, mergeRemembered } from './merge.js'
 import { isUneventful, observeBrokers } from './observe-brokers.js'
 import { observeDirectories } from './observe-directories.js'
@@ -28,12 +29,10 @@ import { advisedNodes } from './observe-nodes.js'
 import { observingPartitions } from './observe-partitions.js'
 import { withoutOutdatedDiskReads } from './outdated-reads.js'
 import type { Reading } from './reading.js'
-import { type Incident, NO_PROGRESS, type Progress, type StepSummary } from './record.js'
+import { type Incident, type Progress, type StepSummary } from './record.js'
 import { mergePlacements } from './seen-placements.js'
 import { withoutRefutedLosses } from './stray-logs.js'
 
-/** Trouble within this time after the last step belongs to the same incident. ms */
-const SAME_INCIDENT_MS = 12 * 3_600_000
 /** How often the time at which a step was asked for is renewed: each renewal is a write. ms */
 const RENEW_ASKED_MS = 600_000
 /** Maximum partitions that the timeline names for one step. */
@@ -182,18 +181,6 @@ export function updateFacts(remembered: RememberedFacts, event: FactEvent): Reme
   }
 }
 
-/** Whether steps were left when the cluster was last read. */
-export function isOpen({ id, finishedAt }: Progress): boolean {
-  return id !== null && finishedAt === null
-}
-
-/** The record that an event at this time belongs to: the present one, or a new one. */
-function begun(incident: Incident, at: Date): Incident {
-  const { id, finishedAt } = incident.progress
-  if (id !== null && (finishedAt === null || at.getTime() - finishedAt.getTime() < SAME_INCIDENT_MS)) return incident
-  return { ...incident, progress: { ...(id === null ? incident.progress : NO_PROGRESS), id: at.toISOString() } }
-}
-
 /** `update` for a reading, which takes long in a large outage: it yields where a caller can pause. */
 export function* observing(
   incident: Incident,
@@ -242,18 +229,7 @@ function imported({ remembered, progress, directories }: Incident, other: Requir
 }
 
 function advised({ remembered, progress }: Incident, { next, nodes, at }: EventOf<'advised'>): Incident {
-  if (next === null) {
-    if (!isOpen(progress)) return { remembered, progress }
-    if (progress.isRoutine) return { remembered, progress: NO_PROGRESS }
-    const { declarations = [], ...rest } = remembered
-    // Only a broker that will not return outlasts the incident.
-    const lasting = declarations.filter(declarationAppliesToNextStart)
-    const timeline = [...progress.timeline, { at, text: 'No step is left.', step: null }]
-    return {
-      remembered: lasting.length === 0 ? rest : { ...rest, declarations: lasting },
-      progress: { ...progress, finishedAt: at, asked: null, timeline },
-    }
-  }
+  if (next === null) return finished({ remembered, progress }, at)
   const { asked } = progress
   const isAskedAlready = asked?.step.id === next.id && at.getTime() - asked.at.getTime() < RENEW_ASKED_MS
   const isAsked = (next.kind === 'stop' || next.kind === 'start') && !isAskedAlready

@@ -1,13 +1,12 @@
-import { servedLosses } from '../assessment/plan/loss-summary.js'
 import { countsInWords } from '../election/apply/report.js'
-import { electedOf } from '../election/note-election.js'
-import { newlyWatched } from '../incident/observe-partitions.js'
-import type { Progress, StepResult, TimelineEntry, WatchedPartition } from '../incident/record.js'
+import { withReportedElections } from '../incident/elections.js'
+import { isDuring } from '../incident/lifecycle.js'
+import type { Progress, StepResult, TimelineEntry } from '../incident/record.js'
 import { type IncidentTotals, totalsOf } from '../incident/totals.js'
-import { byTopicPartition, partitionName, someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { mergeRanges, offsetsIn } from '../kafka/replication/ranges.js'
+import { someNames } from '../kafka/cluster/snapshot.js'
 import { count } from '../lib/text/wording.js'
 import type { KeptReport } from '../recovery/history/list-runs.js'
+import { reportedElectionsOf } from '../recovery/history/reported-elections.js'
 
 export interface TimelineRow {
   readonly at: Date
@@ -46,8 +45,10 @@ export function incidentSummaryOf(
   { reports = [], repairs = [] }: KeptElsewhere = {},
 ): IncidentSummary {
   const elections = reports.filter(({ run }) => isDuring(progress, run.endedAt))
-  const partitions = withElections(progress, elections)
-  const mayDiffer = possiblyDiverged(elections)
+  const whole = withReportedElections(
+    progress,
+    elections.flatMap(({ run }) => reportedElectionsOf(run)),
+  )
   const timeline = [
     ...recordedEntries(progress.timeline),
     ...elections.map(electionEntry),
@@ -59,13 +60,9 @@ export function incidentSummaryOf(
     startedAt: progress.id === null ? null : new Date(progress.id),
     finishedAt: progress.finishedAt,
     timeline: timeline.sort((a, b) => a.at.getTime() - b.at.getTime()),
-    totals: { ...totalsOf({ ...progress, partitions }), ...(mayDiffer.length > 0 && { mayDiffer }) },
-    folders: [...new Set(partitions.flatMap(({ saved }) => saved.map(({ folder }) => folder)))].sort(),
+    totals: totalsOf(whole),
+    folders: [...new Set(whole.partitions.flatMap(({ saved }) => saved.map(({ folder }) => folder)))].sort(),
   }
-}
-
-export function isDuring({ id, finishedAt }: Progress, at: Date): boolean {
-  return id !== null && at >= new Date(id) && (finishedAt === null || at <= finishedAt)
 }
 
 /** The beginning of a step is shown only if its next entry is not its result. */
@@ -89,69 +86,4 @@ function electionEntry({ path, run: { endedAt, by, report, plan } }: KeptReport)
   const elected = report.outcome.filter(({ result }) => result === 'elected')
   const text = `Election ${plan.planId.slice(0, 8)}${who}: ${countsInWords(report.summary, count).join(', ')}.`
   return { at: endedAt, source: 'election', text, result: null, report: path, remark: someNames(elected) }
-}
-
-/** The partitions that were elected with a `divergence` warning. Later readings cannot show it, because the replicas look in sync. */
-function possiblyDiverged(elections: readonly KeptReport[]): TopicPartition[] {
-  const warned = elections
-    .flatMap(({ run }) => electedOf(run.plan.partitions, run.report))
-    .filter(({ warnings }) => warnings.some(({ code }) => code === 'divergence'))
-    .map(({ topic, partition }) => ({ topic, partition }))
-  return [...new Map(warned.map((one) => [partitionName(one), one])).values()].sort(byTopicPartition)
-}
-
-/** Adds what the elections cut and saved. Ranges are united, so offsets that the record has too count once. */
-function withElections(
-  { partitions: recorded, timeline, unreadBrokers }: Progress,
-  elections: readonly KeptReport[],
-): WatchedPartition[] {
-  const byName = new Map(recorded.map((watched) => [partitionName(watched), watched]))
-  // The record takes up each offline partition of a disk that it reads, and drops it only once nothing is lost or unknown.
-  const readBrokers = new Set(
-    timeline.flatMap(({ step }) => (step?.kind === 'inspect' && step.result === 'done' ? (step.broker ?? []) : [])),
-  )
-  for (const broker of unreadBrokers) readBrokers.delete(broker)
-  for (const { plan, report, salvage, endedAt } of elections.map(({ run }) => run)) {
-    const salvaged = new Map((salvage?.partitions ?? []).map((entry) => [partitionName(entry), entry]))
-    const asPlanned = new Set(
-      report.outcome
-        .filter(({ result, leader, designatedLeader }) => result === 'elected' && leader === designatedLeader)
-        .map(partitionName),
-    )
-    for (const { topic, partition, evidence, loss, designatedLeader } of electedOf(plan.partitions, report)) {
-      const { state, replicas } = evidence
-      const name = partitionName(state)
-      const watched = byName.get(name) ?? { ...newlyWatched({ topic, partition }), state }
-      // The plan's loss holds only for the planned leader. With another result, any replica may have lost records.
-      const cut = asPlanned.has(name) ? mergeRanges(loss.perReplica.flatMap(({ ranges }) => ranges)) : []
-      const counted = loss.perReplica.flatMap(({ broker, offsets }) => (offsets === null ? [] : [broker]))
-      const isKnown = (broker: number): boolean =>
-        broker === designatedLeader ||
-        readBrokers.has(broker) ||
-        (asPlanned.has(name) && (loss.known !== null || counted.includes(broker)))
-      // A record that has seen the new leader also knows which disks were read since.
-      const isRecorded = (watched.state?.leaderEpoch ?? -1) > state.leaderEpoch
-      const unknownOn = isRecorded ? [] : replicas.map(({ broker }) => broker).filter((broker) => !isKnown(broker))
-      // A report does not say which offsets an incomplete salvage holds, so none of them counts as saved.
-      const taken = salvaged.get(name)
-      const served = mergeRanges(servedLosses({ loss, evidence }).flatMap(({ ranges }) => ranges))
-      const isWhole = asPlanned.has(name) && taken !== undefined && taken.saved >= offsetsIn(served)
-      const isNew = salvage !== null && !watched.saved.some(({ folder }) => folder === salvage.folder)
-      const saved =
-        isNew && taken !== undefined && taken.saved > 0
-          ? [{ folder: salvage.folder, leaderEpoch: state.leaderEpoch, ranges: isWhole ? served : [] }]
-          : []
-      const isEmptied = !isRecorded && asPlanned.has(name) && loss.all === true && loss.atLeast > 0
-      byName.set(name, {
-        ...(isEmptied && { lost: { at: endedAt, leaderEpoch: state.leaderEpoch, brokers: [] } }),
-        ...watched,
-        cut: mergeRanges([...watched.cut, ...cut]),
-        // The operator has confirmed that the election truncates the running replicas.
-        writtenOff: [...(watched.writtenOff ?? []), ...served],
-        saved: [...watched.saved, ...saved],
-        unknownOn: [...new Set([...watched.unknownOn, ...unknownOn])].sort((a, b) => a - b),
-      })
-    }
-  }
-  return [...byName.values()].sort(byTopicPartition)
 }

@@ -1,6 +1,6 @@
 import type { GroupMove } from '../../incident/group-events.js'
+import { isRecent } from '../../incident/lifecycle.js'
 import type { WatchedPartition } from '../../incident/record.js'
-import { isRecent } from '../../incident/totals.js'
 import { type FollowedGroup, isPending } from '../../incident/truncation.js'
 import { hasLeader } from '../../kafka/cluster/partition-map.js'
 import type { Assessment } from '../assessment.js'

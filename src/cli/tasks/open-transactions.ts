@@ -1,6 +1,6 @@
 import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
 import { openTransactionLines } from '../../assessment/consumers/impact-lines.js'
-import { isRecent } from '../../incident/totals.js'
+import { isRecent } from '../../incident/lifecycle.js'
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
 import type { SessionRead } from './session.js'
 

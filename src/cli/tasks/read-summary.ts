@@ -1,9 +1,10 @@
 import { commandExitText } from '../../hosts/run-command.js'
+import { isDuring } from '../../incident/lifecycle.js'
 import type { Progress } from '../../incident/record.js'
 import { repairRunsOf } from '../../incident/repair-runs.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
 import { reportsOf } from '../../recovery/history/list-runs.js'
-import { type IncidentSummary, incidentSummaryOf, isDuring } from '../../views/incident-summary.js'
+import { type IncidentSummary, incidentSummaryOf } from '../../views/incident-summary.js'
 import type { Output } from '../process/output.js'
 import { seenFolder } from './journals.js'
 

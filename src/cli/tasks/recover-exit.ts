@@ -1,6 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { maySkipRecords } from '../../incident/consumer-report.js'
-import { isRecent, lostWithoutConsent } from '../../incident/totals.js'
+import { isRecent } from '../../incident/lifecycle.js'
+import { lostWithoutConsent } from '../../incident/totals.js'
 import type { StepAttemptResult } from '../../recovery/drive/drive-session.js'
 import { costsNewerValues } from '../../salvage/produce/findings.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'

@@ -1,7 +1,7 @@
 import type { Hosts } from '../../hosts/hosts.js'
 import type { Deployment } from '../../hosts/supervisors/deployment.js'
+import { isOpen } from '../../incident/lifecycle.js'
 import { progressAt } from '../../incident/store.js'
-import { isOpen } from '../../incident/update.js'
 import type { FoundCluster } from '../../kafka/cluster/connect.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
 import type { ConnectionSettings } from '../../kafka/config/connection-settings.js'

@@ -20,10 +20,11 @@ import {
   recordApplied,
   recordedLogs,
 } from '../../incident/incident-stores.js'
+import { isOpen } from '../../incident/lifecycle.js'
 import { hasNoQuorum } from '../../incident/observe-nodes.js'
 import type { Reading } from '../../incident/reading.js'
 import { type Incident, NO_PROGRESS, type Progress, type WatchedPartition } from '../../incident/record.js'
-import { isOpen, observing, update } from '../../incident/update.js'
+import { observing, update } from '../../incident/update.js'
 import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
 import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
 import { takeSnapshot } from '../../kafka/cluster/cluster.js'

@@ -1,0 +1,64 @@
+import type { PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
+import { type LostRange, mergeRanges } from '../kafka/replication/ranges.js'
+import { NONE } from '../lib/shared-lists.js'
+import { changed } from './change-watched.js'
+import type { Progress, WatchedPartition } from './record.js'
+
+/** What only the election itself knows of a partition. No later reading of the cluster shows it. */
+export interface ElectionFacts extends TopicPartition {
+  /** The offsets that running replicas truncate. The operator has confirmed that. */
+  readonly confirmed: readonly LostRange[]
+  /** As in `WatchedPartition`. */
+  readonly mayDiffer: boolean
+}
+
+/** What the report of an election says about one partition. */
+export interface ReportedElection extends ElectionFacts {
+  /** The partition before the election. */
+  readonly state: PartitionState
+  readonly at: Date
+  readonly cut: readonly LostRange[]
+  /** The brokers whose logs were not compared with the new leader's. */
+  readonly unreadOn: readonly number[]
+  /** Null: none of its records was saved. */
+  readonly salvage: { readonly folder: string; readonly ranges: readonly LostRange[] } | null
+  /** Whether an empty log was elected, and others had records. */
+  readonly isEmptied: boolean
+}
+
+function withFacts(watched: WatchedPartition, { confirmed, mayDiffer }: ElectionFacts): WatchedPartition {
+  return {
+    ...watched,
+    ...(confirmed.length > 0 && { writtenOff: mergeRanges(confirmed.concat(watched.writtenOff ?? NONE)) }),
+    ...(mayDiffer && { mayDiffer }),
+  }
+}
+
+/** Adds what the elections' reports say. Ranges are united, so offsets that the record has too count once. */
+export function withReportedElections(progress: Progress, elections: readonly ReportedElection[]): Progress {
+  if (elections.length === 0) return progress
+  // The record takes up each offline partition of a disk that it reads, and drops it only once nothing is lost or unknown.
+  const readBrokers = new Set(
+    progress.timeline.flatMap(({ step }) =>
+      step?.kind === 'inspect' && step.result === 'done' ? (step.broker ?? []) : [],
+    ),
+  )
+  for (const broker of progress.unreadBrokers) readBrokers.delete(broker)
+  const partitions = changed(progress, elections, (watched, election) => {
+    const { state, at, cut, unreadOn, salvage, isEmptied } = election
+    const { leaderEpoch } = state
+    // A record that has seen the new leader also knows which disks were read since.
+    const isRecorded = (watched.state?.leaderEpoch ?? -1) > leaderEpoch
+    const unknownOn = isRecorded ? NONE : unreadOn.filter((broker) => !readBrokers.has(broker))
+    const isNewSalvage = salvage !== null && !watched.saved.some(({ folder }) => folder === salvage.folder)
+    return {
+      ...(isEmptied && !isRecorded && { lost: { at, leaderEpoch, brokers: [] } }),
+      ...withFacts(watched, election),
+      state: watched.state ?? state,
+      cut: mergeRanges([...watched.cut, ...cut]),
+      saved: isNewSalvage ? [...watched.saved, { ...salvage, leaderEpoch }] : watched.saved,
+      unknownOn: [...new Set([...watched.unknownOn, ...unknownOn])].sort((a, b) => a - b),
+    }
+  })
+  return { ...progress, partitions }
+}

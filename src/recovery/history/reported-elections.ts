@@ -1,0 +1,42 @@
+import { servedLosses } from '../../assessment/plan/loss-summary.js'
+import { electedOf } from '../../election/note-election.js'
+import type { ReportedElection } from '../../incident/elections.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { mergeRanges, offsetsIn } from '../../kafka/replication/ranges.js'
+import type { KeptRun } from './kept-run.js'
+
+type Run = Pick<KeptRun, 'plan' | 'report' | 'salvage' | 'endedAt'>
+
+/** What a run says about each partition that it has elected, or may have. */
+export function reportedElectionsOf({ plan, report, salvage, endedAt }: Run): ReportedElection[] {
+  const salvaged = new Map((salvage?.partitions ?? []).map((entry) => [partitionName(entry), entry.saved]))
+  const asPlanned = new Set(
+    report.outcome
+      .filter(({ result, leader, designatedLeader }) => result === 'elected' && leader === designatedLeader)
+      .map(partitionName),
+  )
+  return electedOf(plan.partitions, report).map(({ topic, partition, evidence, loss, designatedLeader, warnings }) => {
+    const name = partitionName({ topic, partition })
+    // The plan's loss holds only for the planned leader. With another result, any replica may have lost records.
+    const isAsPlanned = asPlanned.has(name)
+    const counted = loss.perReplica.flatMap(({ broker, offsets }) => (offsets === null ? [] : [broker]))
+    const isCompared = (broker: number): boolean =>
+      broker === designatedLeader || (isAsPlanned && (loss.known !== null || counted.includes(broker)))
+    const confirmed = mergeRanges(servedLosses({ loss, evidence }).flatMap(({ ranges }) => ranges))
+    const saved = salvaged.get(name) ?? 0
+    // A report does not say which offsets an incomplete salvage holds, so none of them counts as saved.
+    const isWhole = isAsPlanned && saved >= offsetsIn(confirmed)
+    return {
+      topic,
+      partition,
+      state: evidence.state,
+      at: endedAt,
+      cut: isAsPlanned ? mergeRanges(loss.perReplica.flatMap(({ ranges }) => ranges)) : [],
+      confirmed,
+      unreadOn: evidence.replicas.map(({ broker }) => broker).filter((broker) => !isCompared(broker)),
+      salvage: salvage === null || saved === 0 ? null : { folder: salvage.folder, ranges: isWhole ? confirmed : [] },
+      isEmptied: isAsPlanned && loss.all === true && loss.atLeast > 0,
+      mayDiffer: warnings.some(({ code }) => code === 'divergence'),
+    }
+  })
+}
