@@ -1,3 +1,4 @@
+import { savedRangesOf } from '../incident/ledger.js'
 import { missingFrom, rangesOf, unmatchedIn } from '../incident/log-ranges.js'
 import { isLeftOutOfReplay } from '../incident/recovery-options.js'
 import { hasHadLeaderSince } from '../incident/total-losses.js'
@@ -190,7 +191,7 @@ class Ledgers {
 
   constructor({ reading, incident, steps }: Assessment) {
     for (const watched of incident.progress.partitions) {
-      const saved = watched.saved.flatMap(({ folder, ranges }) => (reading.missingFolders.has(folder) ? [] : ranges))
+      const saved = savedRangesOf(watched, reading.missingFolders)
       const { lost, state } = watched
       const hasBegunAgain = lost !== undefined && state !== null && hasHadLeaderSince(lost, state)
       this.#add(watched, { savedAlready: saved, replayed: watched.produced, cut: watched.cut, hasBegunAgain })

@@ -1,7 +1,8 @@
-import { commonRanges, type LostRange, withoutRanges } from '../kafka/replication/ranges.js'
+import { INTERNAL_TOPICS } from '../kafka/cluster/snapshot.js'
+import { commonRanges, type LostRange, withoutRanges, mergeRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { rangesOf } from './log-ranges.js'
-import type { WatchedPartition } from './record.js'
+import { type WatchedPartition, type Progress } from './record.js'
 
 /**
  * The fate of each offset that a partition's leader lacks. No offset is in two of the lists.
@@ -15,6 +16,8 @@ export interface Ledger {
   readonly replayed: readonly LostRange[]
   /** A salvage holds them, and they await their replay. */
   readonly saved: readonly LostRange[]
+  /** They were saved in a folder that this machine cannot open, so no step can replay them. */
+  readonly salvageMissing: readonly LostRange[]
   /** The operator has given them up, or has declared their disk lost. */
   readonly givenUp: readonly LostRange[]
   /** An offline replica held them when it was last read. */
@@ -23,7 +26,8 @@ export interface Ledger {
   readonly lost: readonly LostRange[]
 }
 
-export function ledgerOf(watched: WatchedPartition): Ledger {
+/** `missingFolders`: the salvage folders that this machine cannot open. */
+export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): Ledger {
   let open = watched.cut
   const take = (ranges: readonly LostRange[]): readonly LostRange[] => {
     const taken = commonRanges(open, ranges)
@@ -32,10 +36,38 @@ export function ledgerOf(watched: WatchedPartition): Ledger {
   }
   const inSalvages = watched.saved.flatMap(({ ranges }) => ranges)
   const replayed = take(commonRanges(inSalvages, watched.produced))
-  const saved = take(inSalvages)
-  const givenUp = take(watched.givenUp.concat(watched.writtenOff ?? NONE))
+  const saved = take(savedRangesOf(watched, missingFolders))
+  const givenUp = take(watched.givenUp)
+  // An operator who confirms an election or declares a disk lost counts on the salvage, and has not given it up.
+  const salvageMissing = take(inSalvages)
+  const writtenOff = take(watched.writtenOff ?? NONE)
   const onDisk = take(open.length === 0 ? NONE : offlineLogsOf(watched).flatMap(({ ranges }) => ranges))
-  return { replayed, saved, givenUp, onDisk, lost: open }
+  return { replayed, saved, salvageMissing, givenUp: givenUp.concat(writtenOff), onDisk, lost: open }
+}
+
+/** The offsets in the salvages that this machine can open, whether or not the leader lacks them. */
+export function savedRangesOf({ saved }: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
+  return saved.length === 0 ? NONE : saved.flatMap(({ folder, ranges }) => (missingFolders.has(folder) ? NONE : ranges))
+}
+
+/** The offsets that await their replay. Kafka's internal topics are never replayed. */
+export function rangesToReplay(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
+  return INTERNAL_TOPICS.has(watched.topic) || watched.cut.length === 0 ? NONE : ledgerOf(watched, missingFolders).saved
+}
+
+/**
+ * Of the offsets that a replay has gone through, those that are known to be truncated. The others were saved as a
+ * precaution, and need a replay of their own if the leader loses them later.
+ */
+export function rangesSettledBy(replay: readonly LostRange[], { cut, writtenOff = NONE }: WatchedPartition): LostRange[] {
+  // No reading tracks a truncation below an epoch history, so the replay's own comparison stands for those records.
+  const withoutEpoch = replay.filter(({ epoch }) => epoch === null)
+  return mergeRanges(withoutEpoch.concat(commonRanges(replay, cut.concat(writtenOff))))
+}
+
+/** Every salvage folder that the record names, ascending. */
+export function salvageFoldersIn({ partitions }: Progress): string[] {
+  return [...new Set(partitions.flatMap(({ saved }) => saved.map(({ folder }) => folder)))].sort()
 }
 
 /** The brokers whose offline replicas held some of `ranges` when they were last read. */

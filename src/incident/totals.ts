@@ -12,7 +12,7 @@ import { isLostEntirely } from './total-losses.js'
 interface Totals {
   /** Seen on some replica, and missing from the leader's log. */
   readonly cut: number
-  /** Of `cut`, held by a salvage. */
+  /** Of `cut`, held by a salvage that this machine can open, or replayed from one. */
   readonly saved: number
   /** Records that were produced again. */
   readonly produced: number
@@ -29,6 +29,8 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly givenUp?: number
   /** Offsets of `cut` that are neither saved nor given up, and that offline replicas held when last read. Absent: none. */
   readonly stillHeld?: { readonly offsets: number; readonly brokers: readonly number[] }
+  /** Offsets of `cut` that were not replayed, and are only in folders that this machine cannot open. Absent: none. */
+  readonly salvageMissing?: { readonly offsets: number; readonly folders: readonly string[] }
   /** Saved offsets that the topic may need, and that no replay has sent. Absent: none. */
   readonly unreplayed?: number
   /** The application's records that a replay has left under an older value. Absent: none. */
@@ -85,11 +87,12 @@ export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals)
   return partitions.filter((entry) => entry.safety === 'unsaved' && !acknowledged.has(partitionName(entry)))
 }
 
-export function totalsOf(progress: Progress): IncidentTotals {
+/** `missingFolders`: the salvage folders that this machine cannot open. */
+export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
   const { partitions: watched, unreadBrokers, restartingBrokers = [] } = progress
   const partitions = watched
     .filter((entry) => entry.cut.length + entry.unknownOn.length + entry.producedRecords > 0 || isLostEntirely(entry))
-    .map((entry) => partitionTotalsOf(entry))
+    .map((entry) => partitionTotalsOf(entry, missingFolders))
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
   const mayDiffer = watched.flatMap(({ topic, partition, mayDiffer }) => (mayDiffer ? { topic, partition } : []))
   return {
@@ -105,9 +108,9 @@ export function totalsOf(progress: Progress): IncidentTotals {
   }
 }
 
-function partitionTotalsOf(watched: WatchedPartition): PartitionTotals {
+function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): PartitionTotals {
   const { topic, partition, cut, producedRecords, leftWrong, unknownOn } = watched
-  const ledger = ledgerOf(watched)
+  const ledger = ledgerOf(watched, missingFolders)
   const saved = ledger.replayed.concat(ledger.saved)
   const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
   const unreplayed = Math.max(withheld, offsetsIn(ledger.saved))
@@ -125,6 +128,9 @@ function partitionTotalsOf(watched: WatchedPartition): PartitionTotals {
     ...(ledger.givenUp.length > 0 && { givenUp: offsetsIn(ledger.givenUp) }),
     ...(ledger.onDisk.length > 0 && {
       stillHeld: { offsets: offsetsIn(ledger.onDisk), brokers: brokersHolding(watched, ledger.onDisk) },
+    }),
+    ...(ledger.salvageMissing.length > 0 && {
+      salvageMissing: { offsets: offsetsIn(ledger.salvageMissing), folders: foldersHolding(watched, ledger.salvageMissing) },
     }),
     ...(unreplayed > 0 && { unreplayed }),
     ...(overwritten > 0 && { overwritten }),

@@ -1,5 +1,4 @@
-import { access } from 'node:fs/promises'
-import { join } from 'node:path'
+import { hasSalvageOnDisk } from './read/missing-salvages.js'
 import { identityOf, openLogDirs, pathsOf } from '../disks/log-dir/mounted-log-dir.js'
 import { findRestorable, isUnfinished, unfinishedOn } from '../election/journal/found.js'
 import type { JournalPlace } from '../election/journal/journal.js'
@@ -8,7 +7,6 @@ import type { RememberedFactsStore } from '../incident/detectors/remembered.js'
 import { nodeRunRecords } from '../incident/repair-runs.js'
 import { nodeDirectoriesStore } from '../incident/seen-placements-file.js'
 import { nodeProgressStore } from '../incident/store.js'
-import { MANIFEST_NAME } from '../salvage/manifest-file.js'
 import { brokerDiskAccess } from './drive/performing.js'
 import type { DiskDeclarationPorts } from './drive/statement.js'
 import { HostFinder } from './read/host-finder.js'
@@ -51,11 +49,7 @@ export function localPorts({
         .map(({ topic, partition }) => ({ topic, partition }))
       return { ordersLeft, hasUnfinishedJournal: found.some(isUnfinished) }
     },
-    hasSalvage: (path) =>
-      access(join(path, MANIFEST_NAME)).then(
-        () => true,
-        () => false,
-      ),
+    hasSalvage: hasSalvageOnDisk,
     async identify(path, { assessment, mayRun }) {
       const disks = brokerDiskAccess(hosts, assessment)
       const [first = path] = await pathsOf(disks, [path])

@@ -180,14 +180,25 @@ function notSavedFacts(totals: IncidentTotals): Fact[] {
   const where = `, last seen in offline replicas on ${brokerList(holders)}`
   const known = partitions.filter(({ safety }) => safety !== 'notRead')
   return [
-    ...fact(unconsented, (entry) => goneOffsets(entry) - (entry.givenUp ?? 0), [
+    ...fact(unconsented, (entry) => goneOffsets(entry) - (entry.givenUp ?? 0) - inMissingSalvage(entry), [
       'NOT SAVED',
       ', which no one has given up',
       'danger',
     ]),
+    ...fact(partitions, inMissingSalvage, ['SALVAGE MISSING', missingFoldersText(partitions), 'danger']),
     ...fact(partitions, ({ stillHeld }) => stillHeld?.offsets ?? 0, ['Not saved yet', where, 'warning']),
     ...fact(known, ({ givenUp = 0 }) => givenUp, ['Given up', '', 'warning']),
   ]
+}
+
+function inMissingSalvage({ salvageMissing }: PartitionTotals): number {
+  return salvageMissing?.offsets ?? 0
+}
+
+function missingFoldersText(partitions: readonly PartitionTotals[]): string {
+  const folders = [...new Set(partitions.flatMap(({ salvageMissing }) => salvageMissing?.folders ?? []))]
+  const copy = folders.length === 1 ? 'Copy the folder back to that path' : 'Copy the folders back to those paths'
+  return `, saved in ${folders.join(' and ')}, which this machine cannot open. ${copy}, and run recover again`
 }
 
 function replayedText({ produced, partitions }: IncidentTotals): string {

@@ -1,3 +1,4 @@
+import { salvageFoldersIn } from '../incident/ledger.js'
 import { countsInWords } from '../election/apply/report.js'
 import { withReportedElections } from '../incident/elections.js'
 import { isDuring } from '../incident/lifecycle.js'
@@ -30,7 +31,7 @@ export interface IncidentSummary {
   /** Oldest first. */
   readonly timeline: readonly TimelineRow[]
   readonly totals: IncidentTotals
-  /** The salvage folders, ascending. */
+  /** The salvage folders, ascending. Those that are missing are among them. */
   readonly folders: readonly string[]
 }
 
@@ -42,6 +43,7 @@ export interface KeptElsewhere {
 
 export function incidentSummaryOf(
   progress: Progress,
+  missingFolders: ReadonlySet<string>,
   { reports = [], repairs = [] }: KeptElsewhere = {},
 ): IncidentSummary {
   const elections = reports.filter(({ run }) => isDuring(progress, run.endedAt))
@@ -60,8 +62,8 @@ export function incidentSummaryOf(
     startedAt: progress.id === null ? null : new Date(progress.id),
     finishedAt: progress.finishedAt,
     timeline: timeline.sort((a, b) => a.at.getTime() - b.at.getTime()),
-    totals: totalsOf(whole),
-    folders: [...new Set(whole.partitions.flatMap(({ saved }) => saved.map(({ folder }) => folder)))].sort(),
+    totals: totalsOf(whole, missingFolders),
+    folders: salvageFoldersIn(whole),
   }
 }
 

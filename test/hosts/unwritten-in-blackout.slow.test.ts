@@ -83,7 +83,7 @@ async function afterBlackout(order: number[], startBroker: Start, unwrittenDirOf
       else if (step.kind === 'start') await startBroker(world, broker, program.read)
       else await program.run(step, false)
     }
-    const { partitions } = totalsOf((await program.read()).incident.progress)
+    const { partitions } = totalsOf((await program.read()).incident.progress, new Set())
     return { questions, unknownOn: partitions.find(({ partition }) => partition === UNWRITTEN)?.unknownOn ?? [] }
   } finally {
     await program.close()

@@ -45,7 +45,7 @@ async function truncatedOf(
   }
   const forecast = runAtOnce(dryRunning(await program.read())).totals.truncated
   for (const move of [...assignment.map(start), ...later]) await world.play(move)
-  return [forecast, totalsOf((await program.read()).incident.progress).cut]
+  return [forecast, totalsOf((await program.read()).incident.progress, new Set()).cut]
 }
 
 test.each(Object.entries(COPIES))('a copy of a compacted log has not diverged if %s in it', async (_, copy) => {

@@ -17,7 +17,7 @@ async function unknownAfter(...moves: Move[]): Promise<number[]> {
   await program.inspect(3, world.disksOf(3))
   for (const move of moves) await world.play(move)
   const { incident } = await program.read()
-  return totalsOf(incident.progress).partitions.flatMap(({ unknownOn }) => unknownOn)
+  return totalsOf(incident.progress, new Set()).partitions.flatMap(({ unknownOn }) => unknownOn)
 }
 
 test('a handover from the returned last leader to the preferred replica passes no one over', async () => {

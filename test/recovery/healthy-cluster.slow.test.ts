@@ -49,7 +49,7 @@ async function expectQuiet(seed: number, { hosts, controllers }: Access): Promis
   async function nextStep() {
     const assessment = await program.read()
     expect(assessment.reading.alarms, story()).toEqual([])
-    expect(totalsOf(assessment.incident.progress).partitions, story()).toEqual([])
+    expect(totalsOf(assessment.incident.progress, new Set()).partitions, story()).toEqual([])
     expect(runAtOnce(dryRunning(assessment)).totals, story()).toMatchObject({ truncated: 0, lostEntirely: [] })
     return stepsToJson(assessment).find(({ state }) => state === 'ready')
   }

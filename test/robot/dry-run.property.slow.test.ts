@@ -108,7 +108,7 @@ function surprises(runs: readonly DryRun[], { rows }: Account): string[] | null 
   }
   if (approved === null) return null
   const paths = [approved.run, approved.ifKilled].map((run) => run?.steps.flatMap((step) => step.effects) ?? [])
-  const before = totalsOf(approved.run.assessment.incident.progress).partitions
+  const before = totalsOf(approved.run.assessment.incident.progress, new Set()).partitions
   return rows.flatMap((ended) => {
     const { name } = ended
     const owns = paths.map((effects) => effects.filter((effect) => partitionName(effect) === name))

@@ -196,7 +196,7 @@ export async function modelProgram(
     async ending() {
       const { first, last } = readings!
       const summaryOf = async (progress: Progress) => {
-        const { summary, problems } = await summaryIn({ reports, seen: folder }, clusterId, progress)
+        const { summary, problems } = await summaryIn({ reports, seen: folder }, clusterId, progress, ports.hasSalvage)
         if (problems.length > 0) throw new Stuck('cannot read its own report', problems.join(' '))
         return summary
       }

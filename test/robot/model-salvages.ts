@@ -1,5 +1,5 @@
+import { rangesToReplay } from '../../src/incident/ledger.js'
 import type { Assessment } from '../../src/assessment/assessment.js'
-import { rangesToReplay } from '../../src/assessment/steps/replay-rules.js'
 import type { Action, Step } from '../../src/assessment/steps/step.js'
 import type { DiskLog, IncidentEvent, PartitionRanges } from '../../src/incident/event.js'
 import { missingFrom, rangesOf } from '../../src/incident/log-ranges.js'

@@ -22,7 +22,7 @@ async function reportAt(minutes: number): Promise<KeptReport> {
 
 test('the summary gives the totals, what is unknown and where records are saved', () => {
   const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
-  expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }))).toEqual([
+  expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }, new Set()))).toEqual([
     'Truncated: at least 20 offsets in 2 partitions, 12 of them saved. Replayed: 8 records.',
     'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
     'Not replayed: 4 saved offsets of orders-0 payments-0 ("salvage produce FOLDER" replays them, or says why not).',
@@ -31,7 +31,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
   ])
-  expect(summaryLines(incidentSummaryOf(OPEN))).toEqual(['Truncated: nothing. Replayed: 0 records.'])
+  expect(summaryLines(incidentSummaryOf(OPEN, new Set()))).toEqual(['Truncated: nothing. Replayed: 0 records.'])
 })
 
 test.each([
@@ -39,7 +39,7 @@ test.each([
   ['a lost directory', { unknownOn: [3], lostOn: [3] }],
   ['a total loss', { lost: { at: BEGAN, leaderEpoch: 5, brokers: [3] } }],
 ])('%s of one partition does not hide that the other logs of its broker are unread', (_case, changes) => {
-  const summary = incidentSummaryOf({ ...OPEN, unreadBrokers: [3], partitions: [watchedPartition('orders', changes)] })
+  const summary = incidentSummaryOf({ ...OPEN, unreadBrokers: [3], partitions: [watchedPartition('orders', changes)] }, new Set())
   expect(summaryLines(summary).join(' ')).toContain('any other logs on broker 3 were not compared')
 })
 
@@ -65,13 +65,13 @@ test.each([
   ],
   ['the disk of that replica is lost', { writtenOff: SAMPLE.held }, ['Given up: 4 offsets']],
 ])('each unsaved offset is reported once, with its fate, if %s', (_case, changes, expected) => {
-  const lines = summaryLines(incidentSummaryOf({ ...OPEN, partitions: [watchedPartition('orders', changes)] }))
+  const lines = summaryLines(incidentSummaryOf({ ...OPEN, partitions: [watchedPartition('orders', changes)] }, new Set()))
   expect(lines.flatMap((line) => /^(not saved|given up).*?offsets?/i.exec(line)?.[0] ?? [])).toEqual(expected)
 })
 
 test('an unknown loss names the lost disk, and is not shown as a number', () => {
   const partitions = [watchedPartition('ledger', { cut: [], unknownOn: [6], lostOn: [6] })]
-  const text = documentText(summaryDocument('c', incidentSummaryOf({ ...OPEN, partitions })), {
+  const text = documentText(summaryDocument('c', incidentSummaryOf({ ...OPEN, partitions }, new Set())), {
     width: null,
     all: true,
   })
@@ -85,7 +85,7 @@ test('saved offsets that were not replayed are named, with the command where the
   const partitions = ['orders', '__consumer_offsets'].map((topic) =>
     watchedPartition(topic, { producedRecords: 0, produced: [] }),
   )
-  expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }))).toContain(
+  expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }, new Set()))).toContain(
     'Not replayed: 6 saved offsets of orders-0 ("salvage produce FOLDER" replays them, or says why not); 6 offsets of internal topics, so consumers may read records again.',
   )
 })
@@ -93,22 +93,22 @@ test('saved offsets that were not replayed are named, with the command where the
 test('elections and repair commands of its time join the timeline in order', async () => {
   const reports = await Promise.all([-1, 7, 21].map(reportAt))
   const repairs = [-1, 3, 21].map((minutes) => ({ at: minutesIn(minutes), text: 'Repair.' }))
-  const { timeline } = incidentSummaryOf({ ...SAMPLE_PROGRESS, finishedAt: minutesIn(20) }, { reports, repairs })
+  const { timeline } = incidentSummaryOf({ ...SAMPLE_PROGRESS, finishedAt: minutesIn(20) }, new Set(), { reports, repairs })
   expect(timeline.map(({ source }) => source)).toEqual(['observed', 'repair', 'election', 'step'])
   expect(timeline[2]).toMatchObject({ report: '/reports/7.json', text: expect.stringContaining('1 elected') })
 })
 
 test('saved offsets that a finished replay had no need to send are not called unreplayed', () => {
   const partitions = [watchedPartition('orders', { producedRecords: 0, produced: CUT, cut: CUT })]
-  const { totals } = incidentSummaryOf({ ...OPEN, partitions })
+  const { totals } = incidentSummaryOf({ ...OPEN, partitions }, new Set())
   expect(totals.partitions).toEqual([expect.not.objectContaining({ unreplayed: expect.anything() })])
-  expect(summaryLines(incidentSummaryOf({ ...OPEN, partitions })).join(' ')).not.toContain('Not replayed')
+  expect(summaryLines(incidentSummaryOf({ ...OPEN, partitions }, new Set())).join(' ')).not.toContain('Not replayed')
 })
 
 test('what a replay has withheld or left overwritten stays in the summary', () => {
   const leftWrong = { withheld: 2, overwritten: 4, maybeOverwritten: 3 }
   const partitions = [watchedPartition('orders', { produced: CUT, cut: CUT, leftWrong })]
-  const text = summaryLines(incidentSummaryOf({ ...OPEN, partitions })).join(' ')
+  const text = summaryLines(incidentSummaryOf({ ...OPEN, partitions }, new Set())).join(' ')
   expect(text).toMatch(
     /Overwritten: .* 4 keys of orders-0.* may have .* 3 keys of orders-0.* Not replayed: 2 saved offsets/,
   )
@@ -117,7 +117,7 @@ test('what a replay has withheld or left overwritten stays in the summary', () =
 test('an election that the record has not seen counts, and one that it has seen counts once', async () => {
   const report = await reportAt(7)
   const { evidence } = report.run.plan.partitions[0]!
-  expect(incidentSummaryOf(OPEN, { reports: [report] }).totals.partitions).toEqual([
+  expect(incidentSummaryOf(OPEN, new Set(), { reports: [report] }).totals.partitions).toEqual([
     {
       topic: 't',
       partition: 0,
@@ -132,7 +132,7 @@ test('an election that the record has not seen counts, and one that it has seen 
   ])
   const state = { ...evidence.state, leaderEpoch: evidence.state.leaderEpoch + 1 }
   const seen = watchedPartition('t', { state, cut: CUT, saved: [{ folder: '/saved', leaderEpoch: 1, ranges: CUT }] })
-  const { totals } = incidentSummaryOf({ ...OPEN, partitions: [seen] }, { reports: [report] })
+  const { totals } = incidentSummaryOf({ ...OPEN, partitions: [seen] }, new Set(), { reports: [report] })
   expect(totals).toMatchObject({ cut: 20, saved: 20, unknown: 0 })
 })
 
@@ -140,14 +140,14 @@ test("a disk that a step has read whole answers what an election's report left u
   const reports = [await reportAt(7)]
   const step = { ...START_STEP, kind: 'inspect', broker: 1, result: 'done' as const }
   const read = { ...OPEN, timeline: [{ at: minutesIn(5), text: '', step }] }
-  expect(incidentSummaryOf(read, { reports }).totals.unknown).toBe(0)
-  expect(incidentSummaryOf({ ...read, unreadBrokers: [1] }, { reports }).totals.unknown).toBe(1)
+  expect(incidentSummaryOf(read, new Set(), { reports }).totals.unknown).toBe(0)
+  expect(incidentSummaryOf({ ...read, unreadBrokers: [1] }, new Set(), { reports }).totals.unknown).toBe(1)
 })
 
 test('the beginning of a step shows only where the step has no result', () => {
   const results: StepResult[] = ['begun', 'begun', 'failed', 'begun', 'done', 'begun']
   const timeline = results.map((result, index) => ({ at: minutesIn(index), text: '', step: { ...START_STEP, result } }))
-  const shown = incidentSummaryOf({ ...OPEN, timeline }).timeline.map(({ result }) => result)
+  const shown = incidentSummaryOf({ ...OPEN, timeline }, new Set()).timeline.map(({ result }) => result)
   expect(shown).toEqual(['begun', 'failed', 'done', 'begun'])
 })
 
@@ -159,7 +159,7 @@ test('names and messages stay text in Markdown', () => {
     partitions: [watchedPartition('__a__', { saved })],
     timeline: [{ at: BEGAN, text, step: null }],
   }
-  const html = marked.parse(documentMarkdown(summaryDocument(text, incidentSummaryOf(progress))).join('\n'), {
+  const html = marked.parse(documentMarkdown(summaryDocument(text, incidentSummaryOf(progress, new Set()))).join('\n'), {
     async: false,
   })
   expect(new Set(html.match(/<\w+/g))).toEqual(

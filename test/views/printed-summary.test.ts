@@ -24,7 +24,7 @@ const recorded = incidentSummaryOf({
     watchedPartition('ledger', { ...UNTOUCHED, unknownOn: [4, 6], lostOn: [6] }),
     ...UNREAD.map((topic) => watchedPartition(topic, { ...UNTOUCHED, unknownOn: [4, 5] })),
   ],
-})
+}, new Set())
 const SUMMARY = { ...recorded, totals: { ...recorded.totals, mayDiffer: [{ topic: 'ledger', partition: 0 }] } }
 
 const ORDERS = { names: ['eu.orders-2-0'], count: 1 }

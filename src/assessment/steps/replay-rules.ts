@@ -1,27 +1,15 @@
+import { rangesToReplay } from '../../incident/ledger.js'
 import { unmatchedIn } from '../../incident/log-ranges.js'
 import type { WatchedPartition } from '../../incident/record.js'
 import { isLeftOutOfReplay } from '../../incident/recovery-options.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { INTERNAL_TOPICS, knownLeader, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
-import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../../kafka/replication/ranges.js'
+import { offsetsIn } from '../../kafka/replication/ranges.js'
 import { rankOrder } from '../../kafka/replication/rank.js'
 import { replicaOnBroker } from './partition.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
-
-/**
- * The offsets that were truncated, are saved, and have not been replayed yet. Saves in the `missing` folders, which
- * this machine cannot open, do not count. The result is empty for Kafka's internal topics.
- */
-export function rangesToReplay(
-  { topic, cut, saved, produced }: WatchedPartition,
-  missing: ReadonlySet<string>,
-): readonly LostRange[] {
-  if (INTERNAL_TOPICS.has(topic) || cut.length === 0) return []
-  const atHand = saved.filter(({ folder }) => !missing.has(folder)).flatMap(({ ranges }) => ranges)
-  return withoutRanges(commonRanges(cut, atHand), produced)
-}
 
 /**
  * Whether the partition is offline and its future leader lacks some of the saved records. `leader` is the log of the

@@ -1,3 +1,4 @@
+import { savedRangesOf } from '../../incident/ledger.js'
 import { type BrokersByDeclaration, groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { hasRecordsBeforeEpoch, isTrimmed, logOfLeader } from '../../incident/detectors/held-logs.js'
 import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
@@ -191,16 +192,18 @@ interface Facts extends Pick<World, 'classes'> {
 function partitionOf(state: PartitionState, watched: WatchedPartition | undefined, facts: Facts): Partition {
   const name = partitionName(state)
   const evidence = facts.reading.logs.get(name) ?? null
-  const saved = watched?.saved.filter(({ folder }) => !facts.reading.missingFolders.has(folder)) ?? NONE
+  const { missingFolders } = facts.reading
+  const saved = watched === undefined ? NONE : savedRangesOf(watched, missingFolders)
+  const saves = watched?.saved.filter((save) => save.leaderEpoch === state.leaderEpoch && !missingFolders.has(save.folder))
   const givenUp = watched?.givenUp ?? NONE
   const replicas = holdersOf(state, watched).map((broker) => replicaOf(broker, state, name, evidence, watched, facts))
   const config = facts.reading.snapshot.topicConfigs.get(state.topic)
   return {
     state,
     replicas,
-    secured: saved.length === 0 ? givenUp : givenUp.concat(...saved.map(({ ranges }) => ranges)),
+    secured: saved.length === 0 ? givenUp : givenUp.concat(saved),
     givenUp,
-    saves: saved.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,
+    saves: saves?.length ?? 0,
     evidence,
     choice:
       state.leader === null

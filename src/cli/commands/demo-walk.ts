@@ -57,7 +57,7 @@ async function play({ output }: CommandContext, session: Session, stage: Stage, 
   const { lastAssessed, turn } = await driver.runAuto(first)
   const after = liveAssessmentOf(lastAssessed)
   // The salvages are removed with the demo's folder.
-  const summary = { ...incidentSummaryOf(after.incident.progress, { reports: [], repairs: [] }), folders: [] }
+  const summary = { ...incidentSummaryOf(after.incident.progress, after.reading.missingFolders), folders: [] }
   say(output, '')
   if (turn === 'next') say(output, ...endLines(after, summary, width))
   else tell('The demo cannot do this step, and stops here.')
@@ -93,6 +93,6 @@ function demoToJson(before: Assessment, after: Assessment, performed: readonly P
     ...reportToJson(report),
     statusAfter: statusToJson(after, null, []),
     steps: stepsToJson(after),
-    totals: totalsOf(after.incident.progress),
+    totals: totalsOf(after.incident.progress, after.reading.missingFolders),
   }
 }

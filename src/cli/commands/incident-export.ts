@@ -1,3 +1,4 @@
+import { hasSalvageOnDisk, missingFoldersOf } from '../../recovery/read/missing-salvages.js'
 import { resolve } from 'node:path'
 import { hasNothingToRemember } from '../../incident/detectors/remembered.js'
 import { serializeRememberedFacts } from '../../incident/detectors/seen-empty-file.js'
@@ -53,7 +54,7 @@ export const incidentExport: CommandHandler<IncidentOptions> = async (context, o
     const what = counted(reordered, 'reordered assignment')
     output.note(`warning: journals are not exported: run kafka-recovery restore on this machine for ${what}`)
   }
-  const { folders } = incidentSummaryOf(progress, kept)
+  const { folders } = incidentSummaryOf(progress, await missingFoldersOf(progress, hasSalvageOnDisk), kept)
   if (output.json) {
     output.document({ file: resolve(file), clusterId, reports: reports.map(({ path }) => path), folders })
     return EXIT.done

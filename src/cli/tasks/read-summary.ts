@@ -1,3 +1,4 @@
+import { hasSalvageOnDisk, missingFoldersOf } from '../../recovery/read/missing-salvages.js'
 import { commandExitText } from '../../hosts/run-command.js'
 import { isDuring } from '../../incident/lifecycle.js'
 import type { Progress } from '../../incident/record.js'
@@ -21,11 +22,12 @@ export async function summaryIn(
   folders: { readonly reports: string; readonly seen: string },
   clusterId: string,
   progress: Progress,
+  hasSalvage = hasSalvageOnDisk,
 ): Promise<{ readonly summary: IncidentSummary; readonly problems: readonly string[] }> {
   const { reports, problems } = await reportsOf(folders.reports, clusterId, (at) => isDuring(progress, at))
   const repairs = (await repairRunsOf(folders.seen, clusterId)).map((run) => ({
     at: run.startedAt,
     text: `Repair of ${run.path} on broker ${run.broker}, command ${run.step}: ${commandExitText(run)}.`,
   }))
-  return { summary: incidentSummaryOf(progress, { reports, repairs }), problems }
+  return { summary: incidentSummaryOf(progress, await missingFoldersOf(progress, hasSalvage), { reports, repairs }), problems }
 }

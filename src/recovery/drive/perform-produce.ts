@@ -1,7 +1,7 @@
+import { rangesToReplay } from '../../incident/ledger.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import { assessing } from '../../assessment/assessment.js'
 import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
-import { rangesToReplay } from '../../assessment/steps/replay-rules.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { unlessStopped, untilStopped } from '../../lib/deadline.js'

@@ -1,3 +1,4 @@
+import { missingFoldersOf } from './missing-salvages.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import { loadIncident } from '../../incident/incident-stores.js'
 import { isOpen } from '../../incident/lifecycle.js'
@@ -14,10 +15,12 @@ import { observeAndAssess, type RecordPorts } from './read-assessment.js'
 export async function assessFromRecord(ports: RecordPorts, clusterId: string, now: Date): Promise<Assessment | null> {
   const incident = await loadIncident(ports, clusterId)
   const isEnough = isOpen(incident.progress) && incident.progress.isBlackout !== true
-  return isEnough ? observeAndAssess(rememberedView(incident, clusterId, now), incident, ports) : null
+  if (!isEnough) return null
+  const missingFolders = await missingFoldersOf(incident.progress, ports.hasSalvage)
+  return observeAndAssess({ ...rememberedView(incident, clusterId, now), missingFolders }, incident, ports)
 }
 
-function rememberedView(incident: Incident, clusterId: string, readAt: Date): Reading {
+function rememberedView(incident: Incident, clusterId: string, readAt: Date): Omit<Reading, 'missingFolders'> {
   const { progress, remembered } = incident
   const stopped = new Set((remembered.declarations ?? []).filter(({ by }) => by === 'stop').map(({ broker }) => broker))
   const snapshot: ClusterSnapshot = {
@@ -52,6 +55,5 @@ function rememberedView(incident: Incident, clusterId: string, readAt: Date): Re
     moveTargets: new Map(),
     ordersLeft: [],
     hasUnfinishedJournal: false,
-    missingFolders: none,
   }
 }

@@ -1,3 +1,4 @@
+import { missingFoldersOf } from './missing-salvages.js'
 import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { diskLogsIn, NO_DISK_LOGS } from '../../assessment/comparison/disk-logs.js'
 import { electionsBy } from '../../assessment/plan/election-method.js'
@@ -125,7 +126,7 @@ export async function readAssessment(
     snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
   const [left, missingFolders, voters] = await Promise.all([
     ports.leftByElections(snapshot.clusterId),
-    missingFoldersOf(stored.progress, ports),
+    missingFoldersOf(stored.progress, ports.hasSalvage),
     configuredVoters(cluster, snapshot),
   ])
   const { alarms, unsure } = alarmsAndPossiblyEmptiedLeaders(examined, remembered)
@@ -285,10 +286,4 @@ function ledToRead(snapshot: ClusterSnapshot, { partitions }: Progress): Partiti
       passedOverIn(snapshot, state).length > 0
     )
   })
-}
-
-async function missingFoldersOf({ partitions }: Progress, { hasSalvage }: RecordPorts): Promise<ReadonlySet<string>> {
-  const folders = [...new Set(partitions.flatMap(({ saved }) => saved.map(({ folder }) => folder)))]
-  const found = await Promise.all(folders.map(hasSalvage))
-  return new Set(folders.filter((_, index) => found[index] !== true))
 }

@@ -51,7 +51,7 @@ test('a torn log behind 10,000 small ones is saved whole, and its truncation is 
   expect(before.steps[0]?.reason).not.toContain('limited')
   expect([...progressLines('c', before.incident.progress)].join('').length).toBeLessThan(1_000_000)
   await world.play({ brokerUp: 3 })
-  expect(totalsOf((await read()).incident.progress).cut).toBe(40)
+  expect(totalsOf((await read()).incident.progress, new Set()).cut).toBe(40)
 })
 
 test('a save that leaves older records out says so', async () => {

@@ -1,3 +1,4 @@
+import { salvageFoldersIn } from '../../../incident/ledger.js'
 import { realpath } from 'node:fs/promises'
 import { errorText } from '../../../lib/text/error-text.js'
 import type { SalvagedFile, SalvageManifest } from '../../../salvage/manifest.js'
@@ -7,7 +8,6 @@ import { checkFiles, savedPartitions, surveyPartition } from '../../../salvage/r
 import type { Transactions } from '../../../salvage/reading/transactions.js'
 import { savedEntries } from '../../../salvage/show/read-saved.js'
 import { type RecordCells, recordCells } from '../../../salvage/show/record-cells.js'
-import { incidentSummaryOf } from '../../../views/incident-summary.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ReadPage, SavedFolder, SavedPage, SavedState } from '../../model/saved-state.js'
@@ -33,7 +33,7 @@ export async function readFolders(control: Control, { stepTools }: Pick<ConsoleS
   if (assessment === null) return
   // The index names real paths, and the record names them as they were given.
   const recorded = await Promise.all(
-    incidentSummaryOf(assessment.incident.progress).folders.map((folder) => realpath(folder).catch(() => folder)),
+    salvageFoldersIn(assessment.incident.progress).map((folder) => realpath(folder).catch(() => folder)),
   )
   const indexed = await rememberedSalvages(stepTools.folders.salvageIndex, assessment.reading.snapshot.clusterId)
   const folders: SavedFolder[] = []

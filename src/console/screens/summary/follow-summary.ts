@@ -1,3 +1,4 @@
+import { type Assessment } from '../../../assessment/assessment.js'
 import { useEffect } from 'react'
 import type { Progress } from '../../../incident/record.js'
 import { type IncidentSummary, incidentSummaryOf } from '../../../views/incident-summary.js'
@@ -21,7 +22,7 @@ export async function readSummary(
 /** Keeps the summary current while a screen shows its figures. Reports can be large, so only news reads them again. */
 export function useSummary({ steps: { assessment }, finished }: ConsoleData, services: ConsoleServices): void {
   const progress = assessment?.incident.progress
-  const totals = progress === undefined ? undefined : recorded(progress).totals
+  const totals = assessment === null ? undefined : recorded(assessment).totals
   const news = [
     progress?.id,
     progress?.timeline.length,
@@ -42,7 +43,7 @@ export function useSummary({ steps: { assessment }, finished }: ConsoleData, ser
 /** The one source of every screen's totals. Until the reports are read it is the record alone. Null: nothing is read. */
 export function shownSummary({ steps: { assessment }, saved }: ConsoleData): IncidentSummary | null {
   if (assessment === null) return null
-  const ofRecord = recorded(assessment.incident.progress)
+  const ofRecord = recorded(assessment)
   const read = saved.summary?.summary
   return read !== undefined && read.startedAt?.getTime() === ofRecord.startedAt?.getTime() ? read : ofRecord
 }
@@ -53,10 +54,12 @@ export function verdictTexts(summary: IncidentSummary): string[] {
 }
 
 /** Every frame asks, and the record can name 10,000 partitions. */
-const known = new WeakMap<Progress, IncidentSummary>()
+const known = new WeakMap<Progress, { readonly missing: string; readonly summary: IncidentSummary }>()
 
-function recorded(progress: Progress): IncidentSummary {
-  const summary = known.get(progress) ?? incidentSummaryOf(progress)
-  known.set(progress, summary)
+function recorded({ incident: { progress }, reading: { missingFolders } }: Assessment): IncidentSummary {
+  const missing = JSON.stringify([...missingFolders])
+  const last = known.get(progress)
+  const summary = last?.missing === missing ? last.summary : incidentSummaryOf(progress, missingFolders)
+  known.set(progress, { missing, summary })
   return summary
 }

@@ -118,7 +118,7 @@ describe('the first screen of the default night', () => {
     const lost = (topic: string) => ({ ...newlyWatched({ topic, partition: 0 }), unknownOn: [6] })
     const progress = { ...assessment.incident.progress, partitions: [lost('ledger')] }
     // An election's report knows of one more than the record.
-    const summary = incidentSummaryOf({ ...progress, partitions: [lost('audit'), lost('ledger')] })
+    const summary = incidentSummaryOf({ ...progress, partitions: [lost('audit'), lost('ledger')] }, new Set())
     const outage = data.outage!
     const over: ConsoleData = {
       ...data,
