@@ -26,7 +26,7 @@ export interface ReportedElection extends ElectionFacts {
   readonly isEmptied: boolean
 }
 
-function withFacts(watched: WatchedPartition, { confirmed, mayDiffer }: ElectionFacts): WatchedPartition {
+export function withElectionFacts(watched: WatchedPartition, { confirmed, mayDiffer }: ElectionFacts): WatchedPartition {
   return {
     ...watched,
     ...(confirmed.length > 0 && { writtenOff: mergeRanges(confirmed.concat(watched.writtenOff ?? NONE)) }),
@@ -53,7 +53,7 @@ export function withReportedElections(progress: Progress, elections: readonly Re
     const isNewSalvage = salvage !== null && !watched.saved.some(({ folder }) => folder === salvage.folder)
     return {
       ...(isEmptied && !isRecorded && { lost: { at, leaderEpoch, brokers: [] } }),
-      ...withFacts(watched, election),
+      ...withElectionFacts(watched, election),
       state: watched.state ?? state,
       cut: mergeRanges([...watched.cut, ...cut]),
       saved: isNewSalvage ? [...watched.saved, { ...salvage, leaderEpoch }] : watched.saved,

@@ -1,3 +1,4 @@
+import { type ElectionFacts } from './elections.js'
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import type { ClusterSnapshot, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
@@ -101,7 +102,9 @@ export type IncidentEvent = { readonly at: Date } & (
   | { readonly type: 'step'; readonly step: StepSummary; readonly result: StepResult; readonly text: string }
   | { readonly type: 'damageFound'; readonly replicas: readonly (PartitionRanges & { readonly broker: number })[] }
   | { readonly type: 'saved'; readonly folder: string; readonly partitions: readonly PartitionRanges[] }
-  | { readonly type: 'recordsGivenUp' | 'produced'; readonly partitions: readonly (PartitionRanges & Counted)[] }
+  | { readonly type: 'elected'; readonly partitions: readonly ElectionFacts[] }
+  | { readonly type: 'recordsGivenUp'; readonly partitions: readonly PartitionRanges[] }
+  | { readonly type: 'produced'; readonly partitions: readonly ReplayedPartition[] }
   | {
       readonly type: 'diskRead'
       readonly broker: number
@@ -140,8 +143,9 @@ export type IncidentEvent = { readonly at: Date } & (
   | { readonly type: 'settingsRestored'; readonly topics: readonly string[] }
 )
 
-interface Counted {
-  /** For `produced`: the records of the partition that are in the topic, by this run and earlier ones. */
-  readonly records?: number
+/** `ranges` are the saved offsets that the replay has gone through. They are empty if it has not finished. */
+export interface ReplayedPartition extends PartitionRanges {
+  /** The records of the partition that are in the topic, by this run and earlier ones. */
+  readonly records: number
   readonly leftWrong?: NonNullable<WatchedPartition['leftWrong']>
 }

@@ -128,6 +128,7 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
   return {
     ...later,
     ...(lost && { lost }),
+    ...((local.mayDiffer ?? imported.mayDiffer) && { mayDiffer: true }),
     ...(truncations.length > 0 && { truncations }),
     logs: unionBy(
       local.logs,

@@ -205,8 +205,8 @@ function isSameSeen(a: SeenLog, b: SeenLog): boolean {
   return isSameRead && a.isGrowing === b.isGrowing && a.hasShrunk === b.hasShrunk
 }
 
-function isInSummary({ cut, saved, unknownOn, lost, truncations = NONE }: WatchedPartition): boolean {
-  return cut.length + saved.length + unknownOn.length + truncations.length > 0 || lost !== undefined
+function isInSummary({ cut, saved, unknownOn, lost, mayDiffer, truncations = NONE }: WatchedPartition): boolean {
+  return cut.length + saved.length + unknownOn.length + truncations.length > 0 || lost !== undefined || mayDiffer === true
 }
 
 /** Whether a log cannot have grown between its reading and the leader epoch in which the partition was offline. */

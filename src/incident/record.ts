@@ -244,7 +244,10 @@ export interface WatchedPartition extends TopicPartition {
   readonly damaged?: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
   /** Offsets that could not be saved, and that the operator has given up. */
   readonly givenUp: readonly LostRange[]
-  /** Offsets of logs that were given up whole or lost with their disks. Other replicas' copies are still saved. */
+  /**
+   * Offsets of logs that were given up whole or lost with their disks, and those that a confirmed election truncates.
+   * Other replicas' copies are still saved.
+   */
   readonly writtenOff?: readonly LostRange[]
   /** Saved offsets that a finished run of produce has dealt with. */
   readonly produced: readonly LostRange[]

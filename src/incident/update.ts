@@ -1,3 +1,5 @@
+import { withElectionFacts } from './elections.js'
+import { withReplay } from './replays.js'
 import { isCountedOn, partitionName } from '../kafka/cluster/snapshot.js'
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import { parseHostPath } from '../lib/files/host-path.js'
@@ -85,6 +87,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
           state: watched.logs.length === 0 ? null : watched.state,
         })),
       })
+    case 'elected':
+      return withProgress({ partitions: changed(progress, event.partitions, withElectionFacts) })
     case 'recordsGivenUp':
       return withProgress({
         partitions: changed(progress, event.partitions, (watched, { ranges }) => ({
@@ -93,18 +97,7 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
         })),
       })
     case 'produced':
-      return withProgress({
-        partitions: changed(
-          progress,
-          event.partitions,
-          ({ leftWrong: _, ...watched }, { ranges, records = 0, leftWrong }) => ({
-            ...watched,
-            ...(leftWrong !== undefined && Object.values(leftWrong).some((offsets) => offsets > 0) && { leftWrong }),
-            produced: mergeRanges([...watched.produced, ...ranges]),
-            producedRecords: Math.max(watched.producedRecords, records),
-          }),
-        ),
-      })
+      return { remembered, progress: withReplay(progress, event.partitions) }
     case 'diskRead':
       return applyDiskRead(incident, event)
     case 'hostRead':

@@ -1,3 +1,5 @@
+import { localStores } from '../tasks/journals.js'
+import { recordReplay } from '../../recovery/drive/record-replay.js'
 import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
 import { openTransactionLines } from '../../assessment/consumers/impact-lines.js'
 import { confirmedName } from '../../assessment/plan/election-policy.js'
@@ -15,7 +17,7 @@ import { producePlanToJson, produceReportToJson } from '../json/produce-json.js'
 import type { AllOption, JsonOption } from '../options/connection.js'
 import { confirm } from '../process/confirm.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
-import { CliError, EXIT } from '../process/exit.js'
+import { CliError, EXIT, messageOf } from '../process/exit.js'
 import { noteReported } from '../process/notes.js'
 import type { Output } from '../process/output.js'
 import { type Connected, withCluster } from '../tasks/connected.js'
@@ -92,6 +94,9 @@ const produce: CommandHandler<SalvageProduceOptions> = (context, options, folder
     for (const { salvage, isNamed } of plan.folders) {
       if (isNamed) await noteSalvage(output, salvage.manifest.clusterId, salvage.folder)
     }
+    await recordReplay(localStores(), plan, report).catch((error: unknown) =>
+      output.note(`warning: the incident summary will not count this replay: ${messageOf(error)}`),
+    )
     const previewed = new Set(maySend ? lines : [])
     for (const line of findingsText(findingsIn(plan, report), options.all === true)) {
       if (!previewed.has(line)) output.note(line)

@@ -1,3 +1,4 @@
+import { recordElectionFacts } from '../history/reported-elections.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import type { MethodChoice } from '../../assessment/plan/election-method.js'
 import {
@@ -299,11 +300,12 @@ export async function saveRecordsToBeTruncated(
 
 /** Sends the election, keeps its report, and notes the disks that are still unread. No other function here sends one. */
 async function apply(
-  { cluster, journals, clock, memory, folders, clusterName, readOnly, requestTimeoutMs }: DrivePorts,
+  ports: DrivePorts,
   { plan, context, capabilities, attempts = ELECTION_ATTEMPTS, recoveryDurationMs, timeLimitMs }: ElectionJob,
   salvage: SalvageReport | null,
   operator: ElectionOperator,
 ): Promise<CompletedElection> {
+  const { cluster, journals, clock, memory, folders, clusterName, readOnly, requestTimeoutMs } = ports
   const options: ApplyOptions = {
     context,
     mode: capabilities.mode,
@@ -327,6 +329,7 @@ async function apply(
   const problems = [
     ...(saved !== null && 'problem' in saved ? [`the report could not be kept: ${saved.problem}`] : []),
     ...(problem !== null && disks.length > 0 ? [problem] : []),
+    ...(await recordElectionFacts(ports, run)),
   ]
   return { ...run, saved, unreadDisks: disks, problems }
 }

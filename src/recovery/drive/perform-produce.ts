@@ -1,14 +1,12 @@
-import { rangesToReplay } from '../../incident/ledger.js'
+import { finishedReplays, replayedEvent } from './record-replay.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import { assessing } from '../../assessment/assessment.js'
 import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { unlessStopped, untilStopped } from '../../lib/deadline.js'
-import { groupBy } from '../../lib/groups.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
-import { leftWrong } from '../../salvage/produce/findings.js'
 import { rememberedSalvages, rememberSalvage } from '../../salvage/produce/history-folders.js'
 import { findingsIn, produceSaved } from '../../salvage/produce/produce.js'
 import { type ProducePlan, planProduce } from '../../salvage/produce/produce-plan.js'
@@ -72,7 +70,7 @@ function cappedBy(previewed: ProducePlan, plan: ProducePlan): ProducePlan {
 
 export async function performReplay(job: StepJob<'produce'>, performer: ConfirmedStepPorts): Promise<StepOutcome> {
   const { cluster, clock, journals, requestTimeoutMs, stop, folders, previewed } = performer
-  const { reading, incident } = job.assessment
+  const { reading } = job.assessment
   const plan = await unlessStopped(replayPlanOf(job, performer), stop)
   if (plan === null) return { isDone: false, text: 'Stopped before anything was replayed.', notes: [] }
   let done = 0
@@ -89,25 +87,7 @@ export async function performReplay(job: StepJob<'produce'>, performer: Confirme
   for (const folder of job.action.folders)
     await rememberSalvage(folders.salvageIndex, reading.snapshot.clusterId, folder)
   const failures = report.partitions.filter(({ failure }) => failure !== null)
-  const stored = new Map([
-    ...plan.finished.map(({ to, stored: records }): [string, number] => [partitionName(to), records]),
-    ...report.partitions.flatMap(({ to, records, failure }): [string, number][] =>
-      failure === null ? [[partitionName(to), records]] : [],
-    ),
-  ])
-  const findings = findingsIn(plan, report)
-  const findingsOf = groupBy(findings, partitionName)
-  const partitions = incident.progress.partitions.flatMap((watched) => {
-    const [records, found] = [stored.get(partitionName(watched)), findingsOf.get(partitionName(watched))]
-    if (records === undefined && found === undefined) return []
-    const { topic, partition } = watched
-    // The incident state tracks no truncation below an epoch history, but the folders' replay has covered those records.
-    const withoutEpoch = watched.saved
-      .filter(({ folder }) => job.action.folders.includes(folder))
-      .flatMap(({ ranges }) => ranges.filter(({ epoch }) => epoch === null))
-    const ranges = records === undefined ? [] : [...rangesToReplay(watched, reading.missingFolders), ...withoutEpoch]
-    return [{ topic, partition, records: records ?? 0, ranges, leftWrong: leftWrong(found ?? []) }]
-  })
+  const stored = finishedReplays(plan, report)
   const hanging = await untilStopped(hangingTransactions(cluster, job.step.partitions), stop).catch(() => [])
   const open = job.step.partitions.filter((partition) => !stored.has(partitionName(partition)))
   return {
@@ -120,7 +100,7 @@ export async function performReplay(job: StepJob<'produce'>, performer: Confirme
         (transaction) => `${partitionName(transaction)}: an open transaction holds back read_committed consumers`,
       ),
     ],
-    events: [{ type: 'produced', partitions, at: clock.now() }],
-    produced: { plan, findings },
+    events: [replayedEvent(plan, report, clock.now())],
+    produced: { plan, findings: findingsIn(plan, report) },
   }
 }

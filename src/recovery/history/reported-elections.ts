@@ -1,3 +1,5 @@
+import { errorText } from '../../lib/text/error-text.js'
+import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { servedLosses } from '../../assessment/plan/loss-summary.js'
 import { electedOf } from '../../election/note-election.js'
 import type { ReportedElection } from '../../incident/elections.js'
@@ -39,4 +41,14 @@ export function reportedElectionsOf({ plan, report, salvage, endedAt }: Run): Re
       mayDiffer: warnings.some(({ code }) => code === 'divergence'),
     }
   })
+}
+
+/** Adds to the incident state what no reading shows. It never rejects, and returns one line if that has failed. */
+export async function recordElectionFacts(stores: IncidentStores, run: Run): Promise<string[]> {
+  const partitions = reportedElectionsOf(run).filter(({ confirmed, mayDiffer }) => confirmed.length > 0 || mayDiffer)
+  if (partitions.length === 0) return []
+  return record(stores, run.plan.clusterId, { type: 'elected', partitions, at: run.endedAt }).then(
+    () => [],
+    (error: unknown) => [`the incident state does not have this election: ${errorText(error)}`],
+  )
 }

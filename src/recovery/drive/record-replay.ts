@@ -1,0 +1,40 @@
+import type { IncidentEvent } from '../../incident/event.js'
+import { type IncidentStores, record } from '../../incident/incident-stores.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { groupBy } from '../../lib/groups.js'
+import { leftWrong } from '../../salvage/produce/findings.js'
+import { findingsIn, type ProduceReport } from '../../salvage/produce/produce.js'
+import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
+
+/** By partitionName, the records that this run and earlier ones have stored in each partition whose replay is finished. */
+export function finishedReplays(plan: ProducePlan, report: ProduceReport): ReadonlyMap<string, number> {
+  return new Map([
+    ...plan.finished.map(({ to, stored }) => [partitionName(to), stored] as const),
+    ...report.partitions.flatMap(({ to, records, failure }) =>
+      failure === null ? [[partitionName(to), records] as const] : [],
+    ),
+  ])
+}
+
+/** The event that records a replay into the records' own topics, whichever command has made it. */
+export function replayedEvent(plan: ProducePlan, report: ProduceReport, at: Date): IncidentEvent {
+  const stored = finishedReplays(plan, report)
+  const findingsOf = groupBy(findingsIn(plan, report), partitionName)
+  const named = plan.folders.filter(({ isNamed }) => isNamed)
+  const partitions = [...plan.routes, ...plan.finished].flatMap(({ to: { topic, partition } }) => {
+    const name = partitionName({ topic, partition })
+    const [records, found] = [stored.get(name), findingsOf.get(name)]
+    if (records === undefined && found === undefined) return []
+    const files = records === undefined ? [] : named.flatMap((folder) => folder.partitions.get(name)?.files ?? [])
+    const ranges = files.flatMap((file) => file.ranges)
+    return { topic, partition, records: records ?? 0, ranges, leftWrong: leftWrong(found ?? []) }
+  })
+  return { type: 'produced', partitions, at }
+}
+
+/** Records a replay that was made outside the steps. One into another topic or cluster leaves the own topic as it was. */
+export async function recordReplay(stores: IncidentStores, plan: ProducePlan, report: ProduceReport): Promise<void> {
+  const isIntoOwnTopics = plan.routes.concat(plan.finished).every(({ saved, to }) => saved.topic === to.topic)
+  if (isIntoOwnTopics && plan.choice.newCluster !== true)
+    await record(stores, plan.clusterId, replayedEvent(plan, report, new Date()))
+}
