@@ -194,7 +194,10 @@ class Ledgers {
       const saved = savedRangesOf(watched, reading.missingFolders)
       const { lost, state } = watched
       const hasBegunAgain = lost !== undefined && state !== null && hasHadLeaderSince(lost, state)
-      this.#add(watched, { savedAlready: saved, replayed: watched.produced, cut: watched.cut, hasBegunAgain })
+      // What an earlier incident has truncated is no loss of this one, and no step replays it.
+      const before = watched.earlier ?? { cut: NONE, saved: NONE }
+      const replayed = watched.produced.concat(before.saved)
+      this.#add(watched, { savedAlready: saved, replayed, cut: watched.cut, hasBegunAgain }).counted = before.cut
     }
     for (const { action } of steps) {
       for (const records of action.kind === 'save' && !action.isDamaged ? action.records : []) {

@@ -96,7 +96,14 @@ export type IncidentEvent = { readonly at: Date } & (
   | { readonly type: 'imported'; readonly incident: Required<Incident> }
   | ({ readonly type: 'directoriesRead' } & DirectoriesRead)
   /** `next` null: no step is left. */
-  | { readonly type: 'advised'; readonly next: StepSummary | null; readonly nodes?: AdvisedNodes }
+  | {
+      readonly type: 'advised'
+      readonly next: StepSummary | null
+      readonly nodes?: AdvisedNodes
+      readonly missingFolders: Reading['missingFolders']
+    }
+  /** A run of `recover` has ended with the losses so far. */
+  | { readonly type: 'lossesReported' }
   /** `isOldDiskBack`: the operator overrules the logs that were seen empty. */
   | { readonly type: 'declared'; readonly declarations: readonly Declaration[]; readonly isOldDiskBack: boolean }
   | { readonly type: 'step'; readonly step: StepSummary; readonly result: StepResult; readonly text: string }

@@ -45,9 +45,10 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
   return { replayed, saved, salvageMissing, givenUp: givenUp.concat(writtenOff), onDisk, lost: open }
 }
 
-/** The offsets in the salvages that this machine can open, whether or not the leader lacks them. */
-export function savedRangesOf({ saved }: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
-  return saved.length === 0 ? NONE : saved.flatMap(({ folder, ranges }) => (missingFolders.has(folder) ? NONE : ranges))
+/** The offsets that need no further save, whether or not the leader lacks them. */
+export function savedRangesOf({ saved, earlier }: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
+  const before = earlier?.saved ?? NONE
+  return saved.length === 0 ? before : before.concat(saved.flatMap(({ folder, ranges }) => (missingFolders.has(folder) ? NONE : ranges)))
 }
 
 /** The offsets that await their replay. Kafka's internal topics are never replayed. */
@@ -65,7 +66,7 @@ export function rangesSettledBy(replay: readonly LostRange[], { cut, writtenOff 
   return mergeRanges(withoutEpoch.concat(commonRanges(replay, cut.concat(writtenOff))))
 }
 
-/** Every salvage folder that the record names, ascending. */
+/** The salvage folders of one incident, ascending. */
 export function salvageFoldersIn({ partitions }: Progress): string[] {
   return [...new Set(partitions.flatMap(({ saved }) => saved.map(({ folder }) => folder)))].sort()
 }

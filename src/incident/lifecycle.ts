@@ -1,5 +1,11 @@
+import { hasNoQuorum } from './observe-nodes.js'
+import { findPartition } from '../kafka/cluster/partition-map.js'
+import { hasReplicas, isCountedOn } from '../kafka/cluster/snapshot.js'
+import { knownLossesOf, lostWithoutConsent } from './totals.js'
+import { type Reading } from './reading.js'
+import { accountOf, knowledgeLeftBy, replaysOwedBy } from './earlier-incidents.js'
 import { declarationAppliesToNextStart } from './detectors/declarations.js'
-import { type Incident, NO_PROGRESS, type Progress } from './record.js'
+import { type Incident, NO_PROGRESS, type Progress, type EarlierIncident, isSameDir } from './record.js'
 
 /** How long after its last step an incident is still shown, and can still go on. ms */
 const RECENT_MS = 12 * 3_600_000
@@ -18,23 +24,65 @@ export function isDuring({ id, finishedAt }: Progress, at: Date): boolean {
   return id !== null && at >= new Date(id) && (finishedAt === null || at <= finishedAt)
 }
 
-/** The record that a reading at this time belongs to: the present one, or a new one. */
-export function begun(incident: Incident, at: Date): Incident {
+/**
+ * The record that a reading belongs to. A finished incident goes on while it is recent and nothing new has failed, as
+ * when a disk is found later. Otherwise a new one begins, and the finished one joins the earlier incidents.
+ */
+export function begun(incident: Incident, reading: Reading, at: Date): Incident {
   const { progress } = incident
-  if (progress.id !== null && isRecent(progress, at)) return incident
-  return { ...incident, progress: { ...(progress.id === null ? progress : NO_PROGRESS), id: at.toISOString() } }
+  const id = at.toISOString()
+  if (progress.id === null) return { ...incident, progress: { ...progress, id } }
+  if (isOpen(progress) || (isRecent(progress, at) && !showsNewOutage(reading, progress))) return incident
+  const { earlier = [], ...last } = progress
+  const known = isRecent(progress, at) ? knowledgeLeftBy(progress, reading.missingFolders) : NO_PROGRESS
+  return { ...incident, progress: { ...known, id, earlier: [...earlier, last] } }
+}
+
+/** Whether a broker, a log directory, a partition or the quorum has failed since the incident finished. */
+function showsNewOutage({ snapshot }: Reading, { brokers, failedDirs, partitions }: Progress): boolean {
+  const wasCountedOn = (id: number): boolean => isCountedOn(brokers.find((broker) => broker.id === id)?.state ?? 'up')
+  return (
+    hasNoQuorum(snapshot) ||
+    snapshot.brokers.some(({ id, state }) => !isCountedOn(state) && wasCountedOn(id) && hasReplicas(snapshot, id)) ||
+    (snapshot.logDirs ?? []).some((dir) => dir.state === 'offline' && !failedDirs.some((old) => isSameDir(old, dir))) ||
+    snapshot.partitions.some((state) => state.leader === null && findPartition(partitions, state)?.state?.leader !== null)
+  )
+}
+
+/** What is still reported of these incidents: all that a recent one has cost, and the replays that an older one owes. */
+export function stillReported(
+  incidents: readonly EarlierIncident[],
+  missingFolders: ReadonlySet<string>,
+  now: Date,
+): EarlierIncident[] {
+  return incidents
+    .map((one) => (isRecent(one, now) ? accountOf : replaysOwedBy)(one, missingFolders))
+    .filter(({ partitions }) => partitions.length > 0)
 }
 
 /** The record after a reading that has no step. */
-export function finished({ remembered, progress }: Incident, at: Date): Incident {
+export function finished({ remembered, progress }: Incident, missingFolders: ReadonlySet<string>, at: Date): Incident {
   if (!isOpen(progress)) return { remembered, progress }
-  if (progress.isRoutine) return { remembered, progress: NO_PROGRESS }
+  if (progress.isRoutine) return { remembered, progress: lastOf(progress.earlier ?? []) }
   const { declarations = [], ...rest } = remembered
   // Only a broker that will not return outlasts the incident.
   const lasting = declarations.filter(declarationAppliesToNextStart)
   const timeline = [...progress.timeline, { at, text: 'No step is left.', step: null }]
+  const hasLoss = lostWithoutConsent(knownLossesOf(progress, missingFolders)).length > 0
   return {
     remembered: lasting.length === 0 ? rest : { ...rest, declarations: lasting },
-    progress: { ...progress, finishedAt: at, asked: null, timeline },
+    progress: { ...progress, finishedAt: at, asked: null, timeline, ...(hasLoss && { hasUnreportedLoss: true }) },
   }
+}
+
+/** Makes the last of the earlier incidents the current one again. */
+function lastOf(incidents: readonly EarlierIncident[]): Progress {
+  const earlier = incidents.slice(0, -1)
+  return { ...(incidents.at(-1) ?? NO_PROGRESS), ...(earlier.length > 0 && { earlier }) }
+}
+
+/** The record after a run of `recover` has failed for its losses, and for those of the earlier incidents. */
+export function withLossesReported(progress: Progress): Progress {
+  const reported = ({ hasUnreportedLoss: _, ...incident }: Progress): Progress => incident
+  return { ...reported(progress), ...(progress.earlier && { earlier: progress.earlier.map(reported) }) }
 }

@@ -282,9 +282,10 @@ function isCalm({ snapshot, alarms, isLive }: Reading, failedDirs: readonly Fail
 
 /** Whether brokers have only stopped and started: nothing was declared, done or lost. */
 export function isUneventful({ remembered, progress }: Incident, reading: Reading): boolean {
+  const lastEnd = progress.earlier?.at(-1)?.finishedAt ?? null
   return (
     isCalm(reading, progress.failedDirs) &&
-    (remembered.declarations ?? []).length === 0 &&
+    (remembered.declarations ?? []).every(({ at }) => lastEnd !== null && at <= lastEnd) &&
     progress.timeline.every(({ step }) => step === null) &&
     progress.partitions.every(({ cut, saved, unknownOn }) => cut.length + saved.length + unknownOn.length === 0)
   )

@@ -264,12 +264,13 @@ function withLogs(
       : rangesOf(log)
   const lastSeen = state.leader === null && watched.state?.leader !== null ? watched.logs.map(({ log }) => log) : []
   const known = [...watched.logs.map(({ log, salvageable }) => salvageable ?? log), ...read]
-  const everHeld = mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted)))
+  const ofThisIncident = (ranges: readonly LostRange[]): readonly LostRange[] => withoutRanges(ranges, watched.earlier?.cut ?? NONE)
+  const everHeld = ofThisIncident(mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted))))
   const held =
     leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, known, watched.cut))
   // A follower that is read after its leader may be ahead of it in the present epoch.
   const older = olderThan(state.leaderEpoch, held)
-  const cutBefore = withCutOfTakeover(watched, state, leaderLog)
+  const cutBefore = ofThisIncident(withCutOfTakeover(watched, state, leaderLog))
   const cut = leaderLog === undefined ? cutBefore : cutFrom(leaderLog, known, older, cutBefore)
   const isFirstWholeRead = (broker: number): boolean =>
     (state.leader === null || state.leader === broker) &&

@@ -7,21 +7,7 @@ import { brokerLists, orNone } from '../lib/shared-lists.js'
 import { runAtOnce } from '../lib/slices.js'
 import { isJsonObject } from '../lib/strict-json.js'
 import { MAX_PLAIN_PARTITIONS, packed, unpacked } from './packed-partitions.js'
-import {
-  type CopyTarget,
-  type FailedDir,
-  type HandledDisk,
-  type Hold,
-  type HostRead,
-  type Progress,
-  type RecoveryOptions,
-  type SeenLog,
-  STEP_RESULTS,
-  type StepSummary,
-  type TimelineEntry,
-  type Voter,
-  type WatchedPartition,
-} from './record.js'
+import { type CopyTarget, type FailedDir, type HandledDisk, type Hold, type HostRead, type Progress, type RecoveryOptions, type SeenLog, STEP_RESULTS, type StepSummary, type TimelineEntry, type Voter, type WatchedPartition, type EarlierIncident } from './record.js'
 import { startFaultSchema } from './start-faults.js'
 import { type Commit, type FollowedGroup, GROUP_OUTCOMES, type Truncation } from './truncation.js'
 
@@ -123,6 +109,7 @@ const watched = z.object({
   held: ranges,
   cut: ranges,
   saved: z.array(z.object({ folder: z.string(), leaderEpoch: z.int(), ranges })),
+  earlier: z.object({ cut: ranges, saved: ranges }).exactOptional(),
   damaged: z.array(z.object({ broker: z.int(), ranges })).exactOptional(),
   givenUp: ranges,
   writtenOff: ranges.exactOptional(),
@@ -210,6 +197,7 @@ const options = z.object({
 const progressFields = {
   id: z.iso.datetime().nullable(),
   finishedAt: date.nullable(),
+  hasUnreportedLoss: flag,
   servers: z.array(z.string()),
   brokers: z.array(broker),
   failedDirs: z.array(failedDir),
@@ -233,12 +221,15 @@ const progressFields = {
   groupsNotRead: z.array(z.string()).exactOptional(),
   asked: z.object({ step, at: date }).nullable(),
   timeline: z.array(entry),
-} satisfies Fields<Progress>
+} satisfies Fields<EarlierIncident>
+
+const earlierIncident = z.object({ ...progressFields, partitions: z.preprocess(unpacked, progressFields.partitions) })
 
 const contents = z.object({
   format: z.literal([PLAIN_FORMAT, PROGRESS_FORMAT]),
   clusterId: z.string(),
   ...progressFields,
+  earlier: z.array(earlierIncident).exactOptional(),
 })
 
 /** A line is made, parsed and dropped as one: the text of a large record takes more memory than the record. */
@@ -249,9 +240,10 @@ const NEWLINE = 0x0a
 /** One JSON object, whose partitions come last and on lines of their own. */
 export function* progressLines(
   clusterId: string,
-  { partitions, ...rest }: Progress,
+  { partitions, earlier, ...own }: Progress,
   isPacked = partitions.length > MAX_PLAIN_PARTITIONS,
 ): Generator<string> {
+  const rest = { ...own, ...(earlier && { earlier: earlier.map(withLargeListPacked) }) }
   const head = JSON.stringify({ format: isPacked ? PROGRESS_FORMAT : PLAIN_FORMAT, clusterId, ...rest, partitions: [] })
   yield head.slice(0, -LAST_LINE.length)
   let separator = '\n'
@@ -260,6 +252,12 @@ export function* progressLines(
     separator = ',\n'
   }
   yield `\n${LAST_LINE}\n`
+}
+
+function withLargeListPacked(incident: EarlierIncident): object {
+  const { partitions } = incident
+  if (partitions.length <= MAX_PLAIN_PARTITIONS) return incident
+  return { ...incident, partitions: [...chunks(partitions, PARTITIONS_IN_A_LINE)].map(packed) }
 }
 
 export function progressText(clusterId: string, progress: Progress): string {

@@ -25,6 +25,10 @@ export interface Progress {
   readonly id: string | null
   /** When no step was left. Null: some step is. */
   readonly finishedAt: Date | null
+  /** It has ended with a loss that no one gave up, and no run of `recover` has failed for that yet. */
+  readonly hasUnreportedLoss?: true
+  /** The incidents before this one that are still reported, oldest first. See earlier-incidents.ts. Absent: none. */
+  readonly earlier?: readonly EarlierIncident[]
   /** `host:port` of the cluster, ascending: they identify it while no broker answers. */
   readonly servers: readonly string[]
   /** The brokers as they were last seen. */
@@ -40,7 +44,7 @@ export interface Progress {
   readonly truncatedBrokers?: readonly number[]
   /** Of `unreadBrokers`, those that are down as for a restart: nothing has been offline or in doubt since. */
   readonly restartingBrokers?: readonly number[]
-  /** Nothing but such restarts has happened. The record is dropped once they end. */
+  /** Nothing but such restarts has happened. Once they end, the incident before them is the current one again. */
   readonly isRoutine?: true
   /** Brokers that have run again in this incident: an inspection that was made up to `at` is outdated. */
   readonly ranAfter?: readonly { readonly broker: number; readonly at: Date }[]
@@ -73,6 +77,8 @@ export interface Progress {
   /** Oldest first. */
   readonly timeline: readonly TimelineEntry[]
 }
+
+export type EarlierIncident = Omit<Progress, 'earlier'>
 
 /**
  * What the operator has chosen for a whole incident. A recovery takes many runs, in the console and on the command
@@ -240,6 +246,11 @@ export interface WatchedPartition extends TopicPartition {
     readonly leaderEpoch: number
     readonly ranges: readonly LostRange[]
   }[]
+  /**
+   * The offsets that an earlier incident has truncated, and of those the ones that it has saved. A disk that is still
+   * away may hold them, and they must not be counted or saved a second time. Absent: none.
+   */
+  readonly earlier?: { readonly cut: readonly LostRange[]; readonly saved: readonly LostRange[] }
   /** Offsets that a save has found damaged or deleted on a replica, so that no retry brings them. Absent: none. */
   readonly damaged?: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
   /** Offsets that could not be saved, and that the operator has given up. */

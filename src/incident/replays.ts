@@ -1,17 +1,28 @@
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import type { ReplayedPartition } from './event.js'
-import { rangesSettledBy } from './ledger.js'
+import { rangesSettledBy, foldersHolding } from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
 
-/** The record after a replay. A partition that it does not watch has lost nothing that the steps know of. */
+/**
+ * The record after a replay. It counts for each incident that has saved some of its records. A partition that none of
+ * them has saved has lost nothing that the steps know of.
+ */
 export function withReplay(progress: Progress, replays: readonly ReplayedPartition[]): Progress {
   const byName = new Map(replays.map((replay) => [partitionName(replay), replay]))
-  const partitions = progress.partitions.map((watched) => {
-    const replay = byName.get(partitionName(watched))
-    return replay === undefined ? watched : replayed(watched, replay)
+  const counted = (incident: Progress): Progress => ({
+    ...incident,
+    partitions: incident.partitions.map((watched) => {
+      const replay = byName.get(partitionName(watched))
+      return replay !== undefined && isOfSalvages(replay, watched) ? replayed(watched, replay) : watched
+    }),
   })
-  return { ...progress, partitions }
+  return { ...counted(progress), ...(progress.earlier && { earlier: progress.earlier.map(counted) }) }
+}
+
+/** A replay that has not finished names no offsets, and counts wherever the partition has a salvage. */
+function isOfSalvages({ ranges }: ReplayedPartition, watched: WatchedPartition): boolean {
+  return ranges.length === 0 ? watched.saved.length > 0 : foldersHolding(watched, ranges).length > 0
 }
 
 function replayed(before: WatchedPartition, { ranges, records, leftWrong }: ReplayedPartition): WatchedPartition {

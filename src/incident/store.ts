@@ -13,9 +13,11 @@ const FORMAT: StoredFormat<Progress> = {
   parse: (bytes) => runInSlices(parsingProgress(bytes), sharedSlices),
   text: progressLines,
   async beforeWrite(path, kept, next) {
-    if (kept.id === null || kept.id === next.id) return
+    if (kept.id === null || kept.id === next.id || kept.isRoutine) return
     const began = kept.id.replace(/\.\d+Z$/, 'Z').replace(/\W/g, '')
-    await copyFile(path, freeName(`${path.slice(0, -'.json'.length)}.${began}`, '.json'))
+    const dated = `${path.slice(0, -'.json'.length)}.${began}`
+    // Each restart of a broker replaces the finished incident for a while, and must not add another copy of it.
+    await copyFile(path, next.isRoutine ? `${dated}.json` : freeName(dated, '.json'))
   },
 }
 

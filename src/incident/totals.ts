@@ -3,7 +3,6 @@ import { offsetsIn } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { type ConsumerReport, consumerReportOf, consumersField } from './consumer-report.js'
 import { brokersHolding, foldersHolding, ledgerOf } from './ledger.js'
-import { isRecent } from './lifecycle.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { isLostEntirely } from './total-losses.js'
@@ -66,11 +65,6 @@ export interface IncidentTotals extends Totals {
   readonly consumers?: ConsumerReport
 }
 
-/** The total losses that the state of the cluster at this time is shown with. */
-export function recentTotalLosses(progress: Progress, now: Date): TotalLoss[] {
-  return isRecent(progress, now) ? totalLossesOf(progress.partitions) : []
-}
-
 function totalLossesOf(watched: Progress['partitions']): TotalLoss[] {
   return watched
     .filter(isLostEntirely)
@@ -87,12 +81,14 @@ export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals)
   return partitions.filter((entry) => entry.safety === 'unsaved' && !acknowledged.has(partitionName(entry)))
 }
 
+export function isInTotals(watched: WatchedPartition): boolean {
+  return watched.cut.length + watched.unknownOn.length + watched.producedRecords > 0 || isLostEntirely(watched)
+}
+
 /** `missingFolders`: the salvage folders that this machine cannot open. */
 export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
   const { partitions: watched, unreadBrokers, restartingBrokers = [] } = progress
-  const partitions = watched
-    .filter((entry) => entry.cut.length + entry.unknownOn.length + entry.producedRecords > 0 || isLostEntirely(entry))
-    .map((entry) => partitionTotalsOf(entry, missingFolders))
+  const partitions = watched.filter(isInTotals).map((entry) => partitionTotalsOf(entry, missingFolders))
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
   const mayDiffer = watched.flatMap(({ topic, partition, mayDiffer }) => (mayDiffer ? { topic, partition } : []))
   return {
@@ -106,6 +102,12 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
     ...consumersField(consumerReportOf(progress)),
     ...(mayDiffer.length > 0 && { mayDiffer }),
   }
+}
+
+/** The totals of the partitions that are known to have lost records. In a large outage, those are few of the watched ones. */
+export function knownLossesOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
+  const partitions = progress.partitions.filter(({ cut, lost }) => cut.length > 0 || lost !== undefined)
+  return totalsOf({ ...progress, partitions }, missingFolders)
 }
 
 function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): PartitionTotals {

@@ -1,7 +1,7 @@
 import { withElectionFacts } from './elections.js'
 import { withReplay } from './replays.js'
 import { isCountedOn, partitionName } from '../kafka/cluster/snapshot.js'
-import { mergeRanges } from '../kafka/replication/ranges.js'
+import { mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
 import { parseHostPath } from '../lib/files/host-path.js'
 import { runAtOnce } from '../lib/slices.js'
 import { changed } from './change-watched.js'
@@ -22,7 +22,7 @@ import { applyDiskRead, withLogsMarkedRead, withoutUnknownLossOnBroker } from '.
 import type { FactEvent, IncidentEvent } from './event.js'
 import { withGivingUpTakenBack, withLogsGivenUp } from './giving-up.js'
 import { withHostRead } from './host-reads.js'
-import { begun, finished } from './lifecycle.js'
+import { begun, finished, stillReported, withLossesReported } from './lifecycle.js'
 import { mergeProgress, mergeRemembered } from './merge.js'
 import { isUneventful, observeBrokers } from './observe-brokers.js'
 import { observeDirectories } from './observe-directories.js'
@@ -56,6 +56,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return imported(incident, event.incident)
     case 'advised':
       return advised(incident, event)
+    case 'lossesReported':
+      return { remembered, progress: withLossesReported(progress) }
     case 'declared':
       return declared(incident, event)
     case 'step': {
@@ -83,6 +85,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
             ...watched.saved.filter(({ folder }) => folder !== event.folder),
             { folder: event.folder, leaderEpoch: watched.state?.leaderEpoch ?? 0, ranges },
           ],
+          // Records that an earlier incident gave up belong to this one once it has saved them after all.
+          ...(watched.earlier && { earlier: { ...watched.earlier, cut: withoutRanges(watched.earlier.cut, ranges) } }),
           // The partition is read again, to see which of these offsets its leader lacks.
           state: watched.logs.length === 0 ? null : watched.state,
         })),
@@ -179,22 +183,26 @@ export function* observing(
   incident: Incident,
   { reading, servers, at }: EventOf<'observed'>,
 ): Generator<void, Incident> {
-  const before = begun(incident, at)
+  const before = begun(incident, reading, at)
   const observed = withoutRefutedLosses(observeBrokers(before, reading, at), reading)
   const withBrokers = withoutOutdatedDiskReads(before, observed, reading, at)
   if (!reading.isLive && reading.snapshot.nodes === undefined) return withBrokers
   const { remembered, progress } = reading.isLive ? yield* observingPartitions(withBrokers, reading) : withBrokers
-  const { isBlackout: _, isRoutine = progress.servers.length === 0, ...known } = progress
+  const { isBlackout: _, isRoutine: wasRoutine = progress.servers.length === 0, earlier: all = [], ...known } = progress
   const { nodes, brokers, partitions } = reading.snapshot
   const isAllDown = nodes !== undefined && brokers.every(({ state }) => state !== 'up')
   const addresses = progress.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
   const offline = isAllDown ? partitions.length : partitions.filter(({ leader }) => leader === null).length
   const first = { at, text: `Partitions offline: ${offline} of ${partitions.length}.`, step: null }
+  const isRoutine = wasRoutine && offline === 0 && isUneventful({ remembered, progress }, reading)
+  // The incident before a restart is kept whole, because it becomes the current one again.
+  const earlier = wasRoutine && !isRoutine ? stillReported(all, reading.missingFolders, at) : all
   return {
     remembered,
     progress: {
       ...known,
-      ...(isRoutine && offline === 0 && isUneventful({ remembered, progress }, reading) && { isRoutine }),
+      ...(isRoutine && { isRoutine }),
+      ...(earlier.length > 0 && { earlier }),
       ...(isAllDown && nodes.length > 1 && { isBlackout: true }),
       servers: [...new Set([...progress.servers, ...servers, ...addresses])].sort(),
       timeline: progress.servers.length === 0 ? [first, ...progress.timeline] : progress.timeline,
@@ -221,8 +229,8 @@ function imported({ remembered, progress, directories }: Incident, other: Requir
   }
 }
 
-function advised({ remembered, progress }: Incident, { next, nodes, at }: EventOf<'advised'>): Incident {
-  if (next === null) return finished({ remembered, progress }, at)
+function advised({ remembered, progress }: Incident, { next, nodes, missingFolders, at }: EventOf<'advised'>): Incident {
+  if (next === null) return finished({ remembered, progress }, missingFolders, at)
   const { asked } = progress
   const isAskedAlready = asked?.step.id === next.id && at.getTime() - asked.at.getTime() < RENEW_ASKED_MS
   const isAsked = (next.kind === 'stop' || next.kind === 'start') && !isAskedAlready

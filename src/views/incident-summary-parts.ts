@@ -1,13 +1,7 @@
+import { type Outcome } from '../incident/outcome.js'
 import { partitionsText } from '../assessment/steps/text.js'
-import type { Reading } from '../incident/reading.js'
 import type { Incident, StepResult } from '../incident/record.js'
-import {
-  type IncidentTotals,
-  lostWithoutConsent,
-  type PartitionTotals,
-  recentTotalLosses,
-  type TotalLoss,
-} from '../incident/totals.js'
+import { type IncidentTotals, lostWithoutConsent, type PartitionTotals, type TotalLoss } from '../incident/totals.js'
 import { INTERNAL_TOPICS, partitionName, someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'
 import { groupBy } from '../lib/groups.js'
@@ -43,17 +37,6 @@ export function totalLossLine(losses: readonly TotalLoss[]): string | null {
   return text === null ? null : `${LOST_ENTIRELY}: ${text}.`
 }
 
-/** The same above the state of a cluster. */
-export function recentLossLine({
-  incident,
-  reading,
-}: {
-  readonly incident: Incident
-  readonly reading: Reading
-}): string | null {
-  return totalLossLine(recentTotalLosses(incident.progress, reading.snapshot.readAt))
-}
-
 /** What the incident has cost, total losses first. */
 export function lossSummary({ totals }: IncidentSummary): Document {
   const lost = totalLossText(totals.lostEntirely)
@@ -87,6 +70,7 @@ export function summaryDocument(clusterId: string, summary: IncidentSummary): Do
     ...lossSummary(summary),
     ...section('Partitions', partitionTable(totals)),
     ...consumerSection(totals.consumers),
+    ...section('Earlier incidents', sentences(summary.earlier.map(earlierIncidentLine))),
     ...section('Saved records', sentences([...folders, precautionText(summary)])),
     ...section(
       'Timeline (UTC)',
@@ -134,17 +118,41 @@ function unreadOn({ unknownOn, lostOn = [] }: PartitionTotals): number[] {
   return unknownOn.filter((broker) => !lostOn.includes(broker))
 }
 
-function costFacts(totals: IncidentTotals): Fact[] {
+/** What an outcome leaves wrong or in doubt, one sentence each. While steps are left, those are only the records that are gone. */
+export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
+  const doubts = unknownPartitionTexts(totals).map(unknownFact)
+  const wrong = finishedAt === null ? notSavedFacts(totals).filter(([, , token]) => token === 'danger') : [...lossFacts(totals), ...doubts]
+  const lost = totalLossLine(totals.lostEntirely)
+  return [...(lost === null ? [] : [lost]), ...wrong.map(([label, text]) => `${label}: ${text}.`)]
+}
+
+export function earlierIncidentLine(outcome: Outcome): string {
+  const end = outcome.finishedAt === null ? '' : ` that ended at ${utcText(outcome.finishedAt)}`
+  return `From the earlier incident${end}: ${outcomeLines(outcome).join(' ')}`
+}
+
+function unknownFact(text: string): Fact {
+  return ['Unknown', text, 'unknown']
+}
+
+/** The truncated records that are not in their topics again, and the values that a replay has replaced. */
+function lossFacts(totals: IncidentTotals): Fact[] {
   const left = unreplayedText(totals)
+  return [
+    ...notSavedFacts(totals),
+    ...overwrittenTexts(totals).map((text): Fact => ['Overwritten', text, 'danger']),
+    ...(left === null ? [] : [['Not replayed', left, 'warning'] as const]),
+  ]
+}
+
+function costFacts(totals: IncidentTotals): Fact[] {
   const losing = [...totals.lostEntirely, ...totals.partitions.filter(({ cut }) => cut > 0), ...uncertainOf(totals)]
   return [
     ['Truncated', truncatedText(totals)],
     ['Replayed', replayedText(totals)],
-    ...notSavedFacts(totals),
-    ...overwrittenTexts(totals).map((text): Fact => ['Overwritten', text, 'danger']),
-    ...(left === null ? [] : [['Not replayed', left, 'warning'] as const]),
+    ...lossFacts(totals),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
-    ...unknownTexts(totals).map((text): Fact => ['Unknown', text, 'unknown']),
+    ...[...unknownPartitionTexts(totals), ...unknownExtentTexts(totals)].map(unknownFact),
     ...consumerFacts(totals.consumers),
   ]
 }
@@ -252,16 +260,10 @@ export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): Parti
   return partitions.filter((entry) => entry.unknownOn.length > 0 && !lost.has(partitionName(entry)))
 }
 
-/** Each unknown loss with its cause. */
-function unknownTexts(totals: IncidentTotals): string[] {
-  const { lostEntirely, unreadBrokers, mayDiffer = [] } = totals
+/** Each partition that may have lost records, or whose replicas may differ, with the cause. */
+function unknownPartitionTexts(totals: IncidentTotals): string[] {
+  const { mayDiffer = [] } = totals
   const uncertain = uncertainOf(totals)
-  const named = new Set([
-    ...uncertain.flatMap(({ unknownOn }) => unknownOn),
-    ...lostEntirely.flatMap(({ brokers }) => brokers),
-  ])
-  // A broker that is named for one partition may have truncated others too, so it stays in this list.
-  const logs = unreadBrokers.some((broker) => named.has(broker)) ? 'any other logs' : 'the logs'
   const mayHaveLost = (brokersOf: (entry: PartitionTotals) => readonly number[], one: string, many: string) => {
     const some = uncertain.filter((entry) => brokersOf(entry).length > 0)
     const brokers = [...new Set(some.flatMap(brokersOf))].sort((a, b) => a - b)
@@ -270,10 +272,6 @@ function unknownTexts(totals: IncidentTotals): string[] {
     const named = some.length > 2 ? ` (${someNames(some)})` : ''
     return some.length === 0 ? [] : [`${partitionsText(some)} may have lost ${whose} newest records${cause}${named}`]
   }
-  const caveat = unreadBrokers.every((broker) => named.has(broker))
-    ? ''
-    : '. Nothing shows a loss there, but an earlier unclean election or a killed leader can have caused one'
-  const unread = `${logs} on ${brokerList(unreadBrokers)} were not compared with the leaders${caveat}`
   const differ = `the replicas of ${someNames(mayDiffer)} may hold different records at their oldest offsets, where leader epochs are missing. Kafka does not repair that, so a change of leader can change what consumers read there`
   return [
     ...mayHaveLost(({ lostOn = [] }) => lostOn, ' when % lost its disk', ' when % lost their disks'),
@@ -282,8 +280,25 @@ function unknownTexts(totals: IncidentTotals): string[] {
       ': the log on % was not read, or is damaged',
       ': the logs on % were not read, or are damaged',
     ),
+    ...(mayDiffer.length === 0 ? [] : [differ]),
+  ]
+}
+
+/** What else the totals leave out: the size of a total loss, and the brokers whose logs were not compared. */
+function unknownExtentTexts(totals: IncidentTotals): string[] {
+  const { lostEntirely, unreadBrokers } = totals
+  const named = new Set([
+    ...uncertainOf(totals).flatMap(({ unknownOn }) => unknownOn),
+    ...lostEntirely.flatMap(({ brokers }) => brokers),
+  ])
+  // A broker that is named for one partition may have truncated others too, so it stays in this list.
+  const logs = unreadBrokers.some((broker) => named.has(broker)) ? 'any other logs' : 'the logs'
+  const caveat = unreadBrokers.every((broker) => named.has(broker))
+    ? ''
+    : '. Nothing shows a loss there, but an earlier unclean election or a killed leader can have caused one'
+  const unread = `${logs} on ${brokerList(unreadBrokers)} were not compared with the leaders${caveat}`
+  return [
     ...(lostEntirely.length === 0 ? [] : [`nothing shows how many records ${partitionsText(lostEntirely)} held`]),
     ...(unreadBrokers.length === 0 ? [] : [unread]),
-    ...(mayDiffer.length === 0 ? [] : [differ]),
   ]
 }

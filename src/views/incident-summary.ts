@@ -1,9 +1,10 @@
+import { type Outcome, outcomeOf, earlierOutcomesOf } from '../incident/outcome.js'
 import { salvageFoldersIn } from '../incident/ledger.js'
 import { countsInWords } from '../election/apply/report.js'
 import { withReportedElections } from '../incident/elections.js'
 import { isDuring } from '../incident/lifecycle.js'
 import type { Progress, StepResult, TimelineEntry } from '../incident/record.js'
-import { type IncidentTotals, totalsOf } from '../incident/totals.js'
+import { totalsOf } from '../incident/totals.js'
 import { someNames } from '../kafka/cluster/snapshot.js'
 import { count } from '../lib/text/wording.js'
 import type { KeptReport } from '../recovery/history/list-runs.js'
@@ -23,14 +24,13 @@ export interface TimelineRow {
 }
 
 /** What happened in one incident, and what it cost. */
-export interface IncidentSummary {
+export interface IncidentSummary extends Outcome {
   /** Null: no incident is recorded. */
   readonly startedAt: Date | null
-  /** Null: steps were left when the cluster was last read. */
-  readonly finishedAt: Date | null
   /** Oldest first. */
   readonly timeline: readonly TimelineRow[]
-  readonly totals: IncidentTotals
+  /** The incidents before it that are still reported, oldest first. */
+  readonly earlier: readonly Outcome[]
   /** The salvage folders, ascending. Those that are missing are among them. */
   readonly folders: readonly string[]
 }
@@ -45,6 +45,7 @@ export function incidentSummaryOf(
   progress: Progress,
   missingFolders: ReadonlySet<string>,
   { reports = [], repairs = [] }: KeptElsewhere = {},
+  now = new Date(),
 ): IncidentSummary {
   const elections = reports.filter(({ run }) => isDuring(progress, run.endedAt))
   const whole = withReportedElections(
@@ -60,9 +61,9 @@ export function incidentSummaryOf(
   ]
   return {
     startedAt: progress.id === null ? null : new Date(progress.id),
-    finishedAt: progress.finishedAt,
+    ...outcomeOf(whole, totalsOf(whole, missingFolders), now),
     timeline: timeline.sort((a, b) => a.at.getTime() - b.at.getTime()),
-    totals: totalsOf(whole, missingFolders),
+    earlier: earlierOutcomesOf(progress, missingFolders, now),
     folders: salvageFoldersIn(whole),
   }
 }

@@ -10,7 +10,7 @@ import { copyTargetAdvice, suggestHostPrefixOption } from '../recovery/drive/sta
 import type { ConnectionOptions } from './command-line.js'
 import { formatCommand } from './command-line.js'
 import type { IncidentSummary } from './incident-summary.js'
-import { summaryLines, totalLossLine } from './incident-summary-parts.js'
+import { summaryLines, totalLossLine, earlierIncidentLine } from './incident-summary-parts.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { answerLines, hostAdvice, labelled } from './steps-text.js'
 
@@ -47,7 +47,8 @@ export function endLines(assessment: Assessment, summary: IncidentSummary, width
     recentElectionsText(assessment),
     ...cost,
   ]
-  return lines.flatMap((line) => (line === null ? [] : labelled('', line, 0, width)))
+  const wrapped = (line: string | null): string[] => (line === null ? [] : labelled('', line, 0, width))
+  return [...lines.flatMap(wrapped), ...summary.earlier.flatMap((one) => ['', ...wrapped(earlierIncidentLine(one))])]
 }
 
 /** How to run `recover` again. */

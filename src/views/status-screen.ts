@@ -1,3 +1,4 @@
+import { allIsWellText, shownOutcomeLines } from './outcome.js'
 import type { Assessment } from '../assessment/assessment.js'
 import { leftBrokersText } from '../assessment/left-brokers.js'
 import { recentElectionsText } from '../assessment/recent-elections.js'
@@ -20,7 +21,6 @@ import { suggestHostPrefixOption } from '../recovery/drive/statement.js'
 import type { ConnectionOptions } from './command-line.js'
 import { skippingGroupsText } from './consumers.js'
 import { byTopic, EXAMPLES } from './grouping.js'
-import { recentLossLine } from './incident-summary-parts.js'
 import { plainText, type TextLine, wrapLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
@@ -91,10 +91,9 @@ export function headingOf(
   return labelled('', [...(name === null ? [] : [name]), clusterId, ...marks, utcText(readAt)].join('  '), 0, width)
 }
 
-/** The partitions that are lost entirely, which stand above everything else. */
+/** The losses, which stand above everything else. */
 export function lossLines(assessment: Assessment, width: number): string[] {
-  const line = recentLossLine(assessment)
-  return line === null ? [] : labelled('', line, 0, width)
+  return shownOutcomeLines(assessment).flatMap((line) => labelled('', line, 0, width))
 }
 
 function someBrokers(ids: readonly number[]): string {
@@ -215,9 +214,7 @@ function verdictOf(
   assessment: Assessment,
 ): string {
   if (healthy && snapshot.partitions.length === 0) return NO_TOPICS
-  if (healthy && underReplicated.length === 0) {
-    return `all is well${recentLossLine(assessment) === null ? '' : ' apart from that loss'}: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
-  }
+  if (healthy && underReplicated.length === 0) return allIsWellText(assessment)
   const rest =
     offline.length > 0
       ? 'The steps for the offline partitions were skipped.'

@@ -1,3 +1,4 @@
+import { allIsWellText, shownOutcomeLines } from './outcome.js'
 import type { Assessment } from '../assessment/assessment.js'
 import { recentElectionsText } from '../assessment/recent-elections.js'
 import type { ClusterStatus } from '../assessment/status.js'
@@ -33,8 +34,6 @@ export interface StatusTextOptions {
   readonly seen: readonly SeenFailure[]
   /** Assignments that earlier runs have left re-ordered; absent: none. */
   readonly ordersLeft?: number
-  /** The sentence about total losses; absent or null: there is none. */
-  readonly lost?: string | null
 }
 
 /** The tables of `status --all`: every alarm, broker, offline partition and failed directory, then their sum. */
@@ -42,13 +41,13 @@ export function statusText(
   status: ClusterStatus,
   assessment: Assessment,
   heading: string,
-  { width, seen, ordersLeft = 0, lost = null }: StatusTextOptions,
+  { width, seen, ordersLeft = 0 }: StatusTextOptions,
 ): TextLine[] {
   const source = fromControllersText(status.snapshot)
   const elections = recentElectionsText(assessment)
   return [
     heading,
-    ...(lost === null ? [] : [lost]),
+    ...shownOutcomeLines(assessment),
     ...(source === null ? [] : [source]),
     ...alarmText(status.alarms),
     '',
@@ -62,7 +61,7 @@ export function statusText(
     ...seenFailureLines(seen),
     ...underReplicatedLines(status),
     ...(elections === null ? [] : [elections]),
-    ...summaryLines(status, seen.length, ordersLeft, lost !== null),
+    ...summaryLines(status, assessment, seen.length, ordersLeft),
   ]
 }
 
@@ -202,7 +201,7 @@ function underReplicatedLines({ underReplicated }: ClusterStatus): string[] {
 }
 
 /** `seenFailures`: log directories that no broker reports any more, seen failed or empty before. */
-function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: number, hasLoss: boolean): string[] {
+function summaryLines(status: ClusterStatus, assessment: Assessment, seenFailures: number, ordersLeft: number): string[] {
   const { underMinIsr, underReplicated, offline, snapshot, failedLogDirs, alarms, healthy, reachability } = status
   const { unserved, ledByUnreachable, notOnListener, viewIsOld } = reachability
   if (healthy && snapshot.partitions.length === 0) return [NO_TOPICS]
@@ -233,7 +232,7 @@ function summaryLines(status: ClusterStatus, seenFailures: number, ordersLeft: n
       : `under min ISR: ${counted(led.length, 'online partition')}, where acks=all writes fail: ${namesText(led)}`,
     ...(viewIsOld === null ? [] : [`NOT CERTAIN: ${viewIsOld}. What is shown above may have changed since.`]),
     healthy && underReplicated.length === 0
-      ? `all is well${hasLoss ? ' apart from that loss' : ''}: ${counted(snapshot.partitions.length, 'partition')} on ${counted(snapshot.brokers.length, 'broker')}`
+      ? allIsWellText(assessment)
       : `summary: ${parts.join(', ')}`,
   ]
 }

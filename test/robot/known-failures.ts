@@ -27,13 +27,6 @@ const TAKEN_FOR_ROLLING_RESTART = failing(
   'That looks like a rolling restart, so the summary does not name the broker, although it has truncated records.',
 )
 
-/** Only the command line's robot runs `status`. misprints.slow.test.ts has the incident. */
-export const LOSS_AFTER_STATUS = failing(
-  ['exit code 0 after a loss without consent'],
-  'A broker truncates unsaved records, and `status` is the first command to see that no step is left. That ends the incident.',
-  'A loss fails only the run that ends the incident, so the next `recover` prints NOT SAVED and exits with 0.',
-)
-
 /** These are all failures of `incidentOf` below seed 2,000, by seed. */
 export const KNOWN_FAILURES: ReadonlyMap<number, KnownFailure> = new Map([
   [

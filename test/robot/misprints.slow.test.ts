@@ -2,7 +2,6 @@ import { expect, test } from 'vitest'
 import { epochTimers } from '../../src/lib/clock.js'
 import { cliProgram } from './cli-program.js'
 import type { Incident } from './incident.js'
-import { LOSS_AFTER_STATUS } from './known-failures.js'
 import { modelProgram } from './model-program.js'
 import type { Ending, OpenProgram } from './program.js'
 import { runRobot } from './robot.js'
@@ -102,14 +101,8 @@ test.each<[kind: string, incident: keyof typeof INCIDENTS, ...Misprint[]]>([
   ).toContain(kind)
 })
 
-test.each([
-  ['replayed', []],
-  ['notSaved', LOSS_AFTER_STATUS.kinds],
-] as const)('the command line ends the incident "%s" with the failures %j', async (name, kinds) => {
+test.each(['replayed', 'notSaved'] as const)('the command line ends the incident "%s" correctly', async (name) => {
   const incident = INCIDENTS[name]
   const { failures, story } = await runRobot(incident, cliProgram, new World(incident.scenario, epochTimers))
-  expect(
-    failures.map(({ kind }) => kind),
-    story,
-  ).toEqual(kinds)
+  expect(failures, story).toEqual([])
 })

@@ -121,16 +121,16 @@ export async function modelProgram(
     world.story.push(`  ${outcome === null ? 'killed after its write' : [outcome.text, ...outcome.notes].join(' | ')}`)
   }
 
-  let readings: { readonly first: Assessment; readonly last: Assessment } | undefined
+  let last: Assessment | undefined
   return {
     read,
     async steps() {
       const assessment = await read()
       onSteps(assessment)
-      readings = { first: readings?.first ?? assessment, last: assessment }
+      last = assessment
       return stepsToJson(assessment)
     },
-    alarms: () => readings?.last.reading.alarms.map(({ code }) => code) ?? [],
+    alarms: () => last?.reading.alarms.map(({ code }) => code) ?? [],
     freeStateFolder() {
       ports.memory.writeError = null
       ports.progress.writeError = null
@@ -194,7 +194,7 @@ export async function modelProgram(
     },
     saved: async () => salvages.records(),
     async ending() {
-      const { first, last } = readings!
+      if (last === undefined) throw new Error('nothing was read')
       const summaryOf = async (progress: Progress) => {
         const { summary, problems } = await summaryIn({ reports, seen: folder }, clusterId, progress, ports.hasSalvage)
         if (problems.length > 0) throw new Stuck('cannot read its own report', problems.join(' '))
@@ -206,7 +206,7 @@ export async function modelProgram(
       const hasBroker = world.brokers.some(({ isUp }) => isUp)
       return {
         printed: turn === 'next' ? endLines(last, summary, screenWidth(null)).join('\n') : '',
-        exit: recoverExit({ first, last, turn, summary, hasBroker, hasFailedStep: false }, { yes: true }),
+        exit: recoverExit({ last, turn, summary, hasBroker, hasFailedStep: false }, { yes: true }),
         shown: documentText(stored, { width: null, all: true }).map(plainText).join('\n'),
       }
     },

@@ -1,3 +1,4 @@
+import { outcomeToJson } from '../json/outcome-json.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'
 import { summaryDocument } from '../../views/incident-summary-parts.js'
 import { documentMarkdown, documentText } from '../../views/render.js'
@@ -35,16 +36,18 @@ export const incidentShow: CommandHandler<ShowOptions> = async (context, options
 
 function summaryToJson(
   clusterId: string,
-  { startedAt, finishedAt, timeline, totals, folders }: IncidentSummary,
+  { startedAt, finishedAt, kind, earlier, timeline, totals, folders }: IncidentSummary,
 ): object {
   const { partitions, ...sums } = totals
   return {
     clusterId,
     startedAt: startedAt?.toISOString() ?? null,
     finishedAt: finishedAt?.toISOString() ?? null,
+    outcome: kind,
     totals: sums,
     partitions,
     folders,
+    earlier: earlier.map(outcomeToJson),
     timeline: timeline.map(({ remark: _, ...entry }) => ({ ...entry, at: entry.at.toISOString() })),
   }
 }

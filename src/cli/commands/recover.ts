@@ -1,3 +1,4 @@
+import { record } from '../../incident/incident-stores.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
 import type { IncidentTotals } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
@@ -26,7 +27,7 @@ import { readWithOptions } from '../tasks/incident-options.js'
 import { truncatedTransactionLines } from '../tasks/open-transactions.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
 import { readSummary } from '../tasks/read-summary.js'
-import { recoverExit } from '../tasks/recover-exit.js'
+import { recoverExit, failsForOutcome } from '../tasks/recover-exit.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
@@ -110,15 +111,21 @@ async function drive(
   operator.progress({ type: 'ended' })
   const { assessment } = ended.lastAssessed
   const [step] = assessment.steps
-  const summary = await readSummary(output, assessment.reading.snapshot.clusterId, assessment.incident.progress)
+  const { clusterId } = assessment.reading.snapshot
+  const summary = await readSummary(output, clusterId, assessment.incident.progress)
   const closing =
     step === undefined ? endLines(assessment, summary, width) : closingLines(context, ended, step, options)
   if (closing.length > 0) say(output, '', ...closing)
   for (const line of await truncatedTransactionLines(ended.lastAssessed, options.all === true)) output.note(line)
   if (output.json)
     output.document({ ...recoverToJson(driver, ended, summary.totals), ...(path && { dryRun: pathToJson(path) }) })
-  const run = { first: first.assessment, last: assessment, turn: ended.turn, summary }
-  return recoverExit({ ...run, hasBroker: hasBroker(ended.lastAssessed), hasFailedStep: hasFailed(driver) }, options)
+  const run = { last: assessment, turn: ended.turn, summary, hasBroker: hasBroker(ended.lastAssessed), hasFailedStep: hasFailed(driver) }
+  if (failsForOutcome(run, options)) {
+    await record(session.ports, clusterId, { type: 'lossesReported', at: new Date() }).catch((error: unknown) =>
+      output.note(`warning: the next run will fail for this loss too: ${messageOf(error)}`),
+    )
+  }
+  return recoverExit(run, options)
 }
 
 /** "Nothing was sent", as other commands end, would be untrue of the steps before. */

@@ -1,13 +1,13 @@
+import { outcomesToJson } from '../json/outcome-json.js'
+import { shownOutcomes } from '../../incident/outcome.js'
 import { type ClusterStatus, statusOf } from '../../assessment/status.js'
 import { type SeenFailure, seenFailures } from '../../incident/directories.js'
 import { acknowledgeWiped, record } from '../../incident/incident-stores.js'
-import { recentTotalLosses } from '../../incident/totals.js'
 import { fromControllersText, partitionName, SHOWN_WITH_BROKERS, someNames } from '../../kafka/cluster/snapshot.js'
 import { startsUnderWay, withStartsUnderWay } from '../../recovery/drive/starts-under-way.js'
 import { withFailedDirectories } from '../../recovery/read/read-directories.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
-import { recentLossLine } from '../../views/incident-summary-parts.js'
 import { plainText, type TextLine } from '../../views/lines.js'
 import { statusScreen } from '../../views/status-screen.js'
 import { statusText } from '../../views/status-text.js'
@@ -126,16 +126,16 @@ function show(
   const { snapshot, ordersLeft } = assessment.reading
   if (output.json) {
     const steps = stepsToJson(assessment)
-    const lostEntirely = recentTotalLosses(assessment.incident.progress, snapshot.readAt)
+    const losses = outcomesToJson(shownOutcomes(assessment))
     if (reading.connected === null)
-      output.document({ error: { exit: EXIT.unreachable, message: messageOf(reading.error) }, lostEntirely, steps })
+      output.document({ error: { exit: EXIT.unreachable, message: messageOf(reading.error) }, ...losses, steps })
     else if (current !== null) {
       const message = fromControllersText(snapshot)
       const failure = message === null ? {} : { error: { exit: EXIT.unreachable, message } }
       output.document({
         ...failure,
         ...statusToJson(assessment, target.name, seen),
-        lostEntirely,
+        ...losses,
         ordersLeft,
         steps,
       })
@@ -154,7 +154,6 @@ function show(
             width,
             seen,
             ordersLeft: ordersLeft.length,
-            lost: recentLossLine(assessment),
           }),
           ...(assessment.steps.length === 0 ? [] : ['', ...wholePathLines(assessment, screenWidth(width)), '']),
           ...nextStepLines(assessment, connection, width),

@@ -16,7 +16,7 @@ export async function missingFoldersOf(
   progress: Progress,
   hasSalvage: (folder: string) => Promise<boolean>,
 ): Promise<ReadonlySet<string>> {
-  const folders = salvageFoldersIn(progress)
+  const folders = [...new Set([progress, ...(progress.earlier ?? [])].flatMap(salvageFoldersIn))]
   const found = await Promise.all(folders.map(hasSalvage))
   return new Set(folders.filter((_, index) => found[index] !== true))
 }

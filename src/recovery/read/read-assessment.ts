@@ -232,6 +232,7 @@ export async function observeAndAssess(
     type: 'advised',
     next: advice.steps[0] ?? null,
     nodes: nodesToHoldOrRunAsController(advice.steps, reading),
+    missingFolders: reading.missingFolders,
     at,
   }
   const applied = { before, after: update(incident, advised) }

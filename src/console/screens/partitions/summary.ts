@@ -1,10 +1,10 @@
+import { shownOutcomeLines } from '../../../views/outcome.js'
 import { isInternal, systemTopic } from '../../../kafka/cluster/system-topics.js'
 import { unservedText } from '../../../kafka/replication/reachability.js'
 import { countUp } from '../../../lib/groups.js'
 import { brokerList, count, counted, lostOffsetsText } from '../../../lib/text/wording.js'
 import { lossOver, type OfflinePartition, type Outage } from '../../../recovery/watch/outage.js'
 import { type Document, sentences } from '../../../views/document.js'
-import { recentLossLine } from '../../../views/incident-summary-parts.js'
 import { type Line, span } from '../../../views/layout/line.js'
 import { VERDICTS, type VerdictClass, verdictClass } from '../../../views/partitions.js'
 import type { ConsoleData } from '../../model/console-data.js'
@@ -49,7 +49,7 @@ export function summary(data: ConsoleData): Document {
   const { ledByUnreachable, notOnListener } = reachability
   const silent = [...new Set(ledByUnreachable.map(({ leader }) => leader))].sort((a, b) => a - b)
   const grave = [
-    steps.assessment === null ? null : recentLossLine(steps.assessment),
+    ...(steps.assessment === null ? [] : shownOutcomeLines(steps.assessment)),
     unservedText(reachability),
     silent.length === 0
       ? null

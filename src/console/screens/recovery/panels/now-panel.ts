@@ -1,12 +1,13 @@
+import { shownOutcomeLines } from '../../../../views/outcome.js'
+import { type OutcomeKind, shownOutcomes } from '../../../../incident/outcome.js'
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { recentElectionsText } from '../../../../assessment/recent-elections.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
 import { worstOutageText } from '../../../../assessment/steps/stop-outage.js'
-import { lostWithoutConsent } from '../../../../incident/totals.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
-import { recentLossLine } from '../../../../views/incident-summary-parts.js'
+import { earlierIncidentLine, totalLossLine } from '../../../../views/incident-summary-parts.js'
 import type { Token } from '../../../../views/layout/line.js'
 import { type Line, lineWidth, type Span, span } from '../../../../views/layout/line.js'
 import { sentenceLines } from '../../../../views/layout/sentence.js'
@@ -58,10 +59,9 @@ export function nowPanel(
   // A title that the border would cut is given whole below it.
   const isCut = lineWidth([...turn, heading]) > width - 5
   const isNextUrgent = running === null && browsed === undefined && urgent !== undefined && urgent === next
-  const lost = assessment === null ? null : recentLossLine(assessment)
   const all: readonly Text[] = [
     ...dangers.map((text): Text => ['danger', text]),
-    ...(lost === null ? [] : [['offline', lost] as const]),
+    ...lossTexts(data).map((text): Text => ['offline', text]),
     ...((dangers.length > 0 ? !isNextUrgent : isCut) ? [['title', `${heading}.`] as const] : []),
     ...(assessment?.reading.isLive === false
       ? [['warning', 'No broker answers. These steps come from the incident state.'] as const]
@@ -127,21 +127,32 @@ function turnOf(data: ConsoleData): Span[] {
   if (!isCurrent || assessment === null) return []
   const [next] = assessment.steps
   if (next === undefined && outage?.partitions.length === 0)
-    return assessment.done.length > 0 ? [hasLostRecords(data) ? TURNS.failed : TURNS.finished, ' '] : []
+    return endedAs(data) === null ? [] : [endedAs(data) === 'failed' ? TURNS.failed : TURNS.finished, ' ']
   if (stepRun?.state === 'failed') return [TURNS.failed, ' ']
   return [next !== undefined && endsByItself(next) ? TURNS.cluster : TURNS.you, ' ']
 }
 
-/** A recovery that has lost records which no one gave up has failed, although every partition is online. */
-function hasLostRecords(data: ConsoleData): boolean {
-  const summary = shownSummary(data)
-  return summary !== null && lostWithoutConsent(summary.totals).length > 0
+/** The outcome, once no step is left. Null: some step is, or no step was done and no record was lost. */
+function endedAs({ steps: { assessment } }: ConsoleData): OutcomeKind | null {
+  if (assessment === null || assessment.steps.length > 0) return null
+  const { kind } = shownOutcomes(assessment).current
+  return kind === 'recovered' && assessment.done.length === 0 ? null : kind
+}
+
+/** At the end the panel has the whole summary, which lacks only the total losses and the earlier incidents. */
+function lossTexts(data: ConsoleData): string[] {
+  const { assessment } = data.steps
+  if (assessment === null) return []
+  if (endedAs(data) === null) return shownOutcomeLines(assessment)
+  const { current, earlier } = shownOutcomes(assessment)
+  return [totalLossLine(current.totals.lostEntirely), ...earlier.map(earlierIncidentLine)].filter((line) => line !== null)
 }
 
 function endingOf(data: ConsoleData, isOnline: boolean): Omit<Explained, 'texts'> {
   if (!isOnline) return { heading: 'No step can help', tone: 'warning' }
-  if (!data.steps.assessment?.done.length) return { heading: 'Nothing to recover', tone: 'ok' }
-  return hasLostRecords(data)
+  const kind = endedAs(data)
+  if (kind === null) return { heading: 'Nothing to recover', tone: 'ok' }
+  return kind === 'failed'
     ? { heading: 'Online, but records are lost', tone: 'offline' }
     : { heading: 'Recovered', tone: 'ok' }
 }
@@ -186,7 +197,7 @@ function nextStep(data: ConsoleData): Explained {
     const offline = outage.partitions.length
     const reachability = reachabilityIn(snapshot)
     const unanswered = reachability.ledByUnreachable.length + reachability.unserved.length
-    const summary = assessment.done.length > 0 ? shownSummary(data) : null
+    const summary = endedAs(data) === null ? null : shownSummary(data)
     const isWell = offline + unanswered === 0
     const state =
       offline === 0 ? everyLeader(snapshot) : `No step recovers the ${counted(offline, 'offline partition')}.`

@@ -1,0 +1,26 @@
+import type { Outcome, OutcomeKind, ShownOutcomes } from '../../incident/outcome.js'
+import type { IncidentTotals, TotalLoss } from '../../incident/totals.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+
+interface OutcomeJson {
+  readonly outcome: OutcomeKind
+  readonly finishedAt: string | null
+  readonly partitions: IncidentTotals['partitions']
+}
+
+export function outcomeToJson({ kind, finishedAt, totals }: Outcome): OutcomeJson {
+  return { outcome: kind, finishedAt: finishedAt?.toISOString() ?? null, partitions: totals.partitions }
+}
+
+/** The keys of `status` about losses. `incidents` has those that have finished and left something wrong, oldest first. */
+export function outcomesToJson({ current, earlier }: ShownOutcomes): {
+  readonly lostEntirely: readonly TotalLoss[]
+  readonly incidents: readonly OutcomeJson[]
+} {
+  const all = [...earlier, current]
+  const lost = new Map(all.flatMap(({ totals }) => totals.lostEntirely.map((loss) => [partitionName(loss), loss] as const)))
+  return {
+    lostEntirely: [...lost.values()],
+    incidents: all.filter(({ kind, finishedAt }) => finishedAt !== null && kind !== 'recovered').map(outcomeToJson),
+  }
+}

@@ -1,0 +1,79 @@
+import { mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
+import { NONE, orNone } from '../lib/shared-lists.js'
+import { ledgerOf, rangesToReplay } from './ledger.js'
+import { newlyWatched } from './observe-partitions.js'
+import { type EarlierIncident, NO_PROGRESS, type Progress, type WatchedPartition } from './record.js'
+import { isInTotals } from './totals.js'
+
+/**
+ * What a new incident takes over from one that has just finished: all that is known of the brokers, disks and logs, and
+ * none of its steps, skips, options and totals.
+ *
+ * Example: broker 3 is gone for good, and its mounted disk had orders-0 up to 14, of which 10-14 were saved. If broker 2
+ * fails an hour later, that disk is not read again, and 10-14 are neither saved nor counted again.
+ */
+export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<string>): Progress {
+  const { brokers, failedDirs, disks, settings, voters, ranAfter, isUncleanOffByDefault } = finished
+  const isStillAway = (broker: number): boolean =>
+    brokers.some(({ id, state }) => id === broker && state !== 'up') || failedDirs.some((dir) => dir.broker === broker)
+  return {
+    ...NO_PROGRESS,
+    brokers,
+    failedDirs,
+    disks,
+    settings,
+    partitions: finished.partitions.map((watched) => withoutAccount(watched, missingFolders)),
+    unreadBrokers: finished.unreadBrokers.filter(isStillAway),
+    ...(finished.truncatedBrokers && { truncatedBrokers: finished.truncatedBrokers.filter(isStillAway) }),
+    ...(finished.looks && { looks: finished.looks.filter(({ broker }) => isStillAway(broker)) }),
+    ...(voters && { voters }),
+    ...(ranAfter && { ranAfter }),
+    ...(isUncleanOffByDefault && { isUncleanOffByDefault }),
+  }
+}
+
+/** Only the unsaved offsets on an offline replica stay in `cut`, because the new incident can still save them. */
+function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<string>): WatchedPartition {
+  const { state, logs, held, cut, givenUp, writtenOff, damaged, unknownOn, isUnwritten, earlier } = watched
+  const { onDisk, replayed, saved } = ledgerOf(watched, missingFolders)
+  const closed = withoutRanges(cut, onDisk)
+  // The doubt about a log that was read from its disk is what marks that log as incomplete.
+  const isOnDisk = (broker: number): boolean => logs.some(({ log, source }) => log.broker === broker && source === 'disk')
+  return {
+    ...newlyWatched(watched),
+    state,
+    logs,
+    held: withoutRanges(held, closed),
+    cut: onDisk,
+    givenUp,
+    unknownOn: orNone(unknownOn.filter(isOnDisk)),
+    ...(writtenOff && { writtenOff }),
+    ...(damaged && { damaged }),
+    ...(isUnwritten && { isUnwritten }),
+    ...((closed.length > 0 || earlier !== undefined) && {
+      earlier: {
+        cut: mergeRanges(closed.concat(earlier?.cut ?? NONE)),
+        saved: mergeRanges(saved.concat(replayed, earlier?.saved ?? NONE)),
+      },
+    }),
+  }
+}
+
+/** An earlier incident, reduced to what it has cost. Its offsets on offline replicas have passed to the next incident. */
+export function accountOf(incident: EarlierIncident, missingFolders: ReadonlySet<string>): EarlierIncident {
+  const { id, finishedAt, hasUnreportedLoss } = incident
+  const partitions = incident.partitions.filter(isInTotals).map(({ commits: _, truncations: __, ...watched }) => {
+    const { onDisk } = ledgerOf(watched, missingFolders)
+    return { ...watched, logs: NONE, cut: withoutRanges(watched.cut, onDisk) }
+  })
+  return { ...NO_PROGRESS, id, finishedAt, ...(hasUnreportedLoss && { hasUnreportedLoss }), partitions }
+}
+
+/** An incident reduced to the saved records that still await their replay. Those are listed however old it is. */
+export function replaysOwedBy(incident: EarlierIncident, missingFolders: ReadonlySet<string>): EarlierIncident {
+  const partitions = incident.partitions.flatMap((watched) => {
+    const cut = rangesToReplay(watched, missingFolders)
+    return cut.length === 0 ? [] : { ...newlyWatched(watched), cut, saved: watched.saved }
+  })
+  return { ...NO_PROGRESS, id: incident.id, finishedAt: incident.finishedAt, partitions }
+}

@@ -1,0 +1,27 @@
+import type { Assessment } from '../assessment/assessment.js'
+import { type OutcomeKind, shownOutcomes } from '../incident/outcome.js'
+import { counted } from '../lib/text/wording.js'
+import { earlierIncidentLine, outcomeLines } from './incident-summary-parts.js'
+
+/** The losses and doubts of this incident and of earlier ones. They stand above the state of the cluster. */
+export function shownOutcomeLines(assessment: Assessment): string[] {
+  const { current, earlier } = shownOutcomes(assessment)
+  return [...outcomeLines(current), ...earlier.map(earlierIncidentLine)]
+}
+
+/** What "all is well" has to leave out, the gravest first. */
+const EXCEPTIONS: readonly (readonly [OutcomeKind, string])[] = [
+  ['failed', ' apart from that loss'],
+  ['lost', ' apart from that loss'],
+  ['unknown', ' apart from that doubt'],
+  ['replayOwed', ' apart from those saved records'],
+]
+
+/** The last line about a healthy cluster. It refers to `shownOutcomeLines`. */
+export function allIsWellText(assessment: Assessment): string {
+  const { current, earlier } = shownOutcomes(assessment)
+  const kinds = [current, ...earlier].map(({ kind }) => kind)
+  const exception = EXCEPTIONS.find(([kind]) => kinds.includes(kind))?.[1] ?? ''
+  const { partitions, brokers } = assessment.reading.snapshot
+  return `all is well${exception}: ${counted(partitions.length, 'partition')} on ${counted(brokers.length, 'broker')}`
+}
