@@ -2,7 +2,6 @@ import { monotonicTimers } from '../lib/clock.js'
 import { Watch } from '../recovery/watch/watch.js'
 import './app/react-mode.js'
 import type { MethodChoice } from '../assessment/plan/election-method.js'
-import type { RememberedFactsStore } from '../incident/detectors/remembered.js'
 import { watchCluster } from '../kafka/cluster/watcher.js'
 import { errorText } from '../lib/text/error-text.js'
 import { nodeDraftStorage } from '../recovery/draft-store.js'
@@ -34,8 +33,6 @@ export interface OpenOptions {
   readonly reportsFolder: string
   /** Folder of what is saved before elections. */
   readonly salvagesFolder: string
-  /** Which brokers were seen with empty logs, from run to run, as the command line keeps it. */
-  readonly memory: RememberedFactsStore
   readonly recordPorts: ConsoleServices['recordPorts']
   readonly stepTools: ConsoleServices['stepTools']
   readonly method: MethodChoice
@@ -61,7 +58,7 @@ export async function openConsole(options: OpenOptions): Promise<ConsoleResult> 
     fullReadMs: FULL_READ_MS,
     clock: monotonicTimers,
   })
-  const { journals, memory, recordPorts } = options
+  const { journals, recordPorts } = options
   const live: Watch = new Watch({
     cluster,
     watcher,
@@ -85,7 +82,6 @@ export async function openConsole(options: OpenOptions): Promise<ConsoleResult> 
     requestTimeoutMs,
     recoveryDurationMs,
     reportsFolder,
-    memory,
     recordPorts,
     salvagesFolder,
     watcher,

@@ -66,6 +66,17 @@ export function rangesSettledBy(replay: readonly LostRange[], { cut, writtenOff 
   return mergeRanges(withoutEpoch.concat(commonRanges(replay, cut.concat(writtenOff))))
 }
 
+/** Whether the record knows the folder, and shows that none of its records awaits a replay. */
+export function isReplayed(progress: Progress, folder: string): boolean {
+  const saves = [progress, ...(progress.earlier ?? [])]
+    .flatMap(({ partitions }) => partitions.filter(({ topic }) => !INTERNAL_TOPICS.has(topic)))
+    .flatMap((watched) => watched.saved.flatMap((save) => (save.folder === folder ? { watched, save } : [])))
+  return (
+    saves.length > 0 &&
+    saves.every(({ watched, save }) => withoutRanges(rangesSettledBy(save.ranges, watched), watched.produced).length === 0)
+  )
+}
+
 /** The salvage folders of one incident, ascending. */
 export function salvageFoldersIn({ partitions }: Progress): string[] {
   return [...new Set(partitions.flatMap(({ saved }) => saved.map(({ folder }) => folder)))].sort()

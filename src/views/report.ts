@@ -154,11 +154,16 @@ export const ANYWHERE: CommandPlace = {
   connectionOptions: ['--bootstrap-server', 'SERVERS'],
 }
 
+interface Replayed {
+  /** Whether the saved records have been replayed since. Absent: that is not known. */
+  readonly isReplayed?: boolean
+}
+
 /**
  * A report with all that was kept: what can still be done, who elected, and on which evidence.
  * @param unread disks that this election left unread, and that are not saved yet
  */
-export function keptReportView(run: KeptRun, unread: readonly UnreadDisk[], place = ANYWHERE, all = true): Document {
+export function keptReportView(run: KeptRun & Replayed, unread: readonly UnreadDisk[], place = ANYWHERE, all = true): Document {
   const { report, plan, by, clusterName, endedAt } = run
   const elected = new Set(report.outcome.filter(({ result }) => result === 'elected').map(partitionName))
   const choices = plan.partitions
@@ -183,7 +188,7 @@ export function keptReportView(run: KeptRun, unread: readonly UnreadDisk[], plac
   ]
 }
 
-function remediesView({ report, salvage }: Run, unread: readonly UnreadDisk[], place: CommandPlace): Document {
+function remediesView({ report, salvage, isReplayed = false }: Run & Replayed, unread: readonly UnreadDisk[], place: CommandPlace): Document {
   const run = (why: string, ...words: readonly string[]): Document => [
     { sentence: why },
     ...(words.length === 0 ? [] : [{ command: [...place.program, ...words] }]),
@@ -198,7 +203,7 @@ function remediesView({ report, salvage }: Run, unread: readonly UnreadDisk[], p
     ...(report.openJournal === null ? [] : run(open, 'restore', ...place.connectionOptions)),
     ...adviceToSaveUnreadDisks(unread).flatMap(({ text, words }) => run(text, ...words)),
     ...folders.flatMap((folder) => run('Look at the saved records:', 'salvage', 'show', folder)),
-    ...(folders.length === 0
+    ...(folders.length === 0 || isReplayed
       ? []
       : run('Replay them (it asks first):', 'salvage', 'produce', ...folders, ...place.connectionOptions)),
   ]

@@ -70,7 +70,7 @@ export async function consoleOn(
   folders: ConsoleFolders = ownFolders(),
   demo: DemoHands | null = null,
 ): Promise<number> {
-  const { cluster, journals, memory, requestTimeoutMs } = connected
+  const { cluster, journals, requestTimeoutMs } = connected
   requireWebAssembly()
   const [terminal, { openConsole }] = await Promise.all([terminalOf(options), import('../../console/open-console.js')])
   // From here on signals are the console's: it gives the terminal back first.
@@ -84,7 +84,6 @@ export async function consoleOn(
     draftFolder: folders.drafts,
     reportsFolder: folders.reports,
     salvagesFolder: folders.salvages,
-    memory,
     recordPorts: {
       ...recordPortsOf(connected),
       supervision: new SupervisionReader(connected.hosts),

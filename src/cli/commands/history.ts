@@ -1,7 +1,7 @@
+import { leftToDo } from '../../recovery/history/left-to-do.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
 import { type InterruptedRun, interruptedText } from '../../recovery/history/interrupted-runs.js'
 import { keptRunToJson } from '../../recovery/history/kept-run.js'
-import { leftUnread } from '../../recovery/history/left-unread.js'
 import { type EarlierRun, findRun, readRun } from '../../recovery/history/list-runs.js'
 import { interruptedSince, readHistory } from '../../recovery/history/read-history.js'
 import { startedAs } from '../../views/command-line.js'
@@ -45,9 +45,9 @@ export const showHistory: CommandHandler<ShowHistoryOptions> = async ({ output }
     output.document(keptRunToJson(run))
     return EXIT.done
   }
-  const { disks, trouble } = await leftUnread(localStores().memory, run, path)
+  const { unreadDisks, isReplayed, trouble } = await leftToDo(localStores(), run, path)
   if (trouble !== null) output.note(`warning: ${trouble}`)
-  const view = keptReportView(run, disks)
+  const view = keptReportView({ ...run, isReplayed }, unreadDisks)
   output.text(markdown === true ? documentMarkdown(view) : documentText(view, { width: output.columns, all: true }))
   return EXIT.done
 }

@@ -5,7 +5,6 @@ import type { RepairTarget } from '../../assessment/repair/repair.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
 import type { DiskState } from '../../incident/detectors/declarations.js'
-import type { RememberedFactsStore } from '../../incident/detectors/remembered.js'
 import type { Progress } from '../../incident/record.js'
 import type { Watcher } from '../../kafka/cluster/watcher.js'
 import type { StepQuestion } from '../../recovery/drive/operator.js'
@@ -26,8 +25,6 @@ export interface ConsoleServices {
   readonly recordPorts: RecordPorts & DiskDeclarationPorts
   readonly stepTools: StepTools
   readonly drafts: DraftStorage
-  /** Emptied logs and unread disks, from run to run. */
-  readonly memory: RememberedFactsStore
   readonly journals: Omit<JournalPlace, 'now'>
   readonly readOnly: boolean
   /** How elections are made; `auto` writes nothing where the brokers are unknown. */

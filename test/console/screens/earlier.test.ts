@@ -1,3 +1,4 @@
+import { memoryPorts } from '../steps-on.js'
 import { expect, it } from 'vitest'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
@@ -46,7 +47,7 @@ it('lists what was elected on this machine, and opens the report of one, also of
   }
   const other = { ...left, broker: 7, report: '/another.json' }
   const memory = memoryStore<RememberedFacts>({ ...NOTHING_REMEMBERED, unreadDisks: [left, other] })
-  await openEarlierRun(control, { memory }, run)
+  await openEarlierRun(control, { recordPorts: memoryPorts(memory) }, run)
   const report = frame()
   // As `history show`: what is still to be saved, of this election alone.
   expect(report.text).toContain('Before broker 1 starts again, mount its disk')

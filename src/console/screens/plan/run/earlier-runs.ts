@@ -1,5 +1,5 @@
+import { leftToDo } from '../../../../recovery/history/left-to-do.js'
 import { errorText } from '../../../../lib/text/error-text.js'
-import { leftUnread } from '../../../../recovery/history/left-unread.js'
 import { type EarlierRun, readRun } from '../../../../recovery/history/list-runs.js'
 import { readHistory } from '../../../../recovery/history/read-history.js'
 import type { ConsoleControl } from '../../../app/screen.js'
@@ -30,13 +30,13 @@ export async function openEarlierRuns(
 /** Opens the report of one of them, with the disks that are still to be saved after it. */
 export async function openEarlierRun(
   control: Control,
-  { memory }: Pick<ConsoleServices, 'memory'>,
+  { recordPorts }: Pick<ConsoleServices, 'recordPorts'>,
   { path }: EarlierRun,
 ): Promise<void> {
   try {
     const run = await readRun(path)
-    const { disks, trouble } = await leftUnread(memory, run, path)
-    const openedRun = { ...run, saved: { path }, unreadDisks: disks }
+    const { trouble, ...left } = await leftToDo(recordPorts, run, path)
+    const openedRun = { ...run, saved: { path }, ...left }
     control.update((data) => ({ ...data, openedRun }), 'now')
     const params = { run: path }
     control.changeList(newList, { screen: REPORT_SCREEN, params })

@@ -1,0 +1,33 @@
+import { resolve } from 'node:path'
+import { type UnreadDisk, withoutUnreadLogsWhere } from '../../incident/detectors/unread-disks.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
+import { type IncidentStores, loadFacts } from '../../incident/incident-stores.js'
+import { isReplayed } from '../../incident/ledger.js'
+import { NO_PROGRESS } from '../../incident/record.js'
+import { foldersOf, type KeptRun } from './kept-run.js'
+
+/** What an election has left to do, as the incident state shows it now. */
+export interface LeftToDo {
+  /** The disks that it left unread, and that are neither saved nor declared lost. */
+  readonly unreadDisks: readonly UnreadDisk[]
+  /** Whether its saved records are known to need no further replay. */
+  readonly isReplayed: boolean
+  /** Why the disks are not known, one line. */
+  readonly trouble: string | null
+}
+
+/** Never rejects. `path` is that of the election's report. */
+export async function leftToDo(stores: IncidentStores, { plan, salvage }: KeptRun, path: string): Promise<LeftToDo> {
+  const remembered = await loadFacts(stores.memory, plan.clusterId)
+  // Without the record the replay is advised, and the replay itself finds out what is left.
+  const progress = await stores.progress.load(plan.clusterId).catch(() => NO_PROGRESS)
+  const disks = brokerDisksLookup({ remembered, progress })
+  return {
+    unreadDisks: withoutUnreadLogsWhere(
+      remembered.unreadDisks.filter(({ report }) => report === path),
+      (broker, log) => disks(broker).fateOf(log, undefined) === 'lost',
+    ),
+    isReplayed: salvage !== null && foldersOf(salvage).every((folder) => isReplayed(progress, resolve(folder))),
+    trouble: remembered.trouble ?? null,
+  }
+}
