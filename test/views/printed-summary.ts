@@ -82,6 +82,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   ],
   'LOST ENTIRELY': [['lostEntirely', TOTAL_LOSS]],
   'NOT SAVED': [['notSaved', `${OFFSETS_OF}, which no one has given up`]],
+  'SALVAGE MISSING': [['notSaved', `${OFFSETS_OF}, saved in .*, and run recover again`]],
   'Not saved yet': [['notSavedYet', `${OFFSETS_OF}, last seen in offline replicas on ${BROKERS}`]],
   'Given up': [['givenUp', OFFSETS_OF]],
   'Not replayed': [
