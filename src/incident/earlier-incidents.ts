@@ -38,7 +38,8 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
   const { onDisk, replayed, saved } = ledgerOf(watched, missingFolders)
   const closed = withoutRanges(cut, onDisk)
   // The doubt about a log that was read from its disk is what marks that log as incomplete.
-  const isOnDisk = (broker: number): boolean => logs.some(({ log, source }) => log.broker === broker && source === 'disk')
+  const isOnDisk = (broker: number): boolean =>
+    logs.some(({ log, source }) => log.broker === broker && source === 'disk')
   return {
     ...newlyWatched(watched),
     state,

@@ -1,16 +1,9 @@
-import type { PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
+import { type ElectionFacts } from './event.js'
+import type { PartitionState } from '../kafka/cluster/snapshot.js'
 import { type LostRange, mergeRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { changed } from './change-watched.js'
 import type { Progress, WatchedPartition } from './record.js'
-
-/** What only the election itself knows of a partition. No later reading of the cluster shows it. */
-export interface ElectionFacts extends TopicPartition {
-  /** The offsets that running replicas truncate. The operator has confirmed that. */
-  readonly confirmed: readonly LostRange[]
-  /** As in `WatchedPartition`. */
-  readonly mayDiffer: boolean
-}
 
 /** What the report of an election says about one partition. */
 export interface ReportedElection extends ElectionFacts {
@@ -26,7 +19,10 @@ export interface ReportedElection extends ElectionFacts {
   readonly isEmptied: boolean
 }
 
-export function withElectionFacts(watched: WatchedPartition, { confirmed, mayDiffer }: ElectionFacts): WatchedPartition {
+export function withElectionFacts(
+  watched: WatchedPartition,
+  { confirmed, mayDiffer }: ElectionFacts,
+): WatchedPartition {
   return {
     ...watched,
     ...(confirmed.length > 0 && { writtenOff: mergeRanges(confirmed.concat(watched.writtenOff ?? NONE)) }),

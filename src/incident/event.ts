@@ -1,4 +1,3 @@
-import { type ElectionFacts } from './elections.js'
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import type { ClusterSnapshot, PartitionState, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
@@ -24,6 +23,14 @@ import type {
 
 export interface PartitionRanges extends TopicPartition {
   readonly ranges: readonly LostRange[]
+}
+
+/** What only the election itself knows of a partition. No later reading of the cluster shows it. */
+export interface ElectionFacts extends TopicPartition {
+  /** The offsets that running replicas truncate. The operator has confirmed that. */
+  readonly confirmed: readonly LostRange[]
+  /** As in `WatchedPartition`. */
+  readonly mayDiffer: boolean
 }
 
 /** What a mounted disk holds of one partition. `log` null: it is damaged, and what it held is unknown. */

@@ -1,8 +1,8 @@
 import { INTERNAL_TOPICS } from '../kafka/cluster/snapshot.js'
-import { commonRanges, type LostRange, withoutRanges, mergeRanges } from '../kafka/replication/ranges.js'
+import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { rangesOf } from './log-ranges.js'
-import { type WatchedPartition, type Progress } from './record.js'
+import type { Progress, WatchedPartition } from './record.js'
 
 /**
  * The fate of each offset that a partition's leader lacks. No offset is in two of the lists.
@@ -46,9 +46,14 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
 }
 
 /** The offsets that need no further save, whether or not the leader lacks them. */
-export function savedRangesOf({ saved, earlier }: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
+export function savedRangesOf(
+  { saved, earlier }: WatchedPartition,
+  missingFolders: ReadonlySet<string>,
+): readonly LostRange[] {
   const before = earlier?.saved ?? NONE
-  return saved.length === 0 ? before : before.concat(saved.flatMap(({ folder, ranges }) => (missingFolders.has(folder) ? NONE : ranges)))
+  return saved.length === 0
+    ? before
+    : before.concat(saved.flatMap(({ folder, ranges }) => (missingFolders.has(folder) ? NONE : ranges)))
 }
 
 /** The offsets that await their replay. Kafka's internal topics are never replayed. */
@@ -60,7 +65,10 @@ export function rangesToReplay(watched: WatchedPartition, missingFolders: Readon
  * Of the offsets that a replay has gone through, those that are known to be truncated. The others were saved as a
  * precaution, and need a replay of their own if the leader loses them later.
  */
-export function rangesSettledBy(replay: readonly LostRange[], { cut, writtenOff = NONE }: WatchedPartition): LostRange[] {
+export function rangesSettledBy(
+  replay: readonly LostRange[],
+  { cut, writtenOff = NONE }: WatchedPartition,
+): LostRange[] {
   // No reading tracks a truncation below an epoch history, so the replay's own comparison stands for those records.
   const withoutEpoch = replay.filter(({ epoch }) => epoch === null)
   return mergeRanges(withoutEpoch.concat(commonRanges(replay, cut.concat(writtenOff))))
@@ -73,7 +81,9 @@ export function isReplayed(progress: Progress, folder: string): boolean {
     .flatMap((watched) => watched.saved.flatMap((save) => (save.folder === folder ? { watched, save } : [])))
   return (
     saves.length > 0 &&
-    saves.every(({ watched, save }) => withoutRanges(rangesSettledBy(save.ranges, watched), watched.produced).length === 0)
+    saves.every(
+      ({ watched, save }) => withoutRanges(rangesSettledBy(save.ranges, watched), watched.produced).length === 0,
+    )
   )
 }
 

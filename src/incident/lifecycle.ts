@@ -1,11 +1,11 @@
-import { hasNoQuorum } from './observe-nodes.js'
 import { findPartition } from '../kafka/cluster/partition-map.js'
 import { hasReplicas, isCountedOn } from '../kafka/cluster/snapshot.js'
-import { knownLossesOf, lostWithoutConsent } from './totals.js'
-import { type Reading } from './reading.js'
-import { accountOf, knowledgeLeftBy, replaysOwedBy } from './earlier-incidents.js'
 import { declarationAppliesToNextStart } from './detectors/declarations.js'
-import { type Incident, NO_PROGRESS, type Progress, type EarlierIncident, isSameDir } from './record.js'
+import { accountOf, knowledgeLeftBy, replaysOwedBy } from './earlier-incidents.js'
+import { hasNoQuorum } from './observe-nodes.js'
+import type { Reading } from './reading.js'
+import { type EarlierIncident, type Incident, isSameDir, NO_PROGRESS, type Progress } from './record.js'
+import { knownLossesOf, lostWithoutConsent } from './totals.js'
 
 /** How long after its last step an incident is still shown, and can still go on. ms */
 const RECENT_MS = 12 * 3_600_000
@@ -45,7 +45,9 @@ function showsNewOutage({ snapshot }: Reading, { brokers, failedDirs, partitions
     hasNoQuorum(snapshot) ||
     snapshot.brokers.some(({ id, state }) => !isCountedOn(state) && wasCountedOn(id) && hasReplicas(snapshot, id)) ||
     (snapshot.logDirs ?? []).some((dir) => dir.state === 'offline' && !failedDirs.some((old) => isSameDir(old, dir))) ||
-    snapshot.partitions.some((state) => state.leader === null && findPartition(partitions, state)?.state?.leader !== null)
+    snapshot.partitions.some(
+      (state) => state.leader === null && findPartition(partitions, state)?.state?.leader !== null,
+    )
   )
 }
 

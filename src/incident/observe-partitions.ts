@@ -206,7 +206,9 @@ function isSameSeen(a: SeenLog, b: SeenLog): boolean {
 }
 
 function isInSummary({ cut, saved, unknownOn, lost, mayDiffer, truncations = NONE }: WatchedPartition): boolean {
-  return cut.length + saved.length + unknownOn.length + truncations.length > 0 || lost !== undefined || mayDiffer === true
+  return (
+    cut.length + saved.length + unknownOn.length + truncations.length > 0 || lost !== undefined || mayDiffer === true
+  )
 }
 
 /** Whether a log cannot have grown between its reading and the leader epoch in which the partition was offline. */
@@ -264,7 +266,8 @@ function withLogs(
       : rangesOf(log)
   const lastSeen = state.leader === null && watched.state?.leader !== null ? watched.logs.map(({ log }) => log) : []
   const known = [...watched.logs.map(({ log, salvageable }) => salvageable ?? log), ...read]
-  const ofThisIncident = (ranges: readonly LostRange[]): readonly LostRange[] => withoutRanges(ranges, watched.earlier?.cut ?? NONE)
+  const ofThisIncident = (ranges: readonly LostRange[]): readonly LostRange[] =>
+    withoutRanges(ranges, watched.earlier?.cut ?? NONE)
   const everHeld = ofThisIncident(mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted))))
   const held =
     leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, known, watched.cut))

@@ -44,7 +44,11 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
 }
 
 /** The outcomes of the incidents before this one that are still reported, oldest first. */
-export function earlierOutcomesOf({ earlier = [] }: Progress, missingFolders: ReadonlySet<string>, now: Date): Outcome[] {
+export function earlierOutcomesOf(
+  { earlier = [] }: Progress,
+  missingFolders: ReadonlySet<string>,
+  now: Date,
+): Outcome[] {
   return stillReported(earlier, missingFolders, now)
     .map((incident) => outcomeOf(incident, totalsOf(incident, missingFolders), now))
     .filter(({ kind }) => kind !== 'recovered')

@@ -7,7 +7,22 @@ import { brokerLists, orNone } from '../lib/shared-lists.js'
 import { runAtOnce } from '../lib/slices.js'
 import { isJsonObject } from '../lib/strict-json.js'
 import { MAX_PLAIN_PARTITIONS, packed, unpacked } from './packed-partitions.js'
-import { type CopyTarget, type FailedDir, type HandledDisk, type Hold, type HostRead, type Progress, type RecoveryOptions, type SeenLog, STEP_RESULTS, type StepSummary, type TimelineEntry, type Voter, type WatchedPartition, type EarlierIncident } from './record.js'
+import {
+  type CopyTarget,
+  type EarlierIncident,
+  type FailedDir,
+  type HandledDisk,
+  type Hold,
+  type HostRead,
+  type Progress,
+  type RecoveryOptions,
+  type SeenLog,
+  STEP_RESULTS,
+  type StepSummary,
+  type TimelineEntry,
+  type Voter,
+  type WatchedPartition,
+} from './record.js'
 import { startFaultSchema } from './start-faults.js'
 import { type Commit, type FollowedGroup, GROUP_OUTCOMES, type Truncation } from './truncation.js'
 

@@ -1,7 +1,7 @@
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import type { ReplayedPartition } from './event.js'
-import { rangesSettledBy, foldersHolding } from './ledger.js'
+import { foldersHolding, rangesSettledBy } from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
 
 /**

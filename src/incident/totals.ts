@@ -132,7 +132,10 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
       stillHeld: { offsets: offsetsIn(ledger.onDisk), brokers: brokersHolding(watched, ledger.onDisk) },
     }),
     ...(ledger.salvageMissing.length > 0 && {
-      salvageMissing: { offsets: offsetsIn(ledger.salvageMissing), folders: foldersHolding(watched, ledger.salvageMissing) },
+      salvageMissing: {
+        offsets: offsetsIn(ledger.salvageMissing),
+        folders: foldersHolding(watched, ledger.salvageMissing),
+      },
     }),
     ...(unreplayed > 0 && { unreplayed }),
     ...(overwritten > 0 && { overwritten }),

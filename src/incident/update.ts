@@ -1,5 +1,3 @@
-import { withElectionFacts } from './elections.js'
-import { withReplay } from './replays.js'
 import { isCountedOn, partitionName } from '../kafka/cluster/snapshot.js'
 import { mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
 import { parseHostPath } from '../lib/files/host-path.js'
@@ -7,7 +5,7 @@ import { runAtOnce } from '../lib/slices.js'
 import { changed } from './change-watched.js'
 import { copiesAfterTry, withCopyNamed, withLogsReplaced, withoutNamedCopy } from './copies.js'
 import { detected, sighted } from './detect.js'
-import { type Declaration } from './detectors/declarations.js'
+import type { Declaration } from './detectors/declarations.js'
 import type { RememberedFacts } from './detectors/remembered.js'
 import { hasNothingToRemember } from './detectors/remembered.js'
 import { rememberedEmptyReplicaLookup, withLossesMarkedReported } from './detectors/seen-empty.js'
@@ -19,6 +17,7 @@ import {
   withoutUnreadLogsOfElections,
 } from './detectors/unread-disks.js'
 import { applyDiskRead, withLogsMarkedRead, withoutUnknownLossOnBroker } from './disk-reads.js'
+import { withElectionFacts } from './elections.js'
 import type { FactEvent, IncidentEvent } from './event.js'
 import { withGivingUpTakenBack, withLogsGivenUp } from './giving-up.js'
 import { withHostRead } from './host-reads.js'
@@ -31,7 +30,8 @@ import { advisedNodes } from './observe-nodes.js'
 import { observingPartitions } from './observe-partitions.js'
 import { withoutOutdatedDiskReads } from './outdated-reads.js'
 import type { Reading } from './reading.js'
-import { type Incident, type Progress, type StepSummary } from './record.js'
+import type { Incident, Progress, StepSummary } from './record.js'
+import { withReplay } from './replays.js'
 import { mergePlacements } from './seen-placements.js'
 import { withoutRefutedLosses } from './stray-logs.js'
 
@@ -229,7 +229,10 @@ function imported({ remembered, progress, directories }: Incident, other: Requir
   }
 }
 
-function advised({ remembered, progress }: Incident, { next, nodes, missingFolders, at }: EventOf<'advised'>): Incident {
+function advised(
+  { remembered, progress }: Incident,
+  { next, nodes, missingFolders, at }: EventOf<'advised'>,
+): Incident {
   if (next === null) return finished({ remembered, progress }, missingFolders, at)
   const { asked } = progress
   const isAskedAlready = asked?.step.id === next.id && at.getTime() - asked.at.getTime() < RENEW_ASKED_MS

@@ -1,4 +1,3 @@
-import { hasSalvageOnDisk } from './read/missing-salvages.js'
 import { identityOf, openLogDirs, pathsOf } from '../disks/log-dir/mounted-log-dir.js'
 import { findRestorable, isUnfinished, unfinishedOn } from '../election/journal/found.js'
 import type { JournalPlace } from '../election/journal/journal.js'
@@ -10,6 +9,7 @@ import { nodeProgressStore } from '../incident/store.js'
 import { brokerDiskAccess } from './drive/performing.js'
 import type { DiskDeclarationPorts } from './drive/statement.js'
 import { HostFinder } from './read/host-finder.js'
+import { hasSalvageOnDisk } from './read/missing-salvages.js'
 import type { RecordPorts } from './read/read-assessment.js'
 import { StrayFolderReader } from './read/stray-folders.js'
 

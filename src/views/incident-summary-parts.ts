@@ -1,6 +1,6 @@
-import { type Outcome } from '../incident/outcome.js'
 import { partitionsText } from '../assessment/steps/text.js'
-import type { Incident, StepResult } from '../incident/record.js'
+import type { Outcome } from '../incident/outcome.js'
+import type { StepResult } from '../incident/record.js'
 import { type IncidentTotals, lostWithoutConsent, type PartitionTotals, type TotalLoss } from '../incident/totals.js'
 import { INTERNAL_TOPICS, partitionName, someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'
@@ -121,7 +121,10 @@ function unreadOn({ unknownOn, lostOn = [] }: PartitionTotals): number[] {
 /** What an outcome leaves wrong or in doubt, one sentence each. While steps are left, those are only the records that are gone. */
 export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
   const doubts = unknownPartitionTexts(totals).map(unknownFact)
-  const wrong = finishedAt === null ? notSavedFacts(totals).filter(([, , token]) => token === 'danger') : [...lossFacts(totals), ...doubts]
+  const wrong =
+    finishedAt === null
+      ? notSavedFacts(totals).filter(([, , token]) => token === 'danger')
+      : [...lossFacts(totals), ...doubts]
   const lost = totalLossLine(totals.lostEntirely)
   return [...(lost === null ? [] : [lost]), ...wrong.map(([label, text]) => `${label}: ${text}.`)]
 }

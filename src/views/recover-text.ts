@@ -10,7 +10,7 @@ import { copyTargetAdvice, suggestHostPrefixOption } from '../recovery/drive/sta
 import type { ConnectionOptions } from './command-line.js'
 import { formatCommand } from './command-line.js'
 import type { IncidentSummary } from './incident-summary.js'
-import { summaryLines, totalLossLine, earlierIncidentLine } from './incident-summary-parts.js'
+import { earlierIncidentLine, summaryLines, totalLossLine } from './incident-summary-parts.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { answerLines, hostAdvice, labelled } from './steps-text.js'
 

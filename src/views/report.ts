@@ -163,7 +163,12 @@ interface Replayed {
  * A report with all that was kept: what can still be done, who elected, and on which evidence.
  * @param unread disks that this election left unread, and that are not saved yet
  */
-export function keptReportView(run: KeptRun & Replayed, unread: readonly UnreadDisk[], place = ANYWHERE, all = true): Document {
+export function keptReportView(
+  run: KeptRun & Replayed,
+  unread: readonly UnreadDisk[],
+  place = ANYWHERE,
+  all = true,
+): Document {
   const { report, plan, by, clusterName, endedAt } = run
   const elected = new Set(report.outcome.filter(({ result }) => result === 'elected').map(partitionName))
   const choices = plan.partitions
@@ -188,7 +193,11 @@ export function keptReportView(run: KeptRun & Replayed, unread: readonly UnreadD
   ]
 }
 
-function remediesView({ report, salvage, isReplayed = false }: Run & Replayed, unread: readonly UnreadDisk[], place: CommandPlace): Document {
+function remediesView(
+  { report, salvage, isReplayed = false }: Run & Replayed,
+  unread: readonly UnreadDisk[],
+  place: CommandPlace,
+): Document {
   const run = (why: string, ...words: readonly string[]): Document => [
     { sentence: why },
     ...(words.length === 0 ? [] : [{ command: [...place.program, ...words] }]),

@@ -1,4 +1,3 @@
-import { allIsWellText, shownOutcomeLines } from './outcome.js'
 import type { Assessment } from '../assessment/assessment.js'
 import { recentElectionsText } from '../assessment/recent-elections.js'
 import type { ClusterStatus } from '../assessment/status.js'
@@ -22,6 +21,7 @@ import { byTopic, namesText } from './grouping.js'
 import type { Column } from './layout/columns.js'
 import type { TextLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
+import { allIsWellText, shownOutcomeLines } from './outcome.js'
 import { type OfflineRow, partitionColumns, startsOf } from './partitions.js'
 import { documentText } from './render.js'
 import { allSupervisedSentences } from './supervised-nodes.js'
@@ -201,7 +201,12 @@ function underReplicatedLines({ underReplicated }: ClusterStatus): string[] {
 }
 
 /** `seenFailures`: log directories that no broker reports any more, seen failed or empty before. */
-function summaryLines(status: ClusterStatus, assessment: Assessment, seenFailures: number, ordersLeft: number): string[] {
+function summaryLines(
+  status: ClusterStatus,
+  assessment: Assessment,
+  seenFailures: number,
+  ordersLeft: number,
+): string[] {
   const { underMinIsr, underReplicated, offline, snapshot, failedLogDirs, alarms, healthy, reachability } = status
   const { unserved, ledByUnreachable, notOnListener, viewIsOld } = reachability
   if (healthy && snapshot.partitions.length === 0) return [NO_TOPICS]
@@ -231,9 +236,7 @@ function summaryLines(status: ClusterStatus, assessment: Assessment, seenFailure
       ? `under min ISR: none known${offline.length === 0 ? '' : ' among the online partitions'}`
       : `under min ISR: ${counted(led.length, 'online partition')}, where acks=all writes fail: ${namesText(led)}`,
     ...(viewIsOld === null ? [] : [`NOT CERTAIN: ${viewIsOld}. What is shown above may have changed since.`]),
-    healthy && underReplicated.length === 0
-      ? allIsWellText(assessment)
-      : `summary: ${parts.join(', ')}`,
+    healthy && underReplicated.length === 0 ? allIsWellText(assessment) : `summary: ${parts.join(', ')}`,
   ]
 }
 

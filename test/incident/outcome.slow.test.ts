@@ -1,8 +1,8 @@
-import { runInProcess } from '../cli/in-process.js'
 import { readdirSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { contentsOf } from '../cli/harness.js'
+import { runInProcess } from '../cli/in-process.js'
 import { type Played, played, unwrapped } from '../cli/played.js'
 
 const RECOVER = ['recover', '--yes', '--accept', 'committedLoss,betterMissing,contested']
@@ -25,7 +25,11 @@ function outage(): Promise<Played> {
   })
   return played({
     clusterId: 'SIMULATED-outcome',
-    brokers: [1, 2, 3, 4, 5].map((id) => ({ id, logDirs: ['/d'], ...(id === 3 && { state: 'down', stopped: 'kill' }) })),
+    brokers: [1, 2, 3, 4, 5].map((id) => ({
+      id,
+      logDirs: ['/d'],
+      ...(id === 3 && { state: 'down', stopped: 'kill' }),
+    })),
     topics: [
       topic('orders', orders, { 1: logTo(120), 2: newer, 3: newer }),
       topic('payments', payments, { 4: logTo(10), 5: logTo(10) }),

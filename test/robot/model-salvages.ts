@@ -1,7 +1,7 @@
-import { rangesToReplay } from '../../src/incident/ledger.js'
 import type { Assessment } from '../../src/assessment/assessment.js'
 import type { Action, Step } from '../../src/assessment/steps/step.js'
 import type { DiskLog, IncidentEvent, PartitionRanges } from '../../src/incident/event.js'
+import { rangesToReplay } from '../../src/incident/ledger.js'
 import { missingFrom, rangesOf } from '../../src/incident/log-ranges.js'
 import { partitionName } from '../../src/kafka/cluster/snapshot.js'
 import { encodeBatch } from '../../src/kafka/records/encode-batch.js'

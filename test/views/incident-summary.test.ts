@@ -39,7 +39,10 @@ test.each([
   ['a lost directory', { unknownOn: [3], lostOn: [3] }],
   ['a total loss', { lost: { at: BEGAN, leaderEpoch: 5, brokers: [3] } }],
 ])('%s of one partition does not hide that the other logs of its broker are unread', (_case, changes) => {
-  const summary = incidentSummaryOf({ ...OPEN, unreadBrokers: [3], partitions: [watchedPartition('orders', changes)] }, new Set())
+  const summary = incidentSummaryOf(
+    { ...OPEN, unreadBrokers: [3], partitions: [watchedPartition('orders', changes)] },
+    new Set(),
+  )
   expect(summaryLines(summary).join(' ')).toContain('any other logs on broker 3 were not compared')
 })
 
@@ -65,7 +68,9 @@ test.each([
   ],
   ['the disk of that replica is lost', { writtenOff: SAMPLE.held }, ['Given up: 4 offsets']],
 ])('each unsaved offset is reported once, with its fate, if %s', (_case, changes, expected) => {
-  const lines = summaryLines(incidentSummaryOf({ ...OPEN, partitions: [watchedPartition('orders', changes)] }, new Set()))
+  const lines = summaryLines(
+    incidentSummaryOf({ ...OPEN, partitions: [watchedPartition('orders', changes)] }, new Set()),
+  )
   expect(lines.flatMap((line) => /^(not saved|given up).*?offsets?/i.exec(line)?.[0] ?? [])).toEqual(expected)
 })
 
@@ -93,7 +98,10 @@ test('saved offsets that were not replayed are named, with the command where the
 test('elections and repair commands of its time join the timeline in order', async () => {
   const reports = await Promise.all([-1, 7, 21].map(reportAt))
   const repairs = [-1, 3, 21].map((minutes) => ({ at: minutesIn(minutes), text: 'Repair.' }))
-  const { timeline } = incidentSummaryOf({ ...SAMPLE_PROGRESS, finishedAt: minutesIn(20) }, new Set(), { reports, repairs })
+  const { timeline } = incidentSummaryOf({ ...SAMPLE_PROGRESS, finishedAt: minutesIn(20) }, new Set(), {
+    reports,
+    repairs,
+  })
   expect(timeline.map(({ source }) => source)).toEqual(['observed', 'repair', 'election', 'step'])
   expect(timeline[2]).toMatchObject({ report: '/reports/7.json', text: expect.stringContaining('1 elected') })
 })
@@ -159,9 +167,12 @@ test('names and messages stay text in Markdown', () => {
     partitions: [watchedPartition('__a__', { saved })],
     timeline: [{ at: BEGAN, text, step: null }],
   }
-  const html = marked.parse(documentMarkdown(summaryDocument(text, incidentSummaryOf(progress, new Set()))).join('\n'), {
-    async: false,
-  })
+  const html = marked.parse(
+    documentMarkdown(summaryDocument(text, incidentSummaryOf(progress, new Set()))).join('\n'),
+    {
+      async: false,
+    },
+  )
   expect(new Set(html.match(/<\w+/g))).toEqual(
     new Set(['<h1', '<h2', '<p', '<table', '<thead', '<tbody', '<tr', '<th', '<td']),
   )

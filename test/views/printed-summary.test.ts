@@ -9,22 +9,25 @@ import { readPrintedSummary } from './printed-summary.js'
 
 const UNTOUCHED = { cut: [], saved: [], produced: [], producedRecords: 0 }
 const UNREAD = Array.from({ length: 10 }, (_, index) => `u${index}`)
-const recorded = incidentSummaryOf({
-  ...SAMPLE_PROGRESS,
-  partitions: [
-    watchedPartition('__consumer_offsets'),
-    watchedPartition('audit', { ...UNTOUCHED, lost: { at: BEGAN, leaderEpoch: 5, brokers: [1, 2] } }),
-    watchedPartition('eu.orders-2', {
-      logs: [],
-      cut: [{ from: 10, to: 2_009, epoch: 4 }],
-      givenUp: [{ from: 19, to: 19, epoch: 4 }],
-      producedRecords: 3,
-      leftWrong: { withheld: 0, overwritten: 1, maybeOverwritten: 0 },
-    }),
-    watchedPartition('ledger', { ...UNTOUCHED, unknownOn: [4, 6], lostOn: [6] }),
-    ...UNREAD.map((topic) => watchedPartition(topic, { ...UNTOUCHED, unknownOn: [4, 5] })),
-  ],
-}, new Set())
+const recorded = incidentSummaryOf(
+  {
+    ...SAMPLE_PROGRESS,
+    partitions: [
+      watchedPartition('__consumer_offsets'),
+      watchedPartition('audit', { ...UNTOUCHED, lost: { at: BEGAN, leaderEpoch: 5, brokers: [1, 2] } }),
+      watchedPartition('eu.orders-2', {
+        logs: [],
+        cut: [{ from: 10, to: 2_009, epoch: 4 }],
+        givenUp: [{ from: 19, to: 19, epoch: 4 }],
+        producedRecords: 3,
+        leftWrong: { withheld: 0, overwritten: 1, maybeOverwritten: 0 },
+      }),
+      watchedPartition('ledger', { ...UNTOUCHED, unknownOn: [4, 6], lostOn: [6] }),
+      ...UNREAD.map((topic) => watchedPartition(topic, { ...UNTOUCHED, unknownOn: [4, 5] })),
+    ],
+  },
+  new Set(),
+)
 const SUMMARY = { ...recorded, totals: { ...recorded.totals, mayDiffer: [{ topic: 'ledger', partition: 0 }] } }
 
 const ORDERS = { names: ['eu.orders-2-0'], count: 1 }

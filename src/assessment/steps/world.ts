@@ -1,10 +1,10 @@
-import { savedRangesOf } from '../../incident/ledger.js'
 import { type BrokersByDeclaration, groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
 import { hasRecordsBeforeEpoch, isTrimmed, logOfLeader } from '../../incident/detectors/held-logs.js'
 import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
 import { isSurelyEmptied, seenEmptyLogLookup } from '../../incident/detectors/seen-empty.js'
 import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
+import { savedRangesOf } from '../../incident/ledger.js'
 import { rangesOf } from '../../incident/log-ranges.js'
 import type { Reading } from '../../incident/reading.js'
 import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
@@ -194,7 +194,9 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
   const evidence = facts.reading.logs.get(name) ?? null
   const { missingFolders } = facts.reading
   const saved = watched === undefined ? NONE : savedRangesOf(watched, missingFolders)
-  const saves = watched?.saved.filter((save) => save.leaderEpoch === state.leaderEpoch && !missingFolders.has(save.folder))
+  const saves = watched?.saved.filter(
+    (save) => save.leaderEpoch === state.leaderEpoch && !missingFolders.has(save.folder),
+  )
   const givenUp = watched?.givenUp ?? NONE
   const replicas = holdersOf(state, watched).map((broker) => replicaOf(broker, state, name, evidence, watched, facts))
   const config = facts.reading.snapshot.topicConfigs.get(state.topic)

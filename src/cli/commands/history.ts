@@ -1,7 +1,7 @@
-import { leftToDo } from '../../recovery/history/left-to-do.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
 import { type InterruptedRun, interruptedText } from '../../recovery/history/interrupted-runs.js'
 import { keptRunToJson } from '../../recovery/history/kept-run.js'
+import { leftToDo } from '../../recovery/history/left-to-do.js'
 import { type EarlierRun, findRun, readRun } from '../../recovery/history/list-runs.js'
 import { interruptedSince, readHistory } from '../../recovery/history/read-history.js'
 import { startedAs } from '../../views/command-line.js'

@@ -1,7 +1,7 @@
-import { outcomeToJson } from '../json/outcome-json.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'
 import { summaryDocument } from '../../views/incident-summary-parts.js'
 import { documentMarkdown, documentText } from '../../views/render.js'
+import { outcomeToJson } from '../json/outcome-json.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 import { type IncidentOptions, onlyCluster } from '../tasks/incident-cluster.js'

@@ -1,5 +1,5 @@
-import { record } from '../../incident/incident-stores.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
+import { record } from '../../incident/incident-stores.js'
 import type { IncidentTotals } from '../../incident/totals.js'
 import { fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { previewDryRun } from '../../recovery/drive/ceremony.js'
@@ -27,7 +27,7 @@ import { readWithOptions } from '../tasks/incident-options.js'
 import { truncatedTransactionLines } from '../tasks/open-transactions.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
 import { readSummary } from '../tasks/read-summary.js'
-import { recoverExit, failsForOutcome } from '../tasks/recover-exit.js'
+import { failsForOutcome, recoverExit } from '../tasks/recover-exit.js'
 import { hasBroker, type Session, type SessionRead, withSession } from '../tasks/session.js'
 
 export interface RecoverOptions extends ConnectionOptions, JsonOption, AllOption {
@@ -119,7 +119,13 @@ async function drive(
   for (const line of await truncatedTransactionLines(ended.lastAssessed, options.all === true)) output.note(line)
   if (output.json)
     output.document({ ...recoverToJson(driver, ended, summary.totals), ...(path && { dryRun: pathToJson(path) }) })
-  const run = { last: assessment, turn: ended.turn, summary, hasBroker: hasBroker(ended.lastAssessed), hasFailedStep: hasFailed(driver) }
+  const run = {
+    last: assessment,
+    turn: ended.turn,
+    summary,
+    hasBroker: hasBroker(ended.lastAssessed),
+    hasFailedStep: hasFailed(driver),
+  }
   if (failsForOutcome(run, options)) {
     await record(session.ports, clusterId, { type: 'lossesReported', at: new Date() }).catch((error: unknown) =>
       output.note(`warning: the next run will fail for this loss too: ${messageOf(error)}`),

@@ -18,7 +18,9 @@ export function outcomesToJson({ current, earlier }: ShownOutcomes): {
   readonly incidents: readonly OutcomeJson[]
 } {
   const all = [...earlier, current]
-  const lost = new Map(all.flatMap(({ totals }) => totals.lostEntirely.map((loss) => [partitionName(loss), loss] as const)))
+  const lost = new Map(
+    all.flatMap(({ totals }) => totals.lostEntirely.map((loss) => [partitionName(loss), loss] as const)),
+  )
   return {
     lostEntirely: [...lost.values()],
     incidents: all.filter(({ kind, finishedAt }) => finishedAt !== null && kind !== 'recovered').map(outcomeToJson),

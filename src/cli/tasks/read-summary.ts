@@ -1,10 +1,10 @@
-import { hasSalvageOnDisk, missingFoldersOf } from '../../recovery/read/missing-salvages.js'
 import { commandExitText } from '../../hosts/run-command.js'
 import { isDuring } from '../../incident/lifecycle.js'
 import type { Progress } from '../../incident/record.js'
 import { repairRunsOf } from '../../incident/repair-runs.js'
 import { stateFolders } from '../../kafka/config/state-folder.js'
 import { reportsOf } from '../../recovery/history/list-runs.js'
+import { hasSalvageOnDisk, missingFoldersOf } from '../../recovery/read/missing-salvages.js'
 import { type IncidentSummary, incidentSummaryOf } from '../../views/incident-summary.js'
 import type { Output } from '../process/output.js'
 import { seenFolder } from './journals.js'
@@ -29,5 +29,8 @@ export async function summaryIn(
     at: run.startedAt,
     text: `Repair of ${run.path} on broker ${run.broker}, command ${run.step}: ${commandExitText(run)}.`,
   }))
-  return { summary: incidentSummaryOf(progress, await missingFoldersOf(progress, hasSalvage), { reports, repairs }), problems }
+  return {
+    summary: incidentSummaryOf(progress, await missingFoldersOf(progress, hasSalvage), { reports, repairs }),
+    problems,
+  }
 }

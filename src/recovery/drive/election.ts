@@ -1,4 +1,3 @@
-import { recordElectionFacts } from '../history/reported-elections.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import type { MethodChoice } from '../../assessment/plan/election-method.js'
 import {
@@ -37,6 +36,7 @@ import type { ClusterToSave, PlanToSave } from '../../salvage/take/take.js'
 import { takeSalvage } from '../../salvage/take/take-salvage.js'
 import { withSalvage } from '../../salvage/with-salvage.js'
 import { keepRun, type SavedReport } from '../history/kept-run.js'
+import { recordElectionFacts } from '../history/reported-elections.js'
 import { type Operator, untilStopped } from './operator.js'
 import type { DrivePorts } from './performing.js'
 import { recordingSavedPart, recordSalvage } from './record-salvage.js'

@@ -1,4 +1,3 @@
-import { finishedReplays, replayedEvent } from './record-replay.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import { assessing } from '../../assessment/assessment.js'
 import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
@@ -13,6 +12,7 @@ import { type ProducePlan, planProduce } from '../../salvage/produce/produce-pla
 import { withPartitionCount } from './meter.js'
 import type { StepOutcome } from './operator.js'
 import type { ConfirmedStepPorts, StepJob, StepPortsWithOptionalCluster } from './performing.js'
+import { finishedReplays, replayedEvent } from './record-replay.js'
 
 /** Assesses again as if no replay had been skipped, so that the operator can still choose to replay. */
 export async function reassessAsIfNoReplayWasSkipped(assessment: Assessment): Promise<Assessment> {

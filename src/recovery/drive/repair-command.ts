@@ -125,5 +125,10 @@ async function expectChange(
   const title = `${capitalized(kind)} broker ${broker} for the repair of ${path}.`
   const own = { id: `repair-${at.getTime()}`, kind, title, reason: '', broker, partitions: [] }
   const next = assessment.steps.find((step) => step.kind === kind && step.broker === broker) ?? own
-  await record(stores, assessment.reading.snapshot.clusterId, { type: 'advised', next, missingFolders: assessment.reading.missingFolders, at })
+  await record(stores, assessment.reading.snapshot.clusterId, {
+    type: 'advised',
+    next,
+    missingFolders: assessment.reading.missingFolders,
+    at,
+  })
 }

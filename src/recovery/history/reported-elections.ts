@@ -1,10 +1,10 @@
-import { errorText } from '../../lib/text/error-text.js'
-import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { servedLosses } from '../../assessment/plan/loss-summary.js'
 import { electedOf } from '../../election/note-election.js'
 import type { ReportedElection } from '../../incident/elections.js'
+import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { mergeRanges, offsetsIn } from '../../kafka/replication/ranges.js'
+import { errorText } from '../../lib/text/error-text.js'
 import type { KeptRun } from './kept-run.js'
 
 type Run = Pick<KeptRun, 'plan' | 'report' | 'salvage' | 'endedAt'>

@@ -1,4 +1,3 @@
-import { missingFoldersOf } from './missing-salvages.js'
 import type { Assessment } from '../../assessment/assessment.js'
 import { loadIncident } from '../../incident/incident-stores.js'
 import { isOpen } from '../../incident/lifecycle.js'
@@ -6,6 +5,7 @@ import type { Reading } from '../../incident/reading.js'
 import type { Incident } from '../../incident/record.js'
 import { type ClusterSnapshot, withoutLeader } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
+import { missingFoldersOf } from './missing-salvages.js'
 import { observeAndAssess, type RecordPorts } from './read-assessment.js'
 
 /**

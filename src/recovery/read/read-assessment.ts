@@ -1,4 +1,3 @@
-import { missingFoldersOf } from './missing-salvages.js'
 import { type Assessment, assessing } from '../../assessment/assessment.js'
 import { diskLogsIn, NO_DISK_LOGS } from '../../assessment/comparison/disk-logs.js'
 import { electionsBy } from '../../assessment/plan/election-method.js'
@@ -40,6 +39,7 @@ import {
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
 import { GroupFollower } from './group-follower.js'
+import { missingFoldersOf } from './missing-salvages.js'
 import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
 import type { GroupsCluster } from './read-groups.js'
 import { brokersReturned, type Facts, type LogOptions, type LogsCluster, readLogs } from './read-logs.js'

@@ -1,4 +1,3 @@
-import { memoryPorts } from '../steps-on.js'
 import { expect, it } from 'vitest'
 import type { ConsoleControl } from '../../../src/console/app/screen.js'
 import type { ConsoleData } from '../../../src/console/model/console-data.js'
@@ -10,6 +9,7 @@ import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { memoryStore } from '../../memory-store.js'
 import { elected, reportsFolder } from '../../recovery/history/elected.js'
 import { journalsAfter } from '../../recovery/history/journals.js'
+import { memoryPorts } from '../steps-on.js'
 import { DrawnConsole, dataOf } from './shown-scenario.js'
 
 const folder = reportsFolder()

@@ -1,4 +1,3 @@
-import { shownOutcomeLines } from '../../../views/outcome.js'
 import { isInternal, systemTopic } from '../../../kafka/cluster/system-topics.js'
 import { unservedText } from '../../../kafka/replication/reachability.js'
 import { countUp } from '../../../lib/groups.js'
@@ -6,6 +5,7 @@ import { brokerList, count, counted, lostOffsetsText } from '../../../lib/text/w
 import { lossOver, type OfflinePartition, type Outage } from '../../../recovery/watch/outage.js'
 import { type Document, sentences } from '../../../views/document.js'
 import { type Line, span } from '../../../views/layout/line.js'
+import { shownOutcomeLines } from '../../../views/outcome.js'
 import { VERDICTS, type VerdictClass, verdictClass } from '../../../views/partitions.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { keptStopped, notCurrentText } from '../../steps/step-lines.js'

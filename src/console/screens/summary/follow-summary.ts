@@ -1,5 +1,5 @@
-import { type Assessment } from '../../../assessment/assessment.js'
 import { useEffect } from 'react'
+import type { Assessment } from '../../../assessment/assessment.js'
 import type { Progress } from '../../../incident/record.js'
 import { type IncidentSummary, incidentSummaryOf } from '../../../views/incident-summary.js'
 import { summaryLines } from '../../../views/incident-summary-parts.js'

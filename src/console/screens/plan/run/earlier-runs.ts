@@ -1,5 +1,5 @@
-import { leftToDo } from '../../../../recovery/history/left-to-do.js'
 import { errorText } from '../../../../lib/text/error-text.js'
+import { leftToDo } from '../../../../recovery/history/left-to-do.js'
 import { type EarlierRun, readRun } from '../../../../recovery/history/list-runs.js'
 import { readHistory } from '../../../../recovery/history/read-history.js'
 import type { ConsoleControl } from '../../../app/screen.js'

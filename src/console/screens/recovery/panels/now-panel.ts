@@ -1,9 +1,8 @@
-import { shownOutcomeLines } from '../../../../views/outcome.js'
-import { type OutcomeKind, shownOutcomes } from '../../../../incident/outcome.js'
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { recentElectionsText } from '../../../../assessment/recent-elections.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
 import { worstOutageText } from '../../../../assessment/steps/stop-outage.js'
+import { type OutcomeKind, shownOutcomes } from '../../../../incident/outcome.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
@@ -11,6 +10,7 @@ import { earlierIncidentLine, totalLossLine } from '../../../../views/incident-s
 import type { Token } from '../../../../views/layout/line.js'
 import { type Line, lineWidth, type Span, span } from '../../../../views/layout/line.js'
 import { sentenceLines } from '../../../../views/layout/sentence.js'
+import { shownOutcomeLines } from '../../../../views/outcome.js'
 import type { AppView } from '../../../app/screen.js'
 import { PANEL_EDGES, type PanelProps, panelColumns, panelRows, type Tone } from '../../../components/panel.js'
 import { barSpans } from '../../../components/progress-bar.js'
@@ -145,7 +145,9 @@ function lossTexts(data: ConsoleData): string[] {
   if (assessment === null) return []
   if (endedAs(data) === null) return shownOutcomeLines(assessment)
   const { current, earlier } = shownOutcomes(assessment)
-  return [totalLossLine(current.totals.lostEntirely), ...earlier.map(earlierIncidentLine)].filter((line) => line !== null)
+  return [totalLossLine(current.totals.lostEntirely), ...earlier.map(earlierIncidentLine)].filter(
+    (line) => line !== null,
+  )
 }
 
 function endingOf(data: ConsoleData, isOnline: boolean): Omit<Explained, 'texts'> {
