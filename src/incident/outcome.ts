@@ -20,7 +20,7 @@ export interface Outcome {
   /** Null: steps are left, so the result is only that so far. */
   readonly finishedAt: Date | null
   readonly totals: IncidentTotals
-  /** Whether `recover` fails for it. A loss that cannot be mended fails one run, and an overwritten value every run. */
+  /** Whether `recover` fails for it. A loss that cannot be repaired fails one run, and an overwritten value every run. */
   readonly failsRecover: boolean
 }
 

@@ -126,7 +126,13 @@ export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
       ? notSavedFacts(totals).filter(([, , token]) => token === 'danger')
       : [...lossFacts(totals), ...doubts]
   const lost = totalLossLine(totals.lostEntirely)
-  return [...(lost === null ? [] : [lost]), ...wrong.map(([label, text]) => `${label}: ${text}.`)]
+  const owing = finishedAt === null ? [] : totals.partitions.filter(({ unreplayed }) => unreplayed !== undefined)
+  const folders = [...new Set(owing.flatMap((entry) => entry.folders))]
+  return [
+    ...(lost === null ? [] : [lost]),
+    ...wrong.map(([label, text]) => `${label}: ${text}.`),
+    ...(folders.length === 0 ? [] : [`Saved in ${folders.join(' and ')}`]),
+  ]
 }
 
 export function earlierIncidentLine(outcome: Outcome): string {
@@ -189,7 +195,6 @@ function notSavedFacts(totals: IncidentTotals): Fact[] {
   const unconsented = lostWithoutConsent(totals)
   const holders = [...new Set(partitions.flatMap(({ stillHeld }) => stillHeld?.brokers ?? []))].sort((a, b) => a - b)
   const where = `, last seen in offline replicas on ${brokerList(holders)}`
-  const known = partitions.filter(({ safety }) => safety !== 'notRead')
   return [
     ...fact(unconsented, (entry) => goneOffsets(entry) - (entry.givenUp ?? 0) - inMissingSalvage(entry), [
       'NOT SAVED',
@@ -198,7 +203,7 @@ function notSavedFacts(totals: IncidentTotals): Fact[] {
     ]),
     ...fact(partitions, inMissingSalvage, ['SALVAGE MISSING', missingFoldersText(partitions), 'danger']),
     ...fact(partitions, ({ stillHeld }) => stillHeld?.offsets ?? 0, ['Not saved yet', where, 'warning']),
-    ...fact(known, ({ givenUp = 0 }) => givenUp, ['Given up', '', 'warning']),
+    ...fact(partitions, ({ givenUp = 0 }) => givenUp, ['Given up', '', 'warning']),
   ]
 }
 

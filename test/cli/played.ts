@@ -29,6 +29,8 @@ export interface Played {
   /** From now on each answer waits for this, so that something can happen between any two requests. */
   beforeEachRequest(happen: (api: string) => Promise<void>): void
   run(...args: readonly string[]): Promise<Result>
+  /** Runs a command with another state folder, so that this incident state does not learn of it. */
+  runAsColleague(...args: readonly string[]): Promise<Result>
   /** Does the steps as the demo's operator, and returns what the walk said. `before` may end it by returning false. */
   walk(before?: (step: Step) => Promise<boolean>, operator?: Partial<Operator>): Promise<string>
   /** The same by Auto. `profile`: connects by this saved profile. */
@@ -97,6 +99,12 @@ export async function played(given: object, ...connection: readonly string[]): P
     writes,
     beforeEachRequest: (happen) => void hooks.push(happen),
     run: (...args) => runInProcess(['kafka-recovery', ...args, ...server]),
+    runAsColleague(...args) {
+      vi.stubEnv('KAFKA_RECOVERY_HOME', join(folder, 'colleague'))
+      return runInProcess(['kafka-recovery', ...args, ...server]).finally(() =>
+        vi.stubEnv('KAFKA_RECOVERY_HOME', join(folder, 'home')),
+      )
+    },
     walk: (before = async () => true, operator = {}) =>
       driving(operator, async (driver, session, said) => {
         for (;;) {

@@ -88,7 +88,7 @@ test('a replay whose preview could not read the leader sends nothing until anoth
 
 test('a replay with nothing to send needs no confirmation', async () => {
   const { night, folder } = await beforeReplay()
-  await night.run('salvage', 'produce', folder, '--yes')
+  await night.runAsColleague('salvage', 'produce', folder, '--yes')
   const before = contentsOf(night.simulator)
   const { exit, stdout } = await night.run('recover')
   expect(exit).toBe(0)

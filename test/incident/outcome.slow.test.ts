@@ -73,6 +73,8 @@ async function secondOutage(night: Played): Promise<void> {
   await night.simulator.apply({ brokerUp: 5 })
   await night.simulator.writeDisk(4, '/d', disk)
   await night.run('declare', '--broker', '4', '--disks', 'readable', '--log-dir', disk)
+  await night.run('recover', '--step', 'inspect-4', '--yes')
+  expect(await night.run('recover', '--step', 'copyTarget', '--skip')).toMatchObject({ exit: 0 })
 }
 
 describe('a loss that no one gave up', () => {
@@ -115,7 +117,7 @@ describe('a loss that no one gave up', () => {
     await night.run('status')
     await secondOutage(night)
     const { exit, stdout } = await night.run(...RECOVER)
-    expect([exit, unwrapped(stdout)]).toEqual([1, expect.stringMatching(/earlier incident .* NOT SAVED: 20 offsets/)])
+    expect([exit, unwrapped(stdout)]).toEqual([1, expect.stringMatching(/No step is left.* earlier .* NOT SAVED: 20/)])
     expect(await night.run(...RECOVER)).toMatchObject({ exit: 0 })
   })
 })
@@ -157,7 +159,7 @@ describe('saved records', () => {
 test('what an election by hand truncates counts as given up in every view', async () => {
   const night = await outage()
   await night.run('declare', '--broker', '3', '--disks', 'gone')
-  expect(await night.run('elect', 'orders-0', ...RECOVER.slice(1))).toMatchObject({ exit: 0 })
+  expect(await night.run('elect', '--leader', 'orders-0=2', ...RECOVER.slice(1))).toMatchObject({ exit: 0 })
   for (const view of [['status'], RECOVER]) expect(await text(night, ...view)).toContain('Given up: 20 offsets')
   expect(await night.run(...RECOVER)).toMatchObject({ exit: 0 })
 })
@@ -179,6 +181,7 @@ test.each([
     earlier: [{ finishedAt: first.finishedAt, partitions: [{ topic: 'orders', unreplayed: 20 }] }],
   })
 
+  expect(await text(night, 'status')).toContain(night.salvage)
   await night.run('salvage', 'produce', night.salvage, '--yes')
   expect(await summary(night)).toMatchObject({ totals: second.totals })
   expect(await text(night, 'status')).not.toContain('Not replayed')

@@ -25,7 +25,7 @@ it('a replay with nothing to send needs no confirmation', async () => {
   const night = await played(loadNamedScenario('longest-is-not-best'))
   await night.walk(async ({ kind }) => kind !== 'produce')
   const [salvage = ''] = await readdir(join(night.folder, 'saved'))
-  await night.run('salvage', 'produce', join(night.folder, 'saved', salvage), '--yes')
+  await night.runAsColleague('salvage', 'produce', join(night.folder, 'saved', salvage), '--yes')
   const sent = night.writes.length
   const screen = await enterOn('orders-0', night, night.server)
   await screen.waitFor('Recovered')

@@ -19,7 +19,7 @@ export interface LeftToDo {
 /** Never rejects. `path` is that of the election's report. */
 export async function leftToDo(stores: IncidentStores, { plan, salvage }: KeptRun, path: string): Promise<LeftToDo> {
   const remembered = await loadFacts(stores.memory, plan.clusterId)
-  // Without the record the replay is advised, and the replay itself finds out what is left.
+  // Without the record the replay is advised, and the replay itself detects what is left.
   const progress = await stores.progress.load(plan.clusterId).catch(() => NO_PROGRESS)
   const disks = brokerDisksLookup({ remembered, progress })
   return {

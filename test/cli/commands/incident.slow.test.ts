@@ -109,7 +109,8 @@ test('a colleague gets the same account, and a copy of the report that the unsav
   expect(totals).toEqual({
     lostEntirely: [],
     cut: 10,
-    saved: 6,
+    // Two more are saved and not replayed, in a folder that neither machine has.
+    saved: 4,
     produced: 4,
     unknown: 1,
     unreadBrokers: [3],
