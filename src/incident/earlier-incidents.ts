@@ -4,9 +4,10 @@ import { ledgerOf, rangesToReplay } from './ledger.js'
 import { newlyWatched } from './observe-partitions.js'
 import { type EarlierIncident, NO_PROGRESS, type Progress, type WatchedPartition } from './record.js'
 import { isInTotals } from './totals.js'
+import { isPending } from './truncation.js'
 
 /**
- * What a new incident takes over from one that has just finished: all that is known of the brokers, disks and logs, and
+ * What a new incident keeps from one that has just finished: all that is known of the brokers, disks and logs, and
  * none of its steps, skips, options and totals.
  *
  * Example: broker 3 is gone for good, and its mounted disk had orders-0 up to 14, of which 10-14 were saved. If broker 2
@@ -32,7 +33,7 @@ export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<
   }
 }
 
-/** Only the unsaved offsets on an offline replica stay in `cut`, because the new incident can still save them. */
+/** What a step can still put right passes to the new incident: unsaved offsets on an offline replica, and groups that are beyond a truncation. */
 function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<string>): WatchedPartition {
   const { state, logs, held, cut, givenUp, writtenOff, damaged, unknownOn, isUnwritten, earlier } = watched
   const { onDisk, replayed, saved } = ledgerOf(watched, missingFolders)
@@ -40,6 +41,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
   // The doubt about a log that was read from its disk is what marks that log as incomplete.
   const isOnDisk = (broker: number): boolean =>
     logs.some(({ log, source }) => log.broker === broker && source === 'disk')
+  const truncations = watched.truncations?.filter(({ groups }) => groups.some(isPending)) ?? NONE
   return {
     ...newlyWatched(watched),
     state,
@@ -50,6 +52,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
     unknownOn: orNone(unknownOn.filter(isOnDisk)),
     ...(writtenOff && { writtenOff }),
     ...(damaged && { damaged }),
+    ...(truncations.length > 0 && { truncations }),
     ...(isUnwritten && { isUnwritten }),
     ...((closed.length > 0 || earlier !== undefined) && {
       earlier: {

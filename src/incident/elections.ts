@@ -1,8 +1,8 @@
-import { type ElectionFacts } from './event.js'
 import type { PartitionState } from '../kafka/cluster/snapshot.js'
 import { type LostRange, mergeRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { changed } from './change-watched.js'
+import type { ElectionFacts } from './event.js'
 import type { Progress, WatchedPartition } from './record.js'
 
 /** What the report of an election says about one partition. */
