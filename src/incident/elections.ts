@@ -1,4 +1,4 @@
-import type { PartitionState } from '../kafka/cluster/snapshot.js'
+import { type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { type LostRange, mergeRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { changed } from './change-watched.js'
@@ -9,6 +9,8 @@ import type { Progress, WatchedPartition } from './record.js'
 export interface ReportedElection extends ElectionFacts {
   /** The partition before the election. */
   readonly state: PartitionState
+  /** When its logs were read for the plan. */
+  readonly readAt: Date
   readonly at: Date
   readonly cut: readonly LostRange[]
   /** The brokers whose logs were not compared with the new leader's. */
@@ -40,11 +42,13 @@ export function withReportedElections(progress: Progress, elections: readonly Re
     ),
   )
   for (const broker of progress.unreadBrokers) readBrokers.delete(broker)
+  const ledAgainAt = new Map(progress.ledAgain?.flatMap(({ at, partitions }) => partitions.map((name) => [name, at])))
   const partitions = changed(progress, elections, (watched, election) => {
-    const { state, at, cut, unreadOn, salvage, isEmptied } = election
+    const { state, readAt, at, cut, unreadOn, salvage, isEmptied } = election
     const { leaderEpoch } = state
-    // A record that has seen the new leader also knows which disks were read since.
-    const isRecorded = (watched.state?.leaderEpoch ?? -1) > leaderEpoch
+    // A record that has seen the new leader knows more than the plan did, also if it no longer watches the partition.
+    const ledAt = ledAgainAt.get(partitionName(election))
+    const isRecorded = (watched.state?.leaderEpoch ?? -1) > leaderEpoch || (ledAt !== undefined && ledAt > readAt)
     const unknownOn = isRecorded ? NONE : unreadOn.filter((broker) => !readBrokers.has(broker))
     const isNewSalvage = salvage !== null && !watched.saved.some(({ folder }) => folder === salvage.folder)
     return {

@@ -155,6 +155,7 @@ test('a recovery truncates no more than its dry run showed, and no view contradi
 test.each([
   ['counts saved offsets whose disk has been replaced', 706],
   ['holds although the start of another broker would elect the target of a copy', 1061],
+  ['and the summary agree that a follower which was seen empty has lost nothing', 102],
 ])('the dry run %s', async (_case, seed) => {
   const { account, runs } = await readsOf(await incidentOf(seed))
   expect(surprises(runs, account)).toEqual([])

@@ -144,6 +144,16 @@ test('an election that the record has not seen counts, and one that it has seen 
   expect(totals).toMatchObject({ cut: 20, saved: 20, unknown: 0 })
 })
 
+test.each([
+  ['after', 1, 0],
+  ['before', -1, 1],
+])("a leader that the record has seen %s the plan's reading leaves the right doubt", async (_, ms, unknown) => {
+  const report = await reportAt(7)
+  const at = new Date(report.run.plan.partitions[0]!.evidence.readAt.getTime() + ms)
+  const progress = { ...OPEN, ledAgain: [{ at, partitions: ['t-0'] }] }
+  expect(incidentSummaryOf(progress, new Set(), { reports: [report] }).totals.unknown).toBe(unknown)
+})
+
 test("a disk that a step has read whole answers what an election's report left unknown", async () => {
   const reports = [await reportAt(7)]
   const step = { ...START_STEP, kind: 'inspect', broker: 1, result: 'done' as const }

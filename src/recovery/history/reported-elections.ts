@@ -32,6 +32,7 @@ export function reportedElectionsOf({ plan, report, salvage, endedAt }: Run): Re
       topic,
       partition,
       state: evidence.state,
+      readAt: evidence.readAt,
       at: endedAt,
       cut: isAsPlanned ? mergeRanges(loss.perReplica.flatMap(({ ranges }) => ranges)) : [],
       confirmed,
