@@ -33,7 +33,10 @@ export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<
   }
 }
 
-/** What a step can still put right passes to the new incident: unsaved offsets on an offline replica, and groups that are beyond a truncation. */
+/**
+ * What a step can still use passes to the new incident: unsaved offsets on an offline replica, groups that are beyond a
+ * truncation, and records that were saved as a precaution, which the new outage may truncate.
+ */
 function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<string>): WatchedPartition {
   const { state, logs, held, cut, givenUp, writtenOff, damaged, unknownOn, isUnwritten, earlier } = watched
   const { onDisk, replayed, saved } = ledgerOf(watched, missingFolders)
@@ -41,6 +44,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
   // The doubt about a log that was read from its disk is what marks that log as incomplete.
   const isOnDisk = (broker: number): boolean =>
     logs.some(({ log, source }) => log.broker === broker && source === 'disk')
+  const precautions = watched.saved.map((save) => ({ ...save, ranges: withoutRanges(save.ranges, closed) }))
   const truncations = watched.truncations?.filter(({ groups }) => groups.some(isPending)) ?? NONE
   return {
     ...newlyWatched(watched),
@@ -48,6 +52,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
     logs,
     held: withoutRanges(held, closed),
     cut: onDisk,
+    saved: orNone(precautions.filter(({ ranges }) => ranges.length > 0)),
     givenUp,
     unknownOn: orNone(unknownOn.filter(isOnDisk)),
     ...(writtenOff && { writtenOff }),

@@ -14,6 +14,7 @@ import { afterTargetsStarted } from './copies.js'
 import type { AlarmCode } from './detectors/alarm.js'
 import type { Declaration } from './detectors/declarations.js'
 import { groupBrokersByDeclaration } from './detectors/declarations.js'
+import { salvageFoldersIn } from './ledger.js'
 import { hasNoQuorum, observeNodes, startedVoters } from './observe-nodes.js'
 import type { Reading } from './reading.js'
 import {
@@ -23,6 +24,7 @@ import {
   type Incident,
   isSameDir,
   isUntruncated,
+  NO_PROGRESS,
   type Progress,
   type TimelineEntry,
 } from './record.js'
@@ -282,12 +284,15 @@ function isCalm({ snapshot, alarms, isLive }: Reading, failedDirs: readonly Fail
 
 /** Whether brokers have only stopped and started: nothing was declared, done or lost. */
 export function isUneventful({ remembered, progress }: Incident, reading: Reading): boolean {
-  const lastEnd = progress.earlier?.at(-1)?.finishedAt ?? null
+  // The declarations and salvages that the last incident has left are no news.
+  const last = progress.earlier?.at(-1) ?? NO_PROGRESS
+  const known = new Set(salvageFoldersIn(last))
   return (
     isCalm(reading, progress.failedDirs) &&
-    (remembered.declarations ?? []).every(({ at }) => lastEnd !== null && at <= lastEnd) &&
+    (remembered.declarations ?? []).every(({ at }) => last.finishedAt !== null && at <= last.finishedAt) &&
     progress.timeline.every(({ step }) => step === null) &&
-    progress.partitions.every(({ cut, saved, unknownOn }) => cut.length + saved.length + unknownOn.length === 0)
+    progress.partitions.every(({ cut, unknownOn }) => cut.length + unknownOn.length === 0) &&
+    salvageFoldersIn(progress).every((folder) => known.has(folder))
   )
 }
 

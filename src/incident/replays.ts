@@ -5,8 +5,7 @@ import { foldersHolding, rangesSettledBy } from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
 
 /**
- * The record after a replay. It counts for each incident that has saved some of its records. A partition that none of
- * them has saved has lost nothing that the steps know of.
+ * The record after a replay. It counts for each incident that has truncated and saved some of its records.
  */
 export function withReplay(progress: Progress, replays: readonly ReplayedPartition[]): Progress {
   const byName = new Map(replays.map((replay) => [partitionName(replay), replay]))
@@ -22,7 +21,8 @@ export function withReplay(progress: Progress, replays: readonly ReplayedPartiti
 
 /** A replay that has not finished names no offsets, and counts wherever the partition has a salvage. */
 function isOfSalvages({ ranges }: ReplayedPartition, watched: WatchedPartition): boolean {
-  return ranges.length === 0 ? watched.saved.length > 0 : foldersHolding(watched, ranges).length > 0
+  if (ranges.length === 0) return watched.saved.length > 0
+  return foldersHolding(watched, rangesSettledBy(ranges, watched)).length > 0
 }
 
 function replayed(before: WatchedPartition, { ranges, records, leftWrong }: ReplayedPartition): WatchedPartition {

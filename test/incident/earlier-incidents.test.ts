@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { knowledgeLeftBy } from '../../src/incident/earlier-incidents.js'
-import { ledgerOf, savedRangesOf } from '../../src/incident/ledger.js'
+import { ledgerOf, rangesToReplay, savedRangesOf } from '../../src/incident/ledger.js'
 import { stillReported } from '../../src/incident/lifecycle.js'
 import { MAX_PLAIN_PARTITIONS } from '../../src/incident/packed-partitions.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'
@@ -29,6 +29,13 @@ test('each truncated offset counts in one of two incidents, and is not saved twi
   expect(totalsOf(next, NO_FOLDER)).toMatchObject({ cut: 4, saved: 0, produced: 0 })
   expect(totalsOf(earlier!, NO_FOLDER)).toMatchObject({ cut: 6, saved: 6, produced: 4 })
   expect(offsetsIn(savedRangesOf(next.partitions[0]!, NO_FOLDER))).toBe(6)
+})
+
+test('records that were saved as a precaution are replayed if the next incident truncates them', () => {
+  const sample = watchedPartition('orders')
+  const finished = { ...FINISHED, partitions: [{ ...sample, cut: [], produced: [] }] }
+  const [next] = knowledgeLeftBy(finished, NO_FOLDER).partitions
+  expect(offsetsIn(rangesToReplay({ ...next!, cut: sample.cut }, NO_FOLDER))).toBe(6)
 })
 
 test('an old incident is reported only for the replay that it owes, while the folder is there', () => {

@@ -186,3 +186,18 @@ test.each([
   expect(await summary(night)).toMatchObject({ totals: second.totals })
   expect(await text(night, 'status')).not.toContain('Not replayed')
 })
+
+test('what a mounted disk has lost in one incident is not counted, saved or replayed in the next', async () => {
+  const night = await afterLoss()
+  await night.run(...RECOVER)
+  await secondOutage(night)
+  await night.run(...RECOVER)
+  const writes = night.writes.length
+  await night.simulator.apply({ brokerDown: 5 })
+  await night.run('declare', '--broker', '5', '--disks', 'intact')
+  expect((await json(night, 'recover', '--dry-run')).dryRun).toMatchObject({ truncated: 0 })
+  await night.simulator.apply({ brokerUp: 5 })
+  expect(await night.run(...RECOVER)).toMatchObject({ exit: 0 })
+  expect(await summary(night)).toMatchObject({ totals: { cut: 0, saved: 0, produced: 0 }, folders: [] })
+  expect(night.writes).toHaveLength(writes)
+})
