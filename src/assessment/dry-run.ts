@@ -195,8 +195,8 @@ class Ledgers {
       const { lost, state } = watched
       const hasBegunAgain = lost !== undefined && state !== null && hasHadLeaderSince(lost, state)
       // What an earlier incident has truncated is no loss of this one, and no step replays it.
-      const before = watched.earlier ?? { cut: NONE, saved: NONE }
-      const replayed = watched.produced.concat(before.saved)
+      const before = watched.earlier ?? { cut: NONE }
+      const replayed = watched.produced.concat(before.cut)
       this.#add(watched, { savedAlready: saved, replayed, cut: watched.cut, hasBegunAgain }).counted = before.cut
     }
     for (const { action } of steps) {

@@ -1,7 +1,8 @@
 import { OFFSETS_TOPIC } from '../kafka/cluster/consumers.js'
 import type { PartitionMap } from '../kafka/cluster/partition-map.js'
 import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { commonRanges, offsetsIn } from '../kafka/replication/ranges.js'
+import { offsetsIn } from '../kafka/replication/ranges.js'
+import { ledgerOf } from './ledger.js'
 import { concernsGroups } from './observe-groups.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { isLeftOutOfReplay } from './recovery-options.js'
@@ -69,18 +70,18 @@ export function affectedGroup(
   ]
 }
 
-function replayable(progress: Progress, { topic, cut, saved, producedRecords }: WatchedPartition): number {
-  if (isLeftOutOfReplay(progress, topic)) return producedRecords
-  return offsetsIn(
-    commonRanges(
-      cut,
-      saved.flatMap(({ ranges }) => ranges),
-    ),
-  )
+function replayable(progress: Progress, watched: WatchedPartition, missingFolders: ReadonlySet<string>): number {
+  if (isLeftOutOfReplay(progress, watched.topic)) return watched.producedRecords
+  const { replayed, saved } = ledgerOf(watched, missingFolders)
+  return offsetsIn(replayed.concat(saved))
 }
 
 /** What the incident's truncations so far mean for consumers. `toReplay`: the offsets that later steps replay. */
-export function consumerReportOf(progress: Progress, toReplay?: PartitionMap<number>): ConsumerReport {
+export function consumerReportOf(
+  progress: Progress,
+  missingFolders: ReadonlySet<string>,
+  toReplay?: PartitionMap<number>,
+): ConsumerReport {
   const { partitions, groupsNotRead = [] } = progress
   const unchecked = partitions.filter(
     ({ topic, cut, truncations }) =>
@@ -97,7 +98,7 @@ export function consumerReportOf(progress: Progress, toReplay?: PartitionMap<num
                 watched,
                 group,
                 offset,
-                Math.max(replayable(progress, watched), toReplay?.get(watched) ?? 0),
+                Math.max(replayable(progress, watched, missingFolders), toReplay?.get(watched) ?? 0),
               ),
             ),
       ),

@@ -1,8 +1,8 @@
-import { mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
+import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
 import { ledgerOf, rangesToReplay } from './ledger.js'
 import { newlyWatched } from './observe-partitions.js'
-import { type EarlierIncident, NO_PROGRESS, type Progress, type WatchedPartition } from './record.js'
+import { type EarlierIncident, NO_PROGRESS, type Progress, type SavedRanges, type WatchedPartition } from './record.js'
 import { isInTotals } from './totals.js'
 import { isPending } from './truncation.js'
 
@@ -39,12 +39,13 @@ export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<
  */
 function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<string>): WatchedPartition {
   const { state, logs, held, cut, givenUp, writtenOff, damaged, unknownOn, isUnwritten, earlier } = watched
-  const { onDisk, replayed, saved } = ledgerOf(watched, missingFolders)
+  const { onDisk, replayed } = ledgerOf(watched, missingFolders)
   const closed = withoutRanges(cut, onDisk)
   // The doubt about a log that was read from its disk is what marks that log as incomplete.
   const isOnDisk = (broker: number): boolean =>
     logs.some(({ log, source }) => log.broker === broker && source === 'disk')
-  const precautions = watched.saved.map((save) => ({ ...save, ranges: withoutRanges(save.ranges, closed) }))
+  const partsOfSalvages = (partOf: (ranges: readonly LostRange[]) => readonly LostRange[]): SavedRanges[] =>
+    watched.saved.map((save) => ({ ...save, ranges: partOf(save.ranges) })).filter(({ ranges }) => ranges.length > 0)
   const truncations = watched.truncations?.filter(({ groups }) => groups.some(isPending)) ?? NONE
   return {
     ...newlyWatched(watched),
@@ -52,7 +53,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
     logs,
     held: withoutRanges(held, closed),
     cut: onDisk,
-    saved: orNone(precautions.filter(({ ranges }) => ranges.length > 0)),
+    saved: orNone(partsOfSalvages((ranges) => withoutRanges(ranges, closed))),
     givenUp,
     unknownOn: orNone(unknownOn.filter(isOnDisk)),
     ...(writtenOff && { writtenOff }),
@@ -62,7 +63,8 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
     ...((closed.length > 0 || earlier !== undefined) && {
       earlier: {
         cut: mergeRanges(closed.concat(earlier?.cut ?? NONE)),
-        saved: mergeRanges(saved.concat(replayed, earlier?.saved ?? NONE)),
+        replayed: mergeRanges(replayed.concat(earlier?.replayed ?? NONE)),
+        saved: partsOfSalvages((ranges) => commonRanges(ranges, closed)).concat(earlier?.saved ?? NONE),
       },
     }),
   }
@@ -71,10 +73,12 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
 /** An earlier incident, reduced to what it has cost. Its offsets on offline replicas have passed to the next incident. */
 export function accountOf(incident: EarlierIncident, missingFolders: ReadonlySet<string>): EarlierIncident {
   const { id, finishedAt, hasUnreportedLoss } = incident
-  const partitions = incident.partitions.filter(isInTotals).map(({ commits: _, truncations: __, ...watched }) => {
-    const { onDisk } = ledgerOf(watched, missingFolders)
-    return { ...watched, logs: NONE, cut: withoutRanges(watched.cut, onDisk) }
-  })
+  const partitions = incident.partitions
+    .filter((watched) => isInTotals(watched, missingFolders))
+    .map(({ commits: _, truncations: __, ...watched }) => {
+      const { onDisk } = ledgerOf(watched, missingFolders)
+      return { ...watched, logs: NONE, cut: withoutRanges(watched.cut, onDisk) }
+    })
   return { ...NO_PROGRESS, id, finishedAt, ...(hasUnreportedLoss && { hasUnreportedLoss }), partitions }
 }
 

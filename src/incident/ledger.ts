@@ -1,8 +1,9 @@
+import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import { INTERNAL_TOPICS } from '../kafka/cluster/snapshot.js'
-import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
+import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { rangesOf } from './log-ranges.js'
-import type { Progress, WatchedPartition } from './record.js'
+import type { Progress, SavedRanges, WatchedPartition } from './record.js'
 
 /**
  * The fate of each offset that a partition's leader lacks. No offset is in two of the lists.
@@ -45,15 +46,52 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
   return { replayed, saved, salvageMissing, givenUp: givenUp.concat(writtenOff), onDisk, lost: open }
 }
 
-/** The offsets that need no further save, whether or not the leader lacks them. */
-export function savedRangesOf(
-  { saved, earlier }: WatchedPartition,
+/** The salvages of this incident that hold records of the partition, and that this machine can open. */
+export function salvagesOf(
+  { saved }: Pick<WatchedPartition, 'saved'>,
   missingFolders: ReadonlySet<string>,
-): readonly LostRange[] {
-  const before = earlier?.saved ?? NONE
-  return saved.length === 0
-    ? before
-    : before.concat(saved.flatMap(({ folder, ranges }) => (missingFolders.has(folder) ? NONE : ranges)))
+): readonly SavedRanges[] {
+  return missingFolders.size === 0 ? saved : saved.filter(({ folder }) => !missingFolders.has(folder))
+}
+
+/** The offsets that a salvage holds or an earlier incident has replayed, whether or not the leader lacks them. */
+export function savedRangesOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
+  const { saved, earlier } = watched
+  if (earlier === undefined && saved.length === 0) return NONE
+  const salvages = salvagesOf({ saved: saved.concat(earlier?.saved ?? NONE) }, missingFolders)
+  return salvages.flatMap(({ ranges }) => ranges).concat(earlier?.replayed ?? NONE)
+}
+
+/** The offsets that need no further save, because they are saved or the operator has given them up. */
+export function securedRangesOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
+  const saved = savedRangesOf(watched, missingFolders)
+  return saved.length === 0 ? watched.givenUp : watched.givenUp.concat(saved)
+}
+
+/** The offsets that the operator has given up one by one, whether or not the leader lacks them. */
+export function givenUpRangesOf({ givenUp }: WatchedPartition): readonly LostRange[] {
+  return givenUp
+}
+
+/** The offsets of a log below `offset` that a leader was seen to lack. */
+export function truncatedBelow(offset: number, { cut }: WatchedPartition, log: ReplicaLog): readonly LostRange[] {
+  return cut.length === 0 ? NONE : commonRanges(within(cut, 0, offset), rangesOf(log))
+}
+
+/** Leaves out the offsets that an earlier incident has counted already. */
+export function ofThisIncident({ earlier }: WatchedPartition, ranges: readonly LostRange[]): readonly LostRange[] {
+  return withoutRanges(ranges, earlier?.cut ?? NONE)
+}
+
+/** The partition after a save. Records of an earlier incident belong to this one once it has had to save them. */
+export function withSalvage(watched: WatchedPartition, folder: string, ranges: readonly LostRange[]): WatchedPartition {
+  const { saved, state, earlier } = watched
+  const salvage = { folder, leaderEpoch: state?.leaderEpoch ?? 0, ranges }
+  return {
+    ...watched,
+    saved: [...saved.filter((other) => other.folder !== folder), salvage],
+    ...(earlier && { earlier: { ...earlier, cut: withoutRanges(earlier.cut, ranges) } }),
+  }
 }
 
 /** The offsets that await their replay. Kafka's internal topics are never replayed. */
@@ -90,6 +128,12 @@ export function isReplayed(progress: Progress, folder: string): boolean {
 /** The salvage folders of one incident, ascending. */
 export function salvageFoldersIn({ partitions }: Progress): string[] {
   return [...new Set(partitions.flatMap(({ saved }) => saved.map(({ folder }) => folder)))].sort()
+}
+
+/** Every salvage folder on which the incident state relies, with those of earlier incidents. */
+export function allSalvageFoldersIn(progress: Progress): string[] {
+  const inherited = progress.partitions.flatMap(({ earlier }) => earlier?.saved.map(({ folder }) => folder) ?? NONE)
+  return [...new Set([progress, ...(progress.earlier ?? [])].flatMap(salvageFoldersIn).concat(inherited))]
 }
 
 /** The brokers whose offline replicas held some of `ranges` when they were last read. */

@@ -17,6 +17,7 @@ import { NONE, orNone } from '../lib/shared-lists.js'
 import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
+import { ofThisIncident, securedRangesOf } from './ledger.js'
 import { compactedGaps, cutFrom, missingFrom, olderThan, rangesOf } from './log-ranges.js'
 import { withTruncations } from './observe-truncations.js'
 import type { Reading } from './reading.js'
@@ -238,7 +239,8 @@ function withLogs(
   const read = (evidence?.replicas ?? []).map(reportedLog).filter((log) => log !== undefined)
   const earlier = (broker: number): SeenLog | undefined => watched.logs.find(({ log }) => log.broker === broker)
   const leaderLog = read.find(({ broker }) => broker === state.leader)
-  const hasLeaderShrunk = leaderLog !== undefined && hasShrunk(leaderLog, earlier(leaderLog.broker), watched, state)
+  const secured = securedRangesOf(watched, knowledge.missingFolders)
+  const hasLeaderShrunk = leaderLog !== undefined && hasShrunk(leaderLog, earlier(leaderLog.broker), secured, state)
   const logs = state.replicas.map((broker): SeenLog | undefined => {
     const before = earlier(broker)
     const log = read.find((candidate) => candidate.broker === broker)
@@ -250,7 +252,7 @@ function withLogs(
     const isGrowing =
       state.leader !== null && (grew || (before?.isGrowing === true && before.leaderEpoch === state.leaderEpoch))
     const shrunk =
-      state.leader === null ? hasShrunk(log, before, watched, state) : hasLeaderShrunk && state.isr.includes(broker)
+      state.leader === null ? hasShrunk(log, before, secured, state) : hasLeaderShrunk && state.isr.includes(broker)
     const seen: SeenLog = { log, leaderEpoch: state.leaderEpoch, source: 'broker' }
     if (!isGrowing && !shrunk) return seen
     return { ...seen, ...(isGrowing ? { isGrowing } : {}), ...(shrunk ? { hasShrunk: true } : {}) }
@@ -266,14 +268,12 @@ function withLogs(
       : rangesOf(log)
   const lastSeen = state.leader === null && watched.state?.leader !== null ? watched.logs.map(({ log }) => log) : []
   const known = [...watched.logs.map(({ log, salvageable }) => salvageable ?? log), ...read]
-  const ofThisIncident = (ranges: readonly LostRange[]): readonly LostRange[] =>
-    withoutRanges(ranges, watched.earlier?.cut ?? NONE)
-  const everHeld = ofThisIncident(mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted))))
+  const everHeld = ofThisIncident(watched, mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted))))
   const held =
     leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, known, watched.cut))
   // A follower that is read after its leader may be ahead of it in the present epoch.
   const older = olderThan(state.leaderEpoch, held)
-  const cutBefore = ofThisIncident(withCutOfTakeover(watched, state, leaderLog))
+  const cutBefore = ofThisIncident(watched, withCutOfTakeover(watched, state, leaderLog))
   const cut = leaderLog === undefined ? cutBefore : cutFrom(leaderLog, known, older, cutBefore)
   const isFirstWholeRead = (broker: number): boolean =>
     (state.leader === null || state.leader === broker) &&
@@ -345,12 +345,12 @@ function isOlderReading(log: ReplicaLog, recorded: SeenLog, { leader, leaderEpoc
 function hasShrunk(
   log: ReplicaLog,
   before: SeenLog | undefined,
-  { saved, givenUp }: WatchedPartition,
+  secured: readonly LostRange[],
   state: PartitionState,
 ): boolean {
   if (before === undefined || !hasRole(log.broker, state)) return false
   if (before.hasShrunk === true) return true
   if (before.log === log || isOlderReading(log, before, state)) return false
   const committed = within(rangesOf(before.log), 0, before.log.highWatermark ?? before.log.logEndOffset)
-  return withoutRanges(missingFrom(log, committed), [...givenUp, ...saved.flatMap(({ ranges }) => ranges)]).length > 0
+  return withoutRanges(missingFrom(log, committed), secured).length > 0
 }

@@ -16,6 +16,7 @@ import {
   type HostRead,
   type Progress,
   type RecoveryOptions,
+  type SavedRanges,
   type SeenLog,
   STEP_RESULTS,
   type StepSummary,
@@ -117,14 +118,16 @@ const truncation = z.object({
   coordinated: z.array(z.string()).exactOptional(),
 } satisfies Fields<Truncation>)
 
+const saved = z.array(z.object({ folder: z.string(), leaderEpoch: z.int(), ranges } satisfies Fields<SavedRanges>))
+
 const watched = z.object({
   ...topicPartition,
   state: state.nullable(),
   logs: z.array(seenLog),
   held: ranges,
   cut: ranges,
-  saved: z.array(z.object({ folder: z.string(), leaderEpoch: z.int(), ranges })),
-  earlier: z.object({ cut: ranges, saved: ranges }).exactOptional(),
+  saved,
+  earlier: z.object({ cut: ranges, replayed: ranges, saved }).exactOptional(),
   damaged: z.array(z.object({ broker: z.int(), ranges })).exactOptional(),
   givenUp: ranges,
   writtenOff: ranges.exactOptional(),

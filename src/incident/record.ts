@@ -230,6 +230,14 @@ export interface SeenLog {
   readonly formerEnd?: number
 }
 
+/** What one salvage holds of a partition. */
+export interface SavedRanges {
+  readonly folder: string
+  /** The partition's leader epoch at the time of the save. */
+  readonly leaderEpoch: number
+  readonly ranges: readonly LostRange[]
+}
+
 /** A partition whose records may be cut in this incident. */
 export interface WatchedPartition extends TopicPartition {
   /** As it was last seen. Null: only a salvage has named it so far. */
@@ -240,17 +248,17 @@ export interface WatchedPartition extends TopicPartition {
   readonly held: readonly LostRange[]
   /** Of `held`, what the log of the last leader that was read lacks. */
   readonly cut: readonly LostRange[]
-  /** One entry for each salvage that holds records of it. `leaderEpoch`: the partition's, when it was saved. */
-  readonly saved: readonly {
-    readonly folder: string
-    readonly leaderEpoch: number
-    readonly ranges: readonly LostRange[]
-  }[]
+  /** One entry for each salvage that holds records of it. */
+  readonly saved: readonly SavedRanges[]
   /**
-   * The offsets that an earlier incident has truncated, and of those the ones that it has saved. A disk that is still
-   * away may hold them, and they must not be counted or saved a second time. Absent: none.
+   * The offsets that an earlier incident has truncated, and of those the ones that it has replayed or only saved. A disk
+   * that is still away may hold them, and they must not be counted or saved a second time. Absent: none.
    */
-  readonly earlier?: { readonly cut: readonly LostRange[]; readonly saved: readonly LostRange[] }
+  readonly earlier?: {
+    readonly cut: readonly LostRange[]
+    readonly replayed: readonly LostRange[]
+    readonly saved: readonly SavedRanges[]
+  }
   /** Offsets that a save has found damaged or deleted on a replica, so that no retry brings them. Absent: none. */
   readonly damaged?: readonly { readonly broker: number; readonly ranges: readonly LostRange[] }[]
   /** Offsets that could not be saved, and that the operator has given up. */

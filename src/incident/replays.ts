@@ -1,5 +1,5 @@
 import { partitionName } from '../kafka/cluster/snapshot.js'
-import { mergeRanges } from '../kafka/replication/ranges.js'
+import { commonRanges, mergeRanges } from '../kafka/replication/ranges.js'
 import type { ReplayedPartition } from './event.js'
 import { foldersHolding, rangesSettledBy } from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
@@ -13,7 +13,8 @@ export function withReplay(progress: Progress, replays: readonly ReplayedPartiti
     ...incident,
     partitions: incident.partitions.map((watched) => {
       const replay = byName.get(partitionName(watched))
-      return replay !== undefined && isOfSalvages(replay, watched) ? replayed(watched, replay) : watched
+      if (replay === undefined) return watched
+      return withEarlierReplayed(isOfSalvages(replay, watched) ? replayed(watched, replay) : watched, replay)
     }),
   })
   return { ...counted(progress), ...(progress.earlier && { earlier: progress.earlier.map(counted) }) }
@@ -33,4 +34,12 @@ function replayed(before: WatchedPartition, { ranges, records, leftWrong }: Repl
     produced: mergeRanges([...watched.produced, ...rangesSettledBy(ranges, watched)]),
     producedRecords: Math.max(watched.producedRecords, records),
   }
+}
+
+/** Records of an earlier incident no longer depend on their folder once they are replayed. */
+function withEarlierReplayed(watched: WatchedPartition, { ranges }: ReplayedPartition): WatchedPartition {
+  const { earlier } = watched
+  if (earlier === undefined) return watched
+  const replayed = mergeRanges(earlier.replayed.concat(commonRanges(ranges, earlier.cut)))
+  return { ...watched, earlier: { ...earlier, replayed } }
 }

@@ -3,6 +3,7 @@ import { hasRole, knownLeader, type PartitionState } from '../kafka/cluster/snap
 import { withoutRanges } from '../kafka/replication/ranges.js'
 import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
+import { ledgerOf, savedRangesOf, securedRangesOf } from './ledger.js'
 import { olderThan, rangesOf } from './log-ranges.js'
 import type { WatchedPartition } from './record.js'
 import type { Knowledge } from './unknown-losses.js'
@@ -77,10 +78,11 @@ function beginsAgain({ logStartOffset, logEndOffset, epochs: [first] }: ReplicaL
 }
 
 /** Whether the partition has lost its whole log, and the salvages do not make up for all that was seen of it. */
-export function isLostEntirely({ lost, held, cut, saved }: WatchedPartition): boolean {
+export function isLostEntirely(watched: WatchedPartition, missingFolders: ReadonlySet<string>): boolean {
+  const { lost, held, cut } = watched
   if (lost === undefined) return false
   const seen = olderThan(lost.leaderEpoch, [...held, ...cut])
-  const savedRanges = saved.flatMap(({ ranges }) => ranges)
+  const savedRanges = savedRangesOf(watched, missingFolders).concat(ledgerOf(watched, missingFolders).replayed)
   return seen.length === 0 || withoutRanges(seen, savedRanges).length > 0
 }
 
@@ -91,7 +93,7 @@ export function isLostEntirely({ lost, held, cut, saved }: WatchedPartition): bo
 export function unseenWipe(
   before: WatchedPartition,
   after: WatchedPartition,
-  { disks, lossKnownIn }: Knowledge,
+  { disks, lossKnownIn, missingFolders }: Knowledge,
 ): WipedPartition | null {
   const { lost, state } = after
   const leader = knownLeader(state?.leader ?? null)
@@ -104,11 +106,7 @@ export function unseenWipe(
   const victims = before.state.replicas.filter((id) => state.replicas.includes(id) && !lost.brokers.includes(id))
   // A replica that is no longer assigned follows no leader, so its disk keeps its records.
   const former = after.logs.filter(({ log }) => !state.replicas.includes(log.broker))
-  const secured = [
-    ...after.givenUp,
-    ...after.saved.flatMap(({ ranges }) => ranges),
-    ...former.flatMap(({ log }) => rangesOf(log)),
-  ]
+  const secured = [...securedRangesOf(after, missingFolders), ...former.flatMap(({ log }) => rangesOf(log))]
   const unsaved = withoutRanges(olderThan(lost.leaderEpoch, after.cut), secured)
   if (unsaved.length === 0 || victims.every((id) => disks(id).isGivenUp(state))) return null
   const held = before.logs

@@ -65,9 +65,9 @@ export interface IncidentTotals extends Totals {
   readonly consumers?: ConsumerReport
 }
 
-function totalLossesOf(watched: Progress['partitions']): TotalLoss[] {
+function totalLossesOf(watched: Progress['partitions'], missingFolders: ReadonlySet<string>): TotalLoss[] {
   return watched
-    .filter(isLostEntirely)
+    .filter((entry) => isLostEntirely(entry, missingFolders))
     .flatMap(({ topic, partition, state, lost }) =>
       lost === undefined
         ? []
@@ -81,25 +81,30 @@ export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals)
   return partitions.filter((entry) => entry.safety === 'unsaved' && !acknowledged.has(partitionName(entry)))
 }
 
-export function isInTotals(watched: WatchedPartition): boolean {
-  return watched.cut.length + watched.unknownOn.length + watched.producedRecords > 0 || isLostEntirely(watched)
+export function isInTotals(watched: WatchedPartition, missingFolders: ReadonlySet<string>): boolean {
+  return (
+    watched.cut.length + watched.unknownOn.length + watched.producedRecords > 0 ||
+    isLostEntirely(watched, missingFolders)
+  )
 }
 
 /** `missingFolders`: the salvage folders that this machine cannot open. */
 export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
   const { partitions: watched, unreadBrokers, restartingBrokers = [] } = progress
-  const partitions = watched.filter(isInTotals).map((entry) => partitionTotalsOf(entry, missingFolders))
+  const partitions = watched
+    .filter((entry) => isInTotals(entry, missingFolders))
+    .map((entry) => partitionTotalsOf(entry, missingFolders))
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
   const mayDiffer = watched.flatMap(({ topic, partition, mayDiffer }) => (mayDiffer ? { topic, partition } : []))
   return {
-    lostEntirely: totalLossesOf(watched),
+    lostEntirely: totalLossesOf(watched, missingFolders),
     cut: sum('cut'),
     saved: sum('saved'),
     produced: sum('produced'),
     partitions,
     unknown: partitions.filter(({ unknownOn }) => unknownOn.length > 0).length,
     unreadBrokers: unreadBrokers.filter((id) => !restartingBrokers.includes(id)),
-    ...consumersField(consumerReportOf(progress)),
+    ...consumersField(consumerReportOf(progress, missingFolders)),
     ...(mayDiffer.length > 0 && { mayDiffer }),
   }
 }

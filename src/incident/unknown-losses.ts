@@ -20,7 +20,7 @@ import { type Incident, isUntruncated, type SeenLog, type WatchedPartition } fro
 import { awaitedStrayHolders } from './stray-logs.js'
 
 /** What the record and a view say about the disks behind the logs. */
-export interface Knowledge {
+export interface Knowledge extends Pick<Reading, 'missingFolders'> {
   readonly disks: (broker: number) => BrokerDisks
   /** `log`: the replica's log now, if it was read. A broker can lose one directory and keep another. */
   readonly wasEmptied: (broker: number, partition: TopicPartition, log: ReplicaLog | null) => boolean
@@ -56,6 +56,7 @@ export function knowledgeOf(incident: Incident, reading: Reading): Knowledge {
   }
   const wipedNames = new Set(wiped.map(partitionName))
   return {
+    missingFolders: reading.missingFolders,
     disks: brokerDisksLookup(incident),
     heldElsewhere: new Set(awaitedStrayHolders(reading, incident).flatMap(({ partitions }) => partitions)),
     wasEmptied: (broker, partition, log) =>

@@ -1,5 +1,5 @@
 import { isCountedOn, partitionName } from '../kafka/cluster/snapshot.js'
-import { mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
+import { mergeRanges } from '../kafka/replication/ranges.js'
 import { parseHostPath } from '../lib/files/host-path.js'
 import { runAtOnce } from '../lib/slices.js'
 import { changed } from './change-watched.js'
@@ -21,6 +21,7 @@ import { withElectionFacts } from './elections.js'
 import type { FactEvent, IncidentEvent } from './event.js'
 import { withGivingUpTakenBack, withLogsGivenUp } from './giving-up.js'
 import { withHostRead } from './host-reads.js'
+import { withSalvage } from './ledger.js'
 import { begun, finished, stillReported, withLossesReported } from './lifecycle.js'
 import { mergeProgress, mergeRemembered } from './merge.js'
 import { isUneventful, observeBrokers } from './observe-brokers.js'
@@ -79,14 +80,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
     case 'saved':
       return withProgress({
         partitions: changed(progress, event.partitions, (watched, { ranges }) => ({
-          ...watched,
+          ...withSalvage(watched, event.folder, ranges),
           held: mergeRanges([...watched.held, ...ranges.filter(({ epoch }) => epoch !== null)]),
-          saved: [
-            ...watched.saved.filter(({ folder }) => folder !== event.folder),
-            { folder: event.folder, leaderEpoch: watched.state?.leaderEpoch ?? 0, ranges },
-          ],
-          // Records that an earlier incident gave up belong to this one once it has saved them after all.
-          ...(watched.earlier && { earlier: { ...watched.earlier, cut: withoutRanges(watched.earlier.cut, ranges) } }),
           // The partition is read again, to see which of these offsets its leader lacks.
           state: watched.logs.length === 0 ? null : watched.state,
         })),

@@ -118,7 +118,9 @@ export function consumerSentences(report: ConsumerReport | undefined, isRewindPl
 
 /** One clause for the state of the cluster. Empty if no group is known to be at risk. */
 export function skippingGroupsText({ incident: { progress }, reading }: Assessment): string {
-  const groups = isRecent(progress, reading.snapshot.readAt) ? consumerReportOf(progress).groups : []
+  const groups = isRecent(progress, reading.snapshot.readAt)
+    ? consumerReportOf(progress, reading.missingFolders).groups
+    : []
   const names = groups.flatMap(({ group, skips }) => (skips > 0 ? group : []))
   return names.length === 0 ? '' : `${groupNames(names)} may SKIP records (see incident show)`
 }

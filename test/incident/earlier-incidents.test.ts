@@ -7,7 +7,7 @@ import { NO_PROGRESS } from '../../src/incident/record.js'
 import { progressOf, progressText } from '../../src/incident/record-file.js'
 import { totalsOf } from '../../src/incident/totals.js'
 import { GROUP_OUTCOMES } from '../../src/incident/truncation.js'
-import { offsetsIn } from '../../src/kafka/replication/ranges.js'
+import { mergeRanges, offsetsIn } from '../../src/kafka/replication/ranges.js'
 import { minutesIn, SAMPLE_PROGRESS, watchedPartition } from './sample-progress.js'
 
 // Of the sample's 10 truncated offsets, 4 are replayed, 2 are saved, and 4 are on an offline replica.
@@ -28,7 +28,8 @@ test('each truncated offset counts in one of two incidents, and is not saved twi
   const [earlier] = stillReported([FINISHED], NO_FOLDER, minutesIn(30))
   expect(totalsOf(next, NO_FOLDER)).toMatchObject({ cut: 4, saved: 0, produced: 0 })
   expect(totalsOf(earlier!, NO_FOLDER)).toMatchObject({ cut: 6, saved: 6, produced: 4 })
-  expect(offsetsIn(savedRangesOf(next.partitions[0]!, NO_FOLDER))).toBe(6)
+  expect(offsetsIn(mergeRanges(savedRangesOf(next.partitions[0]!, NO_FOLDER)))).toBe(6)
+  expect(offsetsIn(savedRangesOf(next.partitions[0]!, ITS_FOLDER))).toBe(4)
 })
 
 test('records that were saved as a precaution are replayed if the next incident truncates them', () => {
@@ -62,7 +63,12 @@ test('a new incident follows only the groups that are still beyond a truncation'
 })
 
 test.each([1, MAX_PLAIN_PARTITIONS + 1])('an earlier incident of %d partitions is stored whole', (length) => {
-  const sample = watchedPartition('orders', { logs: [], state: null, earlier: { cut: [], saved: [] }, mayDiffer: true })
+  const sample = watchedPartition('orders', {
+    logs: [],
+    state: null,
+    earlier: { cut: [], replayed: [], saved: [] },
+    mayDiffer: true,
+  })
   const partitions = Array.from({ length }, (_, partition) => ({ ...sample, partition }))
   const value = { ...NO_PROGRESS, earlier: [{ ...FINISHED, hasUnreportedLoss: true as const, partitions }] }
   expect(progressOf(Buffer.from(progressText('c', value)))?.value).toEqual(value)

@@ -67,7 +67,7 @@ function read(progress: Progress, commit: Commit | null, notRead: readonly strin
 }
 
 const outcomeOf = (progress: Progress): string =>
-  consumerReportOf(progress)
+  consumerReportOf(progress, new Set())
     .groups.map((one) => `${one.outcome} ${one.committed} ${one.skips}`)
     .join()
 
@@ -95,13 +95,13 @@ test.each<[string, Commit | null, (Commit | null)[], string]>([
 
 test('a reading that misses a coordinator settles nothing', () => {
   const missed = read(takenOver(null), null, ['timed out'])
-  expect(consumerReportOf(missed).notRead).toEqual(['timed out'])
+  expect(consumerReportOf(missed, new Set()).notRead).toEqual(['timed out'])
   expect(outcomeOf(read(missed, at(180)))).toBe('maySkip null 80')
   expect(outcomeOf(read(takenOver(at(180)), null, ['timed out']))).toBe('skips 180 80')
 })
 
 test('a copied log or an eligible leader puts no group in doubt, unless a commit proves a loss', () => {
-  expect(consumerReportOf(takenOver(at(100), {}))).toEqual({ groups: [], lostCommits: [], notRead: [] })
+  expect(consumerReportOf(takenOver(at(100), {}), new Set())).toEqual({ groups: [], lostCommits: [], notRead: [] })
   expect(outcomeOf(read(takenOver(null, undefined, { ...OFFLINE, elr: [2] }), at(180)))).toBe('')
   expect(outcomeOf(takenOver(at(180), {}))).toBe('skips 180 80')
 })

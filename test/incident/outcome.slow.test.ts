@@ -1,4 +1,4 @@
-import { readdirSync, renameSync } from 'node:fs'
+import { readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { contentsOf } from '../cli/harness.js'
@@ -200,4 +200,22 @@ test('what a mounted disk has lost in one incident is not counted, saved or repl
   expect(await night.run(...RECOVER)).toMatchObject({ exit: 0 })
   expect(await summary(night)).toMatchObject({ totals: { cut: 0, saved: 0, produced: 0 }, folders: [] })
   expect(night.writes).toHaveLength(writes)
+})
+
+test.each([
+  ['saves them again', false, 5],
+  ['needs no save if they were replayed meanwhile', true, 0],
+])('if an earlier salvage is removed while a disk has its records, recover %s', async (_, isReplayed, again) => {
+  const night = await afterLoss()
+  await night.run(...RECOVER)
+  await secondOutage(night)
+  await night.run(...RECOVER, '--skip-replay', 'payments')
+  const [salvage] = (await summary(night)).folders
+  await night.simulator.apply({ brokerDown: 2 })
+  await night.run('declare', '--broker', '2', '--disks', 'gone')
+  if (isReplayed) await night.run('salvage', 'produce', salvage, '--yes')
+  rmSync(salvage, { recursive: true })
+  await night.run(...RECOVER)
+  expect(await summary(night)).toMatchObject({ totals: { cut: again, saved: again, produced: again } })
+  expect(await text(night, 'status')).not.toContain('SALVAGE MISSING')
 })

@@ -23,7 +23,7 @@ function losingTakeovers({ steps }: DryRun): PartitionEffect[] {
 export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progress: Progress): ConsumerReport {
   const replayed = new PartitionMap<number>()
   for (const replay of dryRun.steps.flatMap(({ replays }) => replays)) replayed.set(replay, replay.offsets)
-  const past = consumerReportOf(progress, replayed)
+  const past = consumerReportOf(progress, dryRun.assessment.reading.missingFolders, replayed)
   const takeovers = losingTakeovers(dryRun)
   const unread: PartitionEffect[] = []
   const groups = takeovers.flatMap((effect) => {

@@ -4,8 +4,7 @@ import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from '../../inciden
 import { isSurelyEmptied, seenEmptyLogLookup } from '../../incident/detectors/seen-empty.js'
 import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
-import { savedRangesOf } from '../../incident/ledger.js'
-import { rangesOf } from '../../incident/log-ranges.js'
+import { givenUpRangesOf, salvagesOf, securedRangesOf, truncatedBelow } from '../../incident/ledger.js'
 import type { Reading } from '../../incident/reading.js'
 import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
@@ -19,7 +18,6 @@ import {
   type TopicConfig,
 } from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
-import { commonRanges, within } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
@@ -193,19 +191,15 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
   const name = partitionName(state)
   const evidence = facts.reading.logs.get(name) ?? null
   const { missingFolders } = facts.reading
-  const saved = watched === undefined ? NONE : savedRangesOf(watched, missingFolders)
-  const saves = watched?.saved.filter(
-    (save) => save.leaderEpoch === state.leaderEpoch && !missingFolders.has(save.folder),
-  )
-  const givenUp = watched?.givenUp ?? NONE
+  const salvages = watched === undefined ? NONE : salvagesOf(watched, missingFolders)
   const replicas = holdersOf(state, watched).map((broker) => replicaOf(broker, state, name, evidence, watched, facts))
   const config = facts.reading.snapshot.topicConfigs.get(state.topic)
   return {
     state,
     replicas,
-    secured: saved.length === 0 ? givenUp : givenUp.concat(saved),
-    givenUp,
-    saves: saves?.length ?? 0,
+    secured: watched === undefined ? NONE : securedRangesOf(watched, missingFolders),
+    givenUp: watched === undefined ? NONE : givenUpRangesOf(watched),
+    saves: salvages.filter(({ leaderEpoch }) => leaderEpoch === state.leaderEpoch).length,
     evidence,
     choice:
       state.leader === null
@@ -297,9 +291,9 @@ function rangesPassedByRetention(
   watched: WatchedPartition | undefined,
   evidence: PartitionEvidence | null,
 ): Replica['passedByRetention'] {
-  if (held === null || evidence === null || watched === undefined || watched.cut.length === 0) return null
+  if (held === null || evidence === null || watched === undefined) return null
   const start = logOfLeader(evidence.state, evidence)?.logStartOffset ?? 0
-  const ranges = commonRanges(within(watched.cut, 0, start), rangesOf(held))
+  const ranges = truncatedBelow(start, watched, held)
   return ranges.length === 0 ? null : ranges
 }
 

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { isDeepStrictEqual } from 'node:util'
 import { looksLikeInspection, parseInspection } from '../../disks/inspection/inspection.js'
@@ -19,6 +18,7 @@ import { InputFileError } from '../../lib/input-file-error.js'
 import { inputName } from '../../lib/standard-input.js'
 import { utcText } from '../../lib/text/wording.js'
 import { importReport } from '../../recovery/history/kept-run.js'
+import { hasSalvageOnDisk, missingAmong } from '../../recovery/read/missing-salvages.js'
 import { nextLines } from '../../views/command-line.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
@@ -54,7 +54,7 @@ export const incidentImport: CommandHandler<IncidentOptions> = async (context, o
   checkCluster(file, clusterId, parts, candidates)
   const { changed, remembered, progress } = await merge(exported, parts, candidates.servers)
   const { folders } = await readSummary(output, clusterId, progress)
-  const missingFolders = folders.filter((folder) => !existsSync(folder))
+  const missingFolders = await missingAmong(folders, hasSalvageOnDisk)
   const warnings = [
     ...contradictedDeclarationAlarms(remembered.declarations).map(({ text }) => text),
     ...(isEarlier(parts.progress, progress) ? ['The file is of an earlier incident; its timeline was left out.'] : []),

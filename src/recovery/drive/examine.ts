@@ -21,6 +21,7 @@ import type { Disks } from '../../hosts/disks.js'
 import { unusable } from '../../hosts/files.js'
 import type { Layout } from '../../hosts/layout.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
+import { securedRangesOf } from '../../incident/ledger.js'
 import { brokerAskedToStart } from '../../incident/record.js'
 import { needsRemedyBeforeStart } from '../../incident/start-faults.js'
 import { hasRole, isCompacted, isNoBrokerUp, partitionName } from '../../kafka/cluster/snapshot.js'
@@ -87,9 +88,7 @@ export function startCheckContextFromAssessment(
       snapshot.nodes?.some(({ id, isUnfenced, process }) => id === broker && isUnfenced && process === 'stopped') ===
       true,
     spare: new Set(),
-    saved: new Map(
-      watched.map((one) => [partitionName(one), [...one.saved.flatMap(({ ranges }) => ranges), ...one.givenUp]]),
-    ),
+    saved: new Map(watched.map((one) => [partitionName(one), securedRangesOf(one, reading.missingFolders)])),
   }
 }
 

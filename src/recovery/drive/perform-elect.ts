@@ -8,6 +8,7 @@ import { leaderOverrideFor, withAllRisksAccepted } from '../../assessment/steps/
 import { isDone } from '../../election/apply/report.js'
 import { findRestorable, unfinishedOn } from '../../election/journal/found.js'
 import { RESTORE_DEFAULTS, restoreReplicaOrder } from '../../election/restore/restore.js'
+import { salvagesOf } from '../../incident/ledger.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Progress } from '../../incident/record.js'
 import { mayHoldUnseen, type PartitionEvidence } from '../../kafka/cluster/replica-log.js'
@@ -71,7 +72,7 @@ export async function performElect(
     method: 'auto',
     terms: { refused: [], wanted: [], isAccepted: () => false },
     saving: null,
-    savedEarlier: await savedForElection(plan, assessment.incident.progress),
+    savedEarlier: await savedForElection(plan, assessment.incident.progress, reading),
     recoveryDurationMs: requestTimeoutMs,
     read: async () => assessment,
   }
@@ -126,9 +127,15 @@ export async function performRestoreAssignments(
 }
 
 /** Sums up what earlier steps saved of the plan's partitions, for the election's report. Null if no such salvage can be read. */
-async function savedForElection(plan: Plan, progress: Progress): Promise<SalvageReport | null> {
+async function savedForElection(
+  plan: Plan,
+  progress: Progress,
+  { missingFolders }: Reading,
+): Promise<SalvageReport | null> {
   const names = new Set(plan.partitions.map(partitionName))
-  const saved = progress.partitions.filter((watched) => names.has(partitionName(watched))).flatMap((one) => one.saved)
+  const saved = progress.partitions
+    .filter((watched) => names.has(partitionName(watched)))
+    .flatMap((one) => salvagesOf(one, missingFolders))
   const read = await Promise.all(
     [...new Set(saved.map(({ folder }) => folder))].map((folder) =>
       readManifest(folder).then(

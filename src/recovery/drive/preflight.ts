@@ -3,6 +3,7 @@ import { forecastConsumers } from '../../assessment/consumers/forecast.js'
 import { sizeOfSave } from '../../assessment/save-size.js'
 import type { RecordsToSave } from '../../assessment/steps/step.js'
 import type { ConsumerReport } from '../../incident/consumer-report.js'
+import { salvagesOf } from '../../incident/ledger.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { bytesText } from '../../lib/text/bytes.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -83,8 +84,10 @@ async function readTransactionalTopics(
   assessment: Assessment,
   { cluster }: PreflightPorts,
 ): Promise<ReadonlyMap<string, boolean>> {
-  const { snapshot, planning } = assessment.reading
-  const saved = assessment.incident.progress.partitions.filter((watched) => watched.saved.length > 0)
+  const { snapshot, planning, missingFolders } = assessment.reading
+  const saved = assessment.incident.progress.partitions.filter(
+    (watched) => salvagesOf(watched, missingFolders).length > 0,
+  )
   const states = new Set(
     [...saved, ...recordsToSave(assessment)].flatMap(
       (partition) => findPartition(snapshot.partitions, partition) ?? [],

@@ -1,6 +1,6 @@
 import { access } from 'node:fs/promises'
 import { join } from 'node:path'
-import { salvageFoldersIn } from '../../incident/ledger.js'
+import { allSalvageFoldersIn } from '../../incident/ledger.js'
 import type { Progress } from '../../incident/record.js'
 import { MANIFEST_NAME } from '../../salvage/manifest-file.js'
 
@@ -16,7 +16,13 @@ export async function missingFoldersOf(
   progress: Progress,
   hasSalvage: (folder: string) => Promise<boolean>,
 ): Promise<ReadonlySet<string>> {
-  const folders = [...new Set([progress, ...(progress.earlier ?? [])].flatMap(salvageFoldersIn))]
+  return new Set(await missingAmong(allSalvageFoldersIn(progress), hasSalvage))
+}
+
+export async function missingAmong(
+  folders: readonly string[],
+  hasSalvage: (folder: string) => Promise<boolean>,
+): Promise<string[]> {
   const found = await Promise.all(folders.map(hasSalvage))
-  return new Set(folders.filter((_, index) => found[index] !== true))
+  return folders.filter((_, index) => found[index] !== true)
 }
