@@ -1,7 +1,8 @@
-import { savedRangesOf } from '../incident/ledger.js'
-import { missingFrom, rangesOf, unmatchedIn } from '../incident/log-ranges.js'
+import type { PartitionRanges } from '../incident/event.js'
+import { type LedgerDifference, LedgerForecast } from '../incident/ledger-forecast.js'
+import { missingFrom, rangesOf } from '../incident/log-ranges.js'
 import { isLeftOutOfReplay } from '../incident/recovery-options.js'
-import { hasHadLeaderSince } from '../incident/total-losses.js'
+import { hasBegunAgain } from '../incident/total-losses.js'
 import { mayBeAheadOfLeader } from '../incident/unknown-losses.js'
 import { findPartition, PartitionMap } from '../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
@@ -13,7 +14,7 @@ import {
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
 import { distinctOffsets, lossOf } from '../kafka/replication/loss.js'
-import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
+import { commonRanges, type LostRange } from '../kafka/replication/ranges.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { countUp } from '../lib/groups.js'
 import { NONE } from '../lib/shared-lists.js'
@@ -26,18 +27,9 @@ import { STEP_RISK_CODES, type Step, type StepRiskCode } from './steps/step.js'
 import { buildWorldInSlices, lazyWorldOf, type World } from './steps/world.js'
 
 /** Offsets that leave the log. Unread replicas may add to each. */
-interface Amounts {
-  readonly truncated: number
+interface Amounts extends LedgerDifference {
   /** Of `truncated`. */
   readonly committed: number
-  /** Of `truncated`: the incident's total has them already, since an earlier leader was elected without them. */
-  readonly countedBefore: number
-  /** Of `truncated`: a salvage holds them now. */
-  readonly savedAlready: number
-  /** Of `truncated`: a step of this path saves them. */
-  readonly savedBySteps: number
-  /** The rest of `truncated`. */
-  readonly lost: number
 }
 
 /** What one step does to one partition. */
@@ -109,31 +101,16 @@ export interface DryRun {
   readonly topicsToReplay: readonly TopicToReplay[]
 }
 
-/** What is known of a partition's offsets along the path. */
-interface Ledger {
-  readonly savedAlready: readonly LostRange[]
-  readonly replayed: readonly LostRange[]
-  savedBySteps: readonly LostRange[]
-  /** Before this path. */
-  readonly cut: readonly LostRange[]
-  /** By the steps so far: a replica that returns later loses the same offsets, and they count once. */
-  counted: readonly LostRange[]
-  /** The partition has already lost its whole log in this incident, and has had a leader since. */
-  readonly hasBegunAgain: boolean
-}
-
 /** Pure. Plays the steps on the forecast again, and yields after each. `last`: the later ones are left out. */
 export function* dryRunning(assessment: Assessment, last?: Step): Generator<void, DryRun> {
   const { reading, incident, choices } = assessment
-  const ledgers = new Ledgers(assessment)
+  const ledgers = new LedgerForecast(incident.progress, reading.missingFolders, assessment.steps.flatMap(plannedSaves))
   const steps: ForecastStep[] = []
   let world = yield* buildWorldInSlices(lazyWorldOf(reading, incident, choices))
   for (const step of assessment.steps) {
     const next = worldAfter(world, step)
     const effects = changesOf(step, world, next).flatMap((change) => {
-      const { state } = change.before
-      const isOfflineNow = findPartition(reading.snapshot.partitions, state)?.leader === null
-      const effect = effectOf(step, change, ledgers.of(state), isOfflineNow)
+      const effect = effectOf(step, change, ledgers, assessment)
       // A follower that loses only what an earlier step has counted must not read as losing nothing.
       const isRepeated =
         !effect.recovers && change.truncated.length > 0 && effect.truncated + effect.unknownOn.length === 0
@@ -185,48 +162,13 @@ export function* dryRunningIfKilled({ reading, incident, choices, steps }: Asses
   return yield* dryRunning(yield* assessing(reading, incident, { ...choices, assumesKills: true }))
 }
 
-class Ledgers {
-  readonly #all = new PartitionMap<Ledger>()
-  readonly #partitions: TopicPartition[] = []
-
-  constructor({ reading, incident, steps }: Assessment) {
-    for (const watched of incident.progress.partitions) {
-      const saved = savedRangesOf(watched, reading.missingFolders)
-      const { lost, state } = watched
-      const hasBegunAgain = lost !== undefined && state !== null && hasHadLeaderSince(lost, state)
-      // What an earlier incident has truncated is no loss of this one, and no step replays it.
-      const before = watched.earlier ?? { cut: NONE }
-      const replayed = watched.produced.concat(before.cut)
-      this.#add(watched, { savedAlready: saved, replayed, cut: watched.cut, hasBegunAgain }).counted = before.cut
-    }
-    for (const { action } of steps) {
-      for (const records of action.kind === 'save' && !action.isDamaged ? action.records : []) {
-        const ledger = this.of(records)
-        ledger.savedBySteps = ledger.savedBySteps.concat(...records.replicas.map(({ ranges }) => ranges))
-      }
-    }
-  }
-
-  of(partition: TopicPartition): Ledger {
-    const nothing = { savedAlready: NONE, replayed: NONE, cut: NONE, hasBegunAgain: false }
-    return this.#all.get(partition) ?? this.#add(partition, nothing)
-  }
-
-  replays(): ForecastStep['replays'] {
-    return this.#partitions.flatMap(({ topic, partition }) => {
-      const { cut, counted, savedAlready, savedBySteps, replayed } = this.of({ topic, partition })
-      const atHand = commonRanges(cut.concat(counted), savedAlready.concat(savedBySteps))
-      const offsets = INTERNAL_TOPICS.has(topic) ? 0 : distinctOffsets(withoutRanges(atHand, replayed))
-      return offsets === 0 ? [] : [{ topic, partition, offsets }]
-    })
-  }
-
-  #add(partition: TopicPartition, known: Omit<Ledger, 'savedBySteps' | 'counted'>): Ledger {
-    const ledger = { ...known, savedBySteps: NONE, counted: NONE }
-    this.#all.set(partition, ledger)
-    this.#partitions.push(partition)
-    return ledger
-  }
+function plannedSaves({ action }: Step): PartitionRanges[] {
+  if (action.kind !== 'save' || action.isDamaged) return []
+  return action.records.map(({ topic, partition, replicas }) => ({
+    topic,
+    partition,
+    ranges: replicas.flatMap(({ ranges }) => ranges),
+  }))
 }
 
 /** What a step does to a partition, before it is set against what is saved. */
@@ -325,35 +267,35 @@ function takeover(before: Partition, leader: Replica | null): Change {
   }
 }
 
-/**
- * The saved offsets that the new leader lacks, and that no replica holds any more. Example: broker 1 had diverged with
- * 16-19, which were saved before its disk was replaced. No log shows them, but they count as truncated and are replayed.
- */
-function heldOnlyBySalvages({ before, leader, recovers, beginsAgain }: Change, ledger: Ledger): readonly LostRange[] {
-  // If the log begins again, these offsets must not pass for all that it had.
-  if (!recovers || beginsAgain || ledger.savedAlready.length + ledger.savedBySteps.length === 0) return NONE
-  const log = replicaOnBroker(before.replicas, leader)?.log ?? null
-  if (log === null) return NONE
-  const onReplicas = before.replicas.flatMap(({ held }) => (held === null ? [] : rangesOf(held)))
-  const identified = ledger.savedAlready.concat(ledger.savedBySteps).filter(({ epoch }) => epoch !== null)
-  return unmatchedIn(log, withoutRanges(identified, ledger.cut.concat(onReplicas)))
-}
-
-function effectOf(step: Step, change: Change, ledger: Ledger, isOfflineNow: boolean): PartitionEffect {
-  const { before, leader, recovers } = change
+function effectOf(
+  step: Step,
+  change: Change,
+  ledgers: LedgerForecast,
+  { reading, incident }: Assessment,
+): PartitionEffect {
+  const { before, leader, recovers, beginsAgain } = change
   const { state, replicas } = before
-  const lacked = mergeRanges(change.truncated.concat(heldOnlyBySalvages(change, ledger)))
-  const truncated = withoutRanges(lacked, ledger.counted)
-  ledger.counted = ledger.counted.concat(truncated)
-  const unsaved = withoutRanges(truncated, ledger.savedAlready)
-  const all = distinctOffsets(truncated)
-  const open = distinctOffsets(unsaved)
-  const lost = distinctOffsets(withoutRanges(unsaved, ledger.savedBySteps))
-  const committed = all === 0 ? 0 : distinctOffsets(commonRanges(truncated, committedRanges(state, replicas)))
-  // A leader that restarts with the empty log of an earlier total loss does not lose those records a second time.
-  const isSameLoss = change.beginsAgain && ledger.hasBegunAgain && replicaOnBroker(replicas, leader)?.fate === 'kept'
-  const unknownOn = isSameLoss ? change.unknownOn.filter((broker) => broker !== leader) : change.unknownOn
   const leaderLog = replicaOnBroker(replicas, leader)?.log ?? null
+  // If the log begins again, the offsets that only a salvage has must not pass for all that it had.
+  const onlySaved =
+    recovers && !beginsAgain && leaderLog !== null
+      ? ledgers.savedOutside(
+          state,
+          leaderLog,
+          replicas.flatMap(({ held }) => held ?? []),
+        )
+      : NONE
+  const { ranges, truncated, countedBefore, savedAlready, savedBySteps, lost } = ledgers.truncate(
+    state,
+    change.truncated.concat(onlySaved),
+  )
+  const committed = truncated === 0 ? 0 : distinctOffsets(commonRanges(ranges, committedRanges(state, replicas)))
+  // A leader that restarts with the empty log of an earlier total loss does not lose those records a second time.
+  const isSameLoss =
+    beginsAgain &&
+    hasBegunAgain(findPartition(incident.progress.partitions, state)) &&
+    replicaOnBroker(replicas, leader)?.fate === 'kept'
+  const unknownOn = isSameLoss ? change.unknownOn.filter((broker) => broker !== leader) : change.unknownOn
   return {
     topic: state.topic,
     partition: state.partition,
@@ -361,20 +303,20 @@ function effectOf(step: Step, change: Change, ledger: Ledger, isOfflineNow: bool
     leader,
     leaderLog,
     recovers,
-    isOfflineNow,
-    truncated: all,
+    isOfflineNow: findPartition(reading.snapshot.partitions, state)?.leader === null,
+    truncated,
     committed,
     risksCommitted:
-      committed > 0 || (all > 0 && commonRanges(truncated, presumedCommittedRanges(state, replicas)).length > 0),
-    countedBefore: distinctOffsets(commonRanges(truncated, ledger.cut)),
-    savedAlready: all - open,
-    savedBySteps: open - lost,
+      committed > 0 || (truncated > 0 && commonRanges(ranges, presumedCommittedRanges(state, replicas)).length > 0),
+    countedBefore,
+    savedAlready,
+    savedBySteps,
     lost,
     unknownOn,
     lostOn: unknownOn.filter((broker) => isEmptied(replicaOnBroker(replicas, broker))),
     tornOn: unknownOn.filter((broker) => replicaOnBroker(replicas, broker)?.tear === 'unknownLoss'),
     uncomparedOn: unknownOn.filter((broker) => lacksEpochs(leaderLog, replicaOnBroker(replicas, broker))),
-    isLostEntirely: change.beginsAgain && (all === 0 ? !isSameLoss : lost > 0),
+    isLostEntirely: beginsAgain && (truncated === 0 ? !isSameLoss : lost > 0),
   }
 }
 

@@ -2,7 +2,7 @@ import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import { INTERNAL_TOPICS } from '../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
-import { rangesOf } from './log-ranges.js'
+import { rangesOf, unmatchedIn } from './log-ranges.js'
 import type { Progress, SavedRanges, WatchedPartition } from './record.js'
 
 /**
@@ -92,6 +92,24 @@ export function withSalvage(watched: WatchedPartition, folder: string, ranges: r
     saved: [...saved.filter((other) => other.folder !== folder), salvage],
     ...(earlier && { earlier: { ...earlier, cut: withoutRanges(earlier.cut, ranges) } }),
   }
+}
+
+/** The partition once its leader lacks these offsets too. */
+export function withTruncated(watched: WatchedPartition, ranges: readonly LostRange[]): WatchedPartition {
+  return { ...watched, cut: mergeRanges(watched.cut.concat(ofThisIncident(watched, ranges))) }
+}
+
+/** The saved offsets that will await a replay if this log leads. */
+export function savedRangesLackedBy(
+  leader: ReplicaLog,
+  watched: WatchedPartition,
+  missingFolders: ReadonlySet<string>,
+): readonly LostRange[] {
+  const saved = salvagesOf(watched, missingFolders).flatMap(({ ranges }) => ranges)
+  return unmatchedIn(
+    leader,
+    saved.filter(({ epoch }) => epoch !== null),
+  )
 }
 
 /** The offsets that await their replay. Kafka's internal topics are never replayed. */

@@ -67,8 +67,13 @@ export function totalLossOf(
   return isLost ? { at: lost?.at ?? at, leaderEpoch, brokers } : undefined
 }
 
+/** Whether the partition has lost its whole log in this incident, and has had a leader since. */
+export function hasBegunAgain(watched: WatchedPartition | undefined): boolean {
+  return watched?.lost !== undefined && watched.state !== null && hasHadLeaderSince(watched.lost, watched.state)
+}
+
 /** Whether the partition has a leader after the loss of its whole log, or has had one. */
-export function hasHadLeaderSince(lost: Lost, { leader, leaderEpoch }: PartitionState): boolean {
+function hasHadLeaderSince(lost: Lost, { leader, leaderEpoch }: PartitionState): boolean {
   return leader !== null || leaderEpoch > lost.leaderEpoch
 }
 

@@ -1,25 +1,12 @@
-import { rangesToReplay } from '../../incident/ledger.js'
-import { unmatchedIn } from '../../incident/log-ranges.js'
-import type { WatchedPartition } from '../../incident/record.js'
+import { rangesToReplay, salvagesOf, savedRangesLackedBy, withTruncated } from '../../incident/ledger.js'
 import { isLeftOutOfReplay } from '../../incident/recovery-options.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { INTERNAL_TOPICS, knownLeader, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { knownLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { offsetsIn } from '../../kafka/replication/ranges.js'
-import { rankOrder } from '../../kafka/replication/rank.js'
-import { replicaOnBroker } from './partition.js'
+import { type Partition, replicaOnBroker, replicasBestFirst } from './partition.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
-
-/**
- * Whether the partition is offline and its future leader lacks some of the saved records. `leader` is the log of the
- * leader in the forecast. If that log is unknown, the best known log is used. False for Kafka's internal topics.
- */
-function willLackSaved({ topic, logs, saved }: WatchedPartition, state: PartitionState, leader?: ReplicaLog): boolean {
-  if (state.leader !== null || saved.length === 0 || INTERNAL_TOPICS.has(topic)) return false
-  const log = leader ?? logs.map(({ log }) => log).sort(rankOrder(state, 'rank'))[0]
-  return log !== undefined && saved.some(({ ranges }) => unmatchedIn(log, ranges).length > 0)
-}
 
 /** Replays the saved records that the leaders lack, except in the topics that the operator has left out. */
 export function produce({
@@ -29,34 +16,38 @@ export function produce({
   topicsWithSavedTruncation,
   isForecast,
 }: World): ProposedStep | null {
-  const offline = new Set(
-    partitions.filter(({ state }) => state.leader === null).map(({ state }) => partitionName(state)),
-  )
+  const forecast = new Map(partitions.map((partition) => [partitionName(partition.state), partition]))
   // Skip deleted topics, since their records cannot be replayed.
   const existing = incident.progress.partitions.flatMap((watched) => {
     const state = findPartition(reading.snapshot.partitions, watched)
     return state === undefined || isLeftOutOfReplay(incident.progress, watched.topic) ? [] : [{ watched, state }]
   })
   const due = existing
-    .filter(({ watched }) => !offline.has(partitionName(watched)))
+    .filter(({ watched }) => forecast.get(partitionName(watched))?.state.leader !== null)
     .map(({ watched }) => ({ watched, ranges: rangesToReplay(watched, reading.missingFolders) }))
     .filter(({ ranges }) => ranges.length > 0)
-  const leaders = new Map<string, ReplicaLog>()
-  for (const { state, replicas } of isForecast ? partitions : []) {
-    const log = replicaOnBroker(replicas, knownLeader(state.leader))?.log
-    if (log != null) leaders.set(partitionName(state), log)
+  const awaitsReplayOnceLed = ({ watched, state }: (typeof existing)[number]): boolean => {
+    if (state.leader !== null || salvagesOf(watched, reading.missingFolders).length === 0) return false
+    const log = expectedLeaderLog(forecast.get(partitionName(state)))
+    if (log === null) return false
+    const led = withTruncated(watched, savedRangesLackedBy(log, watched, reading.missingFolders))
+    return rangesToReplay(led, reading.missingFolders).length > 0
   }
   const isExpected =
     [...topicsWithSavedTruncation].some((topic) => !isLeftOutOfReplay(incident.progress, topic)) ||
-    (isForecast &&
-      existing.some(({ watched, state }) => willLackSaved(watched, state, leaders.get(partitionName(state)))))
+    (isForecast && existing.some(awaitsReplayOnceLed))
   if (!(reading.isLive || isForecast) || (due.length === 0 && !isExpected)) return null
-  const folders = due
-    .flatMap(({ watched }) => watched.saved.map(({ folder }) => folder))
-    .filter((folder) => !reading.missingFolders.has(folder))
+  const folders = due.flatMap(({ watched }) => salvagesOf(watched, reading.missingFolders).map(({ folder }) => folder))
   const offsets = due.reduce((sum, { ranges }) => sum + offsetsIn(ranges), 0)
   return {
     action: { kind: 'produce', folders: [...new Set(folders)], offsets },
     partitions: due.map(({ watched }) => watched),
   }
+}
+
+/** The log of the leader in the forecast, or the best known log if that one is unread. */
+function expectedLeaderLog(partition: Partition | undefined): ReplicaLog | null {
+  if (partition === undefined) return null
+  const { state, replicas } = partition
+  return replicaOnBroker(replicas, knownLeader(state.leader))?.log ?? replicasBestFirst(state, replicas)[0]?.log ?? null
 }

@@ -1,0 +1,103 @@
+import { PartitionMap } from '../kafka/cluster/partition-map.js'
+import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
+import type { TopicPartition } from '../kafka/cluster/snapshot.js'
+import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
+import { NONE } from '../lib/shared-lists.js'
+import type { PartitionRanges } from './event.js'
+import { ledgerOf, rangesToReplay, savedRangesLackedBy, withSalvage, withTruncated } from './ledger.js'
+import { rangesOf } from './log-ranges.js'
+import { newlyWatched } from './observe-partitions.js'
+import type { Progress, WatchedPartition } from './record.js'
+
+/** What one step adds to a partition's ledger, in offsets. */
+export interface LedgerDifference {
+  readonly truncated: number
+  /** Of `truncated`: the incident's total has them already, since an earlier leader was elected without them. */
+  readonly countedBefore: number
+  /** Of `truncated`: a salvage holds them now. */
+  readonly savedAlready: number
+  /** Of `truncated`: a step of this path saves them. */
+  readonly savedBySteps: number
+  /** The rest of `truncated`. */
+  readonly lost: number
+}
+
+const NO_DIFFERENCE = { ranges: NONE, truncated: 0, countedBefore: 0, savedAlready: 0, savedBySteps: 0, lost: 0 }
+
+interface Forecast {
+  readonly now: WatchedPartition
+  /** The partition with the saves of the whole path, and only the truncations of the steps so far. */
+  later: WatchedPartition
+}
+
+/** The ledgers along a path of steps. The figures of a dry run are their differences, so they follow the summary's rules. */
+export class LedgerForecast {
+  readonly #recorded = new PartitionMap<WatchedPartition>()
+  readonly #changed = new PartitionMap<Forecast>()
+
+  constructor(
+    { partitions }: Progress,
+    private readonly missingFolders: ReadonlySet<string>,
+    plannedSaves: readonly PartitionRanges[],
+  ) {
+    for (const watched of partitions) this.#recorded.set(watched, watched)
+    for (const [index, save] of plannedSaves.entries()) {
+      const forecast = this.#forecastOf(save)
+      forecast.later = withSalvage(forecast.later, `planned save ${index}`, save.ranges)
+    }
+  }
+
+  /** Enters a truncation. A replica that returns later loses the same offsets, so `ranges` has only the new ones. */
+  truncate(
+    partition: TopicPartition,
+    lacked: readonly LostRange[],
+  ): LedgerDifference & { readonly ranges: readonly LostRange[] } {
+    if (lacked.length === 0) return NO_DIFFERENCE
+    const forecast = this.#forecastOf(partition)
+    const { now, later: before } = forecast
+    forecast.later = withTruncated(before, lacked)
+    const ranges = withoutRanges(forecast.later.cut, before.cut)
+    const savedIn = (watched: WatchedPartition): number => {
+      const { saved, replayed } = ledgerOf({ ...watched, cut: ranges }, this.missingFolders)
+      return offsetsIn(saved) + offsetsIn(replayed)
+    }
+    const [truncated, savedAlready, savedLater] = [offsetsIn(ranges), savedIn(now), savedIn(before)]
+    const countedBefore = offsetsIn(commonRanges(ranges, now.cut))
+    return {
+      ranges,
+      truncated,
+      countedBefore,
+      savedAlready,
+      savedBySteps: savedLater - savedAlready,
+      lost: truncated - savedLater,
+    }
+  }
+
+  /**
+   * The saved offsets that a new leader lacks, and that none of the `logs` shows. Example: broker 1 had diverged with
+   * 16-19, which were saved before its disk was replaced. They count as truncated, and are replayed.
+   */
+  savedOutside(partition: TopicPartition, leader: ReplicaLog, logs: readonly ReplicaLog[]): readonly LostRange[] {
+    const now = this.#recorded.get(partition)
+    if (now === undefined) return NONE
+    const lacked = savedRangesLackedBy(leader, this.#changed.get(partition)?.later ?? now, this.missingFolders)
+    return lacked.length === 0 ? NONE : withoutRanges(lacked, now.cut.concat(logs.flatMap(rangesOf)))
+  }
+
+  /** The offsets that await their replay after the steps so far. */
+  replays(): (TopicPartition & { readonly offsets: number })[] {
+    return [...this.#recorded.values()].flatMap((now) => {
+      const later = this.#changed.get(now)?.later
+      const offsets = offsetsIn(rangesToReplay(later ? withTruncated(later, now.cut) : now, this.missingFolders))
+      return offsets === 0 ? [] : { topic: now.topic, partition: now.partition, offsets }
+    })
+  }
+
+  #forecastOf(partition: TopicPartition): Forecast {
+    const now = this.#recorded.get(partition) ?? newlyWatched(partition)
+    const forecast = this.#changed.get(partition) ?? { now, later: { ...now, cut: NONE } }
+    this.#recorded.set(partition, now)
+    this.#changed.set(partition, forecast)
+    return forecast
+  }
+}
