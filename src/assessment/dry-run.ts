@@ -1,6 +1,6 @@
 import type { PartitionRanges } from '../incident/event.js'
 import { type LedgerDifference, LedgerForecast } from '../incident/ledger-forecast.js'
-import { missingFrom, rangesOf } from '../incident/log-ranges.js'
+import { rangesLackedBy, rangesOf } from '../incident/log-ranges.js'
 import { isLeftOutOfReplay } from '../incident/recovery-options.js'
 import { hasBegunAgain } from '../incident/total-losses.js'
 import { mayBeAheadOfLeader } from '../incident/unknown-losses.js'
@@ -209,7 +209,7 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
       }
       case 'copy': {
         const log = index === undefined ? undefined : action.logs[index]
-        return log === undefined ? null : { ...kept, truncated: missingFrom(log.source, rangesOf(log.displaced)) }
+        return log === undefined ? null : { ...kept, truncated: rangesLackedBy(log.source, log.displaced) }
       }
       case 'declare':
       case 'giveUp':
@@ -231,9 +231,6 @@ function unchanged(before: Partition): Change {
 function takeover(before: Partition, leader: Replica | null): Change {
   const { state, replicas } = before
   const log = leader?.log ?? null
-  const losses = replicas.flatMap(({ held }) =>
-    log === null || held === null || held === log ? [] : lossOf(log, held),
-  )
   const last = lastLeader(state)
   // A broker that was killed may have lost records that it had not flushed, whatever its role.
   const isFlushed = leader?.access === 'live' || leader?.isFlushed === true
@@ -249,9 +246,10 @@ function takeover(before: Partition, leader: Replica | null): Change {
   const isUnknown = (replica: Replica): boolean =>
     replica === leader
       ? !isWhole(replica) && (replica.isSuspect || (replica.log === null && replicas.length > 1))
-      : (mayBeAheadOfLeader(replica.broker, state, hasCommitted) && isUnread(replica)) ||
-        losses.some(({ broker, offsets }) => broker === replica.broker && offsets === null)
-  const truncated = losses.flatMap(({ ranges }) => ranges)
+      : (mayBeAheadOfLeader(replica.broker, state, hasCommitted) && isUnread(replica)) || lacksEpochs(log, replica.held)
+  const truncated = replicas.flatMap(({ held }) =>
+    log === null || held === null || held === log ? [] : rangesLackedBy(log, held),
+  )
   return {
     ...unchanged(before),
     leader: leader?.broker ?? null,
@@ -315,13 +313,12 @@ function effectOf(
     unknownOn,
     lostOn: unknownOn.filter((broker) => isEmptied(replicaOnBroker(replicas, broker))),
     tornOn: unknownOn.filter((broker) => replicaOnBroker(replicas, broker)?.tear === 'unknownLoss'),
-    uncomparedOn: unknownOn.filter((broker) => lacksEpochs(leaderLog, replicaOnBroker(replicas, broker))),
+    uncomparedOn: unknownOn.filter((broker) => lacksEpochs(leaderLog, replicaOnBroker(replicas, broker)?.log ?? null)),
     isLostEntirely: beginsAgain && (truncated === 0 ? !isSameLoss : lost > 0),
   }
 }
 
-function lacksEpochs(leaderLog: ReplicaLog | null, replica: Replica | null): boolean {
-  const log = replica?.log ?? null
+function lacksEpochs(leaderLog: ReplicaLog | null, log: ReplicaLog | null): boolean {
   return leaderLog !== null && log !== null && log !== leaderLog && lossOf(leaderLog, log).offsets === null
 }
 

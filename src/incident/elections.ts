@@ -3,6 +3,7 @@ import { type LostRange, mergeRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { changed } from './change-watched.js'
 import type { ElectionFacts } from './event.js'
+import { withTruncated } from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
 
 /** What the report of an election says about one partition. */
@@ -12,7 +13,6 @@ export interface ReportedElection extends ElectionFacts {
   /** When its logs were read for the plan. */
   readonly readAt: Date
   readonly at: Date
-  readonly cut: readonly LostRange[]
   /** The brokers whose logs were not compared with the new leader's. */
   readonly unreadOn: readonly number[]
   /** Null: none of its records was saved. */
@@ -23,16 +23,19 @@ export interface ReportedElection extends ElectionFacts {
 
 export function withElectionFacts(
   watched: WatchedPartition,
-  { confirmed, mayDiffer }: ElectionFacts,
+  { cut, confirmed, mayDiffer }: ElectionFacts,
 ): WatchedPartition {
   return {
-    ...watched,
+    ...withTruncated(watched, cut),
     ...(confirmed.length > 0 && { writtenOff: mergeRanges(confirmed.concat(watched.writtenOff ?? NONE)) }),
     ...(mayDiffer && { mayDiffer }),
   }
 }
 
-/** Adds what the elections' reports say. Ranges are united, so offsets that the record has too count once. */
+/**
+ * Completes an incident that release 0.6 or earlier has begun, since those kept the cost of an election only in its
+ * report. Ranges are united, so offsets that the record has too count once.
+ */
 export function withReportedElections(progress: Progress, elections: readonly ReportedElection[]): Progress {
   if (elections.length === 0) return progress
   // The record takes up each offline partition of a disk that it reads, and drops it only once nothing is lost or unknown.
@@ -44,7 +47,7 @@ export function withReportedElections(progress: Progress, elections: readonly Re
   for (const broker of progress.unreadBrokers) readBrokers.delete(broker)
   const ledAgainAt = new Map(progress.ledAgain?.flatMap(({ at, partitions }) => partitions.map((name) => [name, at])))
   const partitions = changed(progress, elections, (watched, election) => {
-    const { state, readAt, at, cut, unreadOn, salvage, isEmptied } = election
+    const { state, readAt, at, unreadOn, salvage, isEmptied } = election
     const { leaderEpoch } = state
     // A record that has seen the new leader knows more than the plan did, also if it no longer watches the partition.
     const ledAt = ledAgainAt.get(partitionName(election))
@@ -55,7 +58,6 @@ export function withReportedElections(progress: Progress, elections: readonly Re
       ...(isEmptied && !isRecorded && { lost: { at, leaderEpoch, brokers: [] } }),
       ...withElectionFacts(watched, election),
       state: watched.state ?? state,
-      cut: mergeRanges([...watched.cut, ...cut]),
       saved: isNewSalvage ? [...watched.saved, { ...salvage, leaderEpoch }] : watched.saved,
       unknownOn: [...new Set([...watched.unknownOn, ...unknownOn])].sort((a, b) => a - b),
     }

@@ -25,8 +25,10 @@ export interface PartitionRanges extends TopicPartition {
   readonly ranges: readonly LostRange[]
 }
 
-/** What only the election itself knows of a partition. No later reading of the cluster shows it. */
+/** What an election knows of a partition. A later reading may no longer show it. */
 export interface ElectionFacts extends TopicPartition {
+  /** The offsets that the elected leader lacks. */
+  readonly cut: readonly LostRange[]
   /** The offsets that running replicas truncate. The operator has confirmed that. */
   readonly confirmed: readonly LostRange[]
   /** As in `WatchedPartition`. */

@@ -31,11 +31,11 @@ export function isDuring({ id, finishedAt }: Progress, at: Date): boolean {
 export function begun(incident: Incident, reading: Reading, at: Date): Incident {
   const { progress } = incident
   const id = at.toISOString()
-  if (progress.id === null) return { ...incident, progress: { ...progress, id } }
+  if (progress.id === null) return { ...incident, progress: { ...progress, id, recordsElections: true } }
   if (isOpen(progress) || (isRecent(progress, at) && !showsNewOutage(reading, progress))) return incident
   const { earlier = [], ...last } = progress
   const known = isRecent(progress, at) ? knowledgeLeftBy(progress, reading.missingFolders) : NO_PROGRESS
-  return { ...incident, progress: { ...known, id, earlier: [...earlier, last] } }
+  return { ...incident, progress: { ...known, id, recordsElections: true, earlier: [...earlier, last] } }
 }
 
 /** Whether a broker, a log directory, a partition or the quorum has failed since the incident finished. */
@@ -51,14 +51,17 @@ function showsNewOutage({ snapshot }: Reading, { brokers, failedDirs, partitions
   )
 }
 
-/** What is still reported of these incidents: all that a recent one has cost, and the replays that an older one owes. */
+/**
+ * What is still reported of these incidents. That is all their cost while they are recent, or until `recover` has failed
+ * for their loss. Afterwards it is only the replays that they owe.
+ */
 export function stillReported(
   incidents: readonly EarlierIncident[],
   missingFolders: ReadonlySet<string>,
   now: Date,
 ): EarlierIncident[] {
   return incidents
-    .map((one) => (isRecent(one, now) ? accountOf : replaysOwedBy)(one, missingFolders))
+    .map((one) => (isRecent(one, now) || one.hasUnreportedLoss ? accountOf : replaysOwedBy)(one, missingFolders))
     .filter(({ partitions }) => partitions.length > 0)
 }
 

@@ -1,11 +1,19 @@
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
-import { byEpoch } from '../kafka/replication/loss.js'
+import { byEpoch, lossOf } from '../kafka/replication/loss.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
+import { epochsKnownFrom, hasUnknownEpochs } from '../kafka/replication/truncation.js'
 import { NONE } from '../lib/shared-lists.js'
 
 /** The offsets of a log whose leader epochs are known. */
 export function rangesOf(log: ReplicaLog): LostRange[] {
   return byEpoch(log, log.logStartOffset, log.logEndOffset).filter(({ epoch }) => epoch !== null)
+}
+
+/** The offsets of `other` that `leader` lacks. A log without any epoch can only be compared by its end offset. */
+export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {
+  return hasUnknownEpochs(leader) || hasUnknownEpochs(other)
+    ? byEpoch(other, leader.logEndOffset, other.logEndOffset)
+    : lossOf(leader, other).ranges
 }
 
 /** The ranges that are known to have been written before a leader epoch. */
@@ -34,8 +42,7 @@ function agreedEnd(log: ReplicaLog, ranges: readonly LostRange[]): number {
  * its start do not count: retention has deleted them.
  */
 export function unmatchedIn(log: ReplicaLog, ranges: readonly LostRange[]): readonly LostRange[] {
-  const known = log.epochs[0]?.startOffset ?? log.logEndOffset
-  return withoutRanges(within(ranges, Math.max(log.logStartOffset, known), Number.POSITIVE_INFINITY), rangesOf(log))
+  return withoutRanges(within(ranges, epochsKnownFrom(log), Number.POSITIVE_INFINITY), rangesOf(log))
 }
 
 /**
@@ -53,8 +60,9 @@ export function compactedGaps(
 }
 
 /**
- * What was cut stays cut when retention later passes it. It also stays cut if a log that equals the leader's lacks it:
- * the leader then has only a compacted gap there, which it counts to the epoch of the truncated records.
+ * What was cut stays cut where epochs cannot show the opposite, as when retention later passes it. It also stays cut if
+ * a log that equals the leader's lacks it: the leader then has only a compacted gap there, which it counts to the epoch
+ * of the truncated records.
  */
 export function cutFrom(
   leader: ReplicaLog,
@@ -64,5 +72,6 @@ export function cutFrom(
 ): LostRange[] {
   const lacked = (log: ReplicaLog) => within(unmatchedIn(log, before), 0, agreedEnd(leader, rangesOf(log)))
   const inGaps = before.length === 0 ? NONE : known.flatMap(lacked)
-  return mergeRanges([...within(before, 0, leader.logStartOffset), ...inGaps, ...unmatchedIn(leader, held)])
+  const notComparable = within(before, 0, epochsKnownFrom(leader)).concat(before.filter(({ epoch }) => epoch === null))
+  return mergeRanges([...notComparable, ...inGaps, ...unmatchedIn(leader, held)])
 }

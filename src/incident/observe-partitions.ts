@@ -18,7 +18,7 @@ import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
 import { ofThisIncident, securedRangesOf } from './ledger.js'
-import { compactedGaps, cutFrom, missingFrom, olderThan, rangesOf } from './log-ranges.js'
+import { compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy, rangesOf } from './log-ranges.js'
 import { withTruncations } from './observe-truncations.js'
 import type { Reading } from './reading.js'
 import type { Incident, Progress, SeenLog, WatchedPartition } from './record.js'
@@ -316,7 +316,7 @@ function withCutOfTakeover(
   const isFirstLeader = state.leaderEpoch === outage.leaderEpoch + 1
   const lacked = logs
     .filter(({ source }) => isFirstLeader || source === 'disk')
-    .flatMap(({ log, salvageable }) => missingFrom(leader.log, rangesOf(salvageable ?? log)))
+    .flatMap(({ log, salvageable }) => rangesLackedBy(leader.log, salvageable ?? log))
   return lacked.length === 0 ? cut : mergeRanges(cut.concat(lacked))
 }
 

@@ -216,6 +216,7 @@ const progressFields = {
   id: z.iso.datetime().nullable(),
   finishedAt: date.nullable(),
   hasUnreportedLoss: flag,
+  recordsElections: flag,
   servers: z.array(z.string()),
   brokers: z.array(broker),
   failedDirs: z.array(failedDir),

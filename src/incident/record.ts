@@ -27,6 +27,8 @@ export interface Progress {
   readonly finishedAt: Date | null
   /** It has ended with a loss that no one gave up, and no run of `recover` has failed for that yet. */
   readonly hasUnreportedLoss?: true
+  /** Each election has recorded its cost here. Absent: an earlier release has begun the incident. */
+  readonly recordsElections?: true
   /** The incidents before this one that are still reported, oldest first. See earlier-incidents.ts. Absent: none. */
   readonly earlier?: readonly EarlierIncident[]
   /** `host:port` of the cluster, ascending: they identify it while no broker answers. */

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { knowledgeLeftBy } from '../../src/incident/earlier-incidents.js'
 import { ledgerOf, rangesToReplay, savedRangesOf } from '../../src/incident/ledger.js'
 import { stillReported } from '../../src/incident/lifecycle.js'
+import { earlierOutcomesOf } from '../../src/incident/outcome.js'
 import { MAX_PLAIN_PARTITIONS } from '../../src/incident/packed-partitions.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'
 import { progressOf, progressText } from '../../src/incident/record-file.js'
@@ -72,4 +73,11 @@ test.each([1, MAX_PLAIN_PARTITIONS + 1])('an earlier incident of %d partitions i
   const partitions = Array.from({ length }, (_, partition) => ({ ...sample, partition }))
   const value = { ...NO_PROGRESS, earlier: [{ ...FINISHED, hasUnreportedLoss: true as const, partitions }] }
   expect(progressOf(Buffer.from(progressText('c', value)))?.value).toEqual(value)
+})
+
+test('a loss for which no run has failed is reported however old it is', () => {
+  const partitions = [watchedPartition('orders', { logs: [] })]
+  const later = minutesIn(30 * 24 * 60)
+  const earlier = [{ ...FINISHED, partitions, hasUnreportedLoss: true as const }]
+  expect(earlierOutcomesOf({ ...NO_PROGRESS, earlier }, NO_FOLDER, later)).toMatchObject([{ failsRecover: true }])
 })

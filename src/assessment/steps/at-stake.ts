@@ -1,4 +1,4 @@
-import { missingFrom, rangesOf } from '../../incident/log-ranges.js'
+import { rangesLackedBy, rangesOf } from '../../incident/log-ranges.js'
 import {
   forbidsTruncation,
   type RecordSafety,
@@ -33,7 +33,13 @@ export function recordsAtStakeOn(world: World, partition: Partition, replica: Re
   const own = held === null ? NONE : rangesOf(held)
   const log = own.length === 0 ? null : electionCandidateOf(world, partition)?.log
   const isRead = replica.isExact || replica.source !== null
-  return stakeOf(world, partition, broker, log == null ? own : missingFrom(log, own), isRead ? null : 'mayHoldMore')
+  return stakeOf(
+    world,
+    partition,
+    broker,
+    log == null || held === null ? own : rangesLackedBy(log, held),
+    isRead ? null : 'mayHoldMore',
+  )
 }
 
 /** What becomes of an unavailable replica's whole log, which it loses if it follows an emptied leader. */

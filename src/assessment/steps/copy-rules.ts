@@ -1,4 +1,4 @@
-import { missingFrom, rangesOf } from '../../incident/log-ranges.js'
+import { rangesLackedBy } from '../../incident/log-ranges.js'
 import type { CopyTarget } from '../../incident/record.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
@@ -43,7 +43,7 @@ function askForTarget({ hosts }: World, offers: readonly LogCopyOffer[]): Propos
 function saveDisplaced(world: World, broker: number, offers: readonly LogCopyOffer[]): ProposedStep | null {
   const wanted = offers.flatMap(({ partition, source: { held }, targets: [target] }) => {
     if (held === null || target?.held == null || (target.source !== 'disk' && !world.isForecast)) return []
-    const ranges = withoutRanges(missingFrom(held, rangesOf(target.held)), partition.secured)
+    const ranges = withoutRanges(rangesLackedBy(held, target.held), partition.secured)
     return ranges.length === 0 ? [] : [{ partition, ranges }]
   })
   return wanted.length === 0 ? null : saveRangesFromDisk(world, broker, wanted)
@@ -61,7 +61,7 @@ function copyStep(
       ? []
       : [{ topic, topicId, partition, source: source.held, displaced: target.log }]
   })
-  const gained = logs.map(({ source, displaced }) => distinctOffsets(missingFrom(displaced, rangesOf(source))))
+  const gained = logs.map(({ source, displaced }) => distinctOffsets(rangesLackedBy(displaced, source)))
   return {
     action: {
       kind: 'copy',

@@ -1,4 +1,4 @@
-import { rangesOf } from '../../incident/log-ranges.js'
+import { rangesLackedBy, rangesOf } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'
@@ -9,7 +9,6 @@ import {
   mayReturnWithRecords,
   type Partition,
   type Replica,
-  rangesLackedBy,
   replicasAndOldDisksBestFirst,
   replicasBestFirst,
 } from './partition.js'

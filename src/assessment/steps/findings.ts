@@ -1,7 +1,7 @@
-import { missingFrom, olderThan, rangesOf } from '../../incident/log-ranges.js'
+import { olderThan, rangesLackedBy, rangesOf } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState } from '../../kafka/cluster/snapshot.js'
-import { byEpoch, lossOf } from '../../kafka/replication/loss.js'
+import { byEpoch } from '../../kafka/replication/loss.js'
 import { predictedWinner, winnerOrNull } from '../../kafka/replication/predicted-winner.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
@@ -225,12 +225,12 @@ function unsavedOf(
   const replica = replicaOnBroker(replicas, broker)
   const held = replica?.held
   if (replica === null || held == null) return null
-  let lost = leaders === 'all' ? lossOf(emptyLog(broker), held).ranges : NONE
+  let lost = leaders === 'all' ? rangesLackedBy(emptyLog(broker), held) : NONE
   for (const leader of replicas) {
     if (leaders === 'all' || !leaders.includes(leader.broker)) continue
     // A suspect leader whose log is unknown may be empty, so assume that it lacks everything.
     const log = leader.log ?? (leader.isSuspect ? emptyLog(leader.broker) : null)
-    if (log !== null && log !== held) lost = lost.concat(lossOf(log, held).ranges)
+    if (log !== null && log !== held) lost = lost.concat(rangesLackedBy(log, held))
   }
   const from = tailStart(tail, held)
   const diverged = withoutRanges(mergeRanges(lost), secured)
@@ -326,7 +326,7 @@ export function rangesTruncatedOnReturn(
 ): readonly LostRange[] {
   const leaderLog = replicas.find(({ broker }) => broker === state.leader)?.log ?? null
   if (leaderLog === null || held === null) return NONE
-  const lacked = olderThan(state.leaderEpoch, missingFrom(leaderLog, rangesOf(held)))
+  const lacked = olderThan(state.leaderEpoch, rangesLackedBy(leaderLog, held))
   return passedByRetention === null ? lacked : mergeRanges(lacked.concat(passedByRetention))
 }
 

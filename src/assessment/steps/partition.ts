@@ -1,9 +1,8 @@
 import type { ReplicaDataFate } from '../../incident/disks.js'
-import { missingFrom, rangesOf } from '../../incident/log-ranges.js'
+import { rangesLackedBy } from '../../incident/log-ranges.js'
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { sameEpochs } from '../../kafka/cluster/same-reads.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
-import { byEpoch } from '../../kafka/replication/loss.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
 import { isEmptyLog, rankOrder } from '../../kafka/replication/rank.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
@@ -277,23 +276,11 @@ export function seemsUnwritten({ replicas }: Pick<Partition, 'replicas'>): boole
   )
 }
 
-/** Whether both logs have epochs. A log without epochs can only be compared by its end offset. */
-function isComparable(log: ReplicaLog, other: ReplicaLog): boolean {
-  return log.epochs.length > 0 && other.epochs.length > 0
-}
-
-/** The offsets of `other` that `leader` lacks, and that `other` would therefore truncate as its follower. */
-export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {
-  return isComparable(leader, other)
-    ? missingFrom(leader, rangesOf(other))
-    : byEpoch(other, leader.logEndOffset, other.logEndOffset)
-}
-
 /** Whether the log of `other` has records that `log` lacks. False if the log of `other` is unknown. */
 export function lacksRecordsOf(log: ReplicaLog, other: Replica): boolean {
   if (other.log === null) return false
   if (other.log.logEndOffset <= log.logEndOffset && sameEpochs(log.epochs, other.log.epochs)) return false
-  return isComparable(log, other.log)
+  return log.epochs.length > 0 && other.log.epochs.length > 0
     ? rangesLackedBy(log, other.log).length > 0
     : other.log.logEndOffset > log.logEndOffset
 }

@@ -7,7 +7,7 @@ import { brokerDisksLookup } from '../../incident/disks.js'
 import type { DiskLog, IncidentEvent } from '../../incident/event.js'
 import { lookAt } from '../../incident/host-reads.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
-import { missingFrom, rangesOf } from '../../incident/log-ranges.js'
+import { rangesLackedBy } from '../../incident/log-ranges.js'
 import type { StepSummary } from '../../incident/record.js'
 import { needsRemedyBeforeStart, type StartFault } from '../../incident/start-faults.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
@@ -157,7 +157,7 @@ export async function compareDiskWithLeaders(
         : [{ state, log: null, matters: true, ...(isAbsent && { isRecreated: true as const }) }]
     if (log === null) return unknown
     const leader = leaders.get(name) ?? null
-    const matters = leader === null || missingFrom(leader, rangesOf(salvageable ?? log)).length > 0
+    const matters = leader === null || rangesLackedBy(leader, salvageable ?? log).length > 0
     // If there is an `unknown` entry, the incident state tracks the partition, and must keep the log that was read too.
     return [{ ...read, matters: matters || unknown.length > 0 }, ...unknown]
   })

@@ -1,4 +1,5 @@
 import { servedLosses } from '../../assessment/plan/loss-summary.js'
+import type { PlannedPartition } from '../../assessment/plan/plan.js'
 import { electedOf } from '../../election/note-election.js'
 import type { ReportedElection } from '../../incident/elections.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
@@ -39,14 +40,19 @@ export function reportedElectionsOf({ plan, report, salvage, endedAt }: Run): Re
       unreadOn: evidence.replicas.map(({ broker }) => broker).filter((broker) => !isCompared(broker)),
       salvage: salvage === null || saved === 0 ? null : { folder: salvage.folder, ranges: isWhole ? confirmed : [] },
       isEmptied: isAsPlanned && loss.all === true && loss.atLeast > 0,
-      mayDiffer: warnings.some(({ code }) => code === 'divergence'),
+      mayDiffer: mayDiffer({ warnings }),
     }
   })
 }
 
-/** Adds to the incident state what no reading shows. It never rejects, and returns one line if that has failed. */
+function mayDiffer({ warnings }: Pick<PlannedPartition, 'warnings'>): boolean {
+  return warnings.some(({ code }) => code === 'divergence')
+}
+
+/** Adds the cost of an election to the incident state. It never rejects, and returns one line if that has failed. */
 export async function recordElectionFacts(stores: IncidentStores, run: Run): Promise<string[]> {
-  const partitions = reportedElectionsOf(run).filter(({ confirmed, mayDiffer }) => confirmed.length > 0 || mayDiffer)
+  const costly = run.plan.partitions.filter((planned) => planned.loss.atLeast > 0 || mayDiffer(planned))
+  const partitions = reportedElectionsOf({ ...run, plan: { ...run.plan, partitions: costly } })
   if (partitions.length === 0) return []
   return record(stores, run.plan.clusterId, { type: 'elected', partitions, at: run.endedAt }).then(
     () => [],
