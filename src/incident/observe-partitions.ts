@@ -20,11 +20,13 @@ import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from '.
 import { ofThisIncident, securedRangesOf } from './ledger.js'
 import { compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy, rangesOf } from './log-ranges.js'
 import { withTruncations } from './observe-truncations.js'
+import { type Knowledge, knowledgeOf } from './origin/knowledge.js'
+import { emptiedLeaders, isUnwritten } from './origin/unwritten-logs.js'
 import type { Reading } from './reading.js'
 import type { Incident, Progress, SeenLog, WatchedPartition } from './record.js'
 import { brokersWithHarmlessTears } from './torn-logs.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
-import { emptiedLeaders, isUnwritten, type Knowledge, knowledgeOf, passedOver } from './unknown-losses.js'
+import { passedOver } from './unknown-losses.js'
 
 export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
   return {

@@ -5,8 +5,9 @@ import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import { ledgerOf, savedRangesOf, securedRangesOf } from './ledger.js'
 import { olderThan, rangesOf } from './log-ranges.js'
+import type { Knowledge } from './origin/knowledge.js'
+import { beginsAgain } from './origin/log-shapes.js'
 import type { WatchedPartition } from './record.js'
-import type { Knowledge } from './unknown-losses.js'
 
 type Lost = NonNullable<WatchedPartition['lost']>
 
@@ -75,11 +76,6 @@ export function hasBegunAgain(watched: WatchedPartition | undefined): boolean {
 /** Whether the partition has a leader after the loss of its whole log, or has had one. */
 function hasHadLeaderSince(lost: Lost, { leader, leaderEpoch }: PartitionState): boolean {
   return leader !== null || leaderEpoch > lost.leaderEpoch
-}
-
-/** Whether the log starts at offset 0, and has no record from before this epoch. */
-function beginsAgain({ logStartOffset, logEndOffset, epochs: [first] }: ReplicaLog, leaderEpoch: number): boolean {
-  return logStartOffset === 0 && (logEndOffset === 0 || (first?.startOffset === 0 && first.epoch >= leaderEpoch))
 }
 
 /** Whether the partition has lost its whole log, and the salvages do not make up for all that was seen of it. */

@@ -1,5 +1,6 @@
 import type { ReplicaDataFate } from '../../incident/disks.js'
 import { rangesLackedBy } from '../../incident/log-ranges.js'
+import { beganAgain } from '../../incident/origin/log-shapes.js'
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { sameEpochs } from '../../kafka/cluster/same-reads.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
@@ -303,29 +304,6 @@ export function replicasBestFirst(state: PartitionState, replicas: readonly Repl
   }
   const order = rankOrder(state, 'rank')
   return known.toSorted((a, b) => tier(a) - tier(b) || order(a.log, b.log))
-}
-
-/**
- * Whether a log seems to have been emptied and written again: its first epoch is later than the last epoch of another
- * log, and began at offset 0 or among that log's committed records. It no longer counts once its high watermark has
- * reached the end of that other log.
- *
- * A log start of 0 alone proves nothing, because retention and DeleteRecords shorten the epoch history on disk before
- * the new log start is checkpointed. Example: broker 2 was killed then, and returns with offsets 0-399, epoch 3 from
- * 300, and an old high watermark. It is still ahead of broker 1 with offsets 0-199 from epoch 2.
- */
-function beganAgain(log: ReplicaLog, logs: readonly ReplicaLog[]): boolean {
-  const [first] = log.epochs
-  if (log.logStartOffset > 0 || first === undefined) return false
-  // A follower of a compacted log notes an epoch late, so another log may show where the epoch really began.
-  const epochStart = Math.min(
-    ...logs.map(({ epochs }) => epochs.find(({ epoch }) => epoch === first.epoch)?.startOffset ?? first.startOffset),
-  )
-  return logs.some(({ epochs, highWatermark, logEndOffset }) => {
-    const isOlder = (epochs.at(-1)?.epoch ?? first.epoch) < first.epoch
-    const isReplaced = epochStart === 0 || epochStart < (highWatermark ?? logEndOffset)
-    return isOlder && isReplaced && logEndOffset > (log.highWatermark ?? log.logEndOffset)
-  })
 }
 
 /**

@@ -1,4 +1,5 @@
 import { rangesOf } from '../../incident/log-ranges.js'
+import { isSoleIsrLeaderWithSuspectLog } from '../../incident/origin/log-shapes.js'
 import { lastLeader } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
@@ -17,7 +18,7 @@ import { exceedsShare, newestRecords, PRECAUTION_BYTES, PRECAUTION_CAP, precauti
 import { isStartOfStep } from './restart-rules.js'
 import { isLaunched } from './starting-brokers.js'
 import { brokerExaminedBy, type ProposedStep, type RecordsToSave, stepKey } from './step.js'
-import { isSoleIsrLeaderWithSuspectLog, type World } from './world.js'
+import type { World } from './world.js'
 
 interface Wanted {
   readonly partition: Partition

@@ -1,10 +1,10 @@
 import { type BrokersByDeclaration, groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
-import { hasRecordsBeforeEpoch, isTrimmed, logOfLeader } from '../../incident/detectors/held-logs.js'
-import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
-import { isSurelyEmptied, seenEmptyLogLookup } from '../../incident/detectors/seen-empty.js'
+import { logOfLeader } from '../../incident/detectors/held-logs.js'
 import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
 import { givenUpRangesOf, salvagesOf, securedRangesOf, truncatedBelow } from '../../incident/ledger.js'
+import { isSoleIsrLeaderWithSuspectLog } from '../../incident/origin/log-shapes.js'
+import { type RefillEvidence, refillEvidenceOf, showsRefill } from '../../incident/origin/refilled-logs.js'
 import type { Reading } from '../../incident/reading.js'
 import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
@@ -15,10 +15,8 @@ import {
   isCountedOn,
   type PartitionState,
   partitionName,
-  type TopicConfig,
 } from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
-import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
@@ -103,7 +101,7 @@ export function partitionClassOf(
 
 /** Prepares the world of a reading without building its partitions, which takes long on a large cluster. */
 export function lazyWorldOf(reading: Reading, incident: Incident, choices: OperatorChoices): LazyWorld {
-  const { snapshot, alarms, doubts } = reading
+  const { snapshot, doubts } = reading
   const { remembered, progress } = incident
   const disks = brokerDisksLookup(incident)
   // Add the declared brokers: a dead one without replicas is not in the metadata, but its disk may still need a save.
@@ -126,11 +124,10 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
     hosts,
     disks,
     declared: groupBrokersByDeclaration(remembered.declarations),
-    seenEmpty: seenEmptyLogLookup(remembered.seenEmpty),
+    refills: refillEvidenceOf(incident, reading),
     owed: new Set(
       unread.flatMap(({ broker, partitions }) => partitions.map((log) => `${broker} ${partitionName(log)}`)),
     ),
-    leadsEmpty: namesOf(alarms.filter(({ code }) => code === 'emptyLogLeads')),
     doubtful: namesOf(doubts.filter(({ why }) => why !== 'unread')),
   }
   const watched = new PartitionMap<WatchedPartition>()
@@ -180,10 +177,9 @@ interface Facts extends Pick<World, 'classes'> {
   readonly hosts: ReadonlyMap<number, BrokerWithDisks>
   readonly disks: (broker: number) => BrokerDisks
   readonly declared: BrokersByDeclaration
-  readonly seenEmpty: ReturnType<typeof seenEmptyLogLookup>
+  readonly refills: RefillEvidence
   /** The logs that were still unread when another replica was elected, each as "<broker> <partitionName>". */
   readonly owed: ReadonlySet<string>
-  readonly leadsEmpty: ReadonlySet<string>
   readonly doubtful: ReadonlySet<string>
 }
 
@@ -256,7 +252,7 @@ function replicaOf(
   const diskSource = isOnDisk ? 'disk' : null
   const isTrusted = reported !== null || seen?.source === 'disk' || disks.isAsLastRead
   const log = logToLeadWith(broker, fate, isTrusted ? (reported ?? stored?.log ?? null) : null)
-  const isRefilled = fate !== 'kept' || showsRefill(broker, state, name, log, watched, facts)
+  const isRefilled = fate !== 'kept' || showsRefill(broker, state, name, log, watched, facts.refills)
   return {
     broker,
     access: accessOf(isAway, reported === null && evidence !== null),
@@ -313,67 +309,4 @@ function logToLeadWith(broker: number, fate: Replica['fate'], trusted: ReplicaLo
 function accessOf(isAway: boolean, hasNotAnswered: boolean): Replica['access'] {
   if (isAway) return 'away'
   return hasNotAnswered ? 'silent' : 'live'
-}
-
-/**
- * Whether the broker leads a replicated partition as the only ISR member, with a log that looks emptied: it begins at
- * offset 0, in epoch `MIN_EPOCH_OF_EMPTIED_LEADER` or later. A partition first written that late looks the same.
- */
-export function isSoleIsrLeaderWithSuspectLog(
-  broker: number,
-  state: PartitionState,
-  log: ReplicaLog | null,
-  config: TopicConfig | undefined,
-): boolean {
-  if (state.leader !== broker || state.isr.length > 1 || state.replicas.length === 1) return false
-  return log !== null && !isTrimmed(log, config) && (log.epochs[0]?.epoch ?? 0) >= MIN_EPOCH_OF_EMPTIED_LEADER
-}
-
-/**
- * Whether there is evidence that the replica's log was emptied and began again at offset 0.
- *
- * Kafka's metadata does not show this: a broker with a replaced disk recreates its logs, can be elected as the last
- * known leader, and accepts writes. Its log then has the newest epoch and would rank first, although it lacks all older
- * records. Example: broker 2 holds offsets 0-12 from epoch 0. Broker 1 was declared emptied, and leads alone with
- * offsets 0-3 from epoch 5. The log of broker 1 is refilled, and broker 2 must not follow it.
- */
-function showsRefill(
-  broker: number,
-  state: PartitionState,
-  name: string,
-  log: ReplicaLog | null,
-  watched: WatchedPartition | undefined,
-  facts: Facts,
-): boolean {
-  // An alarm reports that an empty log leads, and every member of the ISR has followed that log.
-  if (facts.leadsEmpty.has(name) && state.isr.includes(broker)) return true
-  const seen = facts.seenEmpty(broker, state)
-  // A log that was once seen empty counts as refilled until it shows records from before that time.
-  if (seen !== undefined && isSurelyEmptied(seen)) return log === null || !hasRecordsBeforeEpoch(seen.leaderEpoch, log)
-  const { emptied } = facts.declared
-  // The remaining signs all need a log that begins at offset 0. Each also needs some broker to be declared emptied.
-  const config = facts.reading.snapshot.topicConfigs.get(state.topic)
-  if (log === null || isTrimmed(log, config)) return false
-  const [first] = log.epochs
-  // The partition was seen with records of an epoch that is older than anything in this log.
-  const lacksHistory =
-    (first === undefined ? log.logEndOffset : first.startOffset) === 0 &&
-    watched?.held.some(({ epoch }) => epoch !== null && epoch < (first?.epoch ?? state.leaderEpoch)) === true
-  if (state.leader !== null) {
-    return (
-      emptied.has(broker) &&
-      (isSoleIsrLeaderWithSuspectLog(broker, state, log, config) || (state.leader === broker && lacksHistory))
-    )
-  }
-  if (first === undefined) return isEmptyLog(log) && emptied.has(broker)
-  // A follower that kept its disk is refilled too if it has copied the log of an emptied leader.
-  const isOfEmptied = ({ log: other }: SeenLog): boolean =>
-    emptied.has(other.broker) && other.epochs[0]?.epoch === first.epoch
-  if (lacksHistory && watched.logs.some(isOfEmptied)) return true
-  // Otherwise the log is refilled if a broker of the partition is declared emptied, and the first record's epoch is at
-  // least `MIN_EPOCH_OF_EMPTIED_LEADER` and at most `LATE_EPOCHS` older than the last leader's epoch. An emptied leader
-  // may then have written the whole log.
-  const beginsLate =
-    first.epoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstRecordEpochKind(first.epoch, state.leaderEpoch - 1) !== 'older'
-  return beginsLate && state.replicas.some((id) => emptied.has(id))
 }
