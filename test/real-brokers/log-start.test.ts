@@ -80,18 +80,22 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
     expect(invented.diverging).toEqual([0, 12])
   })
 
-  it('calls the loss unknown; Kafka truncates nothing, and leaves the logs different', async () => {
+  it('finds the loss in the batches; Kafka truncates nothing, and leaves the logs different', async () => {
     const server = ['--bootstrap-server', kafka.bootstrapServers]
     const plan = documentOf(await recovery('plan', '--all-offline-partitions', ...server, '--json'))
     const [planned] = plan.partitions
     expect(planned).toMatchObject({ ...PARTITION, designatedLeader: 2, loss: { known: null } })
-    expect(planned.loss.perReplica).toContainEqual(expect.objectContaining({ broker: 3, offsets: null }))
+    expect(planned.loss.perReplica).toContainEqual(expect.objectContaining({ broker: 3, offsets: 2 }))
     expect(planned.evidence.replicas).toContainEqual(
       expect.objectContaining({
         broker: 2,
         logStartOffset: 0,
-        epochCoverage: 'partial',
-        epochs: [[expect.any(Number), 12]],
+        epochCoverage: 'whole',
+        historyStart: 12,
+        epochs: [
+          [0, 0],
+          [expect.any(Number), 7],
+        ],
       }),
     )
     expect(planned.warnings.map(({ code }: { code: string }) => code)).toContain('divergence')

@@ -1,8 +1,14 @@
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { isCompacted, partitionName } from '../../kafka/cluster/snapshot.js'
 import { internalLossWarning, isInternal, systemTopic } from '../../kafka/cluster/system-topics.js'
-import type { Loss } from '../../kafka/replication/loss.js'
-import { diskLogOn, distinctOffsets, holderText, NOT_WHOLE } from '../../kafka/replication/loss.js'
+import {
+  diskLogOn,
+  distinctOffsets,
+  holderText,
+  type Loss,
+  NOT_WHOLE,
+  rangesBelowHistories,
+} from '../../kafka/replication/loss.js'
 import type { AcceptableCode, PlanningContext } from '../../kafka/replication/planning-context.js'
 import type { Ranking } from '../../kafka/replication/rank.js'
 import { SharedParts, sharedText } from '../../kafka/replication/shared-parts.js'
@@ -40,6 +46,7 @@ export function warningsOf(planned: Chosen, context: PlanningContext): readonly 
     ...notFirst(planned),
     ...lossWarning(planned),
     ...divergence(planned),
+    ...undetectedDivergence(planned),
     ...late(planned),
     ...longestNotFirst(planned),
     ...reassigning(planned, context),
@@ -108,6 +115,16 @@ function divergence({ chosen, loss, ranking }: Chosen): Warning[] {
     return text !== null && (log.broker === chosen.broker || unknown.includes(log.broker))
       ? [{ code: 'divergence', text }]
       : []
+  })
+}
+
+function undetectedDivergence({ chosen, loss, ranking }: Chosen): Warning[] {
+  return loss.perReplica.flatMap(({ broker, ranges }): Warning[] => {
+    if (ranges.length === 0) return []
+    const kept = rangesBelowHistories(ranges, [chosen, ...ranking.eligible.filter((log) => log.broker === broker)])
+    if (kept.length === 0) return []
+    const text = `broker ${broker} may keep ${offsetsText(distinctOffsets(kept))} with other records than broker ${chosen.broker}, because Kafka has dropped their leader epochs; after the election, kafka-recovery status compares the replicas`
+    return [{ code: 'divergence', text }]
   })
 }
 

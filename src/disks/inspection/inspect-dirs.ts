@@ -190,13 +190,14 @@ function withFlaws(loading: LogLoadOutcome, flaws: readonly SegmentFlaw[], { fil
 
 function offsetsOf({ intact, files, context }: StoredLog): InspectedLog['offsets'] {
   const { highWatermark } = context.checkpoints
-  const { logStartOffset, logEndOffset, epochs } = intact
+  const { logStartOffset, logEndOffset, epochs, historyStart } = intact
   return {
     logStartOffset,
     logEndOffset,
     firstSegmentOffset: files.segments[0]?.baseOffset ?? logStartOffset,
     highWatermark: highWatermark === null ? null : Math.min(Math.max(highWatermark, logStartOffset), logEndOffset),
     epochs: [...epochs],
+    ...(historyStart != null && { historyStart }),
     latestEpoch:
       files.epochs.length + epochs.length === 0 ? null : Math.max(...[files.epochs, epochs].map(lastEpochOf)),
     sizeBytes: files.bytes,

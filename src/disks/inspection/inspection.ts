@@ -30,6 +30,8 @@ export const logOffsetsSchema = z
     highWatermark: whole.nullable(),
     /** The leader epochs that have records, ascending. */
     epochs: z.array(z.strictObject({ epoch: whole, startOffset: whole })),
+    /** The start of the epoch checkpoint, if batches lie below it, as after DeleteRecords and a kill. */
+    historyStart: whole.exactOptional(),
     /** The last epoch that the broker knew of, even if it has no records. Null if the log has no epochs. */
     latestEpoch: whole.nullable(),
     sizeBytes: whole,

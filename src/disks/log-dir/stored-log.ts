@@ -90,7 +90,10 @@ export class StoredLog {
     const swapEnd = ((await newestRuns(swaps)).at(-1)?.to ?? -1) + 1
     const logEndOffset = Math.max(end.offset, swapEnd)
     const logStartOffset = Math.min(logEndOffset, logStartOf(files, context))
-    const epochs = (await epochHistoryOf(segments, checkpoint, logStartOffset))
+    const history = await epochHistoryOf(segments, checkpoint, logStartOffset)
+    const historyStart = checkpoint[0]?.startOffset ?? 0
+    const hasOlderBatches = history.some(({ epoch, startOffset }) => epoch !== NO_EPOCH && startOffset < historyStart)
+    const epochs = history
       .map(({ epoch, startOffset }, index) => ({
         epoch,
         startOffset: index === 0 ? logStartOffset : Math.max(startOffset, logStartOffset),
@@ -101,6 +104,7 @@ export class StoredLog {
       logStartOffset,
       logEndOffset,
       epochs,
+      ...(hasOlderBatches && { historyStart }),
       highWatermark: null,
       sizeBytes: files.bytes,
     })
@@ -218,11 +222,14 @@ export class StoredLog {
   }
 }
 
-type DiskOffsets = Pick<ReplicaLog, 'logStartOffset' | 'logEndOffset' | 'epochs' | 'highWatermark' | 'sizeBytes'>
+type DiskOffsets = Pick<
+  ReplicaLog,
+  'logStartOffset' | 'logEndOffset' | 'epochs' | 'historyStart' | 'highWatermark' | 'sizeBytes'
+>
 
 /** Describes a log on a disk in the same form as a log that a running broker reports. */
 export function replicaLogFromDisk(broker: number, folder: string | null, offsets: DiskOffsets): ReplicaLog {
-  const { logStartOffset, logEndOffset, epochs, highWatermark, sizeBytes } = offsets
+  const { logStartOffset, logEndOffset, epochs, historyStart, highWatermark, sizeBytes } = offsets
   const [first, last] = [epochs[0], epochs.at(-1)]
   const isEmpty = logEndOffset <= logStartOffset
   return {
@@ -233,6 +240,7 @@ export function replicaLogFromDisk(broker: number, folder: string | null, offset
     lastWrittenEpoch: last === undefined ? { kind: isEmpty ? 'none' : 'unknown' } : writtenEpoch(last.epoch),
     epochs,
     epochCoverage: epochCoverageOf(isEmpty, first, logStartOffset),
+    ...(historyStart !== undefined && { historyStart }),
     highWatermark,
     sizeBytes,
     logDir: folder,

@@ -18,6 +18,8 @@ interface LogJson {
   readonly epochs: readonly (readonly [epoch: number, startOffset: number])[] | null
   /** `whole`, `partial` (the oldest records have no known epoch), `none`; null: not read. */
   readonly epochCoverage: EpochCoverage | null
+  /** Where the broker's own epoch history starts, if records lie below it. Null: at an unknown offset. */
+  readonly historyStart?: number | null
   readonly highWatermark: number | null
   readonly sizeBytes: number | null
   readonly logDir: string | null
@@ -119,6 +121,7 @@ function logToJson(log: ReplicaLog | undefined): LogJson {
     lastEpoch: log?.lastWrittenEpoch.kind === 'epoch' ? log.lastWrittenEpoch.epoch : null,
     epochs: log?.epochs.map(({ epoch, startOffset }) => [epoch, startOffset] as const) ?? null,
     epochCoverage: log?.epochCoverage ?? null,
+    ...(log?.historyStart !== undefined && { historyStart: log.historyStart }),
     highWatermark: log?.highWatermark ?? null,
     sizeBytes: log?.sizeBytes ?? null,
     logDir: log?.logDir ?? null,

@@ -38,6 +38,7 @@ const logFields = z.object({
   epochs: z.array(z.tuple([epoch, offset])).nullable(),
   /** Absent in files of earlier versions. */
   epochCoverage: z.enum(['whole', 'partial', 'none']).nullable().optional(),
+  historyStart: offset.nullable().exactOptional(),
   highWatermark: offset.nullable(),
   sizeBytes: z.int().min(0).nullable(),
   logDir: z.string().nullable(),
@@ -301,6 +302,7 @@ function logFromJson(broker: number, entry: z.output<typeof logFields>): Replica
         : { kind: logStartOffset === logEndOffset ? 'none' : 'unknown' },
     epochs: epochs.map(([epoch, startOffset]): EpochStart => ({ epoch, startOffset })),
     epochCoverage: entry.epochCoverage ?? coverageOf(logStartOffset, logEndOffset, epochs),
+    ...(entry.historyStart !== undefined && { historyStart: entry.historyStart }),
     highWatermark,
     sizeBytes,
     logDir,

@@ -1,4 +1,4 @@
-import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
+import { type PartitionEvidence, type ReplicaLog, reportedLog, showsDeletion } from '../../kafka/cluster/replica-log.js'
 import {
   isCompacted,
   lastLeader,
@@ -56,12 +56,12 @@ export function firstEpochOfLog(log: ReplicaLog | null): number | null {
  * began, and is no sign that it was emptied.
  *
  * Kafka shortens the epoch history on disk before it checkpoints the new log start. Example: a broker that is killed in
- * between returns with offsets 0-399 and with epoch 3 from 300. That counts like a log start of 300. It does not count
- * if the topic is or may be compacted, because a follower of a compacted log also notes its first epoch late.
+ * between returns with offsets 0-399 and with epoch 3 from 300. That counts like a log start of 300. A follower of a
+ * compacted log also notes its first epoch late, so there it counts only if batches were seen below the history.
  */
 export function isTrimmed(log: ReplicaLog, config: TopicConfig | undefined): boolean {
   const mayBeCompacted = config?.cleanupPolicy == null || isCompacted(config)
-  return log.logStartOffset > 0 || (log.epochCoverage === 'partial' && !mayBeCompacted)
+  return showsDeletion(log) || (log.epochCoverage === 'partial' && !mayBeCompacted)
 }
 
 export function hasRecordsBeforeEpoch(epoch: number, log: ReplicaLog): boolean {

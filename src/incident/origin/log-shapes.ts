@@ -1,4 +1,4 @@
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { type ReplicaLog, showsDeletion } from '../../kafka/cluster/replica-log.js'
 import type { PartitionState, TopicConfig } from '../../kafka/cluster/snapshot.js'
 import { hasRecordsBeforeEpoch, isTrimmed } from '../detectors/held-logs.js'
 import { MIN_EPOCH_OF_EMPTIED_LEADER } from '../detectors/led-to-read.js'
@@ -13,7 +13,7 @@ export function beginsAgain(
 
 /** Whether the log may be that of a new disk, which led from offset 0 after an earlier outage. */
 export function mayHaveBegunAgain(log: ReplicaLog): boolean {
-  return log.logStartOffset === 0 && !hasRecordsBeforeEpoch(MIN_EPOCH_OF_EMPTIED_LEADER, log)
+  return !showsDeletion(log) && !hasRecordsBeforeEpoch(MIN_EPOCH_OF_EMPTIED_LEADER, log)
 }
 
 /**
@@ -41,7 +41,7 @@ export function isSoleIsrLeaderWithSuspectLog(
  */
 export function beganAgain(log: ReplicaLog, logs: readonly ReplicaLog[]): boolean {
   const [first] = log.epochs
-  if (log.logStartOffset > 0 || first === undefined) return false
+  if (showsDeletion(log) || first === undefined) return false
   // A follower of a compacted log notes an epoch late, so another log may show where the epoch really began.
   const epochStart = Math.min(
     ...logs.map(({ epochs }) => epochs.find(({ epoch }) => epoch === first.epoch)?.startOffset ?? first.startOffset),

@@ -1,13 +1,10 @@
 import { ErrorCode, errorName, isRetriable } from '../protocol/error-codes.js'
 import { FetchRecords, LOCAL_LOG_REPLICA_ID } from '../protocol/rpc/fetch.js'
 import { EARLIEST_LOCAL_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
-import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
-import { identityDoubt } from './identity-doubt.js'
 import { listOffsets } from './list-offsets.js'
 import { PartitionMap } from './partition-map.js'
 import type { FetchedRecords, FetchLimits, WantedRecords } from './records.js'
-import type { ClusterSession } from './session.js'
 import { groupByTopic, partitionName } from './snapshot.js'
 
 const NO_RECORDS = Buffer.alloc(0)
@@ -106,30 +103,4 @@ function placeOf({ topic, partition }: WantedRecords) {
 function errorOf(code: number) {
   if (code === ErrorCode.OFFSET_OUT_OF_RANGE) return { kind: 'outOfRange' } as const
   return { kind: 'error', code, text: errorName(code), retriable: isRetriable(code) } as const
-}
-
-/** A connection to each broker for records alone: a broker answers in order, and what is small must not wait behind megabytes. */
-export class RecordLinks {
-  readonly #session: ClusterSession
-  readonly #links = new Map<number, BrokerLink>()
-
-  constructor(session: ClusterSession) {
-    this.#session = session
-  }
-
-  /** @throws TransportError, also where another broker may answer */
-  async to(broker: number): Promise<BrokerLink> {
-    const { connections } = this.#session
-    const main = connections.link(broker)
-    if (main === null) throw new TransportError('connection', `the address of broker ${broker} is not known`, false)
-    const doubt = await identityDoubt(this.#session, broker, main)
-    if (doubt !== null) throw new TransportError('connection', doubt, false)
-    const known = this.#links.get(broker)
-    // A broker that returned elsewhere has another address.
-    if (known !== undefined && known.address === main.address) return known
-    void known?.close()
-    const link = connections.apart(main)
-    this.#links.set(broker, link)
-    return link
-  }
 }

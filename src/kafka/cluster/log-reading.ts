@@ -22,6 +22,8 @@ export interface BrokerReadOptions {
   /** performance.now() at which this broker is late. */
   readonly deadline: number
   readonly replicaLogInfo: ReplicaLogInfo
+  /** Called for each log that starts below its epoch history. */
+  readonly onShortHistory: (partition: PartitionState) => void
   /** This broker's log as it was read before, where it was: what has not changed since is not asked again. */
   readonly before: (partition: PartitionState) => ReplicaLog | undefined
 }

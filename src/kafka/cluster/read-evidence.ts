@@ -173,11 +173,13 @@ async function readBroker(
       const identity = await session.identity(broker, link)
       // Where it could not be asked for, at an address that the operator gave, its logs are shown, and nothing is written (write.ts).
       if (identity.kind === 'wrong') throw new WrongBrokerError(identity.text)
+      const shortHistories: PartitionState[] = []
       const readOptions: BrokerReadOptions = {
         broker,
         history: options.history,
         deadline,
         replicaLogInfo: session.replicaLogInfo,
+        onShortHistory: (partition) => shortHistories.push(partition),
         before: (partition) => logBefore(expected.get(partition), partition, broker),
       }
       const known = options.offlinePlacements?.filter((dir) => dir.broker === broker) ?? []
@@ -190,6 +192,7 @@ async function readBroker(
         ])
         notePlacements(results, [...known, ...logDirs])
       }
+      await session.forgottenEpochs.complete(link, shortHistories, readOptions, results)
     })
     const otherwise = nothing('error', `broker ${broker} left this partition out of its answer`, 'answered')
     return { ...otherwise, results }

@@ -107,6 +107,7 @@ async function readOnce(
     const { partition, start, search, recordSearch, highWatermark } = reading
     if (start === null || search === null) return
     const { lastWrittenEpoch, epochs, epochCoverage } = (recordSearch ?? search).result()
+    if (reportsEpochs && reading.firstEpoch === null && epochs.length > 0) options.onShortHistory(partition)
     results.set(partition, {
       kind: 'read',
       broker,

@@ -23,7 +23,7 @@ export function writtenEpoch(epoch: number): LastWrittenEpoch {
 
 /**
  * For which of a log's records the leader epoch is known. `whole`: for all (also of an empty log). `partial`: the log starts below the first entry of its
- * history, so the epochs of the oldest records are unknown. Seen where a broker was killed after DeleteRecords, and in copies of
+ * history, so the epochs of the oldest records are unknown. Seen where those batches could not be read, and in copies of
  * compacted logs whose oldest records are lost. `none`: for no record.
  */
 export type EpochCoverage = 'whole' | 'partial' | 'none'
@@ -43,11 +43,22 @@ export interface ReplicaLog {
   readonly epochs: readonly EpochStart[]
   /** Does not depend on whether the whole history was read. */
   readonly epochCoverage: EpochCoverage
+  /**
+   * Where the broker's own epoch history starts, if the log has records below it. Their epochs were read from the batches.
+   * DeleteRecords and retention leave such a log if the broker is killed before it has checkpointed the new log start.
+   * Null: it starts somewhere in epoch 0, which no request shows. Absent: no such records were seen.
+   */
+  readonly historyStart?: number | null
   /** Null: not reported. After a crash it is that of the last checkpoint. */
   readonly highWatermark: number | null
   /** Null: not reported. */
   readonly sizeBytes: number | null
   readonly logDir: string | null
+}
+
+/** Whether DeleteRecords or retention has passed the log's first records, even if a kill has brought them back. */
+export function showsDeletion({ logStartOffset, historyStart }: ReplicaLog): boolean {
+  return logStartOffset > 0 || historyStart !== undefined
 }
 
 /**

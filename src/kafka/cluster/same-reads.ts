@@ -61,6 +61,7 @@ function sameLog(a: ReplicaLog, b: ReplicaLog): boolean {
     a.sizeBytes === b.sizeBytes &&
     a.logDir === b.logDir &&
     a.epochCoverage === b.epochCoverage &&
+    a.historyStart === b.historyStart &&
     last.kind === otherLast.kind &&
     (last.kind !== 'epoch' || otherLast.kind !== 'epoch' || last.epoch === otherLast.epoch) &&
     sameEpochs(a.epochs, b.epochs)

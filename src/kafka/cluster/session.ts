@@ -5,6 +5,7 @@ import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import { ClusterQuorum, QUORUM_SOON_MS } from './cluster-quorum.js'
 import { BrokerConnections } from './connections.js'
+import { ForgottenEpochs } from './forgotten-epochs.js'
 import { type Identity, identify } from './identity.js'
 import { type MetadataRead, readMetadata } from './read-metadata.js'
 import type { QuorumRead } from './read-quorum.js'
@@ -39,6 +40,7 @@ interface ComparedViews {
 interface SessionState {
   readonly connections: BrokerConnections
   readonly replicaLogInfo: ReplicaLogInfo
+  readonly forgottenEpochs: ForgottenEpochs
   readonly brokers: Map<number, BrokerState>
   /** Brokers that serve, and have no address on the listener that is asked. */
   notOnListener: ReadonlySet<number>
@@ -85,6 +87,10 @@ export class ClusterSession {
   /** The same session for one read that takes at most so long in all: what has not answered by then has not answered. */
   within(timeMs: number): ClusterSession {
     return new ClusterSession(this.options, this.#state, performance.now() + timeMs)
+  }
+
+  get forgottenEpochs(): ForgottenEpochs {
+    return this.#state.forgottenEpochs
   }
 
   get replicaLogInfo(): ReplicaLogInfo {
@@ -339,7 +345,9 @@ export class ClusterSession {
   }
 }
 
-function connectionsOf(options: SessionOptions): Pick<SessionState, 'connections' | 'replicaLogInfo' | 'quorum'> {
+function connectionsOf(
+  options: SessionOptions,
+): Pick<SessionState, 'connections' | 'replicaLogInfo' | 'forgottenEpochs' | 'quorum'> {
   const connections = new BrokerConnections(
     options.transport,
     options.bootstrapServers,
@@ -347,7 +355,7 @@ function connectionsOf(options: SessionOptions): Pick<SessionState, 'connections
     options.whenAllDown,
   )
   const replicaLogInfo = new ReplicaLogInfo(options.replicaLogInfoApiKey, (id) => connections.furtherLink(id))
-  return { connections, replicaLogInfo, quorum: new ClusterQuorum(connections) }
+  return { connections, replicaLogInfo, forgottenEpochs: new ForgottenEpochs(), quorum: new ClusterQuorum(connections) }
 }
 
 /** Mid-session another cluster answers: a tunnel or a DNS name was moved under us. Nothing read before is valid. */

@@ -9,7 +9,7 @@ import {
   reportedLog,
 } from '../cluster/replica-log.js'
 import { lastLeader } from '../cluster/snapshot.js'
-import type { LostRange } from './ranges.js'
+import { type LostRange, within } from './ranges.js'
 import { SharedParts } from './shared-parts.js'
 import { agreement, type EpochHistory, epochAt, epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
 
@@ -63,6 +63,11 @@ function deletedUpTo({ logStartOffset, epochs: [first] }: EpochHistory, follower
 function mayHaveDiverged({ logStartOffset, epochs: [first] }: EpochHistory, follower: EpochHistory): boolean {
   const isBelow = follower.logStartOffset < Math.min(logStartOffset, epochsKnownFrom(follower))
   return isBelow && first !== undefined && (follower.epochs[0]?.epoch ?? 0) > first.epoch
+}
+
+/** Of the offsets in which these logs differ, those that a follower may keep: Kafka finds no difference below an epoch history. */
+export function rangesBelowHistories(lacked: readonly LostRange[], logs: readonly ReplicaLog[]): LostRange[] {
+  return within(lacked, 0, Math.max(0, ...logs.map(({ historyStart }) => historyStart ?? 0)))
 }
 
 /** What a stopped broker's disk loses when `leader` leads. */
