@@ -1,5 +1,7 @@
 import type { Reading } from '../incident/reading.js'
 import type { Incident } from '../incident/record.js'
+import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
+import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { runAtOnce } from '../lib/slices.js'
 import { adviseSteps } from './steps/advise.js'
 import { NO_CHOICES, type OperatorChoices } from './steps/choices.js'
@@ -33,4 +35,12 @@ export function* assessing(
   // A scene of their own, so that the findings of the forecast are not kept.
   const verdicts = new Verdicts(() => lazyWorldOf(reading, incident, choices), advice.steps)
   return { ...advice, reading, incident, choices, verdicts }
+}
+
+/** The logs of a partition, to be ranked or planned with. Undefined: they were not read. */
+export function rankedEvidenceOf(
+  { reading, verdicts }: Assessment,
+  partition: TopicPartition,
+): PartitionEvidence | undefined {
+  return verdicts.of(partition)?.evidence ?? reading.logs.get(partitionName(partition))
 }

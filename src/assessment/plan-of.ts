@@ -3,10 +3,11 @@ import { emptiedBrokersUnsafeToStart } from '../incident/detectors/seen-empty.js
 import { awaitedStrayHolders } from '../incident/stray-logs.js'
 import type { Capabilities } from '../kafka/cluster/cluster.js'
 import { findPartition } from '../kafka/cluster/partition-map.js'
+import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { AcceptableCode, PlanningContext, Strategy } from '../kafka/replication/planning-context.js'
 import { brokerList } from '../lib/text/wording.js'
-import type { Assessment } from './assessment.js'
+import { type Assessment, rankedEvidenceOf } from './assessment.js'
 import { betterMissingBrokers, betterMissingWarning } from './plan/better-missing.js'
 import { electionsBy, type MethodChoice } from './plan/election-method.js'
 import { type LostLogs, lostLogs } from './plan/election-policy.js'
@@ -14,6 +15,7 @@ import { leadershipOf, NO_PLACEMENT } from './plan/equal-logs.js'
 import { makePlan } from './plan/make-plan.js'
 import type { Placement, Plan, PlannedPartition, Warning } from './plan/plan.js'
 import { type LeaderChoice, skippedAsLed } from './plan/plan-partition.js'
+import { recoveryOrderReason } from './plan/rank-reason.js'
 import { type Selection, selectPartitions } from './plan/select-partitions.js'
 
 /** What the operator asks of a plan. */
@@ -27,6 +29,8 @@ export interface PlanRequest {
   readonly choices?: ReadonlyMap<string, LeaderChoice>
   /** Partitions that have a leader are shown with their logs, too. */
   readonly readLed?: boolean
+  /** Ranks by the rule of KIP-1275 alone, as that KIP's command has to. */
+  readonly ranksByKip?: boolean
 }
 
 /** A plan with what it was made from. */
@@ -44,17 +48,17 @@ export function planOf(
   assessment: Assessment,
   capabilities: Capabilities,
   selection: Selection,
-  { strategy, method, accepted, placement = NO_PLACEMENT, choices, readLed = false }: PlanRequest,
+  { strategy, method, accepted, placement = NO_PLACEMENT, choices, readLed = false, ranksByKip = false }: PlanRequest,
   planId: string,
 ): Planned {
   const { snapshot, logs, planning } = assessment.reading
   const { found, missing } = selectPartitions(selection, snapshot)
   const context = { ...planning, elections: electionsBy(method, capabilities), strategy, accepted }
+  const evidenceOf = (partition: TopicPartition): PartitionEvidence | undefined =>
+    ranksByKip ? logs.get(partitionName(partition)) : rankedEvidenceOf(assessment, partition)
   const plan = makePlan({
     clusterId: snapshot.clusterId,
-    evidences: found.flatMap((state) =>
-      readLed || state.leader === null ? (logs.get(partitionName(state)) ?? []) : [],
-    ),
+    evidences: found.flatMap((state) => (readLed || state.leader === null ? (evidenceOf(state) ?? []) : [])),
     skippedAlready: [
       ...missing,
       ...found.flatMap((state) =>
@@ -67,7 +71,24 @@ export function planOf(
     spread: { ...leadershipOf(snapshot), placement },
     choices: new Map([...draftedLeaders(assessment), ...(choices ?? [])]),
   })
-  return { plan: wordedPlan(plan, assessment), snapshot, capabilities, context, assessment }
+  const partitions = ranksByKip
+    ? plan.partitions.map((planned) => withRankWarning(planned, assessment))
+    : plan.partitions
+  return { plan: wordedPlan({ ...plan, partitions }, assessment), snapshot, capabilities, context, assessment }
+}
+
+/** Warns if the steps would elect another replica than the rule of KIP-1275 does. */
+function withRankWarning(planned: PlannedPartition, assessment: Assessment): PlannedPartition {
+  const order = planned.byHand ? undefined : rankedEvidenceOf(assessment, planned)?.recoveryOrder
+  const best = order?.brokers[0]
+  if (
+    order === undefined ||
+    best === undefined ||
+    [planned.designatedLeader, ...(planned.equalLogs?.brokers ?? [])].includes(best)
+  )
+    return planned
+  const text = `kafka-recovery would elect broker ${best}, because ${recoveryOrderReason(order, planned.designatedLeader)}`
+  return { ...planned, warnings: [{ code: 'otherRanking', text }, ...planned.warnings] }
 }
 
 /** The leaders that were chosen in the console, as far as they still fit the logs. */

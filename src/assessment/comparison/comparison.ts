@@ -137,7 +137,7 @@ export function comparePartition(
     parting: partingOf([...ranking.eligible, ...onDisks]),
     differing: differingAmong(ranking.eligible),
     candidates,
-    whyFirst: rankReason(ranking.eligible, state, context.strategy, lostBySecond),
+    whyFirst: rankReason(ranking.eligible, evidence, context.strategy, lostBySecond),
     kafkaTakes: predictedWinner(state, state.replicas, acceptableAsLeader(state, context.brokers)),
     chosen: choice ?? ranking.eligible[0]?.broker ?? null,
     isByHand,

@@ -24,6 +24,7 @@ const CODE_WORDS: Readonly<Record<SkipCode | WarningCode, string>> = {
   applicationState: 'application state',
   late: 'late',
   longestNotFirst: 'longest not first',
+  otherRanking: 'better leader',
   divergence: 'diverged',
   tiered: 'tiered storage',
   compacted: 'compacted',

@@ -11,7 +11,13 @@ export function leadsEmpty({ designatedLeader, evidence }: PlannedPartition): bo
 }
 
 /** Warnings that are named before all others, the worst first. */
-export const GRAVEST_WARNINGS: readonly WarningCode[] = ['alarmedLeader', 'committedLoss', 'accepted', 'betterMissing']
+export const GRAVEST_WARNINGS: readonly WarningCode[] = [
+  'alarmedLeader',
+  'otherRanking',
+  'committedLoss',
+  'accepted',
+  'betterMissing',
+]
 
 /** How grave electing it is: lower is worse. Committed loss, an empty leader, a missing replica that may hold more, any other loss. */
 function gravityOf(planned: PlannedPartition): number {

@@ -50,6 +50,7 @@ export const WARNING_CODES = [
   'applicationState',
   'late',
   'longestNotFirst',
+  'otherRanking',
   'divergence',
   'tiered',
   'compacted',

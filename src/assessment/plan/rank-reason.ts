@@ -1,7 +1,6 @@
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import type { PartitionState } from '../../kafka/cluster/snapshot.js'
+import type { PartitionEvidence, RecoveryOrder, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { Strategy } from '../../kafka/replication/planning-context.js'
-import { decisiveCriterion, isEmptyLog } from '../../kafka/replication/rank.js'
+import { decisiveCriterion, isEmptyLog, rankOrder } from '../../kafka/replication/rank.js'
 import { brokerList } from '../../lib/text/wording.js'
 import type { EqualLogs, PlannedPartition } from './plan.js'
 import { rankedLogs } from './plan.js'
@@ -12,13 +11,17 @@ import { rankedLogs } from './plan.js'
  * part were not in the log of the newer epoch's leader (KIP-101: followers cut their logs there).
  */
 export function rankReason(
-  [first, second]: readonly ReplicaLog[],
-  state: PartitionState,
+  logs: readonly ReplicaLog[],
+  { state, recoveryOrder }: PartitionEvidence,
   strategy: Strategy,
   /** Offsets that the second would lose if the first led; null: unknown. */
   lost: number | null,
 ): string | null {
+  const [first, second] = logs
   if (first === undefined || second === undefined) return null
+  const overtaken = logs.find((log) => rankOrder(state, strategy)(log, first) < 0)
+  if (recoveryOrder !== undefined && overtaken !== undefined)
+    return `Broker ${first.broker} ranks first, because ${recoveryOrderReason(recoveryOrder, overtaken.broker)}.`
   const before = `Rank: ${first.broker} before ${second.broker}`
   switch (decisiveCriterion(first, second, state, strategy)) {
     case 'class':
@@ -45,13 +48,20 @@ export function rankReason(
   }
 }
 
+/** Why the recovery prefers its first replica to the one that has the newest or longest log, as a clause. */
+export function recoveryOrderReason({ reason }: RecoveryOrder, overtaken: number): string {
+  return reason === 'emptied'
+    ? `the log of broker ${overtaken} began again at offset 0, and lacks the older records`
+    : `broker ${overtaken} would endanger more records of the other replicas`
+}
+
 /** Why this replica was chosen, one sentence. */
 export function choiceReason(planned: PlannedPartition, strategy: Strategy): string {
   if (planned.byHand) return 'Chosen by hand.'
   if (planned.equalLogs !== undefined) return equalLogsText(planned.equalLogs)
   const logs = rankedLogs(planned)
   const lost = planned.loss.perReplica.find(({ broker }) => broker === logs[1]?.broker)?.offsets ?? null
-  return rankReason(logs, planned.evidence.state, strategy, lost) ?? 'The only log that could be read.'
+  return rankReason(logs, planned.evidence, strategy, lost) ?? 'The only log that could be read.'
 }
 
 /** "Equal logs on brokers 2 and 3; fewest leaders." */

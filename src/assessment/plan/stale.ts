@@ -3,11 +3,11 @@ import { leaderText, partitionName } from '../../kafka/cluster/snapshot.js'
 import { lossOf } from '../../kafka/replication/loss.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { acceptableAsLeader, predictedWinner } from '../../kafka/replication/predicted-winner.js'
-import { isEmptyLog, rankReplicas } from '../../kafka/replication/rank.js'
+import { isEmptyLog, rankOrder, rankReplicas } from '../../kafka/replication/rank.js'
 import { hasUnknownEpochs } from '../../kafka/replication/truncation.js'
 import { brokerList, count } from '../../lib/text/wording.js'
 import { unreadReplicas } from './needs-decision.js'
-import type { PlannedPartition } from './plan.js'
+import { type PlannedPartition, rankedLogs } from './plan.js'
 import { plannedDuringMove } from './warnings.js'
 
 /**
@@ -71,7 +71,8 @@ function changedLogs(
   context: Pick<PlanningContext, 'brokers' | 'strategy'>,
 ): string | null {
   const chosen = planned.designatedLeader
-  const ranking = rankReplicas(now, context)
+  // `now` may lack the recovery's order, so a change of rank is judged by the logs alone, on both sides.
+  const ranking = rankReplicas({ state: now.state, replicas: now.replicas, readAt: now.readAt }, context)
   const log = ranking.eligible.find(({ broker }) => broker === chosen)
   if (log === undefined) {
     const reason = ranking.replicas.find(({ broker }) => broker === chosen)?.reason
@@ -82,7 +83,10 @@ function changedLogs(
   const changed = differenceOf(planLog, log)
   if (changed !== null) return changed
   // Measured against the plan, so that a choice by hand is not called stale for what was known when it was made.
-  const outrankedThen = new Set(planned.ranking.filter(outranks(planned.ranking, chosen)).map(({ broker }) => broker))
+  const byLogs = rankOrder(planned.evidence.state, context.strategy)
+  const outrankedThen = new Set(
+    rankedLogs(planned).flatMap((other) => (byLogs(other, planLog) < 0 ? other.broker : [])),
+  )
   const better = ranking.replicas
     .filter(outranks(ranking.replicas, chosen))
     .map(({ broker }) => broker)

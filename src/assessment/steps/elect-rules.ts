@@ -15,6 +15,7 @@ import { electionCandidateOf } from './outlook.js'
 import { lacksRecordsOf, mayReturnWithRecords, type Partition, type Replica, seemsUnwritten } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
 import { missingPermissionText } from './permission.js'
+import { withRecoveryOrder } from './ranking.js'
 import { saveBeforeTruncation } from './save-rules.js'
 import { type AssignmentChange, type ProposedStep, STEP_RISK_CODES, type StepRiskCode } from './step.js'
 import type { World } from './world.js'
@@ -34,14 +35,11 @@ function leaderChoice(designatedLeader: number): LeaderChoice {
  * Plans the election of `leader`, or of the best-ranked replica if `leader` is null. Returns null if the partition has
  * no reported logs to plan from, as after a forecast has changed its state.
  */
-export function plannedElection(
-  { reading }: World,
-  { evidence, choice }: Partition,
-  leader: number | null,
-): DecidedPartition | null {
-  if (evidence === null) return null
-  const planning = withAllRisksAccepted(reading.planning)
-  const isChosen = choice?.kind === 'leader'
+export function plannedElection(world: World, partition: Partition, leader: number | null): DecidedPartition | null {
+  if (partition.evidence === null) return null
+  const evidence = withRecoveryOrder(world, partition, partition.evidence)
+  const planning = withAllRisksAccepted(world.reading.planning)
+  const isChosen = partition.choice?.kind === 'leader'
   return planPartition(
     evidence,
     planning,

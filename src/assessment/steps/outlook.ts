@@ -37,6 +37,8 @@ export class ElectOrWaitCosts {
    * or Kafka determines (see `#isForced`), or else the cheapest live replica. Null if no replica is live.
    */
   readonly election: PricedElection | null
+  /** The broker of the cheapest live replica, whichever one is elected. Null if no replica is live. */
+  readonly cheapest: number | null
   /** Whether the operator has chosen the leader, or Kafka will elect its own pick whichever replica is requested. */
   readonly #isForced: boolean
   readonly #running: readonly Replica[]
@@ -57,6 +59,7 @@ export class ElectOrWaitCosts {
     const forced = byKafka ?? chosen ?? null
     this.#isForced = forced !== null
     this.election = this.#elect(state, this.#running, forced)
+    this.cheapest = (forced === null ? this.election : this.#elect(state, this.#running))?.broker ?? null
   }
 
   /** The cost if no leader is elected before the first broker of `order` starts. Null if that broker has no replica here. */

@@ -1,5 +1,6 @@
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
-import type { PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { type PartitionState, partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import type { Loss } from '../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
 import { NONE } from '../../lib/shared-lists.js'
@@ -8,6 +9,7 @@ import type { PartitionChoice } from './choices.js'
 import { electionRisksToAcknowledge, plannedElection } from './elect-rules.js'
 import { electionCandidateOf } from './outlook.js'
 import { type Partition, type Replica, replicaOnBroker } from './partition.js'
+import { withRecoveryOrder } from './ranking.js'
 import type { Step, StepRiskCode } from './step.js'
 import type { LazyWorld } from './world.js'
 
@@ -44,6 +46,13 @@ export class Verdict {
 
   get replicas(): readonly Replica[] {
     return this.#partition.replicas
+  }
+
+  /** The partition's logs, with the order in which the steps would elect them. */
+  get evidence(): PartitionEvidence | undefined {
+    const { world } = this.#lazyWorld
+    const evidence = world.reading.logs.get(partitionName(this.state))
+    return evidence && withRecoveryOrder(world, this.#partition, evidence)
   }
 
   get choice(): PartitionChoice | null {

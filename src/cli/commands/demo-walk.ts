@@ -70,7 +70,7 @@ async function play({ output }: CommandContext, session: Session, stage: Stage, 
 function demoToJson(before: Assessment, after: Assessment, performed: readonly PerformedStep[]): object {
   const elections = performed.flatMap(({ outcome }) => outcome.election ?? [])
   const plan = {
-    ...(elections[0]?.plan ?? electionPlanOfStep(before.reading, { kind: 'elect', leaders: [] })),
+    ...(elections[0]?.plan ?? electionPlanOfStep(before, { kind: 'elect', leaders: [] })),
     partitions: elections.flatMap((election) => election.plan.partitions),
   }
   const reports = elections.map(({ report }) => report)

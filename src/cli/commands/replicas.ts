@@ -1,6 +1,6 @@
+import { rankedEvidenceOf } from '../../assessment/assessment.js'
 import { historyOf } from '../../assessment/comparison/replica-history.js'
 import { selectPartitions } from '../../assessment/plan/select-partitions.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { rankReplicas } from '../../kafka/replication/rank.js'
 import { systemClock } from '../../lib/clock.js'
 import { lastRecordTimes } from '../../recovery/read/last-record-time.js'
@@ -49,11 +49,11 @@ export const replicas: CommandHandler<ReplicasOptions> = async (context, options
         }),
       )
       .finally(progress.stop)
-    const { snapshot, logs, planning } = assessment.reading
+    const { snapshot, planning } = assessment.reading
     noteProblems(output, snapshot.problems)
     noteAmbiguousNames(context, given, snapshot)
     const selected = selectPartitions(selection, snapshot)
-    const known = selected.found.flatMap((state) => logs.get(partitionName(state)) ?? [])
+    const known = selected.found.flatMap((state) => rankedEvidenceOf(assessment, state) ?? [])
     const partitions = known.map((evidence) => ({
       evidence,
       ranking: rankReplicas(evidence, planning).replicas,

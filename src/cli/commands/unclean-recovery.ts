@@ -61,6 +61,7 @@ export const uncleanRecovery: CommandHandler<UncleanRecoveryOptions> = async (co
     const planned = await planFor(context, connected, selection, options, {
       readLed: showReplicaInfo === true,
       placement,
+      ranksByKip: true,
     })
     noteAmbiguousNames(context, given, planned.snapshot)
     notePlacement(context, placement, planned.snapshot)

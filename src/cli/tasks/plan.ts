@@ -37,7 +37,7 @@ export async function planFor(
   connected: Connected,
   selection: Selection,
   options: RecoveryOptions,
-  overrides: Pick<PlanningOptions, 'choices' | 'readLed' | 'placement'> = {},
+  overrides: Pick<PlanningOptions, 'choices' | 'readLed' | 'placement' | 'ranksByKip'> = {},
 ): Promise<Planned> {
   const progress = startProgress(context.output)
   const planning = { ...planningOptions(options), ...overrides, onProgress: progress.readingLogs }

@@ -3,6 +3,7 @@ import {
   diskLog,
   type EpochCoverage,
   type PartitionEvidence,
+  type RecoveryOrder,
   type ReplicaLog,
   type ReplicaRead,
   reportedLog,
@@ -57,6 +58,8 @@ export interface EvidenceJson {
   readonly offlineReplicas: readonly number[]
   /** In assignment order, every member of the assignment. */
   readonly replicas: readonly ReplicaJson[]
+  /** Why the ranks differ from the rule of KIP-1275. Absent: they do not. */
+  readonly recoveryOrder?: RecoveryOrder
   readonly warnings: readonly Warning[]
   readonly readAt: string
 }
@@ -81,6 +84,7 @@ export function evidenceToJson(
     lastKnownElr: state.lastKnownElr,
     offlineReplicas: state.offlineReplicas,
     replicas: evidence.replicas.map((replica) => replicaToJson(replica, ranked.get(replica.broker), evidence)),
+    ...(evidence.recoveryOrder && { recoveryOrder: evidence.recoveryOrder }),
     warnings,
     readAt: evidence.readAt.toISOString(),
   }

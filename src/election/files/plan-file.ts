@@ -88,6 +88,7 @@ const evidence = z.object({
   lastKnownElr: brokers.nullable(),
   offlineReplicas: brokers,
   replicas: z.array(replica),
+  recoveryOrder: z.object({ brokers, reason: z.enum(['emptied', 'lessHarm']) }).exactOptional(),
   readAt: when,
 })
 
@@ -250,13 +251,20 @@ function skippedFromJson(entry: z.output<typeof skipped>): SkippedPartition {
 
 type EvidenceInFile = z.output<typeof evidence>
 
-function evidenceFromJson({ replicas, readAt, leaderReason, ...state }: EvidenceInFile): PartitionEvidence {
+function evidenceFromJson({
+  replicas,
+  readAt,
+  leaderReason,
+  recoveryOrder,
+  ...state
+}: EvidenceInFile): PartitionEvidence {
   // Led anyway, by a broker that the listener does not show: never to be read back as offline.
   const leader = state.leader === null && leaderReason != null ? 'notOnListener' : state.leader
   return {
     state: { ...state, leader, replicas: replicas.map(({ broker }) => broker) },
     replicas: replicas.map(replicaFromJson),
     readAt: new Date(readAt),
+    ...(recoveryOrder && { recoveryOrder }),
   }
 }
 

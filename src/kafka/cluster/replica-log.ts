@@ -132,4 +132,17 @@ export interface PartitionEvidence {
   readonly replicas: readonly ReplicaRead[]
   /** When it was read. */
   readonly readAt: Date
+  /** Added by the assessment (assessment/steps/ranking.ts). Absent: the logs alone give the order. */
+  readonly recoveryOrder?: RecoveryOrder
+}
+
+/** The order of the running replicas, where the incident shows more than their epochs and end offsets. */
+export interface RecoveryOrder {
+  /** The best leader comes first. */
+  readonly brokers: readonly number[]
+  /**
+   * - emptied: a log with a newer epoch was emptied, and lacks the older records.
+   * - lessHarm: the first one endangers fewer records of the unavailable replicas.
+   */
+  readonly reason: 'emptied' | 'lessHarm'
 }

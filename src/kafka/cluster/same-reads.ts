@@ -31,6 +31,7 @@ export function sameMembers<T>(a: ReadonlySet<T>, b: ReadonlySet<T>): boolean {
 export function sameEvidence(a: PartitionEvidence, b: PartitionEvidence): boolean {
   return (
     sameState(a.state, b.state) &&
+    sameList(a.recoveryOrder?.brokers ?? null, b.recoveryOrder?.brokers ?? null) &&
     (a.replicas === b.replicas ||
       (a.replicas.length === b.replicas.length &&
         a.replicas.every((replica, index) => sameRead(replica, b.replicas[index]))))

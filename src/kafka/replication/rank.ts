@@ -61,7 +61,17 @@ export function eligibleLogs(
     if (reason !== null) onOther?.(broker, reason)
     else if (replica?.kind === 'read') eligible.push(replica)
   }
-  return eligible.length < 2 ? eligible : eligible.sort(rankOrder(state, context.strategy))
+  return eligible.length < 2 ? eligible : eligible.sort(rankOrderIn(evidence, context.strategy))
+}
+
+/** Compares two logs by the order of the recovery, if the evidence has one, and else by the rule of KIP-1275. */
+export function rankOrderIn({ state, recoveryOrder }: PartitionEvidence, strategy: Strategy): Comparison {
+  const byLogs = rankOrder(state, strategy)
+  if (recoveryOrder === undefined || strategy !== 'rank') return byLogs
+  const { brokers } = recoveryOrder
+  const placeOf = ({ broker }: ReplicaLog): number =>
+    brokers.includes(broker) ? brokers.indexOf(broker) : brokers.length
+  return (a, b) => placeOf(a) - placeOf(b) || byLogs(a, b)
 }
 
 function whyNotEligible(

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { Assessment } from '../../assessment/assessment.js'
+import { type Assessment, rankedEvidenceOf } from '../../assessment/assessment.js'
 import { allMark } from '../../assessment/plan/loss-summary.js'
 import { makePlan } from '../../assessment/plan/make-plan.js'
 import type { Plan } from '../../assessment/plan/plan.js'
@@ -26,16 +26,17 @@ import type { ConfirmedStepPorts, StepJob } from './performing.js'
 
 /** Builds the election plan of a step from the logs that the step was based on. It is pure, except for the random plan id. */
 export function electionPlanOfStep(
-  { snapshot, logs, planning }: Reading,
+  assessment: Assessment,
   { leaders, choices = [] }: StepJob<'elect'>['action'],
 ): Plan {
+  const { snapshot, planning } = assessment.reading
   const context = withAllRisksAccepted(planning)
   const byHand = new Set(choices.filter(({ change }) => change === null).map(partitionName))
   const evidences: PartitionEvidence[] = []
   const named = new Map<string, LeaderChoice>()
   for (const { leader, ...partition } of leaders) {
     const name = partitionName(partition)
-    const evidence = logs.get(name)
+    const evidence = rankedEvidenceOf(assessment, partition)
     if (evidence === undefined || leader === null) continue
     evidences.push(evidence)
     const choice = leaderOverrideFor(evidence, context, leader, byHand.has(name))
@@ -59,7 +60,7 @@ export async function performElect(
 ): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs, stop, onEvent } = performer
   const { reading } = assessment
-  const plan = electionPlanOfStep(reading, action)
+  const plan = electionPlanOfStep(assessment, action)
   const election: ElectionJob = {
     plan,
     context: withAllRisksAccepted(reading.planning),

@@ -32,7 +32,7 @@ export interface VerdictSummary {
   readonly code: SkipCode | null
   /** The log that would lead if nothing were chosen by hand. Null: no replica can be elected. */
   readonly best: ReplicaLog | null
-  /** The steps prefer `best` to the log that ranks first. */
+  /** Kafka elects `best` for its role, although another log ranks first. */
   readonly overridesRank: boolean
   /** What an election loses now, under the leader that was chosen by hand if there is one. */
   readonly loss: ShownLoss | null

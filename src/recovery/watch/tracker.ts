@@ -3,12 +3,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { sameEvidence, sameState } from '../../kafka/cluster/same-reads.js'
-import {
-  type ClusterSnapshot,
-  type PartitionState,
-  partitionName,
-  type TopicPartition,
-} from '../../kafka/cluster/snapshot.js'
+import type { ClusterSnapshot, PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { groupsOf, NO_VERDICT, type OfflinePartition, type OfflineSince, type Outage, summaryOf } from './outage.js'
 
@@ -116,7 +111,7 @@ export class Tracker {
     await eachInSlices(this.#all, sharedSlices, 8, (tracked) => {
       const { shown } = tracked
       const verdict = verdicts.of(shown)
-      const evidence = reading.logs.get(partitionName(shown))
+      const evidence = verdict?.evidence
       if (verdict === undefined || evidence?.state.topicId !== shown.state.topicId) return
       const outdated = tracked.assessedVersion !== tracked.version || !sameState(evidence.state, shown.state)
       const isSame = outdated === shown.outdated && shown.evidence !== null && sameEvidence(shown.evidence, evidence)

@@ -119,7 +119,7 @@ describe.each(withoutSilent(scenarios, 'slow-and-silent', 'no quorum'))('%s', (_
       connect(servers).then((cluster) => readStatus(cluster, DURATION_MS)),
     ])
     const spread = { ...leadershipOf(plan.snapshot), placement: NO_PLACEMENT }
-    // `plan` goes by rank, and the console by the steps where those prefer another log.
+    // Where Kafka insists on another replica, `plan` reports that as an obstacle, and the console shows Kafka's pick.
     const byRank = { ...outage, partitions: outage.partitions.map((one) => ({ ...one, overridesRank: false })) }
     expect(planned(planOfAll(byRank, { spread }))).toEqual(planned(plan.plan))
     expect(alarmsOf(status.alarms)).toEqual(alarmsOf(plan.assessment.reading.alarms))
