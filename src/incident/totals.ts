@@ -24,6 +24,8 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly unknownOn: readonly number[]
   /** Of those, the brokers that lost their disk. Absent: none. */
   readonly lostOn?: readonly number[]
+  /** Offsets of `cut` that are gone, and that no one has given up. Absent: none. */
+  readonly lost?: number
   /** Offsets of `cut` that are not saved, and were given up or lost with their disks. Absent: none. */
   readonly givenUp?: number
   /** Offsets of `cut` that are neither saved nor given up, and that offline replicas held when last read. Absent: none. */
@@ -132,6 +134,7 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
     safety: safetyOf({ known: cut, unread: mayHoldMore ? 'mayHoldMore' : null, saved, givenUp: ledger.givenUp }).kind,
     unknownOn,
     ...(lostOn.length > 0 && { lostOn }),
+    ...(ledger.lost.length > 0 && { lost: offsetsIn(ledger.lost) }),
     ...(ledger.givenUp.length > 0 && { givenUp: offsetsIn(ledger.givenUp) }),
     ...(ledger.onDisk.length > 0 && {
       stillHeld: { offsets: offsetsIn(ledger.onDisk), brokers: brokersHolding(watched, ledger.onDisk) },

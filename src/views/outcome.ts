@@ -1,7 +1,7 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { type OutcomeKind, shownOutcomes } from '../incident/outcome.js'
 import { counted } from '../lib/text/wording.js'
-import { earlierIncidentLine, outcomeLines } from './incident-summary-parts.js'
+import { earlierIncidentLine, outcomeLines } from './cost-facts.js'
 
 /** The losses and doubts of this incident and of earlier ones. They stand above the state of the cluster. */
 export function shownOutcomeLines(assessment: Assessment): string[] {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
+import { totalLossLine } from '../../src/views/cost-facts.js'
 import { incidentSummaryOf } from '../../src/views/incident-summary.js'
-import { summaryDocument, summaryLines, totalLossLine } from '../../src/views/incident-summary-parts.js'
+import { summaryDocument, summaryLines } from '../../src/views/incident-summary-parts.js'
 import { plainText } from '../../src/views/lines.js'
 import { documentText } from '../../src/views/render.js'
 import { labelled } from '../../src/views/steps-text.js'

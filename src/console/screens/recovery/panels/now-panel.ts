@@ -6,7 +6,7 @@ import { type OutcomeKind, shownOutcomes } from '../../../../incident/outcome.js
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
-import { earlierIncidentLine, totalLossLine } from '../../../../views/incident-summary-parts.js'
+import { earlierIncidentLine, totalLossLine } from '../../../../views/cost-facts.js'
 import type { Token } from '../../../../views/layout/line.js'
 import { type Line, lineWidth, type Span, span } from '../../../../views/layout/line.js'
 import { sentenceLines } from '../../../../views/layout/sentence.js'

@@ -4,7 +4,7 @@ import { endsByItself } from '../../../../assessment/steps/step.js'
 import { STEP_PHASES } from '../../../../assessment/steps/traits.js'
 import type { IncidentTotals } from '../../../../incident/totals.js'
 import { count, counted } from '../../../../lib/text/wording.js'
-import { goneOffsets, uncertainOf } from '../../../../views/incident-summary-parts.js'
+import { uncertainOf } from '../../../../views/cost-facts.js'
 import { type Line, lineWidth, type Span, span, type Token, withRight } from '../../../../views/layout/line.js'
 import { clauseWithin } from '../../../../views/layout/sentence.js'
 import { phaseName, phaseSummary } from '../../../../views/phases.js'
@@ -84,7 +84,9 @@ function totalsLine(totals: IncidentTotals | undefined): Line {
 /** Offsets count from when their leader lacks them. A stopped broker's disk may still hold them, until a step saves them. */
 function cutParts({ cut, saved, partitions }: IncidentTotals): readonly (Span | string)[] {
   const offsets = counted(cut, 'offset')
-  const isAnyGone = partitions.some((entry) => goneOffsets(entry) > 0)
+  const isAnyGone = partitions.some(
+    ({ lost, givenUp, salvageMissing }) => (lost ?? givenUp ?? salvageMissing) !== undefined,
+  )
   const truncated = span(isAnyGone ? 'offline' : 'plain', `${offsets} truncated`)
   return [
     cut > saved && !isAnyGone ? span('warning', `leaders lack ${offsets}`) : truncated,

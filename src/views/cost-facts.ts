@@ -1,0 +1,223 @@
+import { partitionsText } from '../assessment/steps/text.js'
+import type { Outcome } from '../incident/outcome.js'
+import { type IncidentTotals, lostWithoutConsent, type PartitionTotals, type TotalLoss } from '../incident/totals.js'
+import { INTERNAL_TOPICS, partitionName, someNames } from '../kafka/cluster/snapshot.js'
+import { lossEffects, REMOTE_METADATA } from '../kafka/cluster/system-topics.js'
+import { groupBy } from '../lib/groups.js'
+import { brokerList, count, counted, offsetsText, utcText } from '../lib/text/wording.js'
+import { consumerFacts } from './consumers.js'
+import type { Fact } from './document.js'
+
+// The statements about an incident's cost, which the summary and the state of the cluster share.
+
+export const LOST_ENTIRELY = 'LOST ENTIRELY'
+
+/** "audit-0 (began again at offset 0; the data of brokers 1 and 2 is lost)". Null: there is no total loss. */
+export function totalLossText(losses: readonly TotalLoss[]): string | null {
+  const groups = [...groupBy(losses, ({ isOffline }) => isOffline)].map(([isOffline, some]) => {
+    const brokers = [...new Set(some.flatMap((loss) => loss.brokers))].sort((a, b) => a - b)
+    const cause = brokers.length === 0 ? '' : `; the data of ${brokerList(brokers)} is lost`
+    return `${someNames(some)} (${isOffline ? 'no replica has any records left' : 'began again at offset 0'}${cause})`
+  })
+  return groups.length === 0 ? null : groups.join('; ')
+}
+
+/** The sentence that stands above every summary. Null: there is no total loss. */
+export function totalLossLine(losses: readonly TotalLoss[]): string | null {
+  const text = totalLossText(losses)
+  return text === null ? null : `${LOST_ENTIRELY}: ${text}.`
+}
+
+/** What an outcome leaves wrong or in doubt, one sentence each. While steps are left, those are only the records that are gone. */
+export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
+  const doubts = unknownPartitionTexts(totals).map(unknownFact)
+  const wrong = finishedAt === null ? goneFacts(totals) : [...lossFacts(totals), ...doubts]
+  const lost = totalLossLine(totals.lostEntirely)
+  const owing = finishedAt === null ? [] : totals.partitions.filter(({ unreplayed }) => unreplayed !== undefined)
+  const folders = [...new Set(owing.flatMap((entry) => entry.folders))]
+  return [
+    ...(lost === null ? [] : [lost]),
+    ...wrong.map(([label, text]) => `${label}: ${text}.`),
+    ...(folders.length === 0 ? [] : [`Saved in ${folders.join(' and ')}`]),
+  ]
+}
+
+export function earlierIncidentLine(outcome: Outcome): string {
+  const end = outcome.finishedAt === null ? '' : ` that ended at ${utcText(outcome.finishedAt)}`
+  return `From the earlier incident${end}: ${outcomeLines(outcome).join(' ')}`
+}
+
+function unknownFact(text: string): Fact {
+  return ['Unknown', text, 'unknown']
+}
+
+/** The truncated records that are not in their topics again, and the values that a replay has replaced. */
+function lossFacts(totals: IncidentTotals): Fact[] {
+  const left = unreplayedText(totals)
+  return [
+    ...notSavedFacts(totals),
+    ...overwrittenTexts(totals).map((text): Fact => ['Overwritten', text, 'danger']),
+    ...(left === null ? [] : [['Not replayed', left, 'warning'] as const]),
+  ]
+}
+
+export function costFacts(totals: IncidentTotals): Fact[] {
+  const losing = [...totals.lostEntirely, ...totals.partitions.filter(({ cut }) => cut > 0), ...uncertainOf(totals)]
+  return [
+    ['Truncated', truncatedText(totals)],
+    ['Replayed', replayedText(totals)],
+    ...lossFacts(totals),
+    ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
+    ...[...unknownPartitionTexts(totals), ...unknownExtentTexts(totals)].map(unknownFact),
+    ...consumerFacts(totals.consumers),
+  ]
+}
+
+function truncatedText({ cut, saved, unknown, lostEntirely, partitions, unreadBrokers }: IncidentTotals): string {
+  const isExact = unknown + lostEntirely.length === 0
+  if (cut === 0 && !isExact) return 'unknown'
+  if (cut === 0) return unreadBrokers.length === 0 ? 'nothing' : 'nothing in the logs that were read'
+  const where = counted(partitions.filter((entry) => entry.cut > 0).length, 'partition')
+  const kept = saved === cut ? 'all' : saved === 0 ? 'none' : count(saved)
+  return `${isExact ? '' : 'at least '}${offsetsText(cut)} in ${where}, ${kept} of them saved`
+}
+
+/** The fact with the sum of these offsets and their partitions before its text. Empty if there are none. */
+function offsetsFact(
+  among: readonly PartitionTotals[],
+  offsetsOf: (entry: PartitionTotals) => number,
+  [label, why, token]: Fact,
+): Fact[] {
+  const some = among.filter((entry) => offsetsOf(entry) > 0)
+  const offsets = some.reduce((sum, entry) => sum + offsetsOf(entry), 0)
+  return some.length === 0 ? [] : [[label, `${offsetsText(offsets)} of ${someNames(some)}${why}`, token ?? 'plain']]
+}
+
+/** The records that are gone, and that no one has given up. */
+function goneFacts(totals: IncidentTotals): Fact[] {
+  const { partitions } = totals
+  return [
+    ...offsetsFact(lostWithoutConsent(totals), ({ lost = 0 }) => lost, [
+      'NOT SAVED',
+      ', which no one has given up',
+      'danger',
+    ]),
+    ...offsetsFact(partitions, inMissingSalvage, ['SALVAGE MISSING', missingFoldersText(partitions), 'danger']),
+  ]
+}
+
+/** The records that no salvage holds, by whether they can still be saved, and whether the operator has given them up. */
+function notSavedFacts(totals: IncidentTotals): Fact[] {
+  const { partitions } = totals
+  const holders = [...new Set(partitions.flatMap(({ stillHeld }) => stillHeld?.brokers ?? []))].sort((a, b) => a - b)
+  const where = `, last seen in offline replicas on ${brokerList(holders)}`
+  return [
+    ...goneFacts(totals),
+    ...offsetsFact(partitions, ({ stillHeld }) => stillHeld?.offsets ?? 0, ['Not saved yet', where, 'warning']),
+    ...offsetsFact(partitions, ({ givenUp = 0 }) => givenUp, ['Given up', '', 'warning']),
+  ]
+}
+
+function inMissingSalvage({ salvageMissing }: PartitionTotals): number {
+  return salvageMissing?.offsets ?? 0
+}
+
+function missingFoldersText(partitions: readonly PartitionTotals[]): string {
+  const folders = [...new Set(partitions.flatMap(({ salvageMissing }) => salvageMissing?.folders ?? []))]
+  const copy = folders.length === 1 ? 'Copy the folder back to that path' : 'Copy the folders back to those paths'
+  return `, saved in ${folders.join(' and ')}, which this machine cannot open. ${copy}, and run recover again`
+}
+
+function replayedText({ produced, partitions }: IncidentTotals): string {
+  const needless = partitions.reduce(
+    (sum, { saved, produced: sent, unreplayed = 0 }) => sum + Math.max(0, saved - sent - unreplayed),
+    0,
+  )
+  const rest = `; ${counted(needless, 'saved offset')} needed no replay (sent again by a producer, superseded, or without data)`
+  return `${counted(produced, 'record')}${needless === 0 ? '' : rest}`
+}
+
+const OVERWRITTEN = {
+  overwritten: (keys: number, names: string) =>
+    `the replay has left an older value on ${counted(keys, 'key')} of ${names}; run "salvage produce FOLDER", which writes the newest values again`,
+  maybeOverwritten: (keys: number, names: string) =>
+    `the replay may have replaced the newer values of up to ${counted(keys, 'key')} of ${names}, and Kafka cleaned the log before that could be checked; "salvage produce FOLDER --dry-run" lists the offsets`,
+}
+
+function overwrittenTexts({ partitions }: IncidentTotals): string[] {
+  return (['overwritten', 'maybeOverwritten'] as const).flatMap((kind) => {
+    const some = partitions.filter((partition) => (partition[kind] ?? 0) > 0)
+    const keys = some.reduce((sum, partition) => sum + (partition[kind] ?? 0), 0)
+    return some.length === 0 ? [] : OVERWRITTEN[kind](keys, someNames(some))
+  })
+}
+
+/** Null: no saved offset is still to be replayed. */
+function unreplayedText({ partitions }: IncidentTotals): string | null {
+  const left = partitions.filter(({ unreplayed = 0 }) => unreplayed > 0)
+  const savedOf = (isInternal: boolean): number =>
+    left.reduce(
+      (sum, { topic, unreplayed = 0 }) => sum + (INTERNAL_TOPICS.has(topic) === isInternal ? unreplayed : 0),
+      0,
+    )
+  const [ordinary, internal] = [savedOf(false), savedOf(true)]
+  const names = someNames(left.filter(({ topic }) => !INTERNAL_TOPICS.has(topic)))
+  const isOfGroups = left.some(({ topic }) => INTERNAL_TOPICS.has(topic) && topic !== REMOTE_METADATA)
+  const effect = isOfGroups ? ', so consumers may read records again' : ''
+  const parts = [
+    ...(ordinary === 0
+      ? []
+      : [`${counted(ordinary, 'saved offset')} of ${names} ("salvage produce FOLDER" replays them, or says why not)`]),
+    ...(internal === 0 ? [] : [`${offsetsText(internal)} of internal topics${effect}`]),
+  ]
+  return parts.length === 0 ? null : parts.join('; ')
+}
+
+/** The partitions that may have lost records with an unread replica, without those that are known to have lost all. */
+export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): PartitionTotals[] {
+  const lost = new Set(lostEntirely.map(partitionName))
+  return partitions.filter((entry) => entry.unknownOn.length > 0 && !lost.has(partitionName(entry)))
+}
+
+/** Each partition that may have lost records, or whose replicas may differ, with the cause. */
+function unknownPartitionTexts(totals: IncidentTotals): string[] {
+  const { mayDiffer = [] } = totals
+  const uncertain = uncertainOf(totals)
+  const mayHaveLost = (brokersOf: (entry: PartitionTotals) => readonly number[], one: string, many: string) => {
+    const some = uncertain.filter((entry) => brokersOf(entry).length > 0)
+    const brokers = [...new Set(some.flatMap(brokersOf))].sort((a, b) => a - b)
+    const cause = (brokers.length === 1 ? one : many).replace('%', brokerList(brokers))
+    const whose = some.length === 1 ? 'its' : 'their'
+    const named = some.length > 2 ? ` (${someNames(some)})` : ''
+    return some.length === 0 ? [] : [`${partitionsText(some)} may have lost ${whose} newest records${cause}${named}`]
+  }
+  const differ = `the replicas of ${someNames(mayDiffer)} may hold different records at their oldest offsets, where leader epochs are missing. Kafka does not repair that, so a change of leader can change what consumers read there`
+  return [
+    ...mayHaveLost(({ lostOn = [] }) => lostOn, ' when % lost its disk', ' when % lost their disks'),
+    ...mayHaveLost(
+      (entry) => (entry.lostOn === undefined ? entry.unknownOn : []),
+      ': the log on % was not read, or is damaged',
+      ': the logs on % were not read, or are damaged',
+    ),
+    ...(mayDiffer.length === 0 ? [] : [differ]),
+  ]
+}
+
+/** What else the totals leave out: the size of a total loss, and the brokers whose logs were not compared. */
+function unknownExtentTexts(totals: IncidentTotals): string[] {
+  const { lostEntirely, unreadBrokers } = totals
+  const named = new Set([
+    ...uncertainOf(totals).flatMap(({ unknownOn }) => unknownOn),
+    ...lostEntirely.flatMap(({ brokers }) => brokers),
+  ])
+  // A broker that is named for one partition may have truncated others too, so it stays in this list.
+  const logs = unreadBrokers.some((broker) => named.has(broker)) ? 'any other logs' : 'the logs'
+  const caveat = unreadBrokers.every((broker) => named.has(broker))
+    ? ''
+    : '. Nothing shows a loss there, but an earlier unclean election or a killed leader can have caused one'
+  const unread = `${logs} on ${brokerList(unreadBrokers)} were not compared with the leaders${caveat}`
+  return [
+    ...(lostEntirely.length === 0 ? [] : [`nothing shows how many records ${partitionsText(lostEntirely)} held`]),
+    ...(unreadBrokers.length === 0 ? [] : [unread]),
+  ]
+}
