@@ -3,6 +3,7 @@ import { NONE, orNone } from '../lib/shared-lists.js'
 import { ledgerOf, rangesToReplay } from './ledger.js'
 import { newlyWatched } from './observe-partitions.js'
 import { type EarlierIncident, NO_PROGRESS, type Progress, type SavedRanges, type WatchedPartition } from './record.js'
+import { openFindingsOf, withoutFindings } from './replica-checks.js'
 import { isInTotals } from './totals.js'
 import { isPending } from './truncation.js'
 
@@ -58,6 +59,8 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
     unknownOn: orNone(unknownOn.filter(isOnDisk)),
     ...(writtenOff && { writtenOff }),
     ...(damaged && { damaged }),
+    ...(watched.deleted && { deleted: watched.deleted }),
+    ...openFindingsOf(watched),
     ...(truncations.length > 0 && { truncations }),
     ...(isUnwritten && { isUnwritten }),
     ...((closed.length > 0 || earlier !== undefined) && {
@@ -75,7 +78,8 @@ export function accountOf(incident: EarlierIncident, missingFolders: ReadonlySet
   const { id, finishedAt, hasUnreportedLoss } = incident
   const partitions = incident.partitions
     .filter((watched) => isInTotals(watched, missingFolders))
-    .map(({ commits: _, truncations: __, ...watched }) => {
+    .map((entry) => {
+      const { commits: _, truncations: __, ...watched } = withoutFindings(entry)
       const { onDisk } = ledgerOf(watched, missingFolders)
       return { ...watched, logs: NONE, cut: withoutRanges(watched.cut, onDisk) }
     })
@@ -86,7 +90,9 @@ export function accountOf(incident: EarlierIncident, missingFolders: ReadonlySet
 export function replaysOwedBy(incident: EarlierIncident, missingFolders: ReadonlySet<string>): EarlierIncident {
   const partitions = incident.partitions.flatMap((watched) => {
     const cut = rangesToReplay(watched, missingFolders)
-    return cut.length === 0 ? [] : { ...newlyWatched(watched), cut, saved: watched.saved }
+    return cut.length === 0
+      ? []
+      : { ...newlyWatched(watched), cut, saved: watched.saved, ...(watched.deleted && { deleted: watched.deleted }) }
   })
   return { ...NO_PROGRESS, id: incident.id, finishedAt: incident.finishedAt, partitions }
 }

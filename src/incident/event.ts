@@ -16,6 +16,7 @@ import type {
   Incident,
   Progress,
   RecoveryOptions,
+  ReplicaCheck,
   StepResult,
   StepSummary,
   WatchedPartition,
@@ -151,6 +152,12 @@ export type IncidentEvent = { readonly at: Date } & (
       readonly partitions: readonly TopicPartition[]
     }
   | { readonly type: 'copyTried'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
+  | {
+      readonly type: 'replicasCompared'
+      readonly partitions: readonly (TopicPartition & { readonly check: ReplicaCheck })[]
+    }
+  /** The leaders of these partitions no longer serve their deleted records. */
+  | { readonly type: 'deletedAgain'; readonly partitions: readonly TopicPartition[] }
   | { readonly type: 'groupsRead'; readonly reading: GroupsReading }
   /** Recorded before the offsets are committed, and again with `isDone`. */
   | { readonly type: 'groupMoves'; readonly moves: readonly GroupMove[]; readonly isDone: boolean }

@@ -11,9 +11,11 @@ import {
   sameTopic,
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
+import { rangesBelowHistories } from '../kafka/replication/loss.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
+import { withDeletions } from './deletions.js'
 import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
@@ -188,6 +190,9 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
     sameLists(before.produced, after.produced, isSameRange) &&
     sameLists(before.unknownOn, after.unknownOn, Object.is) &&
     sameLists(before.lostOn ?? NONE, after.lostOn ?? NONE, Object.is) &&
+    sameLists(before.deleted ?? NONE, after.deleted ?? NONE, isSameRange) &&
+    isDeepStrictEqual(before.servedAgain, after.servedAgain) &&
+    before.mayDiffer === after.mayDiffer &&
     before.isUnwritten === after.isUnwritten &&
     before.commits === after.commits &&
     sameLists(before.truncations ?? NONE, after.truncations ?? NONE, Object.is) &&
@@ -208,9 +213,18 @@ function isSameSeen(a: SeenLog, b: SeenLog): boolean {
   return isSameRead && a.isGrowing === b.isGrowing && a.hasShrunk === b.hasShrunk
 }
 
-function isInSummary({ cut, saved, unknownOn, lost, mayDiffer, truncations = NONE }: WatchedPartition): boolean {
+function isInSummary({
+  cut,
+  saved,
+  unknownOn,
+  lost,
+  mayDiffer,
+  servedAgain,
+  truncations = NONE,
+}: WatchedPartition): boolean {
   return (
-    cut.length + saved.length + unknownOn.length + truncations.length > 0 || lost !== undefined || mayDiffer === true
+    cut.length + saved.length + unknownOn.length + truncations.length > 0 ||
+    (lost ?? mayDiffer ?? servedAgain) !== undefined
   )
 }
 
@@ -286,8 +300,9 @@ function withLogs(
     ) &&
     !emptiedLeaders(watched, state, evidence, knowledge).includes(broker)
   const isSettled = leaderLog !== undefined && state.replicas.every((id) => state.isr.includes(id))
-  return {
+  const after: WatchedPartition = {
     ...watched,
+    ...(cut.length > 0 && rangesBelowHistories(cut, read).length > 0 && { mayDiffer: true }),
     // Without logs the epoch stays, so that they are read next time.
     state: evidence === undefined && watched.logs.length === 0 && state.leader !== null ? watched.state : state,
     logs: isSettled ? orNone(former) : logs.filter((seen) => seen !== undefined).concat(former),
@@ -297,6 +312,7 @@ function withLogs(
     produced: state.leader === null ? NONE : watched.produced,
     unknownOn: orNone(watched.unknownOn.filter((broker) => !isFirstWholeRead(broker))),
   }
+  return withDeletions(watched, after, state, read)
 }
 
 /**

@@ -8,11 +8,13 @@ import { type IncidentTotals, knownLossesOf, lostWithoutConsent, totalsOf } from
  * What an incident has come to. The first kind that applies counts.
  * - failed: records are gone that no one gave up, or a replay has replaced newer values.
  * - lost: records are gone that the operator gave up, or a partition has lost its whole log.
+ * - differs: in-sync replicas have different records.
  * - unknown: a replica that may have held more records was not read.
  * - replayOwed: saved records are not in their topics.
+ * - servesDeleted: a leader serves records that had been deleted.
  * - recovered: the leaders have every record that was seen.
  */
-export type OutcomeKind = 'failed' | 'lost' | 'unknown' | 'replayOwed' | 'recovered'
+export type OutcomeKind = 'failed' | 'lost' | 'differs' | 'unknown' | 'replayOwed' | 'servesDeleted' | 'recovered'
 
 /** The result of one incident. Every command and screen displays it, and looking never changes it. */
 export interface Outcome {
@@ -32,8 +34,10 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
   const applies: readonly (readonly [OutcomeKind, boolean])[] = [
     ['failed', hasLoss || isOverwritten],
     ['lost', lostEntirely.length > 0 || partitions.some(({ givenUp }) => givenUp !== undefined)],
+    ['differs', totals.differing !== undefined],
     ['unknown', totals.unknown > 0 || totals.mayDiffer !== undefined],
     ['replayOwed', partitions.some(({ unreplayed }) => unreplayed !== undefined)],
+    ['servesDeleted', totals.servedAgain !== undefined],
   ]
   return {
     kind: applies.find(([, isTrue]) => isTrue)?.[0] ?? 'recovered',

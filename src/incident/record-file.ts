@@ -16,6 +16,7 @@ import {
   type HostRead,
   type Progress,
   type RecoveryOptions,
+  type ReplicaCheck,
   type SavedRanges,
   type SeenLog,
   STEP_RESULTS,
@@ -121,6 +122,13 @@ const truncation = z.object({
 
 const saved = z.array(z.object({ folder: z.string(), leaderEpoch: z.int(), ranges } satisfies Fields<SavedRanges>))
 
+const check = z.object({
+  leaderEpoch: z.int(),
+  compared: ids,
+  pending: ids,
+  differences: z.array(z.object({ broker: z.int(), from: z.int(), to: z.int() })),
+} satisfies Fields<ReplicaCheck>)
+
 const watched = z.object({
   ...topicPartition,
   state: state.nullable(),
@@ -132,6 +140,8 @@ const watched = z.object({
   damaged: z.array(z.object({ broker: z.int(), ranges })).exactOptional(),
   givenUp: ranges,
   writtenOff: ranges.exactOptional(),
+  deleted: ranges.exactOptional(),
+  servedAgain: z.object({ from: z.int(), end: z.int().nullable() }).exactOptional(),
   produced: ranges,
   producedRecords: z.int().min(0),
   leftWrong: z
@@ -141,6 +151,7 @@ const watched = z.object({
   lostOn: ids.exactOptional(),
   lost: z.object({ at: date, leaderEpoch: z.int(), brokers: ids }).exactOptional(),
   mayDiffer: flag,
+  check: check.exactOptional(),
   isUnwritten: flag,
   commits: z.array(commit).exactOptional(),
   truncations: z.array(truncation).exactOptional(),

@@ -232,6 +232,29 @@ export interface SeenLog {
   readonly formerEnd?: number
 }
 
+export interface ServedAgain {
+  readonly from: number
+  /** Exclusive. Null: unknown. */
+  readonly end: number | null
+}
+
+/** What the batches of a partition's replicas have shown after a recovery. See replica-checks.ts. */
+export interface ReplicaCheck {
+  readonly leaderEpoch: number
+  /** The in-sync replicas that were compared. */
+  readonly compared: readonly number[]
+  /** The other replicas, without those whose records are gone. */
+  readonly pending: readonly number[]
+  readonly differences: readonly ReplicaDifference[]
+}
+
+/** A replica has records of a truncated branch, at least at these offsets. Both are inclusive. */
+export interface ReplicaDifference {
+  readonly broker: number
+  readonly from: number
+  readonly to: number
+}
+
 /** What one salvage holds of a partition. */
 export interface SavedRanges {
   readonly folder: string
@@ -270,6 +293,10 @@ export interface WatchedPartition extends TopicPartition {
    * Other replicas' copies are still saved.
    */
   readonly writtenOff?: readonly LostRange[]
+  /** Offsets that one replica had deleted while another log still held them. See deletions.ts. Absent: none. */
+  readonly deleted?: readonly LostRange[]
+  /** The deleted offsets that the leader serves again. Absent: none. */
+  readonly servedAgain?: ServedAgain
   /** Saved offsets that a finished run of produce has dealt with. */
   readonly produced: readonly LostRange[]
   /** The number of records that were produced again. */
@@ -289,8 +316,10 @@ export interface WatchedPartition extends TopicPartition {
    * `brokers`: those that had lost their data. Absent: some replica has one, or may.
    */
   readonly lost?: { readonly at: Date; readonly leaderEpoch: number; readonly brokers: readonly number[] }
-  /** Its leader was elected although the logs could not be compared at their oldest offsets. The replicas still look in sync. */
+  /** Its logs may have diverged below an epoch history, where Kafka truncates nothing. The replicas still look in sync. */
   readonly mayDiffer?: true
+  /** Absent: its replicas have not been compared. */
+  readonly check?: ReplicaCheck
   /** In `state`, the original disk of its leader or last leader showed that nothing was ever written to it. */
   readonly isUnwritten?: true
   /** The commits of groups as they were read while it was offline. Absent: none. */

@@ -5,6 +5,7 @@ import { type ConsumerReport, consumerReportOf, consumersField } from './consume
 import { brokersHolding, foldersHolding, ledgerOf } from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
+import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 import { isLostEntirely } from './total-losses.js'
 
 /** What an incident has cost. All but `produced` count offsets, which are upper bounds of records. */
@@ -52,7 +53,7 @@ export interface TotalLoss extends TopicPartition {
   readonly isOffline: boolean
 }
 
-export interface IncidentTotals extends Totals {
+export interface IncidentTotals extends Totals, ReplicaFindings {
   /** Without those of which all that was seen is saved. They are in `partitions`, too. By topic, then partition. */
   readonly lostEntirely: readonly TotalLoss[]
   /** Partitions that lost records, or may have. By topic, then partition. */
@@ -61,8 +62,6 @@ export interface IncidentTotals extends Totals {
   readonly unknown: number
   /** Brokers whose disks were never read: what they truncated when they started is in no total. */
   readonly unreadBrokers: readonly number[]
-  /** Partitions whose replicas may keep different records below an epoch history. Absent: none. */
-  readonly mayDiffer?: readonly TopicPartition[]
   /** Absent: no consumer group is affected, and none is unknown. */
   readonly consumers?: ConsumerReport
 }
@@ -97,7 +96,6 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
     .filter((entry) => isInTotals(entry, missingFolders))
     .map((entry) => partitionTotalsOf(entry, missingFolders))
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
-  const mayDiffer = watched.flatMap(({ topic, partition, mayDiffer }) => (mayDiffer ? { topic, partition } : []))
   return {
     lostEntirely: totalLossesOf(watched, missingFolders),
     cut: sum('cut'),
@@ -107,13 +105,15 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
     unknown: partitions.filter(({ unknownOn }) => unknownOn.length > 0).length,
     unreadBrokers: unreadBrokers.filter((id) => !restartingBrokers.includes(id)),
     ...consumersField(consumerReportOf(progress, missingFolders)),
-    ...(mayDiffer.length > 0 && { mayDiffer }),
+    ...replicaFindingsOf(progress),
   }
 }
 
-/** The totals of the partitions that are known to have lost records. In a large outage, those are few of the watched ones. */
+/** The totals of the partitions that are known to have lost or regained records. In a large outage, those are few. */
 export function knownLossesOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
-  const partitions = progress.partitions.filter(({ cut, lost }) => cut.length > 0 || lost !== undefined)
+  const partitions = progress.partitions.filter(
+    ({ cut, lost, servedAgain }) => cut.length > 0 || (lost ?? servedAgain) !== undefined,
+  )
   return totalsOf({ ...progress, partitions }, missingFolders)
 }
 

@@ -125,6 +125,14 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return { remembered, progress: withLogsReplaced(progress, event) }
     case 'copyTried':
       return withProgress({ copies: copiesAfterTry(progress.copies ?? [], event.broker, event.partitions) })
+    case 'replicasCompared':
+      return withProgress({
+        partitions: changed(progress, event.partitions, (watched, { check }) => ({ ...watched, check })),
+      })
+    case 'deletedAgain':
+      return withProgress({
+        partitions: changed(progress, event.partitions, ({ servedAgain: _, ...watched }) => watched),
+      })
     case 'groupsRead':
       return { remembered, progress: observeGroups(progress, event.reading) }
     case 'groupMoves':

@@ -7,6 +7,7 @@ import { groupBy } from '../lib/groups.js'
 import { brokerList, count, counted, offsetsText, utcText } from '../lib/text/wording.js'
 import { consumerFacts } from './consumers.js'
 import type { Fact } from './document.js'
+import { agreementFacts, differenceFacts, servedAgainFacts } from './replica-findings.js'
 
 // The statements about an incident's cost, which the summary and the state of the cluster share.
 
@@ -31,13 +32,13 @@ export function totalLossLine(losses: readonly TotalLoss[]): string | null {
 /** What an outcome leaves wrong or in doubt, one sentence each. While steps are left, those are only the records that are gone. */
 export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
   const doubts = unknownPartitionTexts(totals).map(unknownFact)
-  const wrong = finishedAt === null ? goneFacts(totals) : [...lossFacts(totals), ...doubts]
+  const wrong = finishedAt === null ? goneFacts(totals) : [...lossFacts(totals), ...differenceFacts(totals), ...doubts]
   const lost = totalLossLine(totals.lostEntirely)
   const owing = finishedAt === null ? [] : totals.partitions.filter(({ unreplayed }) => unreplayed !== undefined)
   const folders = [...new Set(owing.flatMap((entry) => entry.folders))]
   return [
     ...(lost === null ? [] : [lost]),
-    ...wrong.map(([label, text]) => `${label}: ${text}.`),
+    ...[...wrong, ...servedAgainFacts(totals)].map(([label, text]) => `${label}: ${text}.`),
     ...(folders.length === 0 ? [] : [`Saved in ${folders.join(' and ')}`]),
   ]
 }
@@ -67,6 +68,9 @@ export function costFacts(totals: IncidentTotals): Fact[] {
     ['Truncated', truncatedText(totals)],
     ['Replayed', replayedText(totals)],
     ...lossFacts(totals),
+    ...differenceFacts(totals),
+    ...servedAgainFacts(totals),
+    ...agreementFacts(totals),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
     ...[...unknownPartitionTexts(totals), ...unknownExtentTexts(totals)].map(unknownFact),
     ...consumerFacts(totals.consumers),
@@ -179,9 +183,8 @@ export function uncertainOf({ partitions, lostEntirely }: IncidentTotals): Parti
   return partitions.filter((entry) => entry.unknownOn.length > 0 && !lost.has(partitionName(entry)))
 }
 
-/** Each partition that may have lost records, or whose replicas may differ, with the cause. */
+/** Each partition that may have lost records, with the cause. */
 function unknownPartitionTexts(totals: IncidentTotals): string[] {
-  const { mayDiffer = [] } = totals
   const uncertain = uncertainOf(totals)
   const mayHaveLost = (brokersOf: (entry: PartitionTotals) => readonly number[], one: string, many: string) => {
     const some = uncertain.filter((entry) => brokersOf(entry).length > 0)
@@ -191,7 +194,6 @@ function unknownPartitionTexts(totals: IncidentTotals): string[] {
     const named = some.length > 2 ? ` (${someNames(some)})` : ''
     return some.length === 0 ? [] : [`${partitionsText(some)} may have lost ${whose} newest records${cause}${named}`]
   }
-  const differ = `the replicas of ${someNames(mayDiffer)} may hold different records at their oldest offsets, where leader epochs are missing. Kafka does not repair that, so a change of leader can change what consumers read there`
   return [
     ...mayHaveLost(({ lostOn = [] }) => lostOn, ' when % lost its disk', ' when % lost their disks'),
     ...mayHaveLost(
@@ -199,7 +201,6 @@ function unknownPartitionTexts(totals: IncidentTotals): string[] {
       ': the log on % was not read, or is damaged',
       ': the logs on % were not read, or are damaged',
     ),
-    ...(mayDiffer.length === 0 ? [] : [differ]),
   ]
 }
 

@@ -13,8 +13,10 @@ export function shownOutcomeLines(assessment: Assessment): string[] {
 const EXCEPTIONS: readonly (readonly [OutcomeKind, string])[] = [
   ['failed', ' apart from that loss'],
   ['lost', ' apart from that loss'],
+  ['differs', ' apart from that difference'],
   ['unknown', ' apart from that doubt'],
   ['replayOwed', ' apart from those saved records'],
+  ['servesDeleted', ' apart from those deleted records'],
 ]
 
 /** The last line about a healthy cluster. It refers to `shownOutcomeLines`. */

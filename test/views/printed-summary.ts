@@ -97,6 +97,9 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['mayDiffer', `the replicas of ${NAMES} may hold different records .*`],
     ['other', 'nothing shows how many records .* held'],
   ],
+  'REPLICAS DIFFER': [['other', 'Kafka has left truncated records in .*']],
+  Deleted: [['other', 'consumers can read records again .*']],
+  Checked: [['other', 'the in-sync replicas of .* agree at the truncated offsets']],
   'Tiered storage': [['other', '.*']],
   Consumers: [['other', '.*']],
 }

@@ -1,6 +1,8 @@
 import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
 import { openTransactionLines } from '../../assessment/consumers/impact-lines.js'
 import { confirmedName } from '../../assessment/plan/election-policy.js'
+import { deletedRangesOf } from '../../incident/deletions.js'
+import { NO_PROGRESS } from '../../incident/record.js'
 import { systemClock } from '../../lib/clock.js'
 import { systemProcesses } from '../../lib/files/process-table.js'
 import { readOnlyText } from '../../lib/text/wording.js'
@@ -52,6 +54,12 @@ const produce: CommandHandler<SalvageProduceOptions> = (context, options, folder
     const snapshot = await interruption.whileReading(
       cluster.snapshot({ logDirs: false, elr: false, configs: false, quorum: false }),
     )
+    const progress = await localStores()
+      .progress.load(snapshot.clusterId)
+      .catch((error: unknown) => {
+        output.note(`warning: records that another replica had deleted may be replayed: ${messageOf(error)}`)
+        return NO_PROGRESS
+      })
     const startedAt = performance.now()
     const plan = await saying(
       output,
@@ -67,7 +75,7 @@ const produce: CommandHandler<SalvageProduceOptions> = (context, options, folder
             includeUncommitted: options.includeUncommitted === true,
             includeDeleted: options.includeDeleted === true,
           },
-          { knownSalvages },
+          { knownSalvages, deletedIn: (partition) => deletedRangesOf(progress, partition) },
         ),
       ),
     )

@@ -2,6 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { assessing } from '../../assessment/assessment.js'
 import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
 import type { Step } from '../../assessment/steps/step.js'
+import { deletedRangesOf } from '../../incident/deletions.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { unlessStopped, untilStopped } from '../../lib/deadline.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
@@ -53,7 +54,8 @@ function replayPlanOf(
   }
   const knownSalvages = (clusterId: string): ReturnType<typeof rememberedSalvages> =>
     rememberedSalvages(folders.salvageIndex, clusterId)
-  const ports = { clock, knownSalvages, ...(stop && { stop }) }
+  const deletedIn = deletedRangesOf.bind(null, assessment.incident.progress)
+  const ports = { clock, knownSalvages, deletedIn, ...(stop && { stop }) }
   return withPartitionCount(onEvent, 'compare', (onCount) =>
     planProduce(cluster, assessment.reading.snapshot.clusterId, action.folders, choice, { ...ports, onCount }),
   )

@@ -38,6 +38,7 @@ import {
 } from '../../kafka/cluster/snapshot.js'
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { runInSlices, sharedSlices } from '../../lib/slices.js'
+import { type CheckedCluster, withCheckedReplicas } from './check-replicas.js'
 import { GroupFollower } from './group-follower.js'
 import { missingFoldersOf } from './missing-salvages.js'
 import { type DirectoryCluster, type DirectoryQuery, withDirectories } from './read-directories.js'
@@ -46,7 +47,11 @@ import { brokersReturned, type Facts, type LogOptions, type LogsCluster, readLog
 import { withStopCosts } from './read-stop-costs.js'
 import type { StrayFolderReader } from './stray-folders.js'
 
-export type ClusterToRead = LogsCluster & DirectoryCluster & GroupsCluster & Pick<Cluster, 'pendingMoves'>
+export type ClusterToRead = LogsCluster &
+  DirectoryCluster &
+  GroupsCluster &
+  CheckedCluster &
+  Pick<Cluster, 'pendingMoves'>
 
 /** What the nodes' supervisors and hosts show, from reading to reading. */
 export interface Supervision {
@@ -154,7 +159,7 @@ export async function readAssessment(
     missingFolders,
   }
   const assessed = await observeAndAssess(reading, { remembered, progress: stored.progress }, ports, stored.trouble)
-  const advised = await withStopCosts(cluster, assessed)
+  const advised = await withCheckedReplicas(cluster, ports, await withStopCosts(cluster, assessed), options.durationMs)
   const { groups = new GroupFollower() } = ports
   const assessment = options.skipsGroups ? advised : await groups.follow(cluster, ports, advised)
   const { directories, durationMs } = options

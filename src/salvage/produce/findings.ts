@@ -9,7 +9,7 @@ export interface Finding {
   readonly text: string
 }
 
-const ON_REQUEST = 'To produce them anyway, add --include-deleted, or use --to with another topic'
+const ON_REQUEST = 'To produce them anyway, run salvage produce with --include-deleted, or with --to and another topic'
 
 const TEXTS = {
   committedElsewhere: (offsets: string) =>
@@ -113,7 +113,7 @@ export interface LeftOut {
   keyInTransaction: number
   /** Compacted topics: the key is absent, and the log cleaner may have removed its tombstone. */
   keyMaybeDeleted: number
-  /** Below the leader's log start offset: retention or DeleteRecords has removed these offsets. */
+  /** Below the log start offset of the leader or of another replica: retention or DeleteRecords has removed these offsets. */
   belowLogStart: number
   /** Compacted topics take no record without a key. */
   withoutKey: number

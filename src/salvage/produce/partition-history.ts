@@ -1,4 +1,5 @@
 import type { TopicLimits } from '../../kafka/cluster/records.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
 import type { Copies } from './copies.js'
 import type { RaceLedger } from './race-ledger.js'
 import type { SavedSource } from './saved-history.js'
@@ -18,4 +19,6 @@ export interface PartitionHistory {
   readonly limits: TopicLimits | null
   readonly includeUncommitted: boolean
   readonly includeDeleted: boolean
+  /** The offsets that another replica than the leader had deleted. */
+  readonly deleted: readonly LostRange[]
 }

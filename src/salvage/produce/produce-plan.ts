@@ -9,6 +9,7 @@ import {
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
 import { systemTopic } from '../../kafka/cluster/system-topics.js'
+import type { LostRange } from '../../kafka/replication/ranges.js'
 import { type Clock, systemClock } from '../../lib/clock.js'
 import { counting, type OnCount } from '../../lib/counting.js'
 import { groupBy } from '../../lib/groups.js'
@@ -45,6 +46,8 @@ export interface PlanPorts {
   readonly scratchBounds?: ScratchBounds | undefined
   /** What this machine remembers of a cluster's salvages. Default: nothing. */
   readonly knownSalvages?: (clusterId: string) => Promise<KnownSalvages>
+  /** The offsets that the incident state knows to be deleted. Default: none. */
+  readonly deletedIn?: (partition: TopicPartition) => readonly LostRange[]
 }
 
 export interface ProducePlan {
@@ -92,6 +95,7 @@ export async function planProduce(
     onCount,
     scratchBounds,
     knownSalvages = async () => ({ folders: [], journals: [] }),
+    deletedIn = () => [],
   }: PlanPorts = {},
 ): Promise<ProducePlan> {
   const named = await openNamed(paths, choice)
@@ -129,6 +133,7 @@ export async function planProduce(
       limits: limits.get(to.topic) ?? null,
       includeUncommitted: choice.includeUncommitted,
       includeDeleted: choice.includeDeleted,
+      deleted: deletedIn(saved),
       scratchBounds: scratchBounds ?? boundsFor(savedAmount('records', saved, folders)),
     }
     const target = new Target(reads, to, { clock, timeoutMs: TIMEOUT_MS, ...(stop && { signal: stop }) })

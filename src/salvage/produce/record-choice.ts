@@ -144,9 +144,14 @@ export class RecordChoice {
       return this.handled.has(twin) || restored.has(twin)
     })
     if (hasTwin || attempts.onLeader.length > 0) return 'sentAgain'
-    if (isOwnTopic && !includeDeleted && record.offset < log.logStartOffset) return 'belowLogStart'
+    if (isOwnTopic && !includeDeleted && this.isDeleted(record, batch)) return 'belowLogStart'
     if (outcome !== null && outcome !== 'committed' && !includeUncommitted) return 'uncommitted'
     return this.state.survey.keys === null ? 'produce' : this.verdictOnKey(record, origin)
+  }
+
+  private isDeleted({ offset }: StoredRecord, { leaderEpoch }: RecordBatch): boolean {
+    if (offset < this.state.log.logStartOffset) return true
+    return this.history.deleted.some(({ epoch, from, to }) => epoch === leaderEpoch && from <= offset && offset <= to)
   }
 
   private verdictOnKey(record: StoredRecord, origin: Place): Verdict {

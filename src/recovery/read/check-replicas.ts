@@ -1,0 +1,138 @@
+import type { Assessment } from '../../assessment/assessment.js'
+import { isDeletedAgain } from '../../incident/deletions.js'
+import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
+import type { IncidentEvent } from '../../incident/event.js'
+import { type IncidentStores, record } from '../../incident/incident-stores.js'
+import { isRecent } from '../../incident/lifecycle.js'
+import { differencesAmong, offsetsToCompare, partitionsToCompare } from '../../incident/replica-checks.js'
+import { update } from '../../incident/update.js'
+import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
+import { fetchStretches, stretchLimits } from '../../kafka/cluster/fetch-stretches.js'
+import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js'
+import type { EpochStretch } from '../../kafka/cluster/record-epoch-search.js'
+import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
+
+export type CheckedCluster = Pick<Cluster, 'readReplicaLogs' | 'leaderStarts' | 'directories' | 'records'>
+
+/** Once no step is left, checks what the replicas of the affected partitions serve, and records that. It sends no write. */
+export async function withCheckedReplicas(
+  cluster: CheckedCluster,
+  stores: IncidentStores,
+  assessment: Assessment,
+  durationMs: number,
+): Promise<Assessment> {
+  const { steps, reading, incident } = assessment
+  if (steps.length > 0 || !reading.isLive || !isRecent(incident.progress, reading.snapshot.readAt)) return assessment
+  const checks = [compareReplicas, findRepeatedDeletions].map((check) => check(cluster, assessment, durationMs))
+  const events = (await Promise.all(checks)).flat()
+  if (events.length === 0) return assessment
+  // If this cannot be stored, the next reading checks again.
+  await record(stores, reading.snapshot.clusterId, ...events).catch(() => {})
+  return { ...assessment, incident: events.reduce(update, incident) }
+}
+
+async function findRepeatedDeletions(
+  cluster: CheckedCluster,
+  { reading: { snapshot }, incident }: Assessment,
+  durationMs: number,
+): Promise<IncidentEvent[]> {
+  const serving = incident.progress.partitions.filter(({ servedAgain }) => servedAgain !== undefined)
+  if (serving.length === 0) return []
+  const starts = await cluster.leaderStarts(
+    serving.flatMap((watched) => findPartition(snapshot.partitions, watched) ?? []),
+    durationMs,
+  )
+  const partitions = serving.filter((watched) => {
+    const start = starts.get(watched)
+    return start !== undefined && watched.servedAgain !== undefined && isDeletedAgain(watched.servedAgain, start.offset)
+  })
+  return partitions.length === 0 ? [] : [{ type: 'deletedAgain', partitions, at: snapshot.readAt }]
+}
+
+/** The offsets at which the replicas of one partition are compared. */
+interface Sample extends TopicPartition {
+  readonly brokers: readonly number[]
+  readonly offsets: readonly number[]
+  /** The batches of each broker that has answered for all the offsets. */
+  readonly batches: Map<number, readonly EpochStretch[]>
+}
+
+async function compareReplicas(
+  cluster: CheckedCluster,
+  { reading: { snapshot }, incident }: Assessment,
+  durationMs: number,
+): Promise<IncidentEvent[]> {
+  const due = partitionsToCompare(incident.progress, snapshot)
+  if (due.length === 0) return []
+  const inSync = due.map(({ state }) => ({ ...state, replicas: state.isr }))
+  const evidences = byPartition(await cluster.readReplicaLogs(inSync, { durationMs, history: true, placements: false }))
+  const samples = due.map(({ watched, state }) => {
+    const logs = evidences.get(state)?.replicas.filter((log) => log.kind === 'read') ?? []
+    const { topic, partition } = state
+    const sample: Sample = {
+      topic,
+      partition,
+      brokers: logs.map(({ broker }) => broker),
+      offsets: offsetsToCompare(watched, logs),
+      batches: new Map(),
+    }
+    return { ...sample, watched, state }
+  })
+  const brokers = new Set(samples.flatMap((sample) => sample.brokers))
+  await Promise.all([...brokers].map((broker) => readSamples(cluster, broker, samples, durationMs)))
+  const { withoutRecords } = groupBrokersByDeclaration(incident.remembered.declarations)
+  const partitions = samples.flatMap(({ topic, partition, watched, state, batches }) => {
+    // An earlier difference stands until that very replica is seen to agree.
+    if (
+      batches.size < 2 ||
+      watched.check?.differences.some(({ broker }) => state.replicas.includes(broker) && !batches.has(broker))
+    )
+      return []
+    const compared = state.isr.filter((broker) => batches.has(broker))
+    const pending = state.replicas.filter((broker) => !batches.has(broker) && !withoutRecords.has(broker))
+    return {
+      topic,
+      partition,
+      check: { leaderEpoch: state.leaderEpoch, compared, pending, differences: differencesAmong(watched, batches) },
+    }
+  })
+  return partitions.length === 0 ? [] : [{ type: 'replicasCompared', partitions, at: snapshot.readAt }]
+}
+
+/** Adds one broker's batches to the samples. A broker with a failed log directory is not made to read its segments. */
+async function readSamples(
+  cluster: CheckedCluster,
+  broker: number,
+  samples: readonly Sample[],
+  durationMs: number,
+): Promise<void> {
+  if ((await readReadingDanger(cluster, broker)) !== null) return
+  const deadline = performance.now() + durationMs
+  const read = new Map(
+    samples
+      .filter(({ brokers }) => brokers.includes(broker))
+      .map((sample): [Sample, (readonly EpochStretch[])[]] => [sample, []]),
+  )
+  try {
+    while (read.size > 0 && performance.now() < deadline) {
+      const wanted = [...read].flatMap(([sample, answers]) => {
+        const offset = sample.offsets[answers.length]
+        if (offset !== undefined) return { topic: sample.topic, partition: sample.partition, offset, sample }
+        sample.batches.set(broker, answers.flat())
+        read.delete(sample)
+        return []
+      })
+      const fetched = fetchStretches(wanted, (some) => cluster.records.fetch(broker, some, stretchLimits(durationMs)))
+      for await (const { asked, answer, stretches } of fetched) {
+        // Messages from before Kafka 0.11 have no epochs to compare.
+        if (answer.kind === 'records' && stretches.every(({ epoch }) => epoch >= 0))
+          read.get(asked.sample)?.push(stretches)
+        else read.delete(asked.sample)
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof TransportError)) throw error
+  }
+}

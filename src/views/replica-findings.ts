@@ -1,0 +1,46 @@
+import type { ReplicaFindings } from '../incident/replica-checks.js'
+import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
+import { count, counted } from '../lib/text/wording.js'
+import type { Fact } from './document.js'
+
+/** Maximum partitions that one statement names with their offsets. */
+const LISTED = 8
+
+function listed<Entry>(entries: readonly Entry[], textOf: (entry: Entry) => string): string {
+  const more = entries.length > LISTED ? ` and ${count(entries.length - LISTED)} more (see incident show --json)` : ''
+  return `${entries.slice(0, LISTED).map(textOf).join(', ')}${more}`
+}
+
+export function servedAgainFacts({ servedAgain }: ReplicaFindings): Fact[] {
+  if (servedAgain === undefined) return []
+  const where = listed(
+    servedAgain,
+    (one) => `${partitionName(one)} below ${one.end === null ? 'an unknown offset' : `offset ${one.end}`}`,
+  )
+  const text = `consumers can read records again that seem to have been deleted, in ${where}. If you had deleted them, do that again with kafka-delete-records.sh, and not beyond those offsets. Retention repeats its own deletions`
+  return [['Deleted', text, 'warning']]
+}
+
+/** The replicas that differ or may differ, and what repairs or settles that. */
+export function differenceFacts({ differing, mayDiffer }: ReplicaFindings): Fact[] {
+  const facts: Fact[] = []
+  if (differing !== undefined) {
+    const where = listed(
+      differing,
+      (one) => `${partitionName(one)} on broker ${one.broker} (offsets ${one.from} to ${one.to})`,
+    )
+    const text = `Kafka has left truncated records in ${where}, so consumers read other records there while that broker leads. To repair it, stop that broker, move the partition's folder out of its log directory, and start it again. It then copies the leader's log`
+    facts.push(['REPLICAS DIFFER', text, 'danger'])
+  }
+  if (mayDiffer !== undefined) {
+    const text = `the replicas of ${someNames(mayDiffer)} may hold different records at their oldest offsets, where Kafka does not compare them. Run status once they are all in sync: it compares their batches`
+    facts.push(['Unknown', text, 'unknown'])
+  }
+  return facts
+}
+
+export function agreementFacts({ agreeing }: ReplicaFindings): Fact[] {
+  return agreeing === undefined
+    ? []
+    : [['Checked', `the in-sync replicas of ${counted(agreeing, 'partition')} agree at the truncated offsets`]]
+}

@@ -1,0 +1,72 @@
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { differencesAmong } from '../../src/incident/replica-checks.js'
+import { logTo, onePartition, RECOVER } from '../cli/one-partition.js'
+
+const batch = (epoch: number, from: number, to: number) => ({ epoch, from, to })
+
+test.each([
+  ['the same batches', [batch(0, 0, 4), batch(2, 5, 9)], [], []],
+  ['fewer batches after compaction', [batch(0, 1, 1), batch(2, 8, 8)], [], []],
+  ['an older epoch at the same offsets', [batch(0, 0, 7)], [], [{ broker: 1, from: 5, to: 7 }]],
+  ['an older epoch where the other has a gap', [batch(0, 12, 12)], [], [{ broker: 1, from: 5, to: 12 }]],
+  ['truncated records of a newer epoch', [batch(3, 8, 9)], [batch(3, 8, 20)], [{ broker: 1, from: 8, to: 9 }]],
+])('a replica with %s', (_, batches, cut, differences) => {
+  const all = new Map([
+    [1, batches],
+    [2, [batch(0, 0, 4), batch(2, 5, 9)]],
+  ])
+  expect(differencesAmong({ cut }, all)).toEqual(differences)
+})
+
+test('the summary says that replicas agree which Kafka has truncated', async () => {
+  const newer = logTo(110, { 0: 0, 5: 100 })
+  const { run, text } = await onePartition({ 1: logTo(120), 2: newer, 3: newer })
+  await run('declare', '--broker', '3', '--disks', 'gone')
+  expect(await text(...RECOVER)).toContain('the in-sync replicas of 1 partition agree')
+})
+
+test.each(['delete', 'compact,delete'])('a branch below an undone deletion is saved and named (%s)', async (policy) => {
+  const newer = logTo(90, { 0: 0, 5: 30 })
+  const { simulator, run, text, json } = await onePartition(
+    { 1: logTo(50), 2: newer, 3: newer },
+    {
+      config: { 'cleanup.policy': policy },
+      down: { 1: 'kill' },
+      state: { leader: 3, isr: [2, 3], elr: [], lastKnownElr: [] },
+    },
+  )
+  const purge = { deleteRecords: { topic: 't', partition: 0, offset: 80 } }
+  for (const event of [
+    purge,
+    ...[2, 3].map((broker) => ({ brokerDown: { broker, kill: true } })),
+    { brokerUp: 1 },
+    { brokerUp: 2 },
+  ])
+    await simulator.apply(event)
+  await run('declare', '--broker', '3', '--disks', 'gone')
+  expect(await text(...RECOVER)).toContain('Elect broker 2')
+  expect(await text('status')).toMatch(/REPLICAS DIFFER: .* t-0 on broker 1 \(offsets 30 to 49\).* t-0 below offset 80/)
+  expect(await json('incident', 'show')).toMatchObject({ outcome: 'differs', totals: { cut: 20, saved: 20 } })
+  expect(await text('status')).not.toContain('Not replayed')
+
+  await simulator.apply(purge)
+  expect(await text('status')).not.toMatch(/DIFFER|Deleted/)
+})
+
+describe.each([
+  ['checkpointed', logTo(90, { 0: 80 }, { logStartOffset: 80 })],
+  ['undone by a kill', logTo(90, { 0: 80 })],
+])("a dead leader's deletion that was %s", (_, log) => {
+  test.each(['recover', 'salvage produce'])('is not replayed by %s, and is named', async (replayer) => {
+    const { simulator, folder, run, text, json } = await onePartition({ 1: logTo(30), 2: logTo(30), 3: log })
+    await simulator.writeDisk(3, '/d', join(folder, 'disk'))
+    await run('declare', '--broker', '3', '--disks', 'readable', '--log-dir', join(folder, 'disk'))
+    await run('recover', '--step', 'inspect-3', '--yes')
+    await run('recover', '--step', 'copyTarget', '--skip')
+    expect(await run(...RECOVER, ...(replayer === 'recover' ? [] : ['--skip-replay', 't']))).toMatchObject({ exit: 0 })
+    if (replayer !== 'recover') await run('salvage', 'produce', ...(await json('incident', 'show')).folders, '--yes')
+    expect(await json('incident', 'show')).toMatchObject({ totals: { produced: 10 } })
+    expect(await text('status')).toContain('seem to have been deleted, in t-0 below offset 30')
+  })
+})
