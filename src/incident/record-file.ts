@@ -145,7 +145,12 @@ const watched = z.object({
   produced: ranges,
   producedRecords: z.int().min(0),
   leftWrong: z
-    .object({ withheld: z.int().min(0), overwritten: z.int().min(0), maybeOverwritten: z.int().min(0).exactOptional() })
+    .object({
+      withheld: z.int().min(0),
+      overwritten: z.int().min(0),
+      maybeOverwritten: z.int().min(0).exactOptional(),
+      expired: z.int().min(0).exactOptional(),
+    })
     .exactOptional(),
   unknownOn: ids,
   lostOn: ids.exactOptional(),

@@ -304,9 +304,15 @@ export interface WatchedPartition extends TopicPartition {
   /**
    * What the last replay has left wrong, in offsets. withheld: saved records that it left out although the topic may
    * need them. overwritten: the application's records that have an older value on top. maybeOverwritten: offsets that
-   * Kafka cleaned before the replay could check them. Absent: nothing.
+   * Kafka cleaned before the replay could check them. expired: saved records that were older than retention.ms.
+   * Absent: nothing.
    */
-  readonly leftWrong?: { readonly withheld: number; readonly overwritten: number; readonly maybeOverwritten?: number }
+  readonly leftWrong?: {
+    readonly withheld: number
+    readonly overwritten: number
+    readonly maybeOverwritten?: number
+    readonly expired?: number
+  }
   /** Brokers that may have held more than the replica that became leader, and whose logs were not read. */
   readonly unknownOn: readonly number[]
   /** Of those, the brokers whose disk was lost with this log. Declarations end with the incident. Absent: none. */

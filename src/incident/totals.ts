@@ -35,6 +35,8 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly salvageMissing?: { readonly offsets: number; readonly folders: readonly string[] }
   /** Saved offsets that the topic may need, and that no replay has sent. Absent: none. */
   readonly unreplayed?: number
+  /** Saved records that were not replayed, because they were older than retention.ms. Absent: none. */
+  readonly expired?: number
   /** The application's records that a replay has left under an older value. Absent: none. */
   readonly overwritten?: number
   /** The offsets that Kafka cleaned before a replay could check that it had not overwritten them. Absent: none. */
@@ -121,7 +123,7 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
   const { topic, partition, cut, producedRecords, leftWrong, unknownOn } = watched
   const ledger = ledgerOf(watched, missingFolders)
   const saved = ledger.replayed.concat(ledger.saved)
-  const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
+  const { withheld = 0, overwritten = 0, maybeOverwritten = 0, expired = 0 } = leftWrong ?? {}
   const unreplayed = Math.max(withheld, offsetsIn(ledger.saved))
   const lostOn = (watched.lostOn ?? NONE).filter((broker) => unknownOn.includes(broker))
   const mayHoldMore = unknownOn.length > 0 || (cut.length === 0 && watched.lost !== undefined)
@@ -146,6 +148,7 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
       },
     }),
     ...(unreplayed > 0 && { unreplayed }),
+    ...(expired > 0 && { expired }),
     ...(overwritten > 0 && { overwritten }),
     ...(maybeOverwritten > 0 && { maybeOverwritten }),
     folders: foldersHolding(watched, cut),

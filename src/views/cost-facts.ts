@@ -67,6 +67,10 @@ export function costFacts(totals: IncidentTotals): Fact[] {
   return [
     ['Truncated', truncatedText(totals)],
     ['Replayed', replayedText(totals)],
+    ...offsetsFact(totals.partitions, ({ expired = 0 }) => expired, [
+      'Expired',
+      ', saved and not replayed, because retention.ms has passed',
+    ]),
     ...lossFacts(totals),
     ...differenceFacts(totals),
     ...servedAgainFacts(totals),
@@ -134,7 +138,8 @@ function missingFoldersText(partitions: readonly PartitionTotals[]): string {
 
 function replayedText({ produced, partitions }: IncidentTotals): string {
   const needless = partitions.reduce(
-    (sum, { saved, produced: sent, unreplayed = 0 }) => sum + Math.max(0, saved - sent - unreplayed),
+    (sum, { saved, produced: sent, unreplayed = 0, expired = 0 }) =>
+      sum + Math.max(0, saved - sent - unreplayed - expired),
     0,
   )
   const rest = `; ${counted(needless, 'saved offset')} needed no replay (sent again by a producer, superseded, or without data)`

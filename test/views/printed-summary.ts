@@ -84,6 +84,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   'NOT SAVED': [['notSaved', `${OFFSETS_OF}, which no one has given up`]],
   'SALVAGE MISSING': [['notSaved', `${OFFSETS_OF}, saved in .*, and run recover again`]],
   'Not saved yet': [['notSavedYet', `${OFFSETS_OF}, last seen in offline replicas on ${BROKERS}`]],
+  Expired: [['notReplayed', `${OFFSETS_OF}, saved and not replayed, because retention.ms has passed`]],
   'Given up': [['givenUp', OFFSETS_OF]],
   'Not replayed': [
     ['notReplayed', String.raw`${OFFSETS_OF} \(.*?\)`],

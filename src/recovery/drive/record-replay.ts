@@ -9,7 +9,10 @@ import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 /** By partitionName, the records that this run and earlier ones have stored in each partition whose replay is finished. */
 export function finishedReplays(plan: ProducePlan, report: ProduceReport): ReadonlyMap<string, number> {
   return new Map([
-    ...plan.finished.map(({ to, stored }) => [partitionName(to), stored] as const),
+    // No retry helps records that have expired.
+    ...plan.finished
+      .concat(plan.routes.filter(({ expired }) => expired > 0))
+      .map(({ to, stored }) => [partitionName(to), stored] as const),
     ...report.partitions.flatMap(({ to, records, failure }) =>
       failure === null ? [[partitionName(to), records] as const] : [],
     ),
@@ -21,13 +24,19 @@ export function replayedEvent(plan: ProducePlan, report: ProduceReport, at: Date
   const stored = finishedReplays(plan, report)
   const findingsOf = groupBy(findingsIn(plan, report), partitionName)
   const named = plan.folders.filter(({ isNamed }) => isNamed)
-  const partitions = [...plan.routes, ...plan.finished].flatMap(({ to: { topic, partition } }) => {
+  const partitions = [...plan.routes, ...plan.finished].flatMap(({ to: { topic, partition }, expired }) => {
     const name = partitionName({ topic, partition })
     const [records, found] = [stored.get(name), findingsOf.get(name)]
     if (records === undefined && found === undefined) return []
     const files = records === undefined ? [] : named.flatMap((folder) => folder.partitions.get(name)?.files ?? [])
     const ranges = files.flatMap((file) => file.ranges)
-    return { topic, partition, records: records ?? 0, ranges, leftWrong: leftWrong(found ?? []) }
+    return {
+      topic,
+      partition,
+      records: records ?? 0,
+      ranges,
+      leftWrong: { ...leftWrong(found ?? []), ...(expired > 0 && { expired }) },
+    }
   })
   return { type: 'produced', partitions, at }
 }

@@ -51,6 +51,8 @@ interface Preview {
   readonly isTransactional: boolean
   /** Why the run cannot reach the end, one line; null: it can. */
   readonly obstacle: string | null
+  /** The number of records that are not sent because all of them are older than retention.ms. */
+  readonly expired: number
   /** Whether the same command may pass the obstacle later, with nothing changed. */
   readonly canGoOn: boolean
   /** What the run produces from; null: the obstacle allows nothing to be sent. */
@@ -83,7 +85,15 @@ export async function planRoute(
   } catch (error) {
     if (error instanceof InputFileError) throw error
     const { failure, canGoOn } = failureOf(error)
-    const nothing = { records: 0, bytes: 0, stored: 0, leftOut: nothingLeftOut(), findings: [], pendingFolders: [] }
+    const nothing = {
+      records: 0,
+      expired: 0,
+      bytes: 0,
+      stored: 0,
+      leftOut: nothingLeftOut(),
+      findings: [],
+      pendingFolders: [],
+    }
     const traits = { isCut: false, mayBeRetried: false, isTransactional: false }
     return { ...wanted, ...nothing, ...traits, obstacle: failure, canGoOn, history: null }
   } finally {
@@ -159,15 +169,17 @@ async function preview(target: Target, history: RoutedHistory, scratch: Scratch,
     stop = error
   }
   const minIsr = records === 0 ? null : minIsrObstacle(limits, state.log.state)
+  const expiry = records === 0 || history.includeDeleted ? null : retentionObstacle(limits, times, nowMs)
   const blocker =
     (stop instanceof TooLargeError ? null : stop?.message) ??
     timestampObstacle(limits, times, nowMs) ??
-    (records === 0 || history.includeDeleted ? null : retentionObstacle(limits, times, nowMs)) ??
+    expiry ??
     (minIsr?.isCatchingUp === false ? minIsr.text : null)
   const wasDone = history.journals.some((journal) => journal.isDone(history.route))
   return {
     records: blocker === null ? records : 0,
     bytes: blocker === null ? Math.round(choice.bytes) : 0,
+    expired: stop === null && expiry !== null ? records : 0,
     stored: choice.restored,
     leftOut: choice.leftOut,
     findings: [...(blocker === null ? choice.findings : []), ...raceFindings(history, state)],

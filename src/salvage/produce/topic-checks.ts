@@ -35,7 +35,7 @@ export function timestampObstacle(limits: TopicLimits | null, times: TimeRange, 
 /** One line if retention would delete every record at once; otherwise null. */
 export function retentionObstacle(limits: TopicLimits | null, { newest }: TimeRange, nowMs: number): string | null {
   if (!isExpired(limits, newest, nowMs)) return null
-  return `all records are older than the topic's retention.ms (${limits?.retentionMs}), so Kafka may delete them at once. Raise it and ${OR_OTHER_TOPIC}. To send them anyway, add --include-deleted`
+  return `all records are older than the topic's retention.ms (${limits?.retentionMs}), so Kafka may delete them at once. They stay in the salvage. To send them, run salvage produce after raising that setting, with --to and another topic, or with --include-deleted`
 }
 
 /** Why the leader rejects acks=all; null: it does not, or min ISR is unknown. */
