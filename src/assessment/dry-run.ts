@@ -8,6 +8,7 @@ import { findPartition, PartitionMap } from '../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import {
   INTERNAL_TOPICS,
+  isInIsrOrElr,
   knownLeader,
   lastLeader,
   partitionName,
@@ -20,7 +21,7 @@ import { countUp } from '../lib/groups.js'
 import { NONE } from '../lib/shared-lists.js'
 import { type Assessment, assessing } from './assessment.js'
 import { recordsAtStakeOn } from './steps/at-stake.js'
-import { committedRanges, isInIsrOrElr, presumedCommittedRanges } from './steps/cost.js'
+import { committedRanges, presumedCommittedRanges } from './steps/cost.js'
 import { worldAfter } from './steps/forecast.js'
 import { type Partition, type Replica, replicaOnBroker, seemsUnwritten } from './steps/partition.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from './steps/step.js'

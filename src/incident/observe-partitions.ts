@@ -14,7 +14,9 @@ import {
 import { rangesBelowHistories } from '../kafka/replication/loss.js'
 import type { LostRange } from '../kafka/replication/ranges.js'
 import { mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
+import { groupBy } from '../lib/groups.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
+import { withAcknowledgedProof } from './acknowledged.js'
 import { withDeletions } from './deletions.js'
 import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
@@ -25,7 +27,7 @@ import { withTruncations } from './observe-truncations.js'
 import { type Knowledge, knowledgeOf } from './origin/knowledge.js'
 import { emptiedLeaders, isUnwritten } from './origin/unwritten-logs.js'
 import type { Reading } from './reading.js'
-import type { Incident, Progress, SeenLog, WatchedPartition } from './record.js'
+import { type Incident, isExact, type Progress, type SeenLog, type WatchedPartition } from './record.js'
 import { brokersWithHarmlessTears } from './torn-logs.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
 import { passedOver } from './unknown-losses.js'
@@ -55,7 +57,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
   const knowledge = knowledgeOf(incident, reading)
   const owed: UnreadDisk[] = []
   const wiped: WipedPartition[] = []
-  const ledAgain: string[] = []
+  const ledAgain: WatchedPartition[] = []
   const unused = new Set<string>()
   const watched = new Map<string, WatchedPartition>()
   for (const before of toWatch(progress.partitions, reading)) {
@@ -68,7 +70,6 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     }
     const kept = before.state === null || sameTopic(before.state, state.topicId) ? before : newlyWatched(state)
     const name = partitionName(state)
-    if (kept.state?.leader === null && state.leader !== null) ledAgain.push(name)
     const evidence = reading.logs.get(name)
     const unwritten = isUnwritten(kept, state, evidence, knowledge)
     // The record shows an election that follows an outage which it has seen, and the controllers show any other.
@@ -104,7 +105,13 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
       ...(lostOn.length > 0 && { lostOn }),
       ...(unwritten && unknown.length === 0 && { isUnwritten: true }),
     }
-    const after = withTruncations(kept, withLosses, state, evidence, elections)
+    const after = withAcknowledgedProof(
+      kept,
+      withTruncations(kept, withLosses, state, evidence, elections),
+      state,
+      knowledge,
+    )
+    if (kept.state?.leader === null && state.leader !== null) ledAgain.push(after)
     const wipe = unseenWipe(kept, after, knowledge)
     if (wipe !== null) wiped.push(wipe)
     if (after.isUnwritten) unused.add(name)
@@ -135,13 +142,20 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
 }
 
 /** Keeps only each partition's last time, so that a broker which comes and goes does not grow the incident state. */
-function withLedAgain(progress: Progress, partitions: readonly string[], { snapshot }: Reading): Progress {
+function withLedAgain(progress: Progress, partitions: readonly WatchedPartition[], { snapshot }: Reading): Progress {
   if (partitions.length === 0) return progress
-  const isLedNow = new Set(partitions)
+  const isLedNow = new Set(partitions.map(partitionName))
   const earlier = (progress.ledAgain ?? [])
     .map((entry) => ({ ...entry, partitions: entry.partitions.filter((name) => !isLedNow.has(name)) }))
     .filter((entry) => entry.partitions.length > 0)
-  return { ...progress, ledAgain: [...earlier, { at: snapshot.readAt, partitions }] }
+  const unproven = new Set(progress.ledAgain?.flatMap((entry) => (entry.wasAcknowledgedRead ? [] : entry.partitions)))
+  const byProof = groupBy(partitions, (one) => one.wasAcknowledgedRead === true && !unproven.has(partitionName(one)))
+  const now = [...byProof].map(([wasAcknowledgedRead, some]) => ({
+    at: snapshot.readAt,
+    partitions: some.map(partitionName),
+    ...(wasAcknowledgedRead && { wasAcknowledgedRead }),
+  }))
+  return { ...progress, ledAgain: [...earlier, ...now] }
 }
 
 /** Whether the operator has given the log up, and its disk has not appeared since. */
@@ -193,6 +207,7 @@ function isAsBefore(before: WatchedPartition, after: WatchedPartition): boolean 
     sameLists(before.deleted ?? NONE, after.deleted ?? NONE, isSameRange) &&
     isDeepStrictEqual(before.servedAgain, after.servedAgain) &&
     before.mayDiffer === after.mayDiffer &&
+    before.wasAcknowledgedRead === after.wasAcknowledgedRead &&
     before.isUnwritten === after.isUnwritten &&
     before.commits === after.commits &&
     sameLists(before.truncations ?? NONE, after.truncations ?? NONE, Object.is) &&
@@ -226,11 +241,6 @@ function isInSummary({
     cut.length + saved.length + unknownOn.length + truncations.length > 0 ||
     (lost ?? mayDiffer ?? servedAgain) !== undefined
   )
-}
-
-/** Whether a log cannot have grown between its reading and the leader epoch in which the partition was offline. */
-function isExact(seen: SeenLog | undefined, leaderEpoch: number): boolean {
-  return seen !== undefined && (seen.source === 'disk' || seen.leaderEpoch === leaderEpoch)
 }
 
 /** Those that are watched already, then those of alarms, then all others whose logs were read. */

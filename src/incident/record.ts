@@ -64,7 +64,12 @@ export interface Progress {
    * When offline partitions were first seen with a leader again, oldest first. A partition that has lost nothing leaves
    * `partitions`, and only this then shows that its election was accounted for.
    */
-  readonly ledAgain?: readonly { readonly at: Date; readonly partitions: readonly string[] }[]
+  readonly ledAgain?: readonly {
+    readonly at: Date
+    readonly partitions: readonly string[]
+    /** As in `WatchedPartition`, for each of their outages. */
+    readonly wasAcknowledgedRead?: true
+  }[]
   /** The voters of the controller quorum. Absent: unknown, or ZooKeeper mode. */
   readonly voters?: readonly Voter[]
   /** The protective stops that were advised. Absent: none. */
@@ -232,6 +237,11 @@ export interface SeenLog {
   readonly formerEnd?: number
 }
 
+/** Whether a log cannot have grown between its reading and the leader epoch in which the partition was offline. */
+export function isExact(seen: SeenLog | undefined, leaderEpoch: number): boolean {
+  return seen !== undefined && (seen.source === 'disk' || seen.leaderEpoch === leaderEpoch)
+}
+
 export interface ServedAgain {
   readonly from: number
   /** Exclusive. Null: unknown. */
@@ -326,6 +336,8 @@ export interface WatchedPartition extends TopicPartition {
   readonly mayDiffer?: true
   /** Absent: its replicas have not been compared. */
   readonly check?: ReplicaCheck
+  /** Every record that was acknowledged before its outage is in `held`. See acknowledged.ts. */
+  readonly wasAcknowledgedRead?: true
   /** In `state`, the original disk of its leader or last leader showed that nothing was ever written to it. */
   readonly isUnwritten?: true
   /** The commits of groups as they were read while it was offline. Absent: none. */

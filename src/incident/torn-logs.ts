@@ -1,6 +1,6 @@
 import type { MetadataHistory } from '../kafka/cluster/controllers/facts.js'
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
-import { type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
+import { isInIsrOrElr, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { lossOf } from '../kafka/replication/loss.js'
 import type { SeenLog, WatchedPartition } from './record.js'
 
@@ -43,7 +43,7 @@ export function brokersWithHarmlessTears(
 
 /** Whether the replica was in sync at the last write. After a blackout, the first broker to be fenced is in no ELR. */
 function wasInSync(broker: number, state: PartitionState, history: MetadataHistory | null | undefined): boolean {
-  if (state.isr.includes(broker) || state.elr?.includes(broker) === true) return true
+  if (isInIsrOrElr(broker, state)) return true
   const past = state.leader === null ? history?.partitions.get(partitionName(state)) : undefined
   const leftAt = (id: number | undefined): number | undefined =>
     past?.replicas.find((replica) => replica.broker === id && replica.passedOver === undefined)?.leftIsrAt?.getTime()

@@ -1,6 +1,7 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { offsetsIn } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
+import { type AcknowledgedRecords, acknowledgedRecordsOf } from './acknowledged.js'
 import { type ConsumerReport, consumerReportOf, consumersField } from './consumer-report.js'
 import { brokersHolding, foldersHolding, ledgerOf } from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
@@ -64,6 +65,8 @@ export interface IncidentTotals extends Totals, ReplicaFindings {
   readonly unknown: number
   /** Brokers whose disks were never read: what they truncated when they started is in no total. */
   readonly unreadBrokers: readonly number[]
+  /** Absent: steps are left, or no partition is proven to have kept all records that were acknowledged with acks=all. */
+  readonly acknowledged?: AcknowledgedRecords
   /** Absent: no consumer group is affected, and none is unknown. */
   readonly consumers?: ConsumerReport
 }
@@ -94,9 +97,10 @@ export function isInTotals(watched: WatchedPartition, missingFolders: ReadonlySe
 /** `missingFolders`: the salvage folders that this machine cannot open. */
 export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
   const { partitions: watched, unreadBrokers, restartingBrokers = [] } = progress
-  const partitions = watched
-    .filter((entry) => isInTotals(entry, missingFolders))
-    .map((entry) => partitionTotalsOf(entry, missingFolders))
+  const costly = watched.filter((entry) => isInTotals(entry, missingFolders))
+  const acknowledged =
+    progress.finishedAt === null ? undefined : acknowledgedRecordsOf(progress, costly, missingFolders)
+  const partitions = costly.map((entry) => partitionTotalsOf(entry, missingFolders))
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
   return {
     lostEntirely: totalLossesOf(watched, missingFolders),
@@ -108,6 +112,7 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
     unreadBrokers: unreadBrokers.filter((id) => !restartingBrokers.includes(id)),
     ...consumersField(consumerReportOf(progress, missingFolders)),
     ...replicaFindingsOf(progress),
+    ...(acknowledged && { acknowledged }),
   }
 }
 

@@ -32,7 +32,15 @@ export function totalLossLine(losses: readonly TotalLoss[]): string | null {
 /** What an outcome leaves wrong or in doubt, one sentence each. While steps are left, those are only the records that are gone. */
 export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
   const doubts = unknownPartitionTexts(totals).map(unknownFact)
-  const wrong = finishedAt === null ? goneFacts(totals) : [...lossFacts(totals), ...differenceFacts(totals), ...doubts]
+  const wrong =
+    finishedAt === null
+      ? goneFacts(totals)
+      : [
+          ...lossFacts(totals),
+          ...differenceFacts(totals),
+          ...(doubts.length > 0 ? acknowledgedFacts(totals) : []),
+          ...doubts,
+        ]
   const lost = totalLossLine(totals.lostEntirely)
   const owing = finishedAt === null ? [] : totals.partitions.filter(({ unreplayed }) => unreplayed !== undefined)
   const folders = [...new Set(owing.flatMap((entry) => entry.folders))]
@@ -75,10 +83,18 @@ export function costFacts(totals: IncidentTotals): Fact[] {
     ...differenceFacts(totals),
     ...servedAgainFacts(totals),
     ...agreementFacts(totals),
+    ...acknowledgedFacts(totals),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
     ...[...unknownPartitionTexts(totals), ...unknownExtentTexts(totals)].map(unknownFact),
     ...consumerFacts(totals.consumers),
   ]
+}
+
+function acknowledgedFacts({ acknowledged }: IncidentTotals): Fact[] {
+  if (acknowledged === undefined) return []
+  const { keptIn, recovered } = acknowledged
+  const where = `${keptIn === recovered ? '' : `${count(keptIn)} of `}the ${counted(recovered, 'recovered partition')}`
+  return [['Proven', `no acknowledged record (acks=all) was lost in ${where}`]]
 }
 
 function truncatedText({ cut, saved, unknown, lostEntirely, partitions, unreadBrokers }: IncidentTotals): string {

@@ -101,6 +101,9 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   'REPLICAS DIFFER': [['other', 'Kafka has left truncated records in .*']],
   Deleted: [['other', 'consumers can read records again .*']],
   Checked: [['other', 'the in-sync replicas of .* agree at the truncated offsets']],
+  Proven: [
+    ['proven', String.raw`no acknowledged record \(acks=all\) was lost in (?:the )?(?<partitions>${NUMBER}) .*`],
+  ],
   'Tiered storage': [['other', '.*']],
   Consumers: [['other', '.*']],
 }

@@ -1,6 +1,6 @@
 import { rangesLackedBy, rangesOf } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { hasRole, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
+import { hasRole, isInIsrOrElr, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
@@ -242,11 +242,6 @@ function presumedHarm(
     (replica) => isInIsrOrElr(replica.broker, state) && (replica.isFlushed || (replica === leader && isClean)),
   )
   return isFlushed ? ['remote', 1] : ['unflushed', weight]
-}
-
-/** Like `hasRole`, but without the last known ELR, whose members may have lost unflushed records in a kill. */
-export function isInIsrOrElr(broker: number, { isr, elr }: PartitionState): boolean {
-  return isr.includes(broker) || elr?.includes(broker) === true
 }
 
 function holdsAllOf(log: ReplicaLog, replica: Replica): boolean {

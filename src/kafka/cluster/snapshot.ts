@@ -348,3 +348,8 @@ export function withoutLeader(state: PartitionState, stopped: ReadonlySet<number
     isr: [...new Set([...state.isr, ...eligible])],
   }
 }
+
+/** Like `hasRole`, but without the last known ELR, whose members may have lost unflushed records in a kill. */
+export function isInIsrOrElr(broker: number, { isr, elr }: PartitionState): boolean {
+  return isr.includes(broker) || elr?.includes(broker) === true
+}

@@ -1,0 +1,96 @@
+import { hasRole, isInIsrOrElr, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
+import { offsetsIn } from '../kafka/replication/ranges.js'
+import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
+import { ledgerOf } from './ledger.js'
+import type { Knowledge } from './origin/knowledge.js'
+import { isExact, type Progress, type SeenLog, type WatchedPartition } from './record.js'
+
+/**
+ * Whether every record of an offline partition that was acknowledged with acks=all is in a log that has been read.
+ *
+ * 1. Kafka acknowledges such a record only once it is below the high watermark.
+ * 2. Each member of the ISR has all records below it. So has each member of the ELR, because the high watermark stands
+ *    still while the ISR is smaller than min.insync.replicas (KIP-966).
+ * 3. Such a replica still has them if its broker has flushed its logs, and the log is on its original disk and undamaged.
+ *    A killed broker proves nothing, since a power loss can have taken the end of its log without a trace.
+ * 4. An earlier unclean election can have left acknowledged records on a replica that has not been in sync since. So
+ *    every replica outside the ISR, the ELR and the last known ELR must have been read too.
+ *
+ * Example: the leader, broker 1, burns. Broker 2 of the ELR had stopped cleanly, and its disk has offsets 0-99. Broker 1
+ * may have had more, but it cannot have acknowledged those with acks=all.
+ */
+function wereAcknowledgedRecordsRead(
+  { logs, unknownOn, truncations, isUnwritten }: WatchedPartition,
+  state: PartitionState,
+  { disks, wasEmptied }: Knowledge,
+): boolean {
+  const isWhole = (seen: SeenLog): boolean =>
+    isExact(seen, state.leaderEpoch) &&
+    !seen.isDamaged &&
+    !seen.hasShrunk &&
+    seen.formerEnd === undefined &&
+    !hasUnknownEpochs(seen.log) &&
+    !wasEmptied(seen.log.broker, state, seen.log)
+  const hasAllCommitted = (seen: SeenLog): boolean =>
+    seen.source === 'disk' &&
+    isInIsrOrElr(seen.log.broker, state) &&
+    disks(seen.log.broker).isFlushed &&
+    isWhole(seen) &&
+    (seen.log.logEndOffset > 0 || isUnwritten === true)
+  return (
+    unknownOn.length === 0 &&
+    truncations === undefined &&
+    logs.some(hasAllCommitted) &&
+    state.replicas.every((id) => hasRole(id, state) || logs.some((seen) => seen.log.broker === id && isWhole(seen)))
+  )
+}
+
+/**
+ * Makes that proof during an outage, and keeps it afterwards. It ends if leaders may have come and gone unseen, which
+ * takes more than the two epochs of a takeover and a handover, or if a later reading raises a new doubt.
+ */
+export function withAcknowledgedProof(
+  before: WatchedPartition,
+  after: WatchedPartition,
+  state: PartitionState,
+  knowledge: Knowledge,
+): WatchedPartition {
+  const wasRead = before.wasAcknowledgedRead === true
+  const holds =
+    state.leader === null
+      ? wereAcknowledgedRecordsRead(after, state, knowledge)
+      : wasRead &&
+        (before.state?.leader === null
+          ? state.leaderEpoch <= before.state.leaderEpoch + 2
+          : after.unknownOn.every((broker) => before.unknownOn.includes(broker)))
+  if (holds === wasRead) return after
+  const { wasAcknowledgedRead: _, ...rest } = after
+  return holds ? { ...rest, wasAcknowledgedRead: true } : rest
+}
+
+/** Of the partitions that were offline and have a leader again, how many are proven to have kept what was acknowledged. */
+export interface AcknowledgedRecords {
+  readonly keptIn: number
+  readonly recovered: number
+}
+
+/** Whether every acknowledged record was read, and the leader or a salvage has all that was read. */
+function hasKeptAcknowledgedRecords(watched: WatchedPartition, missingFolders: ReadonlySet<string>): boolean {
+  if (watched.wasAcknowledgedRead !== true || watched.lost !== undefined || watched.state?.leader === null) return false
+  const { saved, replayed } = ledgerOf(watched, missingFolders)
+  return offsetsIn(saved) + offsetsIn(replayed) === offsetsIn(watched.cut)
+}
+
+/** Undefined if it is proven for no partition. `costly` are the partitions that have lost records, or may have. */
+export function acknowledgedRecordsOf(
+  { ledAgain = [] }: Progress,
+  costly: readonly WatchedPartition[],
+  missingFolders: ReadonlySet<string>,
+): AcknowledgedRecords | undefined {
+  const read = ledAgain.flatMap(({ partitions, wasAcknowledgedRead }) => (wasAcknowledgedRead ? partitions : []))
+  if (read.length === 0) return undefined
+  const open = new Set(costly.filter((one) => !hasKeptAcknowledgedRecords(one, missingFolders)).map(partitionName))
+  const keptIn = read.filter((name) => !open.has(name)).length
+  const recovered = ledAgain.reduce((sum, { partitions }) => sum + partitions.length, 0)
+  return keptIn === 0 ? undefined : { keptIn, recovered }
+}
