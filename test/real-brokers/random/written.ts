@@ -22,6 +22,39 @@ export const WRITTEN: Readonly<Record<string, Incident>> = {
     brokers: 1,
     outages: [[{ kind: 'zero', broker: 1, detail: 'recovery-point-offset' }]],
   },
+  // Only the disk of broker 1 knows of the deletion, and the stale replicas still have the deleted records.
+  deleted: {
+    ...USUAL,
+    topics: ['trimmed', 'brief'],
+    outages: [
+      [
+        { kind: 'stop', broker: 3, isSudden: true },
+        { kind: 'stop', broker: 2 },
+        { kind: 'purge', broker: 1, isSudden: true },
+        { kind: 'lose', broker: 1, detail: 'readable', isSudden: true },
+        { kind: 'restart', broker: 2, isSudden: true },
+        { kind: 'restart', broker: 3 },
+      ],
+    ],
+  },
+  // Broker 1 has diverged below the offset at which a deletion has cut the epoch history of broker 2.
+  differ: {
+    ...USUAL,
+    topics: ['trimmed'],
+    outages: [
+      [
+        { kind: 'stop', broker: 2, isSudden: true },
+        { kind: 'stop', broker: 3 },
+        { kind: 'kill', broker: 1, isSudden: true },
+        { kind: 'panic', broker: 2 },
+        { kind: 'restart', broker: 3 },
+        { kind: 'purge', broker: 2 },
+        { kind: 'replace', broker: 3 },
+        { kind: 'restart', broker: 1, isSudden: true },
+        { kind: 'restart', broker: 2 },
+      ],
+    ],
+  },
   // Only the disk of broker 1 has the records that it acknowledged alone, and the others have gone on without them.
   'unclean-election': {
     ...USUAL,
