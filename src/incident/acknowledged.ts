@@ -1,8 +1,8 @@
 import { hasRole, isInIsrOrElr, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { offsetsIn } from '../kafka/replication/ranges.js'
 import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
+import type { Knowledge } from './disk-knowledge.js'
 import { ledgerOf } from './ledger.js'
-import type { Knowledge } from './origin/knowledge.js'
 import { isExact, type Progress, type SeenLog, type WatchedPartition } from './record.js'
 
 /**

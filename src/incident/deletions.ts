@@ -53,7 +53,10 @@ export function withDeletions(
 /** The offsets of `log` that the witness has deleted. It never had those of a branch that had diverged before. */
 function rangesDeletedBy(witness: ReplicaLog, log: ReplicaLog): readonly LostRange[] {
   const end = witness.historyStart ?? witness.logStartOffset
-  return end <= log.logStartOffset ? NONE : withoutRanges(within(rangesOf(log), 0, end), rangesLackedBy(witness, log))
+  if (end <= log.logStartOffset) return NONE
+  const held = within(rangesOf(log), 0, end)
+  const belowStart = withoutRanges(within(held, 0, witness.logStartOffset), rangesLackedBy(witness, log))
+  return belowStart.concat(commonRanges(held, rangesOf(witness)))
 }
 
 function servedAgainBy(leader: ReplicaLog, deleted: readonly LostRange[]): ServedAgain | undefined {

@@ -150,7 +150,7 @@ export function salvageFoldersIn({ partitions }: Progress): string[] {
 
 /** Every salvage folder on which the incident state relies, with those of earlier incidents. */
 export function allSalvageFoldersIn(progress: Progress): string[] {
-  const inherited = progress.partitions.flatMap(({ earlier }) => earlier?.saved.map(({ folder }) => folder) ?? NONE)
+  const inherited = progress.partitions.flatMap(({ earlier }) => earlier?.saved.map(({ folder }) => folder) ?? [])
   return [...new Set([progress, ...(progress.earlier ?? [])].flatMap(salvageFoldersIn).concat(inherited))]
 }
 

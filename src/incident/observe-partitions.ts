@@ -21,16 +21,16 @@ import { withDeletions } from './deletions.js'
 import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
+import { type Knowledge, knowledgeOf } from './disk-knowledge.js'
 import { ofThisIncident, securedRangesOf } from './ledger.js'
 import { compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy, rangesOf } from './log-ranges.js'
 import { withTruncations } from './observe-truncations.js'
-import { type Knowledge, knowledgeOf } from './origin/knowledge.js'
-import { emptiedLeaders, isUnwritten } from './origin/unwritten-logs.js'
 import type { Reading } from './reading.js'
 import { type Incident, isExact, type Progress, type SeenLog, type WatchedPartition } from './record.js'
 import { brokersWithHarmlessTears } from './torn-logs.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
 import { passedOver } from './unknown-losses.js'
+import { emptiedLeaders, isUnwritten } from './unwritten-logs.js'
 
 export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
   return {

@@ -106,7 +106,7 @@ export interface ReplicaFindings {
 export function replicaFindingsOf({ partitions }: Progress): ReplicaFindings {
   const agreeing = partitions.filter((one) => one.check?.differences.length === 0 && !isInDoubt(one)).length
   const differing = partitions.flatMap(
-    ({ topic, partition, check }) => check?.differences.map((one) => ({ topic, partition, ...one })) ?? NONE,
+    ({ topic, partition, check }) => check?.differences.map((one) => ({ topic, partition, ...one })) ?? [],
   )
   const mayDiffer = partitions.filter(isInDoubt).map(({ topic, partition }) => ({ topic, partition }))
   const servedAgain = partitions.flatMap(({ topic, partition, servedAgain: offsets }) =>

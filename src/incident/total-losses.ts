@@ -3,10 +3,10 @@ import { hasRole, knownLeader, type PartitionState } from '../kafka/cluster/snap
 import { withoutRanges } from '../kafka/replication/ranges.js'
 import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
+import type { Knowledge } from './disk-knowledge.js'
 import { ledgerOf, savedRangesOf, securedRangesOf } from './ledger.js'
 import { olderThan, rangesOf } from './log-ranges.js'
-import type { Knowledge } from './origin/knowledge.js'
-import { beginsAgain } from './origin/log-shapes.js'
+import { beginsAgain } from './log-shapes.js'
 import type { WatchedPartition } from './record.js'
 
 type Lost = NonNullable<WatchedPartition['lost']>

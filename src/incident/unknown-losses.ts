@@ -3,7 +3,7 @@ import { hasRole, knownLeader, lastLeader, type PartitionState } from '../kafka/
 import { lossOf } from '../kafka/replication/loss.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { logReadFromBroker } from './detectors/held-logs.js'
-import type { Knowledge } from './origin/knowledge.js'
+import type { Knowledge } from './disk-knowledge.js'
 import type { SeenLog, WatchedPartition } from './record.js'
 
 /**

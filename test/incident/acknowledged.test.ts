@@ -8,17 +8,16 @@ test.each([
   ['had left the ELR', { 2: 'clean' }, [3], false],
   ['has an unread neighbour that may have diverged', { 1: 'kill', 2: 'clean' }, [2, 3], false],
 ])('after the loss of the leader, the proof from a replica that %s', async (_, down, elr, isProven) => {
-  const { simulator, folder, run, text } = await onePartition(
+  const { simulator, folder, run, walk, text } = await onePartition(
     { 1: logTo(50), 2: logTo(100), 3: logTo(105, { 0: 0 }, { highWatermark: 100 }) },
     { config: { 'min.insync.replicas': '2' }, state: { elr }, down: { ...down, 3: 'kill' }, brokers: [1, 2, 3, 4] },
   )
   await simulator.writeDisk(2, '/d', join(folder, 'disk'))
   for (const gone of 1 in down ? ['1', '3'] : ['3']) await run('declare', '--broker', gone, '--disks', 'gone')
   await run('declare', '--broker', '2', '--disks', 'intact', '--log-dir', join(folder, 'disk'))
-  expect(await run('recover', '--step', 'inspect-2', '--yes')).toMatchObject({ exit: 0 })
-  await simulator.apply({ brokerUp: 2 })
-  const said = await text(...RECOVER, '--accept', 'fewerReplicas')
-  expect(said).toContain('No step is left')
+  await walk()
+  const said = await text(...RECOVER)
+  expect(said).toContain('t-0 may have lost its newest records')
   for (const view of [said, await text('status'), await text('incident', 'show')])
     expect(view.includes('no acknowledged record (acks=all) was lost in the 1 recovered partition')).toBe(isProven)
 })

@@ -15,11 +15,12 @@ async function recovered(first: object, second: object): Promise<string> {
   // Each case has its own cluster, because the incident state is kept by cluster id.
   const clusterId = `SIMULATED-${++clusters}`
   const { server } = await start(scenarioOf({ clusterId, brokers, topics: [{ name: 't', partitions }] }))
-  const { stdout, stderr } = await recovery('recover', '--yes', ...server)
+  const { stdout, stderr } = await recovery('recover', '--yes', '--accept', 'unknownEpoch,contested', ...server)
   return `${stdout} ${stderr}`.replaceAll(/\s+/g, ' ')
 }
 
-const SHORTENED = { logEndOffset: 15, epochs: [[2, 12]] }
+// The simulator gives the batches below a history the epoch before its first.
+const SHORTENED = { logEndOffset: 15, epochs: [[1, 12]] }
 
 test('records below an epoch history that were saved and replayed are not reported as missing', async () => {
   const said = await recovered(
@@ -38,12 +39,17 @@ test('records below an epoch history that were saved and replayed are not report
 })
 
 test.each([
-  ['cannot be compared', { logEndOffset: 8, epochs: [[0, 0]] }, true],
-  ['have a record in common', { logEndOffset: 14, epochs: [[2, 11]] }, false],
-])('the summary says whether replicas may differ if their logs %s', async (_, follower, mayDiffer) => {
+  ['ends below the epoch history', { logEndOffset: 8, epochs: [[0, 0]] }],
+  ['has a record in that history', { logEndOffset: 14, epochs: [[1, 12]] }],
+])('nothing is in doubt about a follower of the same branch that %s', async (_, follower) => {
   const said = await recovered(follower, SHORTENED)
-  expect(said).toContain('No step is left')
-  expect(said.includes('the replicas of t-0 may hold different records')).toBe(mayDiffer)
+  expect(said).toContain('Truncated: nothing.')
+  expect(said).not.toMatch(/Unknown|DIFFER/)
+})
+
+test('truncated records without any epoch are saved, and count in the summary', async () => {
+  const said = await recovered({ logEndOffset: 10, epochs: [[0, 0]] }, { logEndOffset: 15, epochs: [] })
+  expect(said).toContain('5 offsets in 1 partition, all of them saved. Replayed: 5 records')
 })
 
 describe('beside a broker that is declared emptied', () => {
@@ -67,8 +73,8 @@ describe('beside a broker that is declared emptied', () => {
   test.each([
     ['was shortened', 'delete', 12, false],
     ['begins at offset 0', 'delete', 0, true],
-    ['may begin late through compaction', 'compact', 12, true],
-    ['may begin late through compaction', 'compact,delete', 12, true],
+    ['begins at offset 0', 'compact', 0, true],
+    ['was shortened', 'compact,delete', 12, false],
   ])('a log whose epoch history %s (%s, from %i) counts as refilled: %s', async (_, policy, from, isRefilled) => {
     expect.soft(await dryRun(-1, policy, from)).toContain(`Elect broker ${isRefilled ? 1 : 2} for t-0`)
     const led = await dryRun(2, policy, from)

@@ -1,6 +1,6 @@
 import type { ReplicaDataFate } from '../../incident/disks.js'
 import { rangesLackedBy } from '../../incident/log-ranges.js'
-import { beganAgain } from '../../incident/origin/log-shapes.js'
+import { beganAgain } from '../../incident/log-shapes.js'
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { sameEpochs } from '../../kafka/cluster/same-reads.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'

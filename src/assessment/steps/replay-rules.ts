@@ -1,10 +1,12 @@
 import { rangesToReplay, salvagesOf, savedRangesLackedBy, withTruncated } from '../../incident/ledger.js'
+import type { WatchedPartition } from '../../incident/record.js'
 import { isLeftOutOfReplay } from '../../incident/recovery-options.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { offsetsIn } from '../../kafka/replication/ranges.js'
-import { type Partition, replicaOnBroker, replicasBestFirst } from './partition.js'
+import { rankOrder } from '../../kafka/replication/rank.js'
+import { type Partition, replicaOnBroker } from './partition.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
 
@@ -28,7 +30,7 @@ export function produce({
     .filter(({ ranges }) => ranges.length > 0)
   const awaitsReplayOnceLed = ({ watched, state }: (typeof existing)[number]): boolean => {
     if (state.leader !== null || salvagesOf(watched, reading.missingFolders).length === 0) return false
-    const log = expectedLeaderLog(forecast.get(partitionName(state)))
+    const log = expectedLeaderLog(forecast.get(partitionName(state)), watched)
     if (log === null) return false
     const led = withTruncated(watched, savedRangesLackedBy(log, watched, reading.missingFolders))
     return rangesToReplay(led, reading.missingFolders).length > 0
@@ -45,9 +47,13 @@ export function produce({
   }
 }
 
-/** The log of the leader in the forecast, or the best known log if that one is unread. */
-function expectedLeaderLog(partition: Partition | undefined): ReplicaLog | null {
+/** The log of the leader in the forecast, or the newest log that was seen if that one is unread. */
+function expectedLeaderLog(partition: Partition | undefined, { logs }: WatchedPartition): ReplicaLog | null {
   if (partition === undefined) return null
   const { state, replicas } = partition
-  return replicaOnBroker(replicas, knownLeader(state.leader))?.log ?? replicasBestFirst(state, replicas)[0]?.log ?? null
+  return (
+    replicaOnBroker(replicas, knownLeader(state.leader))?.log ??
+    logs.map(({ log }) => log).sort(rankOrder(state, 'rank'))[0] ??
+    null
+  )
 }

@@ -1,5 +1,5 @@
 import { rangesOf } from '../../incident/log-ranges.js'
-import { isSoleIsrLeaderWithSuspectLog } from '../../incident/origin/log-shapes.js'
+import { isSoleIsrLeaderWithSuspectLog } from '../../incident/log-shapes.js'
 import { lastLeader } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'

@@ -38,7 +38,7 @@ export interface ConnectedCluster extends Cluster {
    * The same cluster for one job of reading that takes at most `timeMs` in all, however many brokers are silent: what has not
    * answered by then is a problem in what was read.
    */
-  within(timeMs: number): Cluster
+  within(timeMs: number): Cluster & { readonly records: ClusterRecords }
   readonly records: ClusterRecords
 }
 
@@ -52,11 +52,12 @@ export async function connectCluster(options: SessionOptions): Promise<Connected
     await session.close()
     throw error
   })
+  const records = recordsOf(session)
   return {
     ...clusterOf(session),
     found: { id, source: 'network', otherPorts: null },
-    within: (timeMs) => clusterOf(session.within(timeMs)),
-    records: recordsOf(session),
+    within: (timeMs) => ({ ...clusterOf(session.within(timeMs)), records }),
+    records,
   }
 }
 

@@ -11,10 +11,14 @@ import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
 import { fetchStretches, stretchLimits } from '../../kafka/cluster/fetch-stretches.js'
 import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js'
 import type { EpochStretch } from '../../kafka/cluster/record-epoch-search.js'
+import type { ClusterRecords } from '../../kafka/cluster/records.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
 
-export type CheckedCluster = Pick<Cluster, 'readReplicaLogs' | 'leaderStarts' | 'directories' | 'records'>
+export interface CheckedCluster extends Pick<Cluster, 'readReplicaLogs' | 'leaderStarts' | 'directories'> {
+  /** Absent: no batch is read, so no replica counts as compared. */
+  readonly records?: Pick<ClusterRecords, 'fetch'>
+}
 
 /** Once no step is left, checks what the replicas of the affected partitions serve, and records that. It sends no write. */
 export async function withCheckedReplicas(
@@ -108,7 +112,8 @@ async function readSamples(
   samples: readonly Sample[],
   durationMs: number,
 ): Promise<void> {
-  if ((await readReadingDanger(cluster, broker)) !== null) return
+  const { records } = cluster
+  if (records === undefined || (await readReadingDanger(cluster, broker)) !== null) return
   const deadline = performance.now() + durationMs
   const read = new Map(
     samples
@@ -124,7 +129,7 @@ async function readSamples(
         read.delete(sample)
         return []
       })
-      const fetched = fetchStretches(wanted, (some) => cluster.records.fetch(broker, some, stretchLimits(durationMs)))
+      const fetched = fetchStretches(wanted, (some) => records.fetch(broker, some, stretchLimits(durationMs)))
       for await (const { asked, answer, stretches } of fetched) {
         // Messages from before Kafka 0.11 have no epochs to compare.
         if (answer.kind === 'records' && stretches.every(({ epoch }) => epoch >= 0))

@@ -81,13 +81,15 @@ describe('choices made by hand', () => {
     expect(summary(planSelection(outage, [at(2)], forget(draft, [at(2)]), MADE).plan)).toEqual(['2 -> 1'])
   })
 
-  it('are not needed for a leader that the steps prefer to the first by rank', () => {
+  it('are not needed for a leader that the steps prefer to the newest log', () => {
     const allUp = EVIDENCES.map(({ state, replicas, readAt }) => ({
       state: { ...state, replicas: [1, 2], offlineReplicas: [] },
       replicas: replicas.slice(0, 2),
       readAt,
     }))
-    const { plan } = planSelection(outageOf(allUp, CONTEXT), [at(0), at(2)], emptyDraft('here'), MADE)
+    const outage = outageOf(allUp, CONTEXT)
+    const { draft } = acceptCode(emptyDraft('here'), 'contested', [outage.partitions[0]!.evidence!], CONTEXT)
+    const { plan } = planSelection(outage, [at(0), at(2)], draft, MADE)
     expect(summary(plan)).toEqual(['0 -> 2', '2 -> 1'])
   })
 

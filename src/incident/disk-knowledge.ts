@@ -1,19 +1,19 @@
-import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { PartitionEvidence, ReplicaLog } from '../kafka/cluster/replica-log.js'
 import {
   knownLeader,
   lastLeader,
   type PartitionState,
   partitionName,
   type TopicPartition,
-} from '../../kafka/cluster/snapshot.js'
-import { groupBrokersByDeclaration } from '../detectors/declarations.js'
-import { hasRecordsBeforeEpoch, logReadFromBroker } from '../detectors/held-logs.js'
-import { isSurelyEmptied, seenEmptyLogLookup } from '../detectors/seen-empty.js'
-import { type BrokerDisks, brokerDisksLookup } from '../disks.js'
-import type { Reading } from '../reading.js'
-import { type Incident, isUntruncated, type WatchedPartition } from '../record.js'
-import { awaitedStrayHolders } from '../stray-logs.js'
+} from '../kafka/cluster/snapshot.js'
+import { groupBrokersByDeclaration } from './detectors/declarations.js'
+import { hasRecordsBeforeEpoch, logReadFromBroker } from './detectors/held-logs.js'
+import { isSurelyEmptied, seenEmptyLogLookup } from './detectors/seen-empty.js'
+import { type BrokerDisks, brokerDisksLookup } from './disks.js'
 import { mayHaveBegunAgain } from './log-shapes.js'
+import type { Reading } from './reading.js'
+import { type Incident, isUntruncated, type WatchedPartition } from './record.js'
+import { awaitedStrayHolders } from './stray-logs.js'
 
 /** What the record and a view say about the disks behind the logs. */
 export interface Knowledge extends Pick<Reading, 'missingFolders'> {

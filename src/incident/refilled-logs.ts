@@ -1,13 +1,13 @@
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
-import { isEmptyLog } from '../../kafka/replication/rank.js'
-import { groupBrokersByDeclaration } from '../detectors/declarations.js'
-import { hasRecordsBeforeEpoch, isTrimmed } from '../detectors/held-logs.js'
-import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from '../detectors/led-to-read.js'
-import { isSurelyEmptied, seenEmptyLogLookup } from '../detectors/seen-empty.js'
-import type { Reading } from '../reading.js'
-import type { Incident, SeenLog, WatchedPartition } from '../record.js'
+import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
+import { type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
+import { isEmptyLog } from '../kafka/replication/rank.js'
+import { groupBrokersByDeclaration } from './detectors/declarations.js'
+import { hasRecordsBeforeEpoch, isTrimmed } from './detectors/held-logs.js'
+import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from './detectors/led-to-read.js'
+import { isSurelyEmptied, seenEmptyLogLookup } from './detectors/seen-empty.js'
 import { isSoleIsrLeaderWithSuspectLog } from './log-shapes.js'
+import type { Reading } from './reading.js'
+import type { Incident, SeenLog, WatchedPartition } from './record.js'
 
 /** The signs of emptied logs in a reading and in the incident state, indexed for `showsRefill`. */
 export interface RefillEvidence {

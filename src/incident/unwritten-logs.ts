@@ -1,9 +1,9 @@
-import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { hasRole, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
-import { anyLogHasRecords } from '../detectors/all-empty.js'
-import { logReadFromBroker } from '../detectors/held-logs.js'
-import type { WatchedPartition } from '../record.js'
-import { type Knowledge, leadingLog } from './knowledge.js'
+import type { PartitionEvidence, ReplicaLog } from '../kafka/cluster/replica-log.js'
+import { hasRole, lastLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
+import { anyLogHasRecords } from './detectors/all-empty.js'
+import { logReadFromBroker } from './detectors/held-logs.js'
+import { type Knowledge, leadingLog } from './disk-knowledge.js'
+import type { WatchedPartition } from './record.js'
 
 /**
  * Whether nothing was ever written to the partition: the original disk of its leader or last leader has an empty log at

@@ -1,7 +1,7 @@
-import { type ReplicaLog, showsDeletion } from '../../kafka/cluster/replica-log.js'
-import type { PartitionState, TopicConfig } from '../../kafka/cluster/snapshot.js'
-import { hasRecordsBeforeEpoch, isTrimmed } from '../detectors/held-logs.js'
-import { MIN_EPOCH_OF_EMPTIED_LEADER } from '../detectors/led-to-read.js'
+import { type ReplicaLog, showsDeletion } from '../kafka/cluster/replica-log.js'
+import type { PartitionState, TopicConfig } from '../kafka/cluster/snapshot.js'
+import { hasRecordsBeforeEpoch, isTrimmed } from './detectors/held-logs.js'
+import { MIN_EPOCH_OF_EMPTIED_LEADER } from './detectors/led-to-read.js'
 
 /** Whether the log starts at offset 0, and has no record from before this epoch. */
 export function beginsAgain(
