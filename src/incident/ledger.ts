@@ -47,18 +47,24 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
 }
 
 /** The salvages of this incident that hold records of the partition, and that this machine can open. */
-export function salvagesOf(
-  { saved }: Pick<WatchedPartition, 'saved'>,
-  missingFolders: ReadonlySet<string>,
-): readonly SavedRanges[] {
-  return missingFolders.size === 0 ? saved : saved.filter(({ folder }) => !missingFolders.has(folder))
+export function salvagesOf({ saved }: WatchedPartition, missingFolders: ReadonlySet<string>): readonly SavedRanges[] {
+  return withoutMissing(saved, missingFolders)
+}
+
+function withoutMissing(salvages: readonly SavedRanges[], missingFolders: ReadonlySet<string>): readonly SavedRanges[] {
+  return missingFolders.size === 0 ? salvages : salvages.filter(({ folder }) => !missingFolders.has(folder))
+}
+
+/** Whether the leader lacks records that a replica held, or an unread replica may have held more. */
+export function mayLackRecords({ cut, unknownOn }: WatchedPartition): boolean {
+  return cut.length + unknownOn.length > 0
 }
 
 /** The offsets that a salvage holds or an earlier incident has replayed, whether or not the leader lacks them. */
 export function savedRangesOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
   const { saved, earlier } = watched
   if (earlier === undefined && saved.length === 0) return NONE
-  const salvages = salvagesOf({ saved: saved.concat(earlier?.saved ?? NONE) }, missingFolders)
+  const salvages = withoutMissing(saved.concat(earlier?.saved ?? NONE), missingFolders)
   return salvages.flatMap(({ ranges }) => ranges).concat(earlier?.replayed ?? NONE)
 }
 

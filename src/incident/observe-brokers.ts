@@ -14,7 +14,7 @@ import { afterTargetsStarted } from './copies.js'
 import type { AlarmCode } from './detectors/alarm.js'
 import type { Declaration } from './detectors/declarations.js'
 import { groupBrokersByDeclaration } from './detectors/declarations.js'
-import { salvageFoldersIn } from './ledger.js'
+import { mayLackRecords, salvageFoldersIn } from './ledger.js'
 import { hasNoQuorum, observeNodes, startedVoters } from './observe-nodes.js'
 import type { Reading } from './reading.js'
 import {
@@ -291,7 +291,7 @@ export function isUneventful({ remembered, progress }: Incident, reading: Readin
     isCalm(reading, progress.failedDirs) &&
     (remembered.declarations ?? []).every(({ at }) => last.finishedAt !== null && at <= last.finishedAt) &&
     progress.timeline.every(({ step }) => step === null) &&
-    progress.partitions.every(({ cut, unknownOn }) => cut.length + unknownOn.length === 0) &&
+    !progress.partitions.some(mayLackRecords) &&
     salvageFoldersIn(progress).every((folder) => known.has(folder))
   )
 }

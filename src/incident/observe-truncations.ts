@@ -3,6 +3,7 @@ import { knownLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, within } from '../kafka/replication/ranges.js'
 import { endOfEpoch } from '../kafka/replication/truncation.js'
 import { NONE } from '../lib/shared-lists.js'
+import { mayLackRecords } from './ledger.js'
 import { rangesOf } from './log-ranges.js'
 import type { WatchedPartition } from './record.js'
 import { groupInOldLog, isProvenByCommit, type Truncation } from './truncation.js'
@@ -33,7 +34,7 @@ export function withTruncations(
   elections: readonly { readonly leaderEpoch: number }[],
 ): WatchedPartition {
   const leader = knownLeader(state.leader)
-  const mayHaveLost = after.cut.length + after.unknownOn.length > 0 || after.lost !== undefined
+  const mayHaveLost = mayLackRecords(after) || after.lost !== undefined
   if (leader === null || !(mayHaveLost || after.commits || after.truncations)) return after
   const { commits = NONE, truncations: known = NONE, ...rest } = after
   const log = reportedLog(evidence?.replicas.find(({ broker }) => broker === leader))

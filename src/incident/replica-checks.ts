@@ -5,7 +5,7 @@ import { type ClusterSnapshot, type PartitionState, sameTopic, type TopicPartiti
 import { commonRanges } from '../kafka/replication/ranges.js'
 import { epochsKnownFrom } from '../kafka/replication/truncation.js'
 import { NONE } from '../lib/shared-lists.js'
-import type { Progress, ReplicaDifference, ServedAgain, WatchedPartition } from './record.js'
+import type { Progress, ReplicaCheck, ReplicaDifference, ServedAgain, WatchedPartition } from './record.js'
 
 // Kafka calls a replica in sync by its end offset alone. After a recovery, the batches show whether it has the same records.
 
@@ -55,6 +55,21 @@ export function offsetsToCompare({ cut, check }: WatchedPartition, logs: readonl
   return [...new Set([...truncated, ...disputed, ...spread])]
     .filter((offset) => offset >= start && offset < end)
     .slice(0, COMPARED_OFFSETS)
+}
+
+/**
+ * What the batches of these brokers show. Null if they settle nothing: an earlier difference stands until that very
+ * replica is seen to agree. `withoutRecords` are the brokers that will not return with their logs.
+ */
+export function replicaCheckOf(
+  { watched, state }: PartitionToCheck,
+  batches: ReadonlyMap<number, readonly EpochStretch[]>,
+  withoutRecords: ReadonlySet<number>,
+): ReplicaCheck | null {
+  const pending = state.replicas.filter((broker) => !batches.has(broker) && !withoutRecords.has(broker))
+  if (batches.size < 2 || watched.check?.differences.some(({ broker }) => pending.includes(broker))) return null
+  const compared = state.isr.filter((broker) => batches.has(broker))
+  return { leaderEpoch: state.leaderEpoch, compared, pending, differences: differencesAmong(watched, batches) }
 }
 
 /**

@@ -3,7 +3,7 @@ import { offsetsIn } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { type AcknowledgedRecords, acknowledgedRecordsOf } from './acknowledged.js'
 import { type ConsumerReport, consumerReportOf, consumersField } from './consumer-report.js'
-import { brokersHolding, foldersHolding, ledgerOf } from './ledger.js'
+import { brokersHolding, foldersHolding, ledgerOf, mayLackRecords } from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
@@ -88,10 +88,7 @@ export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals)
 }
 
 export function isInTotals(watched: WatchedPartition, missingFolders: ReadonlySet<string>): boolean {
-  return (
-    watched.cut.length + watched.unknownOn.length + watched.producedRecords > 0 ||
-    isLostEntirely(watched, missingFolders)
-  )
+  return mayLackRecords(watched) || watched.producedRecords > 0 || isLostEntirely(watched, missingFolders)
 }
 
 /** `missingFolders`: the salvage folders that this machine cannot open. */

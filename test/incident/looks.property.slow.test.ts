@@ -41,7 +41,7 @@ async function resultOf(story: readonly Act[], tail: number, looks: readonly (re
     exits.push(await act(night))
   }
   const { outcome, partitions, totals } = await night.json('incident', 'show')
-  expect((await night.json('status')).incidents).toMatchObject([{ outcome, partitions }])
+  expect((await night.json('status')).incidents).toMatchObject(outcome === 'recovered' ? [] : [{ outcome, partitions }])
   expect((await night.json('recover', '--dry-run')).totals).toEqual({ ...totals, partitions })
   return { exits, outcome, cut: totals.cut, saved: totals.saved, produced: totals.produced }
 }

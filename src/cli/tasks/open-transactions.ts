@@ -1,5 +1,6 @@
 import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
 import { openTransactionLines } from '../../assessment/consumers/impact-lines.js'
+import { mayLackRecords } from '../../incident/ledger.js'
 import { isRecent } from '../../incident/lifecycle.js'
 import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
 import type { SessionRead } from './session.js'
@@ -14,7 +15,7 @@ export async function truncatedTransactionLines(
 ): Promise<string[]> {
   const { progress } = assessment.incident
   const truncated = progress.partitions.filter(
-    ({ topic, cut, unknownOn }) => cut.length + unknownOn.length > 0 && !INTERNAL_TOPICS.has(topic),
+    (watched) => mayLackRecords(watched) && !INTERNAL_TOPICS.has(watched.topic),
   )
   if (connected === null || truncated.length === 0 || !isRecent(progress, assessment.reading.snapshot.readAt)) return []
   const hanging = await hangingTransactions(connected.cluster, truncated).catch(() => null)

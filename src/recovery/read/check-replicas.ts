@@ -4,7 +4,7 @@ import { groupBrokersByDeclaration } from '../../incident/detectors/declarations
 import type { IncidentEvent } from '../../incident/event.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { isRecent } from '../../incident/lifecycle.js'
-import { differencesAmong, offsetsToCompare, partitionsToCompare } from '../../incident/replica-checks.js'
+import { offsetsToCompare, partitionsToCompare, replicaCheckOf } from '../../incident/replica-checks.js'
 import { update } from '../../incident/update.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
@@ -88,19 +88,8 @@ async function compareReplicas(
   await Promise.all([...brokers].map((broker) => readSamples(cluster, broker, samples, durationMs)))
   const { withoutRecords } = groupBrokersByDeclaration(incident.remembered.declarations)
   const partitions = samples.flatMap(({ topic, partition, watched, state, batches }) => {
-    // An earlier difference stands until that very replica is seen to agree.
-    if (
-      batches.size < 2 ||
-      watched.check?.differences.some(({ broker }) => state.replicas.includes(broker) && !batches.has(broker))
-    )
-      return []
-    const compared = state.isr.filter((broker) => batches.has(broker))
-    const pending = state.replicas.filter((broker) => !batches.has(broker) && !withoutRecords.has(broker))
-    return {
-      topic,
-      partition,
-      check: { leaderEpoch: state.leaderEpoch, compared, pending, differences: differencesAmong(watched, batches) },
-    }
+    const check = replicaCheckOf({ watched, state }, batches, withoutRecords)
+    return check === null ? [] : { topic, partition, check }
   })
   return partitions.length === 0 ? [] : [{ type: 'replicasCompared', partitions, at: snapshot.readAt }]
 }

@@ -1,10 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { RememberedFacts } from '../../incident/detectors/remembered.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
+import { salvagesOf } from '../../incident/ledger.js'
 import type { Progress } from '../../incident/record.js'
 import type { SeenCluster } from '../../incident/seen-placements.js'
 import type { ClusterStore } from '../../lib/files/cluster-store.js'
 import { errorText } from '../../lib/text/error-text.js'
+
+const NO_FOLDERS: ReadonlySet<string> = new Set()
 
 /** The incident record as a watcher uses it: it tells other programs' changes from its own. */
 export class FollowedRecord implements IncidentStores {
@@ -36,7 +39,7 @@ function operatorFacts({ timeline, settings, disks, partitions }: Progress): unk
     timeline.filter(({ step }) => step !== null).length,
     settings,
     disks,
-    partitions.flatMap(({ saved }) => saved),
+    partitions.flatMap((watched) => salvagesOf(watched, NO_FOLDERS)),
   ]
 }
 

@@ -46,11 +46,12 @@ export async function connectWithControllers(
     await cluster.close()
     throw error
   })
+  const records = recordsOf(session)
   return {
     ...cluster,
     found,
-    within: (timeMs) => decorated(session.within(timeMs), sources, reads?.controllers ?? null),
-    records: recordsOf(session),
+    within: (timeMs) => ({ ...decorated(session.within(timeMs), sources, reads?.controllers ?? null), records }),
+    records,
   }
 }
 
