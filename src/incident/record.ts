@@ -251,7 +251,7 @@ export interface ServedAgain {
 /** What the batches of a partition's replicas have shown after a recovery. See replica-checks.ts. */
 export interface ReplicaCheck {
   readonly leaderEpoch: number
-  /** The in-sync replicas that were compared. */
+  /** The replicas that were compared. */
   readonly compared: readonly number[]
   /** The other replicas, without those whose records are gone. */
   readonly pending: readonly number[]

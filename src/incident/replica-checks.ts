@@ -2,9 +2,11 @@ import { findPartition } from '../kafka/cluster/partition-map.js'
 import type { EpochStretch } from '../kafka/cluster/record-epoch-search.js'
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, type PartitionState, sameTopic, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { rangesBelowHistories } from '../kafka/replication/loss.js'
 import { commonRanges } from '../kafka/replication/ranges.js'
 import { epochsKnownFrom } from '../kafka/replication/truncation.js'
 import { NONE } from '../lib/shared-lists.js'
+import { rangesOf } from './log-ranges.js'
 import type { Progress, ReplicaCheck, ReplicaDifference, ServedAgain, WatchedPartition } from './record.js'
 
 // Kafka calls a replica in sync by its end offset alone. After a recovery, the batches show whether it has the same records.
@@ -26,14 +28,28 @@ export function partitionsToCompare({ partitions }: Progress, snapshot: ClusterS
   const sample = partitions.filter(({ cut, mayDiffer }) => cut.length > 0 && !mayDiffer).slice(0, SAMPLED_PARTITIONS)
   return [...partitions.filter(({ mayDiffer }) => mayDiffer), ...sample].flatMap((watched) => {
     const state = findPartition(snapshot.partitions, watched)
-    if (state === undefined || state.leader === null || state.isr.length < 2) return []
+    if (state === undefined || state.leader === null) return []
+    const brokers = watched.mayDiffer ? state.replicas.filter((id) => !state.offlineReplicas.includes(id)) : state.isr
+    if (brokers.length < 2) return []
     const { check } = watched
     const agree =
       check?.leaderEpoch === state.leaderEpoch &&
       check.differences.length === 0 &&
-      state.isr.every((broker) => check.compared.includes(broker))
+      brokers.every((broker) => check.compared.includes(broker))
     return agree || !sameTopic(watched.state ?? state, state.topicId) ? [] : { watched, state }
   })
+}
+
+/**
+ * The logs of the in-sync replicas, and those that have truncated records below the leader's epoch history. Kafka never
+ * removes those. If such a log ends inside one of the leader's batches, it does not get in sync either.
+ */
+export function logsToCompare({ watched, state }: PartitionToCheck, logs: readonly ReplicaLog[]): ReplicaLog[] {
+  const kept = rangesBelowHistories(
+    watched.cut,
+    logs.filter(({ broker }) => broker === state.leader),
+  )
+  return logs.filter((log) => state.isr.includes(log.broker) || commonRanges(kept, rangesOf(log)).length > 0)
 }
 
 /** The offsets at which a replica would most likely have kept truncated records. All of the logs have them. */
@@ -68,7 +84,7 @@ export function replicaCheckOf(
 ): ReplicaCheck | null {
   const pending = state.replicas.filter((broker) => !batches.has(broker) && !withoutRecords.has(broker))
   if (batches.size < 2 || watched.check?.differences.some(({ broker }) => pending.includes(broker))) return null
-  const compared = state.isr.filter((broker) => batches.has(broker))
+  const compared = state.replicas.filter((broker) => batches.has(broker))
   return { leaderEpoch: state.leaderEpoch, compared, pending, differences: differencesAmong(watched, batches) }
 }
 
@@ -110,7 +126,7 @@ function spansOfEpochs(batches: readonly EpochStretch[]): EpochStretch[] {
 export interface ReplicaFindings {
   /** The number of truncated partitions whose in-sync replicas were compared, and agree. */
   readonly agreeing?: number
-  /** Replicas that Kafka calls in sync, although they have records that the others have truncated. */
+  /** Running replicas that have kept records which the others have truncated. */
   readonly differing?: readonly (TopicPartition & ReplicaDifference)[]
   /** Partitions whose replicas may keep different records below an epoch history, and could not all be compared. */
   readonly mayDiffer?: readonly TopicPartition[]

@@ -4,7 +4,7 @@ import { groupBrokersByDeclaration } from '../../incident/detectors/declarations
 import type { IncidentEvent } from '../../incident/event.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
 import { isRecent } from '../../incident/lifecycle.js'
-import { offsetsToCompare, partitionsToCompare, replicaCheckOf } from '../../incident/replica-checks.js'
+import { logsToCompare, offsetsToCompare, partitionsToCompare, replicaCheckOf } from '../../incident/replica-checks.js'
 import { update } from '../../incident/update.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
@@ -70,10 +70,13 @@ async function compareReplicas(
 ): Promise<IncidentEvent[]> {
   const due = partitionsToCompare(incident.progress, snapshot)
   if (due.length === 0) return []
-  const inSync = due.map(({ state }) => ({ ...state, replicas: state.isr }))
-  const evidences = byPartition(await cluster.readReplicaLogs(inSync, { durationMs, history: true, placements: false }))
+  const states = due.map(({ state }) => state)
+  const evidences = byPartition(await cluster.readReplicaLogs(states, { durationMs, history: true, placements: false }))
   const samples = due.map(({ watched, state }) => {
-    const logs = evidences.get(state)?.replicas.filter((log) => log.kind === 'read') ?? []
+    const logs = logsToCompare(
+      { watched, state },
+      evidences.get(state)?.replicas.filter((log) => log.kind === 'read') ?? [],
+    )
     const { topic, partition } = state
     const sample: Sample = {
       topic,
