@@ -18,6 +18,7 @@ import { groupBy } from '../lib/groups.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
 import { withAcknowledgedProof } from './acknowledged.js'
 import { withDeletions } from './deletions.js'
+import { logReadFromBroker } from './detectors/held-logs.js'
 import { withWipedPartitions } from './detectors/remembered.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
@@ -95,7 +96,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
       read.unknownOn.length === 0 ? NONE : brokersWithHarmlessTears(read, state, reading.snapshot.controllers?.history)
     const unknownOn = orNone(read.unknownOn.filter((broker) => !harmless.includes(broker)))
     const writtenOff = writtenOffIn(kept, state, knowledge)
-    const lostOn = unknownOn.filter((broker) => hasLostDisk(broker, kept, state, knowledge))
+    const lostOn = unknownOn.filter((broker) => hasLostDisk(broker, kept, state, evidence, knowledge))
     const lost = totalLossOf(kept, state, evidence, knowledge, reading.snapshot.readAt)
     const withLosses: WatchedPartition = {
       ...read,
@@ -183,11 +184,14 @@ function hasLostDisk(
   broker: number,
   { logs, lostOn = NONE }: WatchedPartition,
   state: PartitionState,
-  { disks, seenEmptyIn }: Knowledge,
+  evidence: PartitionEvidence | undefined,
+  { disks, seenEmptyIn, isInLostDir }: Knowledge,
 ): boolean {
   const { fateOf, pending } = disks(broker)
   const seen = logs.find(({ log }) => log.broker === broker)
   if (fateOf(state, seen) === 'lost' || seenEmptyIn(broker, state) !== undefined) return true
+  const log = logReadFromBroker(broker, evidence)
+  if (log !== null && isInLostDir(log)) return true
   return lostOn.includes(broker) && pending.every(({ by }) => by === 'stop')
 }
 

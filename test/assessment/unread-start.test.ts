@@ -19,3 +19,14 @@ test("after someone's unclean election, the start of an unread broker is a named
   })
   expect(asked).toMatchObject([{ kind: 'dryRun', phrase: 'recover cluster' }])
 })
+
+test('an unwritten partition casts doubt on running brokers only if the stopped disk cannot be read', async () => {
+  const state = { leader: 1, isr: [1, 2], elr: [], lastKnownElr: [] }
+  const { run, json } = await onePartition({ 1: logTo(0, {}), 2: logTo(0, {}), 3: logTo(0, {}) }, { state })
+  const asks = async (...hosts: string[]) =>
+    (await json('status', ...hosts)).steps.some((step: { question?: string }) => step.question === 'returned')
+  const deadHost = ['--host-prefix', 'false']
+  expect([await asks(), await asks(...deadHost)]).toEqual([true, false])
+  await run('recover', '--yes', ...deadHost)
+  expect(await asks(...deadHost)).toBe(true)
+})

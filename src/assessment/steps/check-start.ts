@@ -113,8 +113,9 @@ function isUnreadHolder(replica: Replica): boolean {
  * The running brokers that may have returned with an emptied log, so that the operator has to be asked about their
  * disks. There are none unless an unavailable replica may hold records that they lack.
  */
-export function possiblyEmptiedBrokers({ declared }: World, { state, replicas, isDoubtful }: Partition): number[] {
-  if (!isDoubtful) return []
+export function possiblyEmptiedBrokers(world: World, partition: Partition): number[] {
+  const { state, replicas, isDoubtful } = partition
+  if (!isDoubtful || isLeftToDiskReads(world, partition)) return []
   const suspects = replicas.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
   // The question also matters if a stopped broker's disk was read, and has records that one of these brokers lacks.
   const holdsMore = (holder: Replica): boolean =>
@@ -122,7 +123,22 @@ export function possiblyEmptiedBrokers({ declared }: World, { state, replicas, i
     mayReturnWithRecords(holder) &&
     suspects.some(({ log }) => log !== null && lacksRecordsOf(log, holder))
   if (!replicas.some((replica) => isUnreadHolder(replica) || holdsMore(replica))) return []
-  return suspects.map(({ broker }) => broker).filter((broker) => !declared.explained.has(broker))
+  return suspects.map(({ broker }) => broker).filter((broker) => !world.declared.explained.has(broker))
+}
+
+/**
+ * Whether a partition shows no record at all, and earlier steps of the forecast read every disk that may have one.
+ *
+ * Nearly every cluster has unwritten partitions, which look emptied. Example: broker 1 serves an empty log, and broker 2
+ * is down. If the disk of broker 2 has an empty log too, no one need vouch for broker 1. If it has records, or cannot be
+ * read, the next assessment asks, and broker 2 may not start before the answer.
+ */
+function isLeftToDiskReads({ hosts }: World, { replicas }: Partition): boolean {
+  return replicas.every((replica) =>
+    isUnreadHolder(replica)
+      ? hosts.get(replica.broker)?.isAssumedRead === true
+      : (replica.held?.logEndOffset ?? 0) === 0,
+  )
 }
 
 /** Whether a disk that was declared readable still has to be read here, because it may hold the only copy of records. */

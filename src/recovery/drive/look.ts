@@ -187,7 +187,7 @@ function verdictText(
 ): string {
   const dirs = inspectedLogDirsOf(inspection).map(({ path }) => parseHostPath(path)?.path ?? path)
   if (state === 'intact') return 'hold its data'
-  if (state === 'emptied') return `are emptied: no record is left in ${dirs.join(', ')}`
+  if (state === 'emptied') return `are emptied: no record is left${dirs.length === 0 ? '' : ` in ${dirs.join(', ')}`}`
   const why = doubt === null ? '' : `. It may start with other directories than ${dirs.join(', ')}: ${doubt}`
   return `do not show what became of its data${why}`
 }
