@@ -57,12 +57,13 @@ export function withAcknowledgedProof(
 ): WatchedPartition {
   const wasRead = before.wasAcknowledgedRead === true
   const holds =
-    state.leader === null
+    after.ofUnknownBranch === undefined &&
+    (state.leader === null
       ? wereAcknowledgedRecordsRead(after, state, knowledge)
       : wasRead &&
         (before.state?.leader === null
           ? state.leaderEpoch <= before.state.leaderEpoch + 2
-          : after.unknownOn.every((broker) => before.unknownOn.includes(broker)))
+          : after.unknownOn.every((broker) => before.unknownOn.includes(broker))))
   if (holds === wasRead) return after
   const { wasAcknowledgedRead: _, ...rest } = after
   return holds ? { ...rest, wasAcknowledgedRead: true } : rest

@@ -3,7 +3,7 @@ import { type ReplicaLog, showsDeletion } from '../kafka/cluster/replica-log.js'
 import { lastLeader, type PartitionState, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
-import { rangesLackedBy, rangesOf } from './log-ranges.js'
+import { rangesLackedBy, rangesOf, rangesOfUnknownBranch } from './log-ranges.js'
 import type { Progress, ServedAgain, WatchedPartition } from './record.js'
 
 /**
@@ -47,7 +47,17 @@ export function withDeletions(
   const deleted = mergeRanges(found.concat(after.deleted ?? NONE))
   const { servedAgain: known, ...rest } = after
   const servedAgain = leader === undefined ? known : servedAgainBy(leader, deleted)
-  return { ...rest, ...(deleted.length > 0 && { deleted }), ...(servedAgain && { servedAgain }) }
+  const successor =
+    before.state?.leader === null ? (seen.find(({ broker }) => broker === state.leader) ?? leader) : undefined
+  const ofUnknownBranch = successor === undefined ? [] : seen.flatMap((log) => rangesOfUnknownBranch(successor, log))
+  return {
+    ...rest,
+    ...(ofUnknownBranch.length > 0 && {
+      ofUnknownBranch: mergeRanges(ofUnknownBranch.concat(after.ofUnknownBranch ?? NONE)),
+    }),
+    ...(deleted.length > 0 && { deleted }),
+    ...(servedAgain && { servedAgain }),
+  }
 }
 
 /** The offsets of `log` that the witness has deleted. It never had those of a branch that had diverged before. */

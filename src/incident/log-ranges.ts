@@ -16,6 +16,20 @@ export function rangesLackedBy(leader: ReplicaLog, other: ReplicaLog): readonly 
     : lossOf(leader, other).ranges
 }
 
+/**
+ * The offsets of `other` below the leader's log start that the leader may never have had. Its history begins at that
+ * start, so nothing shows where an older epoch ended on its branch.
+ *
+ * Example: broker 2 starts at offset 155 with epoch 3, and broker 1 has epoch 0 up to 41. Either broker 1 had fallen
+ * behind, and all its records were deleted, or an unclean election had passed it over at 31, and 31-41 never were.
+ */
+export function rangesOfUnknownBranch(leader: ReplicaLog, other: ReplicaLog): readonly LostRange[] {
+  const [first] = leader.epochs
+  if (first === undefined || other.logStartOffset >= leader.logStartOffset) return NONE
+  if (other.epochs.some(({ epoch }) => leader.epochs.some((own) => own.epoch === epoch))) return NONE
+  return olderThan(first.epoch, within(rangesOf(other), 0, leader.logStartOffset))
+}
+
 /** The ranges that are known to have been written before a leader epoch. */
 export function olderThan(leaderEpoch: number, ranges: readonly LostRange[]): LostRange[] {
   return ranges.filter(({ epoch }) => epoch !== null && epoch < leaderEpoch)

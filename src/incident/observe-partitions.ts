@@ -239,11 +239,12 @@ function isInSummary({
   lost,
   mayDiffer,
   servedAgain,
+  ofUnknownBranch,
   truncations = NONE,
 }: WatchedPartition): boolean {
   return (
     cut.length + saved.length + unknownOn.length + truncations.length > 0 ||
-    (lost ?? mayDiffer ?? servedAgain) !== undefined
+    (lost ?? mayDiffer ?? servedAgain ?? ofUnknownBranch) !== undefined
   )
 }
 

@@ -141,6 +141,7 @@ const watched = z.object({
   givenUp: ranges,
   writtenOff: ranges.exactOptional(),
   deleted: ranges.exactOptional(),
+  ofUnknownBranch: ranges.exactOptional(),
   servedAgain: z.object({ from: z.int(), end: z.int().nullable() }).exactOptional(),
   produced: ranges,
   producedRecords: z.int().min(0),

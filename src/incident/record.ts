@@ -305,6 +305,8 @@ export interface WatchedPartition extends TopicPartition {
   readonly writtenOff?: readonly LostRange[]
   /** Offsets that one replica had deleted while another log still held them. See deletions.ts. Absent: none. */
   readonly deleted?: readonly LostRange[]
+  /** Offsets that the leader of an outage has either deleted or never had (`rangesOfUnknownBranch`). Absent: none. */
+  readonly ofUnknownBranch?: readonly LostRange[]
   /** The deleted offsets that the leader serves again. Absent: none. */
   readonly servedAgain?: ServedAgain
   /** Saved offsets that a finished run of produce has dealt with. */

@@ -1,9 +1,9 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { offsetsIn } from '../kafka/replication/ranges.js'
+import { commonRanges, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { type AcknowledgedRecords, acknowledgedRecordsOf } from './acknowledged.js'
 import { type ConsumerReport, consumerReportOf, consumersField } from './consumer-report.js'
-import { brokersHolding, foldersHolding, ledgerOf, mayLackRecords } from './ledger.js'
+import { brokersHolding, foldersHolding, ledgerOf, mayLackRecords, savedRangesOf } from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
@@ -67,6 +67,8 @@ export interface IncidentTotals extends Totals, ReplicaFindings {
   readonly unreadBrokers: readonly number[]
   /** Absent: steps are left, or no partition is proven to have kept all records that were acknowledged with acks=all. */
   readonly acknowledged?: AcknowledgedRecords
+  /** Offsets below a new leader's log start that it may never have had, and how many of them are saved. Absent: none. */
+  readonly ofUnknownBranch?: readonly (TopicPartition & { readonly offsets: number; readonly saved: number })[]
   /** Absent: no consumer group is affected, and none is unknown. */
   readonly consumers?: ConsumerReport
 }
@@ -98,6 +100,17 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
   const acknowledged =
     progress.finishedAt === null ? undefined : acknowledgedRecordsOf(progress, costly, missingFolders)
   const partitions = costly.map((entry) => partitionTotalsOf(entry, missingFolders))
+  const ofUnknownBranch = watched.flatMap((entry) => {
+    const { topic, partition, cut, ofUnknownBranch: all = NONE } = entry
+    const ranges = withoutRanges(all, cut)
+    if (ranges.length === 0) return []
+    return {
+      topic,
+      partition,
+      offsets: offsetsIn(ranges),
+      saved: offsetsIn(commonRanges(ranges, savedRangesOf(entry, missingFolders))),
+    }
+  })
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
   return {
     lostEntirely: totalLossesOf(watched, missingFolders),
@@ -109,6 +122,7 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
     unreadBrokers: unreadBrokers.filter((id) => !restartingBrokers.includes(id)),
     ...consumersField(consumerReportOf(progress, missingFolders)),
     ...replicaFindingsOf(progress),
+    ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }),
     ...(acknowledged && { acknowledged }),
   }
 }

@@ -82,11 +82,27 @@ export function costFacts(totals: IncidentTotals): Fact[] {
     ...lossFacts(totals),
     ...differenceFacts(totals),
     ...servedAgainFacts(totals),
+    ...unknownBranchFacts(totals),
     ...agreementFacts(totals),
     ...acknowledgedFacts(totals),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
     ...[...unknownPartitionTexts(totals), ...unknownExtentTexts(totals)].map(unknownFact),
     ...consumerFacts(totals.consumers),
+  ]
+}
+
+function unknownBranchFacts({ ofUnknownBranch }: IncidentTotals): Fact[] {
+  if (ofUnknownBranch === undefined) return []
+  const sum = (key: 'offsets' | 'saved'): number => ofUnknownBranch.reduce((total, entry) => total + entry[key], 0)
+  const saved =
+    sum('saved') === 0
+      ? 'They are not saved'
+      : `${sum('saved') === sum('offsets') ? 'They' : `${count(sum('saved'))} of them`} are saved, and "salvage produce FOLDER --include-deleted" replays those`
+  return [
+    [
+      'Left behind',
+      `${offsetsText(sum('offsets'))} of ${someNames(ofUnknownBranch)} lay below the new leader's log start. They had been deleted, unless an earlier unclean election had passed their replica over. ${saved}`,
+    ],
   ]
 }
 

@@ -34,7 +34,8 @@ export function summaryLines(summary: IncidentSummary): string[] {
 
 /** Null: nothing was saved, or some of it was truncated or still may be. */
 function precautionText({ totals, folders, finishedAt }: IncidentSummary): string | null {
-  const isUnused = folders.length > 0 && finishedAt !== null && totals.partitions.length === 0
+  const isUnused =
+    folders.length > 0 && finishedAt !== null && totals.partitions.length === 0 && totals.ofUnknownBranch === undefined
   return isUnused ? 'These records were saved as a precaution. The leaders have them, so they need no replay.' : null
 }
 

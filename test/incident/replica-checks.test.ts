@@ -70,3 +70,19 @@ describe.each([
     expect(await text('status')).toContain('seem to have been deleted, in t-0 below offset 30')
   })
 })
+
+test.each([
+  ['has no epoch of the leader is saved', { 0: 0 }, [{ offsets: 42, saved: 42 }]],
+  ["has the leader's first epoch counts as deleted", { 0: 0, 3: 31 }, []],
+])("a log below the leader's start that %s", async (_, epochs, leftBehind) => {
+  const newer = logTo(175, { 3: 155 }, { logStartOffset: 155 })
+  const { run, json } = await onePartition({ 1: logTo(42, epochs), 2: newer, 3: newer })
+  await run('declare', '--broker', '3', '--disks', 'gone')
+  expect(await run('recover', '--yes', '--accept', 'betterMissing')).toMatchObject({ exit: 0 })
+  const { totals, folders } = await json('incident', 'show')
+  expect([totals.ofUnknownBranch ?? [], totals.produced, folders.length]).toMatchObject([
+    leftBehind,
+    0,
+    leftBehind.length,
+  ])
+})

@@ -85,6 +85,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   'SALVAGE MISSING': [['notSaved', `${OFFSETS_OF}, saved in .*, and run recover again`]],
   'Not saved yet': [['notSavedYet', `${OFFSETS_OF}, last seen in offline replicas on ${BROKERS}`]],
   Expired: [['notReplayed', `${OFFSETS_OF}, saved and not replayed, because retention.ms has passed`]],
+  'Left behind': [['notReplayed', `${OFFSETS_OF} lay below the new leader's log start`]],
   'Given up': [['givenUp', OFFSETS_OF]],
   'Not replayed': [
     ['notReplayed', String.raw`${OFFSETS_OF} \(.*?\)`],

@@ -23,6 +23,7 @@ import {
   type StartRisk,
   type UnsavedOffsets,
 } from './partition.js'
+import { newestOfUnknownBranch } from './precaution.js'
 import { PARTITIONS_BETWEEN_YIELDS, type World } from './world.js'
 
 /** The findings of a partition. Most are computed once for its whole class. The unsaved offsets are computed per partition. */
@@ -226,16 +227,18 @@ function unsavedOf(
   const held = replica?.held
   if (replica === null || held == null) return null
   let lost = leaders === 'all' ? rangesLackedBy(emptyLog(broker), held) : NONE
+  const from = tailStart(tail, held)
+  let maybeLost: readonly LostRange[] = from === null ? NONE : byEpoch(held, from, held.logEndOffset)
   for (const leader of replicas) {
     if (leaders === 'all' || !leaders.includes(leader.broker)) continue
     // A suspect leader whose log is unknown may be empty, so assume that it lacks everything.
     const log = leader.log ?? (leader.isSuspect ? emptyLog(leader.broker) : null)
-    if (log !== null && log !== held) lost = lost.concat(rangesLackedBy(log, held))
+    if (log === null || log === held) continue
+    lost = lost.concat(rangesLackedBy(log, held))
+    if (replica.source !== null) maybeLost = maybeLost.concat(newestOfUnknownBranch(log, held))
   }
-  const from = tailStart(tail, held)
   const diverged = withoutRanges(mergeRanges(lost), secured)
-  const doubtful =
-    from === null ? NONE : withoutRanges(byEpoch(held, from, held.logEndOffset), secured.concat(diverged))
+  const doubtful = maybeLost.length === 0 ? NONE : withoutRanges(mergeRanges(maybeLost), secured.concat(diverged))
   return diverged.length + doubtful.length === 0 ? null : { replica, diverged, doubtful }
 }
 

@@ -214,7 +214,7 @@ export interface UnsavedOffsets {
   readonly replica: Replica
   /** The offsets that a possible leader is known to lack. */
   readonly diverged: readonly LostRange[]
-  /** The offsets that a possible leader may lack, because its log was not read. */
+  /** The offsets that a possible leader may lack, because its log was not read or starts above them. */
   readonly doubtful: readonly LostRange[]
 }
 

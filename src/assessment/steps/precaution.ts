@@ -1,6 +1,7 @@
+import { rangesOfUnknownBranch } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { byEpoch } from '../../kafka/replication/loss.js'
-import { type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
+import { type LostRange, within, withoutRanges } from '../../kafka/replication/ranges.js'
 import type { Partition, Replica } from './partition.js'
 
 /**
@@ -61,4 +62,11 @@ export function newestRecords(
   const offsets = (logEndOffset - logStartOffset) * (isCapped ? share / bytesOf(log) : 1)
   if (!isDeep) return unsavedOfLast(1).length === 0 ? [] : unsavedOfLast(Math.min(PRECAUTION_OFFSETS, offsets))
   return isCapped && unsavedOfLast(offsets / 4).length === 0 ? [] : unsavedOfLast(offsets)
+}
+
+/** The newest of the records that a leader has either deleted or never had. A branch diverges at the end of a log. */
+export function newestOfUnknownBranch(leader: ReplicaLog, log: ReplicaLog): readonly LostRange[] {
+  const ranges = rangesOfUnknownBranch(leader, log)
+  const last = ranges.at(-1)
+  return last === undefined ? ranges : within(ranges, last.to + 1 - PRECAUTION_OFFSETS, last.to + 1)
 }
