@@ -157,6 +157,7 @@ async function inspectLog(
       offsets,
       damage,
       ...(offsets === null || damage.length === 0 ? {} : { loaded, formerEndOffset: stored.log.logEndOffset }),
+      ...(offsets !== null && (await stored.endsInsideBatch()) && { formerEndOffset: stored.log.logEndOffset }),
       warnings,
       ...(flaws.length > 0 && { flaws: [...flaws] }),
       ...(unreadBytes > 0 && { unreadBytes }),

@@ -58,7 +58,7 @@ const log = z.strictObject({
   damage: lines,
   /** For a damaged log: its end after Kafka's recovery, and whether the batches that remain are undamaged. */
   loaded: z.strictObject({ endOffset: whole, isIntact: z.boolean() }).exactOptional(),
-  /** For a damaged log: the end offset that it had at least reached, as its indexes and checkpoints show. */
+  /** For a log that is damaged or ends inside a batch: the end offset that it had at least reached. */
   formerEndOffset: whole.exactOptional(),
   /** One message for each normal effect of a crash that was found. Kafka repairs these by itself. */
   warnings: lines,

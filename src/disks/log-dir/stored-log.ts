@@ -122,6 +122,11 @@ export class StoredLog {
     return offset > (runs.at(-1)?.to ?? -1) ? [found] : [found, await this.findIn(swap, offset, undefined)]
   }
 
+  /** Whether the log ends inside a batch. A power loss leaves that, and nothing shows how many batches had followed. */
+  async endsInsideBatch(): Promise<boolean> {
+    return (await this.segments.at(-1)?.ending())?.tail === 'torn'
+  }
+
   /** Lists the damage that was skipped in the segments that have been read so far. */
   async skippedDamage(): Promise<Damage[]> {
     return (await Promise.all(this.segments.map((segment) => segment.skippedDamage()))).flat()

@@ -150,9 +150,9 @@ export async function compareDiskWithLeaders(
     const name = partitionName(state)
     notes.push(...problems.map((problem) => `${name}: ${problem}`))
     const isAbsent = read.isRecreated === true && isFolderMissing
-    // A log with problems gets a second entry without offsets, since the replica may have held more than it shows.
+    // A log that has problems or is torn gets a second entry without offsets, since the replica may have held more than it shows.
     const unknown =
-      problems.length === 0
+      problems.length === 0 && read.formerEnd === undefined
         ? []
         : [{ state, log: null, matters: true, ...(isAbsent && { isRecreated: true as const }) }]
     if (log === null) return unknown
