@@ -14,7 +14,6 @@ test.each([
   await simulator.writeDisk(3, '/d', disk)
   const segment = join(disk, 't-0', readdirSync(join(disk, 't-0')).find((name) => name.endsWith('.log'))!)
   truncateSync(segment, statSync(segment).size - 9)
-  truncateSync(join(disk, 'recovery-point-offset-checkpoint'))
   await run('declare', '--broker', '3', '--disks', 'intact', '--log-dir', disk)
   expect(await walk()).toContain('half a batch, as after a crash')
   expect((await json('incident', 'show')).partitions[0]?.unknownOn ?? []).toEqual(unknownOn)

@@ -55,7 +55,7 @@ export function outageOf(
   const partitions = assessment.verdicts.all.map((verdict) => {
     const { state } = verdict
     const since = { kind: 'before', at: readAt } as const
-    const evidence = reading.logs.get(partitionName(state))!
+    const evidence = verdict.evidence!
     return {
       topic: state.topic,
       partition: state.partition,
