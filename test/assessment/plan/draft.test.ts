@@ -46,7 +46,7 @@ function partition(number: number, one: number, two: number, leaderEpoch = 9): P
     readAt: new Date('2026-01-01T03:00:00Z'),
   }
 }
-/** 0 and 1: broker 1 wins by epoch, and 2 would lose everything: contested. 2: planned. */
+/** 0 and 1: the log of broker 1 began again, and it would lose everything: contested. 2: planned. */
 const EVIDENCES = [partition(0, 10, 100), partition(1, 10, 90), { ...partition(2, 100, 0) }]
 const at = (number: number) => ({ topic: 'orders', partition: number })
 const MADE = { planId: 'mine', now: new Date('2026-01-01T03:10:00Z') }
@@ -57,18 +57,12 @@ function chosen(draft: Draft, evidence: PartitionEvidence, broker: number): Draf
   return result.draft
 }
 
-/** The steps would elect the longer logs of the contested partitions. */
-function byRank() {
-  const outage = outageOf(EVIDENCES, CONTEXT)
-  return { ...outage, partitions: outage.partitions.map((one) => ({ ...one, overridesRank: false })) }
-}
-
 const summary = ({ partitions }: { partitions: readonly { partition: number; designatedLeader: number }[] }) =>
   partitions.map(({ partition: number, designatedLeader }) => `${number} -> ${designatedLeader}`)
 
 describe('choices made by hand', () => {
   it('are planned instead of what rank says; the rest is as assessed', () => {
-    const outage = byRank()
+    const outage = outageOf(EVIDENCES, CONTEXT)
     const plain = planSelection(outage, [at(0), at(1), at(2)], emptyDraft('here'), MADE)
     expect(summary(plain.plan)).toEqual(['2 -> 1'])
     expect(plain.plan.skipped.map(({ code }) => code)).toEqual(['contested', 'contested'])
@@ -103,8 +97,8 @@ describe('choices made by hand', () => {
   it('accept one code over a listed set, and no other partition', () => {
     const { draft, accepted, stillLeft } = acceptCode(emptyDraft('here'), 'contested', [EVIDENCES[0]!], CONTEXT)
     expect([accepted, stillLeft]).toEqual([[at(0)], []])
-    const { plan } = planSelection(byRank(), [at(0), at(1)], draft, MADE)
-    expect(summary(plan)).toEqual(['0 -> 1'])
+    const { plan } = planSelection(outageOf(EVIDENCES, CONTEXT), [at(0), at(1)], draft, MADE)
+    expect(summary(plan)).toEqual(['0 -> 2'])
     expect(plan.partitions[0]?.warnings[0]).toMatchObject({ code: 'accepted', overruled: 'contested' })
     expect(plan.skipped.map(({ partition: number, code }) => [number, code])).toEqual([[1, 'contested']])
     const refused = acceptCode(draft, 'empty', [EVIDENCES[1]!], CONTEXT)
@@ -122,7 +116,7 @@ describe('choices made by hand', () => {
   })
 
   it('do not plan what was not read, changed since, or has a leader', () => {
-    const outage = byRank()
+    const outage = outageOf(EVIDENCES, CONTEXT)
     const [zero, one, two] = outage.partitions
     const partitions = [zero!, { ...one!, evidence: null }, { ...two!, outdated: true }]
     const selected = [at(0), at(1), at(2), at(3)]
@@ -155,7 +149,7 @@ describe('a draft checked anew', () => {
   })
 
   it('is not checked where nothing was read yet, and not as planned on another cluster', () => {
-    const outage = byRank()
+    const outage = outageOf(EVIDENCES, CONTEXT)
     const partitions = outage.partitions.map((one) => ({ ...one, evidence: null }))
     expect(checkDraft(draft, { ...outage, partitions })[0]?.status).toEqual({ kind: 'unread' })
     expect(checkDraft(draft, { ...outage, clusterId: 'there' })[0]?.status.kind).toBe('changed')
@@ -183,7 +177,7 @@ describe('a draft on disk', () => {
     expect(loaded).toMatchObject({ kind: 'draft', savedAt: MADE.now })
     if (loaded.kind !== 'draft') return
     expect(new Map([...loaded.draft.entries].sort())).toEqual(new Map([...draft.entries].sort()))
-    const checked = checkDraft(loaded.draft, byRank())
+    const checked = checkDraft(loaded.draft, outageOf(EVIDENCES, CONTEXT))
     expect(checked.map(({ partition: number, status }) => [number, status.kind])).toEqual([
       [0, 'asPlanned'],
       [1, 'asPlanned'],
