@@ -1,6 +1,6 @@
 import { findPartition } from '../kafka/cluster/partition-map.js'
 import { type ReplicaLog, showsDeletion } from '../kafka/cluster/replica-log.js'
-import { lastLeader, type PartitionState, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { lastLeader, type PartitionState, sameTopic } from '../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { rangesLackedBy, rangesOf, rangesOfUnknownBranch } from './log-ranges.js'
@@ -22,42 +22,58 @@ export function withDeletions(
   state: PartitionState,
   read: readonly ReplicaLog[],
 ): WatchedPartition {
-  const seen = before.logs.map(({ log, salvageable }) => salvageable ?? log)
-  if (
-    after.deleted === undefined &&
-    after.servedAgain === undefined &&
-    !seen.some(showsDeletion) &&
-    !read.some(showsDeletion)
-  )
-    return after
+  const { deleted: known = NONE } = after
+  const seen = logsSeenIn(before)
+  if (known.length === 0 && after.servedAgain === undefined && !seen.concat(read).some(showsDeletion)) return after
   const logs = read.concat(seen.filter(({ broker }) => !read.some((log) => log.broker === broker)))
-  const leader = read.find(({ broker }) => broker === state.leader)
-  // While a partition is in service, each replica applies retention by itself, so different log starts mean nothing.
-  const isDisturbed = state.leader === null || before.state?.leader === null
-  const passedOver = seen.filter((log) => commonRanges(after.cut, rangesOf(log)).length > 0)
-  const witnesses = (isDisturbed ? seen : passedOver).concat(
-    state.leader === null ? read : leader?.historyStart !== undefined ? [leader] : NONE,
-  )
-  // An empty log has no epoch that shows its branch, so it speaks only for a partition that its broker led last.
-  const isOnKnownBranch = (log: ReplicaLog): boolean =>
-    log.epochs.length > 0 || (state.leader === null && lastLeader(state) === log.broker)
-  const found = witnesses
-    .filter(isOnKnownBranch)
+  const found = witnessesAmong(before, after.cut, state, read)
+    // An empty log has no epoch that shows its branch, so it speaks only for a partition that its broker led last.
+    .filter(({ epochs, broker }) => epochs.length > 0 || (state.leader === null && lastLeader(state) === broker))
     .flatMap((witness) => logs.flatMap((log) => rangesDeletedBy(witness, log)))
-  const deleted = mergeRanges(found.concat(after.deleted ?? NONE))
-  const { servedAgain: known, ...rest } = after
-  const servedAgain = leader === undefined ? known : servedAgainBy(leader, deleted)
-  const successor =
-    before.state?.leader === null ? (seen.find(({ broker }) => broker === state.leader) ?? leader) : undefined
-  const ofUnknownBranch = successor === undefined ? [] : seen.flatMap((log) => rangesOfUnknownBranch(successor, log))
+  const deleted = mergeRanges(found.concat(known))
+  const leader = read.find(({ broker }) => broker === state.leader)
+  const servedAgain = leader === undefined ? after.servedAgain : servedAgainBy(leader, deleted)
+  const ofUnknownBranch = mergeRanges(leftBehindAtTakeover(before, state, leader).concat(after.ofUnknownBranch ?? NONE))
+  const { servedAgain: _, ...rest } = after
   return {
     ...rest,
-    ...(ofUnknownBranch.length > 0 && {
-      ofUnknownBranch: mergeRanges(ofUnknownBranch.concat(after.ofUnknownBranch ?? NONE)),
-    }),
+    ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }),
     ...(deleted.length > 0 && { deleted }),
     ...(servedAgain && { servedAgain }),
   }
+}
+
+function logsSeenIn({ logs }: WatchedPartition): ReplicaLog[] {
+  return logs.map(({ log, salvageable }) => salvageable ?? log)
+}
+
+/**
+ * The logs whose deletions count. In an outage those are all. While a partition is in service, each replica applies
+ * retention by itself, so only a log that was passed over counts, and a leader whose own deletion was undone.
+ */
+function witnessesAmong(
+  before: WatchedPartition,
+  cut: readonly LostRange[],
+  { leader }: PartitionState,
+  read: readonly ReplicaLog[],
+): ReplicaLog[] {
+  if (leader === null) return logsSeenIn(before).concat(read)
+  return [
+    ...logsSeenIn(before).filter((log) => before.state?.leader === null || commonRanges(cut, rangesOf(log)).length > 0),
+    ...read.filter(({ broker, historyStart }) => broker === leader && historyStart !== undefined),
+  ]
+}
+
+/** The leader's log from the outage comes first, because retention can have raised its start since. */
+function leftBehindAtTakeover(
+  before: WatchedPartition,
+  state: PartitionState,
+  now: ReplicaLog | undefined,
+): LostRange[] {
+  if (before.state?.leader !== null) return []
+  const seen = logsSeenIn(before)
+  const leader = seen.find(({ broker }) => broker === state.leader) ?? now
+  return leader === undefined ? [] : seen.flatMap((log) => rangesOfUnknownBranch(leader, log))
 }
 
 /** The offsets of `log` that the witness has deleted. It never had those of a branch that had diverged before. */
@@ -81,8 +97,12 @@ export function isDeletedAgain({ from, end }: ServedAgain, logStartOffset: numbe
 }
 
 /** The deleted offsets of a partition, as this incident and the earlier ones know them. */
-export function deletedRangesOf(progress: Progress, partition: TopicPartition): LostRange[] {
-  return [progress, ...(progress.earlier ?? [])].flatMap(
-    ({ partitions }) => findPartition(partitions, partition)?.deleted ?? NONE,
-  )
+export function deletedRangesOf(
+  progress: Progress,
+  partition: Pick<PartitionState, 'topic' | 'partition' | 'topicId'>,
+): LostRange[] {
+  return [progress, ...(progress.earlier ?? [])].flatMap(({ partitions }) => {
+    const { deleted = [], state } = findPartition(partitions, partition) ?? {}
+    return sameTopic(partition, state?.topicId ?? null) ? deleted : []
+  })
 }

@@ -89,10 +89,9 @@ export function accountOf(incident: EarlierIncident, missingFolders: ReadonlySet
 /** An incident reduced to the saved records that still await their replay. Those are listed however old it is. */
 export function replaysOwedBy(incident: EarlierIncident, missingFolders: ReadonlySet<string>): EarlierIncident {
   const partitions = incident.partitions.flatMap((watched) => {
+    const { state, saved, deleted } = watched
     const cut = rangesToReplay(watched, missingFolders)
-    return cut.length === 0
-      ? []
-      : { ...newlyWatched(watched), cut, saved: watched.saved, ...(watched.deleted && { deleted: watched.deleted }) }
+    return cut.length === 0 ? [] : { ...newlyWatched(watched), cut, state, saved, ...(deleted && { deleted }) }
   })
   return { ...NO_PROGRESS, id: incident.id, finishedAt: incident.finishedAt, partitions }
 }

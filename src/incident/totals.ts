@@ -127,11 +127,9 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
   }
 }
 
-/** The totals of the partitions that are known to have lost or regained records. In a large outage, those are few. */
+/** The totals of the partitions that are known to have lost records. In a large outage, those are few of the watched ones. */
 export function knownLossesOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
-  const partitions = progress.partitions.filter(
-    ({ cut, lost, servedAgain }) => cut.length > 0 || (lost ?? servedAgain) !== undefined,
-  )
+  const partitions = progress.partitions.filter(({ cut, lost }) => cut.length > 0 || lost !== undefined)
   return totalsOf({ ...progress, partitions }, missingFolders)
 }
 

@@ -38,6 +38,7 @@ export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
       : [
           ...lossFacts(totals),
           ...differenceFacts(totals),
+          ...servedAgainFacts(totals),
           ...(doubts.length > 0 ? acknowledgedFacts(totals) : []),
           ...doubts,
         ]
@@ -46,7 +47,7 @@ export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
   const folders = [...new Set(owing.flatMap((entry) => entry.folders))]
   return [
     ...(lost === null ? [] : [lost]),
-    ...[...wrong, ...servedAgainFacts(totals)].map(([label, text]) => `${label}: ${text}.`),
+    ...wrong.map(([label, text]) => `${label}: ${text}.`),
     ...(folders.length === 0 ? [] : [`Saved in ${folders.join(' and ')}`]),
   ]
 }

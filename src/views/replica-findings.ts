@@ -17,7 +17,7 @@ export function servedAgainFacts({ servedAgain }: ReplicaFindings): Fact[] {
     servedAgain,
     (one) => `${partitionName(one)} below ${one.end === null ? 'an unknown offset' : `offset ${one.end}`}`,
   )
-  const text = `consumers can read records again that seem to have been deleted, in ${where}. If you had deleted them, do that again with kafka-delete-records.sh, and not beyond those offsets. Retention repeats its own deletions`
+  const text = `consumers can read records again that seem to have been deleted, in ${where}. If you had deleted them, do that again with kafka-delete-records.sh, but keep the new records above an offset that is named here. Retention repeats its own deletions`
   return [['Deleted', text, 'warning']]
 }
 

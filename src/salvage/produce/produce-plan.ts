@@ -47,7 +47,7 @@ export interface PlanPorts {
   /** What this machine remembers of a cluster's salvages. Default: nothing. */
   readonly knownSalvages?: (clusterId: string) => Promise<KnownSalvages>
   /** The offsets that the incident state knows to be deleted. Default: none. */
-  readonly deletedIn?: (partition: TopicPartition) => readonly LostRange[]
+  readonly deletedIn?: (partition: SavedPartition) => readonly LostRange[]
 }
 
 export interface ProducePlan {
