@@ -2,7 +2,7 @@ import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import { INTERNAL_TOPICS } from '../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
-import { rangesOf, unmatchedIn } from './log-ranges.js'
+import { allRangesOf, rangesOf, unmatchedIn } from './log-ranges.js'
 import type { Progress, SavedRanges, WatchedPartition } from './record.js'
 
 /**
@@ -173,5 +173,5 @@ export function foldersHolding({ saved }: WatchedPartition, ranges: readonly Los
 function offlineLogsOf({ state, logs }: WatchedPartition): { broker: number; ranges: readonly LostRange[] }[] {
   return logs
     .filter(({ log }) => state?.offlineReplicas.includes(log.broker) === true)
-    .map(({ log, salvageable }) => ({ broker: log.broker, ranges: rangesOf(salvageable ?? log) }))
+    .map(({ log, salvageable }) => ({ broker: log.broker, ranges: allRangesOf(salvageable ?? log) }))
 }

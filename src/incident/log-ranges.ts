@@ -4,9 +4,14 @@ import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from
 import { epochsKnownFrom, hasUnknownEpochs } from '../kafka/replication/truncation.js'
 import { NONE } from '../lib/shared-lists.js'
 
+/** All offsets of a log, with or without a leader epoch. */
+export function allRangesOf(log: ReplicaLog): LostRange[] {
+  return byEpoch(log, log.logStartOffset, log.logEndOffset)
+}
+
 /** The offsets of a log whose leader epochs are known. */
 export function rangesOf(log: ReplicaLog): LostRange[] {
-  return byEpoch(log, log.logStartOffset, log.logEndOffset).filter(({ epoch }) => epoch !== null)
+  return allRangesOf(log).filter(({ epoch }) => epoch !== null)
 }
 
 /** The offsets of `other` that `leader` lacks. A log without any epoch can only be compared by its end offset. */

@@ -46,8 +46,10 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
       ours.filter((broker) => theirs.includes(broker) || !isReadBy(imported, broker)),
       theirs.filter((broker) => !isReadBy(local, broker)),
     )
+  const { recordsElections: _, ...both } = { ...earlier, ...later }
   return {
-    ...withoutRoutine(withoutLocalPaths({ ...earlier, ...later })),
+    ...withoutRoutine(withoutLocalPaths(both)),
+    ...(imported.recordsElections && (local.id === null || local.recordsElections) && { recordsElections: true }),
     ...(local.copies === undefined ? {} : { copies: local.copies }),
     ...((local.options ?? imported.options) && {
       options: withAddedOptions(withoutLocalPaths(imported).options, local.options),

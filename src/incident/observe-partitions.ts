@@ -24,7 +24,7 @@ import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partitio
 import { type UnreadDisk, withNewerUnreadDisks, withoutUnreadLogsWhere } from './detectors/unread-disks.js'
 import { type Knowledge, knowledgeOf } from './disk-knowledge.js'
 import { ofThisIncident, securedRangesOf } from './ledger.js'
-import { compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy, rangesOf } from './log-ranges.js'
+import { allRangesOf, compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy, rangesOf } from './log-ranges.js'
 import { withTruncations } from './observe-truncations.js'
 import type { Reading } from './reading.js'
 import { type Incident, isExact, type Progress, type SeenLog, type WatchedPartition } from './record.js'
@@ -176,7 +176,7 @@ function writtenOffIn(
     (seen) => isGivenUp(seen, state, knowledge) || knowledge.disks(seen.log.broker).fateOf(state, seen) === 'lost',
   )
   if (gone.length === 0) return writtenOff
-  return mergeRanges(writtenOff.concat(...gone.map(({ log, salvageable }) => rangesOf(salvageable ?? log))))
+  return mergeRanges(writtenOff.concat(...gone.map(({ log, salvageable }) => allRangesOf(salvageable ?? log))))
 }
 
 /** Whether the broker's log went with its disk. That stays known until the operator declares something else. */
