@@ -13,7 +13,7 @@ import { electionsBy, type MethodChoice } from './plan/election-method.js'
 import { type LostLogs, lostLogs } from './plan/election-policy.js'
 import { leadershipOf, NO_PLACEMENT } from './plan/equal-logs.js'
 import { makePlan } from './plan/make-plan.js'
-import type { Placement, Plan, PlannedPartition, Warning } from './plan/plan.js'
+import type { DecidedPartition, Placement, Plan, PlannedPartition, Warning } from './plan/plan.js'
 import { type LeaderChoice, skippedAsLed } from './plan/plan-partition.js'
 import { recoveryOrderReason } from './plan/rank-reason.js'
 import { type Selection, selectPartitions } from './plan/select-partitions.js'
@@ -71,24 +71,27 @@ export function planOf(
     spread: { ...leadershipOf(snapshot), placement },
     choices: new Map([...draftedLeaders(assessment), ...(choices ?? [])]),
   })
-  const partitions = ranksByKip
-    ? plan.partitions.map((planned) => withRankWarning(planned, assessment))
-    : plan.partitions
-  return { plan: wordedPlan({ ...plan, partitions }, assessment), snapshot, capabilities, context, assessment }
+  const warned = ranksByKip ? withRankWarnings(plan, assessment) : plan
+  return { plan: wordedPlan(warned, assessment), snapshot, capabilities, context, assessment }
 }
 
-/** Warns if the steps would elect another replica than the rule of KIP-1275 does. */
-function withRankWarning(planned: PlannedPartition, assessment: Assessment): PlannedPartition {
-  const order = planned.byHand ? undefined : rankedEvidenceOf(assessment, planned)?.recoveryOrder
-  const best = order?.brokers[0]
-  if (
-    order === undefined ||
-    best === undefined ||
-    [planned.designatedLeader, ...(planned.equalLogs?.brokers ?? [])].includes(best)
-  )
-    return planned
-  const text = `kafka-recovery would elect broker ${best}, because ${recoveryOrderReason(order, planned.designatedLeader)}`
-  return { ...planned, warnings: [{ code: 'otherRanking', text }, ...planned.warnings] }
+/** Says where the steps would elect another replica than the rule of KIP-1275 does. */
+function withRankWarnings(plan: Plan, assessment: Assessment): Plan {
+  const warningOf = (decided: DecidedPartition): string | null => {
+    const order = rankedEvidenceOf(assessment, decided)?.recoveryOrder
+    const first = decided.ranking.find(({ rank }) => rank === 1)?.broker
+    if (order === undefined || first === undefined || order.brokers[0] === first) return null
+    return `kafka-recovery would elect broker ${order.brokers[0]}, because ${recoveryOrderReason(order, first)}`
+  }
+  const partitions = plan.partitions.map((planned): PlannedPartition => {
+    const text = planned.byHand ? null : warningOf(planned)
+    return text === null ? planned : { ...planned, warnings: [{ code: 'otherRanking', text }, ...planned.warnings] }
+  })
+  const skipped = plan.skipped.map((one) => {
+    const text = warningOf(one)
+    return text === null ? one : { ...one, reason: `${one.reason}; ${text}` }
+  })
+  return { ...plan, partitions, skipped }
 }
 
 /** The leaders that were chosen in the console, as far as they still fit the logs. */

@@ -35,9 +35,13 @@ export function leadershipOf({
 export function equalLogs(planned: PlannedPartition, strategy: PlanningContext['strategy']): readonly number[] {
   const known = found.get(planned)
   if (known !== undefined) return known
-  const { state } = planned.evidence
+  const { state, recoveryOrder } = planned.evidence
   const [first, ...others] = rankedLogs(planned)
-  const equal = first === undefined ? [] : others.filter((log) => isAsGood(first, log, state, strategy))
+  // The recovery's order can tell logs apart that have the same offsets.
+  const equal =
+    first === undefined || recoveryOrder !== undefined
+      ? []
+      : others.filter((log) => isAsGood(first, log, state, strategy))
   const brokers = first === undefined || equal.length === 0 ? [] : [first, ...equal].map(({ broker }) => broker)
   found.set(planned, brokers)
   return brokers

@@ -35,6 +35,8 @@ describe.each([
     const args = ['--all-offline-partitions', '--automated-recovery', '--dry-run', '--accept', 'contested', '--json']
     const { stdout } = await runInProcess(['kafka-unclean-recovery', ...args, ...server])
     expect(JSON.parse(stdout).plan.partitions).toMatchObject([{ designatedLeader: 2 }])
-    expect(stdout.includes('kafka-recovery would elect broker 1')).toBe(best === 1)
+    const undecided = await runInProcess(['kafka-unclean-recovery', ...args.slice(0, 3), '--json', ...server])
+    for (const said of [stdout, undecided.stdout])
+      expect(said.includes('kafka-recovery would elect broker 1')).toBe(best === 1)
   })
 })
