@@ -1,6 +1,9 @@
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { EARLIEST_TIMESTAMP } from '../../src/kafka/protocol/rpc/list-offsets.js'
 import { documentOf, ownFolder, recovery, unclean } from '../cli/harness.js'
+import { unwrapped } from '../cli/played.js'
 import { startCluster, type TestCluster } from './harness/cluster.js'
 import { divergingEpoch, listOffset } from './harness/raw-reads.js'
 
@@ -117,9 +120,26 @@ describe.each(VERSIONS)('Kafka %s', (version) => {
     ])
   })
 
+  it('names the replica that differs and the deleted records, until the advised repairs are made', async () => {
+    const status = async () =>
+      unwrapped((await recovery('status', '--bootstrap-server', kafka.bootstrapServers)).stdout)
+    const inSync = () => kafka.untilDescribed(TOPIC, 'all in sync', ([view]) => view?.isr.length === 3)
+    await kafka.start(1)
+    await inSync()
+    expect(await status()).toMatch(/DIFFER: .* deleted-0 on broker 3 \(offsets 7 to 8\)\..* deleted-0 below offset 12/)
+
+    await kafka.broker(3).stop()
+    await kafka.untilFenced(3)
+    for (const dir of kafka.broker(3).logDirs) rmSync(join(dir, 'deleted-0'), { recursive: true, force: true })
+    await kafka.start(3)
+    const [view] = await inSync()
+    expect(await status()).not.toContain('DIFFER')
+    await kafka.deleteRecords(TOPIC, 0, 12, view!.leader)
+    expect(await status()).not.toContain('Deleted')
+  })
+
   it('knows the loss between two followers that share a record of their only epoch', async () => {
     const topics = ['first-epoch', 'later-epoch']
-    await kafka.start(1)
     await kafka.createTopic('first-epoch', [[1, 2, 3]])
     await kafka.createTopic('later-epoch', [[2, 3, 1]])
     await kafka.reorder('later-epoch', 0, [1, 2, 3])
