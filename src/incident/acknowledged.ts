@@ -1,4 +1,12 @@
-import { hasRole, isInIsrOrElr, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
+import {
+  byTopicPartition,
+  hasRole,
+  isInIsrOrElr,
+  type PartitionState,
+  partitionName,
+  partitionNamed,
+  type TopicPartition,
+} from '../kafka/cluster/snapshot.js'
 import { offsetsIn } from '../kafka/replication/ranges.js'
 import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
 import type { Knowledge } from './disk-knowledge.js'
@@ -69,9 +77,9 @@ export function withAcknowledgedProof(
   return holds ? { ...rest, wasAcknowledgedRead: true } : rest
 }
 
-/** Of the partitions that were offline and have a leader again, how many are proven to have kept what was acknowledged. */
+/** `keptIn` are proven to have kept what was acknowledged. `recovered` counts all that were offline and have a leader again. */
 export interface AcknowledgedRecords {
-  readonly keptIn: number
+  readonly keptIn: readonly TopicPartition[]
   readonly recovered: number
 }
 
@@ -91,7 +99,10 @@ export function acknowledgedRecordsOf(
   const read = ledAgain.flatMap(({ partitions, wasAcknowledgedRead }) => (wasAcknowledgedRead ? partitions : []))
   if (read.length === 0) return undefined
   const open = new Set(costly.filter((one) => !hasKeptAcknowledgedRecords(one, missingFolders)).map(partitionName))
-  const keptIn = read.filter((name) => !open.has(name)).length
+  const keptIn = read
+    .filter((name) => !open.has(name))
+    .map(partitionNamed)
+    .sort(byTopicPartition)
   const recovered = ledAgain.reduce((sum, { partitions }) => sum + partitions.length, 0)
-  return keptIn === 0 ? undefined : { keptIn, recovered }
+  return keptIn.length === 0 ? undefined : { keptIn, recovered }
 }

@@ -110,7 +110,7 @@ function unknownBranchFacts({ ofUnknownBranch }: IncidentTotals): Fact[] {
 function acknowledgedFacts({ acknowledged }: IncidentTotals): Fact[] {
   if (acknowledged === undefined) return []
   const { keptIn, recovered } = acknowledged
-  const where = `${keptIn === recovered ? '' : `${count(keptIn)} of `}the ${counted(recovered, 'partition')} that had been offline`
+  const where = `${someNames(keptIn)} (${count(keptIn.length)} of ${counted(recovered, 'partition')} that had been offline)`
   return [['Proven', `no acknowledged record (acks=all) was lost in ${where}`]]
 }
 

@@ -19,5 +19,5 @@ test.each([
   const said = await text(...RECOVER)
   expect(said).toContain('t-0 may have lost its newest records')
   for (const view of [said, await text('status'), await text('incident', 'show')])
-    expect(view.includes('no acknowledged record (acks=all) was lost in the 1 partition')).toBe(isProven)
+    expect(view.includes('no acknowledged record (acks=all) was lost in t-0')).toBe(isProven)
 })

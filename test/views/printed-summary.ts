@@ -53,6 +53,8 @@ export interface PrintedSummary {
   /** The brokers whose logs were not compared with the leaders. */
   readonly notCompared: readonly number[]
   readonly mayDiffer: Named
+  /** The partitions that are said to have lost no acknowledged record. */
+  readonly proven: Named
   /** The partitions in which a replay has, or may have, replaced newer values. */
   readonly overwritten: Named
   /** Null for `recover`, which prints no table. */
@@ -102,9 +104,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   'REPLICAS DIFFER': [['other', 'Kafka has left truncated records in .*']],
   Deleted: [['other', 'consumers can read records again .*']],
   Checked: [['other', 'the in-sync replicas of .* agree at the truncated offsets']],
-  Proven: [
-    ['proven', String.raw`no acknowledged record \(acks=all\) was lost in (?:the )?(?<partitions>${NUMBER}) .*`],
-  ],
+  Proven: [['proven', String.raw`no acknowledged record \(acks=all\) was lost in ${NAMES} \(.*?\)`]],
   'Tiered storage': [['other', '.*']],
   Consumers: [['other', '.*']],
 }
@@ -157,6 +157,7 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
     lostEntirely: { ...named('lostEntirely'), brokers: brokers('lostEntirely') },
     unknown: { ...named('unknown'), brokers: brokers('unknown') },
     notCompared: brokers('notCompared'),
+    proven: named('proven'),
     mayDiffer: named('mayDiffer'),
     overwritten: named('overwritten'),
     rows: start[1] === undefined ? null : table.split('\n').slice(2).map(rowOf),

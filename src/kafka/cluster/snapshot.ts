@@ -353,3 +353,9 @@ export function withoutLeader(state: PartitionState, stopped: ReadonlySet<number
 export function isInIsrOrElr(broker: number, { isr, elr }: PartitionState): boolean {
   return isr.includes(broker) || elr?.includes(broker) === true
 }
+
+/** The inverse of `partitionName`, for names that this program has made. */
+export function partitionNamed(name: string): TopicPartition {
+  const dash = name.lastIndexOf('-')
+  return { topic: name.slice(0, dash), partition: Number(name.slice(dash + 1)) }
+}

@@ -83,6 +83,10 @@ function summaryFaults({ fates, summary, postMortem, stuck }: Case): Faults {
     listed(fault, fates, (one) => detail(rowOf(postMortem, one), one))
   const overstated = [
     eachRow(
+      'the summary denies the loss of acknowledged records',
+      ({ name }, { gone }) => postMortem?.proven.names.includes(name) === true && gone,
+    ),
+    eachRow(
       'the summary counts too many truncated offsets',
       (row, { truncated: { most } }) => row.truncated > most && `${row.truncated} for ${most}`,
     ),
