@@ -50,8 +50,8 @@ describe('a recovery under way', () => {
     expect((await screen.exited).code).toBe(exit)
     expect(started.assignments()).toEqual(before)
     expect(started.leaderOf('orders', 0)).toBe(2)
-    expect(screen.state).toMatchObject({ alternateScreen: false, cursorVisible: true, bracketedPaste: false })
     await screen.waitFor((lines) => lines.join('\n').includes('13 elected'))
+    expect(screen.state).toMatchObject({ alternateScreen: false, cursorVisible: true, bracketedPaste: false })
   })
 
   it('ctrl-c stops after the batch, more of them only say what is waited for, ctrl-z is refused, and the report comes', async () => {
