@@ -33,7 +33,7 @@ async function untilEach(what: string, leader: number, inSync?: number): Promise
   }
 }
 
-test('recover elects the longest log despite its shortened epoch history, and says that replicas may differ', async () => {
+test('recover elects a log with a shortened epoch history, and replays what had diverged below it', async () => {
   kafka = await startCluster({
     version: '4.4.0',
     config: {
@@ -80,10 +80,12 @@ test('recover elects the longest log despite its shortened epoch history, and sa
   const ran = await recovery('recover', '--yes', '--accept', 'betterMissing', ...server)
   expect(ran.exit).toBe(0)
 
-  for (const topic of TOPICS) expect(await kafka.consume(topic, 0), topic).toEqual(acknowledged.get(topic))
+  expect(await kafka.consume('behind', 0)).toEqual(acknowledged.get('behind'))
+  const replayed = [0, 1, 2].map((n) => ({ value: `of 1 alone ${n}` }))
+  expect(await kafka.consume('diverged', 0)).toMatchObject([...acknowledged.get('diverged'), ...replayed])
 
   const { totals } = documentOf(await recovery('incident', 'show', '--json', ...server))
-  expect(totals.mayDiffer).toContainEqual({ topic: 'diverged', partition: 0 })
+  expect(totals.differing).toEqual([{ topic: 'diverged', partition: 0, broker: 1, from: 5, to: 7 }])
   await untilEach('1 in sync under 2', 2, 2)
 
   await lose(1)
