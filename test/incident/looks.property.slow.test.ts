@@ -37,7 +37,10 @@ async function resultOf(story: readonly Act[], tail: number, looks: readonly (re
   const night = await onePartition({ 1: logTo(100 + tail), 2: newer, 3: newer })
   const exits = []
   for (const [index, act] of [...story, command(...RECOVER), command(...RECOVER)].entries()) {
-    for (const look of looks[index] ?? []) await night.run(...look)
+    // Before the first reading, `incident show` has nothing to show, and says so.
+    const isTooEarly = ({ message }: Error) =>
+      expect([index, message]).toEqual([0, expect.stringMatching(/^no incident/)])
+    for (const look of looks[index] ?? []) await night.run(...look).catch(isTooEarly)
     exits.push(await act(night))
   }
   const { outcome, partitions, totals } = await night.json('incident', 'show')

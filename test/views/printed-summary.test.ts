@@ -47,6 +47,7 @@ const FIGURES = {
   unknown: { names: ['ledger', ...UNREAD.slice(0, 8)].map((topic) => `${topic}-0`), count: 11, brokers: [4, 5, 6] },
   notCompared: [3],
   mayDiffer: { names: ['ledger-0'], count: 1 },
+  proven: { names: [], count: 0 },
   overwritten: ORDERS,
 }
 
