@@ -11,6 +11,7 @@ import { offsetsIn } from '../kafka/replication/ranges.js'
 import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
 import type { Knowledge } from './disk-knowledge.js'
 import { ledgerOf } from './ledger.js'
+import { hasLostItsLog } from './log-origin.js'
 import { isExact, type Progress, type SeenLog, type WatchedPartition } from './record.js'
 
 /**
@@ -28,17 +29,18 @@ import { isExact, type Progress, type SeenLog, type WatchedPartition } from './r
  * may have had more, but it cannot have acknowledged those with acks=all.
  */
 function wereAcknowledgedRecordsRead(
-  { logs, unknownOn, truncations, isUnwritten }: WatchedPartition,
+  watched: WatchedPartition,
   state: PartitionState,
-  { disks, wasEmptied }: Knowledge,
+  { disks, origins }: Knowledge,
 ): boolean {
+  const { logs, unknownOn, truncations, isUnwritten } = watched
   const isWhole = (seen: SeenLog): boolean =>
     isExact(seen, state.leaderEpoch) &&
     !seen.isDamaged &&
     !seen.hasShrunk &&
     seen.formerEnd === undefined &&
     !hasUnknownEpochs(seen.log) &&
-    !wasEmptied(seen.log.broker, state, seen.log)
+    !hasLostItsLog(origins.of(seen.log.broker, seen.log, state, watched))
   const hasAllCommitted = (seen: SeenLog): boolean =>
     seen.source === 'disk' &&
     isInIsrOrElr(seen.log.broker, state) &&

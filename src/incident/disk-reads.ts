@@ -10,6 +10,7 @@ import { withoutUnreadLogsWhere } from './detectors/unread-disks.js'
 import { highestEndOfOtherReplicas } from './detectors/wiped-partition.js'
 import { brokerDisksLookup } from './disks.js'
 import type { IncidentEvent } from './event.js'
+import { originAfterSighting } from './log-origin.js'
 import { rangesOf } from './log-ranges.js'
 import { type HandledDisk, type Incident, isUntruncated, type Progress, type WatchedPartition } from './record.js'
 
@@ -31,7 +32,8 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
   const seenEmpty = seenEmptyLogLookup(incident.remembered.seenEmpty)
   const isOriginal = (partition: TopicPartition, log: ReplicaLog): boolean => {
     const seen = seenEmpty(broker, partition)
-    const isRefilled = seen !== undefined && isSurelyEmptied(seen) && !hasRecordsBeforeEpoch(seen.leaderEpoch, log)
+    const isRefilled =
+      seen !== undefined && isSurelyEmptied(seen) && originAfterSighting(seen.leaderEpoch, log) === 'emptied'
     return !isRefilled && dirsOfTarget(progress, broker) === null
   }
   const partitions = changed(

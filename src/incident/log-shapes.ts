@@ -3,17 +3,21 @@ import type { PartitionState, TopicConfig } from '../kafka/cluster/snapshot.js'
 import { hasRecordsBeforeEpoch, isTrimmed } from './detectors/held-logs.js'
 import { MIN_EPOCH_OF_EMPTIED_LEADER } from './detectors/led-to-read.js'
 
-/** Whether the log starts at offset 0, and has no record from before this epoch. */
-export function beginsAgain(
-  { logStartOffset, logEndOffset, epochs: [first] }: ReplicaLog,
-  leaderEpoch: number,
-): boolean {
-  return logStartOffset === 0 && (logEndOffset === 0 || (first?.startOffset === 0 && first.epoch >= leaderEpoch))
+/** Whether the log starts at offset 0, and is known to have no record from before this epoch. */
+export function beginsAgain(log: ReplicaLog, leaderEpoch: number): boolean {
+  const [first] = log.epochs
+  return (
+    log.logStartOffset === 0 && (log.logEndOffset === 0 || (first?.startOffset === 0 && first.epoch >= leaderEpoch))
+  )
 }
 
-/** Whether the log may be that of a new disk, which led from offset 0 after an earlier outage. */
-export function mayHaveBegunAgain(log: ReplicaLog): boolean {
-  return !showsDeletion(log) && !hasRecordsBeforeEpoch(MIN_EPOCH_OF_EMPTIED_LEADER, log)
+/** Whether the log may be that of a new disk, which has led from offset 0 since this epoch. The default is the earliest possible. */
+export function mayHaveBegunAgain(
+  log: ReplicaLog,
+  config: TopicConfig | undefined,
+  leaderEpoch = MIN_EPOCH_OF_EMPTIED_LEADER,
+): boolean {
+  return !isTrimmed(log, config) && !hasRecordsBeforeEpoch(leaderEpoch, log)
 }
 
 /**
@@ -21,13 +25,12 @@ export function mayHaveBegunAgain(log: ReplicaLog): boolean {
  * offset 0, in epoch `MIN_EPOCH_OF_EMPTIED_LEADER` or later. A partition first written that late looks the same.
  */
 export function isSoleIsrLeaderWithSuspectLog(
-  broker: number,
+  log: ReplicaLog,
   state: PartitionState,
-  log: ReplicaLog | null,
   config: TopicConfig | undefined,
 ): boolean {
-  if (state.leader !== broker || state.isr.length > 1 || state.replicas.length === 1) return false
-  return log !== null && !isTrimmed(log, config) && (log.epochs[0]?.epoch ?? 0) >= MIN_EPOCH_OF_EMPTIED_LEADER
+  if (state.leader !== log.broker || state.isr.length > 1 || state.replicas.length === 1) return false
+  return log.epochs.length > 0 && mayHaveBegunAgain(log, config)
 }
 
 /**

@@ -31,7 +31,6 @@ import { type Incident, isExact, type Progress, type SeenLog, type WatchedPartit
 import { brokersWithHarmlessTears } from './torn-logs.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
 import { passedOver } from './unknown-losses.js'
-import { emptiedLeaders, isUnwritten } from './unwritten-logs.js'
 
 export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
   return {
@@ -72,7 +71,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     const kept = before.state === null || sameTopic(before.state, state.topicId) ? before : newlyWatched(state)
     const name = partitionName(state)
     const evidence = reading.logs.get(name)
-    const unwritten = isUnwritten(kept, state, evidence, knowledge)
+    const unwritten = knowledge.origins.isUnwritten(kept, state, evidence)
     // The record shows an election that follows an outage which it has seen, and the controllers show any other.
     const seenEpoch = kept.state?.leaderEpoch ?? -1
     const elections = [
@@ -85,8 +84,8 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
       owed.push({ broker, report: null, partitions: [partitionAtEpoch({ ...state, leaderEpoch })] })
     }
     const passed = elections.map(({ broker }) => broker)
-    const emptiedOnes = unwritten ? [] : emptiedLeaders(kept, state, evidence, knowledge)
-    const unknown = (unwritten ? NONE : kept.unknownOn).concat(passed, emptiedOnes)
+    const doubted = unwritten ? null : knowledge.origins.doubtedLeaderOf(kept, state, evidence)
+    const unknown = (unwritten ? NONE : kept.unknownOn).concat(passed, doubted ?? NONE)
     const noted =
       unknown.length + kept.unknownOn.length === 0
         ? kept
@@ -185,13 +184,13 @@ function hasLostDisk(
   { logs, lostOn = NONE }: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-  { disks, seenEmptyIn, isInLostDir }: Knowledge,
+  { disks, origins }: Knowledge,
 ): boolean {
   const { fateOf, pending } = disks(broker)
   const seen = logs.find(({ log }) => log.broker === broker)
-  if (fateOf(state, seen) === 'lost' || seenEmptyIn(broker, state) !== undefined) return true
+  if (fateOf(state, seen) === 'lost' || origins.emptiedIn(broker, state) !== undefined) return true
   const log = logReadFromBroker(broker, evidence)
-  if (log !== null && isInLostDir(log)) return true
+  if (log !== null && origins.isOnNewDisk(log, state)) return true
   return lostOn.includes(broker) && pending.every(({ by }) => by === 'stop')
 }
 
@@ -266,7 +265,7 @@ function withLogs(
   evidence: PartitionEvidence | undefined,
   knowledge: Knowledge,
 ): WatchedPartition {
-  const { wasEmptied, isInLostDir } = knowledge
+  const { origins } = knowledge
   const read = (evidence?.replicas ?? []).map(reportedLog).filter((log) => log !== undefined)
   const earlier = (broker: number): SeenLog | undefined => watched.logs.find(({ log }) => log.broker === broker)
   const leaderLog = read.find(({ broker }) => broker === state.leader)
@@ -311,9 +310,12 @@ function withLogs(
     watched.state?.leader === null &&
     earlier(broker) === undefined &&
     read.some(
-      (log) => log.broker === broker && log.logEndOffset > 0 && !isInLostDir(log) && !wasEmptied(broker, state, log),
-    ) &&
-    !emptiedLeaders(watched, state, evidence, knowledge).includes(broker)
+      (log) =>
+        log.broker === broker &&
+        log.logEndOffset > 0 &&
+        !origins.isOnNewDisk(log, state) &&
+        origins.of(broker, log, state, watched) === 'original',
+    )
   const isSettled = leaderLog !== undefined && state.replicas.every((id) => state.isr.includes(id))
   const after: WatchedPartition = {
     ...watched,

@@ -15,9 +15,9 @@ import { groupInOldLog, isProvenByCommit, type Truncation } from './truncation.j
  */
 export function truncationOffset(leader: ReplicaLog, leaderEpoch: number, lacked: readonly LostRange[]): number {
   const kept = endOfEpoch(leader.epochs, leader.epochs.length, leader.logEndOffset, leaderEpoch)
-  const isEmptied = (leader.epochs[0]?.epoch ?? Number.POSITIVE_INFINITY) > leaderEpoch
+  const hasOnlyLaterEpochs = (leader.epochs[0]?.epoch ?? Number.POSITIVE_INFINITY) > leaderEpoch
   const newer = lacked.filter(
-    ({ epoch }) => epoch !== null && epoch <= leaderEpoch && (isEmptied || epoch >= kept.epoch),
+    ({ epoch }) => epoch !== null && epoch <= leaderEpoch && (hasOnlyLaterEpochs || epoch >= kept.epoch),
   )
   return Math.min(kept.endOffset, ...newer.map(({ from }) => from))
 }

@@ -20,7 +20,7 @@ export function totalLossOf(
   watched: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-  { disks, isInLostDir, wasReplaced, seenEmptyIn, lossKnownIn, heldElsewhere }: Knowledge,
+  { disks, origins, lossKnownIn, heldElsewhere }: Knowledge,
   at: Date,
 ): Lost | undefined {
   const { state: before, lost, held, logs } = watched
@@ -33,7 +33,7 @@ export function totalLossOf(
   const outage = state.leader === null || before === null ? state : before
   const leaderEpoch = Math.min(
     lost?.leaderEpoch ?? outage.leaderEpoch + (outage.leader === null || outage === state ? 0 : 1),
-    ...state.replicas.map((broker) => seenEmptyIn(broker, state) ?? Number.POSITIVE_INFINITY),
+    ...state.replicas.map((broker) => origins.emptiedIn(broker, state) ?? Number.POSITIVE_INFINITY),
     // Records that were cut stay in `held`, and the logs that replaced them may be several epochs old by now.
     ...(watched.cut.length > 0 && state.leader !== null
       ? [Math.max(...watched.cut.map(({ epoch }) => epoch ?? 0)) + 1]
@@ -47,7 +47,7 @@ export function totalLossOf(
   const isDestroyed = (broker: number): boolean => {
     if (!isRead(broker) && disks(broker).fateOf(state, seenOf(broker)) === 'lost') return true
     const log = logOf(broker)
-    return log !== undefined && (isInLostDir(log) || wasReplaced(broker, state))
+    return log !== undefined && origins.isOnNewDisk(log, state)
   }
   const hasNothing = (broker: number): boolean => {
     if (isRead(broker) || disks(broker).fateOf(state, seenOf(broker)) === 'lost') return true

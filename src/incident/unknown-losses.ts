@@ -4,6 +4,7 @@ import { lossOf } from '../kafka/replication/loss.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { logReadFromBroker } from './detectors/held-logs.js'
 import type { Knowledge } from './disk-knowledge.js'
+import { hasLostItsLog } from './log-origin.js'
 import type { SeenLog, WatchedPartition } from './record.js'
 
 /**
@@ -20,18 +21,20 @@ export function mayBeAheadOfLeader(broker: number, outage: PartitionState, hasCo
  * operator, a broker's start or Kafka's timer elected it.
  */
 export function passedOver(
-  { state: before, logs }: WatchedPartition,
+  watched: WatchedPartition,
   now: PartitionState,
   evidence: PartitionEvidence | undefined,
-  { disks, wasEmptied }: Knowledge,
+  { disks, origins }: Knowledge,
 ): readonly number[] {
+  const { state: before, logs } = watched
   const leader = now.leader === null ? lastLeader(now) : knownLeader(now.leader)
   if (before === null || before.leader !== null || leader === null) return []
   const last = lastLeader(before)
   const hasBeenLed = now.leader !== null || leader !== last || now.leaderEpoch >= before.leaderEpoch + 2
   if (!hasBeenLed) return []
   const leaderLog = logReadFromBroker(leader, evidence)
-  const isTrusted = (id: number, log: ReplicaLog | null): boolean => hasRole(id, before) && !wasEmptied(id, before, log)
+  const isTrusted = (id: number, log: ReplicaLog | null): boolean =>
+    hasRole(id, before) && !hasLostItsLog(origins.of(id, log, now, watched))
   const hasCommitted =
     isTrusted(leader, leaderLog) ||
     logs.some((seen) => isTrusted(seen.log.broker, seen.log) && wasHandedOn(seen, before, now, leaderLog))

@@ -2,8 +2,17 @@ import type { PartitionEvidence, ReplicaLog } from '../kafka/cluster/replica-log
 import { hasRole, lastLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
 import { anyLogHasRecords } from './detectors/all-empty.js'
 import { logReadFromBroker } from './detectors/held-logs.js'
-import { type Knowledge, leadingLog } from './disk-knowledge.js'
-import type { WatchedPartition } from './record.js'
+import type { BrokerDisks } from './disks.js'
+import { leadingLog, type OriginSigns } from './origin-signs.js'
+import { isUntruncated, type Progress, type WatchedPartition } from './record.js'
+
+interface Evidence {
+  readonly signs: OriginSigns
+  readonly disks: (broker: number) => BrokerDisks
+  readonly progress: Progress
+  /** Whether the replica has lost the log that it had before. */
+  isLost(log: ReplicaLog): boolean
+}
 
 /**
  * Whether nothing was ever written to the partition: the original disk of its leader or last leader has an empty log at
@@ -14,14 +23,14 @@ export function isUnwritten(
   { state: before, isUnwritten: was, held, logs, unknownOn }: WatchedPartition,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-  { disks, wasEmptied, isOriginal, hasHistory, isInLostDir, hasTruncated }: Knowledge,
+  { signs: { isInOriginalDir, hasHistory, isInLostDir }, disks, progress, isLost }: Evidence,
 ): boolean {
   if (held.length > 0 || anyLogHasRecords(evidence === undefined ? [] : [evidence])) return false
   const onDiskOf = (id: number): ReplicaLog | undefined =>
     logs.find(({ log, source }) => log.broker === id && source === 'disk')?.log
   // After a blackout no last leader is known yet, and any replica in sync has all that was committed.
   const inSync = state.leader === null && state.isr.length > 1 ? state.isr.flatMap((id) => onDiskOf(id) ?? []) : []
-  const log = leadingLog(state, evidence, logs) ?? inSync.find((one) => isOriginal(one, state)) ?? null
+  const log = leadingLog(state, evidence, logs) ?? inSync.find((one) => isInOriginalDir(one, state)) ?? null
   if (log === null) {
     // A partition without a leader takes no writes, so a reading that its last leader misses changes nothing.
     const hasStayedOffline =
@@ -31,47 +40,33 @@ export function isUnwritten(
   if (log.logEndOffset > 0) return false
   const isOnDisk = logReadFromBroker(log.broker, evidence) === null
   // An inspection comes before the declaration that vouches for its disk, and is in doubt until then.
-  if (unknownOn.some((id) => id !== log.broker || !isOnDisk || hasTruncated(id))) return false
+  if (unknownOn.some((id) => id !== log.broker || !isOnDisk || !isUntruncated(progress, id))) return false
   const changes = was === true && before !== null ? state.leaderEpoch - before.leaderEpoch : null
   const last = before?.leader === null ? lastLeader(before) : null
   const isHandedOver = changes === 2 && state.leader === state.replicas[0] && last !== null && state.isr.includes(last)
   if ((changes === 1 && state.leader !== null) || isHandedOver) return true
   if (changes === 0 && (state.isr.length > 1 || !isInLostDir(log))) return true
   // A stale replica that was elected is empty whatever was written.
-  if (wasEmptied(log.broker, state, log) || (before !== null && !hasRole(log.broker, before))) return false
+  if (isLost(log) || (before !== null && !hasRole(log.broker, before))) return false
   if (isOnDisk) {
-    return isOriginal(log, state) && logs.every((seen) => seen.isDamaged !== true && seen.salvageable === undefined)
+    return (
+      isInOriginalDir(log, state) && logs.every((seen) => seen.isDamaged !== true && seen.salvageable === undefined)
+    )
   }
   // A running broker may have refilled its directory, so a replica that is away and may hold records keeps the doubt.
   const isSettled = (id: number): boolean =>
     logReadFromBroker(id, evidence) !== null ||
     onDiskOf(id) !== undefined ||
     disks(id).fateOf(state, undefined) === 'lost'
-  return state.replicas.every(isSettled) && !isPassed(log, state, evidence) && hasHistory(log, state)
+  return state.replicas.every(isSettled) && !isPassedOverWhileUp(log, state, evidence) && hasHistory(log, state)
 }
 
 /** With its original disk, a last leader that is up would have been elected at once. */
-function isPassed({ broker }: ReplicaLog, state: PartitionState, evidence: PartitionEvidence | undefined): boolean {
-  const isAlone = (state.elr ?? []).every((id) => id === broker)
-  return state.leader === null && logReadFromBroker(broker, evidence)?.logEndOffset === 0 && isAlone
-}
-
-/** The leader or last leader, if its log may not be the one with which it led: that one may have held more. */
-export function emptiedLeaders(
-  { state: before, held, logs }: WatchedPartition,
+export function isPassedOverWhileUp(
+  { broker }: ReplicaLog,
   state: PartitionState,
   evidence: PartitionEvidence | undefined,
-  { wasEmptied, isOriginal }: Knowledge,
-): number[] {
-  const log = leadingLog(state, evidence, logs)
-  if (log === null) return []
-  // A log without a record from before the outage was emptied, unless nothing was ever written to the partition.
-  const outage = [before, state].find((at) => at?.leader === null)
-  const hasBegunAgain =
-    outage != null &&
-    hasRole(log.broker, outage) &&
-    log.logStartOffset === 0 &&
-    (log.logEndOffset === 0 || (log.epochs[0]?.epoch ?? 0) >= outage.leaderEpoch) &&
-    (held.length > 0 || !isOriginal(log, state))
-  return isPassed(log, state, evidence) || hasBegunAgain || wasEmptied(log.broker, state, log) ? [log.broker] : []
+): boolean {
+  const isAlone = (state.elr ?? []).every((id) => id === broker)
+  return state.leader === null && logReadFromBroker(broker, evidence)?.logEndOffset === 0 && isAlone
 }

@@ -1,6 +1,6 @@
 import type { ReplicaDataFate } from '../../incident/disks.js'
+import { emptiedAmong } from '../../incident/log-origin.js'
 import { rangesLackedBy } from '../../incident/log-ranges.js'
-import { beganAgain } from '../../incident/log-shapes.js'
 import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { sameEpochs } from '../../kafka/cluster/same-reads.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
@@ -38,7 +38,7 @@ export interface Replica {
   readonly source: 'broker' | 'disk' | null
   /**
    * Whether the log was emptied and began again at offset 0, or may do so when its broker starts. Example: broker 1 had
-   * offsets 0-14, returned with a new disk, and now has 0-3 with other records. See `showsRefill`.
+   * offsets 0-14, returned with a new disk, and now has 0-3 with other records. See `Origin`.
    */
   readonly isRefilled: boolean
   /**
@@ -297,10 +297,10 @@ type ReplicaWithLog = Replica & { readonly log: ReplicaLog }
  */
 export function replicasBestFirst(state: PartitionState, replicas: readonly Replica[]): Replica[] {
   const known = replicas.filter((replica): replica is ReplicaWithLog => replica.log !== null && replica.returns)
-  const logs = known.map(({ log }) => log)
-  const tier = ({ isRefilled, log }: ReplicaWithLog): number => {
+  const emptied = emptiedAmong(known)
+  const tier = ({ log }: ReplicaWithLog): number => {
     if (isEmptyLog(log)) return 2
-    return isRefilled || beganAgain(log, logs) ? 1 : 0
+    return emptied.includes(log.broker) ? 1 : 0
   }
   const order = rankOrder(state, 'rank')
   return known.toSorted((a, b) => tier(a) - tier(b) || order(a.log, b.log))

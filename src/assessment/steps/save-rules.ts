@@ -1,5 +1,4 @@
 import { rangesOf } from '../../incident/log-ranges.js'
-import { isSoleIsrLeaderWithSuspectLog } from '../../incident/log-shapes.js'
 import { lastLeader } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
@@ -108,7 +107,7 @@ export function saveFromBrokers(
  * urgent stop. A leader's log, which producers keep extending, is left out after `MAX_SAVES_OF_EMPTIED_LEADER` saves.
  */
 function unreachableAfterStop(
-  { partitions, reading }: World,
+  { partitions, origins }: World,
   isSource: (replica: Replica) => boolean,
   extent: SaveExtent,
   wanted: readonly Wanted[],
@@ -128,11 +127,8 @@ function unreachableAfterStop(
   const share = precautionShareOf(contested.map(({ own }) => own))
   return contested.flatMap(({ partition, own }) => {
     const { broker, log } = own
-    const config = reading.snapshot.topicConfigs.get(partition.state.topic)
     const isWhole =
-      log !== null &&
-      isSoleIsrLeaderWithSuspectLog(broker, partition.state, log, config) &&
-      (log.sizeBytes ?? 0) <= PRECAUTION_BYTES
+      log !== null && origins.mayLeadAloneEmptied(partition.state, log) && (log.sizeBytes ?? 0) <= PRECAUTION_BYTES
     const newest = extent === 'newest' ? newestRecords(partition, own, share, false) : []
     const ranges = isWhole ? withoutRanges(rangesOf(log), partition.secured) : newest
     const isCapped = !isWhole && exceedsShare(own, share)

@@ -3,16 +3,16 @@ import { logOfLeader } from '../../incident/detectors/held-logs.js'
 import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
 import { givenUpRangesOf, salvagesOf, securedRangesOf, truncatedBelow } from '../../incident/ledger.js'
-import { isSoleIsrLeaderWithSuspectLog } from '../../incident/log-shapes.js'
+import { LogOrigins } from '../../incident/log-origin.js'
 import type { Reading } from '../../incident/reading.js'
 import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
-import { type RefillEvidence, refillEvidenceOf, showsRefill } from '../../incident/refilled-logs.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import {
   type BrokerState,
   hasRole,
   isCountedOn,
+  knownLeader,
   type PartitionState,
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
@@ -21,7 +21,7 @@ import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.j
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
 import { NO_CHOICES, type OperatorChoices, revalidatedChoice } from './choices.js'
-import { type Partition, type PartitionClass, partitionClassKey, type Replica } from './partition.js'
+import { type Partition, type PartitionClass, partitionClassKey, type Replica, replicaOnBroker } from './partition.js'
 
 /** A broker, with what the incident state knows about its disks. */
 export interface BrokerWithDisks {
@@ -38,6 +38,7 @@ export interface World {
   readonly reading: Reading
   readonly incident: Incident
   readonly declared: BrokersByDeclaration
+  readonly origins: LogOrigins
   /** Every broker that the metadata lists or a declaration names, by its id. */
   readonly hosts: ReadonlyMap<number, BrokerWithDisks>
   /** Only the partitions that may need a step (see `LazyWorld.isAtRisk`), not all of the cluster. */
@@ -114,8 +115,6 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
         { id, state, disks: disks(id), failedDirs: disks(id).failedDirs },
       ]),
   )
-  const namesOf = (lists: readonly { readonly partitions: readonly { topic: string; partition: number }[] }[]) =>
-    new Set(lists.flatMap(({ partitions }) => partitions.map(partitionName)))
   const unread = unreadLogsTruncatedByStart(remembered.unreadDisks, snapshot)
   const facts: Facts = {
     choices,
@@ -124,21 +123,21 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
     hosts,
     disks,
     declared: groupBrokersByDeclaration(remembered.declarations),
-    refills: refillEvidenceOf(incident, reading),
+    origins: new LogOrigins(incident, reading),
     owed: new Set(
       unread.flatMap(({ broker, partitions }) => partitions.map((log) => `${broker} ${partitionName(log)}`)),
     ),
-    doubtful: namesOf(doubts.filter(({ why }) => why !== 'unread')),
   }
   const watched = new PartitionMap<WatchedPartition>()
   for (const partition of progress.partitions) watched.set(partition, partition)
   const named = new PartitionMap<true>()
   for (const { partitions } of [...unread, ...doubts]) for (const partition of partitions) named.set(partition, true)
-  const { declared, classes } = facts
+  const { declared, classes, origins } = facts
   const world: World = {
     reading,
     incident,
     declared,
+    origins,
     hosts,
     partitions: NONE,
     classes,
@@ -171,16 +170,14 @@ export function skippedStepBaseIds({ progress }: Incident): ReadonlySet<string> 
   )
 }
 
-interface Facts extends Pick<World, 'classes'> {
+interface Facts extends Pick<World, 'classes' | 'origins'> {
   readonly choices: OperatorChoices
   readonly reading: Reading
   readonly hosts: ReadonlyMap<number, BrokerWithDisks>
   readonly disks: (broker: number) => BrokerDisks
   readonly declared: BrokersByDeclaration
-  readonly refills: RefillEvidence
   /** The logs that were still unread when another replica was elected, each as "<broker> <partitionName>". */
   readonly owed: ReadonlySet<string>
-  readonly doubtful: ReadonlySet<string>
 }
 
 function partitionOf(state: PartitionState, watched: WatchedPartition | undefined, facts: Facts): Partition {
@@ -189,7 +186,6 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
   const { missingFolders } = facts.reading
   const salvages = watched === undefined ? NONE : salvagesOf(watched, missingFolders)
   const replicas = holdersOf(state, watched).map((broker) => replicaOf(broker, state, name, evidence, watched, facts))
-  const config = facts.reading.snapshot.topicConfigs.get(state.topic)
   return {
     state,
     replicas,
@@ -204,9 +200,10 @@ function partitionOf(state: PartitionState, watched: WatchedPartition | undefine
     peers: partitionClassOf(facts, { state, replicas }),
     findings: null,
     isInternal: isInternal(state.topic, facts.reading.planning.internalTopics),
-    isDoubtful:
-      facts.doubtful.has(name) ||
-      replicas.some(({ broker, log }) => isSoleIsrLeaderWithSuspectLog(broker, state, log, config)),
+    isDoubtful: facts.origins.mayBeLedByEmptiedLog(
+      state,
+      replicaOnBroker(replicas, knownLeader(state.leader))?.log ?? null,
+    ),
   }
 }
 
@@ -252,7 +249,7 @@ function replicaOf(
   const diskSource = isOnDisk ? 'disk' : null
   const isTrusted = reported !== null || seen?.source === 'disk' || disks.isAsLastRead
   const log = logToLeadWith(broker, fate, isTrusted ? (reported ?? stored?.log ?? null) : null)
-  const isRefilled = fate !== 'kept' || showsRefill(broker, state, name, log, watched, facts.refills)
+  const isRefilled = fate !== 'kept' || facts.origins.of(broker, log, state, watched) === 'emptied'
   return {
     broker,
     access: accessOf(isAway, reported === null && evidence !== null),

@@ -1,0 +1,171 @@
+import type { PartitionEvidence, ReplicaLog } from '../kafka/cluster/replica-log.js'
+import { hasRole, knownLeader, lastLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
+import { isEmptyLog } from '../kafka/replication/rank.js'
+import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
+import { hasRecordsBeforeEpoch, isTrimmed } from './detectors/held-logs.js'
+import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from './detectors/led-to-read.js'
+import { type BrokerDisks, brokerDisksLookup } from './disks.js'
+import { beganAgain, beginsAgain, isSoleIsrLeaderWithSuspectLog, mayHaveBegunAgain } from './log-shapes.js'
+import { leadingLog, type OriginSigns, originSignsOf } from './origin-signs.js'
+import type { Reading } from './reading.js'
+import type { Incident, SeenLog, WatchedPartition } from './record.js'
+import { isPassedOverWhileUp, isUnwritten } from './unwritten-logs.js'
+
+/**
+ * Where the records of a replica's log come from. The first kind that applies counts.
+ * - emptied: the log began again at offset 0, or has copied one that did. It lacks the older records.
+ * - replaced: its broker has lost a disk, and may have copied the log from a leader since. The log can be whole, but it
+ *   does not show what the replica held before.
+ * - suspect: it leads or led last, has no record from before the outage, and nothing vouches for its directory. A log
+ *   that was never written looks the same.
+ * - original: nothing suggests any of these.
+ *
+ * Kafka's metadata does not show this: a broker with a replaced disk recreates its logs, can be elected as the last
+ * known leader, and accepts writes. Its log then has the newest epoch, although it lacks all older records. Example:
+ * broker 2 holds offsets 0-12 from epoch 0. Broker 1 was declared emptied, and leads alone with offsets 0-3 from epoch
+ * 5. The log of broker 1 is `emptied`, and broker 2 must not follow it.
+ *
+ * The more a conclusion costs, the more it needs. Only an `emptied` log ranks lower, or has its broker stopped. A
+ * `replaced` one also loses the trust that its place in the ISR or ELR gives it. A `suspect` one makes a loss unknown.
+ */
+export type Origin = 'emptied' | 'replaced' | 'suspect' | 'original'
+
+/** Whether the replica's place in the ISR or ELR is from before its log was lost, and so proves nothing about that log. */
+export function hasLostItsLog(origin: Origin): boolean {
+  return origin === 'emptied' || origin === 'replaced'
+}
+
+/** Answers every question about emptied and unwritten logs, for one reading. The steps and the ledger both ask here. */
+export class LogOrigins {
+  readonly #signs: OriginSigns
+  readonly #disks: (broker: number) => BrokerDisks
+
+  constructor(
+    private readonly incident: Incident,
+    reading: Reading,
+  ) {
+    this.#signs = originSignsOf(incident, reading)
+    this.#disks = brokerDisksLookup(incident)
+  }
+
+  /** `log` is null if it was not read. A broker can lose one directory and keep another, so the log has a say. */
+  of(broker: number, log: ReplicaLog | null, state: PartitionState, watched: WatchedPartition | undefined): Origin {
+    const signs = this.#signs
+    // Every member of the ISR has followed an empty leader.
+    if (signs.isLedEmpty(state) && state.isr.includes(broker)) return 'emptied'
+    const since = signs.seenEmptyIn(broker, state)
+    if (since !== undefined) return originAfterSighting(since, log)
+    if (log === null) return signs.declaredEmptied.has(broker) ? 'replaced' : 'original'
+    const config = signs.configOf(state)
+    if (isTrimmed(log, config)) return 'original'
+    if (signs.declaredEmptied.size > 0 && fitsDeclaredLoss(log, state, watched, signs)) return 'emptied'
+    if (signs.declaredEmptied.has(broker) && mayHaveBegunAgain(log, config)) return 'replaced'
+    return leadsWithoutOldRecords(log, state, watched, signs) ? 'suspect' : 'original'
+  }
+
+  /** The leader or last leader, if its log may not be the one with which it led. That one may have held more. */
+  doubtedLeaderOf(
+    watched: WatchedPartition,
+    state: PartitionState,
+    evidence: PartitionEvidence | undefined,
+  ): number | null {
+    const log = leadingLog(state, evidence, watched.logs)
+    if (log === null) return null
+    return isPassedOverWhileUp(log, state, evidence) || this.of(log.broker, log, state, watched) !== 'original'
+      ? log.broker
+      : null
+  }
+
+  /** Whether an emptied log may lead, now or after a start. That is reason enough to ask before a broker starts. */
+  mayBeLedByEmptiedLog(state: PartitionState, leaderLog: ReplicaLog | null): boolean {
+    return this.#signs.isDoubted(state) || (leaderLog !== null && this.mayLeadAloneEmptied(state, leaderLog))
+  }
+
+  /** Whether the log may be an emptied one that has taken writes, of which no follower has a copy. */
+  mayLeadAloneEmptied(state: PartitionState, log: ReplicaLog): boolean {
+    return isSoleIsrLeaderWithSuspectLog(log, state, this.#signs.configOf(state))
+  }
+
+  /** Whether it is proven that nothing was ever written to the partition. */
+  isUnwritten(watched: WatchedPartition, state: PartitionState, evidence: PartitionEvidence | undefined): boolean {
+    return isUnwritten(watched, state, evidence, {
+      signs: this.#signs,
+      disks: this.#disks,
+      progress: this.incident.progress,
+      isLost: (log) => hasLostItsLog(this.of(log.broker, log, state, watched)),
+    })
+  }
+
+  /** Whether the operator or the controllers say that the log is on a new disk. An empty log alone may be an unmounted one. */
+  isOnNewDisk(log: ReplicaLog, state: PartitionState): boolean {
+    return this.#signs.isInLostDir(log) || this.#signs.wasReplaced(log.broker, state)
+  }
+
+  /** The leader epoch from which the log began again. Undefined: it was not seen emptied. */
+  emptiedIn(broker: number, state: PartitionState): number | undefined {
+    return this.#signs.seenEmptyIn(broker, state)
+  }
+}
+
+/** A log that was seen empty in a leader epoch stays `emptied` until it shows records from before that epoch. */
+export function originAfterSighting(leaderEpoch: number, log: ReplicaLog | null): Origin {
+  return log !== null && hasRecordsBeforeEpoch(leaderEpoch, log) ? 'replaced' : 'emptied'
+}
+
+/** Whether an untrimmed log is what a broker that is declared emptied has written, or has passed on to its follower. */
+function fitsDeclaredLoss(
+  log: ReplicaLog,
+  state: PartitionState,
+  watched: WatchedPartition | undefined,
+  { declaredEmptied, configOf }: OriginSigns,
+): boolean {
+  const {
+    broker,
+    epochs: [first],
+  } = log
+  const firstEpoch = first?.epoch ?? state.leaderEpoch
+  // The partition was seen with records of an epoch that is older than anything in this log.
+  const lacksHistory =
+    beginsAgain(log, firstEpoch) && watched?.held.some(({ epoch }) => epoch !== null && epoch < firstEpoch) === true
+  if (state.leader !== null) {
+    return (
+      state.leader === broker &&
+      declaredEmptied.has(broker) &&
+      (lacksHistory || isSoleIsrLeaderWithSuspectLog(log, state, configOf(state)))
+    )
+  }
+  if (first === undefined) return isEmptyLog(log) && declaredEmptied.has(broker)
+  const isOfEmptied = ({ log: other }: SeenLog): boolean =>
+    declaredEmptied.has(other.broker) && other.epochs[0]?.epoch === firstEpoch
+  if (lacksHistory && watched.logs.some(isOfEmptied)) return true
+  // An emptied leader may have written the whole log, if that begins shortly before the last leader's epoch.
+  const beginsLate =
+    firstEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstRecordEpochKind(firstEpoch, state.leaderEpoch - 1) !== 'older'
+  return beginsLate && state.replicas.some((id) => declaredEmptied.has(id))
+}
+
+function leadsWithoutOldRecords(
+  log: ReplicaLog,
+  state: PartitionState,
+  watched: WatchedPartition | undefined,
+  signs: OriginSigns,
+): boolean {
+  const outage = watched?.state?.leader === null ? watched.state : state
+  if (outage.leader !== null || log.broker !== (knownLeader(state.leader) ?? lastLeader(state))) return false
+  return (
+    hasRole(log.broker, outage) &&
+    !hasUnknownEpochs(log) &&
+    mayHaveBegunAgain(log, signs.configOf(state), outage.leaderEpoch) &&
+    ((watched?.held.length ?? 0) > 0 || !signs.isInOriginalDir(log, state))
+  )
+}
+
+/** The brokers whose logs have records, and rank as emptied. Without a sighting or a declaration, the other logs can show that. */
+export function emptiedAmong(
+  replicas: readonly { readonly log: ReplicaLog; readonly isRefilled: boolean }[],
+): number[] {
+  const logs = replicas.map(({ log }) => log)
+  return replicas
+    .filter(({ log, isRefilled }) => !isEmptyLog(log) && (isRefilled || beganAgain(log, logs)))
+    .map(({ log }) => log.broker)
+}
