@@ -6,6 +6,7 @@ import { findPartition } from '../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { AcceptableCode, PlanningContext, Strategy } from '../kafka/replication/planning-context.js'
+import { decisiveCriterion, eligibleLogs } from '../kafka/replication/rank.js'
 import { brokerList } from '../lib/text/wording.js'
 import { type Assessment, rankedEvidenceOf } from './assessment.js'
 import { betterMissingBrokers, betterMissingWarning } from './plan/better-missing.js'
@@ -15,7 +16,7 @@ import { leadershipOf, NO_PLACEMENT } from './plan/equal-logs.js'
 import { makePlan } from './plan/make-plan.js'
 import type { DecidedPartition, Placement, Plan, PlannedPartition, Warning } from './plan/plan.js'
 import { type LeaderChoice, skippedAsLed } from './plan/plan-partition.js'
-import { recoveryOrderReason } from './plan/rank-reason.js'
+import { standingReason } from './plan/rank-reason.js'
 import { type Selection, selectPartitions } from './plan/select-partitions.js'
 
 /** What the operator asks of a plan. */
@@ -78,10 +79,15 @@ export function planOf(
 /** Says where the steps would elect another replica than the rule of KIP-1275 does. */
 function withRankWarnings(plan: Plan, assessment: Assessment): Plan {
   const warningOf = (decided: DecidedPartition): string | null => {
-    const order = rankedEvidenceOf(assessment, decided)?.recoveryOrder
+    const evidence = rankedEvidenceOf(assessment, decided)
+    if (evidence?.standing === undefined) return null
+    const logs = eligibleLogs(evidence, assessment.reading.planning)
     const first = decided.ranking.find(({ rank }) => rank === 1)?.broker
-    if (order === undefined || first === undefined || order.brokers[0] === first) return null
-    return `kafka-recovery would elect broker ${order.brokers[0]}, because ${recoveryOrderReason(order, first)}`
+    const [best, byKip] = [logs[0], logs.find(({ broker }) => broker === first)]
+    if (best === undefined || byKip === undefined) return null
+    const criterion = decisiveCriterion(best, byKip, evidence, 'rank')
+    if (criterion !== 'harm' && criterion !== 'origin') return null
+    return `kafka-recovery would elect broker ${best.broker}, because ${standingReason(criterion, byKip.broker)}`
   }
   const partitions = plan.partitions.map((planned): PlannedPartition => {
     const text = planned.byHand ? null : warningOf(planned)

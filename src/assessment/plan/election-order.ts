@@ -2,7 +2,7 @@ import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import type { PlanningContext } from '../../kafka/replication/planning-context.js'
 import { acceptableAsLeader, type PredictedWinner, predictedWinner } from '../../kafka/replication/predicted-winner.js'
-import { isEmptyLog, type Ranking, rankOrderIn } from '../../kafka/replication/rank.js'
+import { isEmptyLog, type Ranking, rankOrder } from '../../kafka/replication/rank.js'
 import { brokerList, count } from '../../lib/text/wording.js'
 import type { ElectionMethod } from './plan.js'
 
@@ -118,7 +118,7 @@ function winsByRole(
   // It may be slow rather than behind: then stopping it would be the harm.
   if (log?.kind !== 'read')
     return `${why}, but its log was not read. Read again; only if it holds fewer records: ${lowered(stop)}`
-  const [better] = [log, chosen].sort(rankOrderIn(evidence, 'rank'))
+  const [better] = [log, chosen].sort(rankOrder(evidence, 'rank'))
   if (better === log) return `${why}, and has the better log: let it lead. To keep your choice anyway: ${lowered(stop)}`
   const has = isEmptyLog(log) ? 'with an EMPTY log' : `with a log that ends at ${count(log.logEndOffset)}`
   return `${why}, ${has}. ${stop}`

@@ -35,13 +35,8 @@ export function leadershipOf({
 export function equalLogs(planned: PlannedPartition, strategy: PlanningContext['strategy']): readonly number[] {
   const known = found.get(planned)
   if (known !== undefined) return known
-  const { state, recoveryOrder } = planned.evidence
   const [first, ...others] = rankedLogs(planned)
-  // The recovery's order can tell logs apart that have the same offsets.
-  const equal =
-    first === undefined || recoveryOrder !== undefined
-      ? []
-      : others.filter((log) => isAsGood(first, log, state, strategy))
+  const equal = first === undefined ? [] : others.filter((log) => isAsGood(first, log, planned.evidence, strategy))
   const brokers = first === undefined || equal.length === 0 ? [] : [first, ...equal].map(({ broker }) => broker)
   found.set(planned, brokers)
   return brokers

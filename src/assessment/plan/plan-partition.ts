@@ -155,7 +155,7 @@ export function skippedNow(planned: SkippedPartition, now: PartitionState | unde
 
 /** The log to elect, or why there is none. */
 function candidateFor(
-  { state }: PartitionEvidence,
+  evidence: PartitionEvidence,
   ranking: Ranking,
   context: PlanningContext,
   choice: LeaderChoice | undefined,
@@ -163,11 +163,12 @@ function candidateFor(
   if (choice === undefined) {
     return ranking.eligible[0] ?? `no replica can be elected: ${whyNoCandidate(ranking.replicas, context)}`
   }
+  const { state } = evidence
   const { designatedLeader } = choice
   const [first] = ranking.eligible
   if (choice.by === 'equalLogs' && first !== undefined) {
     const equal = ranking.eligible.find(({ broker }) => broker === designatedLeader)
-    return equal !== undefined && isAsGood(first, equal, state, context.strategy) ? equal : first
+    return equal !== undefined && isAsGood(first, equal, evidence, context.strategy) ? equal : first
   }
   if (!state.replicas.includes(designatedLeader)) {
     return `broker ${designatedLeader} is not among its replicas (${state.replicas.join(', ')})`

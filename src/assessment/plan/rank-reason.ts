@@ -1,6 +1,6 @@
-import type { PartitionEvidence, RecoveryOrder, ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import type { Strategy } from '../../kafka/replication/planning-context.js'
-import { decisiveCriterion, isEmptyLog, rankOrder } from '../../kafka/replication/rank.js'
+import { decisiveCriterion, isEmptyLog } from '../../kafka/replication/rank.js'
 import { brokerList } from '../../lib/text/wording.js'
 import type { EqualLogs, PlannedPartition } from './plan.js'
 import { rankedLogs } from './plan.js'
@@ -12,18 +12,19 @@ import { rankedLogs } from './plan.js'
  */
 export function rankReason(
   logs: readonly ReplicaLog[],
-  { state, recoveryOrder }: PartitionEvidence,
+  evidence: PartitionEvidence,
   strategy: Strategy,
   /** Offsets that the second would lose if the first led; null: unknown. */
   lost: number | null,
 ): string | null {
   const [first, second] = logs
   if (first === undefined || second === undefined) return null
-  const overtaken = logs.find((log) => rankOrder(state, strategy)(log, first) < 0)
-  if (recoveryOrder !== undefined && overtaken !== undefined)
-    return `Broker ${first.broker} ranks first, because ${recoveryOrderReason(recoveryOrder, overtaken.broker)}.`
   const before = `Rank: ${first.broker} before ${second.broker}`
-  switch (decisiveCriterion(first, second, state, strategy)) {
+  const criterion = decisiveCriterion(first, second, evidence, strategy)
+  switch (criterion) {
+    case 'harm':
+    case 'origin':
+      return `Broker ${first.broker} ranks first, because ${standingReason(criterion, second.broker)}.`
     case 'class':
       return isEmptyLog(second)
         ? `${before}, whose log is empty.`
@@ -48,11 +49,11 @@ export function rankReason(
   }
 }
 
-/** Why the recovery prefers its first replica to the one that has the newest or longest log, as a clause. */
-export function recoveryOrderReason({ reason }: RecoveryOrder, overtaken: number): string {
-  return reason === 'emptied'
-    ? `the log of broker ${overtaken} began again at offset 0, and lacks the older records`
-    : `broker ${overtaken} would endanger more records of the other replicas`
+/** Why a broker ranks lower than the rule of KIP-1275 would have it, as a clause. */
+export function standingReason(criterion: 'harm' | 'origin', broker: number): string {
+  return criterion === 'origin'
+    ? `the log of broker ${broker} began again at offset 0, and lacks the older records`
+    : `broker ${broker} would endanger more records of the other replicas`
 }
 
 /** Why this replica was chosen, one sentence. */

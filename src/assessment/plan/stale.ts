@@ -71,8 +71,8 @@ function changedLogs(
   context: Pick<PlanningContext, 'brokers' | 'strategy'>,
 ): string | null {
   const chosen = planned.designatedLeader
-  // `now` may lack the recovery's order, so a change of rank is judged by the logs alone, on both sides.
-  const ranking = rankReplicas({ state: now.state, replicas: now.replicas, readAt: now.readAt }, context)
+  const { standing } = planned.evidence
+  const ranking = rankReplicas({ ...(standing && { standing }), ...now }, context)
   const log = ranking.eligible.find(({ broker }) => broker === chosen)
   if (log === undefined) {
     const reason = ranking.replicas.find(({ broker }) => broker === chosen)?.reason
@@ -83,10 +83,8 @@ function changedLogs(
   const changed = differenceOf(planLog, log)
   if (changed !== null) return changed
   // Measured against the plan, so that a choice by hand is not called stale for what was known when it was made.
-  const byLogs = rankOrder(planned.evidence.state, context.strategy)
-  const outrankedThen = new Set(
-    rankedLogs(planned).flatMap((other) => (byLogs(other, planLog) < 0 ? other.broker : [])),
-  )
+  const order = rankOrder(planned.evidence, context.strategy)
+  const outrankedThen = new Set(rankedLogs(planned).flatMap((other) => (order(other, planLog) < 0 ? other.broker : [])))
   const better = ranking.replicas
     .filter(outranks(ranking.replicas, chosen))
     .map(({ broker }) => broker)

@@ -34,7 +34,10 @@ export function affectedPartitions(
   return held.partitions.map((state) => {
     const name = partitionName(state)
     const { leader, isr, elr, lastKnownElr } = state
-    const evidence = (leader === null ? reading.logs.get(name) : reading.directories?.ledLogs.get(state)) ?? null
+    const evidence =
+      (leader === null
+        ? (verdicts.of(state)?.evidence ?? reading.logs.get(name))
+        : reading.directories?.ledLogs.get(state)) ?? null
     const assessed = leader === null ? verdicts.of(state)?.replicas : undefined
     const others = (
       assessed?.filter(({ fate }) => fate !== 'lost').map((one) => ({ id: one.broker, log: recordsOf(one) })) ??

@@ -15,7 +15,7 @@ import { electionCandidateOf } from './outlook.js'
 import { lacksRecordsOf, mayReturnWithRecords, type Partition, type Replica, seemsUnwritten } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
 import { missingPermissionText } from './permission.js'
-import { withRecoveryOrder } from './ranking.js'
+import { withStanding } from './ranking.js'
 import { saveBeforeTruncation } from './save-rules.js'
 import { type AssignmentChange, type ProposedStep, STEP_RISK_CODES, type StepRiskCode } from './step.js'
 import type { World } from './world.js'
@@ -37,7 +37,7 @@ function leaderChoice(designatedLeader: number): LeaderChoice {
  */
 export function plannedElection(world: World, partition: Partition, leader: number | null): DecidedPartition | null {
   if (partition.evidence === null) return null
-  const evidence = withRecoveryOrder(world, partition, partition.evidence)
+  const evidence = withStanding(world, partition, partition.evidence)
   const planning = withAllRisksAccepted(world.reading.planning)
   const isChosen = partition.choice?.kind === 'leader'
   return planPartition(

@@ -1,7 +1,7 @@
 import type { ReplicaDataFate } from '../../incident/disks.js'
 import { emptiedAmong } from '../../incident/log-origin.js'
 import { rangesLackedBy } from '../../incident/log-ranges.js'
-import type { PartitionEvidence, ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import type { PartitionEvidence, ReplicaLog, ReplicaStanding } from '../../kafka/cluster/replica-log.js'
 import { sameEpochs } from '../../kafka/cluster/same-reads.js'
 import type { PartitionState } from '../../kafka/cluster/snapshot.js'
 import type { LostRange } from '../../kafka/replication/ranges.js'
@@ -296,14 +296,19 @@ type ReplicaWithLog = Replica & { readonly log: ReplicaLog }
  * 0 ranks above the emptied broker 1 with offsets 0-3 from epoch 5.
  */
 export function replicasBestFirst(state: PartitionState, replicas: readonly Replica[]): Replica[] {
-  const known = replicas.filter((replica): replica is ReplicaWithLog => replica.log !== null && replica.returns)
-  const emptied = emptiedAmong(known)
-  const tier = ({ log }: ReplicaWithLog): number => {
-    if (isEmptyLog(log)) return 2
-    return emptied.includes(log.broker) ? 1 : 0
-  }
-  const order = rankOrder(state, 'rank')
-  return known.toSorted((a, b) => tier(a) - tier(b) || order(a.log, b.log))
+  const known = replicas.filter(canLead)
+  if (known.length < 2) return known
+  const order = rankOrder({ state, standing: standingOf(known) }, 'rank')
+  return known.sort((a, b) => order(a.log, b.log))
+}
+
+export function canLead(replica: Replica): replica is ReplicaWithLog {
+  return replica.log !== null && replica.returns
+}
+
+/** What ranks these replicas beside their logs, before any cost is compared. */
+export function standingOf(replicas: readonly Pick<ReplicaWithLog, 'log' | 'isRefilled'>[]): ReplicaStanding {
+  return { emptied: emptiedAmong(replicas), leastHarmful: NONE }
 }
 
 /**

@@ -6,7 +6,7 @@ import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { offsetsIn } from '../../kafka/replication/ranges.js'
 import { rankOrder } from '../../kafka/replication/rank.js'
-import { type Partition, replicaOnBroker } from './partition.js'
+import { type Partition, replicaOnBroker, standingOf } from './partition.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
 
@@ -47,13 +47,14 @@ export function produce({
   }
 }
 
-/** The log of the leader in the forecast, or the newest log that was seen if that one is unread. */
+/** The log of the leader in the forecast, or the best log that was seen if that one is unread. */
 function expectedLeaderLog(partition: Partition | undefined, { logs }: WatchedPartition): ReplicaLog | null {
   if (partition === undefined) return null
   const { state, replicas } = partition
+  const seen = logs.map(({ log }) => ({ log, isRefilled: false }))
   return (
     replicaOnBroker(replicas, knownLeader(state.leader))?.log ??
-    logs.map(({ log }) => log).sort(rankOrder(state, 'rank'))[0] ??
+    logs.map(({ log }) => log).sort(rankOrder({ state, standing: standingOf(seen) }, 'rank'))[0] ??
     null
   )
 }

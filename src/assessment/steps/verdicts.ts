@@ -9,7 +9,7 @@ import type { PartitionChoice } from './choices.js'
 import { electionRisksToAcknowledge, plannedElection } from './elect-rules.js'
 import { electionCandidateOf } from './outlook.js'
 import { type Partition, type Replica, replicaOnBroker } from './partition.js'
-import { withRecoveryOrder } from './ranking.js'
+import { withStanding } from './ranking.js'
 import type { Step, StepRiskCode } from './step.js'
 import type { LazyWorld } from './world.js'
 
@@ -52,7 +52,7 @@ export class Verdict {
   get evidence(): PartitionEvidence | undefined {
     const { world } = this.#lazyWorld
     const evidence = world.reading.logs.get(partitionName(this.state))
-    return evidence && withRecoveryOrder(world, this.#partition, evidence)
+    return evidence && withStanding(world, this.#partition, evidence)
   }
 
   get choice(): PartitionChoice | null {

@@ -3,9 +3,9 @@ import {
   diskLog,
   type EpochCoverage,
   type PartitionEvidence,
-  type RecoveryOrder,
   type ReplicaLog,
   type ReplicaRead,
+  type ReplicaStanding,
   reportedLog,
 } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, leaderText } from '../../kafka/cluster/snapshot.js'
@@ -59,7 +59,7 @@ export interface EvidenceJson {
   /** In assignment order, every member of the assignment. */
   readonly replicas: readonly ReplicaJson[]
   /** Why the ranks differ from the rule of KIP-1275. Absent: they do not. */
-  readonly recoveryOrder?: RecoveryOrder
+  readonly standing?: ReplicaStanding
   readonly warnings: readonly Warning[]
   readonly readAt: string
 }
@@ -84,7 +84,7 @@ export function evidenceToJson(
     lastKnownElr: state.lastKnownElr,
     offlineReplicas: state.offlineReplicas,
     replicas: evidence.replicas.map((replica) => replicaToJson(replica, ranked.get(replica.broker), evidence)),
-    ...(evidence.recoveryOrder && { recoveryOrder: evidence.recoveryOrder }),
+    ...(evidence.standing && { standing: evidence.standing }),
     warnings,
     readAt: evidence.readAt.toISOString(),
   }

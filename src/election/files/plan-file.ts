@@ -88,7 +88,7 @@ const evidence = z.object({
   lastKnownElr: brokers.nullable(),
   offlineReplicas: brokers,
   replicas: z.array(replica),
-  recoveryOrder: z.object({ brokers, reason: z.enum(['emptied', 'lessHarm']) }).exactOptional(),
+  standing: z.object({ emptied: brokers, leastHarmful: brokers }).exactOptional(),
   readAt: when,
 })
 
@@ -251,20 +251,14 @@ function skippedFromJson(entry: z.output<typeof skipped>): SkippedPartition {
 
 type EvidenceInFile = z.output<typeof evidence>
 
-function evidenceFromJson({
-  replicas,
-  readAt,
-  leaderReason,
-  recoveryOrder,
-  ...state
-}: EvidenceInFile): PartitionEvidence {
+function evidenceFromJson({ replicas, readAt, leaderReason, standing, ...state }: EvidenceInFile): PartitionEvidence {
   // Led anyway, by a broker that the listener does not show: never to be read back as offline.
   const leader = state.leader === null && leaderReason != null ? 'notOnListener' : state.leader
   return {
     state: { ...state, leader, replicas: replicas.map(({ broker }) => broker) },
     replicas: replicas.map(replicaFromJson),
     readAt: new Date(readAt),
-    ...(recoveryOrder && { recoveryOrder }),
+    ...(standing && { standing }),
   }
 }
 

@@ -133,16 +133,13 @@ export interface PartitionEvidence {
   /** When it was read. */
   readonly readAt: Date
   /** Added by the assessment (assessment/steps/ranking.ts). Absent: the logs alone give the order. */
-  readonly recoveryOrder?: RecoveryOrder
+  readonly standing?: ReplicaStanding
 }
 
-/** The order of the running replicas, where the incident shows more than their epochs and end offsets. */
-export interface RecoveryOrder {
-  /** The best leader comes first. */
-  readonly brokers: readonly number[]
-  /**
-   * - emptied: a log with a newer epoch was emptied, and lacks the older records.
-   * - lessHarm: the first one endangers fewer records of the unavailable replicas.
-   */
-  readonly reason: 'emptied' | 'lessHarm'
+/** What the incident shows about the running replicas, beyond their epochs and end offsets. */
+export interface ReplicaStanding {
+  /** The brokers whose logs began again at offset 0. They have the newest epoch, and lack the older records. */
+  readonly emptied: readonly number[]
+  /** The brokers whose election endangers fewer records of the other replicas than that of the best log does. */
+  readonly leastHarmful: readonly number[]
 }

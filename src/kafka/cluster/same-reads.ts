@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import type { PartitionEvidence, ReplicaLog, ReplicaRead } from './replica-log.js'
 import { byTopicPartition, type PartitionState } from './snapshot.js'
@@ -27,11 +28,14 @@ export function sameMembers<T>(a: ReadonlySet<T>, b: ReadonlySet<T>): boolean {
   return a.size === b.size && [...a].every((member) => b.has(member))
 }
 
-/** The same logs, or the same reasons for not having them. When they were read does not matter. */
 export function sameEvidence(a: PartitionEvidence, b: PartitionEvidence): boolean {
+  return sameLogs(a, b) && isDeepStrictEqual(a.standing, b.standing)
+}
+
+/** The same logs, or the same reasons for not having them. When they were read does not matter. */
+export function sameLogs(a: PartitionEvidence, b: PartitionEvidence): boolean {
   return (
     sameState(a.state, b.state) &&
-    sameList(a.recoveryOrder?.brokers ?? null, b.recoveryOrder?.brokers ?? null) &&
     (a.replicas === b.replicas ||
       (a.replicas.length === b.replicas.length &&
         a.replicas.every((replica, index) => sameRead(replica, b.replicas[index]))))

@@ -39,9 +39,9 @@ export function rankReplicas(evidence: PartitionEvidence, context: RankingContex
 }
 
 /** Whether only the order of the assignment ranks the first of these before the other, which loses nothing under it. */
-export function isAsGood(first: ReplicaLog, other: ReplicaLog, state: PartitionState, strategy: Strategy): boolean {
+export function isAsGood(first: ReplicaLog, other: ReplicaLog, facts: RankFacts, strategy: Strategy): boolean {
   if (first.logEndOffset !== other.logEndOffset || first.logStartOffset !== other.logStartOffset) return false
-  return decisiveCriterion(first, other, state, strategy) === 'order' && lossOf(first, other).offsets === 0
+  return decisiveCriterion(first, other, facts, strategy) === 'order' && lossOf(first, other).offsets === 0
 }
 
 type RankingContext = Pick<PlanningContext, 'brokers' | 'strategy'>
@@ -61,17 +61,7 @@ export function eligibleLogs(
     if (reason !== null) onOther?.(broker, reason)
     else if (replica?.kind === 'read') eligible.push(replica)
   }
-  return eligible.length < 2 ? eligible : eligible.sort(rankOrderIn(evidence, context.strategy))
-}
-
-/** Compares two logs by the order of the recovery, if the evidence has one, and else by the rule of KIP-1275. */
-export function rankOrderIn({ state, recoveryOrder }: PartitionEvidence, strategy: Strategy): Comparison {
-  const byLogs = rankOrder(state, strategy)
-  if (recoveryOrder === undefined || strategy !== 'rank') return byLogs
-  const { brokers } = recoveryOrder
-  const placeOf = ({ broker }: ReplicaLog): number =>
-    brokers.includes(broker) ? brokers.indexOf(broker) : brokers.length
-  return (a, b) => placeOf(a) - placeOf(b) || byLogs(a, b)
+  return eligible.length < 2 ? eligible : eligible.sort(rankOrder(evidence, context.strategy))
 }
 
 function whyNotEligible(
@@ -88,16 +78,19 @@ function whyNotEligible(
   return replica === undefined ? `broker ${broker} was not asked for its log` : null
 }
 
+/** Without a `standing`, the logs are ranked by the rule of KIP-1275. */
+type RankFacts = Pick<PartitionEvidence, 'state' | 'standing'>
+
 type Comparison = (a: ReplicaLog, b: ReplicaLog) => number
 
 /** What ranks one log before another, in the order of its weight: the first that tells two apart decides. */
-export type RankCriterion = 'class' | 'epoch' | 'end' | 'start' | 'role' | 'order'
+export type RankCriterion = 'harm' | 'origin' | 'class' | 'epoch' | 'end' | 'start' | 'role' | 'order'
 
 /** Compares two logs of one partition for sorting: the better one first. */
-export function rankOrder(state: PartitionState, strategy: Strategy): Comparison {
+export function rankOrder(facts: RankFacts, strategy: Strategy): Comparison {
   return (a, b) => {
     for (const { compare } of criteria(strategy)) {
-      const decision = compare(a, b, state)
+      const decision = compare(a, b, facts)
       if (decision !== 0) return decision
     }
     return 0
@@ -108,27 +101,44 @@ export function rankOrder(state: PartitionState, strategy: Strategy): Comparison
 export function decisiveCriterion(
   a: ReplicaLog,
   b: ReplicaLog,
-  state: PartitionState,
+  facts: RankFacts,
   strategy: Strategy,
 ): RankCriterion | null {
-  return criteria(strategy).find(({ compare }) => compare(a, b, state) !== 0)?.name ?? null
+  return criteria(strategy).find(({ compare }) => compare(a, b, facts) !== 0)?.name ?? null
 }
 
 interface Criterion {
   readonly name: RankCriterion
-  readonly compare: (a: ReplicaLog, b: ReplicaLog, state: PartitionState) => number
+  readonly compare: (a: ReplicaLog, b: ReplicaLog, facts: RankFacts) => number
 }
 
 const BY_END: Criterion = { name: 'end', compare: (a, b) => b.logEndOffset - a.logEndOffset }
-const BY_RANK: readonly Criterion[] = [
+/** The rule of KIP-1275. */
+const BY_LOGS: readonly Criterion[] = [
   { name: 'class', compare: (a, b) => logClass(a) - logClass(b) },
   { name: 'epoch', compare: (a, b) => writtenEpoch(b) - writtenEpoch(a) },
   BY_END,
   { name: 'start', compare: (a, b) => a.logStartOffset - b.logStartOffset },
-  { name: 'role', compare: (a, b, state) => role(a.broker, state) - role(b.broker, state) },
-  { name: 'order', compare: (a, b, { replicas }) => replicas.indexOf(a.broker) - replicas.indexOf(b.broker) },
+  { name: 'role', compare: (a, b, { state }) => role(a.broker, state) - role(b.broker, state) },
+  {
+    name: 'order',
+    compare: (a, b, { state: { replicas } }) => replicas.indexOf(a.broker) - replicas.indexOf(b.broker),
+  },
 ]
-const END_FIRST = [BY_END, ...BY_RANK]
+const BY_RANK: readonly Criterion[] = [
+  { name: 'harm', compare: (a, b, { standing }) => listedLast(standing?.leastHarmful, b, a) },
+  // An emptied log with new records is still better than an empty one.
+  {
+    name: 'origin',
+    compare: (a, b, { standing }) => (isEmptyLog(a) || isEmptyLog(b) ? 0 : listedLast(standing?.emptied, a, b)),
+  },
+  ...BY_LOGS,
+]
+const END_FIRST = [BY_END, ...BY_LOGS]
+
+function listedLast(brokers: readonly number[] | undefined, a: ReplicaLog, b: ReplicaLog): number {
+  return brokers === undefined ? 0 : Number(brokers.includes(a.broker)) - Number(brokers.includes(b.broker))
+}
 
 function criteria(strategy: Strategy): readonly Criterion[] {
   return strategy === 'rank' ? BY_RANK : END_FIRST

@@ -159,7 +159,7 @@ function effectOf(
   )
   const mayLose = others.filter((other) => isCut(other, log)).map((other) => other.broker)
   // The best log may well end a divergence: that costs something, but is what ranking would choose.
-  const best = [log, ...others].sort(rankOrder(evidence.state, 'rank'))[0]
+  const best = [log, ...others].sort(rankOrder(evidence, 'rank'))[0]
   const holds = log.logEndOffset === 0 ? 'nothing' : best !== log && mayLose.length > 0 ? 'less' : 'best'
   return { kind: 'leads', broker, by, holds, mayLose }
 }

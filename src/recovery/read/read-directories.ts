@@ -213,7 +213,7 @@ function logEndsOf(broker: number, affected: readonly AffectedPartition[]): Read
     const [best] = (evidence?.replicas ?? [])
       .flatMap((one) => reportedLog(one) ?? [])
       .filter((log) => (state.leader === null ? log.broker !== broker : log.broker === state.leader))
-      .sort(rankOrder(state, 'rank'))
+      .sort(rankOrder(evidence ?? { state }, 'rank'))
     if (best !== undefined) ends.set(partitionName(state), best.logEndOffset)
   }
   return ends

@@ -2,8 +2,13 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Assessment } from '../../assessment/assessment.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { PartitionEvidence } from '../../kafka/cluster/replica-log.js'
-import { sameEvidence, sameState } from '../../kafka/cluster/same-reads.js'
-import type { ClusterSnapshot, PartitionState, TopicPartition } from '../../kafka/cluster/snapshot.js'
+import { sameEvidence, sameLogs, sameState } from '../../kafka/cluster/same-reads.js'
+import {
+  type ClusterSnapshot,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../../kafka/cluster/snapshot.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { groupsOf, NO_VERDICT, type OfflinePartition, type OfflineSince, type Outage, summaryOf } from './outage.js'
 
@@ -111,21 +116,22 @@ export class Tracker {
     await eachInSlices(this.#all, sharedSlices, 8, (tracked) => {
       const { shown } = tracked
       const verdict = verdicts.of(shown)
-      const evidence = verdict?.evidence
-      if (verdict === undefined || evidence?.state.topicId !== shown.state.topicId) return
-      const outdated = tracked.assessedVersion !== tracked.version || !sameState(evidence.state, shown.state)
-      const isSame = outdated === shown.outdated && shown.evidence !== null && sameEvidence(shown.evidence, evidence)
+      const logs = reading.logs.get(partitionName(shown))
+      if (verdict === undefined || logs?.state.topicId !== shown.state.topicId) return
+      const outdated = tracked.assessedVersion !== tracked.version || !sameState(logs.state, shown.state)
+      const isSame = outdated === shown.outdated && shown.evidence !== null && sameLogs(shown.evidence, logs)
       const { step, leader } = verdict
       const isAsDecided =
         shown.stepKind === step?.kind &&
         shown.stepBroker === step.broker &&
         (leader === null ? !shown.overridesRank : leader === shown.best?.broker)
       if (isSame && hasSameGround && isAsDecided) return
+      const { evidence = logs } = verdict
       const next = {
         ...shown,
         ...summaryOf(verdict, evidence, reading.planning),
         outdated,
-        evidence: isSame ? shown.evidence : evidence,
+        evidence: isSame && sameEvidence(shown.evidence, evidence) ? shown.evidence : evidence,
       }
       if (isSame && isDeepStrictEqual(next, shown)) return
       tracked.shown = next

@@ -68,7 +68,7 @@ export async function wholeLogs(
 
 function bestHistory(all: PartitionLoss): { readonly planned: PartitionLoss; readonly diverged: DivergedTail[] } {
   const { topic, partition, evidence } = all
-  const logs = evidence.replicas.filter((log) => log.kind === 'read').sort(rankOrder(evidence.state, 'rank'))
+  const logs = evidence.replicas.filter((log) => log.kind === 'read').sort(rankOrder(evidence, 'rank'))
   const [best] = logs
   if (best === undefined) return { planned: all, diverged: [] }
   const history = byEpoch(best, best.logStartOffset, best.logEndOffset)

@@ -40,3 +40,14 @@ describe.each([
       expect(said.includes('kafka-recovery would elect broker 1')).toBe(best === 1)
   })
 })
+
+test.each([1, 4])('a preference chooses broker %i of the equal logs that outrank an emptied one', async (preferred) => {
+  const refilled = logTo(4, { 5: 0 })
+  const { run, json } = await onePartition(
+    { 1: logTo(120), 2: refilled, 3: refilled, 4: logTo(120) },
+    { brokers: [1, 2, 3, 4] },
+  )
+  await run('declare', '--broker', '3', '--disks', 'gone')
+  const { partitions } = await json('plan', 't-0', ...ACCEPT, '--prefer-broker', `${preferred}`)
+  expect(partitions).toMatchObject([{ designatedLeader: preferred }])
+})
