@@ -25,6 +25,7 @@ import { recordsAtStakeOn } from './steps/at-stake.js'
 import { committedRanges, presumedCommittedRanges } from './steps/cost.js'
 import { worldAfter } from './steps/forecast.js'
 import { type Partition, type Replica, replicaOnBroker, seemsUnwritten } from './steps/partition.js'
+import { offsetRangesToSave } from './steps/save-rules.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from './steps/step.js'
 import { buildWorldInSlices, lazyWorldOf, type World } from './steps/world.js'
 
@@ -180,12 +181,7 @@ export function* dryRunningIfKilled({ reading, incident, choices, steps }: Asses
 }
 
 function plannedSaves({ action }: Step): PartitionRanges[] {
-  if (action.kind !== 'save' || action.isDamaged) return []
-  return action.records.map(({ topic, partition, replicas }) => ({
-    topic,
-    partition,
-    ranges: replicas.flatMap(({ ranges }) => ranges),
-  }))
+  return action.kind === 'save' && !action.isDamaged ? offsetRangesToSave(action) : []
 }
 
 /** What a step does to a partition, before it is set against what is saved. */

@@ -10,9 +10,9 @@ import {
 import { offsetsIn } from '../kafka/replication/ranges.js'
 import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
 import type { Knowledge } from './disk-knowledge.js'
-import { ledgerOf } from './ledger.js'
+import { ledgerOf, preservedIn } from './ledger.js'
 import { hasLostItsLog } from './log-origin.js'
-import { isExact, type Progress, type SeenLog, type WatchedPartition } from './record.js'
+import { isWholeLog, type Progress, type SeenLog, type WatchedPartition } from './record.js'
 
 /**
  * Whether every record of an offline partition that was acknowledged with acks=all is in a log that has been read.
@@ -35,10 +35,7 @@ function wereAcknowledgedRecordsRead(
 ): boolean {
   const { logs, unknownOn, truncations, isUnwritten } = watched
   const isWhole = (seen: SeenLog): boolean =>
-    isExact(seen, state.leaderEpoch) &&
-    !seen.isDamaged &&
-    !seen.hasShrunk &&
-    seen.formerEnd === undefined &&
+    isWholeLog(seen, state.leaderEpoch) &&
     !hasUnknownEpochs(seen.log) &&
     !hasLostItsLog(origins.of(seen.log.broker, seen.log, state, watched))
   const hasAllCommitted = (seen: SeenLog): boolean =>
@@ -56,9 +53,16 @@ function wereAcknowledgedRecordsRead(
 }
 
 /**
- * Makes that proof during an outage, and keeps it afterwards. It ends if leaders may have come and gone unseen, which
- * takes more than the two epochs of a takeover and a handover, or if a later reading raises a new doubt.
+ * Whether that proof still holds under a leader. It ends if leaders may have come and gone unseen, which takes more
+ * than the two epochs of a takeover and a handover, or if a later reading raises a new doubt.
  */
+function doesProofLast(before: WatchedPartition, after: WatchedPartition, state: PartitionState): boolean {
+  if (before.wasAcknowledgedRead !== true) return false
+  if (before.state?.leader === null) return state.leaderEpoch <= before.state.leaderEpoch + 2
+  return after.unknownOn.every((broker) => before.unknownOn.includes(broker))
+}
+
+/** Makes that proof during an outage, and keeps it afterwards. */
 export function withAcknowledgedProof(
   before: WatchedPartition,
   after: WatchedPartition,
@@ -66,14 +70,9 @@ export function withAcknowledgedProof(
   knowledge: Knowledge,
 ): WatchedPartition {
   const wasRead = before.wasAcknowledgedRead === true
-  const holds =
-    after.ofUnknownBranch === undefined &&
-    (state.leader === null
-      ? wereAcknowledgedRecordsRead(after, state, knowledge)
-      : wasRead &&
-        (before.state?.leader === null
-          ? state.leaderEpoch <= before.state.leaderEpoch + 2
-          : after.unknownOn.every((broker) => before.unknownOn.includes(broker))))
+  const isRead =
+    state.leader === null ? wereAcknowledgedRecordsRead(after, state, knowledge) : doesProofLast(before, after, state)
+  const holds = isRead && after.ofUnknownBranch === undefined
   if (holds === wasRead) return after
   const { wasAcknowledgedRead: _, ...rest } = after
   return holds ? { ...rest, wasAcknowledgedRead: true } : rest
@@ -88,8 +87,7 @@ export interface AcknowledgedRecords {
 /** Whether every acknowledged record was read, and the leader or a salvage has all that was read. */
 function hasKeptAcknowledgedRecords(watched: WatchedPartition, missingFolders: ReadonlySet<string>): boolean {
   if (watched.wasAcknowledgedRead !== true || watched.lost !== undefined || watched.state?.leader === null) return false
-  const { saved, replayed } = ledgerOf(watched, missingFolders)
-  return offsetsIn(saved) + offsetsIn(replayed) === offsetsIn(watched.cut)
+  return offsetsIn(preservedIn(ledgerOf(watched, missingFolders))) === offsetsIn(watched.cut)
 }
 
 /** Undefined if it is proven for no partition. `costly` are the partitions that have lost records, or may have. */

@@ -2,7 +2,7 @@ import { OFFSETS_TOPIC } from '../kafka/cluster/consumers.js'
 import type { PartitionMap } from '../kafka/cluster/partition-map.js'
 import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { offsetsIn } from '../kafka/replication/ranges.js'
-import { ledgerOf } from './ledger.js'
+import { ledgerOf, preservedIn } from './ledger.js'
 import { concernsGroups } from './observe-groups.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { isLeftOutOfReplay } from './recovery-options.js'
@@ -72,8 +72,7 @@ export function affectedGroup(
 
 function replayable(progress: Progress, watched: WatchedPartition, missingFolders: ReadonlySet<string>): number {
   if (isLeftOutOfReplay(progress, watched.topic)) return watched.producedRecords
-  const { replayed, saved } = ledgerOf(watched, missingFolders)
-  return offsetsIn(replayed.concat(saved))
+  return offsetsIn(preservedIn(ledgerOf(watched, missingFolders)))
 }
 
 /** What the incident's truncations so far mean for consumers. `toReplay`: the offsets that later steps replay. */

@@ -4,7 +4,7 @@ import { lastLeader, type PartitionState, sameTopic } from '../kafka/cluster/sna
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { rangesLackedBy, rangesOf, rangesOfUnknownBranch } from './log-ranges.js'
-import type { Progress, ServedAgain, WatchedPartition } from './record.js'
+import { logsSeenIn, type Progress, type ServedAgain, type WatchedPartition } from './record.js'
 
 /**
  * Notes the offsets that one replica has deleted while another log still holds them, and those that the leader serves.
@@ -26,7 +26,7 @@ export function withDeletions(
   const seen = logsSeenIn(before)
   if (known.length === 0 && after.servedAgain === undefined && !seen.concat(read).some(showsDeletion)) return after
   const logs = read.concat(seen.filter(({ broker }) => !read.some((log) => log.broker === broker)))
-  const found = witnessesAmong(before, after.cut, state, read)
+  const found = witnessesAmong(before, seen, after.cut, state, read)
     // An empty log has no epoch that shows its branch, so it speaks only for a partition that its broker led last.
     .filter(({ epochs, broker }) => epochs.length > 0 || (state.leader === null && lastLeader(state) === broker))
     .flatMap((witness) => logs.flatMap((log) => rangesDeletedBy(witness, log)))
@@ -43,23 +43,20 @@ export function withDeletions(
   }
 }
 
-function logsSeenIn({ logs }: WatchedPartition): ReplicaLog[] {
-  return logs.map(({ log, salvageable }) => salvageable ?? log)
-}
-
 /**
  * The logs whose deletions count. In an outage those are all. While a partition is in service, each replica applies
  * retention by itself, so only a log that was passed over counts, and a leader whose own deletion was undone.
  */
 function witnessesAmong(
   before: WatchedPartition,
+  seen: readonly ReplicaLog[],
   cut: readonly LostRange[],
   { leader }: PartitionState,
   read: readonly ReplicaLog[],
 ): ReplicaLog[] {
-  if (leader === null) return logsSeenIn(before).concat(read)
+  if (leader === null) return seen.concat(read)
   return [
-    ...logsSeenIn(before).filter((log) => before.state?.leader === null || commonRanges(cut, rangesOf(log)).length > 0),
+    ...seen.filter((log) => before.state?.leader === null || commonRanges(cut, rangesOf(log)).length > 0),
     ...read.filter(({ broker, historyStart }) => broker === leader && historyStart !== undefined),
   ]
 }

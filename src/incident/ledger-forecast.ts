@@ -4,7 +4,7 @@ import type { TopicPartition } from '../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import type { PartitionRanges } from './event.js'
-import { ledgerOf, rangesToReplay, savedRangesLackedBy, withSalvage, withTruncated } from './ledger.js'
+import { ledgerOf, preservedIn, rangesToReplay, savedRangesLackedBy, withSalvage, withTruncated } from './ledger.js'
 import { rangesOf } from './log-ranges.js'
 import { newlyWatched } from './observe-partitions.js'
 import type { Progress, WatchedPartition } from './record.js'
@@ -57,10 +57,8 @@ export class LedgerForecast {
     const { now, later: before } = forecast
     forecast.later = withTruncated(before, lacked)
     const ranges = withoutRanges(forecast.later.cut, before.cut)
-    const savedIn = (watched: WatchedPartition): number => {
-      const { saved, replayed } = ledgerOf({ ...watched, cut: ranges }, this.missingFolders)
-      return offsetsIn(saved) + offsetsIn(replayed)
-    }
+    const savedIn = (watched: WatchedPartition): number =>
+      offsetsIn(preservedIn(ledgerOf({ ...watched, cut: ranges }, this.missingFolders)))
     const [truncated, savedAlready, savedLater] = [offsetsIn(ranges), savedIn(now), savedIn(before)]
     const countedBefore = offsetsIn(commonRanges(ranges, now.cut))
     return {

@@ -46,6 +46,11 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
   return { replayed, saved, salvageMissing, givenUp: givenUp.concat(writtenOff), onDisk, lost: open }
 }
 
+/** The truncated offsets that a save has preserved, whether or not they were replayed. */
+export function preservedIn({ replayed, saved }: Ledger): readonly LostRange[] {
+  return replayed.concat(saved)
+}
+
 /** The salvages of this incident that hold records of the partition, and that this machine can open. */
 export function salvagesOf({ saved }: WatchedPartition, missingFolders: ReadonlySet<string>): readonly SavedRanges[] {
   return withoutMissing(saved, missingFolders)

@@ -27,7 +27,7 @@ import { ofThisIncident, securedRangesOf } from './ledger.js'
 import { allRangesOf, compactedGaps, cutFrom, missingFrom, olderThan, rangesLackedBy, rangesOf } from './log-ranges.js'
 import { withTruncations } from './observe-truncations.js'
 import type { Reading } from './reading.js'
-import { type Incident, isExact, type Progress, type SeenLog, type WatchedPartition } from './record.js'
+import { type Incident, isExact, logsSeenIn, type Progress, type SeenLog, type WatchedPartition } from './record.js'
 import { brokersWithHarmlessTears } from './torn-logs.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
 import { passedOver } from './unknown-losses.js'
@@ -297,7 +297,7 @@ function withLogs(
       ? within(rangesOf(log), 0, leaderLog?.highWatermark ?? log.highWatermark ?? log.logEndOffset)
       : rangesOf(log)
   const lastSeen = state.leader === null && watched.state?.leader !== null ? watched.logs.map(({ log }) => log) : []
-  const known = [...watched.logs.map(({ log, salvageable }) => salvageable ?? log), ...read]
+  const known = logsSeenIn(watched).concat(read)
   const everHeld = ofThisIncident(watched, mergeRanges(watched.held.concat(...[...read, ...lastSeen].map(counted))))
   const held =
     leaderLog === undefined ? everHeld : withoutRanges(everHeld, compactedGaps(leaderLog, known, watched.cut))

@@ -242,6 +242,16 @@ export function isExact(seen: SeenLog | undefined, leaderEpoch: number): boolean
   return seen !== undefined && (seen.source === 'disk' || seen.leaderEpoch === leaderEpoch)
 }
 
+/** Whether a log is exact, and shows no sign of having lost records. */
+export function isWholeLog(seen: SeenLog, leaderEpoch: number): boolean {
+  return isExact(seen, leaderEpoch) && !seen.isDamaged && !seen.hasShrunk && seen.formerEnd === undefined
+}
+
+/** All that each replica was seen to hold, with the records that its broker would not load. */
+export function logsSeenIn({ logs }: WatchedPartition): ReplicaLog[] {
+  return logs.map(({ log, salvageable }) => salvageable ?? log)
+}
+
 export interface ServedAgain {
   readonly from: number
   /** Exclusive. Null: unknown. */
@@ -368,4 +378,14 @@ export interface TimelineEntry {
   readonly text: string
   /** Null: something that was observed, and no step. */
   readonly step: (StepSummary & { readonly result: StepResult }) | null
+}
+
+/** What steps and salvages add to the record. What every reading notes is left out, or two consoles would never rest. */
+export function operatorFacts({ timeline, settings, disks, partitions }: Progress): unknown {
+  return [
+    timeline.filter(({ step }) => step !== null).length,
+    settings,
+    disks,
+    partitions.flatMap(({ saved }) => saved),
+  ]
 }

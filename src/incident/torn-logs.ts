@@ -2,7 +2,7 @@ import type { MetadataHistory } from '../kafka/cluster/controllers/facts.js'
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import { isInIsrOrElr, type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { lossOf } from '../kafka/replication/loss.js'
-import type { SeenLog, WatchedPartition } from './record.js'
+import { isWholeLog, type SeenLog, type WatchedPartition } from './record.js'
 
 /**
  * Brokers that are fenced within this time have failed together. A broker is fenced a whole session timeout after its
@@ -23,13 +23,10 @@ export function brokersWithHarmlessTears(
   state: PartitionState,
   history: MetadataHistory | null | undefined,
 ): number[] {
-  const isWhole = ({ log, source, leaderEpoch, formerEnd, isDamaged, hasShrunk }: SeenLog): boolean =>
-    (source === 'disk' || leaderEpoch === state.leaderEpoch) &&
-    formerEnd === undefined &&
-    !isDamaged &&
-    !hasShrunk &&
-    !unknownOn.includes(log.broker) &&
-    wasInSync(log.broker, state, history)
+  const isWhole = (seen: SeenLog): boolean =>
+    isWholeLog(seen, state.leaderEpoch) &&
+    !unknownOn.includes(seen.log.broker) &&
+    wasInSync(seen.log.broker, state, history)
   const covers = (whole: ReplicaLog, { log, salvageable = log, formerEnd, isDamaged }: SeenLog): boolean => {
     if (formerEnd === undefined || whole.logEndOffset < formerEnd) return false
     if (wasInSync(log.broker, state, history)) return lossOf(whole, salvageable).offsets === 0

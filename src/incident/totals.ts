@@ -3,7 +3,7 @@ import { commonRanges, offsetsIn, withoutRanges } from '../kafka/replication/ran
 import { NONE } from '../lib/shared-lists.js'
 import { type AcknowledgedRecords, acknowledgedRecordsOf } from './acknowledged.js'
 import { type ConsumerReport, consumerReportOf, consumersField } from './consumer-report.js'
-import { brokersHolding, foldersHolding, ledgerOf, mayLackRecords, savedRangesOf } from './ledger.js'
+import { brokersHolding, foldersHolding, ledgerOf, mayLackRecords, preservedIn, savedRangesOf } from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
@@ -136,7 +136,7 @@ export function knownLossesOf(progress: Progress, missingFolders: ReadonlySet<st
 function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): PartitionTotals {
   const { topic, partition, cut, producedRecords, leftWrong, unknownOn } = watched
   const ledger = ledgerOf(watched, missingFolders)
-  const saved = ledger.replayed.concat(ledger.saved)
+  const saved = preservedIn(ledger)
   const { withheld = 0, overwritten = 0, maybeOverwritten = 0, expired = 0 } = leftWrong ?? {}
   const unreplayed = Math.max(withheld, offsetsIn(ledger.saved))
   const lostOn = (watched.lostOn ?? NONE).filter((broker) => unknownOn.includes(broker))

@@ -1,4 +1,4 @@
-import { rangesLackedBy, rangesOf } from '../../incident/log-ranges.js'
+import { allRangesOf, rangesLackedBy, rangesOf } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, isInIsrOrElr, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'
@@ -175,9 +175,7 @@ export function committedRanges(state: PartitionState, replicas: readonly Replic
 
 /** The committed offsets, and every log whose high watermark is unknown, as after the loss of its checkpoint. */
 export function presumedCommittedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
-  const unmarked = replicas.flatMap(({ held }) =>
-    held?.highWatermark === null ? byEpoch(held, held.logStartOffset, held.logEndOffset) : [],
-  )
+  const unmarked = replicas.flatMap(({ held }) => (held?.highWatermark === null ? allRangesOf(held) : []))
   return committedRanges(state, replicas).concat(unmarked)
 }
 

@@ -281,9 +281,8 @@ export function seemsUnwritten({ replicas }: Pick<Partition, 'replicas'>): boole
 export function lacksRecordsOf(log: ReplicaLog, other: Replica): boolean {
   if (other.log === null) return false
   if (other.log.logEndOffset <= log.logEndOffset && sameEpochs(log.epochs, other.log.epochs)) return false
-  return log.epochs.length > 0 && other.log.epochs.length > 0
-    ? rangesLackedBy(log, other.log).length > 0
-    : other.log.logEndOffset > log.logEndOffset
+  // A log whose records were all deleted has none to lose, but a shorter leader would hand out its offsets again.
+  return isEmptyLog(other.log) ? other.log.logEndOffset > log.logEndOffset : rangesLackedBy(log, other.log).length > 0
 }
 
 type ReplicaWithLog = Replica & { readonly log: ReplicaLog }

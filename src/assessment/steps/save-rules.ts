@@ -1,3 +1,4 @@
+import type { PartitionRanges } from '../../incident/event.js'
 import { rangesOf } from '../../incident/log-ranges.js'
 import { lastLeader } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
@@ -225,4 +226,13 @@ function saveStep(
   const offsets = wanted.reduce((sum, { diverged }) => sum + distinctOffsets(diverged), 0)
   const reachedCap = wanted.some(({ isCapped }) => isCapped) ? PRECAUTION_CAP : undefined
   return { action: { kind: 'save', disk, records, offsets, failingBrokers }, partitions: records, reachedCap }
+}
+
+/** The offset ranges that a save step should save, merged over all replicas of each partition. */
+export function offsetRangesToSave({ records }: { readonly records: readonly RecordsToSave[] }): PartitionRanges[] {
+  return records.map(({ topic, partition, replicas }) => ({
+    topic,
+    partition,
+    ranges: mergeRanges(replicas.flatMap(({ ranges }) => ranges)),
+  }))
 }

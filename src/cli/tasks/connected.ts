@@ -6,7 +6,6 @@ import { progressAt } from '../../incident/store.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { type ConnectedCluster, connectCluster } from '../../kafka/cluster/connect.js'
 import { NoBrokerReachableError, onlyIfAllDown } from '../../kafka/cluster/connections.js'
-import type { ClusterRecords } from '../../kafka/cluster/records.js'
 import { type ConnectOptions, sessionOptions } from '../../kafka/cluster/session-options.js'
 import { type ClusterSnapshot, fromControllersText } from '../../kafka/cluster/snapshot.js'
 import { serversToAdd, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
@@ -39,7 +38,7 @@ const WHOLE_READ_TIMEOUTS = 3
 export interface Connected {
   readonly cluster: ConnectedCluster
   /** The cluster for one whole read by status or check, which takes at most three request timeouts; so does connecting with the first. */
-  readonly forWholeRead: () => Cluster & { readonly records: ClusterRecords }
+  readonly forWholeRead: () => Cluster
   /** Label or name of the saved profile; null: connected without one. */
   readonly name: string | null
   /** What --docker or --kubernetes has found. */

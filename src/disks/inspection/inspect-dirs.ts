@@ -156,8 +156,9 @@ async function inspectLog(
       ...identity,
       offsets,
       damage,
-      ...(offsets === null || damage.length === 0 ? {} : { loaded, formerEndOffset: stored.log.logEndOffset }),
-      ...(offsets !== null && (await stored.endsInsideBatch()) && { formerEndOffset: stored.log.logEndOffset }),
+      ...(offsets === null || damage.length === 0 ? {} : { loaded }),
+      ...(offsets !== null &&
+        (damage.length > 0 || (await stored.endsInsideBatch())) && { formerEndOffset: stored.log.logEndOffset }),
       warnings,
       ...(flaws.length > 0 && { flaws: [...flaws] }),
       ...(unreadBytes > 0 && { unreadBytes }),

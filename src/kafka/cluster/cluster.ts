@@ -1,6 +1,7 @@
 import type { BrokerConfigRead, LogDirsRead, Permissions, RefreshedSnapshot, ReplicaLogInfoState } from './answers.js'
 import type { GroupOffsetsRead, PartitionOffset, TransactionsRead } from './consumers.js'
 import type { PartitionMap } from './partition-map.js'
+import type { ClusterRecords } from './records.js'
 import type { LogStart, PartitionEvidence } from './replica-log.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig, TopicPartition } from './snapshot.js'
 import type { CopyingReplica, ReplicationThrottle } from './throttles.js'
@@ -10,6 +11,7 @@ import type { CopyingReplica, ReplicationThrottle } from './throttles.js'
  * connect.ts over the wire protocol. Nothing here retries: the caller decides.
  */
 export interface Cluster {
+  readonly records: ClusterRecords
   /** Reads brokers and all partitions; with what `options` names besides. Fails only if no broker could be reached. */
   snapshot(options: SnapshotOptions): Promise<ClusterSnapshot>
   /** Brings a snapshot up to date in what is wrong in it, cheaply: for watching. */

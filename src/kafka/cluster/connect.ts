@@ -38,8 +38,7 @@ export interface ConnectedCluster extends Cluster {
    * The same cluster for one job of reading that takes at most `timeMs` in all, however many brokers are silent: what has not
    * answered by then is a problem in what was read.
    */
-  within(timeMs: number): Cluster & { readonly records: ClusterRecords }
-  readonly records: ClusterRecords
+  within(timeMs: number): Cluster
 }
 
 /**
@@ -54,10 +53,9 @@ export async function connectCluster(options: SessionOptions): Promise<Connected
   })
   const records = recordsOf(session)
   return {
-    ...clusterOf(session),
+    ...clusterOf(session, records),
     found: { id, source: 'network', otherPorts: null },
-    within: (timeMs) => ({ ...clusterOf(session.within(timeMs)), records }),
-    records,
+    within: (timeMs) => clusterOf(session.within(timeMs), records),
   }
 }
 
@@ -71,8 +69,9 @@ export function recordsOf(session: ClusterSession): ClusterRecords {
   }
 }
 
-export function clusterOf(session: ClusterSession): Cluster {
+export function clusterOf(session: ClusterSession, records: ClusterRecords): Cluster {
   return {
+    records,
     snapshot: async (snapshotOptions) => withMixture(session, await readSnapshot(session, snapshotOptions)),
     refresh: (previous) => refreshSnapshot(session, previous),
     readPartitions: (partitions, parts) => readPartitions(session, partitions, parts),

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import type { RecordsToSave } from '../../assessment/steps/step.js'
 import { type MountedLogDir, openLogDirs } from '../../disks/log-dir/mounted-log-dir.js'
 import { HostError } from '../../hosts/files.js'
-import type { PartitionRanges } from '../../incident/event.js'
 import { record } from '../../incident/incident-stores.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type ClusterSnapshot, isCompacted, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
@@ -29,7 +28,7 @@ import { withEmptyLeader } from '../../salvage/whole-disks/whole-logs.js'
 import { withPartitionCount } from './meter.js'
 import type { StepOutcome } from './operator.js'
 import { brokerDiskAccess, type StepJob, type StepPortsWithOptionalCluster, salvageFolderOf } from './performing.js'
-import { mergeRangesByPartition, recordingSavedPart, salvageSavedEvent } from './record-salvage.js'
+import { recordingSavedPart, salvageSavedEvent } from './record-salvage.js'
 import { saveOutcome } from './save-outcome.js'
 
 /** Saves the step's records into a new folder. `saveOutcome` decides about those that are still missing afterwards. */
@@ -75,13 +74,6 @@ export async function performSave(job: StepJob<'save'>, performer: StepPortsWith
 /** Returns an unused path below `parent`, such as `salvage-20260101T030000Z`. */
 export function timestampedFolderPath(parent: string, kind: string, at: Date): string {
   return freeName(join(parent, `${kind}-${at.toISOString().replace(/[-:]|\.\d+/g, '')}`))
-}
-
-/** The offset ranges that a save step should save, merged over all replicas of each partition. */
-export function offsetRangesToSave({ records }: StepJob<'save'>['action']): PartitionRanges[] {
-  return mergeRangesByPartition(
-    records.flatMap((wanted) => wanted.replicas.map(({ ranges }) => ({ ...wanted, ranges }))),
-  )
 }
 
 function lossOfWanted({ replicas }: RecordsToSave): Loss {

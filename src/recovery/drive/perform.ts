@@ -1,4 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { offsetRangesToSave } from '../../assessment/steps/save-rules.js'
 import { isPartOfLogCopy, type Step } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import { STEP_TRAITS } from '../../assessment/steps/traits.js'
@@ -21,7 +22,7 @@ import { performElect, performRestoreAssignments } from './perform-elect.js'
 import { performReplay } from './perform-produce.js'
 import { performRemedy, verifyManualFix } from './perform-remedy.js'
 import { performRewind } from './perform-rewind.js'
-import { offsetRangesToSave, performSave } from './perform-save.js'
+import { performSave } from './perform-save.js'
 import type { ConfirmedStepPorts, StepJob, StepPortsWithOptionalCluster } from './performing.js'
 
 /** Whether the program itself changes the cluster in this step, by a request or on a disk. Stops and starts do not count. */

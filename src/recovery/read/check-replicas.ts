@@ -11,14 +11,10 @@ import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
 import { fetchStretches, stretchLimits } from '../../kafka/cluster/fetch-stretches.js'
 import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js'
 import type { EpochStretch } from '../../kafka/cluster/record-epoch-search.js'
-import type { ClusterRecords } from '../../kafka/cluster/records.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
 
-export interface CheckedCluster extends Pick<Cluster, 'readReplicaLogs' | 'leaderStarts' | 'directories'> {
-  /** Absent: no batch is read, so no replica counts as compared. */
-  readonly records?: Pick<ClusterRecords, 'fetch'>
-}
+export type CheckedCluster = Pick<Cluster, 'readReplicaLogs' | 'leaderStarts' | 'directories' | 'records'>
 
 /** Once no step is left, checks what the replicas of the affected partitions serve, and records that. It sends no write. */
 export async function withCheckedReplicas(
@@ -105,7 +101,7 @@ async function readSamples(
   durationMs: number,
 ): Promise<void> {
   const { records } = cluster
-  if (records === undefined || (await readReadingDanger(cluster, broker)) !== null) return
+  if ((await readReadingDanger(cluster, broker)) !== null) return
   const deadline = performance.now() + durationMs
   const read = new Map(
     samples

@@ -1,13 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { RememberedFacts } from '../../incident/detectors/remembered.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
-import { salvagesOf } from '../../incident/ledger.js'
-import type { Progress } from '../../incident/record.js'
+import { operatorFacts, type Progress } from '../../incident/record.js'
 import type { SeenCluster } from '../../incident/seen-placements.js'
 import type { ClusterStore } from '../../lib/files/cluster-store.js'
 import { errorText } from '../../lib/text/error-text.js'
-
-const NO_FOLDERS: ReadonlySet<string> = new Set()
 
 /** The incident record as a watcher uses it: it tells other programs' changes from its own. */
 export class FollowedRecord implements IncidentStores {
@@ -31,16 +28,6 @@ export class FollowedRecord implements IncidentStores {
   async close(): Promise<void> {
     await Promise.all([this.memory.close(), this.progress.close(), this.directories?.close()])
   }
-}
-
-/** What steps and salvages add to the record. What every reading notes is left out, or two consoles would never rest. */
-function operatorFacts({ timeline, settings, disks, partitions }: Progress): unknown {
-  return [
-    timeline.filter(({ step }) => step !== null).length,
-    settings,
-    disks,
-    partitions.flatMap((watched) => salvagesOf(watched, NO_FOLDERS)),
-  ]
 }
 
 /** The store with its updates worked out, and not written. */

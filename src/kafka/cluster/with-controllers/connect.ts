@@ -5,6 +5,7 @@ import { NoBrokerReachableError } from '../connections.js'
 import type { Controllers, ControllersRead } from '../controllers/reader/controllers.js'
 import { pickPartitions } from '../read-partitions.js'
 import { operationsOf } from '../read-permissions.js'
+import type { ClusterRecords } from '../records.js'
 import { keepSame } from '../same-reads.js'
 import { ClusterSession, type SessionOptions } from '../session.js'
 import {
@@ -35,7 +36,8 @@ export async function connectWithControllers(
   const session = new ClusterSession(brokers)
   const reads = controllers && new ControllerReads(controllers)
   const sources = new Sources(reads, readNodes, readElections)
-  const cluster = decorated(session, sources, reads?.controllers ?? null)
+  const records = recordsOf(session)
+  const cluster = decorated(session, records, sources, reads?.controllers ?? null)
   // The metadata log is fetched while the brokers are being connected.
   void reads?.read()
   const fromBrokers = async (): Promise<FoundCluster> => {
@@ -46,12 +48,10 @@ export async function connectWithControllers(
     await cluster.close()
     throw error
   })
-  const records = recordsOf(session)
   return {
     ...cluster,
     found,
-    within: (timeMs) => ({ ...decorated(session.within(timeMs), sources, reads?.controllers ?? null), records }),
-    records,
+    within: (timeMs) => decorated(session.within(timeMs), records, sources, reads?.controllers ?? null),
   }
 }
 
@@ -61,8 +61,13 @@ function foundIn({ clusterId, read, image, isConfirmed }: Outage): FoundCluster 
 }
 
 /** What is not listed here needs a broker, and fails as it does without controllers. */
-function decorated(session: ClusterSession, sources: Sources, controllers: Controllers | null): Cluster {
-  const brokers = clusterOf(session)
+function decorated(
+  session: ClusterSession,
+  records: ClusterRecords,
+  sources: Sources,
+  controllers: Controllers | null,
+): Cluster {
+  const brokers = clusterOf(session, records)
   const either = <T>(fromBrokers: () => Promise<T>, fromControllers: (outage: Outage) => T | Promise<T>): Promise<T> =>
     sources.either(session, fromBrokers, fromControllers)
   // Asked after the brokers: facts older than the snapshot would miss a broker that has just returned emptied.
