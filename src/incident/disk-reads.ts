@@ -39,7 +39,7 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
   const partitions = changed(
     progress,
     kept,
-    (watched, { state, log, isDamaged, isPartlyChecked, salvageable, formerEnd, isRecreated }) => {
+    (watched, { state, log, isDamaged, isPartlyChecked, salvageable, formerEnd, isRecreated, ofUnknownBranch }) => {
       // If a follower's folder of an offline partition is gone, that adds no unknown loss. Whatever it held, the last
       // leader held too.
       if (log === null && isRecreated && state.leader === null && (lastLeader(state) ?? broker) !== broker)
@@ -58,6 +58,7 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
       }
       return {
         ...(isOriginal(state, log) ? withoutUnknownLossOnBroker(watched, broker, progress) : watched),
+        ...(ofUnknownBranch && { ofUnknownBranch: mergeRanges(ofUnknownBranch.concat(watched.ofUnknownBranch ?? [])) }),
         state: watched.state ?? state,
         logs: [...others, { log, leaderEpoch: state.leaderEpoch, source: 'disk', ...flags }],
         held: mergeRanges([...watched.held, ...rangesOf(salvageable ?? log)]),

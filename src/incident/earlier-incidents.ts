@@ -40,7 +40,7 @@ export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<
  */
 function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<string>): WatchedPartition {
   const { state, logs, held, cut, givenUp, writtenOff, damaged, unknownOn, isUnwritten, earlier } = watched
-  const { onDisk, replayed } = ledgerOf(watched, missingFolders)
+  const { onDisk, replayed, deleted, expired } = ledgerOf(watched, missingFolders)
   const closed = withoutRanges(cut, onDisk)
   // The doubt about a log that was read from its disk is what marks that log as incomplete.
   const isOnDisk = (broker: number): boolean =>
@@ -66,7 +66,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
     ...((closed.length > 0 || earlier !== undefined) && {
       earlier: {
         cut: mergeRanges(closed.concat(earlier?.cut ?? NONE)),
-        replayed: mergeRanges(replayed.concat(earlier?.replayed ?? NONE)),
+        replayed: mergeRanges(replayed.concat(deleted, expired, earlier?.replayed ?? NONE)),
         saved: partsOfSalvages((ranges) => commonRanges(ranges, closed)).concat(earlier?.saved ?? NONE),
       },
     }),

@@ -1,3 +1,4 @@
+import { findPartition } from '../kafka/cluster/partition-map.js'
 import { type PartitionState, partitionName } from '../kafka/cluster/snapshot.js'
 import { type LostRange, mergeRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
@@ -33,10 +34,13 @@ export function withElectionFacts(
 }
 
 /**
- * Completes an incident that release 0.6 or earlier has begun, since those kept the cost of an election only in its
- * report. Ranges are united, so offsets that the record has too count once.
+ * Adds the elections that no reading has followed yet. To an incident that release 0.6 or earlier has begun it adds all,
+ * since those kept the cost of an election only in its report. Offsets that the record has too count once.
  */
-export function withReportedElections(progress: Progress, elections: readonly ReportedElection[]): Progress {
+export function withReportedElections(progress: Progress, reported: readonly ReportedElection[]): Progress {
+  const isUnobserved = ({ state }: ReportedElection): boolean =>
+    findPartition(progress.partitions, state)?.state?.leaderEpoch === state.leaderEpoch
+  const elections = progress.recordsElections ? reported.filter(isUnobserved) : reported
   if (elections.length === 0) return progress
   // The record takes up each offline partition of a disk that it reads, and drops it only once nothing is lost or unknown.
   const readBrokers = new Set(

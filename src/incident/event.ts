@@ -42,6 +42,8 @@ export interface DiskLog {
   readonly log: ReplicaLog | null
   /** False: the leader holds all of it, so there is nothing to keep track of. */
   readonly matters: boolean
+  /** As in `WatchedPartition`. */
+  readonly ofUnknownBranch?: readonly LostRange[]
   /** `log` is what the disk still shows of a damaged log. */
   readonly isDamaged?: true
   /** Its broker was killed, and a part of the log was not checked for damage, at which a start would truncate it. */
@@ -170,5 +172,9 @@ export type IncidentEvent = { readonly at: Date } & (
 export interface ReplayedPartition extends PartitionRanges {
   /** The records of the partition that are in the topic, by this run and earlier ones. */
   readonly records: number
+  /** The offsets of `leftWrong.withheld` that lie below some log start. Absent: none. */
+  readonly belowLogStart?: readonly LostRange[]
+  /** Nothing was sent, because all records that the topic lacks are older than retention.ms. */
+  readonly isExpired?: boolean
   readonly leftWrong?: NonNullable<WatchedPartition['leftWrong']>
 }

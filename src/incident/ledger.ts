@@ -15,6 +15,10 @@ import type { Progress, SavedRanges, WatchedPartition } from './record.js'
 export interface Ledger {
   /** A finished replay has sent them, or found that the topic does not need them. */
   readonly replayed: readonly LostRange[]
+  /** A salvage holds them, and the replay has left them out, because a replica had deleted them. */
+  readonly deleted: readonly LostRange[]
+  /** A salvage holds them, and the replay has left them out, because they are older than retention.ms. */
+  readonly expired: readonly LostRange[]
   /** A salvage holds them, and they await their replay. */
   readonly saved: readonly LostRange[]
   /** They were saved in a folder that this machine cannot open, so no step can replay them. */
@@ -25,6 +29,8 @@ export interface Ledger {
   readonly onDisk: readonly LostRange[]
   /** They are gone, and no one has given them up. */
   readonly lost: readonly LostRange[]
+  /** They lie below the leader's log start, and it has either deleted them or never had them. They do not count as truncated. */
+  readonly leftBehind: readonly LostRange[]
 }
 
 /** `missingFolders`: the salvage folders that this machine cannot open. */
@@ -36,6 +42,8 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
     return taken
   }
   const inSalvages = watched.saved.flatMap(({ ranges }) => ranges)
+  const deleted = take(watched.leftOut?.deleted ?? NONE)
+  const expired = take(watched.leftOut?.expired ?? NONE)
   const replayed = take(commonRanges(inSalvages, watched.produced))
   const saved = take(savedRangesOf(watched, missingFolders))
   const givenUp = take(watched.givenUp)
@@ -43,12 +51,28 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
   const salvageMissing = take(inSalvages)
   const writtenOff = take(watched.writtenOff ?? NONE)
   const onDisk = take(open.length === 0 ? NONE : offlineLogsOf(watched).flatMap(({ ranges }) => ranges))
-  return { replayed, saved, salvageMissing, givenUp: givenUp.concat(writtenOff), onDisk, lost: open }
+  const leftBehind = leftBehindIn(watched)
+  return {
+    replayed,
+    deleted,
+    expired,
+    saved,
+    salvageMissing,
+    givenUp: givenUp.concat(writtenOff),
+    onDisk,
+    lost: open,
+    leftBehind,
+  }
+}
+
+/** `Ledger.leftBehind`, which is cheap to ask of every partition. */
+export function leftBehindIn({ ofUnknownBranch = NONE, cut }: WatchedPartition): readonly LostRange[] {
+  return withoutRanges(ofUnknownBranch, cut)
 }
 
 /** The truncated offsets that a save has preserved, whether or not they were replayed. */
-export function preservedIn({ replayed, saved }: Ledger): readonly LostRange[] {
-  return replayed.concat(saved)
+export function preservedIn({ replayed, deleted, expired, saved }: Ledger): readonly LostRange[] {
+  return replayed.concat(deleted, expired, saved)
 }
 
 /** The salvages of this incident that hold records of the partition, and that this machine can open. */

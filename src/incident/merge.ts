@@ -123,8 +123,9 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
   if (ourId !== null && theirId !== null && ourId !== theirId) return local
   const epochsAhead = (imported.state?.leaderEpoch ?? -1) - (local.state?.leaderEpoch ?? -1)
   const later = epochsAhead > 0 ? imported : local
-  const united = (key: 'held' | 'cut' | 'givenUp' | 'writtenOff' | 'deleted' | 'produced'): WatchedPartition['held'] =>
-    mergeRanges([...(local[key] ?? []), ...(imported[key] ?? [])])
+  const united = (
+    key: 'held' | 'cut' | 'givenUp' | 'writtenOff' | 'deleted' | 'ofUnknownBranch' | 'produced',
+  ): WatchedPartition['held'] => mergeRanges([...(local[key] ?? []), ...(imported[key] ?? [])])
   const truncations = mergeTruncations(local.truncations ?? [], imported.truncations ?? [])
   const lost = later.lost ?? local.lost ?? imported.lost
   return {
@@ -143,6 +144,7 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
     givenUp: united('givenUp'),
     ...((local.writtenOff ?? imported.writtenOff) && { writtenOff: united('writtenOff') }),
     ...((local.deleted ?? imported.deleted) && { deleted: united('deleted') }),
+    ...((local.ofUnknownBranch ?? imported.ofUnknownBranch) && { ofUnknownBranch: united('ofUnknownBranch') }),
     saved: unionBy(
       local.saved,
       imported.saved,

@@ -12,9 +12,11 @@ import { type IncidentTotals, knownLossesOf, lostWithoutConsent, totalsOf } from
  * - unknown: a replica that may have held more records was not read.
  * - replayOwed: saved records are not in their topics.
  * - servesDeleted: a leader serves records that had been deleted.
+ * - leftOut: old records are not in their topics, because they seem to have been deleted, or have expired.
  * - recovered: the leaders have every record that was seen.
  */
-export type OutcomeKind = 'failed' | 'lost' | 'differs' | 'unknown' | 'replayOwed' | 'servesDeleted' | 'recovered'
+export type OutcomeKind =
+  'failed' | 'lost' | 'differs' | 'unknown' | 'replayOwed' | 'servesDeleted' | 'leftOut' | 'recovered'
 
 /** The result of one incident. Every command and screen displays it, and looking never changes it. */
 export interface Outcome {
@@ -38,6 +40,7 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
     ['unknown', totals.unknown > 0 || totals.mayDiffer !== undefined],
     ['replayOwed', partitions.some(({ unreplayed }) => unreplayed !== undefined)],
     ['servesDeleted', totals.servedAgain !== undefined],
+    ['leftOut', totals.ofUnknownBranch !== undefined || partitions.some(({ deleted, expired }) => deleted ?? expired)],
   ]
   return {
     kind: applies.find(([, isTrue]) => isTrue)?.[0] ?? 'recovered',

@@ -144,13 +144,13 @@ const watched = z.object({
   ofUnknownBranch: ranges.exactOptional(),
   servedAgain: z.object({ from: z.int(), end: z.int().nullable() }).exactOptional(),
   produced: ranges,
+  leftOut: z.object({ deleted: ranges, expired: ranges }).exactOptional(),
   producedRecords: z.int().min(0),
   leftWrong: z
     .object({
       withheld: z.int().min(0),
       overwritten: z.int().min(0),
       maybeOverwritten: z.int().min(0).exactOptional(),
-      expired: z.int().min(0).exactOptional(),
     })
     .exactOptional(),
   unknownOn: ids,

@@ -315,25 +315,25 @@ export interface WatchedPartition extends TopicPartition {
   readonly writtenOff?: readonly LostRange[]
   /** Offsets that one replica had deleted while another log still held them. See deletions.ts. Absent: none. */
   readonly deleted?: readonly LostRange[]
-  /** Offsets that the leader of an outage has either deleted or never had (`rangesOfUnknownBranch`). Absent: none. */
+  /** Offsets that the leader has either deleted or never had (`rangesOfUnknownBranch`). Absent: none. */
   readonly ofUnknownBranch?: readonly LostRange[]
   /** The deleted offsets that the leader serves again. Absent: none. */
   readonly servedAgain?: ServedAgain
   /** Saved offsets that a finished run of produce has dealt with. */
   readonly produced: readonly LostRange[]
+  /** Of `produced`, the offsets that it has not sent for these reasons. Absent: none. */
+  readonly leftOut?: { readonly deleted: readonly LostRange[]; readonly expired: readonly LostRange[] }
   /** The number of records that were produced again. */
   readonly producedRecords: number
   /**
    * What the last replay has left wrong, in offsets. withheld: saved records that it left out although the topic may
    * need them. overwritten: the application's records that have an older value on top. maybeOverwritten: offsets that
-   * Kafka cleaned before the replay could check them. expired: saved records that were older than retention.ms.
-   * Absent: nothing.
+   * Kafka cleaned before the replay could check them. Absent: nothing.
    */
   readonly leftWrong?: {
     readonly withheld: number
     readonly overwritten: number
     readonly maybeOverwritten?: number
-    readonly expired?: number
   }
   /** Brokers that may have held more than the replica that became leader, and whose logs were not read. */
   readonly unknownOn: readonly number[]

@@ -1,7 +1,8 @@
 import { partitionName } from '../kafka/cluster/snapshot.js'
-import { commonRanges, mergeRanges } from '../kafka/replication/ranges.js'
+import { commonRanges, type LostRange, mergeRanges, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
+import { NONE } from '../lib/shared-lists.js'
 import type { ReplayedPartition } from './event.js'
-import { foldersHolding, rangesSettledBy } from './ledger.js'
+import { foldersHolding, leftBehindIn, rangesSettledBy } from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
 
 /**
@@ -26,12 +27,26 @@ function isOfSalvages({ ranges }: ReplayedPartition, watched: WatchedPartition):
   return foldersHolding(watched, rangesSettledBy(ranges, watched)).length > 0
 }
 
-function replayed(before: WatchedPartition, { ranges, records, leftWrong }: ReplayedPartition): WatchedPartition {
-  const { leftWrong: _, ...watched } = before
+function replayed(before: WatchedPartition, replay: ReplayedPartition): WatchedPartition {
+  const { leftWrong: _, leftOut, ...watched } = before
+  const { ranges, records, belowLogStart = NONE } = replay
+  const settled = rangesSettledBy(ranges, watched)
+  const stillLeftOut = (earlier: readonly LostRange[] = NONE): readonly LostRange[] => withoutRanges(earlier, settled)
+  // The records of a diverged branch can lie below the log start too. No one has deleted them, so they stay withheld.
+  const explained = commonRanges(belowLogStart, leftBehindIn(watched).concat(watched.deleted ?? NONE))
+  const deleted = mergeRanges(stillLeftOut(leftOut?.deleted).concat(commonRanges(explained, settled)))
+  const expired = replay.isExpired
+    ? mergeRanges(withoutRanges(settled, watched.produced).concat(leftOut?.expired ?? NONE))
+    : stillLeftOut(leftOut?.expired)
+  const leftWrong = replay.leftWrong && {
+    ...replay.leftWrong,
+    withheld: replay.leftWrong.withheld - offsetsIn(explained),
+  }
   return {
     ...watched,
     ...(leftWrong !== undefined && Object.values(leftWrong).some((offsets) => offsets > 0) && { leftWrong }),
-    produced: mergeRanges([...watched.produced, ...rangesSettledBy(ranges, watched)]),
+    ...(deleted.length + expired.length > 0 && { leftOut: { deleted, expired } }),
+    produced: mergeRanges([...watched.produced, ...settled]),
     producedRecords: Math.max(watched.producedRecords, records),
   }
 }

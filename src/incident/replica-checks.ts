@@ -52,7 +52,7 @@ export function logsToCompare({ watched, state }: PartitionToCheck, logs: readon
   return logs.filter((log) => state.isr.includes(log.broker) || commonRanges(kept, rangesOf(log)).length > 0)
 }
 
-/** The offsets at which a replica would most likely have kept truncated records. All of the logs have them. */
+/** The offsets at which a replica would most likely have kept truncated records, and the last one. All of the logs have them. */
 export function offsetsToCompare({ cut, check }: WatchedPartition, logs: readonly ReplicaLog[]): number[] {
   const start = Math.max(...logs.map(({ logStartOffset }) => logStartOffset))
   const end = Math.min(...logs.map(({ logEndOffset }) => logEndOffset))
@@ -68,7 +68,7 @@ export function offsetsToCompare({ cut, check }: WatchedPartition, logs: readonl
     { length: withoutEpochs > 0 ? SPREAD_OFFSETS : 0 },
     (_, index) => start + Math.floor((index * withoutEpochs) / SPREAD_OFFSETS),
   )
-  return [...new Set([...truncated, ...disputed, ...spread])]
+  return [...new Set([...truncated, ...disputed, ...spread, end - 1])]
     .filter((offset) => offset >= start && offset < end)
     .slice(0, COMPARED_OFFSETS)
 }

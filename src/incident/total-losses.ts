@@ -4,7 +4,7 @@ import { withoutRanges } from '../kafka/replication/ranges.js'
 import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import type { Knowledge } from './disk-knowledge.js'
-import { ledgerOf, savedRangesOf, securedRangesOf } from './ledger.js'
+import { ledgerOf, preservedIn, savedRangesOf, securedRangesOf } from './ledger.js'
 import { olderThan, rangesOf } from './log-ranges.js'
 import { beginsAgain } from './log-shapes.js'
 import type { WatchedPartition } from './record.js'
@@ -83,7 +83,7 @@ export function isLostEntirely(watched: WatchedPartition, missingFolders: Readon
   const { lost, held, cut } = watched
   if (lost === undefined) return false
   const seen = olderThan(lost.leaderEpoch, [...held, ...cut])
-  const savedRanges = savedRangesOf(watched, missingFolders).concat(ledgerOf(watched, missingFolders).replayed)
+  const savedRanges = savedRangesOf(watched, missingFolders).concat(preservedIn(ledgerOf(watched, missingFolders)))
   return seen.length === 0 || withoutRanges(seen, savedRanges).length > 0
 }
 

@@ -1,9 +1,17 @@
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { commonRanges, offsetsIn, withoutRanges } from '../kafka/replication/ranges.js'
+import { commonRanges, offsetsIn } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
 import { type AcknowledgedRecords, acknowledgedRecordsOf } from './acknowledged.js'
 import { type ConsumerReport, consumerReportOf, consumersField } from './consumer-report.js'
-import { brokersHolding, foldersHolding, ledgerOf, mayLackRecords, preservedIn, savedRangesOf } from './ledger.js'
+import {
+  brokersHolding,
+  foldersHolding,
+  ledgerOf,
+  leftBehindIn,
+  mayLackRecords,
+  preservedIn,
+  savedRangesOf,
+} from './ledger.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
@@ -36,7 +44,9 @@ export interface PartitionTotals extends TopicPartition, Totals {
   readonly salvageMissing?: { readonly offsets: number; readonly folders: readonly string[] }
   /** Saved offsets that the topic may need, and that no replay has sent. Absent: none. */
   readonly unreplayed?: number
-  /** Saved records that were not replayed, because they were older than retention.ms. Absent: none. */
+  /** Saved offsets that were not replayed, because a replica had deleted them. Absent: none. */
+  readonly deleted?: number
+  /** Saved offsets that were not replayed, because they were older than retention.ms. Absent: none. */
   readonly expired?: number
   /** The application's records that a replay has left under an older value. Absent: none. */
   readonly overwritten?: number
@@ -68,7 +78,11 @@ export interface IncidentTotals extends Totals, ReplicaFindings {
   /** Absent: steps are left, or no partition is proven to have kept all records that were acknowledged with acks=all. */
   readonly acknowledged?: AcknowledgedRecords
   /** Offsets below a new leader's log start that it may never have had, and how many of them are saved. Absent: none. */
-  readonly ofUnknownBranch?: readonly (TopicPartition & { readonly offsets: number; readonly saved: number })[]
+  readonly ofUnknownBranch?: readonly (TopicPartition & {
+    readonly offsets: number
+    readonly saved: number
+    readonly folders: readonly string[]
+  })[]
   /** Absent: no consumer group is affected, and none is unknown. */
   readonly consumers?: ConsumerReport
 }
@@ -101,14 +115,15 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
     progress.finishedAt === null ? undefined : acknowledgedRecordsOf(progress, costly, missingFolders)
   const partitions = costly.map((entry) => partitionTotalsOf(entry, missingFolders))
   const ofUnknownBranch = watched.flatMap((entry) => {
-    const { topic, partition, cut, ofUnknownBranch: all = NONE } = entry
-    const ranges = withoutRanges(all, cut)
+    const { topic, partition } = entry
+    const ranges = leftBehindIn(entry)
     if (ranges.length === 0) return []
     return {
       topic,
       partition,
       offsets: offsetsIn(ranges),
       saved: offsetsIn(commonRanges(ranges, savedRangesOf(entry, missingFolders))),
+      folders: foldersHolding(entry, ranges),
     }
   })
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
@@ -137,7 +152,7 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
   const { topic, partition, cut, producedRecords, leftWrong, unknownOn } = watched
   const ledger = ledgerOf(watched, missingFolders)
   const saved = preservedIn(ledger)
-  const { withheld = 0, overwritten = 0, maybeOverwritten = 0, expired = 0 } = leftWrong ?? {}
+  const { withheld = 0, overwritten = 0, maybeOverwritten = 0 } = leftWrong ?? {}
   const unreplayed = Math.max(withheld, offsetsIn(ledger.saved))
   const lostOn = (watched.lostOn ?? NONE).filter((broker) => unknownOn.includes(broker))
   const mayHoldMore = unknownOn.length > 0 || (cut.length === 0 && watched.lost !== undefined)
@@ -162,7 +177,8 @@ function partitionTotalsOf(watched: WatchedPartition, missingFolders: ReadonlySe
       },
     }),
     ...(unreplayed > 0 && { unreplayed }),
-    ...(expired > 0 && { expired }),
+    ...(ledger.deleted.length > 0 && { deleted: offsetsIn(ledger.deleted) }),
+    ...(ledger.expired.length > 0 && { expired: offsetsIn(ledger.expired) }),
     ...(overwritten > 0 && { overwritten }),
     ...(maybeOverwritten > 0 && { maybeOverwritten }),
     folders: foldersHolding(watched, cut),

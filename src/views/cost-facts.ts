@@ -39,12 +39,14 @@ export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
           ...lossFacts(totals),
           ...differenceFacts(totals),
           ...servedAgainFacts(totals),
+          ...leftOutFacts(totals),
           ...(doubts.length > 0 ? acknowledgedFacts(totals) : []),
           ...doubts,
         ]
   const lost = totalLossLine(totals.lostEntirely)
-  const owing = finishedAt === null ? [] : totals.partitions.filter(({ unreplayed }) => unreplayed !== undefined)
-  const folders = [...new Set(owing.flatMap((entry) => entry.folders))]
+  const owing = finishedAt === null ? [] : totals.partitions.filter(({ unreplayed, deleted }) => unreplayed ?? deleted)
+  const leftBehind = finishedAt === null ? [] : (totals.ofUnknownBranch ?? [])
+  const folders = [...new Set([...owing, ...leftBehind].flatMap((entry) => entry.folders))]
   return [
     ...(lost === null ? [] : [lost]),
     ...wrong.map(([label, text]) => `${label}: ${text}.`),
@@ -76,19 +78,30 @@ export function costFacts(totals: IncidentTotals): Fact[] {
   return [
     ['Truncated', truncatedText(totals)],
     ['Replayed', replayedText(totals)],
-    ...offsetsFact(totals.partitions, ({ expired = 0 }) => expired, [
-      'Expired',
-      ', saved and not replayed, because retention.ms has passed',
-    ]),
     ...lossFacts(totals),
     ...differenceFacts(totals),
     ...servedAgainFacts(totals),
-    ...unknownBranchFacts(totals),
+    ...leftOutFacts(totals),
     ...agreementFacts(totals),
     ...acknowledgedFacts(totals),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
     ...[...unknownPartitionTexts(totals), ...unknownExtentTexts(totals)].map(unknownFact),
     ...consumerFacts(totals.consumers),
+  ]
+}
+
+/** The old records that no step replays. */
+function leftOutFacts(totals: IncidentTotals): Fact[] {
+  return [
+    ...offsetsFact(totals.partitions, ({ deleted = 0 }) => deleted, [
+      'Left out',
+      ', saved and not replayed, because they seem to have been deleted. If they were not, run "salvage produce FOLDER --include-deleted"',
+    ]),
+    ...offsetsFact(totals.partitions, ({ expired = 0 }) => expired, [
+      'Expired',
+      ', saved and not replayed, because retention.ms has passed',
+    ]),
+    ...unknownBranchFacts(totals),
   ]
 }
 
@@ -171,8 +184,8 @@ function missingFoldersText(partitions: readonly PartitionTotals[]): string {
 
 function replayedText({ produced, partitions }: IncidentTotals): string {
   const needless = partitions.reduce(
-    (sum, { saved, produced: sent, unreplayed = 0, expired = 0 }) =>
-      sum + Math.max(0, saved - sent - unreplayed - expired),
+    (sum, { saved, produced: sent, unreplayed = 0, deleted = 0, expired = 0 }) =>
+      sum + Math.max(0, saved - sent - unreplayed - deleted - expired),
     0,
   )
   const rest = `; ${counted(needless, 'saved offset')} needed no replay (sent again by a producer, superseded, or without data)`

@@ -48,12 +48,10 @@ export function incidentSummaryOf(
   now = new Date(),
 ): IncidentSummary {
   const elections = reports.filter(({ run }) => isDuring(progress, run.endedAt))
-  const whole = progress.recordsElections
-    ? progress
-    : withReportedElections(
-        progress,
-        elections.flatMap(({ run }) => reportedElectionsOf(run)),
-      )
+  const whole = withReportedElections(
+    progress,
+    elections.flatMap(({ run }) => reportedElectionsOf(run)),
+  )
   const timeline = [
     ...recordedEntries(progress.timeline),
     ...elections.map(electionEntry),

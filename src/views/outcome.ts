@@ -17,6 +17,7 @@ const EXCEPTIONS: readonly (readonly [OutcomeKind, string])[] = [
   ['unknown', ' apart from that doubt'],
   ['replayOwed', ' apart from those saved records'],
   ['servesDeleted', ' apart from those deleted records'],
+  ['leftOut', ' apart from those old records'],
 ]
 
 /** The last line about a healthy cluster. It refers to `shownOutcomeLines`. */

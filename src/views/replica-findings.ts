@@ -42,5 +42,5 @@ export function differenceFacts({ differing, mayDiffer }: ReplicaFindings): Fact
 export function agreementFacts({ agreeing }: ReplicaFindings): Fact[] {
   return agreeing === undefined
     ? []
-    : [['Checked', `the in-sync replicas of ${counted(agreeing, 'partition')} agree at the truncated offsets`]]
+    : [['Checked', `the in-sync replicas of ${counted(agreeing, 'partition')} agree in the batches that were sampled`]]
 }

@@ -1,7 +1,9 @@
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { differencesAmong } from '../../src/incident/replica-checks.js'
-import { logTo, onePartition, RECOVER } from '../cli/one-partition.js'
+import { newlyWatched } from '../../src/incident/observe-partitions.js'
+import { differencesAmong, offsetsToCompare } from '../../src/incident/replica-checks.js'
+import { emptyLog } from '../../src/kafka/replication/return-effect.js'
+import { ACCEPT, logTo, onePartition, RECOVER } from '../cli/one-partition.js'
 
 const batch = (epoch: number, from: number, to: number) => ({ epoch, from, to })
 
@@ -67,6 +69,8 @@ describe.each([
     expect(await run(...RECOVER, ...(replayer === 'recover' ? [] : ['--skip-replay', 't']))).toMatchObject({ exit: 0 })
     if (replayer !== 'recover') await run('salvage', 'produce', ...(await json('incident', 'show')).folders, '--yes')
     expect(await json('incident', 'show')).toMatchObject({ totals: { produced: 10 } })
+    const [{ saved, deleted, unreplayed }] = (await json('incident', 'show')).partitions
+    expect([deleted ?? 0, unreplayed]).toEqual([saved - 10, undefined])
     expect(await text('status')).toContain('seem to have been deleted, in t-0 below offset 30')
   })
 })
@@ -85,4 +89,35 @@ test.each([
     0,
     leftBehind.length,
   ])
+})
+
+test("a stopped disk is saved where it lies below the present leader's start", async () => {
+  const newer = logTo(175, { 3: 155 }, { logStartOffset: 155 })
+  const state = { leader: 1, isr: [1, 2], elr: [], lastKnownElr: [] }
+  const { simulator, folder, run, text, json } = await onePartition({ 1: newer, 2: newer, 3: logTo(42) }, { state })
+  await simulator.writeDisk(3, '/d', join(folder, 'disk'))
+  await run('declare', '--broker', '3', '--disks', 'readable', '--log-dir', join(folder, 'disk'))
+  expect(await run(...RECOVER)).toMatchObject({ exit: 0 })
+  expect((await json('incident', 'show')).totals.ofUnknownBranch).toMatchObject([{ offsets: 42, saved: 42 }])
+  expect(await text('status')).toContain('Left behind: 42 offsets of t-0')
+})
+
+test('replicas that end below the truncated offsets are compared at their last record', () => {
+  const logs = [1, 2].map((broker) => ({
+    ...emptyLog(broker),
+    logEndOffset: 10,
+    epochs: [{ epoch: 0, startOffset: 0 }],
+  }))
+  expect(offsetsToCompare({ ...newlyWatched({ topic: 't', partition: 0 }), cut: [batch(0, 10, 14)] }, logs)).toEqual([
+    9,
+  ])
+})
+
+test('incident show has the doubt of an election before any command has read the cluster again', async () => {
+  const { run, json } = await onePartition({ 1: logTo(30), 2: logTo(30), 3: logTo(40) })
+  await run('elect', '--leader', 't-0=1', '--yes', ...ACCEPT)
+  const { outcome, partitions } = await json('incident', 'show')
+  expect(outcome).toBe('unknown')
+  await run('status')
+  expect(await json('incident', 'show')).toMatchObject({ outcome, partitions })
 })

@@ -87,6 +87,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   'SALVAGE MISSING': [['notSaved', `${OFFSETS_OF}, saved in .*, and run recover again`]],
   'Not saved yet': [['notSavedYet', `${OFFSETS_OF}, last seen in offline replicas on ${BROKERS}`]],
   Expired: [['notReplayed', `${OFFSETS_OF}, saved and not replayed, because retention.ms has passed`]],
+  'Left out': [['notReplayed', `${OFFSETS_OF}, saved and not replayed, because they seem to have been deleted`]],
   'Left behind': [['notReplayed', `${OFFSETS_OF} lay below the new leader's log start`]],
   'Given up': [['givenUp', OFFSETS_OF]],
   'Not replayed': [
@@ -103,7 +104,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   ],
   'REPLICAS DIFFER': [['other', 'Kafka has left truncated records in .*']],
   Deleted: [['other', 'consumers can read records again .*']],
-  Checked: [['other', 'the in-sync replicas of .* agree at the truncated offsets']],
+  Checked: [['other', 'the in-sync replicas of .* agree in the batches that were sampled']],
   Proven: [['proven', String.raw`no acknowledged record \(acks=all\) was lost in ${NAMES} \(.*?\)`]],
   'Tiered storage': [['other', '.*']],
   Consumers: [['other', '.*']],

@@ -1,4 +1,4 @@
-import { olderThan, rangesLackedBy, rangesOf } from '../../incident/log-ranges.js'
+import { olderThan, rangesLackedBy, rangesOf, rangesOfUnknownBranch } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { byEpoch } from '../../kafka/replication/loss.js'
@@ -235,7 +235,7 @@ function unsavedOf(
     const log = leader.log ?? (leader.isSuspect ? emptyLog(leader.broker) : null)
     if (log === null || log === held) continue
     lost = lost.concat(rangesLackedBy(log, held))
-    if (replica.source !== null) maybeLost = maybeLost.concat(newestOfUnknownBranch(log, held))
+    if (replica.source !== null) maybeLost = maybeLost.concat(newestOfUnknownBranch(rangesOfUnknownBranch(log, held)))
   }
   const diverged = withoutRanges(mergeRanges(lost), secured)
   const doubtful = maybeLost.length === 0 ? NONE : withoutRanges(mergeRanges(maybeLost), secured.concat(diverged))
@@ -358,9 +358,13 @@ function findingsWithLeader({ state, replicas, secured, saves }: Partition): Par
   const savesLeader =
     holders.length > 0 && leaderLog !== null && leader?.isRefilled === true && saves < MAX_SAVES_OF_EMPTIED_LEADER
   const unsaved: UnsavedOffsets[] = [
-    ...away.map((replica) => ({ replica, diverged: lostBy(replica), doubtful: [] })),
+    ...away.map((replica) => ({
+      replica,
+      diverged: lostBy(replica),
+      doubtful: withoutRanges(newestOfUnknownBranch(replica.leftBehind ?? NONE), secured),
+    })),
     ...(savesLeader ? [{ replica: leader, diverged: withoutRanges(rangesOf(leaderLog), secured), doubtful: [] }] : []),
-  ].filter(({ diverged }) => diverged.length > 0)
+  ].filter(({ diverged, doubtful }) => diverged.length + doubtful.length > 0)
   const risksOf = (replica: Replica): StartRisk[] =>
     leader !== undefined && holders.includes(replica) ? [{ code: 'emptiedLeader', holder: leader.broker }] : []
   // Followers in the ISR have copied the suspect log and would take the leader's place, so they are stopped first.

@@ -34,6 +34,8 @@ export interface Replica {
    * no longer show that, and they are still to be saved. Example: broker 2 was elected without 13-14, and now starts at 20.
    */
   readonly passedByRetention: readonly LostRange[] | null
+  /** The offsets on its disk that the leader has either deleted or never had. Null if there are none that can be saved. */
+  readonly leftBehind: readonly LostRange[] | null
   /** Where the replica's records can be read now in order to save them. Null if they are out of reach. */
   readonly source: 'broker' | 'disk' | null
   /**

@@ -1,4 +1,3 @@
-import { rangesOfUnknownBranch } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { byEpoch } from '../../kafka/replication/loss.js'
 import { type LostRange, within, withoutRanges } from '../../kafka/replication/ranges.js'
@@ -65,8 +64,7 @@ export function newestRecords(
 }
 
 /** The newest of the records that a leader has either deleted or never had. A branch diverges at the end of a log. */
-export function newestOfUnknownBranch(leader: ReplicaLog, log: ReplicaLog): readonly LostRange[] {
-  const ranges = rangesOfUnknownBranch(leader, log)
+export function newestOfUnknownBranch(ranges: readonly LostRange[]): readonly LostRange[] {
   const last = ranges.at(-1)
   return last === undefined ? ranges : within(ranges, last.to + 1 - PRECAUTION_OFFSETS, last.to + 1)
 }

@@ -2,8 +2,9 @@ import { type BrokersByDeclaration, groupBrokersByDeclaration } from '../../inci
 import { logOfLeader } from '../../incident/detectors/held-logs.js'
 import { unreadLogsTruncatedByStart } from '../../incident/detectors/unread-disks.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
-import { givenUpRangesOf, salvagesOf, securedRangesOf, truncatedBelow } from '../../incident/ledger.js'
+import { givenUpRangesOf, leftBehindIn, salvagesOf, securedRangesOf, truncatedBelow } from '../../incident/ledger.js'
 import { LogOrigins } from '../../incident/log-origin.js'
+import { rangesOf } from '../../incident/log-ranges.js'
 import type { Reading } from '../../incident/reading.js'
 import type { CopyTarget, Incident, Progress, SeenLog, WatchedPartition } from '../../incident/record.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
@@ -17,6 +18,7 @@ import {
   partitionName,
 } from '../../kafka/cluster/snapshot.js'
 import { isInternal } from '../../kafka/cluster/system-topics.js'
+import { commonRanges } from '../../kafka/replication/ranges.js'
 import { emptyLog, type StopKind } from '../../kafka/replication/return-effect.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { runAtOnce } from '../../lib/slices.js'
@@ -259,6 +261,7 @@ function replicaOf(
     held,
     isExact: reported === null && seen?.source === 'disk' && seen.isDamaged !== true,
     passedByRetention: isAway ? rangesPassedByRetention(held, watched, evidence) : null,
+    leftBehind: isOnDisk ? rangesLeftBehind(held, watched) : null,
     tear: reported === null ? tearOf(seen, watched) : null,
     source: reported === null ? diskSource : 'broker',
     isRefilled,
@@ -287,6 +290,11 @@ function rangesPassedByRetention(
   if (held === null || evidence === null || watched === undefined) return null
   const start = logOfLeader(evidence.state, evidence)?.logStartOffset ?? 0
   const ranges = truncatedBelow(start, watched, held)
+  return ranges.length === 0 ? null : ranges
+}
+
+function rangesLeftBehind(held: ReplicaLog | null, watched: WatchedPartition | undefined): Replica['leftBehind'] {
+  const ranges = held === null || watched === undefined ? NONE : commonRanges(leftBehindIn(watched), rangesOf(held))
   return ranges.length === 0 ? null : ranges
 }
 

@@ -3,18 +3,21 @@ import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import { type Inspection, inspectedLogsOf } from '../../disks/inspection/inspection.js'
 import { logOfLeader } from '../../incident/detectors/held-logs.js'
+import { hasLeadershipStayedInIsr } from '../../incident/detectors/led-to-read.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import type { DiskLog, IncidentEvent } from '../../incident/event.js'
 import { lookAt } from '../../incident/host-reads.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
-import { rangesLackedBy } from '../../incident/log-ranges.js'
+import { rangesLackedBy, rangesOfUnknownBranch } from '../../incident/log-ranges.js'
 import type { StepSummary } from '../../incident/record.js'
 import { needsRemedyBeforeStart, type StartFault } from '../../incident/start-faults.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
 import { RefusedError } from '../../lib/refused.js'
+import { NONE } from '../../lib/shared-lists.js'
 import { counted } from '../../lib/text/wording.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
 import { hasAnyFolder, logsLoadedAtStart, replicaFoldersIn } from './loaded-logs.js'
@@ -157,9 +160,20 @@ export async function compareDiskWithLeaders(
         : [{ state, log: null, matters: true, ...(isAbsent && { isRecreated: true as const }) }]
     if (log === null) return unknown
     const leader = leaders.get(name) ?? null
-    const matters = leader === null || rangesLackedBy(leader, salvageable ?? log).length > 0
+    // A log that is tracked already was compared before retention could raise the leader's start above it.
+    const isTracked = findPartition(assessment.incident.progress.partitions, state)?.logs.some(
+      (seen) => seen.log.broker === broker && seen.source === 'disk',
+    )
+    const mayHaveBranched =
+      leader !== null && !isTracked && !hasLeadershipStayedInIsr(state, planning.brokers, snapshot.controllers)
+    const ofUnknownBranch = mayHaveBranched ? rangesOfUnknownBranch(leader, salvageable ?? log) : NONE
+    const matters =
+      leader === null || ofUnknownBranch.length > 0 || rangesLackedBy(leader, salvageable ?? log).length > 0
     // If there is an `unknown` entry, the incident state tracks the partition, and must keep the log that was read too.
-    return [{ ...read, matters: matters || unknown.length > 0 }, ...unknown]
+    return [
+      { ...read, ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }), matters: matters || unknown.length > 0 },
+      ...unknown,
+    ]
   })
   const recreated = loaded.filter(({ isRecreated }) => isRecreated).map(({ state }) => state)
   const absent = loaded.filter(({ isFolderMissing, log }) => isFolderMissing && log === null).map(({ state }) => state)

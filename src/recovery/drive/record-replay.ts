@@ -35,7 +35,9 @@ export function replayedEvent(plan: ProducePlan, report: ProduceReport, at: Date
       partition,
       records: records ?? 0,
       ranges,
-      leftWrong: { ...leftWrong(found ?? []), ...(expired > 0 && { expired }) },
+      leftWrong: leftWrong(found ?? []),
+      belowLogStart: (found ?? []).flatMap((finding) => (finding.code === 'belowLogStart' ? finding.ranges : [])),
+      isExpired: expired > 0,
     }
   })
   return { type: 'produced', partitions, at }

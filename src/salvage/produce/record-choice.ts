@@ -149,6 +149,7 @@ export class RecordChoice {
     return this.state.survey.keys === null ? 'produce' : this.verdictOnKey(record, origin)
   }
 
+  /** A copy from an earlier replay is judged by its own offset, since that is the one to which a deletion applied. */
   private isDeleted({ offset }: StoredRecord, { leaderEpoch }: RecordBatch): boolean {
     if (offset < this.state.log.logStartOffset) return true
     return this.history.deleted.some(({ epoch, from, to }) => epoch === leaderEpoch && from <= offset && offset <= to)
