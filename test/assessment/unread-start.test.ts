@@ -30,3 +30,19 @@ test('an unwritten partition casts doubt on running brokers only if the stopped 
   await run('recover', '--yes', ...deadHost)
   expect(await asks(...deadHost)).toBe(true)
 })
+
+test.each([
+  ['gone', false],
+  ['emptied', false],
+  ['intact', true],
+])('the stopped disk of an unwritten partition is asked about first, and is %s', async (disks, isAskedNext) => {
+  const state = { leader: 1, isr: [1, 2], elr: [], lastKnownElr: [] }
+  const { run, json } = await onePartition({ 1: logTo(0, {}), 2: logTo(0, {}), 3: logTo(0, {}) }, { state })
+  const questions = async () =>
+    (await json('status')).steps.flatMap((step: { state: string; question?: string }) =>
+      step.state === 'ready' ? (step.question ?? []) : [],
+    )
+  expect(await questions()).toEqual(['down'])
+  await run('declare', '--broker', '3', '--disks', disks)
+  expect((await questions()).includes('returned')).toBe(isAskedNext)
+})

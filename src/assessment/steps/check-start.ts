@@ -115,7 +115,7 @@ function isUnreadHolder(replica: Replica): boolean {
  */
 export function possiblyEmptiedBrokers(world: World, partition: Partition): number[] {
   const { state, replicas, isDoubtful } = partition
-  if (!isDoubtful || isLeftToDiskReads(world, partition)) return []
+  if (!isDoubtful || isLeftToStoppedDisks(partition, (id) => world.hosts.get(id)?.isAssumedRead === true)) return []
   const suspects = replicas.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
   // The question also matters if a stopped broker's disk was read, and has records that one of these brokers lacks.
   const holdsMore = (holder: Replica): boolean =>
@@ -127,17 +127,15 @@ export function possiblyEmptiedBrokers(world: World, partition: Partition): numb
 }
 
 /**
- * Whether a partition shows no record at all, and earlier steps of the forecast read every disk that may have one.
+ * Whether a partition shows no record at all, and another step settles each stopped disk that may have one.
  *
  * Nearly every cluster has unwritten partitions, which look emptied. Example: broker 1 serves an empty log, and broker 2
- * is down. If the disk of broker 2 has an empty log too, no one need vouch for broker 1. If it has records, or cannot be
- * read, the next assessment asks, and broker 2 may not start before the answer.
+ * is down. If the disk of broker 2 is lost or has an empty log too, no one need vouch for broker 1. If it has records,
+ * or cannot be read, the next assessment asks, and broker 2 may not start before the answer.
  */
-function isLeftToDiskReads({ hosts }: World, { replicas }: Partition): boolean {
+export function isLeftToStoppedDisks({ replicas }: Partition, isSettledByStep: (broker: number) => boolean): boolean {
   return replicas.every((replica) =>
-    isUnreadHolder(replica)
-      ? hosts.get(replica.broker)?.isAssumedRead === true
-      : (replica.held?.logEndOffset ?? 0) === 0,
+    isUnreadHolder(replica) ? isSettledByStep(replica.broker) : (replica.held?.logEndOffset ?? 0) === 0,
   )
 }
 

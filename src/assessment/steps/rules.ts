@@ -3,7 +3,13 @@ import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { addTo } from '../../lib/groups.js'
 import { unreadLogsOf } from './at-stake.js'
 import { startBroker, stopBrokerThatEndangersRecords } from './broker-rules.js'
-import { brokersToStop, findActiveAlarm, possiblyEmptiedBrokers, uncleanElectionTopics } from './check-start.js'
+import {
+  brokersToStop,
+  findActiveAlarm,
+  isLeftToStoppedDisks,
+  possiblyEmptiedBrokers,
+  uncleanElectionTopics,
+} from './check-start.js'
 import { pendingLogCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
 import { isOnlyDamage } from './damaged-records.js'
@@ -173,8 +179,14 @@ function declare(world: World): ProposedStep[] {
     },
     partitions,
   })
+  const down = neededDownOrFencedBrokers(world).filter(
+    ({ id, state, disks }) => state === 'down' && disks.pending.length === 0 && !settled.has(`declare-${id}-down`),
+  )
+  // A question about a stopped disk, or the reading of its mount, comes first and may settle the doubt.
+  const isSettledFirst = (broker: number): boolean =>
+    down.some(({ id }) => id === broker) || (hosts.get(broker)?.disks.unreadMounts.length ?? 0) > 0
   const doubted = new Map<number, ProposedStep['partitions'][number][]>()
-  for (const partition of partitionsByRisk(world).doubtful)
+  for (const partition of partitionsByRisk(world).doubtful.filter((one) => !isLeftToStoppedDisks(one, isSettledFirst)))
     for (const broker of possiblyEmptiedBrokers(world, partition)) addTo(doubted, broker, partition.state)
   for (const { code, broker, partitions } of reading.alarms) {
     if (code === 'allLogsEmpty' && broker !== null && !declared.explained.has(broker))
@@ -187,9 +199,6 @@ function declare(world: World): ProposedStep[] {
     partitionsByRisk(world)
       .offline.filter(({ state }) => state.offlineReplicas.includes(broker))
       .map(({ state }) => state)
-  const down = neededDownOrFencedBrokers(world).filter(
-    ({ id, state, disks }) => state === 'down' && disks.pending.length === 0 && !settled.has(`declare-${id}-down`),
-  )
   const directories = [...hosts.values()]
     .filter(({ state, disks }) => state === 'up' || disks.isAsLastRead)
     .flatMap(({ id, failedDirs, disks }) =>

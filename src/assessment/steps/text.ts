@@ -280,7 +280,7 @@ function declareWords(
         reason:
           partitions.length === 0
             ? 'The cluster contradicts the last declaration.'
-            : `Its logs of ${names} have no record from before the outage, so a disk may have been replaced.`,
+            : `Its logs of ${names} have no record from before the outage. Either none was written, or a disk was replaced.`,
       }
     case 'copy':
       return {
