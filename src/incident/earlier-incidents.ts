@@ -28,6 +28,7 @@ export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<
     unreadBrokers: finished.unreadBrokers.filter(isStillAway),
     ...(finished.truncatedBrokers && { truncatedBrokers: finished.truncatedBrokers.filter(isStillAway) }),
     ...(finished.looks && { looks: finished.looks.filter(({ broker }) => isStillAway(broker)) }),
+    ...(finished.transactions && { transactions: finished.transactions }),
     ...(voters && { voters }),
     ...(ranAfter && { ranAfter }),
     ...(isUncleanOffByDefault && { isUncleanOffByDefault }),

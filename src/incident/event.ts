@@ -19,6 +19,7 @@ import type {
   ReplicaCheck,
   StepResult,
   StepSummary,
+  TransactionFinding,
   WatchedPartition,
 } from './record.js'
 
@@ -160,6 +161,11 @@ export type IncidentEvent = { readonly at: Date } & (
     }
   /** The leaders of these partitions no longer serve their deleted records. */
   | { readonly type: 'deletedAgain'; readonly partitions: readonly TopicPartition[] }
+  | {
+      readonly type: 'transactionsChecked'
+      readonly partitions: readonly TopicPartition[]
+      readonly findings: readonly TransactionFinding[]
+    }
   | { readonly type: 'groupsRead'; readonly reading: GroupsReading }
   /** Recorded before the offsets are committed, and again with `isDone`. */
   | { readonly type: 'groupMoves'; readonly moves: readonly GroupMove[]; readonly isDone: boolean }

@@ -7,16 +7,27 @@ import { type IncidentTotals, knownLossesOf, lostWithoutConsent, totalsOf } from
 /**
  * What an incident has come to. The first kind that applies counts.
  * - failed: records are gone that no one gave up, or a replay has replaced newer values.
+ * - blocked: a transaction that no coordinator will end stops read_committed consumers.
  * - lost: records are gone that the operator gave up, or a partition has lost its whole log.
  * - differs: in-sync replicas have different records.
  * - unknown: a replica that may have held more records was not read.
  * - replayOwed: saved records are not in their topics.
+ * - servesAborted: a leader may serve records of an aborted transaction.
  * - servesDeleted: a leader serves records that had been deleted.
  * - leftOut: old records are not in their topics, because they seem to have been deleted, or have expired.
  * - recovered: the leaders have every record that was seen.
  */
 export type OutcomeKind =
-  'failed' | 'lost' | 'differs' | 'unknown' | 'replayOwed' | 'servesDeleted' | 'leftOut' | 'recovered'
+  | 'failed'
+  | 'blocked'
+  | 'lost'
+  | 'differs'
+  | 'unknown'
+  | 'replayOwed'
+  | 'servesAborted'
+  | 'servesDeleted'
+  | 'leftOut'
+  | 'recovered'
 
 /** The result of one incident. Every command and screen displays it, and looking never changes it. */
 export interface Outcome {
@@ -24,7 +35,7 @@ export interface Outcome {
   /** Null: steps are left, so the result is only that so far. */
   readonly finishedAt: Date | null
   readonly totals: IncidentTotals
-  /** Whether `recover` fails for it. A loss that cannot be repaired fails one run, and an overwritten value every run. */
+  /** Whether `recover` fails for it. A loss that cannot be repaired fails one run, and what can be repaired every run. */
   readonly failsRecover: boolean
 }
 
@@ -33,12 +44,15 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
   const hasLoss = lostWithoutConsent(totals).length > 0
   // No run can check offsets that Kafka has cleaned, so they must not fail every later run.
   const isOverwritten = partitions.some((one) => one.overwritten || (one.maybeOverwritten && isRecent(progress, now)))
+  const transactions = new Set(totals.transactions?.map(({ kind }) => kind))
   const applies: readonly (readonly [OutcomeKind, boolean])[] = [
     ['failed', hasLoss || isOverwritten],
+    ['blocked', transactions.has('open')],
     ['lost', lostEntirely.length > 0 || partitions.some(({ givenUp }) => givenUp !== undefined)],
     ['differs', totals.differing !== undefined],
-    ['unknown', totals.unknown > 0 || totals.mayDiffer !== undefined],
+    ['unknown', totals.unknown > 0 || totals.mayDiffer !== undefined || transactions.has('unread')],
     ['replayOwed', partitions.some(({ unreplayed }) => unreplayed !== undefined)],
+    ['servesAborted', transactions.has('merged')],
     ['servesDeleted', totals.servedAgain !== undefined],
     ['leftOut', totals.ofUnknownBranch !== undefined || partitions.some(({ deleted, expired }) => deleted ?? expired)],
   ]
@@ -46,7 +60,10 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
     kind: applies.find(([, isTrue]) => isTrue)?.[0] ?? 'recovered',
     finishedAt: progress.finishedAt,
     totals,
-    failsRecover: isOverwritten || (hasLoss && progress.hasUnreportedLoss === true),
+    failsRecover:
+      isOverwritten ||
+      (transactions.has('open') && isRecent(progress, now)) ||
+      (hasLoss && progress.hasUnreportedLoss === true),
   }
 }
 

@@ -251,6 +251,18 @@ const progressFields = {
   settings: z.array(z.object({ topic: z.string(), before: z.boolean().nullable() })),
   isUncleanOffByDefault: flag,
   isBlackout: flag,
+  transactions: z
+    .object({
+      checkedAt: date,
+      findings: z.array(
+        z.object({
+          ...topicPartition,
+          kind: z.enum(['open', 'merged', 'ending', 'unread']),
+          offset: z.int().nullable(),
+        }),
+      ),
+    })
+    .exactOptional(),
   ledAgain: z.array(z.object({ at: date, partitions: z.array(z.string()), wasAcknowledgedRead: flag })).exactOptional(),
   voters: z.array(voter).exactOptional(),
   holds: z.array(hold).exactOptional(),

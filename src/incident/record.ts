@@ -70,6 +70,8 @@ export interface Progress {
     /** As in `WatchedPartition`, for each of their outages. */
     readonly wasAcknowledgedRead?: true
   }[]
+  /** What the last check for lost transaction markers has left. Absent: there was none. See transaction-checks.ts. */
+  readonly transactions?: { readonly checkedAt: Date; readonly findings: readonly TransactionFinding[] }
   /** The voters of the controller quorum. Absent: unknown, or ZooKeeper mode. */
   readonly voters?: readonly Voter[]
   /** The protective stops that were advised. Absent: none. */
@@ -273,6 +275,19 @@ export interface ReplicaDifference {
   readonly broker: number
   readonly from: number
   readonly to: number
+}
+
+/** A transaction that has lost its end marker, or may have. */
+export interface TransactionFinding extends TopicPartition {
+  /**
+   * - open: no coordinator will end it, so it blocks read_committed consumers.
+   * - merged: it has become a part of its producer's next transaction.
+   * - ending: it is still open, and its coordinator may end it. That is normal, and is only checked again.
+   * - unread: the partition could not be checked.
+   */
+  readonly kind: 'open' | 'merged' | 'ending' | 'unread'
+  /** Its first offset that was read. Null: unknown. */
+  readonly offset: number | null
 }
 
 /** What one salvage holds of a partition. */

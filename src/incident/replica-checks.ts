@@ -7,7 +7,14 @@ import { commonRanges } from '../kafka/replication/ranges.js'
 import { epochsKnownFrom } from '../kafka/replication/truncation.js'
 import { NONE } from '../lib/shared-lists.js'
 import { rangesOf } from './log-ranges.js'
-import type { Progress, ReplicaCheck, ReplicaDifference, ServedAgain, WatchedPartition } from './record.js'
+import type {
+  Progress,
+  ReplicaCheck,
+  ReplicaDifference,
+  ServedAgain,
+  TransactionFinding,
+  WatchedPartition,
+} from './record.js'
 
 // Kafka calls a replica in sync by its end offset alone. After a recovery, the batches show whether it has the same records.
 
@@ -132,9 +139,12 @@ export interface ReplicaFindings {
   readonly mayDiffer?: readonly TopicPartition[]
   /** Partitions whose leaders serve deleted records again. */
   readonly servedAgain?: readonly (TopicPartition & ServedAgain)[]
+  /** Transactions that have lost their end marker, and partitions that could not be checked for those. */
+  readonly transactions?: readonly TransactionFinding[]
 }
 
-export function replicaFindingsOf({ partitions }: Progress): ReplicaFindings {
+export function replicaFindingsOf({ partitions, transactions: checked }: Progress): ReplicaFindings {
+  const transactions = checked?.findings.filter(({ kind }) => kind !== 'ending') ?? NONE
   const agreeing = partitions.filter((one) => one.check?.differences.length === 0 && !isInDoubt(one)).length
   const differing = partitions.flatMap(
     ({ topic, partition, check }) => check?.differences.map((one) => ({ topic, partition, ...one })) ?? [],
@@ -147,6 +157,7 @@ export function replicaFindingsOf({ partitions }: Progress): ReplicaFindings {
     ...(agreeing > 0 && { agreeing }),
     ...(differing.length > 0 && { differing }),
     ...(mayDiffer.length > 0 && { mayDiffer }),
+    ...(transactions.length > 0 && { transactions }),
     ...(servedAgain.length > 0 && { servedAgain }),
   }
 }

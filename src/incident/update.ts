@@ -35,6 +35,7 @@ import type { Incident, Progress, StepSummary } from './record.js'
 import { withReplay } from './replays.js'
 import { mergePlacements } from './seen-placements.js'
 import { withoutRefutedLosses } from './stray-logs.js'
+import { withTransactionFindings } from './transaction-checks.js'
 
 /** How often the time at which a step was asked for is renewed: each renewal is a write. ms */
 const RENEW_ASKED_MS = 600_000
@@ -133,6 +134,8 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return withProgress({
         partitions: changed(progress, event.partitions, ({ servedAgain: _, ...watched }) => watched),
       })
+    case 'transactionsChecked':
+      return { remembered, progress: withTransactionFindings(progress, event.partitions, event.findings, event.at) }
     case 'groupsRead':
       return { remembered, progress: observeGroups(progress, event.reading) }
     case 'groupMoves':

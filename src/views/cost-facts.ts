@@ -7,7 +7,7 @@ import { groupBy } from '../lib/groups.js'
 import { brokerList, count, counted, offsetsText, utcText } from '../lib/text/wording.js'
 import { consumerFacts } from './consumers.js'
 import type { Fact } from './document.js'
-import { agreementFacts, differenceFacts, servedAgainFacts } from './replica-findings.js'
+import { agreementFacts, differenceFacts, servedAgainFacts, transactionFacts } from './replica-findings.js'
 
 // The statements about an incident's cost, which the summary and the state of the cluster share.
 
@@ -38,6 +38,7 @@ export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
       : [
           ...lossFacts(totals),
           ...differenceFacts(totals),
+          ...transactionFacts(totals),
           ...servedAgainFacts(totals),
           ...leftOutFacts(totals),
           ...(doubts.length > 0 ? acknowledgedFacts(totals) : []),
@@ -80,6 +81,7 @@ export function costFacts(totals: IncidentTotals): Fact[] {
     ['Replayed', replayedText(totals)],
     ...lossFacts(totals),
     ...differenceFacts(totals),
+    ...transactionFacts(totals),
     ...servedAgainFacts(totals),
     ...leftOutFacts(totals),
     ...agreementFacts(totals),

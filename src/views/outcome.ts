@@ -12,10 +12,12 @@ export function shownOutcomeLines(assessment: Assessment): string[] {
 /** What "all is well" has to leave out, the gravest first. */
 const EXCEPTIONS: readonly (readonly [OutcomeKind, string])[] = [
   ['failed', ' apart from that loss'],
+  ['blocked', ' apart from those consumers'],
   ['lost', ' apart from that loss'],
   ['differs', ' apart from that difference'],
   ['unknown', ' apart from that doubt'],
   ['replayOwed', ' apart from those saved records'],
+  ['servesAborted', ' apart from those transactions'],
   ['servesDeleted', ' apart from those deleted records'],
   ['leftOut', ' apart from those old records'],
 ]

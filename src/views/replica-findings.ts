@@ -1,5 +1,6 @@
 import type { ReplicaFindings } from '../incident/replica-checks.js'
 import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
+import { groupBy } from '../lib/groups.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { Fact } from './document.js'
 
@@ -43,4 +44,27 @@ export function agreementFacts({ agreeing }: ReplicaFindings): Fact[] {
   return agreeing === undefined
     ? []
     : [['Checked', `the in-sync replicas of ${counted(agreeing, 'partition')} agree in the batches that were sampled`]]
+}
+
+export function transactionFacts({ transactions = [] }: ReplicaFindings): Fact[] {
+  return [...groupBy(transactions, ({ kind }) => kind)].map(([kind, some]): Fact => {
+    const where = listed(some, (one) => `${partitionName(one)} at offset ${one.offset}`)
+    if (kind === 'open')
+      return [
+        'BLOCKED',
+        `read_committed consumers stop in ${where}, where a transaction has lost its end marker. Before its producer goes on, run the abort command that recover prints, and then recover again`,
+        'danger',
+      ]
+    if (kind === 'merged')
+      return [
+        'Transactions',
+        `aborted records may be visible, or committed ones hidden, in ${where}. A transaction has lost its end marker there, and has ended like the next one of its producer. Check those records in the application`,
+        'warning',
+      ]
+    return [
+      'Unknown',
+      `the transactions of ${someNames(some)} could not be checked for lost end markers. After a minute, status tries again`,
+      'unknown',
+    ]
+  })
 }

@@ -30,7 +30,10 @@ export const CROSSING_TESTS: Readonly<Record<string, readonly string[]>> = {
   ],
   'src/incident/': [
     ...below('cli', 'emptied-leader state-folder'),
-    ...below('real-brokers', 'emptied-leader guided/ hosts/unclean-election log-dirs log-start-recover'),
+    ...below(
+      'real-brokers',
+      'emptied-leader guided/ hosts/unclean-election log-dirs log-start-recover transaction-markers',
+    ),
     'robot/',
   ],
   'src/assessment/': [

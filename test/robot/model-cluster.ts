@@ -22,6 +22,7 @@ import type { ApiError } from '../../src/simulator/model/errors.js'
 import type { SimulatedPartition } from '../../src/simulator/model/partition.js'
 import { isReassigning } from '../../src/simulator/model/registration.js'
 import { epochOfLogStart, type ReplicaLog as SimulatedLog } from '../../src/simulator/model/replica-log.js'
+import { NO_BATCHES } from '../kafka/cluster/no-batches.js'
 import { notRead, replicaLog } from '../recovery/scenario-evidence.js'
 import type { BeforeRequest } from './program.js'
 import type { World } from './world.js'
@@ -200,7 +201,8 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
     }),
     commitOffsets: unused,
     transactions: unused,
-    transactionalTopics: unused,
+    transactionalTopics: async () => new Map(),
+    records: NO_BATCHES,
     permissions: unused,
     writingTarget: unused,
   }

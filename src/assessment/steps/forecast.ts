@@ -287,6 +287,7 @@ function partitionsGoingOffline(world: World, broker: number): Partition[] {
           isExact: false,
           tear: null,
           passedByRetention: null,
+          leftBehind: null,
           source: null,
           isRefilled: false,
           isSuspect: false,

@@ -2,11 +2,12 @@ import { hangingTransactions } from '../../assessment/consumers/hanging-transact
 import { openTransactionLines } from '../../assessment/consumers/impact-lines.js'
 import { mayLackRecords } from '../../incident/ledger.js'
 import { isRecent } from '../../incident/lifecycle.js'
-import { INTERNAL_TOPICS } from '../../kafka/cluster/snapshot.js'
+import { replicaFindingsOf } from '../../incident/replica-checks.js'
+import { INTERNAL_TOPICS, partitionName, partitionNamed } from '../../kafka/cluster/snapshot.js'
 import type { SessionRead } from './session.js'
 
 /**
- * Warns of the transactions whose end a truncation of this incident has removed, each with the command that aborts it.
+ * Warns of the transactions that have lost their end marker in this incident, each with the command that aborts it.
  * They block read_committed consumers for good, also in a partition that is never replayed.
  */
 export async function truncatedTransactionLines(
@@ -14,11 +15,13 @@ export async function truncatedTransactionLines(
   all: boolean,
 ): Promise<string[]> {
   const { progress } = assessment.incident
+  const blocked = replicaFindingsOf(progress).transactions?.filter(({ kind }) => kind === 'open') ?? []
   const truncated = progress.partitions.filter(
     (watched) => mayLackRecords(watched) && !INTERNAL_TOPICS.has(watched.topic),
   )
-  if (connected === null || truncated.length === 0 || !isRecent(progress, assessment.reading.snapshot.readAt)) return []
-  const hanging = await hangingTransactions(connected.cluster, truncated).catch(() => null)
+  const affected = [...new Set([...blocked, ...truncated].map(partitionName))].map(partitionNamed)
+  if (connected === null || affected.length === 0 || !isRecent(progress, assessment.reading.snapshot.readAt)) return []
+  const hanging = await hangingTransactions(connected.cluster, affected).catch(() => null)
   if (hanging === null) return ['warning: the truncated partitions could not be checked for open transactions']
   if (hanging.length === 0) return []
   return [

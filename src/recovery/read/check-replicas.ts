@@ -13,8 +13,9 @@ import { byPartition, findPartition } from '../../kafka/cluster/partition-map.js
 import type { EpochStretch } from '../../kafka/cluster/record-epoch-search.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
+import { checkTransactions, type TransactionsCluster } from './check-transactions.js'
 
-export type CheckedCluster = Pick<Cluster, 'readReplicaLogs' | 'leaderStarts' | 'directories' | 'records'>
+export type CheckedCluster = TransactionsCluster & Pick<Cluster, 'leaderStarts'>
 
 /** Once no step is left, checks what the replicas of the affected partitions serve, and records that. It sends no write. */
 export async function withCheckedReplicas(
@@ -25,7 +26,9 @@ export async function withCheckedReplicas(
 ): Promise<Assessment> {
   const { steps, reading, incident } = assessment
   if (steps.length > 0 || !reading.isLive || !isRecent(incident.progress, reading.snapshot.readAt)) return assessment
-  const checks = [compareReplicas, findRepeatedDeletions].map((check) => check(cluster, assessment, durationMs))
+  const checks = [compareReplicas, findRepeatedDeletions, checkTransactions].map((check) =>
+    check(cluster, assessment, durationMs),
+  )
   const events = (await Promise.all(checks)).flat()
   if (events.length === 0) return assessment
   // If this cannot be stored, the next reading checks again.

@@ -96,7 +96,8 @@ export async function followCommands(terminal: Terminal, recover: string, isUnat
     }
     const ran = await runCommand(terminal, command)
     for (const abort of new Set(commandsIn(ran.text, 'kafka-transactions.sh'))) await runCommand(terminal, abort)
-    if (/^No step is left/m.test(ran.text) && command.includes(' recover ')) return ran
+    if (/^No step is left/m.test(ran.text) && command.includes(' recover '))
+      return /^BLOCKED:/m.test(ran.text) ? runCommand(terminal, command) : ran
     const ending = `${command} ${lastStep(ran.text).split('\n')[0]} ${lastWords(ran.text)}`
     endings.push(ending)
     const next = (await nextCommand(terminal.desk.person, ran.text)) ?? (ran.exitCode === 0 ? recover : null)

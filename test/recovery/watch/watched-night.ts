@@ -15,6 +15,7 @@ import type { Watcher } from '../../../src/kafka/cluster/watcher.js'
 import type { Watch, WatchSources } from '../../../src/recovery/watch/watch.js'
 import { watchOn } from '../../console/steps-on.js'
 import { VirtualClock } from '../../election/apply/virtual-clock.js'
+import { NO_BATCHES } from '../../kafka/cluster/no-batches.js'
 import { notRead, replicaLog } from '../scenario-evidence.js'
 
 export interface NightPartition {
@@ -189,6 +190,9 @@ export class WatchedNight {
       const brokersUp = new Set(brokers.flatMap(({ id, state }) => (state === 'up' ? [id] : [])))
       return { found: partitions, missing: [], clusterId, brokersUp }
     },
+    records: NO_BATCHES,
+    transactionalTopics: async () => new Map(),
+    transactions: () => Promise.reject(new Error('no topic is transactional')),
     leaderStarts: async (partitions: readonly PartitionState[]) => {
       const starts = new PartitionMap<LogStart>()
       for (const state of partitions) {

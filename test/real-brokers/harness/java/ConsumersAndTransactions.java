@@ -14,6 +14,8 @@ import org.apache.kafka.common.TopicPartition;
  * consume SERVERS GROUP TOPIC COUNT ISOLATION   reads so many records of partition 0, commits, and prints the offset of the first
  * begin SERVERS TRANSACTIONAL_ID TOPIC   writes one record in a transaction and leaves that open
  * commit   ends it
+ * abort   aborts it
+ * next TOPIC   writes one record in the next transaction of that producer
  */
 public final class ConsumersAndTransactions {
     private static KafkaProducer<String, String> producer;
@@ -25,6 +27,11 @@ public final class ConsumersAndTransactions {
             switch (words[0]) {
                 case "consume" -> System.out.println(consume(words));
                 case "begin" -> System.out.println(begin(words));
+                case "abort" -> {
+                    producer.abortTransaction();
+                    System.out.println("aborted");
+                }
+                case "next" -> System.out.println(next(words[1]));
                 default -> {
                     producer.commitTransaction();
                     System.out.println("committed");
@@ -67,7 +74,11 @@ public final class ConsumersAndTransactions {
         properties.put("value.serializer", "org.apache.kafka.common.serialization.StringSerializer");
         producer = new KafkaProducer<>(properties);
         producer.initTransactions();
+        return next(words[3]);
+    }
+
+    private static String next(String topic) throws Exception {
         producer.beginTransaction();
-        return "offset " + producer.send(new ProducerRecord<>(words[3], 0, "key", "in a transaction")).get().offset();
+        return "offset " + producer.send(new ProducerRecord<>(topic, 0, "key", "in a transaction")).get().offset();
     }
 }
