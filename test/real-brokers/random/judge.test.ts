@@ -62,10 +62,10 @@ const TESTIMONY: Testimony = {
 
 type Change = Partial<PartitionEvidence & Evidence & Testimony>
 
-function verdictWith(change: Change): Verdict {
+function verdictWith(change: Change, before?: Testimony): Verdict {
   const partitions = [{ ...PARTITION, ...change }]
   const evidence = { partitions, offlineAtFirst: ['orders-0'], emptiedBrokers: [], clientFailure: null, takenAt: NOW }
-  return judge({ ...evidence, ...change }, { ...TESTIMONY, ...change })
+  return judge({ ...evidence, ...change }, { ...TESTIMONY, ...change }, before)
 }
 
 const UNREPLAYED: Change = { atLast: replicas(ELECTED, ELECTED), seen: [...OLD, ...ELECTED], served: [0, 1, 2, 3, 6] }
@@ -171,4 +171,11 @@ test('a log holds a transactional record only with its commit marker', () => {
     producerId: kind === 'plain' ? 'other' : 'client',
   }))
   expect(committedValues(records).sort()).toEqual([0, 4, 5])
+})
+
+test('the loss of a disk in the previous outage may be repeated, but not blamed for another partition', () => {
+  const lossIn = (name: string) => `Unknown: ${name} may have lost its newest records when broker 2 lost its disk.`
+  const before = { ...TESTIMONY, incidentShow: lossIn('orders-0') }
+  const faults = ['orders-0', 'orders-1'].map((name) => verdictWith({ shown: lossIn(name) }, before).quiet.length)
+  expect(faults).toEqual([0, 1])
 })

@@ -14,18 +14,24 @@ interface Case extends Evidence, Testimony {
   readonly summary: PrintedSummary | null
   /** That of `incident show`. */
   readonly postMortem: PrintedSummary | null
+  /** The post-mortem of the previous outage. It was judged with that one, and stays true. */
+  readonly saidBefore: string
 }
 
 type Faults = (string | false | null)[]
 
-/** Compares what the operator has seen with what has happened. README.md explains the rules. */
-export function judge(evidence: Evidence, testimony: Testimony): Verdict {
+/** Compares what the operator has seen with what has happened. README.md explains the rules. `before` is the previous outage. */
+export function judge(evidence: Evidence, testimony: Testimony, before?: Testimony): Verdict {
+  // If the program could not read this outage at all, `incident show` still has the previous one, with its date.
+  const isOfPrevious =
+    testimony.stuck !== null && before !== undefined && beginningIn(before) === beginningIn(testimony)
   const trial: Case = {
     ...evidence,
     ...testimony,
     fates: evidence.partitions.map((partition) => fatesOf(partition, evidence.takenAt, testimony.stuck === null)),
     summary: readPrintedSummary(testimony.ending),
-    postMortem: readPrintedSummary(testimony.incidentShow),
+    postMortem: isOfPrevious ? null : readPrintedSummary(testimony.incidentShow),
+    saidBefore: unwrapped(before?.incidentShow ?? ''),
   }
   const found = (faults: Faults): string[] => [...new Set(faults.filter((fault) => typeof fault === 'string'))]
   return {
@@ -34,6 +40,10 @@ export function judge(evidence: Evidence, testimony: Testimony): Verdict {
     true: found([dryRunFaults, summaryFaults, exitFaults, statusFaults].flatMap((faultsOf) => faultsOf(trial))),
     quiet: found([...falseAlarms(trial), ...needlessDoubts(trial)]),
   }
+}
+
+function beginningIn({ incidentShow }: Testimony): string | undefined {
+  return /^Began .*/m.exec(incidentShow)?.[0]
 }
 
 function dataFaults({ fates, shown }: Case): Faults {
@@ -174,8 +184,26 @@ const ACCUSATIONS = [
   `whether ${BROKERS} still has its original disks`,
 ].map((pattern) => new RegExp(pattern, 'g'))
 
-function falseAlarms({ shown, emptiedBrokers, fates, postMortem, lastStatus, stuck, clientFailure }: Case): Faults {
-  const accusations = ACCUSATIONS.flatMap((pattern) => [...unwrapped(shown).matchAll(pattern)])
+function falseAlarms({
+  shown,
+  saidBefore,
+  emptiedBrokers,
+  fates,
+  postMortem,
+  lastStatus,
+  stuck,
+  clientFailure,
+}: Case): Faults {
+  // The statement reaches back to the last partition that it names.
+  const isRepeated = ({ 0: words, index, input }: RegExpExecArray): boolean => {
+    const statement = /\S+-\d+ (?:(?!\S-\d)[^.:])*$|\d+ partitions may[^.:]*$/.exec(
+      input.slice(Math.max(0, index - 100), index),
+    )
+    return statement !== null && saidBefore.includes(statement[0] + words)
+  }
+  const accusations = ACCUSATIONS.flatMap((pattern) => [...unwrapped(shown).matchAll(pattern)]).filter(
+    (one) => !isRepeated(one),
+  )
   const isWell = stuck === null && clientFailure === null && sum(fates, (one) => one.gone + one.differing) === 0
   return [
     ...accusations.map(([words, brokers = '']) => {

@@ -28,7 +28,7 @@ test.for(seeds)('incident %s', { timeout: 1_800_000 }, async (seed) => {
   const evidence = join(folder, `${seed}.evidence`)
   if (!INCIDENTS_JUDGE_ONLY) writeFileSync(evidence, serialize(await recover(seed)))
   const recoveries: Recovery[] = deserialize(readFileSync(evidence))
-  const each = recoveries.map((recovery) => judge(recovery.evidence, recovery.testimony))
+  const each = recoveries.map((one, index) => judge(one.evidence, one.testimony, recoveries[index - 1]?.testimony))
   const faultsOf = (aspect: keyof Verdict): string[] =>
     each.flatMap((one, index) => one[aspect].map((fault) => `${index === 0 ? '' : 'second outage: '}${fault}`))
   verdicts.set(seed, {
