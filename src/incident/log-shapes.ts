@@ -3,14 +3,6 @@ import type { PartitionState, TopicConfig } from '../kafka/cluster/snapshot.js'
 import { hasRecordsBeforeEpoch, isTrimmed } from './detectors/held-logs.js'
 import { MIN_EPOCH_OF_EMPTIED_LEADER } from './detectors/led-to-read.js'
 
-/** Whether the log starts at offset 0, and is known to have no record from before this epoch. */
-export function beginsAgain(log: ReplicaLog, leaderEpoch: number): boolean {
-  const [first] = log.epochs
-  return (
-    log.logStartOffset === 0 && (log.logEndOffset === 0 || (first?.startOffset === 0 && first.epoch >= leaderEpoch))
-  )
-}
-
 /** Whether the log may be that of a new disk, which has led from offset 0 since this epoch. The default is the earliest possible. */
 export function mayHaveBegunAgain(
   log: ReplicaLog,

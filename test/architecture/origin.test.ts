@@ -1,0 +1,19 @@
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { parseBelow } from './imports.js'
+
+const sources = parseBelow('src')
+
+test('only the owner of origins imports the signs and shapes of emptied logs', () => {
+  const isPrivate = (path: string) => /^src\/incident\/(origin-signs|log-shapes|unwritten-logs)\./.test(path)
+  const importers = [...sources].filter(([path, { files }]) => !isPrivate(path) && files.some(isPrivate))
+  expect(importers.map(([path]) => path)).toEqual(['src/incident/log-origin.ts'])
+})
+
+test('no step, view or command looks a log up among those that were seen empty', () => {
+  const readers = [...sources.keys()].filter((path) =>
+    /\b(seenEmptyLogLookup|isSurelyEmptied|isTrimmed)\b/.test(readFileSync(path, 'utf8')),
+  )
+  expect(readers).toContain('src/incident/origin-signs.ts')
+  expect(readers.filter((path) => !path.startsWith('src/incident/'))).toEqual([])
+})
