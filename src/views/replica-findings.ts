@@ -58,7 +58,7 @@ export function transactionFacts({ transactions = [] }: ReplicaFindings): Fact[]
     if (kind === 'merged')
       return [
         'Transactions',
-        `aborted records may be visible, or committed ones hidden, in ${where}. A transaction has lost its end marker there, and has ended like the next one of its producer. Check those records in the application`,
+        `aborted records may be visible, or committed ones hidden, in ${where}. A transaction has lost its end marker there, and shares the outcome of its producer's next one. Check those records in the application`,
         'warning',
       ]
     return [

@@ -21,7 +21,12 @@ test.each([
   [ITS_FOLDER, { replayed: 4, saved: 0, salvageMissing: 2, givenUp: 0, onDisk: 4, lost: 0 }],
 ])('each truncated offset has one fate, with the missing folders %o', (missing, expected) => {
   const fates = Object.entries(ledgerOf(watchedPartition('orders'), missing))
-  expect(Object.fromEntries(fates.map(([fate, ranges]) => [fate, offsetsIn(ranges)]))).toEqual(expected)
+  expect(Object.fromEntries(fates.map(([fate, ranges]) => [fate, offsetsIn(ranges)]))).toEqual({
+    deleted: 0,
+    expired: 0,
+    leftBehind: 0,
+    ...expected,
+  })
 })
 
 test('each truncated offset counts in one of two incidents, and is not saved twice', () => {

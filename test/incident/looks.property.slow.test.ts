@@ -2,8 +2,13 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { withSession } from '../../src/cli/tasks/session.js'
+import { watchCluster } from '../../src/kafka/cluster/watcher.js'
+import { monotonicTimers } from '../../src/lib/clock.js'
 import { contentsOf } from '../cli/harness.js'
+import { contextOf } from '../cli/in-process.js'
 import { ACCEPT, logTo, type OnePartition, onePartition, RECOVER } from '../cli/one-partition.js'
+import { watchedUntil, watchOn } from '../console/steps-on.js'
 import { runs } from '../runs.js'
 
 type Act = (night: OnePartition) => Promise<unknown>
@@ -30,7 +35,26 @@ const STORIES: Readonly<Record<string, readonly Act[]>> = {
   'a skipped replay': [gone, command(...RECOVER, '--skip-replay', 't')],
   'an election by hand': [gone, command('elect', '--leader', 't-0=1', '--yes', ...ACCEPT)],
 }
-const LOOKS = [['status'], ['recover', '--dry-run'], ['replicas', 't-0'], ['plan', 't-0'], ['incident', 'show']]
+const LOOKS = [
+  ['status'],
+  ['recover', '--dry-run'],
+  ['replicas', 't-0'],
+  ['plan', 't-0'],
+  ['incident', 'show'],
+  ['console'],
+]
+
+/** Lets the console's watcher assess the cluster and record what it sees, in the state folder of the commands. */
+function openConsole({ server }: OnePartition): Promise<void> {
+  return withSession(contextOf('kafka-recovery', false, [], []), { bootstrapServer: server[1]! }, async (session) => {
+    const { cluster } = (await session.read()).connected!
+    const watcher = watchCluster(cluster, { refreshMs: 200, fullReadMs: 500, clock: monotonicTimers })
+    const live = watchOn({ cluster, watcher, ports: session.ports })
+    await watchedUntil(live)
+    await live.stop()
+    watcher.stop()
+  })
+}
 
 async function resultOf(story: readonly Act[], tail: number, looks: readonly (readonly string[])[][]) {
   const newer = logTo(110, { 0: 0, 5: 100 })
@@ -40,7 +64,8 @@ async function resultOf(story: readonly Act[], tail: number, looks: readonly (re
     // Before the first reading, `incident show` has nothing to show, and says so.
     const isTooEarly = ({ message }: Error) =>
       expect([index, message]).toEqual([0, expect.stringMatching(/^no incident/)])
-    for (const look of looks[index] ?? []) await night.run(...look).catch(isTooEarly)
+    for (const look of looks[index] ?? [])
+      await (look[0] === 'console' ? openConsole(night) : night.run(...look).catch(isTooEarly))
     exits.push(await act(night))
   }
   const { outcome, partitions, totals } = await night.json('incident', 'show')

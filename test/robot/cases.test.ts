@@ -150,7 +150,7 @@ const CASES: Record<string, Case & { readonly steps: string }> = {
       [[1, '/b'], 2],
     ],
     history: [write(5), write(5, 1), stop(2), write(3, 1), kill(1), replace(1), start(1)],
-    steps: 'declare disableUnclean save stop declare wait start elect start restoreUnclean',
+    steps: 'declare declare disableUnclean save stop wait start elect start restoreUnclean',
   },
 }
 

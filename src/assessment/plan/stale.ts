@@ -71,8 +71,7 @@ function changedLogs(
   context: Pick<PlanningContext, 'brokers' | 'strategy'>,
 ): string | null {
   const chosen = planned.designatedLeader
-  const { standing } = planned.evidence
-  const ranking = rankReplicas({ ...(standing && { standing }), ...now }, context)
+  const ranking = rankReplicas(now, context)
   const log = ranking.eligible.find(({ broker }) => broker === chosen)
   if (log === undefined) {
     const reason = ranking.replicas.find(({ broker }) => broker === chosen)?.reason
@@ -83,7 +82,7 @@ function changedLogs(
   const changed = differenceOf(planLog, log)
   if (changed !== null) return changed
   // Measured against the plan, so that a choice by hand is not called stale for what was known when it was made.
-  const order = rankOrder(planned.evidence, context.strategy)
+  const order = rankOrder({ ...now, state: planned.evidence.state }, context.strategy)
   const outrankedThen = new Set(rankedLogs(planned).flatMap((other) => (order(other, planLog) < 0 ? other.broker : [])))
   const better = ranking.replicas
     .filter(outranks(ranking.replicas, chosen))

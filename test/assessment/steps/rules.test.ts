@@ -161,8 +161,8 @@ const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined
   ],
   'an empty log that may be unwritten is asked about before any start': [
     ONE_DIRECTORY_REPLACED,
-    'declare-1 declare-2 start-2',
-    /^Declare whether broker 1 still has its original disks/,
+    'declare-2 declare-1 start-2',
+    /^Declare the state of the disks of broker 2/,
     undefined,
   ],
   'an emptied replica that Kafka may elect is stopped': [
