@@ -12,7 +12,7 @@ import {
   preservedIn,
   savedRangesOf,
 } from './ledger.js'
-import type { Progress, WatchedPartition } from './record.js'
+import { isUntruncated, type Progress, type WatchedPartition } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
 import { isLostEntirely } from './total-losses.js'
@@ -75,6 +75,8 @@ export interface IncidentTotals extends Totals, ReplicaFindings {
   readonly unknown: number
   /** Brokers whose disks were never read: what they truncated when they started is in no total. */
   readonly unreadBrokers: readonly number[]
+  /** The brokers that have stayed down, and whose unread disks would settle a doubt. Absent: steps are left. */
+  readonly disksToRead?: readonly number[]
   /** Absent: steps are left, or no partition is proven to have kept all records that were acknowledged with acks=all. */
   readonly acknowledged?: AcknowledgedRecords
   /** Offsets below a new leader's log start that it may never have had, and how many of them are saved. Absent: none. */
@@ -126,6 +128,9 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
       folders: foldersHolding(entry, ranges),
     }
   })
+  const disksToRead = unreadBrokers.filter(
+    (id) => isUntruncated(progress, id) && progress.brokers.some((one) => one.id === id && one.state === 'down'),
+  )
   const sum = (key: keyof Totals): number => partitions.reduce((total, totals) => total + totals[key], 0)
   return {
     lostEntirely: totalLossesOf(watched, missingFolders),
@@ -138,6 +143,7 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
     ...consumersField(consumerReportOf(progress, missingFolders)),
     ...replicaFindingsOf(progress),
     ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }),
+    ...(progress.finishedAt !== null && { disksToRead }),
     ...(acknowledged && { acknowledged }),
   }
 }

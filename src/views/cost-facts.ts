@@ -31,7 +31,7 @@ export function totalLossLine(losses: readonly TotalLoss[]): string | null {
 
 /** What an outcome leaves wrong or in doubt, one sentence each. While steps are left, those are only the records that are gone. */
 export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
-  const doubts = unknownPartitionTexts(totals).map(unknownFact)
+  const doubts = unknownFacts(unknownPartitionTexts(totals), totals)
   const wrong =
     finishedAt === null
       ? goneFacts(totals)
@@ -60,8 +60,17 @@ export function earlierIncidentLine(outcome: Outcome): string {
   return `From the earlier incident${end}: ${outcomeLines(outcome).join(' ')}`
 }
 
-function unknownFact(text: string): Fact {
-  return ['Unknown', text, 'unknown']
+/** All doubts about losses as one statement, with what would settle them. */
+function unknownFacts(doubts: readonly string[], totals: IncidentTotals): Fact[] {
+  return doubts.length === 0 ? [] : [['Unknown', `${doubts.join('; ')}${settlementText(totals)}`, 'unknown']]
+}
+
+function settlementText({ disksToRead }: IncidentTotals): string {
+  if (disksToRead === undefined) return ''
+  const [broker] = disksToRead
+  return broker === undefined
+    ? '. Only the producers can tell now what they had sent'
+    : `. The ${disksToRead.length === 1 ? 'disk' : 'disks'} of ${brokerList(disksToRead)} would show it: run "declare --broker ${broker} --disks readable --log-dir PATH", and then recover`
 }
 
 /** The truncated records that are not in their topics again, and the values that a replay has replaced. */
@@ -87,7 +96,7 @@ export function costFacts(totals: IncidentTotals): Fact[] {
     ...agreementFacts(totals),
     ...acknowledgedFacts(totals),
     ...lossEffects(losing).map((text): Fact => ['Tiered storage', text.replace(/\.$/, ''), 'danger']),
-    ...[...unknownPartitionTexts(totals), ...unknownExtentTexts(totals)].map(unknownFact),
+    ...unknownFacts([...unknownPartitionTexts(totals), ...unknownExtentTexts(totals)], totals),
     ...consumerFacts(totals.consumers),
   ]
 }

@@ -35,7 +35,7 @@ export function differenceFacts({ differing, mayDiffer }: ReplicaFindings): Fact
   }
   if (mayDiffer !== undefined) {
     const text = `the replicas of ${someNames(mayDiffer)} may hold different records at their oldest offsets, where Kafka does not compare them. Run status once they are all in sync: it compares their batches`
-    facts.push(['Unknown', text, 'unknown'])
+    facts.push(['Not checked', text, 'unknown'])
   }
   return facts
 }
@@ -62,7 +62,7 @@ export function transactionFacts({ transactions = [] }: ReplicaFindings): Fact[]
         'warning',
       ]
     return [
-      'Unknown',
+      'Not checked',
       `the transactions of ${someNames(some)} could not be checked for lost end markers. After a minute, status tries again`,
       'unknown',
     ]

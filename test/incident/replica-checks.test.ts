@@ -121,3 +121,14 @@ test('incident show has the doubt of an election before any command has read the
   await run('status')
   expect(await json('incident', 'show')).toMatchObject({ outcome, partitions })
 })
+
+test('the summary says "Unknown" once, and its advice settles the doubt', async () => {
+  const { simulator, folder, run, text, json } = await onePartition({ 1: logTo(30), 2: logTo(30), 3: logTo(40) })
+  await run('declare', '--broker', '3', '--disks', 'gone')
+  const summary = (await text(...RECOVER)).split('No step is left')[1]!
+  expect(summary.match(/Unknown:/g)).toHaveLength(1)
+  await simulator.writeDisk(3, '/d', join(folder, 'disk'))
+  await run(.../"(declare .*?) PATH"/.exec(summary)![1]!.split(' '), join(folder, 'disk'))
+  await run(...RECOVER)
+  expect(await json('incident', 'show')).toMatchObject({ outcome: 'recovered', totals: { cut: 10, produced: 10 } })
+})

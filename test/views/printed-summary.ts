@@ -99,9 +99,11 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['unknown', `${NAMES} ${MAY_HAVE_LOST}`],
     ['unknown', String.raw`${NUMBER} partitions ${MAY_HAVE_LOST} \(${NAMES}\)`],
     ['notCompared', `(?:the|any other) logs on ${BROKERS} were not compared with the leaders`],
+    ['other', 'nothing shows how many records .* held'],
+  ],
+  'Not checked': [
     ['mayDiffer', `the replicas of ${NAMES} may hold different records .*`],
     ['other', 'the transactions of .* could not be checked .*'],
-    ['other', 'nothing shows how many records .* held'],
   ],
   'REPLICAS DIFFER': [['other', 'Kafka has left truncated records in .*']],
   BLOCKED: [['other', 'read_committed consumers stop in .*']],
@@ -174,7 +176,7 @@ function statementsIn(facts: string): (readonly [key: string, groups: Groups])[]
     if (index % 2 === 1) return []
     const clauses = parts[index + 1]!.trim()
       .replace(/\s+/g, ' ')
-      .split(/(?<=\)); /)
+      .split(label === 'Unknown' ? /(?<!\. .*); / : /(?<=\)); /)
     return clauses.map((clause) => {
       for (const [key, pattern] of FORMS[label] ?? []) {
         // Sentences without a label may follow the full stop.
