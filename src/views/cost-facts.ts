@@ -69,8 +69,8 @@ function settlementText({ disksToRead }: IncidentTotals): string {
   if (disksToRead === undefined) return ''
   const [broker] = disksToRead
   return broker === undefined
-    ? '. Only the producers can tell now what they had sent'
-    : `. The ${disksToRead.length === 1 ? 'disk' : 'disks'} of ${brokerList(disksToRead)} would show it: run "declare --broker ${broker} --disks readable --log-dir PATH", and then recover`
+    ? '. Only the producers can still tell what they had sent'
+    : `. If the ${disksToRead.length === 1 ? 'disk' : 'disks'} of ${brokerList(disksToRead)} can still be read, run "declare --broker ${broker} --disks readable --log-dir PATH", and then recover`
 }
 
 /** The truncated records that are not in their topics again, and the values that a replay has replaced. */

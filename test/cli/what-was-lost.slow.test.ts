@@ -212,7 +212,7 @@ describe('a partition that was never written', () => {
   test.each([
     [CONTROLLERS, [3]],
     // A cluster that has been wiped looks the same to its brokers.
-    [{}, [1, 2, 3]],
+    [{}, [3, 1, 2]],
   ])('raises no question about running brokers where the controllers rule out a wipe (%o)', async (more, asked) => {
     const night = await played(clusterOf(HEALTHY, {}, more))
     await night.simulator.apply({ brokerDown: 3 })

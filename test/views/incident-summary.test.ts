@@ -26,8 +26,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
     'Truncated: at least 20 offsets in 2 partitions, 12 of them saved. Replayed: 8 records.',
     'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
     'Not replayed: 4 saved offsets of orders-0 payments-0 ("salvage produce FOLDER" replays them, or says why not).',
-    'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read, or is damaged.',
-    'Unknown: any other logs on broker 3 were not compared with the leaders.',
+    'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read, or is damaged; any other logs on broker 3 were not compared with the leaders.',
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
   ])

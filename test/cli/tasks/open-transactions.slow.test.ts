@@ -27,7 +27,7 @@ test.for([
   })
   await night.run('declare', '--broker', '1', '--disks', 'gone')
   const { exit, stdout, stderr } = await night.run('recover', '--yes', '--accept', 'betterMissing')
-  expect(exit, stdout).toBe(0)
+  expect(exit, stdout).toBe(isOpen ? 1 : 0)
   expect(stderr).toMatch(
     isOpen ? /kafka-transactions\.sh .* abort --topic output --partition 0 --start-offset 5/ : /^$/,
   )
