@@ -11,7 +11,7 @@ interface Panel {
   readonly footer: string
 }
 
-const ENDINGS = /Recovered|Online, but records are lost|Nothing to recover|No step can help/
+const ENDINGS = /Recovered|Online, but |Nothing to recover|No step can help/
 const DIALOG_KEYS = /enter (confirm|submit|go on)|y confirm/
 
 /** Opens the console, starts Auto whenever the screen offers it, and answers the dialogs, until no step is left. */

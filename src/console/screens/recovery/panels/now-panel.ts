@@ -119,6 +119,12 @@ const TURNS = {
   failed: span('alarm', ' FAILED '),
 }
 
+/** The headings of the outcomes for which `recover` fails. */
+const FAILURES: Partial<Record<OutcomeKind, string>> = {
+  failed: 'Online, but records are lost',
+  blocked: 'Online, but consumers are blocked',
+}
+
 /** Whose turn it is, whichever step the cursor is on. Empty: the steps are not known, or there was nothing to do. */
 function turnOf(data: ConsoleData): Span[] {
   const { stepRun, outage } = data
@@ -126,8 +132,10 @@ function turnOf(data: ConsoleData): Span[] {
   if (stepRun?.state === 'running') return [stepRun.isByHand === true ? TURNS.you : TURNS.program, ' ']
   if (!isCurrent || assessment === null) return []
   const [next] = assessment.steps
-  if (next === undefined && outage?.partitions.length === 0)
-    return endedAs(data) === null ? [] : [endedAs(data) === 'failed' ? TURNS.failed : TURNS.finished, ' ']
+  if (next === undefined && outage?.partitions.length === 0) {
+    const kind = endedAs(data)
+    return kind === null ? [] : [kind in FAILURES ? TURNS.failed : TURNS.finished, ' ']
+  }
   if (stepRun?.state === 'failed') return [TURNS.failed, ' ']
   return [next !== undefined && endsByItself(next) ? TURNS.cluster : TURNS.you, ' ']
 }
@@ -154,9 +162,8 @@ function endingOf(data: ConsoleData, isOnline: boolean): Omit<Explained, 'texts'
   if (!isOnline) return { heading: 'No step can help', tone: 'warning' }
   const kind = endedAs(data)
   if (kind === null) return { heading: 'Nothing to recover', tone: 'ok' }
-  return kind === 'failed'
-    ? { heading: 'Online, but records are lost', tone: 'offline' }
-    : { heading: 'Recovered', tone: 'ok' }
+  const heading = FAILURES[kind]
+  return heading === undefined ? { heading: 'Recovered', tone: 'ok' } : { heading, tone: 'offline' }
 }
 
 function underWay({ title, step, text, lines }: StepRun, data: ConsoleData): Explained {
