@@ -235,6 +235,19 @@ describe('a partition that was never written', () => {
     expect(suspected.some(({ topic }) => topic === 'unused')).toBe(isReplaced)
   })
 
+  test('a disk that was replaced and refilled before the outage casts no doubt on it', async () => {
+    const night = await played(clusterOf(HEALTHY, {}, CONTROLLERS))
+    const { simulator } = night
+    await simulator.apply({ brokerDown: 2 })
+    await simulator.apply({ replaceLogDir: { broker: 2, path: '/a' } })
+    await simulator.apply({ brokerUp: 2 })
+    await untilInSync(night, 1, 2, 3)
+    for (const broker of [3, 1, 2]) await simulator.apply({ brokerDown: broker })
+    for (const broker of [2, 1]) await simulator.apply({ brokerUp: broker })
+    await untilInSync(night, 1, 2)
+    expect(await json(night, 'status')).toMatchObject({ alarms: [], unsureLeaders: [] })
+  })
+
   /** Broker 1 falls out of sync, and is read with a new disk while no one leads. */
   async function withReplacedFollower(): Promise<Played> {
     const night = await played(clusterOf(HEALTHY, {}, CONTROLLERS))

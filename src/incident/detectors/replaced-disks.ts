@@ -31,15 +31,17 @@ export function replacedDisks({ controllers }: Pick<ClusterSnapshot, 'controller
 
 /**
  * Whether the metadata log goes back to when the partition's replicas left the ISR, and shows that none of their
- * brokers has lost a directory. If so, the operator need not be asked about their disks.
+ * brokers has lost a directory since all replicas were last in sync. If so, no one need be asked about their disks.
  */
 export function haveReplicasKeptDisks(state: PartitionState, controllers: ClusterSnapshot['controllers']): boolean {
   const history = controllers?.history
-  const replicas = history?.partitions.get(partitionName(state))?.replicas
+  const { replicas, caughtUpAt } = history?.partitions.get(partitionName(state)) ?? {}
+  const isSettled = ({ at }: Pick<ReplacedDisk, 'at'>): boolean =>
+    caughtUpAt !== undefined && (at === null || at <= caughtUpAt)
   return (
     replicas?.every(({ broker, leftIsrAt }) => {
       const { directories = [], replaced = [] } = history?.brokers.get(broker) ?? {}
-      return directories.length > 0 && replaced.length === 0 && (leftIsrAt !== null || state.isr.includes(broker))
+      return directories.length > 0 && replaced.every(isSettled) && (leftIsrAt !== null || state.isr.includes(broker))
     }) === true
   )
 }

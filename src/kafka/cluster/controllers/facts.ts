@@ -37,6 +37,8 @@ export interface BrokerHistory {
 export interface PartitionHistory {
   /** The present leader, or the last one. Null: unknown. */
   readonly lastLeader: { readonly broker: number; readonly leaderEpoch: number | null } | null
+  /** When a follower last caught up and completed the ISR. Absent: the log does not show that. */
+  readonly caughtUpAt?: Date
   /** In the order of the assignment. */
   readonly replicas: readonly ReplicaHistory[]
 }

@@ -18,6 +18,7 @@ export class ReplayedPartition {
   #removing: readonly number[]
   /** The last leader of a partition that lost it after the snapshot. */
   #ledBy: PartitionHistory['lastLeader'] = null
+  #caughtUpAt: Date | null = null
   #pasts: readonly ReplicaPast[] = NONE
 
   constructor(topic: string, topicId: string, record: RecordData<'Partition'>, directories: readonly string[]) {
@@ -92,6 +93,7 @@ export class ReplayedPartition {
     }
     const isHandedOn = before.leader !== null && typeof leader === 'number' && before.isr.includes(leader)
     if (!isHandedOn) for (const past of this.#pasts) past.isSucceeded = false
+    if (this.isInSync && before.isr.length < replicas.length && keepsLeader) this.#caughtUpAt = at
     this.#settlePasts()
   }
 
@@ -128,6 +130,7 @@ export class ReplayedPartition {
   history(brokers: Brokers): PartitionHistory {
     return {
       lastLeader: this.#lastLeader(),
+      ...(this.#caughtUpAt && { caughtUpAt: this.#caughtUpAt }),
       replicas: this.state.replicas.map((broker, index) => {
         const directory = this.#directories[index]
         const past = this.pastOf(broker)
