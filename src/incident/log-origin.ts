@@ -1,5 +1,5 @@
 import type { PartitionEvidence, ReplicaLog } from '../kafka/cluster/replica-log.js'
-import { hasRole, knownLeader, lastLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
+import { hasRole, knownLeader, lastLeader, type PartitionState, type TopicConfig } from '../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
 import { hasRecordsBeforeEpoch, isTrimmed } from './detectors/held-logs.js'
@@ -169,4 +169,9 @@ export function emptiedAmong(
   return replicas
     .filter(({ log, isRefilled }) => !isEmptyLog(log) && (isRefilled || beganAgain(log, logs)))
     .map(({ log }) => log.broker)
+}
+
+/** Whether a log on a stopped broker's disk has records that no new disk can have got as a leader. */
+export function showsOldRecords(log: ReplicaLog, config: TopicConfig | undefined): boolean {
+  return hasUnknownEpochs(log) || !mayHaveBegunAgain(log, config)
 }

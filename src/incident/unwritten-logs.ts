@@ -1,5 +1,6 @@
 import type { PartitionEvidence, ReplicaLog } from '../kafka/cluster/replica-log.js'
 import { hasRole, lastLeader, type PartitionState } from '../kafka/cluster/snapshot.js'
+import { lastLeaderUpWithEmptyLog } from '../kafka/replication/loss.js'
 import { anyLogHasRecords } from './detectors/all-empty.js'
 import { logReadFromBroker } from './detectors/held-logs.js'
 import type { BrokerDisks } from './disks.js'
@@ -68,5 +69,5 @@ export function isPassedOverWhileUp(
   evidence: PartitionEvidence | undefined,
 ): boolean {
   const isAlone = (state.elr ?? []).every((id) => id === broker)
-  return state.leader === null && logReadFromBroker(broker, evidence)?.logEndOffset === 0 && isAlone
+  return lastLeaderUpWithEmptyLog(state, evidence) === broker && isAlone
 }

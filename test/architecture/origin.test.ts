@@ -10,9 +10,9 @@ test('only the owner of origins imports the signs and shapes of emptied logs', (
   expect(importers.map(([path]) => path)).toEqual(['src/incident/log-origin.ts'])
 })
 
-test('no step, view or command looks a log up among those that were seen empty', () => {
+test('no step, view or command judges a log by its sightings or its first epoch', () => {
   const readers = [...sources.keys()].filter((path) =>
-    /\b(seenEmptyLogLookup|isSurelyEmptied|isTrimmed)\b/.test(readFileSync(path, 'utf8')),
+    /\b(seenEmptyLogLookup|isSurelyEmptied|isTrimmed|MIN_EPOCH_OF_EMPTIED_LEADER)\b/.test(readFileSync(path, 'utf8')),
   )
   expect(readers).toContain('src/incident/origin-signs.ts')
   expect(readers.filter((path) => !path.startsWith('src/incident/'))).toEqual([])

@@ -8,7 +8,7 @@ import {
   type ReplicaLog,
   reportedLog,
 } from '../cluster/replica-log.js'
-import { lastLeader } from '../cluster/snapshot.js'
+import { lastLeader, type PartitionState } from '../cluster/snapshot.js'
 import { type LostRange, within } from './ranges.js'
 import { SharedParts } from './shared-parts.js'
 import { agreement, type EpochHistory, epochAt, epochsKnownFrom, hasUnknownEpochs } from './truncation.js'
@@ -161,10 +161,22 @@ export function markTotalLoss(loss: Loss, leader: ReplicaLog): Loss {
 }
 
 /** It is back and does not lead, and nothing was ever written to any log that there is now: its disk is a new one. Null: no such broker. */
-export function emptiedLastLeader({ state, replicas }: PartitionEvidence): number | null {
+export function emptiedLastLeader(evidence: PartitionEvidence): number | null {
+  const last = lastLeaderUpWithEmptyLog(evidence.state, evidence)
+  return last !== null && evidence.replicas.every((replica) => (reportedLog(replica)?.logEndOffset ?? 0) === 0)
+    ? last
+    : null
+}
+
+/** The last leader of an offline partition, if it runs with a log that ends at offset 0. */
+export function lastLeaderUpWithEmptyLog(
+  state: PartitionState,
+  evidence: PartitionEvidence | undefined,
+): number | null {
   const last = state.leader === null ? lastLeader(state) : null
-  const isBack = replicas.some(({ broker, kind }) => broker === last && kind === 'read')
-  return isBack && replicas.every((replica) => (reportedLog(replica)?.logEndOffset ?? 0) === 0) ? last : null
+  return evidence?.replicas.some((log) => log.broker === last && log.kind === 'read' && log.logEndOffset === 0)
+    ? last
+    : null
 }
 
 /**

@@ -1,10 +1,11 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { mayBeForeignDirectory } from '../../disks/inspection/diagnose.js'
 import { type InspectedLog, inspectedLogsOf } from '../../disks/inspection/inspection.js'
+import { replicaLogFromDisk } from '../../disks/log-dir/stored-log.js'
 import type { Declaration } from '../../incident/detectors/declarations.js'
-import { MIN_EPOCH_OF_EMPTIED_LEADER } from '../../incident/detectors/led-to-read.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
+import { showsOldRecords } from '../../incident/log-origin.js'
 import { faultHidesRecords, isRemediable, type StartFault } from '../../incident/start-faults.js'
 import { isNoBrokerUp, lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { whyLogDirsMayBeWrong } from './doubt-of-place.js'
@@ -77,10 +78,9 @@ function mayBeReplaced({ reading }: Assessment, { inspection }: DiskExamination)
   const offline = new Map(
     reading.snapshot.partitions.flatMap((state) => (state.leader === null ? [[partitionName(state), state]] : [])),
   )
-  const isOld = ({ offsets }: InspectedLog): boolean =>
+  const isOld = ({ topic, folder, offsets }: InspectedLog): boolean =>
     offsets === null ||
-    offsets.logStartOffset > 0 ||
-    (offsets.logEndOffset > 0 && (offsets.epochs[0]?.epoch ?? 0) < MIN_EPOCH_OF_EMPTIED_LEADER)
+    showsOldRecords(replicaLogFromDisk(inspection.broker, folder, offsets), reading.snapshot.topicConfigs.get(topic))
   const ledLast = (log: InspectedLog): boolean => {
     const state = offline.get(partitionName(log))
     return state !== undefined && lastLeader(state) === inspection.broker
