@@ -118,6 +118,17 @@ export function ofThisIncident({ earlier }: WatchedPartition, ranges: readonly L
   return withoutRanges(ranges, earlier?.cut ?? NONE)
 }
 
+/** The offset from which an earlier incident has truncated a stopped replica's log, and has saved it or given it up. */
+export function endOfUnsettled(
+  log: ReplicaLog,
+  watched: WatchedPartition,
+  missingFolders: ReadonlySet<string>,
+): number {
+  if (watched.earlier === undefined) return log.logEndOffset
+  const settled = commonRanges(watched.earlier.cut, securedRangesOf(watched, missingFolders))
+  return Math.max(log.logStartOffset, ...withoutRanges(allRangesOf(log), settled).map(({ to }) => to + 1))
+}
+
 /** The partition after a save. Records of an earlier incident belong to this one once it has had to save them. */
 export function withSalvage(watched: WatchedPartition, folder: string, ranges: readonly LostRange[]): WatchedPartition {
   const { saved, state, earlier } = watched
@@ -134,16 +145,21 @@ export function withTruncated(watched: WatchedPartition, ranges: readonly LostRa
   return { ...watched, cut: mergeRanges(watched.cut.concat(ofThisIncident(watched, ranges))) }
 }
 
-/** The saved offsets that will await a replay if this log leads. */
+/** The further saved offsets that will await a replay if this log leads. */
 export function savedRangesLackedBy(
   leader: ReplicaLog,
   watched: WatchedPartition,
   missingFolders: ReadonlySet<string>,
 ): readonly LostRange[] {
+  return unmatchedIn(leader, uncountedSavesOf(watched, missingFolders))
+}
+
+/** The saved offsets with a leader epoch that no leader is known to lack yet. */
+export function uncountedSavesOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
   const saved = salvagesOf(watched, missingFolders).flatMap(({ ranges }) => ranges)
-  return unmatchedIn(
-    leader,
+  return withoutRanges(
     saved.filter(({ epoch }) => epoch !== null),
+    watched.cut,
   )
 }
 

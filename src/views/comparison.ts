@@ -10,7 +10,7 @@ import type { LostRange } from '../kafka/replication/ranges.js'
 import { partialEpochsText } from '../kafka/replication/truncation.js'
 import { groupBy } from '../lib/groups.js'
 import { bytesText } from '../lib/text/bytes.js'
-import { capitalized, count, utcText } from '../lib/text/wording.js'
+import { capitalized, count, counted, utcText } from '../lib/text/wording.js'
 import { type RecordTimeRead, recordTimeKey } from '../recovery/read/last-record-time.js'
 import { type Document, type Fact, facts, sentences, table } from './document.js'
 import type { Column } from './layout/columns.js'
@@ -109,6 +109,9 @@ export function replicaWarnings({ broker, read, reason, log, onDisk, history }: 
   return [
     isDown ? null : reason,
     onDisk === null ? null : `the log of broker ${broker} was read from its disk, and cannot be elected`,
+    onDisk?.settledOffsets
+      ? `the last ${counted(onDisk.settledOffsets, 'offset')} on that disk belong to an earlier incident, and are left out`
+      : null,
     onDisk?.isWhole === false ? `broker ${broker} may have held more: ${NOT_WHOLE}` : null,
     history === null ? null : replacedDiskText(history),
     log === null ? null : partialEpochsText(log),

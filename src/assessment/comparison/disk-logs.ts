@@ -1,8 +1,15 @@
 import { brokerDisksLookup } from '../../incident/disks.js'
+import { endOfUnsettled } from '../../incident/ledger.js'
 import { isDiskUnchangedSinceRead, mayHaveRunSinceRead } from '../../incident/outdated-reads.js'
 import type { Incident, WatchedPartition } from '../../incident/record.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
-import type { LogOnDisk, PartitionEvidence, ReplicaNotRead, ReplicaRead } from '../../kafka/cluster/replica-log.js'
+import {
+  type LogOnDisk,
+  logTruncatedTo,
+  type PartitionEvidence,
+  type ReplicaNotRead,
+  type ReplicaRead,
+} from '../../kafka/cluster/replica-log.js'
 import { type ClusterSnapshot, hasRole, type PartitionState, sameTopic } from '../../kafka/cluster/snapshot.js'
 
 /** Adds the logs on unavailable replicas' disks to freshly read evidence. The same object if there are none. */
@@ -11,7 +18,11 @@ export type DiskLogs = (evidence: PartitionEvidence) => PartitionEvidence
 export const NO_DISK_LOGS: DiskLogs = (evidence) => evidence
 
 /** The logs that the incident record holds of stopped brokers' disks, as far as they still describe those disks. */
-export function diskLogsIn(incident: Incident, snapshot: Pick<ClusterSnapshot, 'controllers'>): DiskLogs {
+export function diskLogsIn(
+  incident: Incident,
+  snapshot: Pick<ClusterSnapshot, 'controllers'>,
+  missingFolders: ReadonlySet<string>,
+): DiskLogs {
   const { progress } = incident
   if (progress.disks.length === 0) return NO_DISK_LOGS
   const disks = brokerDisksLookup(incident)
@@ -38,7 +49,12 @@ export function diskLogsIn(incident: Incident, snapshot: Pick<ClusterSnapshot, '
     const mayBeNew = hasRole(broker, state) && !withRecords.has(broker)
     // No broker loads a readable disk, so all that can be saved from it counts.
     const log = (fate === 'readable' ? seen.salvageable : undefined) ?? seen.log
-    return { log, isWhole: seen.isDamaged !== true && !mayBeNew && !known.unknownOn.includes(broker) }
+    const end = endOfUnsettled(log, known, missingFolders)
+    return {
+      log: logTruncatedTo(log, end),
+      ...(end < log.logEndOffset && { settledOffsets: log.logEndOffset - end }),
+      isWhole: seen.isDamaged !== true && !mayBeNew && !known.unknownOn.includes(broker),
+    }
   }
   return (evidence) => {
     const { state } = evidence

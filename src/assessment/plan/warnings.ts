@@ -6,6 +6,7 @@ import {
   distinctOffsets,
   holderText,
   type Loss,
+  lackedElsewhere,
   NOT_WHOLE,
   rangesBelowHistories,
 } from '../../kafka/replication/loss.js'
@@ -83,7 +84,7 @@ function committedLoss({ committedAtLeast }: Chosen): Warning[] {
   return [{ code: 'committedLoss', text: `committed data is truncated: at least ${offsetsText(committedAtLeast)}` }]
 }
 
-function lossWarning({ loss, evidence }: Chosen): Warning[] {
+function lossWarning({ chosen, loss, evidence }: Chosen): Warning[] {
   const uncounted = loss.perReplica.filter(({ offsets }) => offsets === null).map(({ broker }) => broker)
   const damaged = uncounted.filter((broker) => diskLogOn(broker, evidence)?.isWhole === false)
   const unknown = uncounted.filter((broker) => !damaged.includes(broker))
@@ -93,9 +94,11 @@ function lossWarning({ loss, evidence }: Chosen): Warning[] {
     const each = losers.map(
       ({ broker, ranges }) => `${holderText(broker, evidence)}: ${count(distinctOffsets(ranges))}`,
     )
-    const [first, second] = losers
+    const elsewhere = distinctOffsets(lackedElsewhere(chosen, evidence))
+    if (elsewhere > 0) each.push(`seen or saved earlier: ${count(elsewhere)}`)
+    const [first] = losers
     const where =
-      first !== undefined && second === undefined ? `on ${holderText(first.broker, evidence)}` : `(${each.join(', ')})`
+      first !== undefined && each.length === 1 ? `on ${holderText(first.broker, evidence)}` : `(${each.join(', ')})`
     const amount = `${loss.known === null ? 'at least ' : ''}${offsetsText(loss.atLeast)}`
     parts.push(`${amount} ${loss.atLeast === 1 ? 'is' : 'are'} truncated ${where}`)
   }

@@ -10,12 +10,12 @@ import { NONE, orNone } from '../../lib/shared-lists.js'
 import { acknowledgementsOf } from '../plan/election-policy.js'
 import { type DecidedPartition, isPlanned } from '../plan/plan.js'
 import { type LeaderChoice, planPartition } from '../plan/plan-partition.js'
+import { assessedEvidence, hasNothingToLose } from './assessed-evidence.js'
 import { partitionsByRisk, unsavedOffsetsLostIfElected } from './findings.js'
 import { electionCandidateOf } from './outlook.js'
-import { lacksRecordsOf, mayReturnWithRecords, type Partition, type Replica, seemsUnwritten } from './partition.js'
+import { lacksRecordsOf, mayReturnWithRecords, type Partition, type Replica } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
 import { missingPermissionText } from './permission.js'
-import { withStanding } from './ranking.js'
 import { saveBeforeTruncation } from './save-rules.js'
 import { type AssignmentChange, type ProposedStep, STEP_RISK_CODES, type StepRiskCode } from './step.js'
 import type { World } from './world.js'
@@ -37,7 +37,7 @@ function leaderChoice(designatedLeader: number): LeaderChoice {
  */
 export function plannedElection(world: World, partition: Partition, leader: number | null): DecidedPartition | null {
   if (partition.evidence === null) return null
-  const evidence = withStanding(world, partition, partition.evidence)
+  const evidence = assessedEvidence(world, partition, partition.evidence)
   const planning = withAllRisksAccepted(world.reading.planning)
   const isChosen = partition.choice?.kind === 'leader'
   return planPartition(
@@ -87,11 +87,7 @@ export function electionRisksToAcknowledge(
   if (plan !== null && !isPlanned(plan)) return null
   const codes = new Set<StepRiskCode>(plan && acknowledgementsOf(plan, { lost: new Map(), tool: 'kafka-recovery' }))
   if (plan === null ? leader.log?.logEndOffset === 0 : plan.loss.all === true) codes.add('empty')
-  // An empty leader is no special risk if the partition seems unwritten and no other replica may hold records. That
-  // does not hold during a reassignment, where a new replica is empty although the partition may have records.
-  const isHarmless = !replicas.some((one) => mayReturnWithRecords(one) || isUnreadDisk(one))
-  if (isHarmless && seemsUnwritten(partition) && !world.reading.moveTargets.has(partitionName(state)))
-    codes.delete('empty')
+  if (hasNothingToLose(world, partition)) codes.delete('empty')
   if (plan === null && partition.isInternal) codes.add('internalTopic')
   if (replicas.some(({ access }) => access === 'silent')) codes.add('unread')
   // This replaces the plan's own betterMissing (plan/better-missing.ts), because a step also knows the declarations.
@@ -109,10 +105,6 @@ function mayHoldMoreThan({ log }: Replica, replica: Replica): boolean {
   // The broker will not use a readable old disk again, so the records on that disk are in `held`, not in `log`.
   if (replica.fate === 'readable') return !replica.isExact || lacksRecordsOf(log, { ...replica, log: replica.held })
   return replica.log === null || replica.mayHaveGrown || lacksRecordsOf(log, replica)
-}
-
-function isUnreadDisk({ fate, isExact }: Replica): boolean {
-  return fate === 'readable' && !isExact
 }
 
 /**

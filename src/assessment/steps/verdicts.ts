@@ -5,11 +5,11 @@ import type { Loss } from '../../kafka/replication/loss.js'
 import { ACCEPTABLE_CODES } from '../../kafka/replication/planning-context.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { type DecidedPartition, isPlanned, type VerdictKind } from '../plan/plan.js'
+import { assessedEvidence } from './assessed-evidence.js'
 import type { PartitionChoice } from './choices.js'
 import { electionRisksToAcknowledge, plannedElection } from './elect-rules.js'
 import { electionCandidateOf } from './outlook.js'
 import { type Partition, type Replica, replicaOnBroker } from './partition.js'
-import { withStanding } from './ranking.js'
 import type { Step, StepRiskCode } from './step.js'
 import type { LazyWorld } from './world.js'
 
@@ -52,7 +52,7 @@ export class Verdict {
   get evidence(): PartitionEvidence | undefined {
     const { world } = this.#lazyWorld
     const evidence = world.reading.logs.get(partitionName(this.state))
-    return evidence && withStanding(world, this.#partition, evidence)
+    return evidence && assessedEvidence(world, this.#partition, evidence)
   }
 
   get choice(): PartitionChoice | null {

@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { type EpochStart, type ReplicaLog, writtenEpoch } from '../../kafka/cluster/replica-log.js'
+import { type EpochStart, logTruncatedTo, type ReplicaLog, writtenEpoch } from '../../kafka/cluster/replica-log.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { epochAt } from '../../kafka/replication/truncation.js'
 import { count } from '../../lib/text/wording.js'
@@ -260,15 +260,6 @@ function epochCoverageOf(
   if (isEmpty) return 'whole'
   if (first === undefined) return 'none'
   return first.startOffset === logStart ? 'whole' : 'partial'
-}
-
-/** Returns the description of the log without its offsets from `end` on. */
-export function logTruncatedTo(log: ReplicaLog, end: number): ReplicaLog {
-  if (end >= log.logEndOffset) return log
-  const logEndOffset = Math.max(end, log.logStartOffset)
-  const epochs = log.epochs.filter(({ startOffset }) => startOffset < logEndOffset)
-  const highWatermark = log.highWatermark === null ? null : Math.min(log.highWatermark, logEndOffset)
-  return replicaLogFromDisk(log.broker, log.logDir, { ...log, logEndOffset, epochs, highWatermark })
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
 import { type PartitionEvidence, type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { knownLeader, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
-import { diskLogsOf, distinctOffsets, lossOf, lossOnDisk } from '../../kafka/replication/loss.js'
+import { diskLogsOf, distinctOffsets, lackedElsewhere, lossOf, lossOnDisk } from '../../kafka/replication/loss.js'
 import { type EpochHistory, hasUnknownEpochs } from '../../kafka/replication/truncation.js'
 import { chunks } from '../../lib/groups.js'
 import { errorText } from '../../lib/text/error-text.js'
@@ -95,7 +95,9 @@ export function measuredLoss(before: PartitionEvidence, leaderAfter: ReplicaLog)
   if (losses.some(({ offsets }) => offsets === null)) return null
   // A disk that cannot be compared whole adds what it can: the plan's loss marks the sum as a lower bound.
   const onDisks = diskLogsOf(before).map((disk) => lossOnDisk(takenOver, disk))
-  return distinctOffsets([...losses, ...onDisks].flatMap(({ ranges }) => ranges))
+  return distinctOffsets(
+    [...losses, ...onDisks].flatMap(({ ranges }) => ranges).concat(lackedElsewhere(takenOver, before)),
+  )
 }
 
 /** The leader's log as it was at the election, freed of what it wrote or deleted since. Null: not known any more. */

@@ -59,6 +59,8 @@ export interface EvidenceJson {
   /** In assignment order, every member of the assignment. */
   readonly replicas: readonly ReplicaJson[]
   /** Why the ranks differ from the rule of KIP-1275. Absent: they do not. */
+  readonly elsewhere?: NonNullable<PartitionEvidence['elsewhere']>
+  readonly seemsUnwritten?: true
   readonly standing?: ReplicaStanding
   readonly warnings: readonly Warning[]
   readonly readAt: string
@@ -84,6 +86,8 @@ export function evidenceToJson(
     lastKnownElr: state.lastKnownElr,
     offlineReplicas: state.offlineReplicas,
     replicas: evidence.replicas.map((replica) => replicaToJson(replica, ranked.get(replica.broker), evidence)),
+    ...(evidence.elsewhere && { elsewhere: evidence.elsewhere }),
+    ...(evidence.seemsUnwritten && { seemsUnwritten: true }),
     ...(evidence.standing && { standing: evidence.standing }),
     warnings,
     readAt: evidence.readAt.toISOString(),

@@ -76,6 +76,8 @@ const warning = z.object({
   byHand: z.literal(true).exactOptional(),
 })
 
+const ranges = z.array(z.object({ from: offset, to: offset, epoch: epoch.nullable() }))
+
 const evidence = z.object({
   topic: z.string(),
   topicId: z.string().nullable(),
@@ -88,6 +90,8 @@ const evidence = z.object({
   lastKnownElr: brokers.nullable(),
   offlineReplicas: brokers,
   replicas: z.array(replica),
+  elsewhere: ranges.exactOptional(),
+  seemsUnwritten: z.literal(true).exactOptional(),
   standing: z.object({ emptied: brokers, leastHarmful: brokers }).exactOptional(),
   readAt: when,
 })
@@ -99,7 +103,7 @@ const lost = z.object({
     z.object({
       broker: id,
       offsets: offset.nullable(),
-      ranges: z.array(z.object({ from: offset, to: offset, epoch: epoch.nullable() })),
+      ranges,
     }),
   ),
 })
@@ -237,7 +241,7 @@ function plannedFromJson(entry: z.output<typeof planned>): PlannedPartition {
   const evidence = evidenceFromJson(entry.evidence)
   const leader = evidence.replicas.find(({ broker }) => broker === entry.designatedLeader)
   // The mark is derived, not read: files of earlier versions lack it.
-  const loss = leader?.kind === 'read' ? markTotalLoss(entry.loss, leader) : entry.loss
+  const loss = leader?.kind === 'read' ? markTotalLoss(entry.loss, leader, evidence) : entry.loss
   return { ...entry, loss, evidence, ranking: rankingFromJson(entry.evidence) }
 }
 
@@ -251,13 +255,23 @@ function skippedFromJson(entry: z.output<typeof skipped>): SkippedPartition {
 
 type EvidenceInFile = z.output<typeof evidence>
 
-function evidenceFromJson({ replicas, readAt, leaderReason, standing, ...state }: EvidenceInFile): PartitionEvidence {
+function evidenceFromJson({
+  replicas,
+  readAt,
+  leaderReason,
+  standing,
+  elsewhere,
+  seemsUnwritten,
+  ...state
+}: EvidenceInFile): PartitionEvidence {
   // Led anyway, by a broker that the listener does not show: never to be read back as offline.
   const leader = state.leader === null && leaderReason != null ? 'notOnListener' : state.leader
   return {
     state: { ...state, leader, replicas: replicas.map(({ broker }) => broker) },
     replicas: replicas.map(replicaFromJson),
     readAt: new Date(readAt),
+    ...(elsewhere && { elsewhere }),
+    ...(seemsUnwritten && { seemsUnwritten }),
     ...(standing && { standing }),
   }
 }

@@ -84,6 +84,8 @@ export interface LogOnDisk {
   readonly log: ReplicaLog
   /** False: it is damaged, or may have been emptied, so the replica may have held more. */
   readonly isWhole: boolean
+  /** The offsets behind the end of `log` that are left out, because an earlier incident has saved them or given them up. */
+  readonly settledOffsets?: number
 }
 
 export interface ReplicaNotRead {
@@ -132,8 +134,12 @@ export interface PartitionEvidence {
   readonly replicas: readonly ReplicaRead[]
   /** When it was read. */
   readonly readAt: Date
-  /** Added by the assessment (assessment/steps/ranking.ts). Absent: the logs alone give the order. */
+  /** Added by the assessment (assessment/steps/assessed-evidence.ts). Absent: the logs alone give the order. */
   readonly standing?: ReplicaStanding
+  /** Added by the assessment: the offsets that none of these logs has, and that a salvage or a stopped replica does. */
+  readonly elsewhere?: readonly { readonly from: number; readonly to: number; readonly epoch: number | null }[]
+  /** Added by the assessment: nothing suggests that the partition ever had a record, and no unread replica will return. */
+  readonly seemsUnwritten?: true
 }
 
 /** What the incident shows about the running replicas, beyond their epochs and end offsets. */
@@ -142,4 +148,20 @@ export interface ReplicaStanding {
   readonly emptied: readonly number[]
   /** The brokers whose election endangers fewer records of the other replicas than that of the best log does. */
   readonly leastHarmful: readonly number[]
+}
+
+/** The log without its records from offset `end` on. */
+export function logTruncatedTo(log: ReplicaLog, end: number): ReplicaLog {
+  if (end >= log.logEndOffset) return log
+  const logEndOffset = Math.max(end, log.logStartOffset)
+  const epochs = log.epochs.filter(({ startOffset }) => startOffset < logEndOffset)
+  const highWatermark = log.highWatermark === null ? null : Math.min(log.highWatermark, logEndOffset)
+  const [last, isEmpty] = [epochs.at(-1), logEndOffset === log.logStartOffset]
+  const shorter = { ...log, logEndOffset, epochs, highWatermark }
+  if (last !== undefined) return { ...shorter, lastWrittenEpoch: writtenEpoch(last.epoch) }
+  return {
+    ...shorter,
+    lastWrittenEpoch: { kind: isEmpty ? 'none' : 'unknown' },
+    epochCoverage: isEmpty ? 'whole' : 'none',
+  }
 }

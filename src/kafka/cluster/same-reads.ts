@@ -29,7 +29,12 @@ export function sameMembers<T>(a: ReadonlySet<T>, b: ReadonlySet<T>): boolean {
 }
 
 export function sameEvidence(a: PartitionEvidence, b: PartitionEvidence): boolean {
-  return sameLogs(a, b) && isDeepStrictEqual(a.standing, b.standing)
+  return (
+    sameLogs(a, b) &&
+    isDeepStrictEqual(a.standing, b.standing) &&
+    isDeepStrictEqual(a.elsewhere, b.elsewhere) &&
+    a.seemsUnwritten === b.seemsUnwritten
+  )
 }
 
 /** The same logs, or the same reasons for not having them. When they were read does not matter. */

@@ -1,4 +1,5 @@
 import { groupBy } from '../../lib/groups.js'
+import { NONE } from '../../lib/shared-lists.js'
 import { brokerList, unreadText } from '../../lib/text/wording.js'
 import {
   diskLog,
@@ -152,12 +153,21 @@ export function lossUnder(
  */
 export function lossIfElected(leader: ReplicaLog, eligible: readonly ReplicaLog[], evidence: PartitionEvidence): Loss {
   const loss = lossUnder(leader, answeredLogs(eligible, evidence), evidence.state.replicas, diskLogsOf(evidence))
-  return markTotalLoss(emptiedLastLeader(evidence) === null ? loss : { ...loss, known: null }, leader)
+  const atLeast = loss.atLeast + distinctOffsets(lackedElsewhere(leader, evidence))
+  const known = loss.known === null || emptiedLastLeader(evidence) !== null ? null : atLeast
+  return markTotalLoss({ ...loss, known, atLeast }, leader, evidence)
 }
 
-/** A leader with an empty log loses everything, unless the partition is known to have held nothing. */
-export function markTotalLoss(loss: Loss, leader: ReplicaLog): Loss {
-  return leader.logEndOffset <= leader.logStartOffset && loss.known !== 0 ? { ...loss, all: true } : loss
+/** The offsets that a leader lacks, and that only a salvage or an earlier reading shows. */
+export function lackedElsewhere(leader: EpochHistory, { elsewhere }: PartitionEvidence): readonly LostRange[] {
+  return elsewhere === undefined ? NONE : within(elsewhere, epochsKnownFrom(leader), Number.POSITIVE_INFINITY)
+}
+
+/** A leader with an empty log loses everything, unless the partition seems to have held nothing. */
+export function markTotalLoss(loss: Loss, leader: ReplicaLog, { seemsUnwritten }: PartitionEvidence): Loss {
+  return leader.logEndOffset <= leader.logStartOffset && loss.known !== 0 && !seemsUnwritten
+    ? { ...loss, all: true }
+    : loss
 }
 
 /** It is back and does not lead, and nothing was ever written to any log that there is now: its disk is a new one. Null: no such broker. */

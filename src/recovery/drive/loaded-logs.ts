@@ -6,9 +6,9 @@ import {
   inspectedLogDirsOf,
 } from '../../disks/inspection/inspection.js'
 import { CHECK_AFTER_RENAME, foldersOf, withoutSuffix } from '../../disks/log-dir/folder-names.js'
-import { logTruncatedTo, replicaLogFromDisk } from '../../disks/log-dir/stored-log.js'
+import { replicaLogFromDisk } from '../../disks/log-dir/stored-log.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { logTruncatedTo, type ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import { emptyLog } from '../../kafka/replication/return-effect.js'
 import { groupBy } from '../../lib/groups.js'

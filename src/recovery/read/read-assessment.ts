@@ -268,7 +268,7 @@ async function assessUnrecorded(read: Reading, before: Incident, ports: AssessPo
 }
 
 function withDiskLogs(reading: Reading, incident: Incident): Reading {
-  const diskLogs = diskLogsIn(incident, reading.snapshot)
+  const diskLogs = diskLogsIn(incident, reading.snapshot, reading.missingFolders)
   if (diskLogs === NO_DISK_LOGS) return reading
   return { ...reading, logs: new Map([...reading.logs].map(([name, evidence]) => [name, diskLogs(evidence)])) }
 }

@@ -1,4 +1,4 @@
-import { offsetsOnlyOnDisks, servedLosses } from '../../assessment/plan/loss-summary.js'
+import { servedLosses } from '../../assessment/plan/loss-summary.js'
 import type { PlannedPartition } from '../../assessment/plan/plan.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
@@ -54,7 +54,10 @@ export function expectedSalvage(
     return salvage
   })
   return {
-    offsets: partitions.reduce((sum, planned) => sum + planned.loss.atLeast - offsetsOnlyOnDisks(planned), 0),
+    offsets: partitions.reduce(
+      (sum, planned) => sum + distinctOffsets(servedLosses(planned).flatMap(({ ranges }) => ranges)),
+      0,
+    ),
     brokers: cutBrokers(partitions),
     bytes: estimatedBytes(salvages),
     notSaved: dangers.size === 0 ? null : notSavedOf(salvages, dangers),

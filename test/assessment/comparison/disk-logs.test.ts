@@ -36,7 +36,11 @@ function recorded(later: readonly IncidentEvent[] = [], read: Partial<DiskLog> =
 function attached(incident: Incident, evidence = outage(), registeredAt = BEFORE) {
   const broker: BrokerHistory = { epoch: 7, registeredAt, directories: [], replaced: [] }
   const history = { since: null, brokers: new Map([[1, broker]]), partitions: new Map() }
-  const [replica] = diskLogsIn(incident, { controllers: { uncleanLeaderElection: null, history } })(evidence).replicas
+  const [replica] = diskLogsIn(
+    incident,
+    { controllers: { uncleanLeaderElection: null, history } },
+    new Set(),
+  )(evidence).replicas
   if (diskLog(replica) !== undefined) expect(reportedLog(replica)).toBeUndefined()
   return diskLog(replica)
 }
@@ -49,9 +53,9 @@ describe("the log on a stopped broker's disk", () => {
   })
 
   it('costs nothing where no disk was read', () => {
-    expect(diskLogsIn(update(NONE, declared()), {})).toBe(NO_DISK_LOGS)
+    expect(diskLogsIn(update(NONE, declared()), {}, new Set())).toBe(NO_DISK_LOGS)
     const other = outage({ partition: 1 })
-    expect(diskLogsIn(recorded(), {})(other)).toBe(other)
+    expect(diskLogsIn(recorded(), {}, new Set())(other)).toBe(other)
   })
 
   const running = (cause: 'fenced' | 'late'): PartitionEvidence => ({ ...outage(), replicas: [notRead(1, cause)] })

@@ -1,0 +1,53 @@
+import { ofThisIncident, uncountedSavesOf } from '../../incident/ledger.js'
+import { rangesOf } from '../../incident/log-ranges.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { knownLog, type PartitionEvidence } from '../../kafka/cluster/replica-log.js'
+import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
+import { NONE } from '../../lib/shared-lists.js'
+import { mayReturnWithRecords, type Partition, seemsUnwritten } from './partition.js'
+import { withStanding } from './ranking.js'
+import type { World } from './world.js'
+
+/**
+ * The logs of an offline partition, with what the incident adds to them. `replicas`, plans and election reports see only
+ * this, and so give the figures of the dry run. It is the given object if there is nothing to add.
+ *
+ * Example: a step has saved offsets 0-29 from the emptied broker 1, and has stopped it. No log that can be read now has
+ * them, but the election of broker 2 truncates them.
+ */
+export function assessedEvidence(world: World, partition: Partition, evidence: PartitionEvidence): PartitionEvidence {
+  const ranked = withStanding(world, partition, evidence)
+  const elsewhere = rangesElsewhere(world, partition, evidence)
+  if (elsewhere.length > 0) return { ...ranked, elsewhere }
+  return hasNothingToLose(world, partition) ? { ...ranked, seemsUnwritten: true } : ranked
+}
+
+function rangesElsewhere(
+  { incident, reading }: World,
+  { state, replicas, secured }: Partition,
+  evidence: PartitionEvidence,
+): readonly LostRange[] {
+  if (secured.length === 0 && replicas.every(({ access, held }) => access !== 'away' || held === null)) return NONE
+  const watched = findPartition(incident.progress.partitions, state)
+  if (watched === undefined) return NONE
+  const known = evidence.replicas.flatMap((replica) => knownLog(replica) ?? [])
+  const seen = replicas.flatMap(({ broker, held }) =>
+    held === null || known.some((log) => log.broker === broker) ? [] : rangesOf(held),
+  )
+  const all = mergeRanges(seen.concat(uncountedSavesOf(watched, reading.missingFolders)))
+  return withoutRanges(ofThisIncident(watched, all), known.flatMap(rangesOf))
+}
+
+/**
+ * Whether an empty leader is no special risk: the partition seems unwritten, and no other replica may bring records. That
+ * does not hold during a reassignment, where a new replica is empty although the partition may have records.
+ */
+export function hasNothingToLose({ reading, incident }: World, partition: Partition): boolean {
+  return (
+    seemsUnwritten(partition) &&
+    !findPartition(incident.progress.partitions, partition.state)?.held.length &&
+    !partition.replicas.some((one) => mayReturnWithRecords(one) || (one.fate === 'readable' && !one.isExact)) &&
+    !reading.moveTargets.has(partitionName(partition.state))
+  )
+}

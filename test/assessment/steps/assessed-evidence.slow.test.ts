@@ -1,0 +1,48 @@
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { contentsOf } from '../../cli/harness.js'
+import { runInProcess } from '../../cli/in-process.js'
+import { ACCEPT, logTo, type OnePartition, onePartition, RECOVER } from '../../cli/one-partition.js'
+
+const lastElection = async () =>
+  JSON.parse((await runInProcess(['kafka-recovery', 'history', '--json'])).stdout).runs[0]
+
+/** Recovers, and returns the truncated offsets according to each command. */
+async function figuresOf({ run, json }: OnePartition) {
+  const plan = (await json('plan', 't-0', ...ACCEPT)).partitions[0].loss.atLeast
+  const dryRun = (await json('recover', '--dry-run')).dryRun.truncated
+  await run(...RECOVER)
+  const { predicted, measured } = (await lastElection()).lost
+  return [plan, dryRun, predicted.atLeast, measured.atLeast, (await json('incident', 'show')).totals.cut]
+}
+
+test('all commands count the records that were saved from a broker that is gone since', async () => {
+  const newer = logTo(110, { 0: 0, 5: 100 })
+  const night = await onePartition({ 1: logTo(120), 2: newer, 3: newer })
+  await night.run('declare', '--broker', '3', '--disks', 'gone')
+  await night.run(...RECOVER, '--step', 'save')
+  await night.simulator.apply({ brokerDown: 1 })
+  await night.run('declare', '--broker', '1', '--disks', 'gone')
+  expect(await figuresOf(night)).toEqual([20, 20, 20, 20, 20])
+})
+
+test('no command counts again what an earlier incident has replayed from a disk', async () => {
+  const night = await onePartition({ 1: logTo(30), 2: logTo(30), 3: logTo(40) })
+  const { simulator, folder, run } = night
+  await run('declare', '--broker', '3', '--disks', 'gone')
+  await run(...RECOVER)
+  await simulator.writeDisk(3, '/d', join(folder, 'disk'))
+  await run('declare', '--broker', '3', '--disks', 'readable', '--log-dir', join(folder, 'disk'))
+  await run(...RECOVER)
+  await expect.poll(() => contentsOf(simulator)[0]?.isr.length).toBe(2)
+  for (const event of [{ brokerDown: 1 }, { brokerDown: 2 }, { brokerUp: 1 }]) await simulator.apply(event)
+  await run('declare', '--broker', '2', '--disks', 'gone')
+  expect(await figuresOf(night)).toEqual([0, 0, 0, 0, 0])
+})
+
+test('the history reports no total loss of a partition that the steps take for unwritten', async () => {
+  const { run } = await onePartition({ 1: logTo(0, {}), 2: logTo(0, {}), 3: logTo(0, {}) })
+  await run('declare', '--broker', '3', '--disks', 'gone')
+  await run(...RECOVER)
+  expect((await lastElection()).lost.predicted).toEqual({ known: null, atLeast: 0 })
+})
