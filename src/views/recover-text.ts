@@ -3,6 +3,7 @@ import { leftBrokersText } from '../assessment/left-brokers.js'
 import { recentElectionsText } from '../assessment/recent-elections.js'
 import type { Action, Step } from '../assessment/steps/step.js'
 import { partitionsText } from '../assessment/steps/text.js'
+import { brokerDisksLookup } from '../incident/disks.js'
 import { reachabilityOf, unservedText } from '../kafka/replication/reachability.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { DriverStopReason } from '../recovery/drive/drive-session.js'
@@ -132,18 +133,21 @@ function declareLines(
 
   const hints = {
     mount:
-      'Mount or copy the disk on this machine. Give the same STATE as before, and add --log-dir PATH for each log directory. Without a path, the next step gives up the records on that disk.',
+      'Mount or copy the disk on this machine. Give --log-dir PATH for each log directory. Without a path, the next step gives up the records on that disk.',
     down: 'Add --log-dir PATH for a readable disk, or if only one directory was emptied.',
     directory: 'For a readable disk, add a second --log-dir with its path on this machine.',
     returned: 'Add --log-dir PATH if only one directory was emptied.',
   }
   const directory = logDir === null ? [] : ['--log-dir', logDir]
+  const { pending } = brokerDisksLookup(assessment.incident)(broker)
+  const state = pending.find((fact) => fact.logDir === null)?.disks ?? 'STATE'
+  const answer = question === 'mount' ? [state, '--log-dir', 'PATH'] : ['STATE', ...directory]
   const hostHint = suggestHostPrefixOption(step, assessment, 'short')
   return [
     ...say(`Stopped: this step needs your answer.${question === 'mount' ? '' : ' STATE is one of:'}`),
     ...answerLines(step),
     ...say(hints[question]),
-    ...formatCommand(connection, ['declare', '--broker', String(broker), '--disks', 'STATE', ...directory], width),
+    ...formatCommand(connection, ['declare', '--broker', String(broker), '--disks', ...answer], width),
     ...(hostHint === null ? [] : say(hostHint)),
   ]
 }

@@ -121,12 +121,13 @@ async function nextCommand(person: Person, text: string): Promise<string | null>
   const broker = /--broker (\d+)/.exec(command)![1]
   const answerTo = (subject: string) => person.answer(`${subject}broker ${broker}`, lastStep(text))!
   const options = (paths: readonly string[]): string => paths.map((path) => ` --log-dir ${path}`).join('')
+  if (unwrapped(closing).includes('Mount or copy the disk'))
+    return command.replace('STATE', answerTo('').state).replace(' --log-dir PATH', options(answerTo('Disk of ').paths))
   if (command.includes(' PATH')) {
     const { paths } = answerTo('Copy to ')
     return paths.length === 0 ? alternative : command.replace(' --log-dir PATH', options(paths))
   }
   const logDir = /--log-dir (\S+)/.exec(command)?.[1]
   const answer = answerTo(logDir === undefined ? '' : `${logDir} on `)
-  const { paths } = unwrapped(closing).includes('Give the same STATE as before') ? answerTo('Disk of ') : answer
-  return command.replace('STATE', answer.state) + options(paths)
+  return command.replace('STATE', answer.state) + options(answer.paths)
 }
