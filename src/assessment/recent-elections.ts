@@ -1,4 +1,4 @@
-import { isDuring } from '../incident/lifecycle.js'
+import { isDuring, timesLedAgain } from '../incident/lifecycle.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { utcText } from '../lib/text/wording.js'
 import type { Assessment } from './assessment.js'
@@ -22,9 +22,9 @@ export function recentUncleanElections({ reading, incident, done }: Assessment):
   if (recent.length === 0) return []
   recent.sort((a, b) => a.at.getTime() - b.at.getTime())
   const last = new Map(recent.map((one) => [`${one.topicId} ${one.partition}`, one]))
-  const { partitions: watched, ledAgain = [] } = incident.progress
+  const { partitions: watched } = incident.progress
   const watchedUntil = new Map([
-    ...ledAgain.flatMap(({ at, partitions: names }) => names.map((name) => [name, at.getTime()] as const)),
+    ...[...timesLedAgain(incident.progress)].map(([name, at]) => [name, at.getTime()] as const),
     ...watched.map((one) => [partitionName(one), Number.POSITIVE_INFINITY] as const),
   ])
   return partitions.flatMap(({ topic, topicId, partition, replicas }) => {

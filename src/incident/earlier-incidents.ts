@@ -1,6 +1,6 @@
 import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
-import { ledgerOf, rangesToReplay } from './ledger.js'
+import { ledgerOf, leftBehindIn, rangesToReplay } from './ledger.js'
 import { newlyWatched } from './observe-partitions.js'
 import { type EarlierIncident, NO_PROGRESS, type Progress, type SavedRanges, type WatchedPartition } from './record.js'
 import { openFindingsOf, withoutFindings } from './replica-checks.js'
@@ -78,7 +78,7 @@ function withoutAccount(watched: WatchedPartition, missingFolders: ReadonlySet<s
 export function accountOf(incident: EarlierIncident, missingFolders: ReadonlySet<string>): EarlierIncident {
   const { id, finishedAt, hasUnreportedLoss } = incident
   const partitions = incident.partitions
-    .filter((watched) => isInTotals(watched, missingFolders))
+    .filter((watched) => isInTotals(watched, missingFolders) || leftBehindIn(watched).length > 0)
     .map((entry) => {
       const { commits: _, truncations: __, ...watched } = withoutFindings(entry)
       const { onDisk } = ledgerOf(watched, missingFolders)

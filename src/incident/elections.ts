@@ -5,6 +5,7 @@ import { NONE } from '../lib/shared-lists.js'
 import { changed } from './change-watched.js'
 import type { ElectionFacts } from './event.js'
 import { withTruncated } from './ledger.js'
+import { timesLedAgain } from './lifecycle.js'
 import type { Progress, WatchedPartition } from './record.js'
 
 /** What the report of an election says about one partition. */
@@ -49,7 +50,7 @@ export function withReportedElections(progress: Progress, reported: readonly Rep
     ),
   )
   for (const broker of progress.unreadBrokers) readBrokers.delete(broker)
-  const ledAgainAt = new Map(progress.ledAgain?.flatMap(({ at, partitions }) => partitions.map((name) => [name, at])))
+  const ledAgainAt = timesLedAgain(progress)
   const partitions = changed(progress, elections, (watched, election) => {
     const { state, readAt, at, unreadOn, salvage, isEmptied } = election
     const { leaderEpoch } = state

@@ -91,3 +91,8 @@ export function withLossesReported(progress: Progress): Progress {
   const reported = ({ hasUnreportedLoss: _, ...incident }: Progress): Progress => incident
   return { ...reported(progress), ...(progress.earlier && { earlier: progress.earlier.map(reported) }) }
 }
+
+/** When each partition that was offline was first seen with a leader again, by partitionName. */
+export function timesLedAgain({ ledAgain = [] }: Progress): Map<string, Date> {
+  return new Map(ledAgain.flatMap(({ at, partitions }) => partitions.map((name) => [name, at])))
+}

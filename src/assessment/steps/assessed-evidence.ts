@@ -1,5 +1,5 @@
 import { ofThisIncident, uncountedSavesOf } from '../../incident/ledger.js'
-import { rangesOf } from '../../incident/log-ranges.js'
+import { compactedGaps, rangesOf } from '../../incident/log-ranges.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { knownLog, type PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
@@ -33,7 +33,12 @@ function rangesElsewhere(
   if (watched === undefined) return NONE
   const known = evidence.replicas.flatMap((replica) => knownLog(replica) ?? [])
   const seen = replicas.flatMap(({ broker, held }) =>
-    held === null || known.some((log) => log.broker === broker) ? [] : rangesOf(held),
+    held === null || known.some((log) => log.broker === broker)
+      ? []
+      : withoutRanges(
+          rangesOf(held),
+          known.flatMap((log) => compactedGaps(log, [held], NONE)),
+        ),
   )
   const all = mergeRanges(seen.concat(uncountedSavesOf(watched, reading.missingFolders)))
   return withoutRanges(ofThisIncident(watched, all), known.flatMap(rangesOf))

@@ -182,9 +182,11 @@ function declare(world: World): ProposedStep[] {
   const down = neededDownOrFencedBrokers(world).filter(
     ({ id, state, disks }) => state === 'down' && disks.pending.length === 0 && !settled.has(`declare-${id}-down`),
   )
-  // A question about a stopped disk, or the reading of its mount, comes first and may settle the doubt.
+  // A question about a stopped disk, or its inspection, comes first and may settle the doubt.
+  const inspections = stepsOfFirstRule(world, [inspectViaMountOrProfileCommand])
   const isSettledFirst = (broker: number): boolean =>
-    down.some(({ id }) => id === broker) || (hosts.get(broker)?.disks.unreadMounts.length ?? 0) > 0
+    down.some(({ id }) => id === broker) ||
+    inspections.some(({ action }) => action.kind === 'inspect' && action.broker === broker)
   const doubted = new Map<number, ProposedStep['partitions'][number][]>()
   for (const partition of partitionsByRisk(world).doubtful.filter((one) => !isLeftToStoppedDisks(one, isSettledFirst)))
     for (const broker of possiblyEmptiedBrokers(world, partition)) addTo(doubted, broker, partition.state)

@@ -58,7 +58,7 @@ export interface EvidenceJson {
   readonly offlineReplicas: readonly number[]
   /** In assignment order, every member of the assignment. */
   readonly replicas: readonly ReplicaJson[]
-  /** Why the ranks differ from the rule of KIP-1275. Absent: they do not. */
+  /** These three are as in `PartitionEvidence`. */
   readonly elsewhere?: NonNullable<PartitionEvidence['elsewhere']>
   readonly seemsUnwritten?: true
   readonly standing?: ReplicaStanding
