@@ -4,6 +4,7 @@ import {
   byTopicPartition,
   type ClusterSnapshot,
   INTERNAL_TOPICS,
+  mayHideTopics,
   type PartitionState,
   partitionName,
   type TopicPartition,
@@ -28,15 +29,26 @@ export function partitionsToCheckForMarkers(
   if (finishedAt === null || findPartition(partitions, { topic: STATE_TOPIC, partition: 0 }) === undefined) return []
   const isFirst = transactions === undefined || transactions.checkedAt < finishedAt
   const truncated = isFirst ? progress.partitions.filter(mayLackRecords) : []
-  const unsettled = (transactions?.findings ?? []).filter(({ kind }) =>
-    kind === 'unread' ? readAt.getTime() - (transactions?.checkedAt.getTime() ?? 0) >= RETRY_MS : kind !== 'merged',
-  )
+  const pending = transactions?.findings.filter(({ kind }) => kind !== 'merged') ?? []
+  const isDue =
+    isFirst ||
+    pending.some(({ kind }) => kind !== 'unread') ||
+    readAt.getTime() - transactions.checkedAt.getTime() >= RETRY_MS
+  const unsettled = isDue ? pending : []
   const names = new Set(
     [...truncated, ...unsettled].map(partitionName).concat(isFirst ? ledAgain.flatMap((led) => led.partitions) : []),
   )
   if (names.size === 0) return []
   const isAll = truncated.some(({ topic }) => topic === STATE_TOPIC)
   return partitions.filter((state) => !INTERNAL_TOPICS.has(state.topic) && (isAll || names.has(partitionName(state))))
+}
+
+/** The partitions with a finding whose topic has been deleted. */
+export function deletedSinceCheck({ transactions }: Progress, snapshot: ClusterSnapshot): TopicPartition[] {
+  if (transactions === undefined || mayHideTopics(snapshot)) return []
+  return transactions.findings.filter(
+    (one) => one.kind !== 'merged' && findPartition(snapshot.partitions, one) === undefined,
+  )
 }
 
 /** The record after a check of these partitions. A merged transaction stays listed, because nothing repairs it. */

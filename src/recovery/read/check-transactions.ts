@@ -3,7 +3,12 @@ import { hangingTransactions } from '../../assessment/consumers/hanging-transact
 import { logOfLeader } from '../../incident/detectors/held-logs.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import type { TransactionFinding } from '../../incident/record.js'
-import { MarkerSearch, outageOffsetsOf, partitionsToCheckForMarkers } from '../../incident/transaction-checks.js'
+import {
+  deletedSinceCheck,
+  MarkerSearch,
+  outageOffsetsOf,
+  partitionsToCheckForMarkers,
+} from '../../incident/transaction-checks.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
@@ -15,7 +20,13 @@ import { groupBy } from '../../lib/groups.js'
 
 export type TransactionsCluster = Pick<
   Cluster,
-  'readPartitions' | 'readReplicaLogs' | 'transactions' | 'transactionalTopics' | 'directories' | 'records'
+  | 'readPartitions'
+  | 'readReplicaLogs'
+  | 'transactions'
+  | 'transactionalTopics'
+  | 'directories'
+  | 'records'
+  | 'capabilities'
 >
 
 /** A recovery can take a partition offline a second time, so this many of its last outages are searched. */
@@ -35,9 +46,21 @@ export async function checkTransactions(
     const broker = knownLeader(state.leader)
     return broker === null ? [] : { ...state, broker }
   })
-  if (due.length === 0) return []
+  const partitions = [...due, ...deletedSinceCheck(incident.progress, snapshot)]
+  if (partitions.length === 0) return []
+  const findings = await findingsIn(cluster, due, durationMs)
+  return [{ type: 'transactionsChecked', partitions, findings, at: snapshot.readAt }]
+}
+
+async function findingsIn(
+  cluster: TransactionsCluster,
+  due: readonly (PartitionState & { readonly broker: number })[],
+  durationMs: number,
+): Promise<TransactionFinding[]> {
+  const capabilities = await cluster.capabilities().catch(() => null)
+  // Brokers before Kafka 2.8 cannot describe their producers, and no retry changes that.
+  if (capabilities?.brokers.some(({ apis }) => !apis.has('DescribeProducers'))) return []
   const topics = await cluster.transactionalTopics(due, durationMs)
-  if (topics.size === 0) return []
   const used = due.filter(({ topic }) => topics.get(topic) === true)
   const unanswered = due.filter(({ topic }) => !topics.has(topic)).map((state) => findingOf(state, 'unread'))
   const open = used.length === 0 ? [] : await findOpen(cluster, used)
@@ -46,14 +69,7 @@ export async function checkTransactions(
       searchLeader(cluster, broker, states, durationMs),
     ),
   )
-  return [
-    {
-      type: 'transactionsChecked',
-      partitions: due,
-      findings: [...unanswered, ...open, ...inBatches.flat()],
-      at: snapshot.readAt,
-    },
-  ]
+  return [...unanswered, ...open, ...inBatches.flat()]
 }
 
 function findingOf(

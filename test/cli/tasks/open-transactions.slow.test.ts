@@ -31,4 +31,6 @@ test.for([
   expect(stderr).toMatch(
     isOpen ? /kafka-transactions\.sh .* abort --topic output --partition 0 --start-offset 5/ : /^$/,
   )
+  await night.simulator.apply({ deleteTopic: 'output' })
+  expect((await night.run('recover', '--yes')).exit).toBe(0)
 })
