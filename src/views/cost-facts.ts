@@ -69,7 +69,7 @@ function settlementText({ disksToRead }: IncidentTotals): string {
   if (disksToRead === undefined) return ''
   const [broker] = disksToRead
   return broker === undefined
-    ? '. Only the producers can still tell what they had sent'
+    ? '. Only a comparison with what the producers have sent can settle that'
     : `. If the ${disksToRead.length === 1 ? 'disk' : 'disks'} of ${brokerList(disksToRead)} can still be read, run "declare --broker ${broker} --disks readable --log-dir PATH", and then recover`
 }
 

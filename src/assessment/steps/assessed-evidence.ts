@@ -3,6 +3,7 @@ import { compactedGaps, rangesOf } from '../../incident/log-ranges.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { knownLog, type PartitionEvidence } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { emptiedLastLeader } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { mayReturnWithRecords, type Partition, seemsUnwritten } from './partition.js'
@@ -20,7 +21,10 @@ export function assessedEvidence(world: World, partition: Partition, evidence: P
   const ranked = withStanding(world, partition, evidence)
   const elsewhere = rangesElsewhere(world, partition, evidence)
   if (elsewhere.length > 0) return { ...ranked, elsewhere }
-  return hasNothingToLose(world, partition) ? { ...ranked, seemsUnwritten: true } : ranked
+  // The old disk of an emptied last leader may have held the only copy.
+  return hasNothingToLose(world, partition) && emptiedLastLeader(evidence) === null
+    ? { ...ranked, seemsUnwritten: true }
+    : ranked
 }
 
 function rangesElsewhere(

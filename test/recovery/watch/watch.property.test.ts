@@ -91,13 +91,18 @@ describe('whatever happens', () => {
         expect([steps.isCurrent, outage?.notRead, outage?.outdated]).toEqual([true, 0, 0])
         const offline = night.snapshot().partitions.filter(({ leader }) => leader === null)
         const { partitions } = outage!
-        expect(timeless(partitions.map(({ evidence }) => evidence))).toEqual(
-          timeless(offline.map((state) => night.evidenceOf(state))),
-        )
+        expect(
+          timeless(
+            partitions.map(({ evidence }) => ({
+              ...evidence!,
+              elsewhere: undefined,
+              standing: undefined,
+              seemsUnwritten: undefined,
+            })),
+          ),
+        ).toEqual(timeless(offline.map((state) => night.evidenceOf(state))))
         const { verdicts, reading } = steps.assessment!
-        const fresh = verdicts.all.map((one) =>
-          summaryOf(one, reading.logs.get(partitionName(one.state))!, reading.planning),
-        )
+        const fresh = verdicts.all.map((one) => summaryOf(one, one.evidence!, reading.planning))
         expect(partitions).toMatchObject(fresh)
       }),
       { numRuns: runs(150) },
