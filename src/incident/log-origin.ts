@@ -5,7 +5,7 @@ import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
 import { hasRecordsBeforeEpoch, isTrimmed } from './detectors/held-logs.js'
 import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from './detectors/led-to-read.js'
 import { type BrokerDisks, brokerDisksLookup } from './disks.js'
-import { beginsAgain } from './log-ranges.js'
+import { beginsAgain, olderThan, rangesOf } from './log-ranges.js'
 import { beganAgain, isSoleIsrLeaderWithSuspectLog, mayHaveBegunAgain } from './log-shapes.js'
 import { leadingLog, type OriginSigns, originSignsOf } from './origin-signs.js'
 import type { Reading } from './reading.js'
@@ -174,4 +174,20 @@ export function emptiedAmong(
 /** Whether a log on a stopped broker's disk has records that no new disk can have got as a leader. */
 export function showsOldRecords(log: ReplicaLog, config: TopicConfig | undefined): boolean {
   return hasUnknownEpochs(log) || !mayHaveBegunAgain(log, config)
+}
+
+/**
+ * Whether a stopped broker's disk was read without damage, and no replica was ever seen with a record that is older than
+ * the leader's log. Then that leader wipes nothing there, however late its log begins.
+ */
+export function hasNothingToWipe(
+  watched: WatchedPartition | undefined,
+  broker: number,
+  leaderLog: ReplicaLog | null,
+): boolean {
+  const seen = watched?.logs.find(({ log }) => log.broker === broker)
+  if (watched === undefined || seen?.source !== 'disk' || watched.unknownOn.includes(broker)) return false
+  const first = leaderLog?.epochs[0]?.epoch ?? Number.POSITIVE_INFINITY
+  const isComparable = seen.log.logEndOffset === 0 || seen.log.epochs.length > 0
+  return isComparable && olderThan(first, watched.held.concat(rangesOf(seen.log))).length === 0
 }

@@ -1,4 +1,6 @@
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { contentsOf } from '../cli/harness.js'
 import { logTo, onePartition } from '../cli/one-partition.js'
 
 test("after someone's unclean election, the start of an unread broker is a named risk without a code", async () => {
@@ -45,4 +47,24 @@ test.each([
   expect(await questions()).toEqual(['down'])
   await run('declare', '--broker', '3', '--disks', disks)
   expect((await questions()).includes('returned')).toBe(isAskedNext)
+})
+
+test('a partition that was first written late is not wiped if a stopped disk has the same records', async () => {
+  const late = logTo(5, { 5: 0 })
+  const state = { leader: 2, isr: [2], elr: [], lastKnownElr: [] }
+  const { simulator, folder, run, json } = await onePartition(
+    { 1: late, 2: late, 3: late },
+    { state, down: { 1: 'kill', 3: 'kill' } },
+  )
+  await simulator.writeDisk(3, '/d', join(folder, 'disk'))
+  await run('declare', '--broker', '3', '--disks', 'intact', '--log-dir', join(folder, 'disk'))
+  await run('declare', '--broker', '1', '--disks', 'intact')
+  await run('declare', '--broker', '2', '--disks', 'intact')
+  await run('recover', '--step', 'inspect-3', '--yes')
+  await run('declare', '--broker', '1', '--disks', 'emptied')
+  expect((await json('status')).alarms).toEqual([])
+  await simulator.apply({ replaceLogDir: { broker: 1, path: '/d' } })
+  for (const brokerUp of [3, 1]) await simulator.apply({ brokerUp })
+  await expect.poll(() => contentsOf(simulator)[0]?.isr.length).toBe(3)
+  expect(await json('status')).toMatchObject({ alarms: [], incidents: [] })
 })

@@ -112,31 +112,29 @@ function isUnreadHolder(replica: Replica): boolean {
 /**
  * The running brokers that may have returned with an emptied log, so that the operator has to be asked about their
  * disks. There are none unless an unavailable replica may hold records that they lack.
+ *
+ * Nearly every cluster has partitions that were written late or never, and those look emptied. So a stopped disk does
+ * not count if an earlier step reads it or asks about it, as for the brokers in `settledFirst`. Example: broker 1 serves
+ * an empty log, and broker 2 is down. If the disk of broker 2 is lost or has an empty log too, no one need vouch for
+ * broker 1. Otherwise the next assessment asks, and broker 2 may not start before the answer.
  */
-export function possiblyEmptiedBrokers(world: World, partition: Partition): number[] {
+export function possiblyEmptiedBrokers(
+  world: World,
+  partition: Partition,
+  settledFirst: readonly number[] = [],
+): number[] {
   const { state, replicas, isDoubtful } = partition
-  if (!isDoubtful || isLeftToStoppedDisks(partition, (id) => world.hosts.get(id)?.isAssumedRead === true)) return []
+  if (!isDoubtful) return []
   const suspects = replicas.filter(({ broker, access }) => access === 'live' && hasRole(broker, state))
   // The question also matters if a stopped broker's disk was read, and has records that one of these brokers lacks.
   const holdsMore = (holder: Replica): boolean =>
     holder.source === 'disk' &&
     mayReturnWithRecords(holder) &&
     suspects.some(({ log }) => log !== null && lacksRecordsOf(log, holder))
-  if (!replicas.some((replica) => isUnreadHolder(replica) || holdsMore(replica))) return []
+  const staysUnread = (holder: Replica): boolean =>
+    isUnreadHolder(holder) && !world.hosts.get(holder.broker)?.isAssumedRead && !settledFirst.includes(holder.broker)
+  if (!replicas.some((replica) => staysUnread(replica) || holdsMore(replica))) return []
   return suspects.map(({ broker }) => broker).filter((broker) => !world.declared.explained.has(broker))
-}
-
-/**
- * Whether a partition shows no record at all, and another step settles each stopped disk that may have one.
- *
- * Nearly every cluster has unwritten partitions, which look emptied. Example: broker 1 serves an empty log, and broker 2
- * is down. If the disk of broker 2 is lost or has an empty log too, no one need vouch for broker 1. If it has records,
- * or cannot be read, the next assessment asks, and broker 2 may not start before the answer.
- */
-export function isLeftToStoppedDisks({ replicas }: Partition, isSettledByStep: (broker: number) => boolean): boolean {
-  return replicas.every((replica) =>
-    isUnreadHolder(replica) ? isSettledByStep(replica.broker) : (replica.held?.logEndOffset ?? 0) === 0,
-  )
 }
 
 /** Whether a disk that was declared readable still has to be read here, because it may hold the only copy of records. */

@@ -3,13 +3,7 @@ import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { addTo } from '../../lib/groups.js'
 import { unreadLogsOf } from './at-stake.js'
 import { startBroker, stopBrokerThatEndangersRecords } from './broker-rules.js'
-import {
-  brokersToStop,
-  findActiveAlarm,
-  isLeftToStoppedDisks,
-  possiblyEmptiedBrokers,
-  uncleanElectionTopics,
-} from './check-start.js'
+import { brokersToStop, findActiveAlarm, possiblyEmptiedBrokers, uncleanElectionTopics } from './check-start.js'
 import { pendingLogCopy } from './copy-offers.js'
 import { copyLogs } from './copy-rules.js'
 import { isOnlyDamage } from './damaged-records.js'
@@ -23,6 +17,7 @@ import {
 import { partitionsByRisk } from './findings.js'
 import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { inspectViaMountOrProfileCommand } from './inspect-rules.js'
+import { type Partition, seemsUnwritten } from './partition.js'
 import { neededDownOrFencedBrokers, runningBrokersWithFailedLogDirs } from './path.js'
 import { produce } from './replay-rules.js'
 import { awaitRestartedBrokers, holdRestartingNodes } from './restart-rules.js'
@@ -182,14 +177,17 @@ function declare(world: World): ProposedStep[] {
   const down = neededDownOrFencedBrokers(world).filter(
     ({ id, state, disks }) => state === 'down' && disks.pending.length === 0 && !settled.has(`declare-${id}-down`),
   )
-  // A question about a stopped disk, or its inspection, comes first and may settle the doubt.
-  const inspections = stepsOfFirstRule(world, [inspectViaMountOrProfileCommand])
-  const isSettledFirst = (broker: number): boolean =>
-    down.some(({ id }) => id === broker) ||
-    inspections.some(({ action }) => action.kind === 'inspect' && action.broker === broker)
+  const inspected = stepsOfFirstRule(world, [inspectViaMountOrProfileCommand]).flatMap(({ action }) =>
+    action.kind === 'inspect' ? action.broker : [],
+  )
+  const inspectedOrAsked = inspected.concat(down.map(({ id }) => id))
+  // A leader that may be taking writes on an emptied log is asked about at once, beside the stopped brokers.
+  const settledFirst = (partition: Partition): readonly number[] =>
+    seemsUnwritten(partition) ? inspectedOrAsked : inspected
   const doubted = new Map<number, ProposedStep['partitions'][number][]>()
-  for (const partition of partitionsByRisk(world).doubtful.filter((one) => !isLeftToStoppedDisks(one, isSettledFirst)))
-    for (const broker of possiblyEmptiedBrokers(world, partition)) addTo(doubted, broker, partition.state)
+  for (const partition of partitionsByRisk(world).doubtful)
+    for (const broker of possiblyEmptiedBrokers(world, partition, settledFirst(partition)))
+      addTo(doubted, broker, partition.state)
   for (const { code, broker, partitions } of reading.alarms) {
     if (code === 'allLogsEmpty' && broker !== null && !declared.explained.has(broker))
       doubted.set(broker, [...partitions])

@@ -40,8 +40,8 @@ export interface EmptiedLeaderEvidence {
   readonly records: readonly DirectoryWithRecords[]
   /** Whether the cluster looks new: the leaders of `suspects` have no records at all, and no internal topic exists. */
   readonly nothingWritten: boolean
-  /** Whether an unavailable replica's disk is known to have no record. Absent if no disk was read. */
-  readonly holdsNothing?: (broker: number, state: PartitionState) => boolean
+  /** Whether an unavailable replica's disk is known to have no record that the leader's log lacks. Absent if no disk was read. */
+  readonly holdsNothing?: (broker: number, state: PartitionState, leaderLog: ReplicaLog | null) => boolean
 }
 
 export const NO_LEADER_LOGS: EmptiedLeaderEvidence = { suspects: [], records: [], nothingWritten: false }
@@ -138,15 +138,15 @@ export function findEmptiedLeaders(
     const { topic, partition } = state
     const leader = leaderOf(state)
     const away = leader === null ? [] : unavailableReplicasOf(state, brokers)
+    const log = leader === null ? null : logReadFromBroker(leader, evidence)
     const maybeWhole = away.filter(
-      (id) => !known.hasNothing(id, state) && !holdsNothing?.(id, state) && !declared.withoutRecords.has(id),
+      (id) => !known.hasNothing(id, state) && !holdsNothing?.(id, state, log) && !declared.withoutRecords.has(id),
     )
     // The alarm names the replicas to start first. A replica that may itself have been emptied is named only if there
     // is no other, because it could become leader and make the remaining replicas truncate their logs.
     const undoubted = maybeWhole.filter((id) => known.logOf(id, state) === undefined)
     const whole = undoubted.length > 0 ? undoubted : maybeWhole
     if (leader === null || whole.length === 0) continue
-    const log = logReadFromBroker(leader, evidence)
     const found = judgeLeader(evidence, leader, log, known, brokers)
     const kind =
       found === 'maybeEmptied' ? judgeByDeclarations(state, leader, log, declared, emptiedBrokers, controllers) : found

@@ -21,9 +21,10 @@ import {
   recordedLogs,
 } from '../../incident/incident-stores.js'
 import { isOpen } from '../../incident/lifecycle.js'
+import { hasNothingToWipe } from '../../incident/log-origin.js'
 import { hasNoQuorum } from '../../incident/observe-nodes.js'
 import type { Reading } from '../../incident/reading.js'
-import { type Incident, NO_PROGRESS, type Progress, type WatchedPartition } from '../../incident/record.js'
+import { type Incident, NO_PROGRESS, type Progress } from '../../incident/record.js'
 import { observing, update } from '../../incident/update.js'
 import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
 import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
@@ -123,7 +124,8 @@ export async function readAssessment(
   const { examined, logs, remembered } = await readLogs(cluster, first, facts, {
     ...options,
     expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
-    holdsNothing: (broker, state) => wasReadEmpty(findPartition(stored.progress.partitions, state), broker),
+    holdsNothing: (broker, state, leaderLog) =>
+      hasNothingToWipe(findPartition(stored.progress.partitions, state), broker, leaderLog),
     alsoRead: (snapshot) => [...ledToRead(snapshot, stored.progress), ...(options.alsoRead?.(snapshot) ?? [])],
   })
   const { snapshot, offline } = examined
@@ -164,12 +166,6 @@ export async function readAssessment(
   const assessment = options.skipsGroups ? advised : await groups.follow(cluster, ports, advised)
   const { directories, durationMs } = options
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
-}
-
-/** Whether no replica was ever seen with a record, and this broker's disk shows an empty log without any damage. */
-function wasReadEmpty(watched: WatchedPartition | undefined, broker: number): boolean {
-  const seen = watched?.held.length === 0 ? watched.logs.find(({ log }) => log.broker === broker) : undefined
-  return seen?.source === 'disk' && seen.log.logEndOffset === 0 && watched?.unknownOn.includes(broker) === false
 }
 
 const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()

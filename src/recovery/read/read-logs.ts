@@ -43,8 +43,7 @@ export interface LogOptions {
   readonly expected?: readonly PartitionEvidence[]
   /** Partitions whose leaders need not be asked again for the start of their logs. */
   readonly wellLed?: WellLed
-  /** Whether this unavailable replica's disk is known to have no record, so that no leader can truncate it. */
-  readonly holdsNothing?: (broker: number, state: PartitionState) => boolean
+  readonly holdsNothing?: NonNullable<EmptiedLeaderEvidence['holdsNothing']>
   /** Partitions with a leader whose logs are wanted, too. */
   readonly alsoRead?: (snapshot: ClusterSnapshot) => readonly PartitionState[]
   readonly onProgress?: (progress: LogReadProgress) => void
@@ -251,7 +250,7 @@ async function readLedLogs(
   const { brokers } = clusterContext(snapshot)
   const inQuestion = partitionsToCheckForEmptiedLeader(snapshot, brokers)
   const isAtStake = (state: PartitionState): boolean =>
-    !unavailableReplicasOf(state, brokers).every((id) => holdsNothing(id, state))
+    !unavailableReplicasOf(state, brokers).every((id) => holdsNothing(id, state, null))
   const unasked = inQuestion.filter((state) => !well.has(state) && isAtStake(state))
   const starts = unasked.length === 0 ? null : await cluster.leaderStarts(unasked, durationMs)
   const suspects = new Map<string, PartitionState>()
