@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { contentsOf } from '../cli/harness.js'
 import { logTo, onePartition } from '../cli/one-partition.js'
+import { played } from '../cli/played.js'
 
 test("after someone's unclean election, the start of an unread broker is a named risk without a code", async () => {
   const newer = logTo(40, { 0: 0, 6: 30 })
@@ -67,4 +68,32 @@ test('a partition that was first written late is not wiped if a stopped disk has
   for (const brokerUp of [3, 1]) await simulator.apply({ brokerUp })
   await expect.poll(() => contentsOf(simulator)[0]?.isr.length).toBe(3)
   expect(await json('status')).toMatchObject({ alarms: [], incidents: [] })
+})
+
+test('the first form about an unwritten partition has only the question about the stopped disk', async () => {
+  const state = { leader: 1, isr: [1, 2], elr: [], lastKnownElr: [] }
+  const { auto } = await onePartition({ 1: logTo(0, {}), 2: logTo(0, {}), 3: logTo(0, {}) }, { state })
+  const forms: unknown[] = []
+  await auto({
+    async ask(questions) {
+      forms.push(questions.map(({ step }) => step.broker))
+      return null
+    },
+  })
+  expect(forms).toEqual([[3]])
+})
+
+test('the key "start" lists no broker while the question about a running one is deferred', async () => {
+  const logs = { 1: logTo(0, {}), 2: logTo(5) }
+  const partitions = [
+    { partition: 0, assignment: [1, 2], leader: 1, leaderEpoch: 3, isr: [1], logs },
+    { partition: 1, assignment: [1, 2], leader: -1, leaderEpoch: 1, elr: [2], logs: { ...logs, 1: logTo(5) } },
+  ]
+  const brokers = [1, 2].map((id) => ({ id, logDirs: ['/d'], ...(id === 2 && { state: 'down' }) }))
+  const { run } = await played({ clusterId: 'SIMULATED-lone', brokers, topics: [{ name: 't', partitions }] })
+  const starts = async () => JSON.parse((await run('status', '--json')).stdout).start
+  await run('recover', '--yes', '--step', 'save')
+  expect(await starts()).toEqual([])
+  await run('declare', '--broker', '1', '--disks', 'intact')
+  expect(await starts()).toMatchObject([{ broker: 2 }])
 })

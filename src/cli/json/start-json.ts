@@ -1,6 +1,8 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import type { Step } from '../../assessment/steps/step.js'
+import { possiblyEmptiedBrokers } from '../../assessment/steps/check-start.js'
+import { lazyWorldOf } from '../../assessment/steps/world.js'
 import { alarmsForbidStarts } from '../../incident/detectors/alarm.js'
+import { logOfLeader } from '../../incident/detectors/held-logs.js'
 import { emptiedBrokersUnsafeToStart, rememberedEmptyReplicaLookup } from '../../incident/detectors/seen-empty.js'
 import type { SeenEmptyPartition } from '../../incident/detectors/seen-partition.js'
 import { unreadLogsToSaveBeforeStart } from '../../incident/detectors/unread-disks-advice.js'
@@ -12,8 +14,13 @@ import { eligibleLogs, isEmptyLog } from '../../kafka/replication/rank.js'
 import { startAdvice } from './start-advice.js'
 
 /** The released key `start`: the brokers that the steps start, in their order. None while a start may do harm. */
-export function startsToJson({ reading, incident: { remembered }, steps }: Assessment) {
-  if (alarmsForbidStarts(reading.alarms) || steps.some((step) => step.state === 'ready' && isDanger(step))) return []
+export function startsToJson(assessment: Assessment) {
+  const {
+    reading,
+    incident: { remembered },
+    steps,
+  } = assessment
+  if (alarmsForbidStarts(reading.alarms) || isAnyRunningBrokerDangerous(assessment)) return []
   const { snapshot, logs, planning } = reading
   const emptied = new Set(emptiedBrokersUnsafeToStart(remembered.seenEmpty, snapshot).map(({ broker }) => broker))
   const advice = startAdvice(logs.values(), planning, emptied)
@@ -33,10 +40,15 @@ export function startsToJson({ reading, incident: { remembered }, steps }: Asses
     }))
 }
 
-/** A running broker endangers records, or may. */
-function isDanger({ action, partitions, isUrgent }: Step): boolean {
-  if (action.kind === 'declare') return action.question === 'returned' && partitions.length > 0
-  return action.kind === 'stop' && isUrgent
+/** Whether a running broker endangers records, or may. The question about it can wait behind other steps. */
+function isAnyRunningBrokerDangerous({ reading, incident, choices, steps }: Assessment): boolean {
+  if (steps.some(({ state, kind, isUrgent }) => state === 'ready' && kind === 'stop' && isUrgent)) return true
+  const { world, describe } = lazyWorldOf(reading, incident, choices)
+  return [...reading.logs.values()].some(
+    (evidence) =>
+      world.origins.mayBeLedByEmptiedLog(evidence.state, logOfLeader(evidence.state, evidence)) &&
+      possiblyEmptiedBrokers(world, describe(evidence.state)).length > 0,
+  )
 }
 
 /** The released key `electBeforeStart`: what can be elected now, and has to be before a broker that was seen empty starts. */
