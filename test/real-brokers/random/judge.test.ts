@@ -136,7 +136,7 @@ test.for<[keyof Verdict, string, Change]>([
   [
     'quiet',
     'equal replicas',
-    summary(ALL_SAVED, 2, null, ['Unknown', 'the replicas of orders-0 may hold different records there']),
+    summary(ALL_SAVED, 2, null, ['Not checked', 'the replicas of orders-0 may hold different records there']),
   ],
 ])('the judge fails "%s" with: %s', ([aspect, fault, change]) => {
   expect(verdictWith(change)[aspect]).toContainEqual(expect.stringContaining(fault))
