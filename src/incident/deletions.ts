@@ -3,8 +3,10 @@ import { type ReplicaLog, showsDeletion } from '../kafka/cluster/replica-log.js'
 import { lastLeader, type PartitionState, sameTopic } from '../kafka/cluster/snapshot.js'
 import { commonRanges, type LostRange, mergeRanges, within, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE } from '../lib/shared-lists.js'
+import { hasLeadershipStayedInIsr } from './detectors/led-to-read.js'
 import { rangesLackedBy, rangesOf, rangesOfUnknownBranch } from './log-ranges.js'
-import { logsSeenIn, type Progress, type ServedAgain, type WatchedPartition } from './record.js'
+import type { Reading } from './reading.js'
+import { type Incident, logsSeenIn, type Progress, type ServedAgain, type WatchedPartition } from './record.js'
 
 /**
  * Notes the offsets that one replica has deleted while another log still holds them, and those that the leader serves.
@@ -71,6 +73,21 @@ function leftBehindAtTakeover(
   const seen = logsSeenIn(before)
   const leader = seen.find(({ broker }) => broker === state.leader) ?? now
   return leader === undefined ? [] : seen.flatMap((log) => rangesOfUnknownBranch(leader, log))
+}
+
+/** The offsets of a stopped broker's log that lie below its present leader's log start, and may be of another branch. */
+export function leftBehindOnDisk(
+  log: ReplicaLog,
+  leader: ReplicaLog,
+  state: PartitionState,
+  { incident, reading }: { readonly incident: Incident; readonly reading: Reading },
+): readonly LostRange[] {
+  // A log that is tracked already was compared before retention could raise the leader's start above it.
+  const isTracked = findPartition(incident.progress.partitions, state)?.logs.some(
+    (seen) => seen.log.broker === log.broker && seen.source === 'disk',
+  )
+  const isSettled = isTracked || hasLeadershipStayedInIsr(state, reading.planning.brokers, reading.snapshot.controllers)
+  return isSettled ? NONE : rangesOfUnknownBranch(leader, log)
 }
 
 /** The offsets of `log` that the witness has deleted. It never had those of a branch that had diverged before. */

@@ -20,11 +20,12 @@ export function knowledgeOf(incident: Incident, reading: Reading): Knowledge {
   const { seenEmpty, wiped } = incident.remembered
   const emptyLog = seenEmptyLogLookup(seenEmpty)
   const wipedNames = new Set(wiped.map(partitionName))
+  const disks = brokerDisksLookup(incident)
   return {
     missingFolders: reading.missingFolders,
-    disks: brokerDisksLookup(incident),
+    disks,
     heldElsewhere: new Set(awaitedStrayHolders(reading, incident).flatMap(({ partitions }) => partitions)),
-    origins: new LogOrigins(incident, reading),
+    origins: new LogOrigins(incident, reading, disks),
     lossKnownIn: (state) =>
       wipedNames.has(partitionName(state)) ||
       state.replicas.some((broker) => emptyLog(broker, state)?.lossKnownEpoch !== undefined),

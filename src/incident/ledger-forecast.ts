@@ -5,7 +5,6 @@ import { commonRanges, type LostRange, offsetsIn, withoutRanges } from '../kafka
 import { NONE } from '../lib/shared-lists.js'
 import type { PartitionRanges } from './event.js'
 import { ledgerOf, preservedIn, rangesToReplay, savedRangesLackedBy, withSalvage, withTruncated } from './ledger.js'
-import { rangesOf } from './log-ranges.js'
 import { newlyWatched } from './observe-partitions.js'
 import type { Progress, WatchedPartition } from './record.js'
 
@@ -71,15 +70,12 @@ export class LedgerForecast {
     }
   }
 
-  /**
-   * The saved offsets that a new leader lacks, and that none of the `logs` shows. Example: broker 1 had diverged with
-   * 16-19, which were saved before its disk was replaced. They count as truncated, and are replayed.
-   */
+  /** `savedRangesLackedBy` with the saves of the whole path. */
   savedOutside(partition: TopicPartition, leader: ReplicaLog, logs: readonly ReplicaLog[]): readonly LostRange[] {
     const now = this.#recorded.get(partition)
     if (now === undefined) return NONE
-    const lacked = savedRangesLackedBy(leader, this.#changed.get(partition)?.later ?? now, this.missingFolders)
-    return lacked.length === 0 ? NONE : withoutRanges(lacked, now.cut.concat(logs.flatMap(rangesOf)))
+    const lacked = savedRangesLackedBy(leader, this.#changed.get(partition)?.later ?? now, this.missingFolders, logs)
+    return withoutRanges(lacked, now.cut)
   }
 
   /** The offsets that await their replay after the steps so far. */

@@ -29,8 +29,6 @@ export interface Ledger {
   readonly onDisk: readonly LostRange[]
   /** They are gone, and no one has given them up. */
   readonly lost: readonly LostRange[]
-  /** They lie below the leader's log start, and it has either deleted them or never had them. They do not count as truncated. */
-  readonly leftBehind: readonly LostRange[]
 }
 
 /** `missingFolders`: the salvage folders that this machine cannot open. */
@@ -51,7 +49,6 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
   const salvageMissing = take(inSalvages)
   const writtenOff = take(watched.writtenOff ?? NONE)
   const onDisk = take(open.length === 0 ? NONE : offlineLogsOf(watched).flatMap(({ ranges }) => ranges))
-  const leftBehind = leftBehindIn(watched)
   return {
     replayed,
     deleted,
@@ -61,11 +58,10 @@ export function ledgerOf(watched: WatchedPartition, missingFolders: ReadonlySet<
     givenUp: givenUp.concat(writtenOff),
     onDisk,
     lost: open,
-    leftBehind,
   }
 }
 
-/** `Ledger.leftBehind`, which is cheap to ask of every partition. */
+/** The offsets below the leader's log start, which it has either deleted or never had. They do not count as truncated. */
 export function leftBehindIn({ ofUnknownBranch = NONE, cut }: WatchedPartition): readonly LostRange[] {
   return withoutRanges(ofUnknownBranch, cut)
 }
@@ -145,22 +141,29 @@ export function withTruncated(watched: WatchedPartition, ranges: readonly LostRa
   return { ...watched, cut: mergeRanges(watched.cut.concat(ofThisIncident(watched, ranges))) }
 }
 
-/** The further saved offsets that will await a replay if this log leads. */
+/**
+ * The saved offsets that none of `logs` has, and that do not count as truncated yet. They will once one of those logs
+ * leads. Example: broker 1 had diverged with 16-19, which were saved before its disk was replaced.
+ */
+export function savedRangesOutside(
+  logs: readonly ReplicaLog[],
+  watched: WatchedPartition,
+  missingFolders: ReadonlySet<string>,
+): readonly LostRange[] {
+  const saved = salvagesOf(watched, missingFolders)
+    .flatMap(({ ranges }) => ranges)
+    .filter(({ epoch }) => epoch !== null)
+  return saved.length === 0 ? NONE : withoutRanges(saved, watched.cut.concat(logs.flatMap(rangesOf)))
+}
+
+/** The further saved offsets that will await a replay if this log leads, apart from those that `others` have. */
 export function savedRangesLackedBy(
   leader: ReplicaLog,
   watched: WatchedPartition,
   missingFolders: ReadonlySet<string>,
+  others: readonly ReplicaLog[] = NONE,
 ): readonly LostRange[] {
-  return unmatchedIn(leader, uncountedSavesOf(watched, missingFolders))
-}
-
-/** The saved offsets with a leader epoch that no leader is known to lack yet. */
-export function uncountedSavesOf(watched: WatchedPartition, missingFolders: ReadonlySet<string>): readonly LostRange[] {
-  const saved = salvagesOf(watched, missingFolders).flatMap(({ ranges }) => ranges)
-  return withoutRanges(
-    saved.filter(({ epoch }) => epoch !== null),
-    watched.cut,
-  )
+  return unmatchedIn(leader, savedRangesOutside(others, watched, missingFolders))
 }
 
 /** The offsets that await their replay. Kafka's internal topics are never replayed. */

@@ -4,7 +4,7 @@ import { isEmptyLog } from '../kafka/replication/rank.js'
 import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
 import { hasRecordsBeforeEpoch, isTrimmed } from './detectors/held-logs.js'
 import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from './detectors/led-to-read.js'
-import { type BrokerDisks, brokerDisksLookup } from './disks.js'
+import type { BrokerDisks, ReplicaDataFate } from './disks.js'
 import { beginsAgain, olderThan, rangesOf } from './log-ranges.js'
 import { beganAgain, isSoleIsrLeaderWithSuspectLog, mayHaveBegunAgain } from './log-shapes.js'
 import { leadingLog, type OriginSigns, originSignsOf } from './origin-signs.js'
@@ -19,7 +19,8 @@ import { isPassedOverWhileUp, isUnwritten } from './unwritten-logs.js'
  *   does not show what the replica held before.
  * - suspect: it leads or led last, has no record from before the outage, and nothing vouches for its directory. A log
  *   that was never written looks the same.
- * - original: nothing suggests any of these.
+ * - unknown: the log was not read, and nothing else is known about it.
+ * - original: it was read, and nothing suggests any of these.
  *
  * Kafka's metadata does not show this: a broker with a replaced disk recreates its logs, can be elected as the last
  * known leader, and accepts writes. Its log then has the newest epoch, although it lacks all older records. Example:
@@ -29,7 +30,7 @@ import { isPassedOverWhileUp, isUnwritten } from './unwritten-logs.js'
  * The more a conclusion costs, the more it needs. Only an `emptied` log ranks lower, or has its broker stopped. A
  * `replaced` one also loses the trust that its place in the ISR or ELR gives it. A `suspect` one makes a loss unknown.
  */
-export type Origin = 'emptied' | 'replaced' | 'suspect' | 'original'
+export type Origin = 'emptied' | 'replaced' | 'suspect' | 'unknown' | 'original'
 
 /** Whether the replica's place in the ISR or ELR is from before its log was lost, and so proves nothing about that log. */
 export function hasLostItsLog(origin: Origin): boolean {
@@ -39,14 +40,13 @@ export function hasLostItsLog(origin: Origin): boolean {
 /** Answers every question about emptied and unwritten logs, for one reading. The steps and the ledger both ask here. */
 export class LogOrigins {
   readonly #signs: OriginSigns
-  readonly #disks: (broker: number) => BrokerDisks
 
   constructor(
     private readonly incident: Incident,
     reading: Reading,
+    private readonly disks: (broker: number) => BrokerDisks,
   ) {
     this.#signs = originSignsOf(incident, reading)
-    this.#disks = brokerDisksLookup(incident)
   }
 
   /** `log` is null if it was not read. A broker can lose one directory and keep another, so the log has a say. */
@@ -56,7 +56,7 @@ export class LogOrigins {
     if (signs.isLedEmpty(state) && state.isr.includes(broker)) return 'emptied'
     const since = signs.seenEmptyIn(broker, state)
     if (since !== undefined) return originAfterSighting(since, log)
-    if (log === null) return signs.declaredEmptied.has(broker) ? 'replaced' : 'original'
+    if (log === null) return signs.declaredEmptied.has(broker) ? 'replaced' : 'unknown'
     const config = signs.configOf(state)
     if (isTrimmed(log, config)) return 'original'
     if (signs.declaredEmptied.size > 0 && fitsDeclaredLoss(log, state, watched, signs)) return 'emptied'
@@ -91,7 +91,7 @@ export class LogOrigins {
   isUnwritten(watched: WatchedPartition, state: PartitionState, evidence: PartitionEvidence | undefined): boolean {
     return isUnwritten(watched, state, evidence, {
       signs: this.#signs,
-      disks: this.#disks,
+      disks: this.disks,
       progress: this.incident.progress,
       isLost: (log) => hasLostItsLog(this.of(log.broker, log, state, watched)),
     })
@@ -127,7 +127,7 @@ function fitsDeclaredLoss(
   const firstEpoch = first?.epoch ?? state.leaderEpoch
   // The partition was seen with records of an epoch that is older than anything in this log.
   const lacksHistory =
-    beginsAgain(log, firstEpoch) && watched?.held.some(({ epoch }) => epoch !== null && epoch < firstEpoch) === true
+    beginsAgain(log, firstEpoch) && watched !== undefined && olderThan(firstEpoch, watched.held).length > 0
   if (state.leader !== null) {
     return (
       state.leader === broker &&
@@ -190,4 +190,23 @@ export function hasNothingToWipe(
   const first = leaderLog?.epochs[0]?.epoch ?? Number.POSITIVE_INFINITY
   const isComparable = seen.log.logEndOffset === 0 || seen.log.epochs.length > 0
   return isComparable && olderThan(first, watched.held.concat(rangesOf(seen.log))).length === 0
+}
+
+/** A replica with the log that it was last seen with. `isSuspect`: that log was emptied, or has shrunk. */
+interface SeenReplica {
+  readonly held: ReplicaLog | null
+  readonly isSuspect: boolean
+  readonly fate: ReplicaDataFate
+}
+
+/**
+ * Whether the partition seems never to have been written: no replica was seen with a record, and a replica that kept
+ * its disk is empty. This is no proof, since an emptied leader may have accepted records that no follower copied.
+ */
+export function seemsUnwritten({ replicas }: { readonly replicas: readonly SeenReplica[] }): boolean {
+  const isBlank = ({ held }: SeenReplica): boolean => held?.logEndOffset === 0
+  return (
+    replicas.every((replica) => replica.held === null || isBlank(replica)) &&
+    replicas.some((replica) => isBlank(replica) && (!replica.isSuspect || replica.fate === 'readable'))
+  )
 }

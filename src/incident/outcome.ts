@@ -29,6 +29,13 @@ export type OutcomeKind =
   | 'leftOut'
   | 'recovered'
 
+/** The kinds for which `recover` fails at least once. */
+export type FailureKind = Extract<OutcomeKind, 'failed' | 'blocked'>
+
+export function isFailure(kind: OutcomeKind): kind is FailureKind {
+  return kind === 'failed' || kind === 'blocked'
+}
+
 /** The result of one incident. Every command and screen displays it, and looking never changes it. */
 export interface Outcome {
   readonly kind: OutcomeKind

@@ -24,7 +24,6 @@ test.each([
   expect(Object.fromEntries(fates.map(([fate, ranges]) => [fate, offsetsIn(ranges)]))).toEqual({
     deleted: 0,
     expired: 0,
-    leftBehind: 0,
     ...expected,
   })
 })

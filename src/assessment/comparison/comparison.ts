@@ -1,3 +1,4 @@
+import { seemsUnwritten } from '../../incident/log-origin.js'
 import type { PartitionHistory, ReplicaHistory } from '../../kafka/cluster/controllers/facts.js'
 import {
   diskLog,
@@ -20,7 +21,7 @@ import { missingWithMore } from '../plan/better-missing.js'
 import type { DecidedPartition } from '../plan/plan.js'
 import { planPartition } from '../plan/plan-partition.js'
 import { rankReason } from '../plan/rank-reason.js'
-import { mayReturnWithRecords, seemsUnwritten } from '../steps/partition.js'
+import { mayReturnWithRecords } from '../steps/partition.js'
 import { historyOf, historyOn } from './replica-history.js'
 import { type Parting, partingOf } from './ruler.js'
 

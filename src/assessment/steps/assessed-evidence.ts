@@ -1,4 +1,5 @@
-import { ofThisIncident, uncountedSavesOf } from '../../incident/ledger.js'
+import { ofThisIncident, savedRangesOutside } from '../../incident/ledger.js'
+import { seemsUnwritten } from '../../incident/log-origin.js'
 import { compactedGaps, rangesOf } from '../../incident/log-ranges.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { knownLog, type PartitionEvidence } from '../../kafka/cluster/replica-log.js'
@@ -6,7 +7,7 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { emptiedLastLeader } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
 import { NONE } from '../../lib/shared-lists.js'
-import { mayReturnWithRecords, type Partition, seemsUnwritten } from './partition.js'
+import { mayReturnWithRecords, type Partition } from './partition.js'
 import { withStanding } from './ranking.js'
 import type { World } from './world.js'
 
@@ -41,11 +42,10 @@ function rangesElsewhere(
       ? []
       : withoutRanges(
           rangesOf(held),
-          known.flatMap((log) => compactedGaps(log, [held], NONE)),
+          known.flatMap((log) => rangesOf(log).concat(compactedGaps(log, [held], NONE))),
         ),
   )
-  const all = mergeRanges(seen.concat(uncountedSavesOf(watched, reading.missingFolders)))
-  return withoutRanges(ofThisIncident(watched, all), known.flatMap(rangesOf))
+  return ofThisIncident(watched, mergeRanges(seen.concat(savedRangesOutside(known, watched, reading.missingFolders))))
 }
 
 /**

@@ -267,18 +267,6 @@ export function mayReturnWithRecords({ returns, fate, log }: Replica): boolean {
   return returns && (fate === 'kept' || fate === 'unsure') && (log === null || !isEmptyLog(log))
 }
 
-/**
- * Whether the partition seems never to have been written: no replica was seen with a record, and a replica that kept
- * its disk is empty. This is no proof, since an emptied leader may have accepted records that no follower copied.
- */
-export function seemsUnwritten({ replicas }: Pick<Partition, 'replicas'>): boolean {
-  const isBlank = ({ held }: Replica): boolean => held?.logEndOffset === 0
-  return (
-    replicas.every((replica) => replica.held === null || isBlank(replica)) &&
-    replicas.some((replica) => isBlank(replica) && (!replica.isSuspect || replica.fate === 'readable'))
-  )
-}
-
 /** Whether the log of `other` has records that `log` lacks. False if the log of `other` is unknown. */
 export function lacksRecordsOf(log: ReplicaLog, other: Replica): boolean {
   if (other.log === null) return false

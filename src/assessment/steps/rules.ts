@@ -1,3 +1,4 @@
+import { seemsUnwritten } from '../../incident/log-origin.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { addTo } from '../../lib/groups.js'
@@ -17,7 +18,7 @@ import {
 import { partitionsByRisk } from './findings.js'
 import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { inspectViaMountOrProfileCommand } from './inspect-rules.js'
-import { type Partition, seemsUnwritten } from './partition.js'
+import type { Partition } from './partition.js'
 import { neededDownOrFencedBrokers, runningBrokersWithFailedLogDirs } from './path.js'
 import { produce } from './replay-rules.js'
 import { awaitRestartedBrokers, holdRestartingNodes } from './restart-rules.js'

@@ -125,7 +125,7 @@ export function lazyWorldOf(reading: Reading, incident: Incident, choices: Opera
     hosts,
     disks,
     declared: groupBrokersByDeclaration(remembered.declarations),
-    origins: new LogOrigins(incident, reading),
+    origins: new LogOrigins(incident, reading, disks),
     owed: new Set(
       unread.flatMap(({ broker, partitions }) => partitions.map((log) => `${broker} ${partitionName(log)}`)),
     ),

@@ -1,8 +1,5 @@
-import type { Assessment } from '../../assessment/assessment.js'
-import { possiblyEmptiedBrokers } from '../../assessment/steps/check-start.js'
-import { lazyWorldOf } from '../../assessment/steps/world.js'
+import { type Assessment, isAnyRunningBrokerDangerous } from '../../assessment/assessment.js'
 import { alarmsForbidStarts } from '../../incident/detectors/alarm.js'
-import { logOfLeader } from '../../incident/detectors/held-logs.js'
 import { emptiedBrokersUnsafeToStart, rememberedEmptyReplicaLookup } from '../../incident/detectors/seen-empty.js'
 import type { SeenEmptyPartition } from '../../incident/detectors/seen-partition.js'
 import { unreadLogsToSaveBeforeStart } from '../../incident/detectors/unread-disks-advice.js'
@@ -38,17 +35,6 @@ export function startsToJson(assessment: Assessment) {
       emptiedWipes: emptiedWipes.length,
       saveFirst: unread.some((disk) => disk.broker === broker),
     }))
-}
-
-/** Whether a running broker endangers records, or may. The question about it can wait behind other steps. */
-function isAnyRunningBrokerDangerous({ reading, incident, choices, steps }: Assessment): boolean {
-  if (steps.some(({ state, kind, isUrgent }) => state === 'ready' && kind === 'stop' && isUrgent)) return true
-  const { world, describe } = lazyWorldOf(reading, incident, choices)
-  return [...reading.logs.values()].some(
-    (evidence) =>
-      world.origins.mayBeLedByEmptiedLog(evidence.state, logOfLeader(evidence.state, evidence)) &&
-      possiblyEmptiedBrokers(world, describe(evidence.state)).length > 0,
-  )
 }
 
 /** The released key `electBeforeStart`: what can be elected now, and has to be before a broker that was seen empty starts. */

@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { type EpochStart, logTruncatedTo, type ReplicaLog, writtenEpoch } from '../../kafka/cluster/replica-log.js'
+import { type EpochStart, logTruncatedTo, type ReplicaLog, replicaLogOf } from '../../kafka/cluster/replica-log.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { epochAt } from '../../kafka/replication/truncation.js'
 import { count } from '../../lib/text/wording.js'
@@ -100,7 +100,7 @@ export class StoredLog {
       }))
       .filter(({ startOffset }, index, all) => startOffset < (all[index + 1]?.startOffset ?? logEndOffset))
       .filter(({ epoch }) => epoch !== NO_EPOCH)
-    const log = replicaLogFromDisk(dir.broker, folder, {
+    const log = replicaLogOf(dir.broker, folder, {
       logStartOffset,
       logEndOffset,
       epochs,
@@ -225,41 +225,6 @@ export class StoredLog {
     }
     return false
   }
-}
-
-type DiskOffsets = Pick<
-  ReplicaLog,
-  'logStartOffset' | 'logEndOffset' | 'epochs' | 'historyStart' | 'highWatermark' | 'sizeBytes'
->
-
-/** Describes a log on a disk in the same form as a log that a running broker reports. */
-export function replicaLogFromDisk(broker: number, folder: string | null, offsets: DiskOffsets): ReplicaLog {
-  const { logStartOffset, logEndOffset, epochs, historyStart, highWatermark, sizeBytes } = offsets
-  const [first, last] = [epochs[0], epochs.at(-1)]
-  const isEmpty = logEndOffset <= logStartOffset
-  return {
-    kind: 'read',
-    broker,
-    logStartOffset,
-    logEndOffset,
-    lastWrittenEpoch: last === undefined ? { kind: isEmpty ? 'none' : 'unknown' } : writtenEpoch(last.epoch),
-    epochs,
-    epochCoverage: epochCoverageOf(isEmpty, first, logStartOffset),
-    ...(historyStart !== undefined && { historyStart }),
-    highWatermark,
-    sizeBytes,
-    logDir: folder,
-  }
-}
-
-function epochCoverageOf(
-  isEmpty: boolean,
-  first: EpochStart | undefined,
-  logStart: number,
-): ReplicaLog['epochCoverage'] {
-  if (isEmpty) return 'whole'
-  if (first === undefined) return 'none'
-  return first.startOffset === logStart ? 'whole' : 'partial'
 }
 
 /**

@@ -156,12 +156,40 @@ export function logTruncatedTo(log: ReplicaLog, end: number): ReplicaLog {
   const logEndOffset = Math.max(end, log.logStartOffset)
   const epochs = log.epochs.filter(({ startOffset }) => startOffset < logEndOffset)
   const highWatermark = log.highWatermark === null ? null : Math.min(log.highWatermark, logEndOffset)
-  const [last, isEmpty] = [epochs.at(-1), logEndOffset === log.logStartOffset]
-  const shorter = { ...log, logEndOffset, epochs, highWatermark }
-  if (last !== undefined) return { ...shorter, lastWrittenEpoch: writtenEpoch(last.epoch) }
+  return replicaLogOf(log.broker, log.logDir, { ...log, logEndOffset, epochs, highWatermark })
+}
+
+type LogOffsets = Pick<
+  ReplicaLog,
+  'logStartOffset' | 'logEndOffset' | 'epochs' | 'historyStart' | 'highWatermark' | 'sizeBytes'
+>
+
+/** Describes a log by its offsets and epochs, in the form in which a running broker reports one. */
+export function replicaLogOf(broker: number, folder: string | null, offsets: LogOffsets): ReplicaLog {
+  const { logStartOffset, logEndOffset, epochs, historyStart, highWatermark, sizeBytes } = offsets
+  const [first, last] = [epochs[0], epochs.at(-1)]
+  const isEmpty = logEndOffset <= logStartOffset
   return {
-    ...shorter,
-    lastWrittenEpoch: { kind: isEmpty ? 'none' : 'unknown' },
-    epochCoverage: isEmpty ? 'whole' : 'none',
+    kind: 'read',
+    broker,
+    logStartOffset,
+    logEndOffset,
+    lastWrittenEpoch: last === undefined ? { kind: isEmpty ? 'none' : 'unknown' } : writtenEpoch(last.epoch),
+    epochs,
+    epochCoverage: epochCoverageOf(isEmpty, first, logStartOffset),
+    ...(historyStart !== undefined && { historyStart }),
+    highWatermark,
+    sizeBytes,
+    logDir: folder,
   }
+}
+
+function epochCoverageOf(
+  isEmpty: boolean,
+  first: EpochStart | undefined,
+  logStart: number,
+): ReplicaLog['epochCoverage'] {
+  if (isEmpty) return 'whole'
+  if (first === undefined) return 'none'
+  return first.startOffset === logStart ? 'whole' : 'partial'
 }

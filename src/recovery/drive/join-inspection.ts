@@ -2,17 +2,16 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import { type Inspection, inspectedLogsOf } from '../../disks/inspection/inspection.js'
+import { leftBehindOnDisk } from '../../incident/deletions.js'
 import { logOfLeader } from '../../incident/detectors/held-logs.js'
-import { hasLeadershipStayedInIsr } from '../../incident/detectors/led-to-read.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import type { DiskLog, IncidentEvent } from '../../incident/event.js'
 import { lookAt } from '../../incident/host-reads.js'
 import { type IncidentStores, record } from '../../incident/incident-stores.js'
-import { rangesLackedBy, rangesOfUnknownBranch } from '../../incident/log-ranges.js'
+import { rangesLackedBy } from '../../incident/log-ranges.js'
 import type { StepSummary } from '../../incident/record.js'
 import { needsRemedyBeforeStart, type StartFault } from '../../incident/start-faults.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
-import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { Clock } from '../../lib/clock.js'
 import { parseHostPath } from '../../lib/files/host-path.js'
@@ -160,13 +159,7 @@ export async function compareDiskWithLeaders(
         : [{ state, log: null, matters: true, ...(isAbsent && { isRecreated: true as const }) }]
     if (log === null) return unknown
     const leader = leaders.get(name) ?? null
-    // A log that is tracked already was compared before retention could raise the leader's start above it.
-    const isTracked = findPartition(assessment.incident.progress.partitions, state)?.logs.some(
-      (seen) => seen.log.broker === broker && seen.source === 'disk',
-    )
-    const mayHaveBranched =
-      leader !== null && !isTracked && !hasLeadershipStayedInIsr(state, planning.brokers, snapshot.controllers)
-    const ofUnknownBranch = mayHaveBranched ? rangesOfUnknownBranch(leader, salvageable ?? log) : NONE
+    const ofUnknownBranch = leader === null ? NONE : leftBehindOnDisk(salvageable ?? log, leader, state, assessment)
     const matters =
       leader === null || ofUnknownBranch.length > 0 || rangesLackedBy(leader, salvageable ?? log).length > 0
     // If there is an `unknown` entry, the incident state tracks the partition, and must keep the log that was read too.

@@ -6,9 +6,8 @@ import {
   inspectedLogDirsOf,
 } from '../../disks/inspection/inspection.js'
 import { CHECK_AFTER_RENAME, foldersOf, withoutSuffix } from '../../disks/log-dir/folder-names.js'
-import { replicaLogFromDisk } from '../../disks/log-dir/stored-log.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
-import { logTruncatedTo, type ReplicaLog } from '../../kafka/cluster/replica-log.js'
+import { logTruncatedTo, type ReplicaLog, replicaLogOf } from '../../kafka/cluster/replica-log.js'
 import { hasRole, type PartitionState, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
 import { emptyLog } from '../../kafka/replication/return-effect.js'
 import { groupBy } from '../../lib/groups.js'
@@ -140,7 +139,7 @@ function longestIgnoredFolder({ rejected, aside }: ReplicaFolders): Folder | und
 }
 
 function logIn(broker: number, { path, offsets }: Folder): ReplicaLog | null {
-  return offsets === null ? null : replicaLogFromDisk(broker, path, offsets)
+  return offsets === null ? null : replicaLogOf(broker, path, offsets)
 }
 
 function damageOf({ damage, loaded, offsets }: Folder): string[] {

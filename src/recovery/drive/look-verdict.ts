@@ -1,12 +1,12 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { mayBeForeignDirectory } from '../../disks/inspection/diagnose.js'
 import { type InspectedLog, inspectedLogsOf } from '../../disks/inspection/inspection.js'
-import { replicaLogFromDisk } from '../../disks/log-dir/stored-log.js'
 import type { Declaration } from '../../incident/detectors/declarations.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
 import { showsOldRecords } from '../../incident/log-origin.js'
 import { faultHidesRecords, isRemediable, type StartFault } from '../../incident/start-faults.js'
+import { replicaLogOf } from '../../kafka/cluster/replica-log.js'
 import { isNoBrokerUp, lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
 import { whyLogDirsMayBeWrong } from './doubt-of-place.js'
 import { type DiskExamination, type DiskExaminationRequest, mayHaveRecords } from './examine.js'
@@ -80,7 +80,7 @@ function mayBeReplaced({ reading }: Assessment, { inspection }: DiskExamination)
   )
   const isOld = ({ topic, folder, offsets }: InspectedLog): boolean =>
     offsets === null ||
-    showsOldRecords(replicaLogFromDisk(inspection.broker, folder, offsets), reading.snapshot.topicConfigs.get(topic))
+    showsOldRecords(replicaLogOf(inspection.broker, folder, offsets), reading.snapshot.topicConfigs.get(topic))
   const ledLast = (log: InspectedLog): boolean => {
     const state = offline.get(partitionName(log))
     return state !== undefined && lastLeader(state) === inspection.broker

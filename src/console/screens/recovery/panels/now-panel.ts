@@ -2,7 +2,7 @@ import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { recentElectionsText } from '../../../../assessment/recent-elections.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
 import { worstOutageText } from '../../../../assessment/steps/stop-outage.js'
-import { type OutcomeKind, shownOutcomes } from '../../../../incident/outcome.js'
+import { type FailureKind, isFailure, type OutcomeKind, shownOutcomes } from '../../../../incident/outcome.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
@@ -120,7 +120,7 @@ const TURNS = {
 }
 
 /** The headings of the outcomes for which `recover` fails. */
-const FAILURES: Partial<Record<OutcomeKind, string>> = {
+const FAILURES: Readonly<Record<FailureKind, string>> = {
   failed: 'Online, but records are lost',
   blocked: 'Online, but consumers are blocked',
 }
@@ -134,7 +134,7 @@ function turnOf(data: ConsoleData): Span[] {
   const [next] = assessment.steps
   if (next === undefined && outage?.partitions.length === 0) {
     const kind = endedAs(data)
-    return kind === null ? [] : [kind in FAILURES ? TURNS.failed : TURNS.finished, ' ']
+    return kind === null ? [] : [isFailure(kind) ? TURNS.failed : TURNS.finished, ' ']
   }
   if (stepRun?.state === 'failed') return [TURNS.failed, ' ']
   return [next !== undefined && endsByItself(next) ? TURNS.cluster : TURNS.you, ' ']
@@ -162,8 +162,7 @@ function endingOf(data: ConsoleData, isOnline: boolean): Omit<Explained, 'texts'
   if (!isOnline) return { heading: 'No step can help', tone: 'warning' }
   const kind = endedAs(data)
   if (kind === null) return { heading: 'Nothing to recover', tone: 'ok' }
-  const heading = FAILURES[kind]
-  return heading === undefined ? { heading: 'Recovered', tone: 'ok' } : { heading, tone: 'offline' }
+  return isFailure(kind) ? { heading: FAILURES[kind], tone: 'offline' } : { heading: 'Recovered', tone: 'ok' }
 }
 
 function underWay({ title, step, text, lines }: StepRun, data: ConsoleData): Explained {
