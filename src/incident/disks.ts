@@ -1,10 +1,12 @@
 import { posix } from 'node:path'
+import { findPartition } from '../kafka/cluster/partition-map.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { StopKind } from '../kafka/replication/return-effect.js'
 import { hostPath, parseHostPath } from '../lib/files/host-path.js'
 import { dirsOfTarget } from './copies.js'
 import { type Declaration, type DiskState, declarationAppliesToNextStart } from './detectors/declarations.js'
 import { isSurelyEmptied, seenEmptyLogLookup } from './detectors/seen-empty.js'
+import type { SeenEmptyPartition } from './detectors/seen-partition.js'
 import { hasGivenUpLogs, type Incident, type SeenLog } from './record.js'
 
 /**
@@ -55,8 +57,7 @@ export function brokerDisksLookup(incident: Incident): (broker: number) => Broke
   const found = new Map<number, BrokerDisks>()
   const seenEmpty = seenEmptyLogLookup(incident.remembered.seenEmpty)
   return (broker) => {
-    const disks =
-      found.get(broker) ?? disksOf(incident, broker, (partition) => isSurelyEmptied(seenEmpty(broker, partition)))
+    const disks = found.get(broker) ?? disksOf(incident, broker, (partition) => seenEmpty(broker, partition))
     found.set(broker, disks)
     return disks
   }
@@ -65,7 +66,7 @@ export function brokerDisksLookup(incident: Incident): (broker: number) => Broke
 function disksOf(
   { remembered, progress }: Incident,
   broker: number,
-  wasSeenEmpty: (partition: TopicPartition) => boolean,
+  seenEmpty: (partition: TopicPartition) => SeenEmptyPartition | undefined,
 ): BrokerDisks {
   const pending = (remembered.declarations ?? []).filter(
     (fact) => fact.broker === broker && declarationAppliesToNextStart(fact),
@@ -134,12 +135,23 @@ function disksOf(
     fateOf(partition, seen) {
       const fate = isWhollyChanged ? FATES[whole.disks] : fateInDirectory(partition, seen)
       if (fate === 'lost' && isStillOnDisk(partition, seen)) return 'readable'
+      if (whole?.disks === 'emptied' && hasLedOnNewDisk(whole, seenEmpty(partition))) return 'kept'
       // If the operator declares a disk intact after its log was seen empty, either the original disk is back or a
       // leader truncated the log.
-      const isDisputed = whole?.by === 'operator' && seen?.source !== 'disk' && wasSeenEmpty(partition)
+      const isDisputed = whole?.by === 'operator' && seen?.source !== 'disk' && isSurelyEmptied(seenEmpty(partition))
       return fate === 'kept' && isDisputed ? 'unsure' : fate
     },
   }
+}
+
+/**
+ * Whether a broker has led the partition since its log was emptied. The declaration then only explains that log, whose
+ * new records another replica would truncate. Example: broker 2 starts on a new disk in epoch 3, leads, takes 170
+ * records, and is killed in epoch 5. The operator truthfully declares it emptied, but its disk has the only copy of those.
+ */
+function hasLedOnNewDisk({ lastLed }: Declaration, emptied: SeenEmptyPartition | undefined): boolean {
+  if (emptied === undefined || !isSurelyEmptied(emptied) || emptied.replicas.length === 1) return false
+  return (findPartition(lastLed ?? [], emptied)?.leaderEpoch ?? -1) > emptied.leaderEpoch
 }
 
 function isAmong(names: ReadonlySet<string>, partition: TopicPartition): boolean {

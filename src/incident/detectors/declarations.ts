@@ -66,7 +66,10 @@ export function declaresAllDisksLost(fact: Declaration): boolean {
 export interface BrokersByDeclaration {
   /** Brokers that are down and will not return with any record, so no leader can truncate anything on them. */
   readonly withoutRecords: ReadonlySet<number>
-  /** Brokers that were declared emptied, or that have a single log directory declared as anything but intact. */
+  /**
+   * Brokers that were declared emptied, or that have a single log directory declared as anything but intact. A failed
+   * directory counts only once its broker has stopped, because Kafka creates the missing logs at the next start.
+   */
   readonly emptied: ReadonlySet<number>
   /** Running brokers whose current disks the operator has declared. */
   readonly explained: ReadonlySet<number>
@@ -79,7 +82,10 @@ export function groupBrokersByDeclaration(declarations: readonly Declaration[] =
     withoutRecords: brokersOf(
       (fact) => declarationAppliesToNextStart(fact) && fact.logDir === null && fact.disks !== 'intact',
     ),
-    emptied: brokersOf(({ disks, logDir }) => disks === 'emptied' || (disks !== 'intact' && logDir !== null)),
+    emptied: brokersOf(
+      ({ disks, logDir, phase }) =>
+        phase !== 'failed' && (disks === 'emptied' || (disks !== 'intact' && logDir !== null)),
+    ),
     explained: brokersOf(({ phase, contradiction }) => phase === 'returned' && contradiction === undefined),
   }
 }

@@ -36,7 +36,11 @@ export class Person {
     const mounted = this.incident.mounts || fate === 'readable' ? logDirs.filter((dir) => !emptied.has(dir)) : []
     if (subject === 'Host of') return { state: fate === undefined ? '127.0.0.1' : '', paths: [] }
     if (subject === 'Copy to') return { state: '', paths: this.incident.copy ? logDirs : [] }
-    if (subject === 'Disk of') return { state: '', paths: mounted }
+    // A new disk can be mounted too, once its broker has run on it.
+    const refilled = logDirs.filter(
+      (dir) => this.incident.mounts && emptied.has(dir) && existsSync(`${dir}/meta.properties`),
+    )
+    if (subject === 'Disk of') return { state: '', paths: [...mounted, ...refilled] }
     if (subject !== '') {
       const logDir = subject.replace(/ on$/, '')
       return { state: emptied.has(logDir) ? 'emptied' : 'intact', paths: mounted.filter((dir) => dir === logDir) }

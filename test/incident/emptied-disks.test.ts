@@ -1,0 +1,88 @@
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { contentsOf } from '../cli/harness.js'
+import { logTo, RECOVER } from '../cli/one-partition.js'
+import { type Played, played } from '../cli/played.js'
+
+const statusOf = async ({ run }: Played) => JSON.parse((await run('status', '--json')).stdout)
+
+/** Broker 2 is down with 20 records. Broker 1 has led last, and has lost its disk. */
+async function replacedLastLeader(recordsOnNewDisk: number): Promise<Played> {
+  const night = await played({
+    clusterId: 'SIMULATED-replaced',
+    bootstrapController: true,
+    brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/d'] })),
+    topics: [
+      {
+        name: 't',
+        partitions: [
+          {
+            partition: 0,
+            assignment: [1, 2],
+            leader: 1,
+            leaderEpoch: 0,
+            isr: [1, 2],
+            logs: { 1: logTo(20), 2: logTo(20) },
+          },
+        ],
+      },
+    ],
+  })
+  const { simulator, run } = night
+  for (const brokerDown of [2, 1]) await simulator.apply({ brokerDown })
+  await simulator.apply({ replaceLogDir: { broker: 1, path: '/d', electedAtOnce: true } })
+  if (recordsOnNewDisk > 0) {
+    await simulator.apply({ brokerUp: 1 })
+    await simulator.apply({ appendRecords: { topic: 't', partition: 0, records: recordsOnNewDisk } })
+    await simulator.apply({ brokerDown: 1 })
+  }
+  await run('declare', '--broker', '1', '--disks', 'emptied')
+  await run('declare', '--broker', '2', '--disks', 'intact')
+  await simulator.apply({ brokerUp: 2 })
+  await run(...RECOVER)
+  expect(contentsOf(simulator)[0]?.leader).toBe(2)
+  return night
+}
+
+test.each([7, 70])('the %i records that a broker took on its new disk are saved before it starts', async (records) => {
+  const night = await replacedLastLeader(records)
+  const { simulator, folder, run } = night
+  expect((await run(...RECOVER)).stdout).toContain('Declare where this machine can read the disk of broker 1')
+  await simulator.writeDisk(1, '/d', join(folder, 'disk'))
+  await run('declare', '--broker', '1', '--disks', 'emptied', '--log-dir', join(folder, 'disk'))
+  expect((await run(...RECOVER)).stdout).toContain(`Saved ${records} records`)
+})
+
+test('no one is asked for a new disk on which its broker has not run', async () => {
+  const { run } = await replacedLastLeader(0)
+  expect((await run(...RECOVER)).stdout).toContain('Start broker 1 with its empty disks')
+})
+
+test.each(['emptied', 'readable'])(
+  'a failed directory that is %s casts no doubt on the logs beside it',
+  async (disks) => {
+    const led = (partition: number, log: object) => ({
+      partition,
+      assignment: [1, 2],
+      leader: 1,
+      leaderEpoch: 3,
+      isr: [1],
+      logs: { 1: log, 2: log },
+    })
+    const night = await played({
+      clusterId: 'SIMULATED-beside',
+      brokers: [1, 2].map((id) => ({ id, logDirs: ['/d', '/e'], ...(id === 2 && { state: 'down' }) })),
+      topics: [
+        {
+          name: 't',
+          partitions: [led(0, logTo(0, {})), led(1, logTo(5)), led(2, logTo(5, { 0: 0 }, { logDir: '/e' }))],
+        },
+      ],
+    })
+    await night.simulator.apply({ failLogDir: { broker: 1, path: '/e' } })
+    expect((await night.run('declare', '--broker', '1', '--disks', disks, '--log-dir', '/e')).stdout).toContain(
+      'Recorded',
+    )
+    expect((await statusOf(night)).alarms).toEqual([])
+  },
+)
