@@ -257,7 +257,7 @@ const progressFields = {
       findings: z.array(
         z.object({
           ...topicPartition,
-          kind: z.enum(['open', 'merged', 'ending', 'unread']),
+          kind: z.enum(['open', 'merged', 'ending', 'unread', 'unsupported']),
           offset: z.int().nullable(),
         }),
       ),

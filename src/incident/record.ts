@@ -284,8 +284,9 @@ export interface TransactionFinding extends TopicPartition {
    * - merged: it has become a part of its producer's next transaction.
    * - ending: it is still open, and its coordinator may end it. That is normal, and is only checked again.
    * - unread: the partition could not be checked.
+   * - unsupported: a broker is older than Kafka 2.8, and cannot be asked.
    */
-  readonly kind: 'open' | 'merged' | 'ending' | 'unread'
+  readonly kind: 'open' | 'merged' | 'ending' | 'unread' | 'unsupported'
   /** Its first offset that was read. Null: unknown. */
   readonly offset: number | null
 }

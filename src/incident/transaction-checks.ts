@@ -29,7 +29,7 @@ export function partitionsToCheckForMarkers(
   if (finishedAt === null || findPartition(partitions, { topic: STATE_TOPIC, partition: 0 }) === undefined) return []
   const isFirst = transactions === undefined || transactions.checkedAt < finishedAt
   const truncated = isFirst ? progress.partitions.filter(mayLackRecords) : []
-  const pending = transactions?.findings.filter(({ kind }) => kind !== 'merged') ?? []
+  const pending = transactions?.findings.filter(({ kind }) => kind !== 'merged' && kind !== 'unsupported') ?? []
   const isDue =
     isFirst ||
     pending.some(({ kind }) => kind !== 'unread') ||

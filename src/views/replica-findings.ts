@@ -61,9 +61,13 @@ export function transactionFacts({ transactions = [] }: ReplicaFindings): Fact[]
         `aborted records may be visible, or committed ones hidden, in ${where}. A transaction has lost its end marker there, and shares the outcome of its producer's next one. Check those records in the application`,
         'warning',
       ]
+    const next =
+      kind === 'unsupported'
+        ? 'That needs Kafka 2.8, so check that read_committed consumers advance there'
+        : 'After a minute, status tries again'
     return [
       'Not checked',
-      `the transactions of ${someNames(some)} could not be checked for lost end markers. After a minute, status tries again`,
+      `the transactions of ${someNames(some)} could not be checked for lost end markers. ${next}`,
       'unknown',
     ]
   })

@@ -1,4 +1,5 @@
-import { partitionName } from '../../kafka/cluster/snapshot.js'
+import type { TransactionFinding } from '../../incident/record.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { connectingWords, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
 import { groupBy } from '../../lib/groups.js'
 import { commandText } from '../../lib/text/command-text.js'
@@ -126,11 +127,27 @@ function transactionLines(
   }
   const who = `  open transaction of producer ${producerId}: ${where}`
   if (ends === 'unknown') return [`${who}; whether a coordinator will end it is unknown`]
-  const { topic, partition } = named
-  const abort = ['abort', '--topic', topic, '--partition', String(partition), '--start-offset', String(startOffset)]
   return [
     `${who}; no coordinator reports it, so read_committed consumers stop there until it is aborted after the election:`,
-    `    ${commandText(['kafka-transactions.sh', ...connectingWords(tools), ...abort])}`,
+    `    ${abortCommand(named, startOffset, tools)}`,
+  ]
+}
+
+function abortCommand({ topic, partition }: TopicPartition, startOffset: number, tools: ToolConnection): string {
+  const abort = ['abort', '--topic', topic, '--partition', String(partition), '--start-offset', String(startOffset)]
+  return commandText(['kafka-transactions.sh', ...connectingWords(tools), ...abort])
+}
+
+/** The commands that abort the transactions which block consumers after an incident; at most 20 unless `all`. */
+export function abortLines(findings: readonly TransactionFinding[], all: boolean, tools: ToolConnection): string[] {
+  const commands = findings.flatMap((one) =>
+    one.kind === 'open' && one.offset !== null ? [[`    ${abortCommand(one, one.offset, tools)}`]] : [],
+  )
+  if (commands.length === 0) return []
+  return [
+    'warning: read_committed consumers stop at an open transaction until it is aborted:',
+    ...limited(commands, all, 'transaction'),
+    ABORT,
   ]
 }
 

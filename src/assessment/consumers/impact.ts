@@ -147,7 +147,7 @@ function shareGroupsCommand(group: string, action: readonly string[], tools: Too
 }
 
 /** A transaction that is open in the designated leader's log. Until it ends, consumers with isolation.level=read_committed stop at its first record. */
-export interface TransactionImpact extends OpenInLog {
+export interface TransactionImpact extends Omit<OpenInLog, 'producerEpoch'> {
   /** What its coordinator has of it; null: none reports it. */
   readonly coordinated: Pick<CoordinatedTransaction, 'transactionalId' | 'state'> | null
   /**
@@ -165,10 +165,12 @@ export function transactionImpact({
   notRead,
 }: Pick<TransactionsRead, 'openInLogs' | 'coordinated' | 'offline' | 'partitions' | 'notRead'>): TransactionImpact[] {
   const allRead = partitions !== null && offline.length === 0 && notRead.length === 0
-  return openInLogs.map((open) => {
+  return openInLogs.map(({ producerEpoch: epochInLog, ...open }) => {
+    // A coordinator whose own log was truncated can have an older transaction of this producer. The leader rejects its marker.
     const found = coordinated.find(
-      ({ producerId, partitions: some }) =>
+      ({ producerId, producerEpoch, partitions: some }) =>
         producerId === open.producerId &&
+        producerEpoch >= epochInLog &&
         some.some(({ topic, partition }) => topic === open.topic && partition === open.partition),
     )
     if (found === undefined) return { ...open, coordinated: null, ends: allRead ? 'no' : 'unknown' }

@@ -1,3 +1,4 @@
+import { abortLines } from '../../assessment/consumers/impact-lines.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from '../../assessment/steps/step.js'
 import { record } from '../../incident/incident-stores.js'
 import type { IncidentTotals } from '../../incident/totals.js'
@@ -24,7 +25,6 @@ import { CliError, EXIT, exitOfError, messageOf } from '../process/exit.js'
 import { driveSession, ownFolders } from '../tasks/driving.js'
 import { holdUnreadNodes } from '../tasks/hold-unread-nodes.js'
 import { readWithOptions } from '../tasks/incident-options.js'
-import { truncatedTransactionLines } from '../tasks/open-transactions.js'
 import { dryRunLines, say, withOperator } from '../tasks/operator.js'
 import { readSummary } from '../tasks/read-summary.js'
 import { failsForOutcome, recoverExit } from '../tasks/recover-exit.js'
@@ -109,14 +109,16 @@ async function drive(
   }
   const ended = await driving().catch((error: unknown) => Promise.reject(midway(context, driver, error)))
   operator.progress({ type: 'ended' })
-  const { assessment } = ended.lastAssessed
+  const { assessment, connected } = ended.lastAssessed
   const [step] = assessment.steps
   const { clusterId } = assessment.reading.snapshot
   const summary = await readSummary(output, clusterId, assessment.incident.progress)
   const closing =
     step === undefined ? endLines(assessment, summary, width) : closingLines(context, ended, step, options)
   if (closing.length > 0) say(output, '', ...closing)
-  for (const line of await truncatedTransactionLines(ended.lastAssessed, options.all === true)) output.note(line)
+  const { transactions = [] } = summary.totals
+  for (const line of connected === null ? [] : abortLines(transactions, options.all === true, connected.tools))
+    output.note(line)
   if (output.json)
     output.document({ ...recoverToJson(driver, ended, summary.totals), ...(path && { dryRun: pathToJson(path) }) })
   const run = {

@@ -62,6 +62,7 @@ export interface GroupOffsetsRead extends CoordinatorsRead {
 export interface CoordinatedTransaction {
   readonly transactionalId: string
   readonly producerId: number
+  readonly producerEpoch: number
   /** As Kafka names it: Ongoing, PrepareCommit, PrepareAbort. */
   readonly state: string
   /** Of those asked for; while it is being ended only those that lack its end marker. */
@@ -72,6 +73,7 @@ export interface CoordinatedTransaction {
 export interface OpenInLog extends TopicPartition {
   readonly broker: number
   readonly producerId: number
+  readonly producerEpoch: number
   /** Offset of its first record. */
   readonly startOffset: number
 }

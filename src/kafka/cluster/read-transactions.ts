@@ -84,7 +84,14 @@ async function unfinishedAt({ link, timeLeft, notRead }: CoordinatorReading): Pr
       { transactionalIds },
       { timeoutMs: timeLeft() },
     )
-    for (const { errorCode, transactionalId, transactionState, producerId, topics } of described.transactionStates) {
+    for (const {
+      errorCode,
+      transactionalId,
+      transactionState,
+      producerId,
+      producerEpoch,
+      topics,
+    } of described.transactionStates) {
       // It ended since it was listed.
       if (errorCode === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND) continue
       if (errorCode !== 0) {
@@ -94,7 +101,13 @@ async function unfinishedAt({ link, timeLeft, notRead }: CoordinatorReading): Pr
       const partitions = topics.flatMap((topic) =>
         topic.partitions.map((partition) => ({ topic: topic.topic, partition })),
       )
-      found.push({ transactionalId, producerId: offsetFromWire(producerId), state: transactionState, partitions })
+      found.push({
+        transactionalId,
+        producerId: offsetFromWire(producerId),
+        producerEpoch,
+        state: transactionState,
+        partitions,
+      })
     }
   }
   return found
@@ -146,11 +159,11 @@ export async function readProducersInLogs(
                   ),
                 )
               }
-              for (const { producerId, currentTxnStartOffset: start } of activeProducers) {
+              for (const { producerId, producerEpoch, currentTxnStartOffset: start } of activeProducers) {
                 if (start < 0n) continue
                 const startOffset = offsetFromWire(start)
                 const of = { topic: name, partition: partitionIndex, broker }
-                open.push({ ...of, producerId: offsetFromWire(producerId), startOffset })
+                open.push({ ...of, producerId: offsetFromWire(producerId), producerEpoch, startOffset })
               }
             }
           }

@@ -59,7 +59,8 @@ async function findingsIn(
 ): Promise<TransactionFinding[]> {
   const capabilities = await cluster.capabilities().catch(() => null)
   // Brokers before Kafka 2.8 cannot describe their producers, and no retry changes that.
-  if (capabilities?.brokers.some(({ apis }) => !apis.has('DescribeProducers'))) return []
+  if (capabilities?.brokers.some(({ apis }) => !apis.has('DescribeProducers')))
+    return due.map((state) => findingOf(state, 'unsupported'))
   const topics = await cluster.transactionalTopics(due, durationMs)
   const used = due.filter(({ topic }) => topics.get(topic) === true)
   const unanswered = due.filter(({ topic }) => !topics.has(topic)).map((state) => findingOf(state, 'unread'))
@@ -82,7 +83,7 @@ function findingOf(
 
 function findOpen(cluster: TransactionsCluster, states: readonly PartitionState[]): Promise<TransactionFinding[]> {
   return hangingTransactions(cluster, states).then(
-    (all) => all.map((one) => findingOf(one, one.ends === 'no' ? 'open' : 'ending', one.startOffset)),
+    (all) => all.map((one) => findingOf(one, one.ends === 'no' ? 'open' : 'unread', one.startOffset)),
     () => states.map((state) => findingOf(state, 'unread')),
   )
 }

@@ -3,7 +3,13 @@ import { hangingTransactions } from '../../../src/assessment/consumers/hanging-t
 import type { OpenInLog, TransactionsRead } from '../../../src/kafka/cluster/consumers.js'
 
 const ORDERS = { topic: 'orders', partition: 0 }
-const open = (producerId: number, startOffset: number): OpenInLog => ({ ...ORDERS, broker: 2, producerId, startOffset })
+const open = (producerId: number, startOffset: number): OpenInLog => ({
+  ...ORDERS,
+  broker: 2,
+  producerId,
+  producerEpoch: 4,
+  startOffset,
+})
 
 /** Answers each read in turn; the last one from then on. */
 async function hangingIn(reads: readonly (Partial<TransactionsRead> & Pick<TransactionsRead, 'openInLogs'>)[]) {
@@ -30,9 +36,25 @@ it('finds what stays open and no coordinator reports', async () => {
 })
 
 it('takes no transaction of a running producer for one', async () => {
-  const coordinated = [{ transactionalId: 'a', producerId: 9, state: 'Ongoing', partitions: [ORDERS] }]
+  const coordinated = [
+    { transactionalId: 'a', producerId: 9, producerEpoch: 4, state: 'Ongoing', partitions: [ORDERS] },
+  ]
   // It began behind the back of the first coordinator that was asked.
   expect(await hangingIn([{ openInLogs: [open(9, 5)] }, { openInLogs: [open(9, 5)], coordinated }])).toEqual([])
   // One after the other.
   expect(await hangingIn([5, 7, 9].map((start) => ({ openInLogs: [open(9, start)] })))).toEqual([])
 })
+
+it.each([
+  [3, [[9, 'no']]],
+  [4, []],
+  [5, []],
+])(
+  'counts on a coordinator with producer epoch %i only if the leader accepts its marker',
+  async (producerEpoch, hanging) => {
+    const coordinated = [
+      { transactionalId: 'a', producerId: 9, producerEpoch, state: 'PrepareAbort', partitions: [ORDERS] },
+    ]
+    expect(await hangingIn([{ openInLogs: [open(9, 5)], coordinated }])).toEqual(hanging)
+  },
+)
