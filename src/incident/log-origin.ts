@@ -5,7 +5,7 @@ import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
 import { hasRecordsBeforeEpoch, isTrimmed } from './detectors/held-logs.js'
 import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from './detectors/led-to-read.js'
 import type { BrokerDisks, ReplicaDataFate } from './disks.js'
-import { beginsAgain, olderThan, rangesOf } from './log-ranges.js'
+import { olderThan, rangesOf } from './log-ranges.js'
 import { beganAgain, isSoleIsrLeaderWithSuspectLog, mayHaveBegunAgain } from './log-shapes.js'
 import { leadingLog, type OriginSigns, originSignsOf } from './origin-signs.js'
 import type { Reading } from './reading.js'
@@ -85,6 +85,11 @@ export class LogOrigins {
   /** Whether the log may be an emptied one that has taken writes, of which no follower has a copy. */
   mayLeadAloneEmptied(state: PartitionState, log: ReplicaLog): boolean {
     return isSoleIsrLeaderWithSuspectLog(log, state, this.#signs.configOf(state))
+  }
+
+  /** Whether the log's directory has old records of other partitions that its broker leads. That is a sign, and no proof. */
+  isBesideOldRecords(log: ReplicaLog, state: PartitionState): boolean {
+    return this.#signs.hasHistory(log, state)
   }
 
   /** Whether it is proven that nothing was ever written to the partition. */
@@ -188,7 +193,7 @@ export function hasNothingToWipe(
   const seen = watched?.logs.find(({ log }) => log.broker === broker)
   if (watched === undefined || seen?.source !== 'disk' || watched.unknownOn.includes(broker)) return false
   const first = leaderLog?.epochs[0]?.epoch ?? Number.POSITIVE_INFINITY
-  const isComparable = seen.log.logEndOffset === 0 || seen.log.epochs.length > 0
+  const isComparable = seen.log.logEndOffset === 0 || (seen.log.epochs.length > 0 && seen.log.epochCoverage === 'whole')
   return isComparable && olderThan(first, watched.held.concat(rangesOf(seen.log))).length === 0
 }
 
@@ -208,5 +213,13 @@ export function seemsUnwritten({ replicas }: { readonly replicas: readonly SeenR
   return (
     replicas.every((replica) => replica.held === null || isBlank(replica)) &&
     replicas.some((replica) => isBlank(replica) && (!replica.isSuspect || replica.fate === 'readable'))
+  )
+}
+
+/** Whether the log starts at offset 0, and is known to have no record from before this epoch. */
+export function beginsAgain(log: ReplicaLog, leaderEpoch: number): boolean {
+  const [first] = log.epochs
+  return (
+    log.logStartOffset === 0 && (log.logEndOffset === 0 || (first?.startOffset === 0 && first.epoch >= leaderEpoch))
   )
 }

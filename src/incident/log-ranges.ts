@@ -94,11 +94,3 @@ export function cutFrom(
   const notComparable = within(before, 0, epochsKnownFrom(leader)).concat(before.filter(({ epoch }) => epoch === null))
   return mergeRanges([...notComparable, ...inGaps, ...unmatchedIn(leader, held)])
 }
-
-/** Whether the log starts at offset 0, and is known to have no record from before this epoch. */
-export function beginsAgain(log: ReplicaLog, leaderEpoch: number): boolean {
-  const [first] = log.epochs
-  return (
-    log.logStartOffset === 0 && (log.logEndOffset === 0 || (first?.startOffset === 0 && first.epoch >= leaderEpoch))
-  )
-}

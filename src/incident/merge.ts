@@ -1,5 +1,5 @@
 import { byTopicPartition, partitionName } from '../kafka/cluster/snapshot.js'
-import { mergeRanges } from '../kafka/replication/ranges.js'
+import { mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
 import { unionBy } from '../lib/groups.js'
 import { utcText } from '../lib/text/wording.js'
 import { DECLARATION_LIFECYCLE, type Declaration } from './detectors/declarations.js'
@@ -17,6 +17,7 @@ import {
   wasRead,
 } from './record.js'
 import { withAddedOptions } from './recovery-options.js'
+import { mergeTransactionChecks } from './transaction-checks.js'
 import { mergeTruncations } from './truncation.js'
 
 /** Whether the first incident had finished before the second began. */
@@ -50,6 +51,8 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
   return {
     ...withoutRoutine(withoutLocalPaths(both)),
     ...(imported.recordsElections && (local.id === null || local.recordsElections) && { recordsElections: true }),
+    ...(local.transactions &&
+      imported.transactions && { transactions: mergeTransactionChecks(local.transactions, imported.transactions) }),
     ...(local.copies === undefined ? {} : { copies: local.copies }),
     ...((local.options ?? imported.options) && {
       options: withAddedOptions(withoutLocalPaths(imported).options, local.options),
@@ -127,12 +130,20 @@ function mergeWatched(local: WatchedPartition, imported: WatchedPartition): Watc
     key: 'held' | 'cut' | 'givenUp' | 'writtenOff' | 'deleted' | 'ofUnknownBranch' | 'produced',
   ): WatchedPartition['held'] => mergeRanges([...(local[key] ?? []), ...(imported[key] ?? [])])
   const truncations = mergeTruncations(local.truncations ?? [], imported.truncations ?? [])
+  // What one operator's replay has left out, the other may have replayed.
+  const leftOut = (key: 'deleted' | 'expired'): WatchedPartition['held'] =>
+    [local, imported].reduce<WatchedPartition['held']>(
+      (ranges, one) => withoutRanges(ranges, withoutRanges(one.produced, Object.values(one.leftOut ?? {}).flat())),
+      mergeRanges([local, imported].flatMap((one) => one.leftOut?.[key] ?? [])),
+    )
   const lost = later.lost ?? local.lost ?? imported.lost
   return {
     ...later,
     ...(lost && { lost }),
     ...((local.mayDiffer ?? imported.mayDiffer) && { mayDiffer: true }),
     ...(truncations.length > 0 && { truncations }),
+    ...(epochsAhead === 0 &&
+      (local.leftOut ?? imported.leftOut) && { leftOut: { deleted: leftOut('deleted'), expired: leftOut('expired') } }),
     logs: unionBy(
       local.logs,
       imported.logs,

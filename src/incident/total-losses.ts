@@ -5,7 +5,8 @@ import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
 import { partitionAtEpoch, type WipedPartition } from './detectors/seen-partition.js'
 import type { Knowledge } from './disk-knowledge.js'
 import { ledgerOf, preservedIn, savedRangesOf, securedRangesOf } from './ledger.js'
-import { beginsAgain, olderThan, rangesOf } from './log-ranges.js'
+import { beginsAgain } from './log-origin.js'
+import { olderThan, rangesOf } from './log-ranges.js'
 import type { WatchedPartition } from './record.js'
 
 type Lost = NonNullable<WatchedPartition['lost']>

@@ -62,8 +62,20 @@ export function withTransactionFindings(
   const kept = (progress.transactions?.findings ?? []).filter(
     (one) => one.kind === 'merged' || !names.has(partitionName(one)),
   )
-  const distinct = new Map([...kept, ...found].map((one) => [`${partitionName(one)} ${one.kind} ${one.offset}`, one]))
-  return { ...progress, transactions: { checkedAt: at, findings: [...distinct.values()].sort(byTopicPartition) } }
+  return { ...progress, transactions: { checkedAt: at, findings: distinctFindings([...kept, ...found]) } }
+}
+
+type TransactionCheck = NonNullable<Progress['transactions']>
+
+/** Unites the findings of two operators. The next reading drops those that no longer hold. */
+export function mergeTransactionChecks(a: TransactionCheck, b: TransactionCheck): TransactionCheck {
+  const checkedAt = new Date(Math.max(a.checkedAt.getTime(), b.checkedAt.getTime()))
+  return { checkedAt, findings: distinctFindings([...a.findings, ...b.findings]) }
+}
+
+function distinctFindings(findings: readonly TransactionFinding[]): TransactionFinding[] {
+  const byKey = new Map(findings.map((one) => [`${partitionName(one)} ${one.kind} ${one.offset}`, one]))
+  return [...byKey.values()].sort(byTopicPartition)
 }
 
 /** The offsets at which a log may have been offline, ascending. An outage takes a leader epoch that has no records. */

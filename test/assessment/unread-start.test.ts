@@ -29,7 +29,9 @@ test('an unwritten partition casts doubt on running brokers only if the stopped 
   const asks = async (...hosts: string[]) =>
     (await json('status', ...hosts)).steps.some((step: { question?: string }) => step.question === 'returned')
   const deadHost = ['--host-prefix', 'false']
-  expect([await asks(), await asks(...deadHost)]).toEqual([true, false])
+  expect([await asks(), await asks(...deadHost)]).toEqual([false, false])
+  await run('recover', '--yes', ...deadHost)
+  await run('declare', '--broker', '3', '--disks', 'intact')
   await run('recover', '--yes', ...deadHost)
   expect(await asks(...deadHost)).toBe(true)
 })

@@ -179,3 +179,18 @@ test('a directory that was later seen empty keeps what it held and lost', () => 
     expect(merged).toEqual(only({ ...before, seenAt: minutesIn(2) }))
   }
 })
+
+test('an import keeps what either replay has left out, unless the other has sent it, and all findings', () => {
+  const range = (from: number, to: number) => [{ from, to, epoch: 1 }]
+  const recordOf = (offset: number, changes: object): Progress => ({
+    ...SAMPLE_PROGRESS,
+    partitions: [watchedPartition('t', changes)],
+    transactions: { checkedAt: minutesIn(offset), findings: [{ topic: 't', partition: 0, kind: 'merged', offset }] },
+  })
+  const a = recordOf(1, { produced: range(0, 9), leftOut: { deleted: range(0, 9), expired: [] } })
+  const b = recordOf(2, { produced: range(5, 9), leftOut: undefined })
+  for (const { partitions, transactions } of [mergeProgress(a, b), mergeProgress(b, a)]) {
+    expect(partitions[0]?.leftOut).toEqual({ deleted: range(0, 4), expired: [] })
+    expect(transactions?.findings).toHaveLength(2)
+  }
+})

@@ -1,5 +1,6 @@
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { hasInspection } from '../../incident/disk-reads.js'
+import { seemsUnwritten } from '../../incident/log-origin.js'
 import { forbidsTruncation, safetyOf } from '../../incident/record-safety.js'
 import { awaitedStrayHolders } from '../../incident/stray-logs.js'
 import { isReadDenied } from '../../kafka/cluster/replica-log.js'
@@ -114,14 +115,14 @@ function isUnreadHolder(replica: Replica): boolean {
  * disks. There are none unless an unavailable replica may hold records that they lack.
  *
  * Nearly every cluster has partitions that were written late or never, and those look emptied. So a stopped disk does
- * not count if an earlier step reads it or asks about it, as for the brokers in `settledFirst`. Example: broker 1 serves
+ * not count if an earlier step reads it or asks about it, as for the brokers in `due`. Example: broker 1 serves
  * an empty log, and broker 2 is down. If the disk of broker 2 is lost or has an empty log too, no one need vouch for
  * broker 1. Otherwise the next assessment asks, and broker 2 may not start before the answer.
  */
 export function possiblyEmptiedBrokers(
   world: World,
   partition: Partition,
-  settledFirst: readonly number[] = [],
+  due?: Readonly<Record<'inspected' | 'asked', readonly number[]>>,
 ): number[] {
   const { state, replicas, isDoubtful } = partition
   if (!isDoubtful) return []
@@ -131,8 +132,15 @@ export function possiblyEmptiedBrokers(
     holder.source === 'disk' &&
     mayReturnWithRecords(holder) &&
     suspects.some(({ log }) => log !== null && lacksRecordsOf(log, holder))
-  const staysUnread = (holder: Replica): boolean =>
-    isUnreadHolder(holder) && !world.hosts.get(holder.broker)?.isAssumedRead && !settledFirst.includes(holder.broker)
+  // A leader that takes writes in a directory without old records is asked about at once, beside the stopped brokers.
+  const canAwaitAnswers = (): boolean =>
+    seemsUnwritten(partition) ||
+    suspects.some(({ log }) => log !== null && world.origins.isBesideOldRecords(log, state))
+  const staysUnread = (holder: Replica): boolean => {
+    const { isAssumedRead, isAssumedDeclared } = world.hosts.get(holder.broker) ?? {}
+    if (!isUnreadHolder(holder) || isAssumedRead || due?.inspected.includes(holder.broker)) return false
+    return !((isAssumedDeclared || due?.asked.includes(holder.broker)) && canAwaitAnswers())
+  }
   if (!replicas.some((replica) => staysUnread(replica) || holdsMore(replica))) return []
   return suspects.map(({ broker }) => broker).filter((broker) => !world.declared.explained.has(broker))
 }

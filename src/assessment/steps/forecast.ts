@@ -101,8 +101,11 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
       const { broker, question } = action
       if (question === 'copy') return settled()
       const explained = new Set([...world.declared.explained, broker])
-      if (question !== 'mount') return { ...settled(), declared: { ...world.declared, explained } }
-      return withHost(settled(), broker, (host) => ({ ...host, isAssumedRead: true }))
+      if (question === 'mount') return withHost(settled(), broker, (host) => ({ ...host, isAssumedRead: true }))
+      const answered = { ...settled(), declared: { ...world.declared, explained } }
+      return question === 'down'
+        ? withHost(answered, broker, (host) => ({ ...host, isAssumedDeclared: true }))
+        : answered
     }
     case 'disableUnclean':
       return { ...world, settings: [...world.settings, ...action.topics.map((topic) => ({ topic, before: null }))] }

@@ -1,4 +1,3 @@
-import { seemsUnwritten } from '../../incident/log-origin.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { addTo } from '../../lib/groups.js'
@@ -18,7 +17,6 @@ import {
 import { partitionsByRisk } from './findings.js'
 import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { inspectViaMountOrProfileCommand } from './inspect-rules.js'
-import type { Partition } from './partition.js'
 import { neededDownOrFencedBrokers, runningBrokersWithFailedLogDirs } from './path.js'
 import { produce } from './replay-rules.js'
 import { awaitRestartedBrokers, holdRestartingNodes } from './restart-rules.js'
@@ -181,14 +179,10 @@ function declare(world: World): ProposedStep[] {
   const inspected = stepsOfFirstRule(world, [inspectViaMountOrProfileCommand]).flatMap(({ action }) =>
     action.kind === 'inspect' ? action.broker : [],
   )
-  const inspectedOrAsked = inspected.concat(down.map(({ id }) => id))
-  // A leader that may be taking writes on an emptied log is asked about at once, beside the stopped brokers.
-  const settledFirst = (partition: Partition): readonly number[] =>
-    seemsUnwritten(partition) ? inspectedOrAsked : inspected
+  const due = { inspected, asked: down.map(({ id }) => id) }
   const doubted = new Map<number, ProposedStep['partitions'][number][]>()
   for (const partition of partitionsByRisk(world).doubtful)
-    for (const broker of possiblyEmptiedBrokers(world, partition, settledFirst(partition)))
-      addTo(doubted, broker, partition.state)
+    for (const broker of possiblyEmptiedBrokers(world, partition, due)) addTo(doubted, broker, partition.state)
   for (const { code, broker, partitions } of reading.alarms) {
     if (code === 'allLogsEmpty' && broker !== null && !declared.explained.has(broker))
       doubted.set(broker, [...partitions])

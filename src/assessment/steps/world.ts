@@ -33,6 +33,8 @@ export interface BrokerWithDisks {
   readonly failedDirs: readonly string[]
   /** Set if an earlier step of the forecast reads the disks or asks for them. What that finds cannot be forecast. */
   readonly isAssumedRead?: true
+  /** Set if an earlier step of the forecast asks what became of the disks. The answer may include their paths. */
+  readonly isAssumedDeclared?: true
 }
 
 /** The input of every rule: the cluster as it was read, or as the forecast expects it to be after some steps. */

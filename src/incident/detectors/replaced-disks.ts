@@ -39,9 +39,13 @@ export function haveReplicasKeptDisks(state: PartitionState, controllers: Cluste
   const isSettled = ({ at }: Pick<ReplacedDisk, 'at'>): boolean =>
     caughtUpAt !== undefined && (at === null || at <= caughtUpAt)
   return (
-    replicas?.every(({ broker, leftIsrAt }) => {
+    replicas?.every(({ broker, leftIsrAt, hasRejoined }) => {
       const { directories = [], replaced = [] } = history?.brokers.get(broker) ?? {}
-      return directories.length > 0 && replaced.every(isSettled) && (leftIsrAt !== null || state.isr.includes(broker))
+      return (
+        directories.length > 0 &&
+        replaced.every(isSettled) &&
+        (leftIsrAt !== null || hasRejoined || state.isr.includes(broker))
+      )
     }) === true
   )
 }

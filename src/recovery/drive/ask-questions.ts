@@ -78,12 +78,6 @@ async function askForHost(
 function belongsInForm(step: Step, steps: readonly Step[]): boolean {
   // The question about a copy's target is left out, because it can be answered only after the disks are read.
   if (step.action.kind !== 'declare' || step.action.question === 'copy') return false
-  // The answers about the stopped brokers can make a later question about a running one needless.
-  if (
-    step.action.question === 'returned' &&
-    steps.slice(0, steps.indexOf(step)).some(({ action }) => action.kind === 'declare' && action.question === 'down')
-  )
-    return false
   if (step.action.question !== 'mount') return true
   // The question about the state of a disk already asks where it is mounted.
   return !steps.some((other) => other !== step && other.broker === step.broker && other.kind === 'declare')

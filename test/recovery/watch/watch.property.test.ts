@@ -104,6 +104,9 @@ describe('whatever happens', () => {
         const { verdicts, reading } = steps.assessment!
         const fresh = verdicts.all.map((one) => summaryOf(one, one.evidence!, reading.planning))
         expect(partitions).toMatchObject(fresh)
+        expect(timeless(partitions.map(({ evidence }) => evidence!))).toEqual(
+          timeless(verdicts.all.map(({ evidence }) => evidence!)),
+        )
       }),
       { numRuns: runs(150) },
     )

@@ -49,6 +49,8 @@ export interface ReplicaHistory {
   readonly directory: string | null
   /** Null: it is in the ISR, never was, or left it before `since`. */
   readonly leftIsrAt: Date | null
+  /** It had left the ISR, and is back. The brokers' metadata may not show that yet. */
+  readonly hasRejoined?: true
   /** An unclean election has chosen another replica since it was last in sync. `leaderEpoch`: the one before it. */
   readonly passedOver?: { readonly leaderEpoch: number }
   /** Ever since then the partition has had a leader, each from the ISR: none lacks what this replica had committed. */

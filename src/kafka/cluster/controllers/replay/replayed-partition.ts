@@ -139,6 +139,7 @@ export class ReplayedPartition {
           directory:
             isRealDirectory(directory) && brokers.get(broker)?.hasOnline(directory) !== false ? directory : null,
           leftIsrAt: past?.leftIsrAt ?? null,
+          ...(past !== undefined && this.state.isr.includes(broker) && { hasRejoined: true }),
           ...(past?.passedOver === undefined ? {} : { passedOver: past.passedOver }),
           ...(past?.isSucceeded === true && past.leftIsrAt !== null && { isSucceeded: true }),
           emptied: past?.emptied ?? null,
