@@ -194,7 +194,11 @@ function stillDown(fact: Declaration, reading: Reading): Declaration {
     const epoch = epochs.get(partitionName(led))
     return epoch === undefined || led.leaderEpoch >= epoch + EPOCHS_OF_A_LEADERSHIP
   })
-  return hasRun ? { ...fact, phase: 'past' } : { ...fact, lastLed }
+  if (hasRun) return { ...fact, phase: 'past' }
+  // That a broker has led on its new disk still matters after another replica was elected.
+  return fact.disks === 'emptied'
+    ? { ...fact, lastLed: fact.lastLed.map((led) => findPartition(lastLed, led) ?? led) }
+    : { ...fact, lastLed }
 }
 
 function failedDirsOf(

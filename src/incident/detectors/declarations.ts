@@ -39,7 +39,8 @@ export interface Declaration {
   /**
    * The offline partitions whose last leader was this broker. If a later reading shows a further such partition, the
    * broker has run unnoticed in the meantime. The value is null until a reading shows these partitions, which requires
-   * that a broker answers and that the controller has fenced the stopped brokers.
+   * that a broker answers and that the controller has fenced the stopped brokers. For emptied disks, a partition stays
+   * listed once it has a new leader.
    */
   readonly lastLed: readonly (TopicPartition & { readonly leaderEpoch: number })[] | null
   /** The operator was already asked where the disk is mounted, so the question is not repeated. */
