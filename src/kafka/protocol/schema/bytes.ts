@@ -62,7 +62,10 @@ export class ByteReader {
   }
 
   int64(): bigint {
-    return this.#buffer.readBigInt64BE(this.#advance(8))
+    const at = this.#advance(8)
+    const low = this.#buffer.readInt32BE(at + 4)
+    // Most values fit 32 bits, and Node's own method makes four bigints for each.
+    return this.#buffer.readInt32BE(at) === low >> 31 ? BigInt(low) : this.#buffer.readBigInt64BE(at)
   }
 
   bool(): boolean {
