@@ -66,7 +66,9 @@ function isToLookAt(world: World, { id, disks, isAssumedRead }: BrokerWithDisks)
 /** The faults from the last inspection of a stopped broker that will start again. Empty after a later declaration. */
 export function knownStartFaults({ incident }: World, { id, state, disks }: BrokerWithDisks): readonly StartFault[] {
   const last = lookAt(incident.progress, id, null)
-  const isCurrent = last !== undefined && !disks.pending.some(({ at }) => at > last.at)
+  // A step's stop remedies nothing, and only a host is read again after it.
+  const isCurrent =
+    last !== undefined && !disks.pending.some(({ at, by }) => at > last.at && (by !== 'stop' || last.via !== null))
   return state === 'down' && disks.returns && isCurrent ? last.faults : []
 }
 
@@ -115,14 +117,19 @@ export function remedyFaults(world: World): ProposedStep[] {
 /**
  * The step that asks for a fix by hand, or null if none is needed. It precedes the start, since a failed start can cost
  * the broker its place in the ELR. A fault that would destroy or hide records needs a fix if its remedy was declined.
+ * Without access to the hosts, every known fault needs one.
  */
 export function manualFixBeforeStart(world: World, host: BrokerWithDisks): ProposedStep | null {
   const skipped = skippedStepBaseIds(world.incident)
   const isDeclined = (fault: StartFault): boolean =>
     skipped.has(stepKey({ kind: 'remedy', broker: host.id, faults: [fault] }))
-  const faults = faultsOf(world, host).filter(
-    (fault) => !isRemediable(fault) || (isDeclined(fault) && (canDestroyRecords(fault) || faultHidesRecords(fault))),
-  )
-  const action = { kind: 'fix', broker: host.id, faults } as const
+  const lacksHostAccess = world.reading.hostsVia === undefined
+  const faults = lacksHostAccess
+    ? knownStartFaults(world, host)
+    : faultsOf(world, host).filter(
+        (fault) =>
+          !isRemediable(fault) || (isDeclined(fault) && (canDestroyRecords(fault) || faultHidesRecords(fault))),
+      )
+  const action = { kind: 'fix', broker: host.id, faults, lacksHostAccess } as const
   return faults.length === 0 || world.settled.has(stepKey(action)) ? null : { action, partitions: [] }
 }

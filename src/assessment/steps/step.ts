@@ -201,7 +201,12 @@ export type Action =
    * a person does the work, and the program checks it.
    */
   | { readonly kind: 'remedy'; readonly broker: number; readonly faults: readonly StartFault[] }
-  | { readonly kind: 'fix'; readonly broker: number; readonly faults: readonly StartFault[] }
+  | {
+      readonly kind: 'fix'
+      readonly broker: number
+      readonly faults: readonly StartFault[]
+      readonly lacksHostAccess: boolean
+    }
   | {
       readonly kind: 'save'
       /** The broker whose mounted directories are read. Null if the records are fetched from running brokers. */

@@ -1,5 +1,5 @@
 import type { DiskState } from '../../incident/detectors/declarations.js'
-import { canDestroyRecords, faultCausesText, faultText } from '../../incident/start-faults.js'
+import { canDestroyRecords, faultCausesText, faultText, isRemediable } from '../../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { restartsText } from '../../kafka/cluster/supervised-node.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
@@ -15,6 +15,7 @@ type Words = Pick<Step, 'title' | 'reason'>
 type ActionOf<Kind extends Action['kind']> = Action & { readonly kind: Kind }
 
 const BEST = 'the best replica'
+const REMEDY_OFFER = "With --host-prefix 'ssh {host}', or --host-prefix env on that host, recover offers to do this."
 
 /** Names one or two partitions, and counts more: "ledger-0", "ledger-0 and orders-1", "12 partitions". */
 export function partitionsText(partitions: readonly TopicPartition[]): string {
@@ -73,7 +74,10 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
         title: action.faults.some(canDestroyRecords)
           ? `Keep the records that a start of broker ${action.broker} can destroy.`
           : `Fix by hand what may keep broker ${action.broker} from serving its logs.`,
-        reason: action.faults.map(faultText).join(' '),
+        reason: action.faults
+          .map(faultText)
+          .concat(action.lacksHostAccess && action.faults.some(isRemediable) ? REMEDY_OFFER : [])
+          .join(' '),
       }
     case 'inspect':
       if (action.look !== undefined) {

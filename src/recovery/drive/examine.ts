@@ -23,7 +23,7 @@ import type { Layout } from '../../hosts/layout.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import { securedRangesOf } from '../../incident/ledger.js'
 import { brokerAskedToStart } from '../../incident/record.js'
-import { needsRemedyBeforeStart } from '../../incident/start-faults.js'
+import { needsRemedyBeforeStart, type StartFault } from '../../incident/start-faults.js'
 import { hasRole, isCompacted, isNoBrokerUp, partitionName } from '../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
@@ -32,7 +32,7 @@ import { awaitShutdown } from '../wait/shutdown.js'
 import { compareDiskWithLeaders, type DiskReadResult, startFaultEvents } from './join-inspection.js'
 import { withPartitionCount } from './meter.js'
 import type { StepOutcome } from './operator.js'
-import { brokerDiskAccess, type StepJob, type StepPortsWithOptionalCluster } from './performing.js'
+import { brokerDiskAccess, type StepPortsWithOptionalCluster } from './performing.js'
 
 /** A broker's log directories, on this machine or on its host. */
 export interface DiskExaminationRequest extends Pick<InspectOptions, 'unchanged'> {
@@ -197,10 +197,10 @@ async function examineStoppedDisks(
 
 /** Performs an `inspect` step: reads a broker's disks at the paths that were declared for them. */
 export async function performInspect(
-  { assessment, action }: StepJob<'inspect'>,
+  assessment: Assessment,
+  { broker, mounts }: Pick<DiskExaminationRequest, 'broker' | 'mounts'>,
   performer: StepPortsWithOptionalCluster,
-): Promise<StepOutcome> {
-  const { broker, mounts } = action
+): Promise<StepOutcome & { readonly faults: readonly StartFault[] }> {
   const { clusterId } = assessment.reading.snapshot
   const place = { broker, mounts, disks: brokerDiskAccess(performer.hosts, assessment) }
   const { dirs, joined, findings } = await untilStopped(
@@ -219,5 +219,5 @@ export async function performInspect(
   )
   const isMounted = mounts.every((path) => parseHostPath(path) === null)
   const noted = isMounted ? startFaultEvents(assessment, broker, faults.map(toStartFault), joined.event.at) : []
-  return { isDone: true, text: joined.text, notes: joined.notes, events: [joined.event, ...noted] }
+  return { isDone: true, text: joined.text, notes: joined.notes, events: [joined.event, ...noted], faults }
 }

@@ -45,10 +45,7 @@ export async function performCopy(
   const result = await orSkip(step, copyLogs(request, { stop, now: () => clock.now(), onChecked, onProgress }))
   const copied = result.partitions.filter(({ outcome }) => outcome === 'copied').length
   const isDone = result.partitions.every(({ outcome }) => outcome === 'copied' || outcome === 'refused')
-  const readBack = await performInspect(
-    { assessment, step, action: { kind: 'inspect', broker, mounts: dirs } },
-    performer,
-  )
+  const readBack = await performInspect(assessment, { broker, mounts: dirs }, performer)
   const tried: IncidentEvent[] = isDone ? [{ type: 'copyTried', broker, partitions: logs, at: clock.now() }] : []
   const kept = copied === 0 || result.keptIn.length === 0 ? '' : ` Its old logs are in ${result.keptIn.join(' and ')}.`
   const isOnHost = dirs.some((dir) => parseHostPath(dir) !== null)

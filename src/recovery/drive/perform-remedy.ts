@@ -6,8 +6,9 @@ import { releaseHold, throughHold, withHold } from '../../disks/copy/held-dirs.j
 import { orderedRemedyChanges, toStartFault } from '../../disks/inspection/diagnose.js'
 import { applyRemedy } from '../../disks/remedy/remedy.js'
 import { nullIfUnreadable } from '../../hosts/files.js'
-import { isRemediable } from '../../incident/start-faults.js'
-import { pathOnHost } from '../../lib/files/host-path.js'
+import { brokerDisksLookup } from '../../incident/disks.js'
+import { faultCausesText, isRemediable } from '../../incident/start-faults.js'
+import { parseHostPath, pathOnHost } from '../../lib/files/host-path.js'
 import { counted } from '../../lib/text/wording.js'
 import {
   type DiskExamination,
@@ -15,6 +16,7 @@ import {
   type DiskExaminationRequest,
   examineBrokerDisks,
   findLogDirsOnHost,
+  performInspect,
 } from './examine.js'
 import { inspectAndDeclareHostDisks } from './look.js'
 import type { RemedyPlan, StepOutcome } from './operator.js'
@@ -139,10 +141,27 @@ export async function verifyManualFix(
   { assessment, action }: StepJob<'fix'>,
   performer: StepPortsWithOptionalCluster,
 ): Promise<StepOutcome> {
+  if (assessment.reading.hostsVia === undefined) return verifyOnMounts(assessment, action.broker, performer)
   performer.inspectedLogs?.clear()
   const looked = await inspectAndDeclareHostDisks(assessment, action.broker, null, performer)
   const isLeft = looked.faults.some(
     (left) => !isRemediable(left) || action.faults.some(({ cause }) => cause === left.cause),
   )
   return { ...looked, isDone: looked.isDone && !isLeft }
+}
+
+async function verifyOnMounts(
+  assessment: Assessment,
+  broker: number,
+  performer: StepPortsWithOptionalCluster,
+): Promise<StepOutcome> {
+  const mounts = brokerDisksLookup(assessment.incident)(broker).mounts.filter((path) => parseHostPath(path) === null)
+  if (mounts.length === 0) {
+    const text = `The disks of broker ${broker} cannot be checked from here. Once they are fixed, import a new inspection, or skip this step.`
+    return { isDone: false, text, notes: [] }
+  }
+  const read = await performInspect(assessment, { broker, mounts }, performer)
+  if (read.faults.length === 0) return read
+  const text = `${faultCausesText(read.faults)} If that path is only a copy, and you have fixed the disk itself, skip this step.`
+  return { ...read, isDone: false, text }
 }

@@ -106,7 +106,7 @@ async function run(assessment: Assessment, step: Step, local: StepPortsWithOptio
     return (await local.looked) ?? inspectAndDeclareHostDisks(assessment, action.broker, action.look.logDir, local)
   if (action.kind === 'remedy') return performRemedy({ ...job, action }, local)
   if (action.kind === 'fix') return verifyManualFix({ ...job, action }, local)
-  if (action.kind === 'inspect') return performInspect({ ...job, action }, local)
+  if (action.kind === 'inspect') return performInspect(assessment, action, local)
   if (action.kind === 'copy') return performCopy({ ...job, action }, local)
   if (action.kind === 'save') return performSave({ ...job, action }, local)
   const { cluster } = local

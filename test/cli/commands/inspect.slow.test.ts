@@ -197,7 +197,7 @@ describe('incident import of an inspection', () => {
         stop: new AbortController().signal,
       } as StepPortsWithOptionalCluster
       expect(performer.cluster).toBeNull()
-      return performInspect({ assessment: reading.assessment, step: reading.assessment.steps[0]!, action }, performer)
+      return performInspect(reading.assessment, action, performer)
     })
     expect(events).toMatchObject([
       { type: 'diskRead', logs: expect.arrayContaining([expect.objectContaining({ log: (await night.seen())?.log })]) },

@@ -110,25 +110,27 @@ test('--read-only inspects a host, and changes nothing on it', async () => {
   expect([dirs(), (await open())[0]]).toEqual([before, 'remedy-1'])
 })
 
-test('the printed undo runs as it stands, and the start then names the fault without a host prefix', async () => {
+test('the printed undo runs as it stands, and a fix then names the fault without a host prefix', async () => {
   const { night, disk, run } = await onHosts()
   REMEDIED['lost+found']!.make(disk)
   const [printed] = /(?<= )undo-remedy \\?\s*\/(.*\\\n)*.*/.exec((await run('recover', '--yes')).stdout)!
   const words = execFileSync('sh', ['-c', `printf '%s\\n' ${printed}`], { encoding: 'utf8' })
   expect((await runInProcess(['kafka-recovery', ...words.trimEnd().split('\n'), '--yes'])).exit).toBe(0)
-  expect(unwrapped((await night.run('status')).stdout)).toMatch(/Start broker 1\. First remedy this: \S+lost\+found/)
+  expect(unwrapped((await night.run('status')).stdout)).toMatch(
+    /DO NOW Fix by hand [^.]* broker 1 [^.]*\. \S+lost\+found/,
+  )
 })
 
-test('the start names the fault of a mounted disk until that is read without it', async () => {
+test('a start waits until a mounted disk is read without its fault', async () => {
   const { night, disk } = await onHosts()
   REMEDIED['lost+found']!.make(disk)
-  const afterReading = async () => {
-    await night.run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', disk.a, '--log-dir', disk.b)
-    return unwrapped((await night.run('recover', '--yes')).stdout)
-  }
-  expect(await afterReading()).toMatch(/Start broker 1\. First remedy this/)
+  await night.run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', disk.a, '--log-dir', disk.b)
+  const recover = async () => unwrapped((await night.run('recover', '--yes')).stdout)
+  const waiting = await recover()
+  expect(waiting).toMatch(/needs work by hand\. Fix by hand .*lost\+found/)
+  expect(waiting).not.toContain('Start broker 1')
   rmSync(join(disk.b, 'lost+found'), { recursive: true })
-  expect(await afterReading()).toMatch(/Start broker 1\. This can/)
+  expect(await recover()).toMatch(/Start broker 1\. This can/)
 })
 
 test('status suggests inspecting the host only if no host prefix is given', async () => {

@@ -58,6 +58,10 @@ test("a profile's command does not start a broker whose imported inspection show
   await night.run('declare', '--broker', '1', '--disks', 'intact')
   await night.run('incident', 'import', file)
   await night.run('profiles', 'add', 'site', '--repair-start', `touch ${begun}`)
+  expect(unwrapped((await night.run('recover', '--yes')).stdout)).toContain(
+    'import a new inspection, or skip this step',
+  )
+  await night.run('recover', '--step', 'fix-1-records', '--skip')
   const { stdout } = await runInProcess([
     'kafka-recovery',
     'recover',
