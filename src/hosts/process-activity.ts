@@ -12,6 +12,13 @@ export interface ProcessActivity {
   /** The number of open segments. A start opens every segment, and a clean shutdown closes them one by one. */
   readonly openSegments: number
   readonly readBytes: number
+  readonly isSuspended: boolean
+}
+
+/** Reads the first line of a /proc/PID/stat in a script's output. A signal or a debugger can suspend a process. */
+export function processStatIn(output: string): Pick<ProcessActivity, 'startTime' | 'isSuspended'> | null {
+  const [, state, startTime] = /\) (\S) (?:\S+ ){18}(\d+) /.exec(output) ?? []
+  return startTime === undefined ? null : { startTime: Number(startTime), isSuspended: state === 'T' || state === 't' }
 }
 
 /** The process that holds one of these log directories of one machine. Null if /proc shows none. @throws HostError */
@@ -19,8 +26,7 @@ export async function activityOn(disks: Disks, logDirs: readonly string[]): Prom
   const locks = logDirs.map((dir) => pathWord(`${dir}/.lock`)).join(' ')
   const shell = disks.liveShellOf(parseHostPath(logDirs[0] ?? '')?.broker ?? null, 'main')
   const output = String((await shell.run(`show_activity ${locks}`, { uses: 'hosts/scripts/node.sh' })).output)
-  const startTime = /\) (?:\S+ ){19}(\d+) /.exec(output)?.[1]
+  const stat = processStatIn(output)
   const field = (name: string): number => Number(new RegExp(`^${name}: (\\d+)`, 'm').exec(output)?.[1] ?? 0)
-  if (startTime === undefined) return null
-  return { startTime: Number(startTime), openSegments: field('segments'), readBytes: field('rchar') }
+  return stat && { ...stat, openSegments: field('segments'), readBytes: field('rchar') }
 }

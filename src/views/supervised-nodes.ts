@@ -11,17 +11,22 @@ const MARK_WORDS: Readonly<Record<NodeMark['kind'], { readonly label: string; re
 }
 
 /** A node's restarts and marks in a few words. Empty if it has neither. */
-export function supervisedLabel({ restarts = null, marks = [] }: Partial<SupervisedNode> = {}): string {
+export function supervisedLabel({ restarts = null, marks = [], hang }: Partial<SupervisedNode> = {}): string {
   const restarting = restarts?.isCrashLoop ? `CRASH LOOP (${counted(restarts.count, 'restart')})` : 'restarting'
-  return [...(restarts === null ? [] : [restarting]), ...marks.map(({ kind }) => MARK_WORDS[kind].label)].join(', ')
+  return [
+    ...(hang === undefined ? [] : ['HUNG']),
+    ...(restarts === null ? [] : [restarting]),
+    ...marks.map(({ kind }) => MARK_WORDS[kind].label),
+  ].join(', ')
 }
 
 /** A node's restarts with their cause, and its marks with the way to undo each. */
 export function supervisedSentences(
   id: number,
-  { restarts = null, marks = [], obstacle }: Partial<SupervisedNode> = {},
+  { restarts = null, marks = [], obstacle, hang }: Partial<SupervisedNode> = {},
 ): string[] {
   return [
+    ...(hang === undefined ? [] : [`Node ${id} hangs. ${hang}`]),
     ...(restarts === null ? [] : [restartsText(id, restarts)]),
     ...(obstacle === undefined ? [] : [obstacle]),
     ...marks.map(({ kind, undo }) => `Node ${id} ${MARK_WORDS[kind].text}. To undo that by hand: ${undo}`),

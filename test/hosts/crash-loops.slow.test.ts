@@ -85,3 +85,21 @@ test.each(['booting', 'loading'])('the running replicas are saved before the wai
   await fakeHost().java(['kafka.Kafka', join(host, 'server.properties')], { lock })
   expect(await open()).toEqual(['save', expect.stringMatching(/^wait-.*1/)])
 })
+
+test('a suspended process is held before its disks are read, and only while it stays suspended', async () => {
+  const { host, run, json } = await onHosts()
+  const jvm = execa(join(fakeHost().root, 'java'), ['-c', 'read line', 'kafka.Kafka', 'server.properties'], {
+    cwd: host,
+    reject: false,
+  })
+  onTestFinished(() => void jvm.kill('SIGKILL'))
+  const stops = async () => (await json('status')).steps.filter(({ kind }: { kind: string }) => kind === 'stop')
+  expect(await stops()).toEqual([])
+  jvm.kill('SIGSTOP')
+  expect(await stops()).toMatchObject([{ id: 'stopRestarts-1', accept: ['killHung'] }])
+  expect(unwrapped((await run('status')).stdout)).toMatch(
+    /1: HUNG.*Hold node 1 down, because it hangs.*Look at the disks/,
+  )
+  jvm.kill('SIGCONT')
+  expect(await stops()).toEqual([])
+})

@@ -11,16 +11,24 @@ export function holdRestartingNodes(world: World): ProposedStep[] {
   const restarting = restartingNodesToHold(world)
   const waiting = restarting.length === 0 ? [] : brokersAwaitingVotesOf(world, restarting)
   return [...new Set([...waiting, ...restarting])].map((broker) => {
-    const restarts = world.reading.supervised?.get(broker)?.restarts
+    const { restarts, hang } = world.reading.supervised?.get(broker) ?? {}
     const endangered = { brokers: [], offsets: 0, isEmpty: false }
     const outage = { offline: [], unwritable: [], minIsrUnknown: [] }
-    const why = { ...(restarts && { restarts }), ...(waiting.includes(broker) && { awaitsQuorum: true }) }
-    return { action: { kind: 'stop', broker, cause: 'restarts', endangered, outage, ...why }, partitions: [] }
+    const why = {
+      ...(restarts && { restarts }),
+      ...(hang && { hang }),
+      ...(waiting.includes(broker) && { awaitsQuorum: true }),
+    }
+    return {
+      action: { kind: 'stop', broker, cause: 'restarts', endangered, outage, ...why },
+      partitions: [],
+      ...(hang && { accept: ['killHung'] }),
+    }
   })
 }
 
 /**
- * The nodes that are in a crash loop, that retry a step's failed start, or that are about to be restarted.
+ * The nodes that hang, that are in a crash loop, that retry a step's failed start, or that are about to be restarted.
  *
  * Such a node looks stopped for most of the time, but nothing may rely on that. Example: broker 2 exits on a damaged
  * checkpoint, and has a torn log. A remedy removes the checkpoint, the next restart succeeds, and Kafka elects broker 2
@@ -29,11 +37,12 @@ export function holdRestartingNodes(world: World): ProposedStep[] {
  */
 function restartingNodesToHold({ reading, incident, settled, hosts }: World): number[] {
   const isAllDown = isBlackout(reading.snapshot) && hosts.size > 1
-  return [...(reading.supervised ?? [])].flatMap(([broker, { phase, restarts }]) => {
+  return [...(reading.supervised ?? [])].flatMap(([broker, { phase, restarts, hang }]) => {
     if (phase === 'stopped' || hosts.get(broker)?.state === 'up' || settled.has(restartHoldId(broker))) return []
     const last = lastStopOrStartOf(incident.progress, broker)?.step
     const isFailing = restarts?.isCrashLoop === true || (last?.kind !== 'stop' && last?.result === 'failed')
-    const isDue = phase === 'restarting' || ((isFailing || isAllDown) && restarts?.isLoading === false)
+    const isDue =
+      hang !== undefined || phase === 'restarting' || ((isFailing || isAllDown) && restarts?.isLoading === false)
     const isUnderWay =
       (phase === 'stopping' || restarts !== null) && begunRestartHold(incident.progress, broker) !== null
     // The mark is all that another machine has of a hold that was interrupted.

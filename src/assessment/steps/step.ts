@@ -29,6 +29,7 @@ export const STEP_RISK_CODES = [
   'destructiveStart',
   'staleMetadata',
   'untestedStrimzi',
+  'killHung',
 ] as const
 export type StepRiskCode = (typeof STEP_RISK_CODES)[number]
 
@@ -77,7 +78,7 @@ export interface CopiedLog extends TopicPartition {
  * - mayLead: Kafka may elect its emptied or shorter log. leads: it already leads with such a log.
  * - repair: one of its log directories has failed. copy: it receives the logs of a readable disk.
  * - unflushed: it is a killed last leader, and would be elected before a replica that may have more can be read.
- * - restarts: it does not serve, and its supervisor keeps starting it.
+ * - restarts: it does not serve, because its supervisor keeps starting it or its process hangs.
  */
 export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy' | 'unflushed' | 'restarts'
 
@@ -151,6 +152,8 @@ export type Action =
       readonly returns?: number
       /** What the host shows of the restarts, if they are the cause. */
       readonly restarts?: NodeRestarts
+      /** As in `SupervisedNode`. */
+      readonly hang?: string
       /** Set if this broker is held because the votes of other restarting nodes could make it leader. */
       readonly awaitsQuorum?: boolean
     }

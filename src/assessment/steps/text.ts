@@ -301,7 +301,16 @@ function declareWords(
   }
 }
 
-function stopWords({ broker, cause, endangered, restarts, awaitsQuorum }: ActionOf<'stop'>, names: string): Words {
+function stopWords(
+  { broker, cause, endangered, restarts, hang, awaitsQuorum }: ActionOf<'stop'>,
+  names: string,
+): Words {
+  if (hang !== undefined) {
+    return {
+      title: `Hold node ${broker} down, because it hangs.`,
+      reason: `${hang} It locks the disks, so they cannot be read, and no new process can start. If SIGTERM does not end it, use SIGKILL.`,
+    }
+  }
   if (awaitsQuorum) {
     return {
       title: `Hold node ${broker} down, before it gets a quorum.`,

@@ -84,7 +84,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
         problem,
       })),
     }),
-    supervised: [...(reading.supervised ?? [])].map(([id, { name, phase, restarts, marks, obstacle }]) => ({
+    supervised: [...(reading.supervised ?? [])].map(([id, { name, phase, restarts, marks, obstacle, hang }]) => ({
       id,
       name,
       phase,
@@ -93,6 +93,7 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
       cause: restarts?.cause ?? null,
       marks,
       ...(obstacle !== undefined && { obstacle }),
+      ...(hang !== undefined && { hang }),
     })),
     problems: snapshot.problems,
     readAt: snapshot.readAt.toISOString(),

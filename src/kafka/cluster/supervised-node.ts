@@ -21,6 +21,8 @@ export interface SupervisedNode extends Pick<SupervisedState, 'marks' | 'obstacl
   readonly phase: SupervisedState['phase'] | 'launched'
   /** Null if the node serves, stays stopped, or was started on request and has not exited since. */
   readonly restarts: NodeRestarts | null
+  /** A sentence with the host's proof that the process cannot serve. That it does not answer this machine is no proof. */
+  readonly hang?: string
 }
 
 /** By node id. A node whose host was not asked or has not answered is absent. */

@@ -58,7 +58,13 @@ export class RestartTracker {
     const cause = failureWithExit(failure ?? null, state?.lastExit ?? null)?.text ?? this.#last?.cause ?? null
     this.#last = isShown ? { count, isCrashLoop, isLoading: mayBeLoading(sighting), cause } : null
     const { name = null, obstacle } = state ?? {}
-    const node = { name, phase, marks, restarts: this.#last } as const
+    const node = {
+      name,
+      phase,
+      marks,
+      restarts: this.#last,
+      ...(run?.isSuspended && { hang: 'Its process is suspended, as by SIGSTOP or a debugger.' }),
+    } as const
     if (obstacle === undefined) return node
     // The step that holds a restarting node quotes its cause, so the obstacle belongs there.
     if (this.#last === null) return { ...node, obstacle }

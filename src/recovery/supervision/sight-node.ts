@@ -3,7 +3,7 @@ import type { StartFailure } from '../../disks/inspection/start-failure.js'
 import { type LoggedRun, runsInServerLog } from '../../disks/inspection/start-history.js'
 import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable, unusable } from '../../hosts/files.js'
-import { activityOn } from '../../hosts/process-activity.js'
+import { activityOn, processStatIn } from '../../hosts/process-activity.js'
 import { pathWord } from '../../hosts/shell.js'
 import type { NodeProcess } from '../../kafka/cluster/nodes.js'
 import type { SupervisedState } from '../../kafka/cluster/supervision.js'
@@ -15,7 +15,7 @@ export interface NodeSighting {
   readonly state: SupervisedState | null
   readonly marks: SupervisedState['marks']
   /** The node's present process. Null if none runs. */
-  readonly run: { readonly id: string; readonly uptimeMs: number } | null
+  readonly run: { readonly id: string; readonly uptimeMs: number; readonly isSuspended?: true } | null
   /** What the locks of its directories show. This and `logged` are read only if the node may be restarting. */
   readonly process: NodeProcess | null
   readonly logged: readonly LoggedRun[]
@@ -74,10 +74,14 @@ async function readWithoutSupervisor(disks: Disks, node: number): Promise<Pick<N
   const script = `show_jvms ${pathWord(file ?? '/')}`
   const output = String((await disks.shellOf(node).run(script, { uses: 'hosts/scripts/jvm.sh' })).output)
   const [now = 0, uptime = 0] = output.split('\n', 2).map((line) => Number.parseFloat(line))
-  const ticks = /\) (?:\S+ ){19}(\d+) /.exec(output)?.[1] ?? (await activityOn(disks, logDirs))?.startTime
+  const stat = processStatIn(output) ?? (await activityOn(disks, logDirs))
   const log = serverLog === null ? null : await disks.stat(serverLog).catch(unusable)
   return {
-    run: ticks === undefined ? null : { id: String(ticks), uptimeMs: uptime * 1_000 - Number(ticks) * TICK_MS },
+    run: stat && {
+      id: String(stat.startTime),
+      uptimeMs: uptime * 1_000 - stat.startTime * TICK_MS,
+      ...(stat.isSuspended && { isSuspended: true }),
+    },
     logAgeMs: log === null || Number.isNaN(now) ? null : Math.max(0, now - log.modifiedAt) * 1_000,
   }
 }

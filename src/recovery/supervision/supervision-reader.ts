@@ -86,7 +86,10 @@ export class SupervisionReader implements Supervision {
     const ids = [...snapshot.brokers, ...(snapshot.nodes ?? [])].map(({ id }) => id)
     return [...new Set([...ids, ...this.#followers.keys()])].filter((id) => {
       const node = this.#followers.get(id)?.node
-      return !isServing(id, snapshot) || (node != null && (node.phase !== 'running' || node.marks.length > 0))
+      return (
+        !isServing(id, snapshot) ||
+        (node != null && (node.phase !== 'running' || node.marks.length > 0 || node.hang !== undefined))
+      )
     })
   }
 
@@ -112,7 +115,8 @@ export class SupervisionReader implements Supervision {
   /** Of a node that serves, only marks are of interest, and an answer from before its start is outdated. */
   #known(snapshot: ClusterSnapshot): SupervisedNodes {
     const nodes = [...this.#followers].flatMap(([id, { node }]) =>
-      node === null || (isServing(id, snapshot) && (node.phase !== 'running' || node.marks.length === 0))
+      node === null ||
+      (isServing(id, snapshot) && (node.phase !== 'running' || node.marks.length === 0 || node.hang !== undefined))
         ? []
         : [[id, node] as const],
     )
@@ -128,14 +132,16 @@ function isServing(node: number, { brokers, quorum }: ClusterSnapshot): boolean 
 }
 
 /**
- * The brokers whose next step is right only while their process stays stopped, or stays launched. A supervisor can
+ * The brokers whose next step is right only while their process stays stopped, launched or hung. A supervisor can
  * change that at any moment, so an answer from an earlier reading is not enough.
  */
 function brokersToAskAfresh(assessment: Assessment): number[] {
   const due = [...assessment.steps.filter(({ state }) => state === 'ready'), ...diskStepsDueNow(assessment)]
   return due.flatMap(
     ({ action }) =>
-      (action.kind === 'wait' && action.until === 'started' ? action.broker : brokerExaminedBy({ action })) ?? [],
+      ((action.kind === 'wait' && action.until === 'started') || (action.kind === 'stop' && action.hang !== undefined)
+        ? action.broker
+        : brokerExaminedBy({ action })) ?? [],
   )
 }
 
