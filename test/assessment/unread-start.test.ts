@@ -99,3 +99,17 @@ test('the key "start" lists no broker while the question about a running one is 
   await run('declare', '--broker', '1', '--disks', 'intact')
   expect(await starts()).toMatchObject([{ broker: 2 }])
 })
+
+test('no running broker is doubted while several mounted disks await their reading', async () => {
+  const state = { leader: 1, isr: [1], elr: [], lastKnownElr: [] }
+  const late = logTo(5, { 5: 0 })
+  const { simulator, folder, run, text } = await onePartition(
+    { 1: late, 2: late, 3: late },
+    { state, down: { 2: 'kill', 3: 'kill' } },
+  )
+  for (const broker of [2, 3]) {
+    await simulator.writeDisk(broker, '/d', join(folder, `disk${broker}`))
+    await run('declare', '--broker', String(broker), '--disks', 'intact', '--log-dir', join(folder, `disk${broker}`))
+  }
+  expect(await text('recover', '--yes')).toContain('needs work by hand. Start broker')
+})

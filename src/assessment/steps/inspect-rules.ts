@@ -7,11 +7,16 @@ import type { BrokerWithDisks, World } from './world.js'
 
 /** Reads a disk mounted here, or runs the profile's inspect command, so that later steps know the broker's logs. */
 export function inspectViaMountOrProfileCommand(world: World): ProposedStep | null {
-  const hosts = [...world.hosts.values()]
-  const mounted = hosts.find((host) => host.disks.unreadMounts.length > 0 && !usesItsDisks(host))
-  const host = mounted ?? hosts.find((candidate) => isToFetch(world, candidate))
+  const [host] = brokersToInspect(world)
   if (host === undefined) return null
   return { action: { kind: 'inspect', broker: host.id, mounts: host.disks.mounts }, partitions: [] }
+}
+
+/** All brokers whose disks that rule will read, one after the other. */
+export function brokersToInspect(world: World): BrokerWithDisks[] {
+  const hosts = [...world.hosts.values()]
+  const mounted = hosts.filter((host) => host.disks.unreadMounts.length > 0 && !usesItsDisks(host))
+  return mounted.concat(hosts.filter((host) => isToFetch(world, host)))
 }
 
 /** Whether a step runs the profile's inspect command, instead of reading a mounted disk. */

@@ -16,7 +16,7 @@ import {
 } from './elect-rules.js'
 import { partitionsByRisk } from './findings.js'
 import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
-import { inspectViaMountOrProfileCommand } from './inspect-rules.js'
+import { brokersToInspect, inspectViaMountOrProfileCommand } from './inspect-rules.js'
 import { neededDownOrFencedBrokers, runningBrokersWithFailedLogDirs } from './path.js'
 import { produce } from './replay-rules.js'
 import { awaitRestartedBrokers, holdRestartingNodes } from './restart-rules.js'
@@ -176,10 +176,7 @@ function declare(world: World): ProposedStep[] {
   const down = neededDownOrFencedBrokers(world).filter(
     ({ id, state, disks }) => state === 'down' && disks.pending.length === 0 && !settled.has(`declare-${id}-down`),
   )
-  const inspected = stepsOfFirstRule(world, [inspectViaMountOrProfileCommand]).flatMap(({ action }) =>
-    action.kind === 'inspect' ? action.broker : [],
-  )
-  const due = { inspected, asked: down.map(({ id }) => id) }
+  const due = { inspected: brokersToInspect(world).map(({ id }) => id), asked: down.map(({ id }) => id) }
   const doubted = new Map<number, ProposedStep['partitions'][number][]>()
   for (const partition of partitionsByRisk(world).doubtful)
     for (const broker of possiblyEmptiedBrokers(world, partition, due)) addTo(doubted, broker, partition.state)

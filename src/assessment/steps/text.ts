@@ -524,8 +524,8 @@ export const DISK_STATE_ANSWERS: Readonly<Record<DiskStateQuestion, Partial<Reco
     readable: 'the disk is replaced, and the old one can be read',
   },
   returned: {
-    intact: 'no disk was replaced or formatted',
-    emptied: 'a disk was replaced or formatted',
+    intact: 'it runs on no replaced or formatted disk',
+    emptied: 'it runs on a replaced or formatted disk',
   },
 }
 

@@ -160,9 +160,9 @@ const RULES: Record<string, readonly [Outage, string, RegExp, string | undefined
     undefined,
   ],
   'an empty log that may be unwritten is asked about before any start': [
-    ONE_DIRECTORY_REPLACED,
-    'declare-2 declare-1 start-2',
-    /^Declare the state of the disks of broker 2/,
+    { ...ONE_DIRECTORY_REPLACED, declared: { 2: 'intact' } },
+    'declare-1 start-2',
+    /^Declare whether broker 1 still has/,
     undefined,
   ],
   'an emptied replica that Kafka may elect is stopped': [

@@ -37,10 +37,8 @@ export class Person {
     if (subject === 'Host of') return { state: fate === undefined ? '127.0.0.1' : '', paths: [] }
     if (subject === 'Copy to') return { state: '', paths: this.incident.copy ? logDirs : [] }
     // A new disk can be mounted too, once its broker has run on it.
-    const refilled = logDirs.filter(
-      (dir) => this.incident.mounts && emptied.has(dir) && existsSync(`${dir}/meta.properties`),
-    )
-    if (subject === 'Disk of') return { state: '', paths: [...mounted, ...refilled] }
+    const refilled = logDirs.filter((dir) => emptied.has(dir) && existsSync(`${dir}/meta.properties`))
+    if (subject === 'Disk of') return { state: '', paths: mounted.concat(this.incident.mounts ? refilled : []) }
     if (subject !== '') {
       const logDir = subject.replace(/ on$/, '')
       return { state: emptied.has(logDir) ? 'emptied' : 'intact', paths: mounted.filter((dir) => dir === logDir) }
@@ -48,8 +46,9 @@ export class Person {
     if (fate !== undefined) return { state: fate, paths: mounted }
     const empty = logDirs.filter((dir) => emptied.has(dir))
     const state = empty.length === 0 ? 'intact' : 'emptied'
-    if (unwrapped(text).includes(`whether broker ${id} still has`) || empty.length === logDirs.length)
-      return { state, paths: [] }
+    if (unwrapped(text).includes(`whether broker ${id} still has`))
+      return { state: refilled.length === 0 ? 'intact' : 'emptied', paths: [] }
+    if (empty.length === logDirs.length) return { state, paths: [] }
     return { state, paths: state === 'intact' ? mounted : empty }
   }
 
