@@ -7,7 +7,7 @@ import { type IncidentTotals, knownLossesOf, lostWithoutConsent, totalsOf } from
 /**
  * What an incident has come to. The first kind that applies counts.
  * - failed: records are gone that no one gave up, or a replay has replaced newer values.
- * - blocked: a transaction that no coordinator will end stops read_committed consumers.
+ * - blocked: a transaction that no coordinator will end stops read_committed consumers, or its producer.
  * - lost: records are gone that the operator gave up, or a partition has lost its whole log.
  * - differs: in-sync replicas have different records.
  * - unknown: a replica that may have held more records was not read.
@@ -52,9 +52,10 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
   // No run can check offsets that Kafka has cleaned, so they must not fail every later run.
   const isOverwritten = partitions.some((one) => one.overwritten || (one.maybeOverwritten && isRecent(progress, now)))
   const transactions = new Set(totals.transactions?.map(({ kind }) => kind))
+  const isBlocked = transactions.has('open') || transactions.has('stuck')
   const applies: readonly (readonly [OutcomeKind, boolean])[] = [
     ['failed', hasLoss || isOverwritten],
-    ['blocked', transactions.has('open')],
+    ['blocked', isBlocked],
     ['lost', lostEntirely.length > 0 || partitions.some(({ givenUp }) => givenUp !== undefined)],
     ['differs', totals.differing !== undefined],
     ['unknown', totals.unknown > 0 || totals.mayDiffer !== undefined || transactions.has('unread')],
@@ -68,9 +69,7 @@ export function outcomeOf(progress: Progress, totals: IncidentTotals, now: Date)
     finishedAt: progress.finishedAt,
     totals,
     failsRecover:
-      isOverwritten ||
-      (transactions.has('open') && isRecent(progress, now)) ||
-      (hasLoss && progress.hasUnreportedLoss === true),
+      isOverwritten || (isBlocked && isRecent(progress, now)) || (hasLoss && progress.hasUnreportedLoss === true),
   }
 }
 

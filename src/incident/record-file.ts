@@ -257,7 +257,8 @@ const progressFields = {
       findings: z.array(
         z.object({
           ...topicPartition,
-          kind: z.enum(['open', 'merged', 'ending', 'unread', 'unsupported']),
+          kind: z.enum(['open', 'stuck', 'merged', 'ending', 'unread', 'unsupported']),
+          transactionalId: z.string().exactOptional(),
           offset: z.int().nullable(),
         }),
       ),

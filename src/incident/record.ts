@@ -281,12 +281,15 @@ export interface ReplicaDifference {
 export interface TransactionFinding extends TopicPartition {
   /**
    * - open: no coordinator will end it, so it blocks read_committed consumers.
+   * - stuck: the leader rejects its coordinator's marker, so its transactional id is blocked.
    * - merged: it has become a part of its producer's next transaction.
    * - ending: it is still open, and its coordinator may end it. That is normal, and is only checked again.
    * - unread: the partition could not be checked.
    * - unsupported: a broker is older than Kafka 2.8, and cannot be asked.
    */
-  readonly kind: 'open' | 'merged' | 'ending' | 'unread' | 'unsupported'
+  readonly kind: 'open' | 'stuck' | 'merged' | 'ending' | 'unread' | 'unsupported'
+  /** Present if the transaction is stuck. */
+  readonly transactionalId?: string
   /** Its first offset that was read. Null: unknown. */
   readonly offset: number | null
 }

@@ -74,7 +74,9 @@ export function mergeTransactionChecks(a: TransactionCheck, b: TransactionCheck)
 }
 
 function distinctFindings(findings: readonly TransactionFinding[]): TransactionFinding[] {
-  const byKey = new Map(findings.map((one) => [`${partitionName(one)} ${one.kind} ${one.offset}`, one]))
+  const byKey = new Map(
+    findings.map((one) => [`${partitionName(one)} ${one.kind} ${one.offset} ${one.transactionalId}`, one]),
+  )
   return [...byKey.values()].sort(byTopicPartition)
 }
 

@@ -12,7 +12,7 @@ export function shownOutcomeLines(assessment: Assessment): string[] {
 /** What "all is well" has to leave out, the gravest first. */
 const EXCEPTIONS: readonly (readonly [OutcomeKind, string])[] = [
   ['failed', ' apart from that loss'],
-  ['blocked', ' apart from those consumers'],
+  ['blocked', ' apart from those clients'],
   ['lost', ' apart from that loss'],
   ['differs', ' apart from that difference'],
   ['unknown', ' apart from that doubt'],

@@ -55,6 +55,12 @@ export function transactionFacts({ transactions = [] }: ReplicaFindings): Fact[]
         `read_committed consumers stop in ${where}, where a transaction has lost its end marker. Before its producer goes on, run the abort command that recover prints, and then recover again`,
         'danger',
       ]
+    if (kind === 'stuck')
+      return [
+        'BLOCKED',
+        `producers cannot use the transactional id ${listed(some, (one) => JSON.stringify(one.transactionalId))}. Its coordinator has lost records, and Kafka can never end the old transaction to which it has returned. Restart the application with a new transactional.id`,
+        'danger',
+      ]
     if (kind === 'merged')
       return [
         'Transactions',

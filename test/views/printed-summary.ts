@@ -106,7 +106,10 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
     ['other', 'the transactions of .* could not be checked .*'],
   ],
   'REPLICAS DIFFER': [['other', 'Kafka has left truncated records in .*']],
-  BLOCKED: [['other', 'read_committed consumers stop in .*']],
+  BLOCKED: [
+    ['other', 'read_committed consumers stop in .*'],
+    ['other', 'producers cannot use the transactional id .*'],
+  ],
   Transactions: [['other', 'aborted records may be visible.*']],
   Deleted: [['other', 'consumers can read records again .*']],
   Checked: [['other', 'the in-sync replicas of .* agree in the batches that were sampled']],

@@ -4,12 +4,13 @@ import type {
   CoordinatorsRead,
   GroupOffsetsRead,
   OpenInLog,
+  ProducerInLog,
   ShareOffset,
   TransactionsRead,
 } from '../../kafka/cluster/consumers.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
-import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { byTopicPartition, partitionName } from '../../kafka/cluster/snapshot.js'
 import { connectingWords, type ToolConnection } from '../../kafka/cluster/tool-connection.js'
 import { endOfEpoch } from '../../kafka/replication/truncation.js'
 import { commandText } from '../../lib/text/command-text.js'
@@ -165,15 +166,24 @@ export function transactionImpact({
   notRead,
 }: Pick<TransactionsRead, 'openInLogs' | 'coordinated' | 'offline' | 'partitions' | 'notRead'>): TransactionImpact[] {
   const allRead = partitions !== null && offline.length === 0 && notRead.length === 0
-  return openInLogs.map(({ producerEpoch: epochInLog, ...open }) => {
-    // A coordinator whose own log was truncated can have an older transaction of this producer. The leader rejects its marker.
-    const found = coordinated.find(
-      ({ producerId, producerEpoch, partitions: some }) =>
-        producerId === open.producerId &&
-        producerEpoch >= epochInLog &&
-        some.some(({ topic, partition }) => topic === open.topic && partition === open.partition),
-    )
+  return openInLogs.map((inLog) => {
+    const { producerEpoch: _, ...open } = inLog
+    const found = coordinated.find((transaction) => markerFor(inLog, transaction) === 'accepted')
     if (found === undefined) return { ...open, coordinated: null, ends: allRead ? 'no' : 'unknown' }
     return { ...open, coordinated: { transactionalId: found.transactionalId, state: found.state }, ends: 'yes' }
   })
+}
+
+/**
+ * What a log does with the end marker of a transaction. Null if that is not this producer's transaction in this log.
+ *
+ * A coordinator whose own log was truncated returns to an older transaction. Example: it has the producer in epoch 40,
+ * and the partition in epoch 47. The leader rejects the marker, so neither that transaction nor the newest one ever ends.
+ */
+export function markerFor(
+  inLog: ProducerInLog,
+  { producerId, producerEpoch, partitions }: CoordinatedTransaction,
+): 'accepted' | 'rejected' | null {
+  if (producerId !== inLog.producerId || !partitions.some((one) => byTopicPartition(one, inLog) === 0)) return null
+  return producerEpoch >= inLog.producerEpoch ? 'accepted' : 'rejected'
 }

@@ -69,11 +69,15 @@ export interface CoordinatedTransaction {
   readonly partitions: readonly TopicPartition[]
 }
 
-/** A transaction that is open in one replica's log. */
-export interface OpenInLog extends TopicPartition {
+/** A transactional producer, as one replica's log knows it. */
+export interface ProducerInLog extends TopicPartition {
   readonly broker: number
   readonly producerId: number
   readonly producerEpoch: number
+}
+
+/** A transaction that is open in one replica's log. */
+export interface OpenInLog extends ProducerInLog {
   /** Offset of its first record. */
   readonly startOffset: number
 }
@@ -81,4 +85,5 @@ export interface OpenInLog extends TopicPartition {
 export interface TransactionsRead extends CoordinatorsRead {
   readonly coordinated: readonly CoordinatedTransaction[]
   readonly openInLogs: readonly OpenInLog[]
+  readonly producersInLogs: readonly ProducerInLog[]
 }

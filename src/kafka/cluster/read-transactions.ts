@@ -5,7 +5,7 @@ import { ErrorCode, errorName } from '../protocol/error-codes.js'
 import { DescribeProducers } from '../protocol/rpc/describe-producers.js'
 import { DescribeTransactions } from '../protocol/rpc/describe-transactions.js'
 import { ListTransactions } from '../protocol/rpc/list-transactions.js'
-import type { CoordinatedTransaction, OpenInLog, TransactionsRead } from './consumers.js'
+import type { CoordinatedTransaction, OpenInLog, ProducerInLog, TransactionsRead } from './consumers.js'
 import { type CoordinatorReading, isUnusableAnswer, onceLoaded, readCoordinators } from './coordinators.js'
 import { PARTITIONS_PER_REQUEST } from './log-reading.js'
 import { offsetFromWire } from './offset.js'
@@ -56,7 +56,7 @@ export async function readTransactions(
     ? ['transactions may be hidden: reading all of them needs Describe on every transactional id']
     : []
   const notRead = [...coordinators.notRead, ...hidden, ...logs.notRead]
-  return { ...coordinators, notRead, coordinated, openInLogs: logs.open }
+  return { ...coordinators, notRead, coordinated, openInLogs: logs.open, producersInLogs: logs.producers }
 }
 
 /** Whether this user may describe every transactional id. @throws TransportError */
@@ -116,6 +116,7 @@ async function unfinishedAt({ link, timeLeft, notRead }: CoordinatorReading): Pr
 /** What the producer state of some replicas shows. Brokers answer from memory, and read no disk for it. */
 interface ProducersInLogs {
   readonly open: OpenInLog[]
+  readonly producers: readonly ProducerInLog[]
   /** Whether a known producer has used transactions, for each topic of which a replica has answered. */
   readonly transactionalTopics: ReadonlyMap<string, boolean>
   readonly notRead: readonly string[]
@@ -128,6 +129,7 @@ export async function readProducersInLogs(
 ): Promise<ProducersInLogs> {
   const timeLeft = session.countdown(durationMs)
   const open: OpenInLog[] = []
+  const producers: ProducerInLog[] = []
   const transactionalTopics = new Map<string, boolean>()
   const notRead = new Set<string>()
   const byBroker = new Map<number, ReplicaOfPartition[]>()
@@ -149,21 +151,25 @@ export async function readProducersInLogs(
           for (const { name, partitions } of body.topics) {
             for (const { partitionIndex, errorCode, activeProducers } of partitions) {
               if (errorCode !== 0) notRead.add(`producers of ${name} on broker ${broker}: ${errorName(errorCode)}`)
-              else if (transactionalTopics.get(name) !== true) {
+              else if (!transactionalTopics.has(name)) transactionalTopics.set(name, false)
+              for (const {
+                producerId,
+                producerEpoch,
+                coordinatorEpoch,
+                currentTxnStartOffset: start,
+              } of activeProducers) {
                 // A producer has a coordinator epoch once the log holds one of its transaction markers.
-                transactionalTopics.set(
-                  name,
-                  activeProducers.some(
-                    ({ coordinatorEpoch, currentTxnStartOffset }) =>
-                      coordinatorEpoch >= 0 || currentTxnStartOffset >= 0n,
-                  ),
-                )
-              }
-              for (const { producerId, producerEpoch, currentTxnStartOffset: start } of activeProducers) {
-                if (start < 0n) continue
-                const startOffset = offsetFromWire(start)
-                const of = { topic: name, partition: partitionIndex, broker }
-                open.push({ ...of, producerId: offsetFromWire(producerId), producerEpoch, startOffset })
+                if (coordinatorEpoch < 0 && start < 0n) continue
+                transactionalTopics.set(name, true)
+                const producer = {
+                  topic: name,
+                  partition: partitionIndex,
+                  broker,
+                  producerId: offsetFromWire(producerId),
+                  producerEpoch,
+                }
+                producers.push(producer)
+                if (start >= 0n) open.push({ ...producer, startOffset: offsetFromWire(start) })
               }
             }
           }
@@ -176,6 +182,7 @@ export async function readProducersInLogs(
   )
   return {
     open: open.sort((a, b) => byTopicPartition(a, b) || a.startOffset - b.startOffset),
+    producers,
     transactionalTopics,
     notRead: [...notRead].sort(),
   }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { hangingTransactions } from '../../../src/assessment/consumers/hanging-transactions.js'
+import { hangingTransactions, stuckTransactionalIds } from '../../../src/assessment/consumers/hanging-transactions.js'
 import type { OpenInLog, TransactionsRead } from '../../../src/kafka/cluster/consumers.js'
 
 const ORDERS = { topic: 'orders', partition: 0 }
@@ -21,7 +21,15 @@ async function hangingIn(reads: readonly (Partial<TransactionsRead> & Pick<Trans
         expect(replicas).toEqual([{ ...ORDERS, broker: 2 }])
         const answer = reads[Math.min(read, reads.length - 1)]
         read += 1
-        return { partitions: 50, offline: [], notRead: [], coordinated: [], openInLogs: [], ...answer }
+        return {
+          partitions: 50,
+          offline: [],
+          notRead: [],
+          coordinated: [],
+          openInLogs: [],
+          producersInLogs: [],
+          ...answer,
+        }
       },
     },
     [ORDERS],
@@ -58,3 +66,18 @@ it.each([
     expect(await hangingIn([{ openInLogs: [open(9, 5)], coordinated }])).toEqual(hanging)
   },
 )
+
+it.each([
+  [[3, 3, 3], ['a']],
+  [[3, 4], []],
+  [[5], []],
+])('a coordinator with the producer epochs %j beside a log in epoch 4 blocks %j', async (epochs, stuck) => {
+  const transactions = async () => ({
+    coordinated: [{ transactionalId: 'a', producerId: 9, producerEpoch: epochs.shift(), partitions: [ORDERS] }],
+    producersInLogs: [open(9, 5), open(8, 5)],
+  })
+  const found = await stuckTransactionalIds({ readPartitions: async () => ({ found: [] }), transactions } as never, [
+    ORDERS,
+  ])
+  expect(found.map(({ transactionalId }) => transactionalId)).toEqual(stuck)
+})

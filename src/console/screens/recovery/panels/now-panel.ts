@@ -122,7 +122,7 @@ const TURNS = {
 /** The headings of the outcomes for which `recover` fails. */
 const FAILURES: Readonly<Record<FailureKind, string>> = {
   failed: 'Online, but records are lost',
-  blocked: 'Online, but consumers are blocked',
+  blocked: 'Online, but clients are blocked',
 }
 
 /** Whose turn it is, whichever step the cursor is on. Empty: the steps are not known, or there was nothing to do. */
