@@ -2,15 +2,15 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { contentsOf } from '../cli/harness.js'
 import { logTo, RECOVER } from '../cli/one-partition.js'
-import { type Played, played } from '../cli/played.js'
+import { type Played, played, unwrapped } from '../cli/played.js'
 
 const statusOf = async ({ run }: Played) => JSON.parse((await run('status', '--json')).stdout)
 
 /** Broker 2 is down with 20 records. Broker 1 has led last, and has lost its disk. */
-async function replacedLastLeader(recordsOnNewDisk: number): Promise<Played> {
+async function replacedLastLeader(recordsOnNewDisk: number, bootstrapController = true): Promise<Played> {
   const night = await played({
     clusterId: 'SIMULATED-replaced',
-    bootstrapController: true,
+    bootstrapController,
     brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/d'] })),
     topics: [
       {
@@ -50,7 +50,17 @@ test.each([7, 70])('the %i records that a broker took on its new disk are saved 
   expect((await run(...RECOVER)).stdout).toContain('Declare where this machine can read the disk of broker 1')
   await simulator.writeDisk(1, '/d', join(folder, 'disk'))
   await run('declare', '--broker', '1', '--disks', 'emptied', '--log-dir', join(folder, 'disk'))
-  expect((await run(...RECOVER)).stdout).toContain(`Saved ${records} records`)
+  const said = unwrapped((await run(...RECOVER)).stdout)
+  expect(said).toContain(`Saved ${records} records`)
+  expect(said).toContain('Start broker 1. Leave its disks as they are')
+})
+
+test('without the controllers, the start says how to save what a new disk may have taken', async () => {
+  const { simulator, folder, run } = await replacedLastLeader(70, false)
+  const [, command] = /To save that first, run (.*?) PATH/.exec(unwrapped((await run(...RECOVER)).stdout))!
+  await simulator.writeDisk(1, '/d', join(folder, 'disk'))
+  await run(...command!.split(' '), join(folder, 'disk'))
+  expect((await run(...RECOVER)).stdout).toContain('Saved 70 records')
 })
 
 test('no one is asked for a new disk on which its broker has not run', async () => {

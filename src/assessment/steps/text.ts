@@ -371,7 +371,7 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       : [`The broker's ${electable === 1 ? 'log' : 'logs'} of ${compared} can then be compared.`]),
   ]
   const safe = state === 'ready' ? 'This is safe now. The broker' : 'Once the earlier steps are done, the broker'
-  const follows = `${unread.length + givenUp.length > 0 ? 'The broker' : safe} returns as a follower and catches up.`
+  const follows = `${unread.length + givenUp.length > 0 || action.mayHaveLedOnNewDisks ? 'The broker' : safe} returns as a follower and catches up.`
   return {
     title:
       isFenced && changed.length === 0
@@ -391,6 +391,11 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
         ? []
         : [`The start deletes the given-up records of ${partitionsText(givenUp)} for good.`]),
       ...(unread.length === 0 ? [] : [notComparedText([broker], unread)]),
+      ...(action.mayHaveLedOnNewDisks && state === 'ready'
+        ? [
+            `If it has already run on the new disks, this start truncates what was written there. To save that first, run declare --broker ${broker} --disks intact --log-dir PATH.`,
+          ]
+        : []),
     ].join(' '),
   }
 }
