@@ -191,6 +191,7 @@ function hasLostDisk(
   if (fateOf(state, seen) === 'lost' || origins.emptiedIn(broker, state) !== undefined) return true
   const log = logReadFromBroker(broker, evidence)
   if (log !== null && origins.isOnNewDisk(log, state)) return true
+  if (seen?.source === 'disk' && origins.of(broker, seen.log, state, undefined) === 'emptied') return true
   return lostOn.includes(broker) && pending.every(({ by }) => by === 'stop')
 }
 

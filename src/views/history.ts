@@ -45,7 +45,7 @@ export const HISTORY_COLUMNS: readonly Column<HistoryRow>[] = [
     },
   },
   {
-    title: 'SAVED',
+    title: 'SAVED BEFORE',
     align: 'right',
     drop: 1,
     cell: (row) => {

@@ -1,7 +1,8 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { contentsOf } from '../cli/harness.js'
-import { logTo, RECOVER } from '../cli/one-partition.js'
+import { runInProcess } from '../cli/in-process.js'
+import { logTo, onePartition, RECOVER } from '../cli/one-partition.js'
 import { type Played, played, unwrapped } from '../cli/played.js'
 
 const statusOf = async ({ run }: Played) => JSON.parse((await run('status', '--json')).stdout)
@@ -96,3 +97,17 @@ test.each(['emptied', 'readable'])(
     expect((await statusOf(night)).alarms).toEqual([])
   },
 )
+
+test('no command reports the total loss of a partition whose other replicas are empty too', async () => {
+  const blank = logTo(0, {})
+  const state = { elr: [], lastKnownElr: [3] }
+  const { run, text } = await onePartition({ 1: blank, 2: blank, 3: blank }, { state, down: {} })
+  await run('declare', '--broker', '3', '--disks', 'emptied')
+  const said = [
+    await text('plan', '--all-offline-partitions'),
+    await text(...RECOVER),
+    (await runInProcess(['kafka-recovery', 'history'])).stdout,
+  ]
+  expect(said[2]).toContain('1/1')
+  expect(said.join()).not.toMatch(/\bALL\b/)
+})

@@ -52,10 +52,10 @@ function emptyDoubt(
   if (allEmpty) return []
   const records = logs.filter((log) => !isEmptyLog(log)).map(({ broker }) => broker)
   const unread = state.replicas.filter((id) => !logs.some(({ broker }) => broker === id))
-  const danger =
-    records.length > 0
-      ? `${brokerList(records)} would lose all records`
-      : `${brokerList(unread)} ${unread.length === 1 ? 'was' : 'were'} not read and may hold records`
+  const doubt = diskLogsOf({ replicas }).some(({ log }) => unread.includes(log.broker))
+    ? 'may have held records'
+    : `${unread.length === 1 ? 'was' : 'were'} not read and may hold records`
+  const danger = records.length > 0 ? `${brokerList(records)} would lose all records` : `${brokerList(unread)} ${doubt}`
   return [{ code: 'empty', reason: `the log of broker ${chosen.broker} is empty; ${danger}` }]
 }
 

@@ -22,8 +22,8 @@ export function assessedEvidence(world: World, partition: Partition, evidence: P
   const ranked = withStanding(world, partition, evidence)
   const elsewhere = rangesElsewhere(world, partition, evidence)
   if (elsewhere.length > 0) return { ...ranked, elsewhere }
-  // The old disk of an emptied last leader may have held the only copy.
-  return hasNothingToLose(world, partition) && emptiedLastLeader(evidence) === null
+  // No other log vouches for an only replica that is empty.
+  return hasNothingToLose(world, partition) && (evidence.replicas.length > 1 || emptiedLastLeader(evidence) === null)
     ? { ...ranked, seemsUnwritten: true }
     : ranked
 }

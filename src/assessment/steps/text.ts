@@ -176,7 +176,7 @@ function electReason({ alternative, missing }: ActionOf<'elect'>): string {
   const waiting =
     alternative != null && isCheaper(ZERO_COST, alternative.extra, 'tailMoved')
       ? `More records would be truncated if ${brokerList(alternative.brokers.toSorted((a, b) => a - b))} started first.`
-      : `Waiting for ${brokerList(returning)} would not preserve any more records.`
+      : `Waiting for ${brokerList(returning)} is not known to preserve more records.`
   return cause === '' ? waiting : `${cause}. ${waiting}`
 }
 

@@ -102,7 +102,12 @@ export async function recordDiskDeclaration(
   const done = questions.filter(
     ({ action }) => action.kind === 'declare' && (action.logDir === null || scopes.includes(action.logDir)),
   )
-  const text = `Declared: ${declarationText(statement)}.`
+  const said = declarationText(
+    statement.logDirs.length > 0 || isOnlyPlace
+      ? statement
+      : { ...statement, logDirs: scopes.flatMap((path) => path ?? []) },
+  )
+  const text = `Declared: ${said}.`
   const note = { id: `declared-${at.getTime()}`, kind: 'declare', title: text, reason: '', broker, partitions: [] }
   const events: IncidentEvent[] = [
     { type: 'declared', declarations: answered, isOldDiskBack, at },
@@ -111,7 +116,7 @@ export async function recordDiskDeclaration(
     ),
   ]
   await record(ports, snapshot.clusterId, ...events)
-  return { declarations: answered, text: `Recorded: ${declarationText(statement)}.` }
+  return { declarations: answered, text: `Recorded: ${said}.` }
 }
 
 /**
