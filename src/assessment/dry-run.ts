@@ -146,8 +146,9 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
  * controllers can rule that out. It is no code of the step, because unattended runs have never needed one for it.
  */
 function mayTruncateUnreadRecords({ action }: Step, { reading: { snapshot, planning } }: Assessment): boolean {
+  if (action.kind !== 'start') return false
   return (
-    action.kind === 'start' &&
+    action.mayHaveLedOnNewDisks ||
     action.unread.some((partition) => {
       const state = findPartition(snapshot.partitions, partition)
       return state === undefined || !hasLeadershipStayedInIsr(state, planning.brokers, snapshot.controllers)

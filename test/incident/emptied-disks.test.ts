@@ -58,6 +58,7 @@ test.each([7, 70])('the %i records that a broker took on its new disk are saved 
 
 test('without the controllers, the start says how to save what a new disk may have taken', async () => {
   const { simulator, folder, run } = await replacedLastLeader(70, false)
+  expect((await run('recover', '--dry-run')).stdout).toContain('! unsaved: ')
   const [, command] = /To save that first, run (.*?) PATH/.exec(unwrapped((await run(...RECOVER)).stdout))!
   await simulator.writeDisk(1, '/d', join(folder, 'disk'))
   await run(...command!.split(' '), join(folder, 'disk'))

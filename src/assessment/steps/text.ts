@@ -391,13 +391,15 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
         ? []
         : [`The start deletes the given-up records of ${partitionsText(givenUp)} for good.`]),
       ...(unread.length === 0 ? [] : [notComparedText([broker], unread)]),
-      ...(action.mayHaveLedOnNewDisks && state === 'ready'
-        ? [
-            `If it has already run on the new disks, this start truncates what was written there. To save that first, run declare --broker ${broker} --disks intact --log-dir PATH.`,
-          ]
-        : []),
+      ...(action.mayHaveLedOnNewDisks ? [newDisksText(broker, state)] : []),
     ].join(' '),
   }
+}
+
+/** Declaring the disks intact is safe only after the elections, so an earlier dry run does not give that command. */
+function newDisksText(broker: number, state: Step['state']): string {
+  const how = state === 'ready' ? `run declare --broker ${broker} --disks intact --log-dir PATH` : 'go step by step'
+  return `If it has already run on the new disks, this start truncates what was written there. To save that first, ${how}.`
 }
 
 /** Says that a start follows leaders with logs that no one has read, and how to read them first. */

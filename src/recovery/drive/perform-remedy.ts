@@ -161,7 +161,9 @@ async function verifyOnMounts(
     return { isDone: false, text, notes: [] }
   }
   const read = await performInspect(assessment, { broker, mounts }, performer)
-  if (read.faults.length === 0) return read
+  // This also clears the faults that an earlier run has found on the host.
+  const cleared = { type: 'hostChanged', broker, at: performer.clock.now() } as const
+  if (read.faults.length === 0) return { ...read, events: [...(read.events ?? []), cleared] }
   const text = `${faultCausesText(read.faults)} If that path is only a copy, and you have fixed the disk itself, skip this step.`
   return { ...read, isDone: false, text }
 }
