@@ -216,6 +216,7 @@ describe('a partition that was never written', () => {
   ])('raises no question about running brokers where the controllers rule out a wipe (%o)', async (more, asked) => {
     const night = await played(clusterOf(HEALTHY, {}, more))
     await night.simulator.apply({ brokerDown: 3 })
+    await night.run('declare', '--broker', '3', '--disks', 'intact')
     const steps: StepJson[] = (await json(night, 'status')).steps
     expect(steps.filter(({ kind }) => kind === 'declare').map(({ broker }) => broker)).toEqual(asked)
   })
