@@ -198,6 +198,7 @@ function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
   const logs = unavailableLogsOf(world, broker)
   // If the mounted disks have every log, the broker has already run on the new one, which must not be emptied again.
   const isEveryLogFound =
+    disks.pending.some((fact) => fact.disks === 'emptied') &&
     logs.some(({ source, fate }) => source === 'disk' && fate === 'kept') &&
     logs.every((log) => !disks.isUnread(log.state)) &&
     failedDirs.length === 0 &&
@@ -274,7 +275,8 @@ function mayHaveLedOnNewDisks({ reading, partitions }: World, { id, disks }: Bro
     disks.mounts.length > 0 ||
     reading.snapshot.controllers?.history?.brokers.get(id)?.directories.length
   const led = disks.pending.find((fact) => fact.disks === 'emptied' && fact.logDir === null)?.lastLed ?? []
-  return !isShown && partitions.some(({ state }) => state.leader !== null && findPartition(led, state) !== undefined)
+  if (isShown || led.length === 0) return false
+  return partitions.some(({ state }) => state.leader !== null && findPartition(led, state) !== undefined)
 }
 
 /** The next step towards a stop that is not urgent: wait for followers, then save the broker's records, then stop it. */
