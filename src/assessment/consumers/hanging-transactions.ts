@@ -14,55 +14,43 @@ const READS = 3
 
 type TransactionsCluster = Pick<Cluster, 'readPartitions' | 'transactions'>
 
-/** Transactions in the leaders' logs that no coordinator is known to end: an election has cut their end. */
-export function hangingTransactions(
-  cluster: TransactionsCluster,
-  partitions: readonly TopicPartition[],
-): Promise<readonly TransactionImpact[]> {
-  return foundInEveryRead(
-    cluster,
-    partitions,
-    (read) => transactionImpact(read).filter(({ ends }) => ends !== 'yes'),
-    (one) => `${partitionName(one)} ${one.producerId} ${one.startOffset}`,
-  )
+export interface UnendedTransactions {
+  /** Those in the leaders' logs that no coordinator is known to end, because an election has truncated their end. */
+  readonly hanging: readonly TransactionImpact[]
+  /** Those that cannot end, because a leader rejects their marker. No producer can use their transactional ids again. */
+  readonly stuck: readonly (ProducerInLog & { readonly transactionalId: string })[]
 }
 
-/** The transactional ids whose transaction cannot end, because a leader rejects its marker. No producer can use them again. */
-export function stuckTransactionalIds(
+export async function unendedTransactions(
   cluster: TransactionsCluster,
   partitions: readonly TopicPartition[],
-): Promise<readonly (ProducerInLog & { readonly transactionalId: string })[]> {
-  return foundInEveryRead(
-    cluster,
-    partitions,
-    ({ coordinated, producersInLogs }) => {
-      const logs = groupBy(producersInLogs, ({ producerId }) => producerId)
-      return coordinated.flatMap((transaction) => {
-        const rejecting = logs
-          .get(transaction.producerId)
-          ?.find((inLog) => markerFor(inLog, transaction) === 'rejected')
-        return rejecting === undefined ? [] : { ...rejecting, transactionalId: transaction.transactionalId }
-      })
-    },
-    (one) => `${one.transactionalId} ${one.producerEpoch}`,
-  )
-}
-
-async function foundInEveryRead<Found>(
-  cluster: TransactionsCluster,
-  partitions: readonly TopicPartition[],
-  findIn: (read: TransactionsRead) => readonly Found[],
-  keyOf: (found: Found) => string,
-): Promise<readonly Found[]> {
+): Promise<UnendedTransactions> {
   const { found } = await cluster.readPartitions(partitions)
   const leaders = found.flatMap(({ topic, partition, leader }) => {
     const broker = knownLeader(leader)
     return broker === null ? [] : { topic, partition, broker }
   })
-  let lasting = findIn(await cluster.transactions(leaders, WITHIN_MS))
-  for (let reads = 1; reads < READS && lasting.length > 0; reads += 1) {
-    const before = new Set(lasting.map(keyOf))
-    lasting = findIn(await cluster.transactions(leaders, WITHIN_MS)).filter((one) => before.has(keyOf(one)))
+  let { hanging, stuck } = unendedIn(await cluster.transactions(leaders, WITHIN_MS))
+  for (let reads = 1; reads < READS && hanging.length + stuck.length > 0; reads += 1) {
+    const now = unendedIn(await cluster.transactions(leaders, WITHIN_MS))
+    hanging = inBoth(hanging, now.hanging, (one) => `${partitionName(one)} ${one.producerId} ${one.startOffset}`)
+    stuck = inBoth(stuck, now.stuck, (one) => `${one.transactionalId} ${one.producerEpoch}`)
   }
-  return lasting
+  return { hanging, stuck }
+}
+
+function unendedIn(read: TransactionsRead): UnendedTransactions {
+  const logs = groupBy(read.producersInLogs, ({ producerId }) => producerId)
+  return {
+    hanging: transactionImpact(read).filter(({ ends }) => ends !== 'yes'),
+    stuck: read.coordinated.flatMap((transaction) => {
+      const rejecting = logs.get(transaction.producerId)?.find((inLog) => markerFor(inLog, transaction) === 'rejected')
+      return rejecting === undefined ? [] : { ...rejecting, transactionalId: transaction.transactionalId }
+    }),
+  }
+}
+
+function inBoth<Found>(before: readonly Found[], now: readonly Found[], keyOf: (found: Found) => string): Found[] {
+  const keys = new Set(before.map(keyOf))
+  return now.filter((one) => keys.has(keyOf(one)))
 }

@@ -1,4 +1,4 @@
-import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
+import { unendedTransactions } from '../../assessment/consumers/hanging-transactions.js'
 import { openTransactionLines } from '../../assessment/consumers/impact-lines.js'
 import { confirmedName } from '../../assessment/plan/election-policy.js'
 import { deletedRangesOf } from '../../incident/deletions.js'
@@ -120,10 +120,10 @@ async function unreadableText(
   all: boolean,
 ): Promise<string[]> {
   // What was produced is there, whatever comes of this question.
-  const hanging = await hangingTransactions(
+  const { hanging } = await unendedTransactions(
     cluster,
     [...routes, ...finished].map(({ to }) => to),
-  ).catch(() => [])
+  ).catch(() => ({ hanging: [] }))
   if (hanging.length === 0) return []
   return [
     'warning: read_committed consumers do not get what comes after an open transaction, the replayed records included:',

@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { assessing } from '../../assessment/assessment.js'
-import { hangingTransactions } from '../../assessment/consumers/hanging-transactions.js'
+import { unendedTransactions } from '../../assessment/consumers/hanging-transactions.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { deletedRangesOf } from '../../incident/deletions.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
@@ -90,7 +90,9 @@ export async function performReplay(job: StepJob<'produce'>, performer: Confirme
     await rememberSalvage(folders.salvageIndex, reading.snapshot.clusterId, folder)
   const failures = report.partitions.filter(({ failure }) => failure !== null)
   const stored = finishedReplays(plan, report)
-  const hanging = await untilStopped(hangingTransactions(cluster, job.step.partitions), stop).catch(() => [])
+  const { hanging } = await untilStopped(unendedTransactions(cluster, job.step.partitions), stop).catch(() => ({
+    hanging: [],
+  }))
   const open = job.step.partitions.filter((partition) => !stored.has(partitionName(partition)))
   return {
     isDone: open.length === 0,

@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { hangingTransactions, stuckTransactionalIds } from '../../assessment/consumers/hanging-transactions.js'
+import { unendedTransactions } from '../../assessment/consumers/hanging-transactions.js'
 import { logOfLeader } from '../../incident/detectors/held-logs.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import type { TransactionFinding } from '../../incident/record.js'
@@ -82,8 +82,8 @@ function findingOf(
 }
 
 function findOpen(cluster: TransactionsCluster, states: readonly PartitionState[]): Promise<TransactionFinding[]> {
-  return Promise.all([hangingTransactions(cluster, states), stuckTransactionalIds(cluster, states)]).then(
-    ([hanging, stuck]) => [
+  return unendedTransactions(cluster, states).then(
+    ({ hanging, stuck }) => [
       ...hanging.map((one) => findingOf(one, one.ends === 'no' ? 'open' : 'unread', one.startOffset)),
       ...stuck.map((one) => ({ ...findingOf(one, 'stuck'), transactionalId: one.transactionalId })),
     ],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { hangingTransactions, stuckTransactionalIds } from '../../../src/assessment/consumers/hanging-transactions.js'
+import { unendedTransactions } from '../../../src/assessment/consumers/hanging-transactions.js'
 import type { OpenInLog, TransactionsRead } from '../../../src/kafka/cluster/consumers.js'
 
 const ORDERS = { topic: 'orders', partition: 0 }
@@ -14,7 +14,7 @@ const open = (producerId: number, startOffset: number): OpenInLog => ({
 /** Answers each read in turn; the last one from then on. */
 async function hangingIn(reads: readonly (Partial<TransactionsRead> & Pick<TransactionsRead, 'openInLogs'>)[]) {
   let read = 0
-  const found = await hangingTransactions(
+  const { hanging: found } = await unendedTransactions(
     {
       readPartitions: async () => ({ found: [{ ...ORDERS, leader: 2 }] }) as never,
       transactions: async (replicas) => {
@@ -74,10 +74,14 @@ it.each([
 ])('a coordinator with the producer epochs %j beside a log in epoch 4 blocks %j', async (epochs, stuck) => {
   const transactions = async () => ({
     coordinated: [{ transactionalId: 'a', producerId: 9, producerEpoch: epochs.shift(), partitions: [ORDERS] }],
+    offline: [],
+    notRead: [],
+    openInLogs: [],
     producersInLogs: [open(9, 5), open(8, 5)],
   })
-  const found = await stuckTransactionalIds({ readPartitions: async () => ({ found: [] }), transactions } as never, [
-    ORDERS,
-  ])
+  const { stuck: found } = await unendedTransactions(
+    { readPartitions: async () => ({ found: [] }), transactions } as never,
+    [ORDERS],
+  )
   expect(found.map(({ transactionalId }) => transactionalId)).toEqual(stuck)
 })
