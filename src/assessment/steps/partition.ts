@@ -149,7 +149,10 @@ export function replicaStateKey({ state, replicas }: Pick<Partition, 'state' | '
   }
   for (const replica of replicas) {
     key.push(codeOf(replica.held === replica.log))
-    for (const value of Object.values(replica)) key.push(codeOf(typeof value === 'object' ? value === null : value))
+    for (const field in replica) {
+      const value = replica[field as keyof Replica]
+      key.push(codeOf(typeof value === 'object' ? value === null : value))
+    }
   }
   return key
 }

@@ -136,7 +136,12 @@ export class ByteWriter {
 
   int64(value: bigint): void {
     const at = this.#advance(8)
-    this.#buffer.writeBigInt64BE(value, at)
+    // Arithmetic on bigints is slow, and most values, such as -1, fit into 32 bits.
+    const small = Number(value)
+    if (typeof value === 'bigint' && (small | 0) === small) {
+      this.#buffer.writeInt32BE(small >> 31, at)
+      this.#buffer.writeInt32BE(small, at + 4)
+    } else this.#buffer.writeBigInt64BE(value, at)
   }
 
   bool(value: boolean): void {
