@@ -1,5 +1,5 @@
 import type { ReplicaFindings } from '../incident/replica-checks.js'
-import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
+import { groupByTopic, partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { groupBy } from '../lib/groups.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { Fact } from './document.js'
@@ -18,7 +18,9 @@ export function servedAgainFacts({ servedAgain }: ReplicaFindings): Fact[] {
     servedAgain,
     (one) => `${partitionName(one)} below ${one.end === null ? 'an unknown offset' : `offset ${one.end}`}`,
   )
-  const text = `consumers can read records again that seem to have been deleted, in ${where}. If you had deleted them, do that again with kafka-delete-records.sh, but keep the new records above an offset that is named here. Retention repeats its own deletions`
+  // Kafka writes the epoch history in the background, so one request can leave its trace in only some of its partitions.
+  const topics = listed([...groupByTopic(servedAgain).keys()], String)
+  const text = `consumers can read records again that seem to have been deleted, in ${where}. Other partitions of ${topics} may serve deleted records again too, because a kill can leave no trace of a deletion. If you had deleted them, do that again with kafka-delete-records.sh, but keep the new records above an offset that is named here. Retention repeats its own deletions`
   return [['Deleted', text, 'warning']]
 }
 

@@ -56,14 +56,19 @@ function dataFaults({ fates, shown }: Case): Faults {
   ]
 }
 
-/** Whether a sentence says that consumers get such records, and names this partition or none. */
+/** Whether a sentence says that consumers get such records, and names this partition, its topic or neither. */
 function announces(shown: string, kind: string, partition: string): boolean {
   return unwrapped(shown)
     .split('. ')
     .filter(
       (sentence) => sentence.includes(kind) && /\b(read|readable|served?|serves)\b.* again|visible/.test(sentence),
     )
-    .some((sentence) => sentence.includes(partition) || !/[a-z]-\d/.test(sentence))
+    .some((sentence) => {
+      const topics = /partitions of (.*?) may/.exec(sentence)?.[1]?.split(', ')
+      return (
+        topics?.includes(partition.replace(/-\d+$/, '')) ?? (sentence.includes(partition) || !/[a-z]-\d/.test(sentence))
+      )
+    })
 }
 
 /** A dry run is judged by what left the disks between its approval and the next one. */
