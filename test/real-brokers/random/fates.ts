@@ -107,7 +107,12 @@ function replayedRecords({ seen, atFirst, acknowledged, saved }: PartitionEviden
   const replays = seen.filter(
     ({ kind, value, producerId }) => kind === 'plain' && savedValues.has(value!) && !clients.has(producerId),
   )
-  return without(replays, [])
+  // It also sends the records whose COMMIT marker was truncated, and those of the client check, which have no value here.
+  const replayers = new Set(replays.map(({ producerId }) => producerId))
+  return without(
+    seen.filter(({ producerId }) => replayers.has(producerId)),
+    [],
+  )
 }
 
 /** Compares the offsets that a consumer has got. Each replica cleans its own log, so there a missing record is no difference. */
