@@ -147,13 +147,10 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
  */
 function mayTruncateUnreadRecords({ action }: Step, { reading: { snapshot, planning } }: Assessment): boolean {
   if (action.kind !== 'start') return false
-  return (
-    action.mayHaveLedOnNewDisks ||
-    action.unread.some((partition) => {
-      const state = findPartition(snapshot.partitions, partition)
-      return state === undefined || !hasLeadershipStayedInIsr(state, planning.brokers, snapshot.controllers)
-    })
-  )
+  return action.unread.some((partition) => {
+    const state = findPartition(snapshot.partitions, partition)
+    return state === undefined || !hasLeadershipStayedInIsr(state, planning.brokers, snapshot.controllers)
+  })
 }
 
 function topicsToReplayOf(

@@ -1,8 +1,10 @@
 import type { ReplicaLog } from '../kafka/cluster/replica-log.js'
 import { lastLeader, partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { mergeRanges } from '../kafka/replication/ranges.js'
+import { parseHostPath } from '../lib/files/host-path.js'
 import { changed } from './change-watched.js'
 import { dirsOfTarget } from './copies.js'
+import { afterRunOnNewDisks } from './detectors/declarations.js'
 import { hasRecordsBeforeEpoch } from './detectors/held-logs.js'
 import { type BrokerSeenEmpty, isSurelyEmptied, seenEmptyLogLookup } from './detectors/seen-empty.js'
 import { partitionAtEpoch, type SeenEmptyPartition } from './detectors/seen-partition.js'
@@ -66,7 +68,11 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
     },
   )
   const whole = logs.flatMap(({ state, log }) => (log === null ? [] : [state]))
-  const remembered = { ...withLogsMarkedRead(incident, broker, whole), seenEmpty: seenEmptyAfter(incident, event) }
+  const remembered = {
+    ...withLogsMarkedRead(incident, broker, whole),
+    seenEmpty: seenEmptyAfter(incident, event),
+    ...declarationsAfter(incident, event),
+  }
   const found = new Set(whole.map(partitionName))
   const hasLostData = (incident.remembered.declarations ?? []).some(
     (fact) => fact.broker === broker && (fact.disks === 'emptied' || (fact.disks === 'gone' && fact.logDir !== null)),
@@ -95,6 +101,23 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
       unreadBrokers: progress.unreadBrokers.filter((id) => id !== broker || !isAllRead),
     },
   }
+}
+
+/**
+ * If the mounts of an emptied broker have all of its logs, it has run on the new disks, which must not be emptied again.
+ * A look on its host proves no such run, because the operator may not have wiped the old disks yet.
+ */
+function declarationsAfter(
+  incident: Incident,
+  { broker, mounts, logs, isPartial }: IncidentEvent & { readonly type: 'diskRead' },
+): Pick<Incident['remembered'], 'declarations'> {
+  const { pending, failedDirs } = brokerDisksLookup(incident)(broker)
+  const hasEveryLog = !isPartial && logs.every(({ log, isRecreated }) => log !== null && !isRecreated)
+  const isMounted = mounts.length > 0 && !mounts.some(parseHostPath)
+  const isEmptied = pending.length > 0 && pending.every(({ disks }) => disks === 'emptied')
+  if (!isEmptied || !isMounted || !hasEveryLog || failedDirs.length > 0) return {}
+  const { declarations = [] } = incident.remembered
+  return { declarations: declarations.flatMap((fact) => (pending.includes(fact) ? afterRunOnNewDisks(fact) : fact)) }
 }
 
 /**

@@ -138,7 +138,10 @@ function disksOf(
       if (whole?.disks === 'emptied' && hasLedOnNewDisk(whole, seenEmpty(partition))) return 'kept'
       // If the operator declares a disk intact after its log was seen empty, either the original disk is back or a
       // leader truncated the log.
-      const isDisputed = whole?.by === 'operator' && seen?.source !== 'disk' && isSurelyEmptied(seenEmpty(partition))
+      const isDisputed =
+        whole?.by === 'operator' &&
+        seen?.source !== 'disk' &&
+        (whole.isRefilled || isSurelyEmptied(seenEmpty(partition)))
       return fate === 'kept' && isDisputed ? 'unsure' : fate
     },
   }

@@ -123,7 +123,7 @@ function fitsDeclaredLoss(
   log: ReplicaLog,
   state: PartitionState,
   watched: WatchedPartition | undefined,
-  { declaredEmptied, configOf }: OriginSigns,
+  { declaredEmptied, hasRunEmptied, configOf }: OriginSigns,
 ): boolean {
   const {
     broker,
@@ -147,7 +147,13 @@ function fitsDeclaredLoss(
   // An emptied leader may have written the whole log, if that begins shortly before the last leader's epoch.
   const beginsLate =
     firstEpoch >= MIN_EPOCH_OF_EMPTIED_LEADER && firstRecordEpochKind(firstEpoch, state.leaderEpoch - 1) !== 'older'
-  return beginsLate && state.replicas.some((id) => declaredEmptied.has(id))
+  if (!beginsLate || !state.replicas.some((id) => declaredEmptied.has(id))) return false
+  // A topic whose first record came late looks the same. It is one if no replica has an older record, and no new disk has run.
+  const isCompared = (id: number): boolean =>
+    id === broker || declaredEmptied.has(id) || watched?.logs.some((seen) => seen.log.broker === id) === true
+  return (
+    lacksHistory || declaredEmptied.has(broker) || state.replicas.some((id) => hasRunEmptied(id) || !isCompared(id))
+  )
 }
 
 function leadsWithoutOldRecords(

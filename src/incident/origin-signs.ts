@@ -24,6 +24,8 @@ export interface OriginSigns {
   seenEmptyIn(broker: number, partition: TopicPartition): number | undefined
   /** The brokers that are declared to have lost the data of some log directory. */
   readonly declaredEmptied: ReadonlySet<number>
+  /** Whether the broker is known to have run since it lost that data. */
+  hasRunEmptied(broker: number): boolean
   /** Whether such a declaration covers the directory of this very log. */
   isInLostDir(log: ReplicaLog): boolean
   /** Whether the controllers saw the broker start without this replica's directory. */
@@ -40,6 +42,7 @@ export function originSignsOf(incident: Incident, reading: Reading): OriginSigns
   const { alarms, doubts, snapshot } = reading
   const emptyLog = seenEmptyLogLookup(seenEmpty)
   const { emptied } = groupBrokersByDeclaration(declarations)
+  const ranEmptied = groupBrokersByDeclaration(declarations.filter(({ phase }) => phase !== 'down')).emptied
   const intact = new Set(
     declarations.filter(({ disks, phase }) => disks === 'intact' && phase !== 'past').map(({ broker }) => broker),
   )
@@ -56,6 +59,7 @@ export function originSignsOf(incident: Incident, reading: Reading): OriginSigns
       return isSurelyEmptied(seen) ? seen?.leaderEpoch : undefined
     },
     declaredEmptied: emptied,
+    hasRunEmptied: (broker) => ranEmptied.has(broker),
     isInLostDir: (log) =>
       declarations.some(
         ({ broker, disks, logDir }) =>

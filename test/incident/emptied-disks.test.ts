@@ -8,10 +8,10 @@ import { type Played, played, unwrapped } from '../cli/played.js'
 const statusOf = async ({ run }: Played) => JSON.parse((await run('status', '--json')).stdout)
 
 /** Broker 2 is down with 20 records. Broker 1 has led last, and has lost its disk. */
-async function replacedLastLeader(recordsOnNewDisk: number, bootstrapController = true): Promise<Played> {
+async function replacedLastLeader(recordsOnNewDisk: number, answer = 'emptied'): Promise<Played> {
   const night = await played({
     clusterId: 'SIMULATED-replaced',
-    bootstrapController,
+    bootstrapController: answer === 'emptied',
     brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/d'] })),
     topics: [
       {
@@ -37,11 +37,11 @@ async function replacedLastLeader(recordsOnNewDisk: number, bootstrapController 
     await simulator.apply({ appendRecords: { topic: 't', partition: 0, records: recordsOnNewDisk } })
     await simulator.apply({ brokerDown: 1 })
   }
-  await run('declare', '--broker', '1', '--disks', 'emptied')
+  await run('declare', '--broker', '1', '--disks', answer)
   await run('declare', '--broker', '2', '--disks', 'intact')
   await simulator.apply({ brokerUp: 2 })
   await run(...RECOVER)
-  expect(contentsOf(simulator)[0]?.leader).toBe(2)
+  expect(contentsOf(simulator)[0]?.leader).toBe(answer === 'emptied' ? 2 : -1)
   return night
 }
 
@@ -56,13 +56,45 @@ test.each([7, 70])('the %i records that a broker took on its new disk are saved 
   expect(said).toContain('Start broker 1. Leave its disks as they are')
 })
 
-test('without the controllers, the start says how to save what a new disk may have taken', async () => {
-  const { simulator, folder, run } = await replacedLastLeader(70, false)
-  expect((await run('recover', '--dry-run')).stdout).toContain('! unsaved: ')
-  const [, command] = /To save that first, run (.*?) PATH/.exec(unwrapped((await run(...RECOVER)).stdout))!
+test.each([7, 70])(
+  'without the controllers, a refilled broker starts only once its %i records are saved',
+  async (records) => {
+    const { simulator, folder, run } = await replacedLastLeader(records, 'refilled')
+    expect((await run(...RECOVER)).stdout).toContain('Declare where this machine can read the disk of broker 1')
+    await simulator.writeDisk(1, '/d', join(folder, 'disk'))
+    await run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', join(folder, 'disk'))
+    const said = unwrapped((await run(...RECOVER)).stdout)
+    expect(contentsOf(simulator)[0]?.leader, said).toBe(2)
+    expect(said).toContain(`Saved ${records} records`)
+    expect(said).toContain('Start broker 1. Leave its disks as they are')
+  },
+)
+
+test.each([
+  ['emptied', false],
+  ['refilled', true],
+])('beside a broker that is %s, a log whose first record came late is doubted: %s', async (answer, isDoubted) => {
+  const late = logTo(1, { 2: 0 })
+  const night = await played({
+    clusterId: 'SIMULATED-late',
+    brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/d'] })),
+    topics: [
+      {
+        name: 't',
+        partitions: [
+          { partition: 0, assignment: [1, 2], leader: 1, leaderEpoch: 2, isr: [1, 2], logs: { 1: late, 2: late } },
+        ],
+      },
+    ],
+  })
+  const { simulator, folder, run } = night
+  for (const brokerDown of [2, 1]) await simulator.apply({ brokerDown })
   await simulator.writeDisk(1, '/d', join(folder, 'disk'))
-  await run(...command!.split(' '), join(folder, 'disk'))
-  expect((await run(...RECOVER)).stdout).toContain('Saved 70 records')
+  await run('declare', '--broker', '2', '--disks', answer)
+  await run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', join(folder, 'disk'))
+  await run(...RECOVER)
+  const said = unwrapped((await run('recover', '--dry-run')).stdout)
+  expect(/is unknown: [^.]*brokers? 1/.test(said), said).toBe(isDoubted)
 })
 
 test('no one is asked for a new disk on which its broker has not run', async () => {

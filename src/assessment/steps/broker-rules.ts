@@ -1,6 +1,5 @@
 import { brokerAskedToStart } from '../../incident/record.js'
 import { canDestroyRecords } from '../../incident/start-faults.js'
-import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
@@ -196,16 +195,7 @@ function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
   if (state === 'up') return nextStepTowardsStop(world, broker, 'repair', [])
 
   const logs = unavailableLogsOf(world, broker)
-  // If the mounted disks have every log, the broker has already run on the new one, which must not be emptied again.
-  const isEveryLogFound =
-    disks.pending.some((fact) => fact.disks === 'emptied') &&
-    logs.some(({ source, fate }) => source === 'disk' && fate === 'kept') &&
-    logs.every((log) => !disks.isUnread(log.state)) &&
-    failedDirs.length === 0 &&
-    world.reading.hostsVia === undefined
-  const declared = disks.pending.filter((fact) =>
-    fact.disks === 'emptied' ? !isEveryLogFound : fact.logDir !== null || fact.disks !== 'intact',
-  )
+  const declared = disks.pending.filter((fact) => fact.logDir !== null || fact.disks !== 'intact')
   const changed: LogDirChangedSinceLastRun[] = [
     ...declared.map(({ logDir, disks: state }) => ({ path: logDir, disks: state })),
     ...failedDirs
@@ -247,7 +237,6 @@ function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
       ...(dependsOnStop && { recoversIfKilled: led.filter((one) => leaderIf('unclean', one) !== null).length }),
       emptied: emptied.map((partition) => partition.state),
       unread: following(unreadLogsOf(world, broker, logs)),
-      ...(mayHaveLedOnNewDisks(world, host) && { mayHaveLedOnNewDisks: true }),
       givenUp: following(logs.filter(({ safety }) => safety.kind === 'givenUp')),
       truncates: led.reduce((sum, partition) => sum + truncatedOffsetsIn(path.costOf(partition)), 0),
       mayCutSaved: led.some((partition) => {
@@ -266,17 +255,6 @@ function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
       ...(faults.some(canDestroyRecords) ? (['destructiveStart'] as const) : []),
     ],
   }
-}
-
-/** Whether only the operator knows if an emptied broker has led on its new disks. Its host or the controllers would show that. */
-function mayHaveLedOnNewDisks({ reading, partitions }: World, { id, disks }: BrokerWithDisks): boolean {
-  const isShown =
-    reading.hostsVia !== undefined ||
-    disks.mounts.length > 0 ||
-    reading.snapshot.controllers?.history?.brokers.get(id)?.directories.length
-  const led = disks.pending.find((fact) => fact.disks === 'emptied' && fact.logDir === null)?.lastLed ?? []
-  if (isShown || led.length === 0) return false
-  return partitions.some(({ state }) => state.leader !== null && findPartition(led, state) !== undefined)
 }
 
 /** The next step towards a stop that is not urgent: wait for followers, then save the broker's records, then stop it. */

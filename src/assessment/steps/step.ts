@@ -172,8 +172,6 @@ export type Action =
       readonly recoversIfKilled?: number
       /** The partitions that come back without any of their records, because every replica has lost its disk. */
       readonly emptied: readonly TopicPartition[]
-      /** Set if the broker led last, and nothing shows whether that was before or after its disks were emptied. */
-      readonly mayHaveLedOnNewDisks?: true
       /** Set if this is the only broker of the cluster. */
       readonly isAlone?: true
       /** The partitions in which the broker may follow with a log that no one has read, and so truncate unknown records. */

@@ -1,4 +1,4 @@
-import type { DiskState } from '../../incident/detectors/declarations.js'
+import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import { canDestroyRecords, faultCausesText, faultText, isRemediable } from '../../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { restartsText } from '../../kafka/cluster/supervised-node.js'
@@ -371,7 +371,7 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       : [`The broker's ${electable === 1 ? 'log' : 'logs'} of ${compared} can then be compared.`]),
   ]
   const safe = state === 'ready' ? 'This is safe now. The broker' : 'Once the earlier steps are done, the broker'
-  const follows = `${unread.length + givenUp.length > 0 || action.mayHaveLedOnNewDisks ? 'The broker' : safe} returns as a follower and catches up.`
+  const follows = `${unread.length + givenUp.length > 0 ? 'The broker' : safe} returns as a follower and catches up.`
   return {
     title:
       isFenced && changed.length === 0
@@ -391,15 +391,8 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
         ? []
         : [`The start deletes the given-up records of ${partitionsText(givenUp)} for good.`]),
       ...(unread.length === 0 ? [] : [notComparedText([broker], unread)]),
-      ...(action.mayHaveLedOnNewDisks ? [newDisksText(broker, state)] : []),
     ].join(' '),
   }
-}
-
-/** Declaring the disks intact is safe only after the elections, so an earlier dry run does not give that command. */
-function newDisksText(broker: number, state: Step['state']): string {
-  const how = state === 'ready' ? `run declare --broker ${broker} --disks intact --log-dir PATH` : 'go step by step'
-  return `If it has already run on the new disks, this start truncates what was written there. To save that first, ${how}.`
 }
 
 /** Says that a start follows leaders with logs that no one has read, and how to read them first. */
@@ -518,10 +511,11 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
 }
 
 /** The possible answers to each question about the state of disks, each with the explanation that the operator sees. */
-export const DISK_STATE_ANSWERS: Readonly<Record<DiskStateQuestion, Partial<Record<DiskState, string>>>> = {
+export const DISK_STATE_ANSWERS: Readonly<Record<DiskStateQuestion, Partial<Record<DiskAnswer, string>>>> = {
   down: {
     intact: 'it can start with its original data',
-    emptied: 'its disk was replaced or wiped, and it starts empty',
+    emptied: 'its disk was replaced or wiped, and it has not run since',
+    refilled: 'it has run on a new disk, which may hold new records',
     readable: 'it cannot start, and its disk can be read',
     gone: 'neither broker nor data will return',
   },

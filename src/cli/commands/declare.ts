@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { partitionsText } from '../../assessment/steps/text.js'
-import type { DiskState } from '../../incident/detectors/declarations.js'
+import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import { surelyEmptiedLogsOfBroker } from '../../incident/detectors/seen-empty.js'
 import { recordDiskDeclaration } from '../../recovery/drive/declare.js'
 import type { DiskStatement } from '../../recovery/drive/statement.js'
@@ -14,7 +14,7 @@ import { withSession } from '../tasks/session.js'
 
 export interface DeclareOptions extends ConnectionOptions, JsonOption {
   readonly broker: number
-  readonly disks: DiskState
+  readonly disks: DiskAnswer
   readonly logDir?: readonly string[]
   readonly oldDiskBack?: boolean
 }

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { Argument, type Command } from 'commander'
 import { STEP_RISK_CODES, type StepRiskCode } from '../../assessment/steps/step.js'
-import { DISK_STATES } from '../../incident/detectors/declarations.js'
+import { DISK_ANSWERS } from '../../incident/detectors/declarations.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { maxBytesOption, replayRateOption } from '../options/salvage.js'
 import { codesAmong, integer, milliseconds, option, repeatable, topicName } from '../options/values.js'
@@ -20,7 +20,8 @@ single step, give --step one of the ids that status --json prints.`
 const DECLARE_HELP = `
 States:
   intact    the broker can start with its original data
-  emptied   the broker can start, and its data is lost
+  emptied   its data is lost, and the broker has not run since
+  refilled  the broker has run on a new disk, which may hold new records
   readable  the broker cannot start, and its disk can be read
   gone      neither broker nor data will return
 
@@ -97,7 +98,7 @@ export function guideCommands(program: Command, run: Run): void {
       )
       .addOption(
         option('--disks <state>', "the state of the broker's disks, as explained below")
-          .choices(DISK_STATES)
+          .choices(DISK_ANSWERS)
           .makeOptionMandatory(),
       )
       .addOption(

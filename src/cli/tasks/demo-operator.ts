@@ -5,7 +5,7 @@ import type { Socket } from 'node:net'
 import { basename, join } from 'node:path'
 import type { Step } from '../../assessment/steps/step.js'
 import type { DemoHands } from '../../console/model/services.js'
-import type { DiskState } from '../../incident/detectors/declarations.js'
+import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import { reportedLog } from '../../kafka/cluster/replica-log.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import type { HostOptions } from '../../kafka/config/host-settings.js'
@@ -51,7 +51,7 @@ function brokerOf({ scenario }: Stage, id: number): ScenarioBroker {
   return scenario.brokers.find((broker) => broker.id === id) ?? { id, logDirs: [] }
 }
 
-async function truePaths(stage: Stage, { action }: StepQuestion, disks: DiskState | null): Promise<string[]> {
+async function truePaths(stage: Stage, { action }: StepQuestion, disks: DiskAnswer | null): Promise<string[]> {
   const { broker, question, logDir } = action
   const host = brokerOf(stage, broker)
   if (question === 'copy') {
@@ -68,7 +68,7 @@ async function truePaths(stage: Stage, { action }: StepQuestion, disks: DiskStat
   return mounts
 }
 
-function trueState({ id, disks }: ScenarioBroker, asked: StepQuestion): DiskState | null {
+function trueState({ id, disks }: ScenarioBroker, asked: StepQuestion): DiskAnswer | null {
   const [{ question }, { partitions }, { reading }] = [asked.action, asked.step, asked.assessment]
   if (question === 'mount' || question === 'copy') return null
   if (question === 'directory' && disks === 'gone') return 'emptied'

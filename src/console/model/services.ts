@@ -4,7 +4,7 @@ import type { RepairMethod } from '../../assessment/repair/method.js'
 import type { RepairTarget } from '../../assessment/repair/repair.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { JournalPlace } from '../../election/journal/journal.js'
-import type { DiskState } from '../../incident/detectors/declarations.js'
+import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import type { Progress } from '../../incident/record.js'
 import type { Watcher } from '../../kafka/cluster/watcher.js'
 import type { StepQuestion } from '../../recovery/drive/operator.js'
@@ -55,9 +55,9 @@ export interface StepTools {
 /** In a demo the simulator stands in for the person at the brokers' hosts. */
 export interface DemoHands {
   /** The true state of the disk that is asked about. Null: only paths are asked for. */
-  stateOf(question: StepQuestion): DiskState | null
+  stateOf(question: StepQuestion): DiskAnswer | null
   /** Mounts what can be read of a disk in this state. */
-  pathsOf(question: StepQuestion, disks: DiskState | null): Promise<readonly string[]>
+  pathsOf(question: StepQuestion, disks: DiskAnswer | null): Promise<readonly string[]>
   /** Stops or starts the step's broker, after any work on its disks that the step names. */
   onHost(step: Step): Promise<void>
   /** Does the work on the disk of a stopped broker. */

@@ -11,6 +11,10 @@ import type { Alarm } from './alarm.js'
 export const DISK_STATES = ['intact', 'emptied', 'readable', 'gone'] as const
 export type DiskState = (typeof DISK_STATES)[number]
 
+/** The operator's answers. `refilled` is no state of its own: see `afterRunOnNewDisks`. */
+export const DISK_ANSWERS = ['intact', 'emptied', 'refilled', 'readable', 'gone'] as const
+export type DiskAnswer = (typeof DISK_ANSWERS)[number]
+
 /**
  * The phases that a declaration passes through as its broker stops and starts.
  * - failed: the broker runs, and the declared directory is offline.
@@ -47,6 +51,8 @@ export interface Declaration {
   readonly mountAsked?: true
   /** The original disks are back. This overrides earlier readings and the controllers' metadata. */
   readonly isOldDiskBack?: true
+  /** The broker has run unwatched on new disks, so each of its logs may be a whole copy or may have begun again. */
+  readonly isRefilled?: true
   /** The evidence against the declaration, worded to follow "Broker 2 was treated as intact, but". */
   readonly contradiction?: string
 }
@@ -54,6 +60,17 @@ export interface Declaration {
 /** Whether the declaration is uncontradicted, and describes the disks that the broker will next start with. */
 export function declarationAppliesToNextStart({ phase, contradiction }: Declaration): boolean {
   return (phase === 'down' || phase === 'failed') && contradiction === undefined
+}
+
+/**
+ * The declarations of a stopped broker that has run since its disks were emptied. The loss is then history, which explains
+ * its short logs. What the new disks hold is kept, and has to be read and saved like the data of any other broker.
+ */
+export function afterRunOnNewDisks(emptied: Declaration): Declaration[] {
+  return [
+    { ...emptied, phase: 'past', mounts: [] },
+    { ...emptied, disks: 'intact', logDir: null, isRefilled: true },
+  ]
 }
 
 /** Whether the declaration says that no disk of the broker has a record left to save. */

@@ -49,6 +49,7 @@ const declaration = z.object({
   lastLed: z.array(z.object({ topic: z.string(), partition: z.int(), leaderEpoch: z.int() })).nullable(),
   mountAsked: z.literal(true).exactOptional(),
   isOldDiskBack: z.literal(true).exactOptional(),
+  isRefilled: z.literal(true).exactOptional(),
   contradiction: z.string().exactOptional(),
 } satisfies Record<keyof Declaration, z.ZodType>)
 /** The schema of the file. The defaults stand for keys that older releases did not write. */

@@ -3,7 +3,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { LogCopyCandidates, Step } from '../../assessment/steps/step.js'
 import { isPartOfLogCopy } from '../../assessment/steps/step.js'
 import { refuseWithoutExchange } from '../../disks/copy/held-dirs.js'
-import type { Declaration, DiskState } from '../../incident/detectors/declarations.js'
+import { afterRunOnNewDisks, type Declaration, type DiskState } from '../../incident/detectors/declarations.js'
 import { type BrokerDisks, brokerDisksLookup } from '../../incident/disks.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { record } from '../../incident/incident-stores.js'
@@ -33,7 +33,9 @@ export async function recordDiskDeclaration(
   if (copy !== null) return { declarations: [], text: await nameCopyTarget(assessment, copy, statement.logDirs, ports) }
   const { reading, incident } = assessment
   const { snapshot } = reading
-  const { broker, disks, isOldDiskBack } = statement
+  const { broker, disks: answer, isOldDiskBack } = statement
+  const isRefilled = answer === 'refilled'
+  const disks = isRefilled ? 'emptied' : answer
   const state = snapshot.brokers.find(({ id }) => id === broker)?.state
   if (state === undefined) {
     const ids = snapshot.brokers.map(({ id }) => id).join(', ')
@@ -46,8 +48,8 @@ export async function recordDiskDeclaration(
   const isAsked = (question: string): boolean =>
     questions.some(({ action }) => action.kind === 'declare' && action.question === question)
   // With "emptied" or "gone", the paths name lost directories, unless the question was where the remaining disks are mounted.
-  const mayBeMounts = disks === 'intact' || disks === 'readable' || isAsked('mount')
-  const brokerPaths = [...known.failedDirs, ...known.pending.flatMap(({ logDir }) => logDir ?? [])]
+  const mayBeMounts = disks === 'intact' || disks === 'readable' || isRefilled || isAsked('mount')
+  const brokerPaths = isRefilled ? [] : [...known.failedDirs, ...known.pending.flatMap(({ logDir }) => logDir ?? [])]
   const { mounts, named } = mayBeMounts
     ? await classifyPaths(statement, brokerPaths, assessment, ports)
     : { mounts: [], named: statement.logDirs.map((path) => brokerPath(path, broker, snapshot)) }
@@ -55,7 +57,8 @@ export async function recordDiskDeclaration(
   const open = known.failedDirs.filter((path) => !known.pending.some(({ logDir }) => logDir === path))
   // If a broker with failed directories runs or was stopped by a step, a statement without paths is about those
   // directories only, unless it answers the question about the disks that the broker has returned with.
-  const isAboutFailed = (isUp || known.isAsLastRead) && known.failedDirs.length > 0 && !isAsked('returned')
+  const isAboutFailed =
+    (isUp || known.isAsLastRead) && known.failedDirs.length > 0 && !isAsked('returned') && !isRefilled
   const unnamed = isAboutFailed ? failedDirsMeant(open, known, disks) : [null]
   const scopes: readonly (string | null)[] = named.length > 0 ? named : unnamed
   const whole = known.pending.find(({ logDir }) => logDir === null)
@@ -97,7 +100,9 @@ export async function recordDiskDeclaration(
         (disks === 'intact' && fact.logDir !== null) ||
         (isAsked('mount') && fact.by === 'stop'),
     )
-  const recorded = isOnlyPlace && !isOldDiskBack && disks !== 'gone' ? withMounts(known.pending, mounts) : declarations
+  const stated = isRefilled && !isUp ? declarations.flatMap(afterRunOnNewDisks) : declarations
+  const recorded =
+    isOnlyPlace && !isOldDiskBack && !isRefilled && disks !== 'gone' ? withMounts(known.pending, mounts) : stated
   const answered = isAsked('mount') ? recorded.map((fact): Declaration => ({ ...fact, mountAsked: true })) : recorded
   const done = questions.filter(
     ({ action }) => action.kind === 'declare' && (action.logDir === null || scopes.includes(action.logDir)),

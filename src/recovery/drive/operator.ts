@@ -9,7 +9,7 @@ import type { DiagnosedFault } from '../../disks/inspection/diagnose.js'
 import type { Change } from '../../disks/remedy/changes.js'
 import type { RecoveryEvent, RecoveryReport } from '../../election/apply/outcome.js'
 import type { NodeChange } from '../../hosts/supervisor.js'
-import type { DiskState } from '../../incident/detectors/declarations.js'
+import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import type { Progress, RecoveryOptions } from '../../incident/record.js'
 import type { SalvageEvent, SalvageReport } from '../../salvage/events.js'
@@ -68,7 +68,7 @@ export interface StepQuestion {
   /** What the question is about, such as "Broker 1" or "/data/b on broker 3". */
   readonly subject: string
   /** The disk states that the operator can choose, each with its meaning. Empty if the question asks only for paths. */
-  readonly choices: Readonly<Partial<Record<DiskState, string>>>
+  readonly choices: Readonly<Partial<Record<DiskAnswer, string>>>
   /** Explains which paths the operator can give. Null if the question takes none. */
   readonly paths: string | null
   /** Advice to the operator on how to find the answer. */
@@ -79,7 +79,7 @@ export interface StepQuestion {
 
 export interface QuestionReply {
   /** The chosen state of the disks. Null if the question asks only for paths. */
-  readonly disks: DiskState | null
+  readonly disks: DiskAnswer | null
   readonly paths: readonly string[]
 }
 

@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { DiskStateQuestion, Step } from '../../assessment/steps/step.js'
 import { DISK_STATE_ANSWERS } from '../../assessment/steps/text.js'
-import { DISK_STATES, type DiskState } from '../../incident/detectors/declarations.js'
+import { DISK_ANSWERS, type DiskAnswer } from '../../incident/detectors/declarations.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import { lookAt } from '../../incident/host-reads.js'
 import type { IncidentStores } from '../../incident/incident-stores.js'
@@ -13,7 +13,7 @@ import type { QuestionReply, StepQuestion } from './operator.js'
 /** What the operator states about a broker's disks. */
 export interface DiskStatement {
   readonly broker: number
-  readonly disks: DiskState
+  readonly disks: DiskAnswer
   /** Each is a log directory's path on the broker, or the path at which this machine can read one. */
   readonly logDirs: readonly string[]
   /** The broker's original disks are back in place, although it was seen with empty logs. */
@@ -31,7 +31,7 @@ export interface DiskDeclarationPorts extends IncidentStores {
 }
 
 const HOW_TO_CHECK =
-  'Not sure? On the host, run "ls -l" in each directory of log.dirs: an original disk has partition folders from before the outage.'
+  'Not sure? On the host, run "ls -l" in each directory of log.dirs: an original disk has partition folders from before the outage, and a new one has none or newer ones.'
 
 const HOW_TO_MOUNT =
   'Keep the broker stopped, and mount or copy its disk here, read-only. Then its start truncates nothing unsaved. If you cannot, run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.'
@@ -126,7 +126,7 @@ export function statementFromReply(
 
 /** Parses the disk state and the comma-separated paths that the operator typed. Null if the state is not one of the choices. */
 export function parseTypedReply({ choices }: StepQuestion, state: string, paths: string): QuestionReply | null {
-  const disks = DISK_STATES.find((known) => known === state && Object.hasOwn(choices, known)) ?? null
+  const disks = DISK_ANSWERS.find((known) => known === state && Object.hasOwn(choices, known)) ?? null
   if (disks === null && Object.keys(choices).length > 0) return null
   return { disks, paths: paths.split(',').flatMap((path) => path.trim() || []) }
 }

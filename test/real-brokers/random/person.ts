@@ -48,6 +48,8 @@ export class Person {
     const state = empty.length === 0 ? 'intact' : 'emptied'
     if (unwrapped(text).includes(`whether broker ${id} still has`))
       return { state: refilled.length === 0 ? 'intact' : 'emptied', paths: [] }
+    if (refilled.length > 0 && refilled.length === empty.length)
+      return { state: 'refilled', paths: this.incident.mounts ? logDirs : [] }
     if (empty.length === logDirs.length) return { state, paths: [] }
     return { state, paths: state === 'intact' ? mounted : empty }
   }
