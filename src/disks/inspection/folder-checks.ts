@@ -46,15 +46,17 @@ export const REPLICA_FOLDER_CHECKS = {
   twin: {
     reactions: sameReactionInAllKafkaVariants('exits'),
     is: 'is also in another log directory',
-    remedy: 'Move it out: it is empty, or of a deleted topic, or the other folder has the same records.',
+    remedy: 'Move it out: it is empty, or of a deleted topic, or the other folder has all of its records.',
     byHand: 'Save both with salvage take --log-dir, and move the one with the older epoch or the shorter log out.',
     find: findFaultsInEachLog((log, facts) => {
       // Kafka exits if two log directories hold the same partition. The extra folder is moved out only if it is empty,
-      // belongs to a deleted topic, or has the same topic id, offsets, size and last epoch as the folder that is kept.
+      // belongs to a deleted topic, or has the same topic id as the folder that is kept, and no other records.
       const [kept, ...others] = logsCheckedForDuplicates(log, facts).toSorted((a, b) => keepingOrder(a, b, facts))
       if (kept === undefined || !others.includes(log)) return []
-      const isSame =
-        log.topicId === kept.topicId && isDeepStrictEqual(fingerprintOf(log), fingerprintOf(kept)) && isSound(kept)
+      const isCovered =
+        isDeepStrictEqual(fingerprintOf(log), fingerprintOf(kept)) ||
+        (isLedByOtherBroker(log, facts) && isContinuedBy(log, kept))
+      const isSame = log.topicId === kept.topicId && isCovered && isSound(kept)
       const isOld = hasOtherTopicId(log, facts) && hasCurrentTopicId(kept, facts)
       const remedy = { changes: [moveAsideChange(log.path)] }
       const isEmpty = isEmptyOnDisk(log) && !hasCurrentTopicId(log, facts) === !hasCurrentTopicId(kept, facts)
@@ -369,6 +371,19 @@ function keepingOrder(a: LogFacts, b: LogFacts, facts: BrokerFacts): number {
   const startOf = ({ offsets }: LogFacts): number => offsets?.logStartOffset ?? 0
   const byId = Number(hasOtherTopicId(a, facts)) - Number(hasOtherTopicId(b, facts))
   return byId || endOffsetOfLog(b) - endOffsetOfLog(a) || startOf(b) - startOf(a) || isListed(b) - isListed(a)
+}
+
+/**
+ * Whether `longer` begins no later than this log, and has its last batch in the same epoch. Example: a directory fails at
+ * the start of Kafka 3.9, which copies its replicas from their leaders into another directory. The old folders remain.
+ */
+function isContinuedBy({ offsets: own, damage }: LogFacts, { offsets: longer }: LogFacts): boolean {
+  if (own === null || longer === null || damage.length > 0) return false
+  const [last, other] = [own, longer].map(({ epochs }) =>
+    epochs.findLast(({ startOffset }) => startOffset < own.logEndOffset),
+  )
+  const isWithin = longer.logStartOffset <= own.logStartOffset && own.logEndOffset <= longer.logEndOffset
+  return isWithin && last !== undefined && isDeepStrictEqual(last, other)
 }
 
 function fingerprintOf({ offsets }: LogFacts): unknown {

@@ -535,3 +535,23 @@ test.each([
   const { disk } = await onHosts()
   await expect(runInProcess(['kafka-recovery', 'inspect', '--log-dir', pathOf(disk)])).rejects.toThrow(says)
 })
+
+test.each([
+  { epochs: [[0, 0]], isAutomatic: true },
+  {
+    epochs: [
+      [0, 0],
+      [1, 50],
+    ],
+    isAutomatic: false,
+  },
+])('a shorter twin with the epochs $epochs is moved out by itself: $isAutomatic', async ({ epochs, isAutomatic }) => {
+  const led = structuredClone(OUTAGE)
+  const [partition] = led.topics[0]!.partitions
+  Object.assign(partition!, { leader: 2, leaderEpoch: 2, isr: [2] })
+  Object.assign(partition!.logs[2], { epochs: [...epochs, [2, 60]] })
+  const { night, disk, json } = await onHosts(led)
+  await night.simulator.writeDisk(2, '/a', join(night.folder, 'other'))
+  cpSync(join(night.folder, 'other', 'orders-0'), join(disk.a, 'orders-0'), { recursive: true })
+  expect((await json('inspect', '--broker', '1')).faults).toMatchObject([{ code: 'twin', isAutomatic }])
+})
