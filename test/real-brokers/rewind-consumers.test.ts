@@ -63,6 +63,7 @@ test('groups without leader epochs are moved back once stopped, and skip nothing
   await write(10)
   const restarted = await consume('restarted', 14)
   expect(restarted.records).toBe(10)
+  vi.stubEnv('KAFKA_RECOVERY_STALL_MS', '3000')
   const refused = await run('recover', '--yes', '--rewind-consumers')
   expect([refused.stopped, rows(refused.totals.consumers)]).toEqual(['failed', expected('moved', 'maySkip')])
   const cluster = await connectTo(kafka)
@@ -70,6 +71,7 @@ test('groups without leader epochs are moved back once stopped, and skip nothing
   const answers = await cluster.commitOffsets('restarted', [{ topic: 'ours', partition: 0, offset: 5 }], 10_000)
   expect(answers).toMatchObject([{ name: 'UNKNOWN_MEMBER_ID' }])
 
+  vi.stubEnv('KAFKA_RECOVERY_STALL_MS', '')
   await restarted.stop()
   const { consumers } = (await run('recover', '--yes', '--rewind-consumers')).totals
   expect([rows(consumers), consumers.notRead]).toEqual([expected('moved', 'moved'), []])

@@ -3,11 +3,16 @@ import { record } from '../../incident/incident-stores.js'
 import { type PartitionAnswer, RequestFailedError } from '../../kafka/cluster/cluster.js'
 import { findPartition } from '../../kafka/cluster/partition-map.js'
 import { type ClusterSnapshot, partitionName, sameTopic } from '../../kafka/cluster/snapshot.js'
+import { configuredStallMs } from '../../kafka/config/hold-time.js'
 import { groupBy } from '../../lib/groups.js'
-import { shareText } from '../../lib/text/wording.js'
+import { durationText, shareText } from '../../lib/text/wording.js'
 import { readGroups } from '../read/read-groups.js'
 import type { StepOutcome } from './operator.js'
 import type { ConfirmedStepPorts, StepJob } from './performing.js'
+
+/** A little more than the default session timeout of a consumer. */
+const SESSION_MS = 50_000
+const POLL_MS = 1_000
 
 const HAS_MEMBERS = 'it has members. Stop all of its consumers, and wait until their sessions have timed out'
 
@@ -27,10 +32,8 @@ export async function performRewind(
     shown.moves.filter((move) => due.has(keyOf(move))),
     ({ from }) => from.group,
   )
-  const now = await readGroups(
-    ports.cluster,
-    step.partitions.flatMap((partition) => findPartition(snapshot.partitions, partition) ?? []),
-  )
+  const states = step.partitions.flatMap((partition) => findPartition(snapshot.partitions, partition) ?? [])
+  const now = await onceSessionsEnd([...groups.values()].flat(), () => readGroups(ports.cluster, states), ports)
   const notes: string[] = []
   for (const [group, moves] of groups) {
     const checked = moves.map((move) => rechecked(move, now, snapshot))
@@ -47,6 +50,29 @@ export async function performRewind(
   }
   const text = `Moved ${shareText(groups.size - notes.length, groups.size, 'consumer group')} back.`
   return { isDone: notes.length === 0, text, notes }
+}
+
+/** Reads the groups. A killed consumer stays a member until its session times out, so a group that commits nothing is awaited. */
+async function onceSessionsEnd(
+  moves: readonly GroupMove[],
+  read: () => Promise<GroupsReading>,
+  { clock, stop, onEvent }: ConfirmedStepPorts,
+): Promise<GroupsReading> {
+  const limitMs = Math.min(SESSION_MS, configuredStallMs())
+  for (let waitedMs = 0; ; waitedMs += POLL_MS) {
+    const now = await read()
+    const idle = moves.find((move) =>
+      now.partitions
+        .get(move)
+        ?.commits.some(
+          ({ group, offset, isActive }) => isActive && group === move.from.group && offset === move.from.offset,
+        ),
+    )
+    if (idle === undefined || waitedMs >= limitMs || stop.aborted) return now
+    const text = `Group ${idle.from.group} still has members. Waiting up to ${durationText(limitMs)} for their sessions to end.`
+    if (waitedMs === 0) onEvent({ type: 'note', text })
+    await clock.sleep(POLL_MS)
+  }
 }
 
 /** The move with the commit that it replaces, or the reason why it must not be sent. */

@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { STEP_RISK_CODES } from '../../../src/assessment/steps/step.js'
 import { localStores } from '../../../src/cli/tasks/journals.js'
 import type { ConsumerReport } from '../../../src/incident/consumer-report.js'
@@ -104,6 +104,7 @@ test('a dry run says that a group will skip records only if the run does not mov
 
 test('a group with members is not moved, and the others are', async () => {
   const night = await outage([{ ...group('busy', 180), active: true }, group('idle', 180)])
+  vi.stubEnv('KAFKA_RECOVERY_STALL_MS', '1000')
   const { exit, stdout } = await night.run(...YES, '--rewind-consumers')
   expect(exit).toBe(1)
   expect(unwrapped(stdout)).toMatch(/Stop the consumers of group busy first.*--rewind-consumers/)
