@@ -54,7 +54,10 @@ export function localPorts({
       const disks = brokerDiskAccess(hosts, assessment)
       const [first = path] = await pathsOf(disks, [path])
       if (mayRun) return identityOf(disks, first)
-      const [dir] = await openLogDirs([path], { disks })
+      const [dir] = await openLogDirs([path], {
+        disks,
+        ifRunning: 'it is starting or hangs: wait for it or stop it, and answer again',
+      })
       if (dir === undefined) throw new Error(`'${path}' names no log directory`)
       return dir
     },

@@ -205,7 +205,7 @@ function checkpointHits(
     })
 }
 
-/** Lists the options for freeing disk space. None of them removes the only copy of a record. */
+/** Lists the options for freeing disk space. None of them destroys the only copy of a record. */
 function waysToMakeRoom({ logs, space }: LogDirFacts, { dirs, spare }: BrokerFacts): string {
   const bytesOf = (some: readonly LogFacts[]): string =>
     bytesText(some.reduce((sum, { offsets }) => sum + (offsets?.sizeBytes ?? 0), 0))
@@ -222,5 +222,5 @@ function waysToMakeRoom({ logs, space }: LogDirFacts, { dirs, spare }: BrokerFac
     copies.length > 0 &&
       `move ${someNames(copies)} to another disk (${bytesOf(copies)}): a running leader holds all of it, and it is copied back, so lower its retention first`,
   ]
-  return `Make room: ${ways.filter(Boolean).join('; or ')}. Delete no segment: it may be the only copy.`
+  return `Make room: ${ways.filter(Boolean).join('; or ')}. Delete no segment: it may be the only copy. As a last resort, move the oldest segments of a topic that is not compacted, with their indexes, to another machine, and lower its retention after the start. Consumers can then no longer read those records.`
 }

@@ -22,6 +22,7 @@ import {
   type BrokerFacts,
   isCurrentLogWithRecords,
   isLedByOtherBroker,
+  isOfDeletedTopic,
   isOnlyReplica,
   isSavedToLogEnd,
   isTiered,
@@ -32,8 +33,9 @@ import type { LogDirFacts, LogFacts, UnexpectedLogFile } from './start-facts.js'
 const WRITE_EPOCHS = 'Write it again from the leader epochs of the batches.'
 const MAY_BE_TIERED =
   'It is not known whether the topic is tiered. If it is, the epochs of its remote segments are lost, and the leader deletes those segments.'
-const FIX_EPOCH_CHECKPOINT_BY_HAND =
-  'Copy the file from another replica that was in sync. Without one, move it out with the recovery-point checkpoint and .kafka_cleanshutdown, and Kafka rebuilds it from the segments on this disk.'
+const REBUILD_EPOCHS =
+  'move it out with the recovery-point checkpoint and .kafka_cleanshutdown, and Kafka rebuilds it from the segments on this disk.'
+const FIX_EPOCH_CHECKPOINT_BY_HAND = `Copy the file from another replica that was in sync. Without one, ${REBUILD_EPOCHS}`
 /** Kafka ignores up to this many bytes at the end of a segment, since they are too few for a batch header. */
 const HEADER_BYTES = 17
 /** Kafka parses the name of every file with one of these extensions as an offset. */
@@ -67,7 +69,7 @@ export const SEGMENT_CHECKS = {
   epochCheckpoint: {
     reactions: sameReactionInAllKafkaVariants('offline'),
     is: 'is damaged',
-    remedy: WRITE_EPOCHS,
+    remedy: `${WRITE_EPOCHS} By hand, unless the topic is tiered: ${REBUILD_EPOCHS}`,
     risk: MAY_BE_TIERED,
     byHand: FIX_EPOCH_CHECKPOINT_BY_HAND,
     find: findFaultsInEachLog((log, facts, dir) => {
@@ -131,7 +133,9 @@ export const SEGMENT_CHECKS = {
       const reaction = reactionToDamage(flaw)
       if (reaction === null) return []
       const remedy = truncateAtDamage(flaw, path, log, facts)
-      const isSecured = flaw.recovery !== 'none' && (isLedByOtherBroker(log, facts) || isSavedToLogEnd(log, facts))
+      const isSecured =
+        flaw.recovery !== 'none' &&
+        (isLedByOtherBroker(log, facts) || isSavedToLogEnd(log, facts) || isOfDeletedTopic(log, facts))
       return faultIf(remedy !== null || !isSecured, path, remedy, reaction)
     }),
   },

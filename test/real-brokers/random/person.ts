@@ -1,4 +1,5 @@
 import { existsSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { unwrapped } from '../../cli/played.js'
 import type { Incident } from './draw.js'
 import type { Machines } from './machines.js'
@@ -61,7 +62,13 @@ export class Person {
       if (text.includes(`${logDir} repaired`)) this.machines.repair(logDir)
     }
     if (!/First remedy this|Fix by hand/.test(text)) return
-    for (const [, path = ''] of text.matchAll(/(\/\S+) [^/]*?\. Move it out/g)) {
+    const paths = [...text.matchAll(/(\/\S+) [^/]*?(?:\. M|: m)ove it out( with the recovery-point)?/g)].flatMap(
+      ([, path = '', withOthers]) =>
+        withOthers === undefined
+          ? path
+          : [path, join(path, '../../recovery-point-offset-checkpoint'), join(path, '../../.kafka_cleanshutdown')],
+    )
+    for (const path of paths) {
       if (!path.startsWith(`${this.machines.kafka.folder}/`) || !existsSync(path)) continue
       this.log(`The operator moves ${path} out.`)
       rmSync(path, { recursive: true })
