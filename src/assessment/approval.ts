@@ -27,7 +27,10 @@ function scopeOf({ action, partitions, broker }: Step): string[] {
       return action.logs.map((log) => `${partitionName(log)} ${log.source.logEndOffset} ${action.dirs.join()}`)
     case 'recreate':
     case 'reassign':
+    case 'cancelMoves':
       return action.moves.map((move) => `${partitionName(move)} ${move.to.toSorted().join()}`)
+    case 'moveLeader':
+      return action.moves.map((move) => `${partitionName(move)} ${move.to.join()}`)
     case 'remedy':
     case 'fix':
       return [`${broker}`]
@@ -69,14 +72,15 @@ export class Approval {
   /** By broker: its last stop or start. Both outcomes may list the same one, and it is still approved once. */
   readonly #lastDone = new Map<number | null, Step['kind']>()
   readonly #hasCommittedLoss: boolean
-  readonly #endsAtQuorum: boolean
+  /** The last step of a dry run that ended where a controller returns. */
+  readonly #cutShortAt: Step['kind'] | undefined
   readonly #allowances = new PartitionMap<Allowance>()
 
   /** `ifKilled`: the other outcome that the dry run showed. Each partition may lose as much as in either. */
   constructor(steps: readonly ForecastStep[], ifKilled: readonly ForecastStep[] = []) {
     this.#steps = [...steps, ...ifKilled]
     this.#hasCommittedLoss = this.#steps.some(({ risks }) => risks.includes('committedLoss'))
-    this.#endsAtQuorum = endsAtQuorum(steps.at(-1)?.step)
+    this.#cutShortAt = endsAtQuorum(steps.at(-1)?.step) ? steps.at(-1)?.step.kind : undefined
     for (const path of [steps, ifKilled]) {
       const sums = new PartitionMap<Allowance>()
       const add = (partition: TopicPartition, key: 'truncated' | 'lost' | 'replayed', offsets: number): void => {
@@ -108,7 +112,8 @@ export class Approval {
     // A fix is the operator's own work, and is confirmed when it is finished. The program only checks it.
     if (['wait', 'inspect', 'fix'].includes(step.kind) && risks.length === 0) return null
     const alike = this.#steps.filter((approved) => approved.step.kind === step.kind)
-    if (this.#endsAtQuorum && alike.length === 0) return 'the first dry run had only the steps that restore the quorum'
+    if (this.#cutShortAt !== undefined && alike.length === 0)
+      return `the first dry run had only the steps that ${this.#cutShortAt === 'start' ? 'start one broker' : 'restore the quorum'}`
     if (step.kind === 'save' && risks.length === 0) return null
     if (step.kind === 'declare' || !this.#covers(alike, step)) return 'the dry run did not have this step'
     // Offsets count where a partition gets its leader, and are truncated again at the start of each replica.

@@ -18,7 +18,11 @@ export function neededPermissions(steps: readonly Step[], replayed: readonly str
     ...onTopics('save', 'READ', topicsOf(fetched)),
     ...onTopics('uncleanSetting', 'ALTER_CONFIGS', configured),
     ...onCluster('elect', 'ALTER', ofKind('elect')),
-    ...onCluster('reassign', 'ALTER', ofKind('reassign', 'recreate', 'restoreAssignments')),
+    ...onCluster(
+      'reassign',
+      'ALTER',
+      ofKind('reassign', 'moveLeader', 'cancelMoves', 'recreate', 'restoreAssignments'),
+    ),
     // A replay reads the leader's log, so that it sends no record twice.
     ...onTopics('replay', 'READ', replayed),
     ...onTopics('replay', 'WRITE', replayed),

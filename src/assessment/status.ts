@@ -1,6 +1,13 @@
 import type { Alarm } from '../incident/detectors/alarm.js'
 import type { Reading } from '../incident/reading.js'
-import type { ClusterSnapshot, LogDir, PartitionState } from '../kafka/cluster/snapshot.js'
+import { faultyPartitionsOf } from '../kafka/cluster/service.js'
+import {
+  type ClusterSnapshot,
+  type LogDir,
+  type PartitionState,
+  partitionName,
+  type TopicPartition,
+} from '../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, isUnderReplicated } from '../kafka/replication/in-sync.js'
 import { type Reachability, reachabilityOf } from '../kafka/replication/reachability.js'
 
@@ -21,7 +28,7 @@ export interface ClusterStatus {
 }
 
 /** What is wrong with a cluster. */
-export function statusOf({ snapshot, alarms, doubts, ordersLeft }: Reading): ClusterStatus {
+export function statusOf({ snapshot, alarms, doubts, ordersLeft, service }: Reading): ClusterStatus {
   const offline = snapshot.partitions.filter(({ leader }) => leader === null)
   const underMinIsr = snapshot.partitions.filter((state) => isUnderMinIsr(state, snapshot))
   const failedLogDirs = (snapshot.logDirs ?? []).filter(({ state }) => state === 'offline')
@@ -37,9 +44,39 @@ export function statusOf({ snapshot, alarms, doubts, ordersLeft }: Reading): Clu
     doubts,
     healthy:
       ordersLeft.length === 0 &&
+      faultyPartitionsOf(service).length === 0 &&
       offline.length + underMinIsr.length + failedLogDirs.length + alarms.length + reachability.unserved.length === 0 &&
       // The controllers are an optional source: that this program cannot read them is no fault of the cluster.
       snapshot.problems.every(({ code }) => code === 'controllers') &&
       snapshot.brokers.every(({ state }) => state === 'up'),
   }
+}
+
+/** The partitions that have a leader, and fail their clients or are not known to serve them. */
+export function unservedPartitionsOf({ snapshot, service }: Pick<Reading, 'snapshot' | 'service'>): TopicPartition[] {
+  const { unserved, ledByUnreachable } = reachabilityOf(snapshot)
+  return [
+    ...new Map(
+      [...unserved, ...ledByUnreachable, ...faultyPartitionsOf(service)].map((one) => [partitionName(one), one]),
+    ).values(),
+  ]
+}
+
+/** Whether each leader answers for its partitions, and no check of the service has found a fault. */
+export function areLeadersServing(reading: Reading): boolean {
+  return !reading.service?.faults.length && unservedPartitionsOf(reading).length === 0
+}
+
+/** A log directory fails once its disk is full. */
+const NEARLY_FULL = 0.95
+
+/** The log directories that are nearly full, the fullest first. */
+export function nearlyFullDirsOf({ logDirs }: ClusterSnapshot): (LogDir & { readonly share: number })[] {
+  return (logDirs ?? [])
+    .map((dir) => ({
+      ...dir,
+      share: dir.totalBytes && dir.usableBytes !== null ? 1 - dir.usableBytes / dir.totalBytes : 0,
+    }))
+    .filter(({ share, state }) => state === 'online' && share >= NEARLY_FULL)
+    .sort((a, b) => b.share - a.share)
 }

@@ -13,12 +13,15 @@ export interface ProcessActivity {
   readonly openSegments: number
   readonly readBytes: number
   readonly isSuspended: boolean
+  readonly pid: number
 }
 
 /** Reads the first line of a /proc/PID/stat in a script's output. A signal or a debugger can suspend a process. */
-export function processStatIn(output: string): Pick<ProcessActivity, 'startTime' | 'isSuspended'> | null {
-  const [, state, startTime] = /\) (\S) (?:\S+ ){18}(\d+) /.exec(output) ?? []
-  return startTime === undefined ? null : { startTime: Number(startTime), isSuspended: state === 'T' || state === 't' }
+export function processStatIn(output: string): Pick<ProcessActivity, 'pid' | 'startTime' | 'isSuspended'> | null {
+  const [, pid, state, startTime] = /(\d+) \(.*\) (\S) (?:\S+ ){18}(\d+) /.exec(output) ?? []
+  return startTime === undefined
+    ? null
+    : { pid: Number(pid), startTime: Number(startTime), isSuspended: state === 'T' || state === 't' }
 }
 
 /** The process that holds one of these log directories of one machine. Null if /proc shows none. @throws HostError */

@@ -96,3 +96,8 @@ export function withLossesReported(progress: Progress): Progress {
 export function timesLedAgain({ ledAgain = [] }: Progress): Map<string, Date> {
   return new Map(ledAgain.flatMap(({ at, partitions }) => partitions.map((name) => [name, at])))
 }
+
+/** Whether the incident state was kept while brokers answered, so that it gives the steps once none does. */
+export function canOrderStarts(progress: Progress): boolean {
+  return isOpen(progress) && progress.isBlackout !== true
+}

@@ -1,15 +1,24 @@
+import { findPartition } from '../kafka/cluster/partition-map.js'
 import type { PartitionEvidence, ReplicaLog } from '../kafka/cluster/replica-log.js'
-import { hasRole, knownLeader, lastLeader, type PartitionState, type TopicConfig } from '../kafka/cluster/snapshot.js'
+import {
+  hasRole,
+  knownLeader,
+  lastLeader,
+  type PartitionState,
+  type TopicConfig,
+  type TopicPartition,
+} from '../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../kafka/replication/rank.js'
 import { hasUnknownEpochs } from '../kafka/replication/truncation.js'
 import { hasRecordsBeforeEpoch, isTrimmed } from './detectors/held-logs.js'
 import { firstRecordEpochKind, MIN_EPOCH_OF_EMPTIED_LEADER } from './detectors/led-to-read.js'
 import type { BrokerDisks, ReplicaDataFate } from './disks.js'
+import { lookAt } from './host-reads.js'
 import { olderThan, rangesOf } from './log-ranges.js'
 import { beganAgain, isSoleIsrLeaderWithSuspectLog, mayHaveBegunAgain } from './log-shapes.js'
 import { leadingLog, type OriginSigns, originSignsOf } from './origin-signs.js'
 import type { Reading } from './reading.js'
-import type { Incident, SeenLog, WatchedPartition } from './record.js'
+import type { Incident, Progress, SeenLog, WatchedPartition } from './record.js'
 import { isPassedOverWhileUp, isUnwritten } from './unwritten-logs.js'
 
 /**
@@ -192,11 +201,16 @@ export function showsOldRecords(log: ReplicaLog, config: TopicConfig | undefined
  * the leader's log. Then that leader wipes nothing there, however late its log begins.
  */
 export function hasNothingToWipe(
-  watched: WatchedPartition | undefined,
+  progress: Progress,
+  partition: TopicPartition,
   broker: number,
   leaderLog: ReplicaLog | null,
 ): boolean {
+  const watched = findPartition(progress.partitions, partition)
   const seen = watched?.logs.find(({ log }) => log.broker === broker)
+  // In ZooKeeper mode, the disks are read before any partition is known.
+  const early = findPartition(lookAt(progress, broker, null)?.logs ?? [], partition)
+  if (seen === undefined && early?.end === 0 && early.isTorn !== true) return true
   if (watched === undefined || seen?.source !== 'disk' || watched.unknownOn.includes(broker)) return false
   const first = leaderLog?.epochs[0]?.epoch ?? Number.POSITIVE_INFINITY
   const isComparable = seen.log.logEndOffset === 0 || (seen.log.epochs.length > 0 && seen.log.epochCoverage === 'whole')

@@ -6,14 +6,17 @@ import {
   type ClusterSnapshot,
   hasReplicas,
   isCountedOn,
+  isZookeeperBlackout,
   lastLeader,
   type PartitionState,
   partitionName,
 } from '../kafka/cluster/snapshot.js'
+import { changed } from './change-watched.js'
 import { afterTargetsStarted } from './copies.js'
 import type { AlarmCode } from './detectors/alarm.js'
 import type { Declaration } from './detectors/declarations.js'
 import { groupBrokersByDeclaration } from './detectors/declarations.js'
+import { lookAt } from './host-reads.js'
 import { mayLackRecords, salvageFoldersIn } from './ledger.js'
 import { hasNoQuorum, observeNodes, startedVoters } from './observe-nodes.js'
 import type { Reading } from './reading.js'
@@ -106,13 +109,39 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
         reading.isLive || snapshot.nodes !== undefined ? withKnownAddresses(snapshot, progress) : progress.brokers,
       failedDirs,
       disks,
+      ...tornLogsOfStarted(progress, states),
       ...(progress.looks && { looks: progress.looks.filter(({ broker }) => !hasRun(broker)) }),
       ...unreadBrokersOf(progress, reading, { failedDirs, declarations, ranUnseen }),
       ...observeNodes(progress, reading, at),
-      silent: silentBrokers(progress, reading, failedDirs, at),
+      // A hung broker that was just stopped is awaited afresh, until it is fenced.
+      silent: silentBrokers(progress, reading, failedDirs, at).map((one) =>
+        held.some(({ broker }) => broker === one.broker) ? { ...one, since: at } : one,
+      ),
       asked: done.some(({ id }) => id === progress.asked?.step.id) ? null : progress.asked,
       timeline: entries.length === 0 ? progress.timeline : [...progress.timeline, ...entries],
     },
+  }
+}
+
+/** A broker that has started before any partition was known is never read again, so its torn logs are noted now. */
+function tornLogsOfStarted(
+  progress: Progress,
+  states: ReadonlyMap<number, BrokerState>,
+): Partial<Pick<Progress, 'partitions'>> {
+  const torn = progress.brokers
+    .filter(({ id, state }) => state !== 'up' && states.get(id) === 'up')
+    .flatMap(
+      ({ id }) =>
+        progress.looks
+          ?.find((look) => look.broker === id && look.logs)
+          ?.logs?.flatMap((log) => (log.isTorn ? { ...log, id } : [])) ?? [],
+    )
+  if (torn.length === 0) return {}
+  return {
+    partitions: changed(progress, torn, (watched, { id }) => ({
+      ...watched,
+      unknownOn: [...new Set([...watched.unknownOn, id])],
+    })),
   }
 }
 
@@ -239,6 +268,7 @@ function silentBrokers(
   if (hasNoQuorum(snapshot)) return []
   const counted = new Set(snapshot.brokers.filter(({ state }) => isCountedOn(state)).map(({ id }) => id))
   const now = new Set(snapshot.brokers.filter(({ state }) => state === 'unreachable').map(({ id }) => id))
+  for (const broker of snapshot.stalledLeaders ?? []) now.add(broker)
   for (const { state, replicas } of logs.values()) {
     for (const replica of replicas) {
       const { kind, broker } = replica
@@ -321,7 +351,7 @@ function unreadBrokersOf(
       .filter(({ id, state }) => (state === 'down' || returned.includes(id)) && !wasDown(id) && !isStopped(id))
       .map(({ id }) => id),
     ...lacking(failedDirs, progress.failedDirs),
-  ].filter((id) => hasReplicas(snapshot, id))
+  ].filter((id) => hasReplicas(snapshot, id) || isZookeeperBlackout(snapshot))
   const repaired = lacking(progress.failedDirs, failedDirs)
   const back = snapshot.brokers
     .filter(({ id, state }) => state === 'up' && progress.unreadBrokers.includes(id))
@@ -364,7 +394,9 @@ function unreadBrokersOf(
 }
 
 /** Each of its partitions is offline, or has had no leader but this broker since it was. */
-function hasFollowedNoOne(broker: number, { partitions }: ClusterSnapshot, progress: Progress): boolean {
+function hasFollowedNoOne(broker: number, { partitions, brokers }: ClusterSnapshot, progress: Progress): boolean {
+  const isFirstUp = brokers.every(({ id, state }) => id === broker || state === 'down')
+  if (isFirstUp && lookAt(progress, broker, null)?.logs !== undefined) return true
   return partitions.every((state) => {
     if (!state.replicas.includes(broker) || state.leader === null) return true
     const before = findPartition(progress.partitions, state)?.state

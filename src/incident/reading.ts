@@ -1,5 +1,6 @@
 import type { Capabilities } from '../kafka/cluster/cluster.js'
 import type { PartitionEvidence } from '../kafka/cluster/replica-log.js'
+import type { Service } from '../kafka/cluster/service.js'
 import type { ClusterSnapshot, StrayLogsByBroker, TopicPartition } from '../kafka/cluster/snapshot.js'
 import type { SupervisedNodes } from '../kafka/cluster/supervised-node.js'
 import type { SupervisorRisk } from '../kafka/cluster/supervision.js'
@@ -27,6 +28,10 @@ export interface Reading {
   readonly directories?: DirectoryReading
   /** The targets of pending reassignments, by partitionName. */
   readonly moveTargets: ReadonlyMap<string, readonly number[]>
+  /** The replicas that those reassignments add. Absent: none is pending. */
+  readonly addedByMoves?: ReadonlyMap<string, readonly number[]>
+  /** Absent: it was not checked, because other steps come first. */
+  readonly service?: Service
   /** Partitions that an interrupted election left reordered. */
   readonly ordersLeft: readonly TopicPartition[]
   /** An interrupted election has left a journal, and no other election may begin. */

@@ -32,11 +32,16 @@ export function wasHeldLast(progress: Progress, node: number): boolean {
   return step?.result === 'done' && isRestartHold(step)
 }
 
-/** The holds whose effect the hosts show for the first time. The cluster cannot show it: these nodes were down all along. */
-export function finishedRestartHolds(progress: Progress, { supervised }: Reading): StepSummary[] {
+/** The holds whose effect shows for the first time. Without access to its host, that of a hung broker ends with its fencing. */
+export function finishedRestartHolds(progress: Progress, { supervised, snapshot }: Reading): StepSummary[] {
   const asked = progress.asked?.step
-  return [...(supervised ?? [])].flatMap(([node, { phase }]) => {
-    if (phase !== 'stopped') return []
-    return begunRestartHold(progress, node) ?? (asked?.broker === node && isRestartHold(asked) ? asked : [])
-  })
+  const stopped =
+    supervised === undefined
+      ? snapshot.brokers.flatMap(({ id, state }) =>
+          state === 'down' && progress.silent.some(({ broker }) => broker === id) ? id : [],
+        )
+      : [...supervised].flatMap(([id, { phase }]) => (phase === 'stopped' ? id : []))
+  return stopped.flatMap(
+    (node) => begunRestartHold(progress, node) ?? (asked?.broker === node && isRestartHold(asked) ? asked : []),
+  )
 }

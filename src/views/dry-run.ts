@@ -101,7 +101,9 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
       [
         isOpen ? UNDECLARED_DISKS : null,
         steps.some(({ step }) => isLook(step.action)) ? UNREAD_DISKS : null,
-        isCutShort ? 'The later steps and their losses are unknown until the controllers have a quorum.' : null,
+        isCutShort
+          ? `The later steps and their losses are unknown until ${steps.at(-1)?.step.kind === 'start' ? 'a broker runs' : 'the controllers have a quorum'}.`
+          : null,
       ],
       'unknown',
     ),

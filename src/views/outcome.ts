@@ -1,4 +1,5 @@
 import type { Assessment } from '../assessment/assessment.js'
+import { nearlyFullDirsOf } from '../assessment/status.js'
 import { type OutcomeKind, shownOutcomes } from '../incident/outcome.js'
 import { counted } from '../lib/text/wording.js'
 import { earlierIncidentLine, outcomeLines } from './cost-facts.js'
@@ -12,7 +13,6 @@ export function shownOutcomeLines(assessment: Assessment): string[] {
 /** What "all is well" has to leave out, the gravest first. */
 const EXCEPTIONS: readonly (readonly [OutcomeKind, string])[] = [
   ['failed', ' apart from that loss'],
-  ['blocked', ' apart from those clients'],
   ['lost', ' apart from that loss'],
   ['differs', ' apart from that difference'],
   ['unknown', ' apart from that doubt'],
@@ -26,7 +26,16 @@ const EXCEPTIONS: readonly (readonly [OutcomeKind, string])[] = [
 export function allIsWellText(assessment: Assessment): string {
   const { current, earlier } = shownOutcomes(assessment)
   const kinds = [current, ...earlier].map(({ kind }) => kind)
-  const exception = EXCEPTIONS.find(([kind]) => kinds.includes(kind))?.[1] ?? ''
+  const exception = EXCEPTIONS.find(([kind]) => kinds.includes(kind))?.[1] ?? serviceException(assessment.reading)
   const { partitions, brokers } = assessment.reading.snapshot
-  return `all is well${exception}: ${counted(partitions.length, 'partition')} on ${counted(brokers.length, 'broker')}`
+  const verdict = kinds.includes('blocked')
+    ? 'the brokers serve, but those clients are blocked'
+    : `all is well${exception}`
+  return `${verdict}: ${counted(partitions.length, 'partition')} on ${counted(brokers.length, 'broker')}`
+}
+
+function serviceException({ snapshot, service }: Assessment['reading']): string {
+  if (nearlyFullDirsOf(snapshot).length > 0) return ' apart from the disk space'
+  if (service?.notes.length) return ' apart from those notes'
+  return service?.notChecked.length ? ' as far as checked' : ''
 }

@@ -35,6 +35,8 @@ interface Starts {
 export interface RowContext {
   readonly snapshot: Pick<ClusterSnapshot, 'brokers' | 'topicConfigs'>
   readonly starts: Starts
+  /** The names of the partitions whose leader does not serve them. Absent: none. */
+  readonly unserved?: ReadonlySet<string>
   choiceOf(row: TopicPartition): DraftChoice | undefined
 }
 
@@ -78,8 +80,9 @@ export function startsOf(assessment: Assessment | null): Starts {
 }
 
 /** "elect broker 4", "start broker 3", "your decision", "no copy". */
-export function verdictCell(row: PartitionRow, { snapshot, starts, choiceOf }: RowContext): Span {
+export function verdictCell(row: PartitionRow, { snapshot, starts, unserved, choiceOf }: RowContext): Span {
   if (!isOffline(row)) {
+    if (unserved?.size && unserved.has(partitionName(row))) return span('danger', 'not served')
     const standing = ledStanding(row, snapshot) ?? 'inSync'
     return span(standing === 'inSync' ? 'muted' : 'warning', STANDING_WORDS[standing])
   }

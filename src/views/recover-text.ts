@@ -1,10 +1,9 @@
 import type { Assessment } from '../assessment/assessment.js'
 import { leftBrokersText } from '../assessment/left-brokers.js'
 import { recentElectionsText } from '../assessment/recent-elections.js'
+import { stalledStartAdvice } from '../assessment/steps/starting-brokers.js'
 import type { Action, Step } from '../assessment/steps/step.js'
-import { partitionsText } from '../assessment/steps/text.js'
 import { brokerDisksLookup } from '../incident/disks.js'
-import { reachabilityOf, unservedText } from '../kafka/replication/reachability.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { DriverStopReason } from '../recovery/drive/drive-session.js'
 import { copyTargetAdvice, suggestHostPrefixOption } from '../recovery/drive/statement.js'
@@ -14,15 +13,12 @@ import { earlierIncidentLine, totalLossLine } from './cost-facts.js'
 import type { IncidentSummary } from './incident-summary.js'
 import { summaryLines } from './incident-summary-parts.js'
 import { NO_TOPICS } from './new-cluster.js'
+import { nearlyFullText, serviceFaultTexts, serviceNoteTexts } from './service.js'
 import { answerLines, hostAdvice, labelled } from './steps-text.js'
+import { heldSentences } from './supervised-nodes.js'
 
 export function offlineIn({ reading }: Assessment): number {
   return reading.snapshot.partitions.filter(({ leader }) => leader === null).length
-}
-
-/** Whether every partition has a leader, and none of them is known to refuse requests. */
-export function isServed(assessment: Assessment): boolean {
-  return offlineIn(assessment) + reachabilityOf(assessment.reading.snapshot).unserved.length === 0
 }
 
 /** The state of the cluster once no step is left, and what the incident has cost. */
@@ -37,14 +33,12 @@ export function endLines(assessment: Assessment, summary: IncidentSummary, width
       ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
       : `No step is left. ${partitions.length === 0 ? NO_TOPICS : led}`
   const cost = assessment.incident.progress.id === null ? [] : summaryLines(summary)
-  const reachability = reachabilityOf(assessment.reading.snapshot)
-  const unanswered = reachability.ledByUnreachable
-  const silent = unanswered.length === 0 ? null : `The leader of ${partitionsText(unanswered)} does not answer.`
   const lines = [
     totalLossLine(summary.totals.lostEntirely),
     state,
-    unservedText(reachability),
-    silent,
+    ...serviceFaultTexts(assessment),
+    ...serviceNoteTexts(assessment),
+    nearlyFullText(assessment.reading.snapshot),
     leftBrokersText(assessment),
     recentElectionsText(assessment),
     ...cost,
@@ -63,8 +57,14 @@ export interface Rerun {
   readonly width: number
 }
 
-/** Why the driver has stopped at a step, and the commands that go on from there. */
+/** What is still wrong or held, why the driver has stopped at a step, and the commands that go on from there. */
 export function stoppedLines(step: Step, stop: DriverStopReason, assessment: Assessment, rerun: Rerun): string[] {
+  const causes = step.kind === 'wait' ? [...serviceFaultTexts(assessment), ...serviceNoteTexts(assessment)] : []
+  const state = [...causes, ...heldSentences(assessment)].flatMap((text) => labelled('', text, 0, rerun.width))
+  return [...state, ...wayOnLines(step, stop, assessment, rerun)]
+}
+
+function wayOnLines(step: Step, stop: DriverStopReason, assessment: Assessment, rerun: Rerun): string[] {
   const { connection, width, kept } = rerun
   const say = (text: string): string[] => labelled('', text, 0, width)
   const run = (...words: readonly string[]): string[] => formatCommand(connection, words, width)
@@ -81,7 +81,9 @@ export function stoppedLines(step: Step, stop: DriverStopReason, assessment: Ass
       ]
     case 'timedOut':
       return [
-        ...say("Stopped: the cluster did not show this step's effect in time. To wait again:"),
+        ...say(
+          `Stopped: the cluster did not show this step's effect in time. ${step.action.kind === 'start' ? `${stalledStartAdvice(step.action.broker)} ` : ''}To wait again:`,
+        ),
         ...again,
         ...skipping,
       ]

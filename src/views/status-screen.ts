@@ -6,6 +6,7 @@ import { partitionsText } from '../assessment/steps/text.js'
 import { alarmSubject } from '../incident/detectors/alarm.js'
 import { groupBrokersByDeclaration } from '../incident/detectors/declarations.js'
 import { diskReplacementTimeText, replacedDisks } from '../incident/detectors/replaced-disks.js'
+import { faultyPartitionsOf } from '../kafka/cluster/service.js'
 import {
   type ClusterSnapshot,
   fromControllersText,
@@ -13,7 +14,6 @@ import {
   partitionName,
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
-import { unservedText } from '../kafka/replication/reachability.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
 import { suggestHostPrefixOption } from '../recovery/drive/statement.js'
@@ -23,6 +23,7 @@ import { byTopic, EXAMPLES } from './grouping.js'
 import { plainText, type TextLine, wrapLine } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
 import { allIsWellText, shownOutcomeLines } from './outcome.js'
+import { nearlyFullText, serviceFaultTexts, serviceNoteTexts } from './service.js'
 import { labelled, nextStepLines, pathLines, SCREEN, screenWidth } from './steps-text.js'
 import { allSupervisedSentences, supervisedSummary } from './supervised-nodes.js'
 import { voterLines, votersText } from './voters.js'
@@ -114,7 +115,10 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
       : offline.length === 0
         ? `all ${count(total)} have a leader`
         : `${count(offline.length)} of ${count(total)} OFFLINE`,
-    ...some(reachability.unserved, 'with a leader that CANNOT SERVE'),
+    ...some(
+      [...reachability.unserved, ...faultyPartitionsOf(assessment.reading.service)],
+      'with a leader that CANNOT SERVE',
+    ),
     ...some(reachability.ledByUnreachable, 'with a leader that does not answer'),
     ...some(reachability.notOnListener, 'led on another listener'),
     ...some(led, 'under min ISR'),
@@ -158,6 +162,8 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
     ['Nodes', nodesText(assessment, hint)],
     ['Source', fromControllersText(snapshot) ?? ''],
     ['Disks', disks.join('; ')],
+    ['Space', nearlyFullText(snapshot) ?? ''],
+    ['Notes', steps.length > 0 ? '' : serviceNoteTexts(assessment).join(' ')],
     [
       'Consumers',
       stuck === 0 ? '' : `some groups are stuck: __consumer_offsets has ${counted(stuck, 'partition')} offline`,
@@ -209,15 +215,13 @@ function replacedText(snapshot: ClusterSnapshot): string[] {
   ]
 }
 
-function verdictOf(
-  { healthy, underReplicated, snapshot, offline, reachability }: ClusterStatus,
-  assessment: Assessment,
-): string {
+function verdictOf({ healthy, underReplicated, snapshot, offline }: ClusterStatus, assessment: Assessment): string {
   if (healthy && snapshot.partitions.length === 0) return NO_TOPICS
   if (healthy && underReplicated.length === 0) return allIsWellText(assessment)
   const rest =
     offline.length > 0
       ? 'The steps for the offline partitions were skipped.'
-      : (unservedText(reachability) ?? leftBrokersText(assessment) ?? 'status --all shows what is not healthy yet.')
+      : serviceFaultTexts(assessment).join(' ') ||
+        (leftBrokersText(assessment) ?? 'status --all shows what is not healthy yet.')
   return `No recovery step is left. ${rest}`
 }

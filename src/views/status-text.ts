@@ -3,6 +3,7 @@ import { recentElectionsText } from '../assessment/recent-elections.js'
 import type { ClusterStatus } from '../assessment/status.js'
 import { replacedDisks, replacedDiskText } from '../incident/detectors/replaced-disks.js'
 import type { SeenFailure } from '../incident/directories.js'
+import { faultyPartitionsOf } from '../kafka/cluster/service.js'
 import {
   type Broker,
   type ClusterSnapshot,
@@ -11,7 +12,6 @@ import {
   isBlackout,
   partitionName,
 } from '../kafka/cluster/snapshot.js'
-import { unservedText } from '../kafka/replication/reachability.js'
 import { addTo } from '../lib/groups.js'
 import { brokerList, count, counted, utcText } from '../lib/text/wording.js'
 import { NO_VERDICT, summaryOf } from '../recovery/watch/outage.js'
@@ -24,6 +24,7 @@ import { NO_TOPICS } from './new-cluster.js'
 import { allIsWellText, shownOutcomeLines } from './outcome.js'
 import { type OfflineRow, partitionColumns, startsOf } from './partitions.js'
 import { documentText } from './render.js'
+import { nearlyFullText, serviceFaultTexts, serviceNoteTexts } from './service.js'
 import { allSupervisedSentences } from './supervised-nodes.js'
 import { voterLines } from './voters.js'
 
@@ -57,6 +58,9 @@ export function statusText(
     '',
     ...offlineLines(status, assessment, width),
     ...unsureLeaderLines(status),
+    ...serviceFaultTexts(assessment),
+    ...serviceNoteTexts(assessment),
+    ...[nearlyFullText(status.snapshot) ?? []].flat(),
     ...failedLogDirLines(status, width),
     ...seenFailureLines(seen),
     ...underReplicatedLines(status),
@@ -136,9 +140,7 @@ function unsureLeaderLines({ reachability, snapshot }: ClusterStatus): string[] 
   const { ledByUnreachable, notOnListener } = reachability
   const of = `of ${counted(snapshot.partitions.length, 'partition')}`
   const brokers = [...new Set(ledByUnreachable.map(({ leader }) => leader))].sort((a, b) => a - b)
-  const unserved = unservedText(reachability)
   return [
-    ...(unserved === null ? [] : [unserved]),
     ...(ledByUnreachable.length === 0
       ? []
       : [
@@ -218,7 +220,7 @@ function summaryLines(
   const some = (number: number, what: string): string[] => (number === 0 ? [] : [`${count(number)} ${what}`])
   const parts = [
     `${times((isBlackout(snapshot) ? snapshot.partitions : offline).length, 'partition')} OFFLINE`,
-    ...some(unserved.length, 'whose leader cannot serve'),
+    ...some(unserved.length + faultyPartitionsOf(assessment.reading.service).length, 'whose leader cannot serve'),
     ...some(ledByUnreachable.length, 'whose leader does not answer'),
     ...some(notOnListener.length, 'led on another listener'),
     ...some(doubtful, 'with a leader that may have lost its log'),

@@ -133,6 +133,8 @@ function changeTable({ action, partitions }: Step): Document {
   switch (action.kind) {
     case 'recreate':
     case 'reassign':
+    case 'moveLeader':
+    case 'cancelMoves':
       return table(MOVE_COLUMNS, action.moves)
     case 'save':
       if (!action.isDamaged) return []

@@ -4,6 +4,7 @@ import type { Action, Step } from '../assessment/steps/step.js'
 import { endsByItself, holdsRestartingNode } from '../assessment/steps/step.js'
 import { worstOutageText } from '../assessment/steps/stop-outage.js'
 import { CONTROLLER_ONLY_INSTRUCTIONS, DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
+import { brokerDisksLookup } from '../incident/disks.js'
 import { pathOnHost } from '../lib/files/host-path.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, counted } from '../lib/text/wording.js'
@@ -106,7 +107,12 @@ export function hostAdvice(
 ): string {
   if (action.kind === 'restoreQuorum') {
     const { start, held, controllerOnly, others } = action
-    if (held !== undefined) return ''
+    if (held !== undefined || action.lost !== undefined || action.isZookeeper) return ''
+    const emptied = controllerOnly.find((id) =>
+      brokerDisksLookup(incident)(id).pending.some(({ disks, logDir }) => disks === 'emptied' && logDir === null),
+    )
+    if (start === undefined && emptied !== undefined)
+      return `Node ${emptied} has new disks. ${formatAdvice(emptied, reading, incident)} ${CONTROLLER_ONLY_INSTRUCTIONS}`
     if (start === undefined)
       return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY_INSTRUCTIONS}`
     const { host, rolesFile } = start.node

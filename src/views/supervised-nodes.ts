@@ -1,4 +1,7 @@
+import type { Assessment } from '../assessment/assessment.js'
+import { nodeStatesOf } from '../incident/node-state.js'
 import type { Reading } from '../incident/reading.js'
+import { wasHeldLast } from '../incident/restart-holds.js'
 import { restartsText, type SupervisedNode } from '../kafka/cluster/supervised-node.js'
 import type { NodeMark } from '../kafka/cluster/supervision.js'
 import { groupBy } from '../lib/groups.js'
@@ -42,4 +45,15 @@ export function supervisedSummary({ supervised }: Reading): string {
   return [...groupBy([...(supervised ?? [])], ([, node]) => supervisedLabel(node))]
     .flatMap(([label, nodes]) => (label === '' ? [] : `${nodes.map(([id]) => id).join(', ')}: ${label}`))
     .join('; ')
+}
+
+/** The changes of this program that outlast a run which stops here. */
+export function heldSentences({ reading, incident }: Pick<Assessment, 'reading' | 'incident'>): string[] {
+  return nodeStatesOf({ reading, incident }).flatMap(({ id, phase }) => {
+    const { marks = [] } = reading.supervised?.get(id) ?? {}
+    if (marks.length > 0) return supervisedSentences(id, { marks })
+    return phase === 'stopped' && wasHeldLast(incident.progress, id)
+      ? `Node ${id} stays down until a step starts it.`
+      : []
+  })
 }

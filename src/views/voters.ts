@@ -36,8 +36,8 @@ export function votersTable(nodes: readonly NodeOnHost[] = []): Document {
 }
 
 /** The same below an empty line. The only node has no other log to be compared with. */
-export function voterLines({ nodes = [] }: ClusterSnapshot, width: number | null): TextLine[] {
-  return nodes.length < 2 ? [] : ['', ...documentText(votersTable(nodes), { width, all: true })]
+export function voterLines({ nodes = [], usesZookeeper }: ClusterSnapshot, width: number | null): TextLine[] {
+  return nodes.length < 2 || usesZookeeper ? [] : ['', ...documentText(votersTable(nodes), { width, all: true })]
 }
 
 /** The table in one line, for a screen that has no room for it: "node 1 best, node 2 behind, node 3 EMPTY". */

@@ -97,9 +97,7 @@ test('a suspended process is held before its disks are read, and only while it s
   expect(await stops()).toEqual([])
   jvm.kill('SIGSTOP')
   expect(await stops()).toMatchObject([{ id: 'stopRestarts-1', accept: ['killHung'] }])
-  expect(unwrapped((await run('status')).stdout)).toMatch(
-    /1: HUNG.*Hold node 1 down, because it hangs.*Look at the disks/,
-  )
+  expect(unwrapped((await run('status')).stdout)).toMatch(/1: HUNG.*Stop broker 1, because it hangs.*Look at the disks/)
   jvm.kill('SIGCONT')
   expect(await stops()).toEqual([])
 })

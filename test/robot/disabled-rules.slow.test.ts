@@ -1,7 +1,8 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { blackoutOf, type Incident, incidentOf } from './incident.js'
 import type { Outcome } from './robot.js'
-import { type Proof, RULE_PROOFS, SAFEGUARDS } from './rule-proofs.js'
+import { type Proof, RULE_PROOFS, RULES_TESTED_ELSEWHERE, SAFEGUARDS } from './rule-proofs.js'
 import { selectedSeeds } from './survey.js'
 import { switchableRobot } from './switches.js'
 import { incidentOfCase } from './written-incident.js'
@@ -23,7 +24,8 @@ const judged = (incident: Incident): Promise<Outcome> => robot.judge(incident, r
 const withAllRules = new Map<Proof['incident'], Outcome>()
 
 test('each rule has an incident that needs it', () => {
-  expect(Object.keys(RULE_PROOFS).toSorted()).toEqual(rules.toSorted())
+  expect(Object.keys({ ...RULE_PROOFS, ...RULES_TESTED_ELSEWHERE }).toSorted()).toEqual(rules.toSorted())
+  for (const [file, title] of Object.values(RULES_TESTED_ELSEWHERE)) expect(readFileSync(file, 'utf8')).toContain(title)
 })
 
 test.each([...Object.entries(RULE_PROOFS), ...Object.entries(SAFEGUARDS)])(

@@ -189,6 +189,7 @@ export function modelCluster(world: World, beforeRequest: BeforeRequest, hasCont
     close: async () => {},
     refresh: unused,
     lastRecordTimes: unused,
+    unloadedCoordinators: async () => ({ unloaded: [], notChecked: [] }),
     replicationThrottles: async () => [],
     groupOffsets: async () => ({
       partitions: 0,

@@ -14,7 +14,14 @@ export interface Proof {
 const MIN_ISR_2 = { 'min.insync.replicas': '2' }
 const ON_REQUEST = { mountsOnRequest: true, ignoresOffers: true }
 
-/** Each name in RULES needs an entry. */
+/** The model has no batches, coordinators or pending moves. Each of these rules has a test of its own, which needs its step. */
+export const RULES_TESTED_ELSEWHERE = {
+  moveLeadersOffDamagedLogs: ['test/real-brokers/hosts/service.test.ts', 'Move the leadership'],
+  cancelMovesToGoneBrokers: ['test/real-brokers/hosts/service.test.ts', 'Cancel the reassignment'],
+  awaitCoordinators: ['test/cli/service.slow.test.ts', 'Wait for the coordinators'],
+} as const
+
+/** Each other name in RULES needs an entry. */
 export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
   fixRecord: {
     incident: { partitions: [[1, 2, 3]], history: [...LAGGING, start(2), start(3), { fullStateFolder: true }] },
@@ -52,14 +59,6 @@ export const RULE_PROOFS: Readonly<Record<string, Proof>> = {
       },
     },
     fails: 'repeats wait',
-  },
-  awaitRestartedBrokers: {
-    incident: {
-      partitions: [[1, 2]],
-      history: [write(5), kill(1)],
-      recovery: { reachesHosts: true, restartsDownBrokers: 'afterLook' },
-    },
-    fails: 'works on a node that its supervisor is restarting',
   },
   inspectDisksOnHosts: { incident: 0, fails: 'asks what a look shows' },
   remedyFaults: { incident: 0, fails: 'starts a broker with a fault' },
@@ -124,6 +123,15 @@ interface Safeguard extends Proof {
 
 /** The functions of src/assessment/steps/ that hold a step back, or put another one before it. */
 export const SAFEGUARDS: Readonly<Record<string, Safeguard>> = {
+  mustWaitFor: {
+    returns: 'false',
+    incident: {
+      partitions: [[1, 2]],
+      history: [write(5), kill(1)],
+      recovery: { reachesHosts: true, restartsDownBrokers: 'afterLook' },
+    },
+    fails: 'works on a node that its supervisor is restarting',
+  },
   startBlockersOf: {
     returns: '[]',
     // Broker 2 leads again, and broker 1 returns with two records that only its disk holds.

@@ -126,6 +126,9 @@ const LABEL = new RegExp(
 
 type Groups = Readonly<Record<string, string | undefined>>
 
+/** The console names the earlier incidents above the state of the cluster. */
+const EARLIER_IN_CONSOLE = /^From the earlier incident.*?(?=^All \d+ partitions)/ms
+
 /**
  * Reads the last summary in the output of `recover` or `incident show`. Lines may be wrapped between any two words.
  * @returns null if there is none, because steps are left or no incident is recorded
@@ -136,7 +139,7 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
   const start = [...text.matchAll(/^(?:LOST ENTIRELY:[^:]*?\)\.\n)?No step is left|^(Incident of cluster)/gm)].at(-1)
   if (start === undefined) return null
   const [facts = '', ...sections] = text.slice(start.index).split('\n\n')
-  const statements = statementsIn(facts)
+  const statements = statementsIn(facts.replace(EARLIER_IN_CONSOLE, ''))
   if (statements.length === 0) return null
   const all = (key: string): Groups[] => statements.flatMap(([own, groups]) => (own === key ? [groups] : []))
   const [[truncated], [replayed]] = [all('truncated'), all('replayed')]

@@ -1,6 +1,7 @@
 import { brokerAskedToStart } from '../../incident/record.js'
+import { lastStopOrStartOf } from '../../incident/restart-holds.js'
 import { canDestroyRecords } from '../../incident/start-faults.js'
-import { lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
+import { isZookeeperBlackout, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import type { StopKind } from '../../kafka/replication/return-effect.js'
 import { addTo } from '../../lib/groups.js'
@@ -56,8 +57,10 @@ function stopStep(world: World, broker: number, cause: StopCause, affected: read
     ),
   }
   const outage = outageOfStop(world, broker, cause === 'leads' || cause === 'mayLead')
+  const hasFailedAgain =
+    cause === 'repair' && lastStopOrStartOf(world.incident.progress, broker)?.step?.kind === 'start'
   return {
-    action: { kind: 'stop', broker, cause, endangered, outage },
+    action: { kind: 'stop', broker, cause, endangered, outage, ...(hasFailedAgain && { hasFailedAgain }) },
     partitions: affected.map(({ state }) => state),
     accept: codesOfStop(cause),
   }
@@ -190,7 +193,7 @@ function leadersAfter(partition: Partition, broker: number): readonly number[] {
 }
 
 /** The step that starts a broker, with what that start brings back and truncates. A running broker is stopped first. */
-function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
+export function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
   const { id: broker, state, failedDirs, disks } = host
   if (state === 'up') return nextStepTowardsStop(world, broker, 'repair', [])
 
@@ -232,6 +235,7 @@ function startOrRepairStep(world: World, host: BrokerWithDisks): ProposedStep {
       isFenced: state === 'fenced',
       ...(faults.length > 0 && { faults }),
       ...(world.hosts.size === 1 && { isAlone: true }),
+      ...(world.hosts.size > 1 && isZookeeperBlackout(world.reading.snapshot) && { isFirst: true }),
       recovers: led.length,
       electable: electable.length,
       ...(dependsOnStop && { recoversIfKilled: led.filter((one) => leaderIf('unclean', one) !== null).length }),

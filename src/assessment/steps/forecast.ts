@@ -1,9 +1,11 @@
 import { copiesAfterTry } from '../../incident/copies.js'
 import { mayBeAheadOfLeader } from '../../incident/unknown-losses.js'
+import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { PartitionMap } from '../../kafka/cluster/partition-map.js'
 import {
   byTopicPartition,
   hasRole,
+  isCountedOn,
   type PartitionState,
   partitionName,
   type TopicPartition,
@@ -20,7 +22,6 @@ import {
   type Replica,
   replicaOnBroker,
 } from './partition.js'
-import { worldAfterRestartHold } from './restart-rules.js'
 import { type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import { type BrokerWithDisks, partitionClassOf, type World } from './world.js'
 
@@ -34,7 +35,12 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
   const settled = (): World => ({ ...world, settled: new Set([...world.settled, stepKey(action)]) })
   switch (action.kind) {
     case 'stop':
-      if (action.cause === 'restarts') return worldAfterRestartHold(world, action.broker)
+      if (action.cause === 'restarts') {
+        const held = worldAfterRestartHold(world, action.broker)
+        return action.hang !== undefined && isCountedOn(world.hosts.get(action.broker)?.state)
+          ? worldAfterStop(held, action.broker)
+          : held
+      }
       return worldAfterStop(action.cause === 'unflushed' ? settled() : world, action.broker)
     case 'start':
       return afterStart(world, action.broker)
@@ -122,6 +128,8 @@ export function worldAfter(before: World, { action, partitions: ofStep }: Propos
     case 'chooseLeader':
     case 'returnLogs':
     case 'reassign':
+    case 'moveLeader':
+    case 'cancelMoves':
     case 'wait':
     case 'rewind':
     case 'produce':
@@ -375,4 +383,16 @@ function afterStart(world: World, broker: number): World {
   }))
   const explained = new Set([...world.declared.explained, broker])
   return { ...up, declared: { ...world.declared, explained }, partitions: world.partitions.map(started) }
+}
+
+/** The world in which a restarting node is held. Unlike the stop of a running broker, that says nothing about its disks. */
+function worldAfterRestartHold(world: World, node: number): World {
+  const { reading } = world
+  const supervised = new Map([...(reading.supervised ?? [])].filter(([id]) => id !== node))
+  const nodes = reading.snapshot.nodes?.map(
+    (one): NodeOnHost => (one.id === node && one.process !== null ? { ...one, process: 'stopped' } : one),
+  )
+  const stalledLeaders = reading.snapshot.stalledLeaders?.filter((id) => id !== node)
+  const snapshot = { ...reading.snapshot, ...(nodes && { nodes }), ...(stalledLeaders && { stalledLeaders }) }
+  return { ...world, reading: { ...reading, supervised, snapshot } }
 }

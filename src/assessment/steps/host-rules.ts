@@ -3,7 +3,7 @@ import { hasInspection } from '../../incident/disk-reads.js'
 import { lookAt } from '../../incident/host-reads.js'
 import type { HostRead } from '../../incident/record.js'
 import { canDestroyRecords, faultHidesRecords, isRemediable, type StartFault } from '../../incident/start-faults.js'
-import { awaitsFencing } from '../../kafka/cluster/nodes.js'
+import { areRolesOpen } from '../../kafka/cluster/snapshot.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
 import { neededDownOrFencedBrokers } from './path.js'
@@ -59,7 +59,7 @@ function isToLookAt(world: World, { id, disks, isAssumedRead }: BrokerWithDisks)
     (hasInspection(progress, id) || mounts.some((path) => !path.startsWith(hostPath(id))))
   if (isAssumedRead || isGone || isReadElsewhere || world.reading.foundHosts?.get(id) === null) return false
   const last = lastLook(world, id, null)
-  const isSettled = !awaitsFencing(world.reading.snapshot.nodes)
+  const isSettled = !areRolesOpen(world.reading.snapshot)
   return last === undefined || (last.isProvisional === true && isSettled) || pending.some(({ at }) => at > last.at)
 }
 

@@ -17,8 +17,9 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhas
   return traits[kind]?.phase ?? 'restore'
 }
 
-/** Whether a forecast with this last step leaves out all that follows the return of the quorum. */
+/** Whether a forecast with this last step leaves out all that follows the return of a controller. */
 export function endsAtQuorum(last: Step | undefined): boolean {
+  if (last?.action.kind === 'start') return last.action.isFirst === true
   return last?.kind === 'restoreQuorum' || (last?.action.kind === 'wait' && last.action.until === 'fenced')
 }
 

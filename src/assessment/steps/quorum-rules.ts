@@ -81,14 +81,17 @@ export function restoreQuorumStep(world: World, voters: VoterRunModes, problem: 
   const lacking = Math.max(0, needed - running.filter((id) => voters.get(id) === 'combined').length)
   const nodes = startable(world, voters)
   const survivors = [...world.hosts.values()].filter(({ state }) => state === 'up').map(({ id }) => id)
+  const lost = [...voters.keys()].filter((id) => !running.includes(id) && world.hosts.get(id)?.disks.returns === false)
   return {
     action: {
       kind: 'restoreQuorum',
+      ...(lost.length > 0 && voters.size - lost.length < needed && { lost }),
       problem,
       controllerOnly: nodes.slice(0, lacking),
       // An emptied voter would vote for any metadata log, so it is not offered as a substitute.
       others: nodes.slice(lacking).filter((id) => !world.declared.emptied.has(id)),
       survivors,
+      ...(world.reading.snapshot.usesZookeeper && { isZookeeper: true }),
     },
     partitions: [],
   }

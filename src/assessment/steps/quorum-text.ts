@@ -12,7 +12,16 @@ export function asControllersOnlyText(ids: readonly number[]): string {
   return ids.length === 1 ? `node ${ids.join()} as a controller only` : `nodes ${ids.join(', ')} as controllers only`
 }
 
-export function quorumStepTitleAndReason({ problem, controllerOnly, others, survivors, start, held }: Restore): Words {
+export function quorumStepTitleAndReason({
+  problem,
+  controllerOnly,
+  others,
+  survivors,
+  start,
+  held,
+  lost,
+  isZookeeper,
+}: Restore): Words {
   const keep =
     survivors.length === 0 ? '' : ` Do not restart ${brokerList(survivors)}: no broker starts without a quorum.`
   if (start !== undefined) return startWords(start)
@@ -20,8 +29,18 @@ export function quorumStepTitleAndReason({ problem, controllerOnly, others, surv
     const { title, reason } = blockedQuorumRestoreWords(held)
     return { title, reason: reason + keep }
   }
+  if (lost !== undefined)
+    return {
+      title: `Replace node ${lost[0]}, because the voters that are left are no majority.`,
+      reason: `Set up a machine with its node.id, address and settings, and do not start it yet. Then run "declare --broker ${lost[0]} --disks emptied", and the steps go on. Start only the nodes that they name, because empty voters could elect each other and erase the metadata. Changes of the metadata that only the lost voters had are gone.${keep}`,
+    }
   if (controllerOnly.length === 0)
-    return { title: 'Bring the controller quorum back.', reason: `${capitalized(problem).replace(/\.$/, '')}.${keep}` }
+    return {
+      title: isZookeeper
+        ? 'Start a majority of the ZooKeeper servers, or let the brokers reach them.'
+        : 'Bring the controller quorum back.',
+      reason: `${capitalized(problem).replace(/\.$/, '')}.${keep}`,
+    }
   const instead = others.length === 0 ? '' : ` Node ${others.join(' or ')} would do as well.`
   return {
     title: `Start ${asControllersOnlyText(controllerOnly)}, to bring the quorum back.`,

@@ -1,4 +1,5 @@
-import { partitionName } from '../../kafka/cluster/snapshot.js'
+import { nodeStatesOf, SILENCE_MS } from '../../incident/node-state.js'
+import { isZookeeperBlackout, partitionName } from '../../kafka/cluster/snapshot.js'
 import { isUnderMinIsr, neededInSync } from '../../kafka/replication/in-sync.js'
 import { addTo } from '../../lib/groups.js'
 import { unreadLogsOf } from './at-stake.js'
@@ -19,10 +20,12 @@ import { inspectDisksOnHosts, remedyFaults } from './host-rules.js'
 import { brokersToInspect, inspectViaMountOrProfileCommand } from './inspect-rules.js'
 import { neededDownOrFencedBrokers, runningBrokersWithFailedLogDirs } from './path.js'
 import { produce } from './replay-rules.js'
-import { awaitRestartedBrokers, holdRestartingNodes } from './restart-rules.js'
+import { holdRestartingNodes } from './restart-rules.js'
 import { saveAtRiskRecordsFirst, saveFromDisk } from './save-rules.js'
+import { awaitCoordinators, cancelMovesToGoneBrokers, moveLeadersOffDamagedLogs } from './service-rules.js'
 import { type DiskQuestion, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
+import { awaitBrokerWithOpenPort, startFirstBroker } from './zookeeper-rules.js'
 
 /** A rule returns its next step, or several that may be done in any order. It returns null or [] if it has none. */
 type Rule = (world: World) => ProposedStep | readonly ProposedStep[] | null
@@ -39,13 +42,13 @@ const RULES: readonly Rule[] = [
   holdRestartingNodes,
   restoreAssignments,
   awaitAnswers,
-  awaitRestartedBrokers,
   inspectDisksOnHosts,
   remedyFaults,
   declare,
   askWhereDisksAreMounted,
   inspectViaMountOrProfileCommand,
   // These bring the partitions back online.
+  moveLeadersOffDamagedLogs,
   electWhereWaitingGainsNothing,
   saveFromDisk,
   startBroker,
@@ -55,15 +58,26 @@ const RULES: readonly Rule[] = [
   reassignReplicasOfGoneBrokers,
   askToUnblockElection,
   // These return the cluster to its normal state.
+  cancelMovesToGoneBrokers,
   awaitMinIsr,
   produce,
   restoreUnclean,
   awaitFreshView,
+  awaitCoordinators,
+]
+
+/** The order while no broker answers in ZooKeeper mode. */
+const UNTIL_FIRST_BROKER: readonly Rule[] = [
+  fixRecord,
+  awaitBrokerWithOpenPort,
+  inspectDisksOnHosts,
+  remedyFaults,
+  startFirstBroker,
 ]
 
 /** The steps that can be done next, from the first rule that has any. Empty if the recovery is complete. */
 export function nextStepsFromRules(world: World): readonly ProposedStep[] {
-  const steps = stepsOfFirstRule(world, RULES)
+  const steps = stepsOfFirstRule(world, isZookeeperBlackout(world.reading.snapshot) ? UNTIL_FIRST_BROKER : RULES)
   if (!steps.some(({ action }) => action.kind === 'wait' && action.until === 'caughtUp')) return steps
   // Followers can take hours, and the partitions for which a copy is offered stay offline until that is answered.
   const questions = stepsOfFirstRule(world, [copyLogs]).filter(({ action }) => action.kind === 'declare')
@@ -102,7 +116,8 @@ function fixRecord(world: World): ProposedStep | null {
 function disableUnclean(world: World): ProposedStep | null {
   const repaired = runningBrokersWithFailedLogDirs(world).filter(({ disks }) => disks.pending.length > 0)
   const copy = pendingLogCopy(world)
-  const restarted = [...repaired.map(({ id }) => id), ...(copy === null ? [] : [copy.target.broker])]
+  const hung = nodeStatesOf(world).filter(({ phase }) => phase === 'hung')
+  const restarted = [...[...repaired, ...hung].map(({ id }) => id), ...(copy === null ? [] : [copy.target.broker])]
   const { on, unknown } = uncleanElectionTopics(world, [
     [...brokersToStop(world).keys()],
     ...restarted.map((id) => [id]),
@@ -135,12 +150,9 @@ function restoreAssignments({ reading }: World): ProposedStep | null {
     : { action: { kind: 'restoreAssignments' }, partitions: ordersLeft }
 }
 
-/** How long to wait for a broker to report its logs. It exceeds the session timeout, so a dead broker gets fenced. */
-const MAX_WAIT_FOR_SILENT_BROKER_MS = 30_000
-
 function awaitAnswers({ incident, reading, partitions }: World): ProposedStep[] {
   return incident.progress.silent
-    .filter(({ since }) => reading.snapshot.readAt.getTime() - since.getTime() < MAX_WAIT_FOR_SILENT_BROKER_MS)
+    .filter(({ since }) => reading.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS)
     .map(({ broker }) => {
       const unread = partitions.filter(({ replicas }) =>
         replicas.some((replica) => replica.broker === broker && replica.access === 'silent'),

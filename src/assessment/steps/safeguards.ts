@@ -1,17 +1,20 @@
 import type { AdvisedNodes } from '../../incident/event.js'
+import { nodesOnHosts } from '../../incident/node-state.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Hold } from '../../incident/record.js'
+import { isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { findActiveAlarm, startBlockersOf } from './check-start.js'
 import {
   adaptedToKeepQuorum,
   restoreQuorumStep,
+  stopEndsQuorum,
   type VoterRunModes,
   voterRunModesAfter,
   voterRunModesOf,
   voterStoppedByStepThatRestoresQuorum,
   worksOnNodeWithoutQuorum,
 } from './quorum-rules.js'
-import { holdRestartingNodes, nodesWithLaunchedBrokers } from './restart-rules.js'
+import { holdRestartingNodes } from './restart-rules.js'
 import { nextStepsFromRules } from './rules.js'
 import { awaitingStartingBroker } from './starting-brokers.js'
 import { type Action, holdsRestartingNode, mustKeepBrokerDown, type ProposedStep, type Step } from './step.js'
@@ -51,7 +54,8 @@ export function nextStepsWithSafeguards(
   const adapted = (of: World): ProposedStep[] => {
     const proposals = returningStrayLogsFirst(of, nextStepsFromRules(of))
     // The vote of a restarting node comes and goes, so its hold does not try to keep the quorum.
-    if (proposals.some(({ action }) => holdsRestartingNode(action))) return [...proposals]
+    if (proposals.some(({ action }) => holdsRestartingNode(action)))
+      return proposals.map((hold) => withQuorumRisk(voters, hold))
     const safe = proposals.map((proposed) => adaptedToKeepQuorum(of, voters, keepingHolds(of, unheld, proposed)))
     // Several starts are offered together only if none of them has to wait or changes a voter's roles.
     if (proposals[0]?.action.kind !== 'start' || safe.every(isPlainStart)) return safe
@@ -59,13 +63,14 @@ export function nextStepsWithSafeguards(
     return safe.toSorted((a, b) => Number(endsQuorum(a)) - Number(endsQuorum(b))).slice(0, 1)
   }
   const guarded = (of: World): readonly ProposedStep[] => awaitingStartingBroker(of, adapted(of))
-  const nodes = nodesWithLaunchedBrokers(world)
+  const nodes = nodesOnHosts(world)
   const isAllDown = nodes !== undefined && world.reading.snapshot.brokers.every(({ state }) => state !== 'up')
   const lost = findActiveAlarm(world, 'noQuorum')
   const alarms = world.reading.alarms.filter((alarm) => alarm !== lost)
   const asIfRestored = lost === undefined ? world : { ...world, reading: { ...world.reading, alarms } }
   const holds = isAllDown || lost !== undefined ? holdRestartingNodes(world) : []
   if (holds.length > 0) return holds
+  if (isZookeeperBlackout(world.reading.snapshot)) return guarded(world)
   if (isAllDown) {
     const first = quorumRecoverySteps(world, nodes)
     return first.length > 0 ? first : guarded(asIfRestored)
@@ -85,10 +90,18 @@ export function nextStepsWithSafeguards(
 export function endsForecast(world: World, action: Action): boolean {
   if (action.kind === 'wait' && (action.until === 'fenced' || action.until === 'started')) return true
   if (action.kind === 'returnLogs') return true
+  if (isZookeeperBlackout(world.reading.snapshot)) return action.kind === 'start' || action.kind === 'wait'
   if (action.kind === 'restoreQuorum') return action.start === undefined
   if (holdsRestartingNode(action)) return false
   const isPreparing = world.reading.snapshot.nodes !== undefined && ['inspect', 'remedy'].includes(action.kind)
   return findActiveAlarm(world, 'noQuorum') !== undefined && !isPreparing
+}
+
+/** A node whose broker hangs may still vote. */
+function withQuorumRisk(voters: VoterRunModes, hold: ProposedStep): ProposedStep {
+  const { action, accept = [] } = hold
+  const mayVote = action.kind === 'stop' && action.hang !== undefined && voters.size > 1
+  return mayVote && stopEndsQuorum(voters, action.broker) ? { ...hold, accept: [...accept, 'endQuorum'] } : hold
 }
 
 function endsQuorum({ accept = [] }: ProposedStep): boolean {

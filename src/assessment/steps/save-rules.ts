@@ -1,5 +1,6 @@
 import type { PartitionRanges } from '../../incident/event.js'
 import { rangesOf } from '../../incident/log-ranges.js'
+import { nodeStateOf } from '../../incident/node-state.js'
 import { lastLeader } from '../../kafka/cluster/snapshot.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { type LostRange, mergeRanges, withoutRanges } from '../../kafka/replication/ranges.js'
@@ -15,8 +16,6 @@ import {
   type UnsavedOffsets,
 } from './partition.js'
 import { exceedsShare, newestRecords, PRECAUTION_BYTES, PRECAUTION_CAP, precautionShareOf } from './precaution.js'
-import { isStartOfStep } from './restart-rules.js'
-import { isLaunched } from './starting-brokers.js'
 import { brokerExaminedBy, type ProposedStep, type RecordsToSave, stepKey } from './step.js'
 import type { World } from './world.js'
 
@@ -56,7 +55,8 @@ export function saveAtRiskRecordsFirst(world: World): ProposedStep | null {
   const looks = inspectDisksOnHosts(world).filter(({ action }) => !world.settled.has(stepKey(action)))
   const mayLeadUnread = looks
     .flatMap((look) => brokerExaminedBy(look) ?? [])
-    .some((broker) => isLaunched(world, broker) && !isStartOfStep(world.incident.progress, broker))
+    .map((broker) => nodeStateOf(world, broker))
+    .some(({ phase, isStartedByStep }) => (phase === 'starting' || phase === 'looping') && !isStartedByStep)
   const first = saveFromBrokers(world, null, UNSAVED_FINDINGS, looks.length > 0 && !mayLeadUnread ? 'urgent' : 'newest')
   return first ?? (mayLeadUnread ? saveBeforeUnreadReplicaMayLead(world) : null)
 }

@@ -1,16 +1,14 @@
-import { lastStopOrStartOf } from '../../incident/restart-holds.js'
-import { hasMajorityRunning } from '../../kafka/cluster/nodes.js'
-import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
-import { markOf } from '../../kafka/cluster/supervision.js'
-import { nodesWithLaunchedBrokers } from './restart-rules.js'
+import { type NodeState, nodeStatesOf } from '../../incident/node-state.js'
+import { restartHoldId } from '../../incident/restart-holds.js'
+import { isNoBrokerUp } from '../../kafka/cluster/snapshot.js'
 import { type Action, brokerExaminedBy, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /** These steps protect records regardless of which brokers run, so they never wait for a start. */
-const PROTECTIVE_STEPS: readonly Action['kind'][] = ['fixRecord', 'disableUnclean', 'stop']
+const PROTECTIVE_STEPS: readonly Action['kind'][] = ['fixRecord', 'disableUnclean', 'stop', 'acknowledgeWiped']
 
 /**
- * Replaces the proposed steps by a wait, if a broker is starting and the rules have already moved on from its start.
+ * Replaces the proposed steps by a wait, if they must not run while a broker is starting.
  *
  * A starting broker counts as down until it opens its port. Before that, it locks its directories and registers, and
  * Kafka may remove it from an ELR or make it a leader. The rules then plan as if it stayed down. Example: broker 1 was
@@ -19,10 +17,11 @@ const PROTECTIVE_STEPS: readonly Action['kind'][] = ['fixRecord', 'disableUnclea
  */
 export function awaitingStartingBroker(world: World, proposals: readonly ProposedStep[]): readonly ProposedStep[] {
   const actions = proposals.map(({ action }) => action)
-  const awaited = world.isForecast ? [] : startingBrokers(world).filter((id) => mustWaitFor(world, id, actions))
-  // A look or a remedy may run out of turn, so the forecast must not offer one either.
-  const launched = proposals.flatMap((step) => brokerExaminedBy(step) ?? []).filter((id) => isLaunched(world, id))
-  const wait = waitUntilStarted(world, [...awaited, ...launched])
+  const awaited = nodeStatesOf(world).filter((node) => node.phase === 'starting' && mustWaitFor(world, node, actions))
+  const wait = waitUntilStarted(
+    world,
+    awaited.map(({ id }) => id),
+  )
   return wait === null ? proposals : [wait]
 }
 
@@ -33,42 +32,31 @@ export function waitUntilStarted({ settled }: World, brokers: readonly number[])
   return action === undefined ? null : { action, partitions: [] }
 }
 
-function mustWaitFor({ reading }: World, starting: number, actions: readonly Action[]): boolean {
-  // The start itself stays the next step, because the driver watches it on the host and reports its failure.
-  if (actions.some((action) => action.kind === 'start' && action.broker === starting)) return false
-  if (actions.some(({ kind }) => PROTECTIVE_STEPS.includes(kind))) return false
-  if (reading.snapshot.brokers.every(({ state }) => state !== 'up')) return true
-  // Work on the running brokers goes on. A look at the starting broker's disks would only meet its lock.
-  return actions.some((action) => action.kind === 'start' || (action.kind === 'inspect' && action.broker === starting))
-}
-
-/** The brokers that are down and starting. The nodes on the hosts are not always read, so the supervisors count too. */
-function startingBrokers(world: World): number[] {
-  const nodes = nodesWithLaunchedBrokers(world) ?? []
-  const onHosts = hasMajorityRunning(nodes) ? nodes.filter(({ process }) => process === 'starting') : []
-  const byStep = world.reading.snapshot.brokers.filter(({ id, state }) => state === 'down' && isStartRunning(world, id))
-  return [...onHosts, ...byStep].map(({ id }) => id)
-}
-
-/** Whether a step has begun this broker's start, and its process runs. */
-function isStartRunning({ reading, incident }: World, broker: number): boolean {
-  const last = lastStopOrStartOf(incident.progress, broker)?.step
-  return last?.kind === 'start' && last.result === 'begun' && runsAsBroker(reading.supervised?.get(broker))
-}
-
 /**
- * Whether a down broker has a new process, with or without a step. Its disks are about to be locked, and it would load
- * whatever a remedy leaves there. Example: broker 1 has a torn log, and exits once on a damaged checkpoint. That is no
- * crash loop yet. If the checkpoint were remedied while the next JVM boots, broker 1 would start and lead out of turn.
- * A broker that a step has stopped is still shutting down, which the look itself waits for.
+ * A starting broker is about to lock its disks, and would load whatever a remedy leaves there. Example: broker 1 has a torn
+ * log, and exits once on a damaged checkpoint. If that were remedied while the next JVM boots, broker 1 would lead out of
+ * turn. A look or a remedy can run before its turn, so the forecast offers none either.
  */
-export function isLaunched({ reading, hosts }: World, broker: number): boolean {
-  const supervised = reading.supervised?.get(broker)
-  return supervised?.phase === 'launched' && runsAsBroker(supervised) && hosts.get(broker)?.disks.isAsLastRead === false
+function mustWaitFor(world: World, { id, restarts }: NodeState, actions: readonly Action[]): boolean {
+  const { reading, settled, isForecast } = world
+  if (actions.some((action) => brokerExaminedBy({ action }) === id)) return true
+  if (actions.some(protectsRecords)) return false
+  // A broker that its supervisor has started again will either serve, or fail and be held.
+  if (restarts !== null && !settled.has(restartHoldId(id))) return true
+  // The start itself stays the next step, because the driver watches it on the host and reports its failure.
+  if (isForecast || actions.some((action) => action.kind === 'start' && action.broker === id)) return false
+  // Work on the running brokers goes on.
+  return (
+    isNoBrokerUp(reading.snapshot) ||
+    actions.some((action) => action.kind === 'start' || (action.kind === 'inspect' && action.broker === id))
+  )
 }
 
-/** Whether a process runs that is neither held nor a controller only. */
-function runsAsBroker(supervised: SupervisedNode | undefined): boolean {
-  if (supervised?.phase !== 'launched' && supervised?.phase !== 'running') return false
-  return markOf(supervised, 'held') === null && markOf(supervised, 'controllerOnly') === null
+function protectsRecords(action: Action): boolean {
+  return PROTECTIVE_STEPS.includes(action.kind) || (action.kind === 'save' && action.disk === null)
+}
+
+/** What to do about a start that shows no effect. */
+export function stalledStartAdvice(node: number): string {
+  return `Look at the host of node ${node}. If an old process hangs there, kill it. If none runs, "kafka-recovery inspect --host-prefix env" there names the fault and its remedy. Then start the node again.`
 }

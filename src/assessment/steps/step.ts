@@ -82,6 +82,9 @@ export interface CopiedLog extends TopicPartition {
  */
 export type StopCause = 'mayLead' | 'leads' | 'repair' | 'copy' | 'unflushed' | 'restarts'
 
+/** How long a hung broker gets to shut down. */
+export const KILL_AFTER_SECONDS = 30
+
 /** The partitions that serve their clients before a stop, and do not until the broker returns. */
 export interface StopOutage {
   readonly offline: readonly TopicPartition[]
@@ -112,6 +115,10 @@ export type Action =
       readonly others: readonly number[]
       /** The brokers that still run. They must not be restarted, because no broker starts without a quorum. */
       readonly survivors: readonly number[]
+      /** The voters that will not return, if the others are no majority. */
+      readonly lost?: readonly number[]
+      /** Set if the quorum that is down is ZooKeeper's. */
+      readonly isZookeeper?: true
       /** The voter to start, if the hosts were read. `stops` lists the brokers that wait for a quorum and must stop first. */
       readonly start?: { readonly node: NodeOnHost; readonly stops: readonly number[] }
       /** Why no voter may start, judging by the hosts. `faults` lists the faults that keep a controller from starting. */
@@ -152,7 +159,9 @@ export type Action =
       readonly returns?: number
       /** What the host shows of the restarts, if they are the cause. */
       readonly restarts?: NodeRestarts
-      /** As in `SupervisedNode`. */
+      /** Set if the directory has failed although a step has started this broker. */
+      readonly hasFailedAgain?: boolean
+      /** As in `NodeState`. */
       readonly hang?: string
       /** Set if this broker is held because the votes of other restarting nodes could make it leader. */
       readonly awaitsQuorum?: boolean
@@ -172,6 +181,8 @@ export type Action =
       readonly recoversIfKilled?: number
       /** The partitions that come back without any of their records, because every replica has lost its disk. */
       readonly emptied: readonly TopicPartition[]
+      /** Set if no partition is known until this broker runs, as in ZooKeeper mode. */
+      readonly isFirst?: true
       /** Set if this is the only broker of the cluster. */
       readonly isAlone?: true
       /** The partitions in which the broker may follow with a log that no one has read, and so truncate unknown records. */
@@ -255,10 +266,21 @@ export type Action =
   | ({ readonly kind: 'returnLogs' } & Omit<StrayHolder, 'partitions'>)
   | { readonly kind: 'rewind'; readonly moves: readonly GroupMove[] }
   | { readonly kind: 'recreate'; readonly moves: readonly AssignmentChange[]; readonly strays: StrayLogsLeftOut }
-  | { readonly kind: 'reassign'; readonly moves: readonly AssignmentChange[] }
+  | { readonly kind: 'reassign' | 'cancelMoves'; readonly moves: readonly AssignmentChange[] }
+  /** The first replica of each new assignment becomes the leader. */
+  | { readonly kind: 'moveLeader'; readonly moves: readonly AssignmentChange[]; readonly problem: string }
   | {
       readonly kind: 'wait'
-      readonly until: 'answers' | 'caughtUp' | 'minIsr' | 'freshView' | 'vote' | 'voterCaughtUp' | 'started' | 'fenced'
+      readonly until:
+        | 'answers'
+        | 'caughtUp'
+        | 'minIsr'
+        | 'freshView'
+        | 'vote'
+        | 'voterCaughtUp'
+        | 'started'
+        | 'fenced'
+        | 'coordinators'
       readonly broker: number | null
     }
   | { readonly kind: 'wait'; readonly until: 'held'; readonly broker: number; readonly seconds: number }

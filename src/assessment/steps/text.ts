@@ -8,7 +8,14 @@ import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/
 import type { Blocker } from './check-start.js'
 import { type HarmKind, isCheaper, worstHarmOf, ZERO_COST } from './cost.js'
 import { asControllersOnlyText, quorumStepTitleAndReason } from './quorum-text.js'
-import type { Action, DiskStateQuestion, LogDirChangedSinceLastRun, ProposedStep, Step } from './step.js'
+import {
+  type Action,
+  type DiskStateQuestion,
+  KILL_AFTER_SECONDS,
+  type LogDirChangedSinceLastRun,
+  type ProposedStep,
+  type Step,
+} from './step.js'
 import { leftOutWords, strayWords } from './stray-text.js'
 
 type Words = Pick<Step, 'title' | 'reason'>
@@ -120,6 +127,16 @@ export function stepTitleAndReason({ action, partitions }: ProposedStep, state: 
       return {
         title: `Move ${names} off the brokers that will not return.`,
         reason: 'Too few replicas are left for min ISR, so writes with acks=all fail.',
+      }
+    case 'moveLeader':
+      return {
+        title: `Move the leadership of ${names} to a whole replica.`,
+        reason: `${action.problem} The new leader is in sync, so no committed record is truncated.`,
+      }
+    case 'cancelMoves':
+      return {
+        title: `Cancel the reassignment of ${names}.`,
+        reason: 'It adds a broker that will not return, so it can never end. The original replicas stay.',
       }
     case 'wait':
       return waitWords(action, names)
@@ -302,13 +319,13 @@ function declareWords(
 }
 
 function stopWords(
-  { broker, cause, endangered, restarts, hang, awaitsQuorum }: ActionOf<'stop'>,
+  { broker, cause, endangered, restarts, hang, awaitsQuorum, hasFailedAgain }: ActionOf<'stop'>,
   names: string,
 ): Words {
   if (hang !== undefined) {
     return {
-      title: `Hold node ${broker} down, because it hangs.`,
-      reason: `${hang} It locks the disks, so they cannot be read, and no new process can start. If SIGTERM does not end it, use SIGKILL.`,
+      title: `Stop broker ${broker}, because it hangs.`,
+      reason: `${hang} Its disks can be read, and a new process can start, only once it has stopped. If SIGTERM has not stopped it after ${KILL_AFTER_SECONDS} s, it needs SIGKILL.`,
     }
   }
   if (awaitsQuorum) {
@@ -327,7 +344,9 @@ function stopWords(
   if (cause === 'repair') {
     return {
       title: `Stop broker ${broker} for the repair of its disk.`,
-      reason: 'Kafka uses a failed directory again only after a restart.',
+      reason: hasFailedAgain
+        ? `The directory has failed since the last start, so a restart alone changes nothing. Once the broker has stopped, find the cause in its log, or with "kafka-recovery inspect --host-prefix env" on its host.`
+        : 'Kafka uses a failed directory again only after a restart.',
     }
   }
   if (cause === 'copy') {
@@ -371,7 +390,9 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       : [`The broker's ${electable === 1 ? 'log' : 'logs'} of ${compared} can then be compared.`]),
   ]
   const safe = state === 'ready' ? 'This is safe now. The broker' : 'Once the earlier steps are done, the broker'
-  const follows = `${unread.length + givenUp.length > 0 ? 'The broker' : safe} returns as a follower and catches up.`
+  const follows = action.isFirst
+    ? 'Of the disks that are read, its logs lack the fewest records. This start truncates nothing, and shows the partitions. Start no other broker yet.'
+    : `${unread.length + givenUp.length > 0 ? 'The broker' : safe} returns as a follower and catches up.`
   return {
     title:
       isFenced && changed.length === 0
@@ -496,6 +517,11 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
         title: 'Wait for a broker that has caught up with the controller.',
         reason: 'The metadata that was read may be stale, and may show dead brokers as leaders.',
       }
+    case 'coordinators':
+      return {
+        title: `Wait for the coordinators to load ${names}.`,
+        reason: 'The consumer groups and transactions there cannot work until then. A large log can take minutes.',
+      }
     case 'caughtUp':
       return {
         title: `Wait for the followers of ${names} to catch up.`,
@@ -515,9 +541,9 @@ export const DISK_STATE_ANSWERS: Readonly<Record<DiskStateQuestion, Partial<Reco
   down: {
     intact: 'it can start with its original data',
     emptied: 'its disk was replaced or wiped, and it has not run since',
-    refilled: 'it has run on a new disk, which may hold new records',
     readable: 'it cannot start, and its disk can be read',
     gone: 'neither broker nor data will return',
+    refilled: 'it has run on a new disk, which may hold new records',
   },
   directory: {
     intact: 'the cause can be fixed, and the data stays',

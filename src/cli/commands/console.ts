@@ -5,6 +5,7 @@ import { type Profile, Profiles } from '../../kafka/config/profiles.js'
 import { inStateFolder, stateFolders } from '../../kafka/config/state-folder.js'
 import { commandLines } from '../../lib/text/command-text.js'
 import { GroupFollower } from '../../recovery/read/group-follower.js'
+import { ServiceReader } from '../../recovery/service/service-reader.js'
 import { SupervisionReader } from '../../recovery/supervision/supervision-reader.js'
 import { type ConnectionOptions, connectionWords, startedAs } from '../../views/command-line.js'
 import { namesCluster } from '../options/connection.js'
@@ -87,6 +88,7 @@ export async function consoleOn(
     recordPorts: {
       ...recordPortsOf(connected),
       supervision: new SupervisionReader(connected.hosts),
+      service: new ServiceReader(connected.hosts),
       groups: new GroupFollower({ rewind: 'offered', inOutage: 'background' }),
       ...(demo === null ? {} : DEMO_PORTS),
     },

@@ -10,6 +10,7 @@ import {
 } from '../../incident/detectors/unclean-elections.js'
 import { unreadLogsToSaveBeforeStart } from '../../incident/detectors/unread-disks-advice.js'
 import type { SeenFailure } from '../../incident/directories.js'
+import { nodeStatesOf } from '../../incident/node-state.js'
 import {
   type ClusterSnapshot,
   fromControllersText,
@@ -43,6 +44,8 @@ export function statusToJson(assessment: Assessment, name: string | null, seen: 
     logDirs: (snapshot.logDirs ?? []).map(logDirToJson),
     seenFailedLogDirs: seen.map((one) => ({ ...one, since: one.since.toISOString() })),
     leaderCannotServe: status.reachability.unserved,
+    service: reading.service ?? null,
+    nodeStates: nodeStatesOf(assessment).map(({ id, phase, silentSince, hang }) => ({ id, phase, silentSince, hang })),
     ledByUnreachable: status.reachability.ledByUnreachable,
     leaderNotOnListener: status.reachability.notOnListener,
     viewIsOld: status.reachability.viewIsOld,

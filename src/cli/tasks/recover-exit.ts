@@ -1,8 +1,9 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { areLeadersServing } from '../../assessment/status.js'
 import { maySkipRecords } from '../../incident/consumer-report.js'
 import type { StepAttemptResult } from '../../recovery/drive/drive-session.js'
 import type { IncidentSummary } from '../../views/incident-summary.js'
-import { isServed } from '../../views/recover-text.js'
+import { offlineIn } from '../../views/recover-text.js'
 import { EXIT } from '../process/exit.js'
 
 /** One run of `recover`, at its end. */
@@ -38,7 +39,9 @@ function exitOfLastReading({ last, turn, hasBroker }: FinishedRun, options: Exit
   if (turn === 'next' && options.step !== undefined) return EXIT.done
   if (!hasBroker) return EXIT.unreachable
   if (turn === 'decision' && options.yes !== true && last.steps[0]?.kind !== 'declare') return EXIT.refused
-  return turn === 'next' && (options.dryRun === true || isServed(last)) ? EXIT.done : EXIT.failed
+  return turn === 'next' && (options.dryRun === true || (offlineIn(last) === 0 && areLeadersServing(last.reading)))
+    ? EXIT.done
+    : EXIT.failed
 }
 
 /** Whether the run has found no step left, and fails for the outcome of this incident or of an earlier one. */

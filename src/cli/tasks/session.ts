@@ -15,6 +15,7 @@ import type { DiskDeclarationPorts } from '../../recovery/drive/statement.js'
 import { localPorts } from '../../recovery/local-ports.js'
 import { assessFromRecord } from '../../recovery/read/from-record.js'
 import { type ReadOptions, type RecordPorts, readAssessment } from '../../recovery/read/read-assessment.js'
+import { ServiceReader } from '../../recovery/service/service-reader.js'
 import { SupervisionReader } from '../../recovery/supervision/supervision-reader.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
 import type { CommandContext } from '../process/context.js'
@@ -81,7 +82,12 @@ export async function withSession<T>(
 ): Promise<T> {
   const target = await resolveTarget(context, options, stateFolder)
   target.hosts.note = context.output.note
-  const ports = { ...recordPortsOf(target), supervision: new SupervisionReader(target.hosts, hostPatienceMs), ...own }
+  const ports = {
+    ...recordPortsOf(target),
+    supervision: new SupervisionReader(target.hosts, hostPatienceMs),
+    service: new ServiceReader(target.hosts),
+    ...own,
+  }
   const folder = target.recordFolder
   let connected: Connected | null = null
   const readLive = async (remembered?: RememberedBrokers): Promise<SessionRead> => {

@@ -38,6 +38,17 @@ export const METADATA_CHECKS = {
       )
     },
   },
+  metadataAhead: {
+    reactions: reactionOnlyInKraft('unknown'),
+    is: 'is newer than the metadata of the controllers, as after their restore from an older backup',
+    remedy: `Move ${METADATA_FOLDER} out; the broker fetches it from the controllers again. With its own copy, it would use leader epochs that they reject.`,
+    risk: 'The broker then sets aside or deletes the logs of topics that the controllers do not know. If they have a newer backup, restore that instead.',
+    find: inMetadata(({ path, end }, facts, { meta }) => {
+      const isAhead =
+        end !== null && facts.role === 'broker' && meta?.clusterId === facts.clusterId && hasNewerEpoch(facts)
+      return faultIf(isAhead, path, remedyAutomaticIfProven(false, [moveAsideChange(path)]))
+    }),
+  },
   noMetadata: {
     reactions: reactionOnlyInKraft('unrecognised'),
     is: 'has no metadata log, nor has any other directory that was read',
@@ -156,9 +167,18 @@ function hasNewerLog(facts: BrokerFacts): boolean {
   const isAhead = (log: LogFacts): boolean => {
     if (isOfDeletedTopic(log, facts)) return false
     const state = partitionStateOfLog(log, facts)
-    if (state === undefined)
-      return log.offsets?.highWatermark != null || (log.topicId !== null && !facts.topicIds.has(log.topicId))
-    return log.topicId === state.topicId && (log.offsets?.latestEpoch ?? 0) > state.leaderEpoch
+    return (
+      state === undefined &&
+      (log.offsets?.highWatermark != null || (log.topicId !== null && !facts.topicIds.has(log.topicId)))
+    )
+  }
+  return hasNewerEpoch(facts) || (facts.hasAllPartitions && logsWithRecords(facts).some(isAhead))
+}
+
+function hasNewerEpoch(facts: BrokerFacts): boolean {
+  const isAhead = (log: LogFacts): boolean => {
+    const state = partitionStateOfLog(log, facts)
+    return log.topicId === state?.topicId && (log.offsets?.latestEpoch ?? 0) > state.leaderEpoch
   }
   return facts.hasAllPartitions && logsWithRecords(facts).some(isAhead)
 }

@@ -34,7 +34,7 @@ export interface MoveOptions {
 export type MoveResult = TopicPartition & { readonly problem: string | null }
 export type ClusterToMove = Pick<Cluster, 'readPartitions' | 'pendingMoves' | 'reorder' | 'cancelMoves' | 'elect'>
 
-type Write = 'reassignment' | 'cancellation' | 'election'
+type Write = 'reassignment' | 'cancellation' | 'election' | 'preferred election'
 /** The write that a partition needs next, or its result. */
 export type NextWrite = Write | { readonly problem: string | null }
 
@@ -181,6 +181,7 @@ function request(
   timeoutMs: number,
 ): Promise<PartitionAnswer[]> {
   if (write === 'election') return cluster.elect({ kind: 'unclean', partitions: namesOf(moves) }, timeoutMs)
+  if (write === 'preferred election') return cluster.elect({ kind: 'preferred', partitions: namesOf(moves) }, timeoutMs)
   if (write === 'cancellation') return cluster.cancelMoves(moves, timeoutMs)
   return cluster.reorder(
     moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to, resizes: true })),

@@ -1,5 +1,3 @@
-import type { Cluster } from '../../kafka/cluster/cluster.js'
-import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 import { acceptableAsLeader } from '../../kafka/replication/predicted-winner.js'
 import { brokerList } from '../../lib/text/wording.js'
 import {
@@ -26,12 +24,48 @@ export function moveReplicas(
   return runMoves(cluster, moves, options, async () => nextForLed)
 }
 
-/** The target of each pending reassignment, by partitionName. */
-export async function readMoveTargets(
-  cluster: Pick<Cluster, 'pendingMoves'>,
-  partitions: readonly TopicPartition[],
-): Promise<ReadonlyMap<string, readonly number[]>> {
-  return new Map([...(await cluster.pendingMoves(partitions))].map(([name, { target }]) => [name, target]))
+/** Makes the first replica of each new order the leader. Kafka's preferred election takes only a replica that is in sync. */
+export function moveLeaders(
+  cluster: ClusterToMove,
+  moves: readonly ReplicaMove[],
+  options: MoveOptions,
+): Promise<readonly MoveResult[]> {
+  return runMoves(
+    cluster,
+    moves,
+    options,
+    async () =>
+      ({
+        move: {
+          to: [successor = -1],
+        },
+        state,
+        pending,
+        taken,
+      }) => {
+        if (taken && state.leader === successor) return { problem: null }
+        if (!state.isr.includes(successor)) return { problem: `broker ${successor} is no longer in sync` }
+        if (taken) return 'preferred election'
+        return pending === undefined
+          ? 'reassignment'
+          : { problem: 'a reassignment is pending: cancel it with kafka-reassign-partitions.sh' }
+      },
+  )
+}
+
+/** Cancels pending reassignments, if exactly the replicas of `to` stay and one of them leads. */
+export function cancelPendingMoves(
+  cluster: ClusterToMove,
+  moves: readonly ReplicaMove[],
+  options: MoveOptions,
+): Promise<readonly MoveResult[]> {
+  return runMoves(cluster, moves, options, async () => ({ move, state, pending }) => {
+    if (pending === undefined) return { problem: null }
+    const isAsShown = state.replicas.every((id) => move.to.includes(id) !== pending.adding.includes(id))
+    return isAsShown && move.to.some((id) => id === state.leader)
+      ? 'cancellation'
+      : { problem: 'its leader or its reassignment has changed' }
+  })
 }
 
 /** The next write for a partition that has a leader. docs/contributing/kafka.md has the measurements behind each line. */

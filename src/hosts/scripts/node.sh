@@ -35,6 +35,15 @@ show_activity() {
   done
 }
 
+# Prints the TCP sockets in the network namespace of the first process that holds a given lock.
+show_sockets() {
+  local process
+  for process in $(list_lock_holders "$@"); do
+    cat "$process/net/tcp" "$process/net/tcp6"
+    return
+  done
+}
+
 # Prints /proc/PID for the holder of each given lock.
 list_lock_holders() {
   local lock pid descriptor

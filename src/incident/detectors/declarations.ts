@@ -12,7 +12,7 @@ export const DISK_STATES = ['intact', 'emptied', 'readable', 'gone'] as const
 export type DiskState = (typeof DISK_STATES)[number]
 
 /** The operator's answers. `refilled` is no state of its own: see `afterRunOnNewDisks`. */
-export const DISK_ANSWERS = ['intact', 'emptied', 'refilled', 'readable', 'gone'] as const
+export const DISK_ANSWERS = [...DISK_STATES, 'refilled'] as const
 export type DiskAnswer = (typeof DISK_ANSWERS)[number]
 
 /**

@@ -33,7 +33,17 @@ export interface BrokerConfig {
 
 export type BrokerConfigRead =
   /** `voters`: the ids in controller.quorum.voters. Absent: it is not set, as with a dynamic quorum. */
-  | { readonly kind: 'read'; readonly config: BrokerConfig; readonly voters?: readonly number[] }
+  | {
+      readonly kind: 'read'
+      readonly config: BrokerConfig
+      readonly voters?: readonly number[]
+      /** The `host:port` of each ZooKeeper server. Absent in KRaft mode. */
+      readonly zookeeper?: readonly string[]
+      /** Set during a migration from ZooKeeper to KRaft. */
+      readonly isMigrating?: true
+      /** Its default of min.insync.replicas, if it enforces that even on partitions with fewer replicas, as before Kafka 3.7. */
+      readonly strictMinIsr?: number
+    }
   /** One line: what is not known, and what would help. */
   | { readonly kind: 'notRead'; readonly text: string }
 

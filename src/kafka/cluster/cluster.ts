@@ -3,6 +3,7 @@ import type { GroupOffsetsRead, PartitionOffset, TransactionsRead } from './cons
 import type { PartitionMap } from './partition-map.js'
 import type { ClusterRecords } from './records.js'
 import type { LogStart, PartitionEvidence } from './replica-log.js'
+import type { UnloadedPartition } from './service.js'
 import type { ClusterSnapshot, PartitionState, TopicConfig, TopicPartition } from './snapshot.js'
 import type { CopyingReplica, ReplicationThrottle } from './throttles.js'
 
@@ -35,6 +36,11 @@ export interface Cluster {
   lastRecordTimes(broker: number, partitions: readonly TopicPartition[]): Promise<LastRecordTime[]>
   /** What consumer groups have committed for these partitions. Never fails as a whole. @param durationMs for all of it. ms */
   groupOffsets(partitions: readonly TopicPartition[], durationMs: number): Promise<GroupOffsetsRead>
+  /** Asks these brokers whether they coordinate what they lead. `partitions` has the whole internal topics. Never fails. */
+  unloadedCoordinators(
+    partitions: readonly PartitionState[],
+    brokers: readonly number[],
+  ): Promise<{ readonly unloaded: readonly UnloadedPartition[]; readonly notChecked: readonly string[] }>
   /** OffsetCommit for a group without members. @throws RequestFailedError */
   commitOffsets(group: string, offsets: readonly PartitionOffset[], timeoutMs: number): Promise<PartitionAnswer[]>
   /** Whether these replicas know a transactional producer, by topic. A topic is absent if none of its replicas has answered. */
@@ -80,7 +86,7 @@ export interface Cluster {
   /** Cancels pending reassignments: Kafka drops the replicas that they were adding. At most 1,000 partitions. */
   cancelMoves(partitions: readonly TopicPartition[], timeoutMs: number): Promise<PartitionAnswer[]>
   /** ElectLeaders for exactly these partitions. At most 1,000. */
-  elect(election: Election, timeoutMs: number): Promise<PartitionAnswer[]>
+  elect(election: Election | PreferredElection, timeoutMs: number): Promise<PartitionAnswer[]>
   /** Who would take these two requests now, and in which versions. Sends neither. */
   writingTarget(): Promise<WritingTarget>
   close(): Promise<void>
@@ -167,6 +173,12 @@ export type TopicAnswer = Omit<PartitionAnswer, 'partition'>
 export type Election =
   | { readonly kind: 'unclean'; readonly partitions: readonly TopicPartition[] }
   | { readonly kind: 'designated'; readonly partitions: readonly (TopicPartition & { readonly leader: number })[] }
+
+/** Makes the first replica of each assignment the leader, if it is in sync. */
+export interface PreferredElection {
+  readonly kind: 'preferred'
+  readonly partitions: readonly TopicPartition[]
+}
 
 /** Which broker a writing request goes to. */
 export interface WritingTarget {

@@ -1,3 +1,4 @@
+import { askCoordinators } from './ask-coordinators.js'
 import { readCapabilities } from './capabilities.js'
 import type { Cluster } from './cluster.js'
 import { commitOffsets } from './commit-offsets.js'
@@ -81,6 +82,7 @@ export function clusterOf(session: ClusterSession, records: ClusterRecords): Clu
     groupOffsets: (partitions, durationMs) => readGroupOffsets(session, partitions, durationMs),
     transactionalTopics: async (replicas, durationMs) =>
       (await readProducersInLogs(session, replicas, durationMs)).transactionalTopics,
+    unloadedCoordinators: (partitions, brokers) => askCoordinators(session, partitions, brokers),
     commitOffsets: (group, offsets, timeoutMs) => commitOffsets(session, group, offsets, timeoutMs),
     transactions: (replicas, durationMs) => readTransactions(session, replicas, durationMs),
     reassignments: async (partitions) => new Set((await pendingMoves(session, partitions)).keys()),

@@ -5,7 +5,7 @@ import { ErrorCode, errorName } from '../protocol/error-codes.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerLink } from './broker-link.js'
 import { NoBrokerReachableError } from './connections.js'
-import type { CoordinatorsRead } from './consumers.js'
+import { type CoordinatorsRead, coordinatingPartition } from './consumers.js'
 import { OffsetTooLargeError } from './offset.js'
 import { readMetadata } from './read-metadata.js'
 import type { ClusterSession } from './session.js'
@@ -23,6 +23,17 @@ export interface CoordinatorReading {
 export interface LedPartitions {
   readonly indexes: readonly number[]
   readonly total: number
+}
+
+/** An unused group id or transactional id for each of these partitions. */
+export function probeIdsOf({ indexes, total }: LedPartitions): string[] {
+  const left = new Set(indexes.filter((index) => index >= 0 && index < total))
+  const probes: string[] = []
+  for (let number = 0; left.size > 0; number += 1) {
+    const id = `kafka-recovery-probe-${number.toString(36)}`
+    if (left.delete(coordinatingPartition(id, total))) probes.push(id)
+  }
+  return probes
 }
 
 /** No answer, or one with numbers that no broker should send. */

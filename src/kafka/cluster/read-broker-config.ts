@@ -4,7 +4,19 @@ import { TransportError } from '../protocol/transport/transport-error.js'
 import type { BrokerConfigRead } from './answers.js'
 import type { ClusterSession } from './session.js'
 
-const KEYS = ['log.dirs', 'log.dir', 'metadata.log.dir', 'process.roles', 'controller.quorum.voters'] as const
+const KEYS = [
+  'log.dirs',
+  'log.dir',
+  'metadata.log.dir',
+  'process.roles',
+  'controller.quorum.voters',
+  'zookeeper.connect',
+  'zookeeper.metadata.migration.enable',
+  'min.insync.replicas',
+] as const
+
+/** No request names a broker's release, and Kafka 3.7 brought version 16 of Fetch. */
+const FETCH = { apiKey: 1, versionOfKafka37: 16 }
 
 /**
  * DescribeConfigs of BROKER N, which only broker N answers (measured on 4.4.0: another one answers 42). Needs DESCRIBE_CONFIGS on the
@@ -38,10 +50,18 @@ export async function readBrokerConfig(session: ClusterSession, broker: number):
     const [named] = listOf('metadata.log.dir')
     const metadataLogDir = processRoles.length === 0 ? null : (named ?? logDirs[0] ?? null)
     const voters = listOf('controller.quorum.voters').flatMap((voter) => /^\d+(?=@)/.exec(voter)?.map(Number) ?? [])
+    const zookeeper =
+      processRoles.length > 0 ? [] : listOf('zookeeper.connect').map((server) => server.replace(/\/.*/, ''))
+    const [minIsr] = listOf('min.insync.replicas')
+    const { apis } = (await link.connection(session.requestTimeoutMs)).versions
+    const isStrict = (apis.get(FETCH.apiKey)?.max ?? 0) < FETCH.versionOfKafka37
     return {
       kind: 'read',
       config: { logDirs, metadataLogDir, processRoles },
       ...(voters.length === 0 ? {} : { voters }),
+      ...(zookeeper.length > 0 && { zookeeper }),
+      ...(listOf('zookeeper.metadata.migration.enable').includes('true') && { isMigrating: true }),
+      ...(isStrict && minIsr !== undefined && { strictMinIsr: Number(minIsr) }),
     }
   } catch (error) {
     if (!(error instanceof TransportError)) throw error

@@ -8,12 +8,12 @@ import { MANY_GROUPS_FROM, OffsetFetch } from '../protocol/rpc/offset-fetch.js'
 import type { RequestInput, ResponseOf } from '../protocol/schema/rpc.js'
 import type { BrokerLink } from './broker-link.js'
 import type { CommittedOffset, GroupOffsetsRead, ShareOffset } from './consumers.js'
-import { coordinatingPartition } from './consumers.js'
 import {
   type CoordinatorReading,
   groupsText,
   type LedPartitions,
   onceLoaded,
+  probeIdsOf,
   readCoordinators,
   refusedGroupsText,
 } from './coordinators.js'
@@ -110,16 +110,8 @@ export async function readGroupOffsets(
  * their groups without an error. OffsetFetch does report one, so it asks for an unused group id of each partition.
  * @throws TransportError
  */
-async function hasLoadedGroups(
-  { link, timeLeft }: CoordinatorReading,
-  { indexes, total }: LedPartitions,
-): Promise<boolean> {
-  const left = new Set(indexes.filter((index) => index >= 0 && index < total))
-  const probes: string[] = []
-  for (let number = 0; left.size > 0; number += 1) {
-    const id = `kafka-recovery-probe-${number.toString(36)}`
-    if (left.delete(coordinatingPartition(id, total))) probes.push(id)
-  }
+async function hasLoadedGroups({ link, timeLeft }: CoordinatorReading, led: LedPartitions): Promise<boolean> {
+  const probes = probeIdsOf(led)
   const { errorCode } = await onceLoaded(timeLeft, async () => {
     const isLoading = (await askOffsets(link, probes, [], timeLeft)).some((answer) => isRetriable(answer.errorCode))
     return { body: { errorCode: isLoading ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : ErrorCode.NONE } }
@@ -130,7 +122,7 @@ async function hasLoadedGroups(
 type WantedTopics = NonNullable<RequestInput<typeof OffsetFetch>['groups']>[number]['topics']
 
 /** In one request, or one for each group where brokers are older than Kafka 3.0. @throws TransportError */
-async function askOffsets(
+export async function askOffsets(
   link: BrokerLink,
   groups: readonly string[],
   topics: WantedTopics,

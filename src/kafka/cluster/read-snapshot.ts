@@ -1,16 +1,15 @@
 import pLimit from 'p-limit'
-import { systemClock } from '../../lib/clock.js'
-import { addTo } from '../../lib/groups.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
 import { ErrorCode, errorName, isNotAllowed } from '../protocol/error-codes.js'
-import { EARLIEST_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
 import { TransportError } from '../protocol/transport/transport-error.js'
+import { askLeaders } from './ask-leaders.js'
 import type { BrokerLink } from './broker-link.js'
 import type { SnapshotOptions } from './cluster.js'
 import { chooseSourceInZookeeperMode, compareViews } from './compare-views.js'
-import { listOffsets } from './list-offsets.js'
+import { possiblyFenced } from './migration.js'
 import { PartitionMap } from './partition-map.js'
+import { readBrokerConfig } from './read-broker-config.js'
 import { listedBrokers, PROBE_TIMEOUT_MS, readBrokers, unreachableBy } from './read-brokers.js'
 import { readLogDirs, type WantedPlacements } from './read-log-dirs.js'
 import type { MetadataRead } from './read-metadata.js'
@@ -34,8 +33,6 @@ import {
   type StrayLogsByBroker,
   servedReplicas,
   type TopicConfig,
-  type TopicPartition,
-  type UnservedPartition,
 } from './snapshot.js'
 
 /** Brokers that are asked for all their directories at once: each answer takes memory for every replica it names. */
@@ -82,6 +79,8 @@ async function readFromSource(
       ? configSource().then((link) => readConfigs(link, metadata, session.requestTimeoutMs, problems))
       : new Map<string, TopicConfig>(),
   ])
+  if (known.kind === 'notOffered' && (await noteFencedInMigration(session, brokers, states)))
+    return readFromSource(session, options, mayRepeat)
   if (elr !== null) problems.push(...elr.problems)
   const answered = new Map(brokers.map((broker) => [broker.id, broker]))
   const onDisk = { names: new Set<string>(), brokers: new Set<number>() }
@@ -91,7 +90,9 @@ async function readFromSource(
     return state !== undefined && (options.offlinePlacements === true || !state.replicas.includes(broker))
   }
   const placements = options.placements === true || (offline.size > 0 && isWanted)
+  const listedAt = performance.now()
   const logDirs = options.logDirs ? await readAllLogDirs(session, answered, placements, problems, onDisk) : null
+  const listingMs = performance.now() - listedAt
   // A KRaft broker sets unassigned logs aside as it starts, so only one in ZooKeeper mode can still have them loaded.
   const mayHaveStrays = logDirs !== null && offline.size > 0 && known.kind === 'notOffered'
   const strayLogs = mayHaveStrays ? strayLogsOf([...answered.values()], logDirs, states, offline) : null
@@ -103,9 +104,9 @@ async function readFromSource(
     problems.push(...found)
   }
   const reported = { names: onDisk.names, complete: onDisk.brokers.size === answered.size }
-  const [hidden, refused] = await Promise.all([
+  const [hidden, leaders] = await Promise.all([
     hiddenTopicsProblem(view.link, metadata, reported, session.requestTimeoutMs),
-    logDirs === null ? [] : readRefusals(session, view.link, states, logDirs, problems),
+    logDirs === null ? {} : askLeaders(session, view.link, { partitions: states, logDirs, listingMs }, problems),
   ])
   if (hidden !== null) problems.push(hidden)
   for (const broker of answered.values()) {
@@ -134,12 +135,26 @@ async function readFromSource(
     logDirs: placements === true || logDirs === null ? logDirs : logDirs.map((dir) => ({ ...dir, replicas: null })),
     ...(options.offlinePlacements === true && logDirs !== null && { offlinePlacements: logDirs }),
     ...(strayLogs !== null && strayLogs.size > 0 && { strayLogs }),
-    ...(refused.length === 0 ? {} : { refused }),
+    ...leaders,
     topicConfigs: configs,
     quorum: options.quorum && known.kind === 'read' ? known.quorum : null,
     controllerHeardAt: session.controllerHeardAt,
     problems,
   }
+}
+
+/** Returns whether a listed broker has turned out to be fenced, so that the cluster has to be read again. */
+async function noteFencedInMigration(
+  session: ClusterSession,
+  brokers: readonly Broker[],
+  states: readonly PartitionState[],
+): Promise<boolean> {
+  const fenced = possiblyFenced(brokers, states).filter((id) => !session.fencedButListed.has(id))
+  const witness = fenced.length === 0 ? undefined : brokers.find(({ state }) => state === 'up')
+  const config = witness && (await readBrokerConfig(session, witness.id))
+  if (config?.kind !== 'read' || !config.isMigrating) return false
+  for (const id of fenced) session.fencedButListed.add(id)
+  return true
 }
 
 function offlineAmong(states: readonly PartitionState[]): PartitionMap<PartitionState> {
@@ -366,75 +381,4 @@ async function refusedTopics(link: BrokerLink, names: readonly string[], timeout
     if (error instanceof TransportError) return []
     throw error
   }
-}
-
-/** A leader answers from memory. One that takes longer must not hold up the snapshot. ms */
-const ANSWER_MS = 3_000
-/** A healthy broker gives these while a partition is created, moved or deleted; one without the log, for ever. */
-const IN_TRANSIT = ['UNKNOWN_TOPIC_OR_PARTITION', 'NOT_LEADER_OR_FOLLOWER']
-/** Such refusals count once none has ended for `quiet` rounds. A leader gets on if some end in `progress` rounds. */
-const ROUNDS = { ms: 500, quiet: 6, progress: 3 }
-
-/**
- * The partitions whose leaders answer with an error, which the metadata does not show. Only brokers that have reported
- * their directories are asked.
- */
-async function readRefusals(
-  session: ClusterSession,
-  view: BrokerLink,
-  partitions: readonly PartitionState[],
-  logDirs: readonly LogDir[],
-  problems: ReadProblem[],
-): Promise<UnservedPartition[]> {
-  const led = new Map<number, PartitionState[]>()
-  for (const state of partitions) if (typeof state.leader === 'number') addTo(led, state.leader, state)
-  const found = [...led].map(async ([leader, all]) => {
-    const link = session.connections.link(leader)
-    const dirs = logDirs.filter(({ broker }) => broker === leader)
-    if (link === null || dirs.length === 0) return []
-    const refusedOf = async (asked: readonly TopicPartition[]): Promise<UnservedPartition[]> => {
-      const refused: UnservedPartition[] = []
-      const timeoutMs = (): number => Math.min(ANSWER_MS, session.requestTimeoutMs)
-      await listOffsets(link, asked, EARLIEST_TIMESTAMP, timeoutMs, ({ partition, errorCode }) => {
-        if (errorCode === 0 || isNotAllowed(errorCode)) return
-        refused.push({ ...partition, leader, reason: errorName(errorCode) })
-      })
-      return refused
-    }
-    try {
-      return await lasting(await refusedOf(all), async (asked) => refusedOf(await stillLed(session, view, asked)))
-    } catch (error) {
-      if (!(error instanceof TransportError)) throw error
-      const text = `whether broker ${leader} serves the partitions that it leads is unknown: ${error.message}`
-      problems.push({ code: 'unreadable', broker: null, text })
-      return []
-    }
-  })
-  return (await Promise.all(found)).flat()
-}
-
-/** Leaves out the refusals of partitions in transit. It takes no time if there are none. */
-async function lasting(
-  first: UnservedPartition[],
-  again: (asked: readonly UnservedPartition[]) => Promise<UnservedPartition[]>,
-): Promise<UnservedPartition[]> {
-  const isFirm = ({ reason }: UnservedPartition): boolean => !IN_TRANSIT.includes(reason)
-  let refused = first
-  for (let quiet = 0, progress = 0; quiet < ROUNDS.quiet; ) {
-    if (refused.every(isFirm) || progress === ROUNDS.progress) return refused.filter(isFirm)
-    await systemClock.sleep(ROUNDS.ms)
-    const left = await again(refused)
-    quiet = left.length < refused.length ? 0 : quiet + 1
-    if (quiet === 0) progress++
-    refused = left
-  }
-  return refused
-}
-
-/** Those that the metadata still gives to the same leader. */
-async function stillLed(session: ClusterSession, view: BrokerLink, refused: readonly UnservedPartition[]) {
-  const { topics } = await readMetadata(view, [...new Set(refused.map(({ topic }) => topic))], session.requestTimeoutMs)
-  const now = new PartitionMap<PartitionState>()
-  for (const state of topics.flatMap(({ partitions }) => partitions)) now.set(state, state)
-  return refused.filter((refusal) => now.get(refusal)?.leader === refusal.leader)
 }

@@ -7,6 +7,7 @@ import { ClusterQuorum, QUORUM_SOON_MS } from './cluster-quorum.js'
 import { BrokerConnections } from './connections.js'
 import { ForgottenEpochs } from './forgotten-epochs.js'
 import { type Identity, identify } from './identity.js'
+import { isInSync, withoutFenced } from './migration.js'
 import { type MetadataRead, readMetadata } from './read-metadata.js'
 import type { QuorumRead } from './read-quorum.js'
 import { ReplicaLogInfo } from './replica-log-info.js'
@@ -55,6 +56,10 @@ interface SessionState {
   heard: boolean
   readonly quorum: ClusterQuorum
   readonly views: ComparedViews
+  /** The leaders that still owe the answer to an earlier request. */
+  readonly openRequests: Set<number>
+  /** See migration.ts. */
+  readonly fencedButListed: Set<number>
   /** Broker that a bootstrap connection leads to, where its address is an advertised one. */
   bootstrap: { readonly link: BrokerLink; readonly broker: number } | null
 }
@@ -80,6 +85,8 @@ export class ClusterSession {
       allAsked: null,
       heard: false,
       views: { source: null, stale: new Set() },
+      openRequests: new Set(),
+      fencedButListed: new Set(),
       bootstrap: null,
     }
   }
@@ -99,6 +106,14 @@ export class ClusterSession {
 
   get connections(): BrokerConnections {
     return this.#state.connections
+  }
+
+  get openRequests(): Set<number> {
+    return this.#state.openRequests
+  }
+
+  get fencedButListed(): Set<number> {
+    return this.#state.fencedButListed
   }
 
   get views(): ComparedViews {
@@ -168,6 +183,8 @@ export class ClusterSession {
   }
 
   setBrokerState(id: number, state: BrokerState): void {
+    // A host that has lost power never closes the connection of an open request.
+    if (state === 'down') this.openRequests.delete(id)
     this.#state.brokers.set(id, state)
   }
 
@@ -206,7 +223,15 @@ export class ClusterSession {
   }
 
   async #metadataFrom(link: BrokerLink, topics: readonly string[] | null): Promise<MetadataRead> {
-    const read = await readMetadata(link, topics, this.requestTimeoutMs)
+    const listed = await readMetadata(link, topics, this.requestTimeoutMs)
+    for (const id of this.fencedButListed) {
+      const answers = await this.connections
+        .link(id)
+        ?.connection(SERVERS_HEARD_WITHIN_MS)
+        .catch(() => null)
+      if (answers || listed.topics.some(({ partitions }) => isInSync(id, partitions))) this.fencedButListed.delete(id)
+    }
+    const read = withoutFenced(listed, this.fencedButListed)
     this.#learn(read, link)
     return read
   }
@@ -267,7 +292,9 @@ export class ClusterSession {
    * @throws NoBrokerReachableError
    */
   async freshView(not: BrokerLink | null = null): Promise<{ link: BrokerLink; stale: string | null }> {
-    const preferred = (await this.#chosenSource()) ?? (await this.connections.bootstrap(this.requestTimeoutMs))
+    const preferred = await this.#unlessStalled(
+      (await this.#chosenSource()) ?? (await this.connections.bootstrap(this.requestTimeoutMs)),
+    )
     const quorum = await this.quorum()
     if (quorum.kind === 'notOffered') return { link: preferred, stale: null }
     if (quorum.kind === 'notAllowed') {
@@ -291,6 +318,16 @@ export class ClusterSession {
     }
     if (preferredBroker === null && quorum.behind.size === 0) return { link: preferred, stale: null }
     return { link: preferred, stale: 'view may be stale: no broker that has caught up with the controller was reached' }
+  }
+
+  /** A broker that owes an answer may soon have no thread left for any request. */
+  async #unlessStalled(link: BrokerLink): Promise<BrokerLink> {
+    if (this.openRequests.size === 0 || !this.openRequests.has(this.brokerAt(link) ?? -1)) return link
+    for (const [id, state] of this.#state.brokers) {
+      const other = state === 'up' && !this.openRequests.has(id) ? this.connections.link(id) : null
+      if (other !== null && (await other.connection(this.requestTimeoutMs).catch(() => null))) return other
+    }
+    return link
   }
 
   async #chosenSource(): Promise<BrokerLink | null> {

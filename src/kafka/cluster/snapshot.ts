@@ -1,7 +1,7 @@
 import { groupBy } from '../../lib/groups.js'
 import { count } from '../../lib/text/wording.js'
 import type { ControllerFacts, UncleanElection } from './controllers/facts.js'
-import type { NodeOnHost } from './nodes.js'
+import { awaitsFencing, type NodeOnHost } from './nodes.js'
 
 /**
  * What a cluster looks like at one moment, as this program read it. Immutable. Offsets and sizes are numbers here: a reader
@@ -212,6 +212,8 @@ export interface ClusterSnapshot {
   readonly strayLogs?: StrayLogsByBroker
   /** Partitions that their leaders refused. They are asked with the log directories. Absent: none did. */
   readonly refused?: readonly UnservedPartition[]
+  /** The brokers that have reported their directories, and then left the request about their logs unanswered. Absent: none. */
+  readonly stalledLeaders?: readonly number[]
   /** Only topics whose configuration was asked for. */
   readonly topicConfigs: ReadonlyMap<string, TopicConfig>
   /** Null: not asked or not allowed. */
@@ -224,6 +226,8 @@ export interface ClusterSnapshot {
   readonly uncleanElections?: readonly UncleanElection[]
   /** What the hosts show of the brokers and voters. They are read only while no broker answers, or there is no quorum. */
   readonly nodes?: readonly NodeOnHost[]
+  /** Set in ZooKeeper mode where that changes the steps: ZooKeeper is down, or only the brokers' disks could be read. */
+  readonly usesZookeeper?: true
   readonly problems: readonly ReadProblem[]
 }
 
@@ -235,6 +239,19 @@ export function hasReplicas({ partitions }: Pick<ClusterSnapshot, 'partitions'>,
 /** Whether the hosts show that no broker runs. Until a quorum fences them, the metadata on the disks names dead leaders. */
 export function isBlackout({ nodes, brokers }: Pick<ClusterSnapshot, 'nodes' | 'brokers'>): boolean {
   return nodes !== undefined && brokers.every(({ state }) => state === 'down')
+}
+
+/** Whether no broker answers in ZooKeeper mode. The disks then show the brokers, and no partition is known. */
+export function isZookeeperBlackout({
+  nodes,
+  usesZookeeper,
+}: Pick<ClusterSnapshot, 'nodes' | 'usesZookeeper'>): boolean {
+  return usesZookeeper === true && nodes !== undefined
+}
+
+/** Whether the roles of the replicas are unknown or about to change, so that a look at a host can only find faults. */
+export function areRolesOpen(snapshot: Pick<ClusterSnapshot, 'nodes' | 'usesZookeeper'>): boolean {
+  return awaitsFencing(snapshot.nodes) || isZookeeperBlackout(snapshot)
 }
 
 /** The sentences that say that no broker answered, and that the snapshot is the controllers' metadata, asked for or read on their disks. Null: one did. */

@@ -12,6 +12,7 @@ import {
   PARTITIONS_PER_WRITE,
   type PartitionAnswer,
   type PendingMove,
+  type PreferredElection,
   RequestFailedError,
   type WritingTarget,
 } from './cluster.js'
@@ -20,6 +21,7 @@ import type { ClusterSession } from './session.js'
 import { groupByTopic, partitionName, partitionsByTopic, type TopicPartition } from './snapshot.js'
 
 /** ElectionType of ElectLeaders. 2 is the KIP-1275 draft's; stock 4.4.0 answers it with 42. */
+const PREFERRED = 0
 const UNCLEAN = 1
 const DESIGNATED = 2
 /** How a broker refuses a request that it reads as another one. */
@@ -64,11 +66,11 @@ export async function reorder(
 /** @throws RequestFailedError */
 export async function elect(
   session: ClusterSession,
-  election: Election,
+  election: Election | PreferredElection,
   timeoutMs: number,
 ): Promise<PartitionAnswer[]> {
   refuseTooMany(election.partitions.length)
-  if (election.kind === 'unclean') return sendElection(session, election, timeoutMs)
+  if (election.kind !== 'designated') return sendElection(session, election, timeoutMs)
   try {
     const answers = await sendElection(session, election, timeoutMs)
     return answers.map((answer) =>
@@ -85,12 +87,16 @@ export async function elect(
 
 async function sendElection(
   session: ClusterSession,
-  election: Election,
+  election: Election | PreferredElection,
   timeoutMs: number,
 ): Promise<PartitionAnswer[]> {
   const { version, body } = await write(session, ElectLeaders, timeoutMs, (version) => {
-    if (election.kind === 'unclean') {
-      return { electionType: UNCLEAN, topicPartitions: partitionsByTopic(election.partitions), timeoutMs }
+    if (election.kind !== 'designated') {
+      return {
+        electionType: election.kind === 'unclean' ? UNCLEAN : PREFERRED,
+        topicPartitions: partitionsByTopic(election.partitions),
+        timeoutMs,
+      }
     }
     if (version < 3) {
       throw new RequestFailedError(

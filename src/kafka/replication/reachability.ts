@@ -19,10 +19,13 @@ export interface Reachability {
   readonly viewIsOld: string | null
 }
 
-type Seen = Pick<ClusterSnapshot, 'brokers' | 'partitions' | 'problems' | 'readAt' | 'controllerHeardAt' | 'refused'>
+type Seen = Pick<
+  ClusterSnapshot,
+  'brokers' | 'partitions' | 'problems' | 'readAt' | 'controllerHeardAt' | 'refused' | 'stalledLeaders'
+>
 
 export function reachabilityOf(snapshot: Seen): Reachability {
-  const silent = new Set(unreachableListed(snapshot.brokers))
+  const silent = new Set(unreachableListed(snapshot.brokers).concat(snapshot.stalledLeaders ?? []))
   return {
     unserved: unservedIn(snapshot),
     ledByUnreachable: snapshot.partitions.flatMap(({ topic, partition, leader }) =>

@@ -1,6 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { record } from '../../incident/incident-stores.js'
+import { nodeStateOf } from '../../incident/node-state.js'
 import { configuredStallMs } from '../../kafka/config/hold-time.js'
 import { isStepOnHost } from './ceremony.js'
 import { pendingStopOrStartCommand } from './host-command.js'
@@ -33,11 +34,10 @@ export class AwaitedHostSteps {
    * broker by hand and that broker has not been started, this warns the operator not to start it yet.
    */
   stopAwaiting(step: Step, assessment: Assessment): void {
-    if (!this.#stepIds.delete(step.id) || step.kind !== 'start') return
-    const { brokers, nodes = [] } = assessment.reading.snapshot
-    const isDown = brokers.some(({ id, state }) => id === step.broker && state === 'down')
-    const isStarting = nodes.some(({ id, process }) => id === step.broker && process === 'starting')
-    if (!isDown || isStarting || pendingStopOrStartCommand(step, assessment) !== null) return
+    if (!this.#stepIds.delete(step.id) || step.action.kind !== 'start') return
+    const { phase } = nodeStateOf(assessment, step.action.broker)
+    const awaitsStart = phase === 'stopped' || phase === 'unknown' || phase === 'controller'
+    if (!awaitsStart || pendingStopOrStartCommand(step, assessment) !== null) return
     this.operator.progress({ type: 'alert', text: `The cluster has changed: do not start broker ${step.broker} yet.` })
   }
 

@@ -1,4 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import type { Step } from '../../assessment/steps/step.js'
 import { nullIfUnreadable } from '../../hosts/files.js'
 import { commandExitText, commandSucceeded } from '../../hosts/run-command.js'
 import type { Argv, ChangeContext } from '../../hosts/supervisor.js'
@@ -6,6 +7,7 @@ import { configuredStallMs } from '../../kafka/config/hold-time.js'
 import { InputFileError } from '../../lib/input-file-error.js'
 import { awaitShutdown } from '../wait/shutdown.js'
 import { awaitChange } from './await-change.js'
+import { stopOrKill } from './kill-hung.js'
 import type { HostCommand, Operator, PlannedChange } from './operator.js'
 import { brokerDiskAccess, type DrivePorts } from './performing.js'
 import { type HostProbe, runWatchedCommand, shutdownProbe } from './watched-command.js'
@@ -15,6 +17,7 @@ const ROLES_POLL_MS = 300
 /** The confirmed changes of one step. */
 export interface ChangeJob {
   readonly assessment: Assessment
+  readonly step?: Step
   readonly command: HostCommand
   readonly timeLimitMs: number | undefined
   /** Called once the nodes are stopped, so that the end of the old process does not count as a failed start. */
@@ -46,7 +49,7 @@ export class NodeChanger {
       for (const stop of stops) await this.#perform('stop', stop)
       if (roles !== undefined && stops.length > 0) await this.#awaitExit(own.broker)
       await this.job.beforeStart()
-      await this.#perform(name, own)
+      await this.#performOwn(name, own)
       if (roles === 'controller') await this.#verifyControllerOnly(own.broker)
       return { isDone: true, text: this.#text, isPending: false }
     } catch (error) {
@@ -54,6 +57,14 @@ export class NodeChanger {
       const text = error instanceof InputFileError ? error.message : `You have stopped the wait for node ${own.broker}.`
       return { isDone: false, text, isPending: this.#leftRunning === own }
     }
+  }
+
+  async #performOwn(name: HostCommand['name'], own: PlannedChange): Promise<void> {
+    const { step, assessment } = this.job
+    const perform = () => this.#perform(name, own)
+    if (!step?.accept.includes('killHung') || assessment.reading.hostsVia === undefined) return perform()
+    if (await stopOrKill(this.#disks(), own.broker, this.ports, this.operator.stop, perform))
+      this.#text += ' The hung process had to be killed.'
   }
 
   #disks() {

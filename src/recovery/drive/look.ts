@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { toStartFault } from '../../disks/inspection/diagnose.js'
-import { inspectedLogDirsOf } from '../../disks/inspection/inspection.js'
+import { inspectedLogDirsOf, inspectedLogsOf } from '../../disks/inspection/inspection.js'
 import { InUseError } from '../../disks/log-dir/mounted-log-dir.js'
 import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable } from '../../hosts/files.js'
@@ -9,9 +9,10 @@ import type { Declaration } from '../../incident/detectors/declarations.js'
 import type { IncidentEvent } from '../../incident/event.js'
 import { lookAt } from '../../incident/host-reads.js'
 import { ledLastBy } from '../../incident/observe-brokers.js'
+import type { HostRead } from '../../incident/record.js'
 import { wasHeldLast } from '../../incident/restart-holds.js'
 import { faultCausesText, faultText, needsRemedyBeforeStart, type StartFault } from '../../incident/start-faults.js'
-import { awaitsFencing } from '../../kafka/cluster/nodes.js'
+import { areRolesOpen, byTopicPartition, isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../lib/deadline.js'
 import { hostPath, parseHostPath } from '../../lib/files/host-path.js'
 import { InputFileError } from '../../lib/input-file-error.js'
@@ -91,7 +92,7 @@ export async function inspectAndDeclareHostDisks(
   const via = performer.hosts?.key ?? null
   // Until the controller has fenced the stopped brokers, their roles can change and a supervisor may restart this one. So only
   // the faults are recorded for now.
-  const isProvisional = awaitsFencing(assessment.reading.snapshot.nodes)
+  const isProvisional = areRolesOpen(assessment.reading.snapshot)
   const at = performer.clock.now()
   const looked = { type: 'hostRead', broker, logDir, faults, via, at, ...(isProvisional && { isProvisional }) } as const
   if (examined instanceof Error) {
@@ -122,7 +123,7 @@ export async function inspectAndDeclareHostDisks(
       isDone: true,
       text: `${subject} ${found}`,
       notes: [...failure, ...examined.findings.filter(({ code }) => code === 'noVoters').map(faultText)],
-      events: [looked],
+      events: [isZookeeperBlackout(assessment.reading.snapshot) ? { ...looked, logs: logEndsOf(examined) } : looked],
       faults,
     }
   }
@@ -139,6 +140,20 @@ export async function inspectAndDeclareHostDisks(
     events: [...declared, ...(areLogsUsable ? [examined.joined.event] : []), { ...looked, faults: kept }],
     faults: kept,
   }
+}
+
+function logEndsOf({ inspection }: DiskExamination): NonNullable<HostRead['logs']> {
+  return inspectedLogsOf(inspection)
+    .filter(({ role }) => role === 'current')
+    .map((log) => ({
+      topic: log.topic,
+      partition: log.partition,
+      end: log.loaded?.endOffset ?? log.offsets?.logEndOffset ?? 0,
+      ...((log.offsets === null || log.damage.length > 0 || log.formerEndOffset !== undefined) && {
+        isTorn: true as const,
+      }),
+    }))
+    .sort(byTopicPartition)
 }
 
 async function failureNotes(

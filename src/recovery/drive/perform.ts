@@ -3,7 +3,7 @@ import { offsetRangesToSave } from '../../assessment/steps/save-rules.js'
 import { isPartOfLogCopy, type Step } from '../../assessment/steps/step.js'
 import { partitionsText } from '../../assessment/steps/text.js'
 import { STEP_TRAITS } from '../../assessment/steps/traits.js'
-import { moveReplicas } from '../../election/apply/move-replicas.js'
+import { cancelPendingMoves, moveLeaders, moveReplicas } from '../../election/apply/move-replicas.js'
 import { recreateEmpty } from '../../election/apply/recreate-empty.js'
 import { readUncleanOverrides, setUncleanOverrides } from '../../election/apply/unclean-setting.js'
 import type { IncidentEvent } from '../../incident/event.js'
@@ -127,6 +127,8 @@ async function run(assessment: Assessment, step: Step, local: StepPortsWithOptio
       return restoreUnclean({ ...job, action }, performer)
     case 'recreate':
     case 'reassign':
+    case 'moveLeader':
+    case 'cancelMoves':
       return move({ ...job, action }, performer)
     case 'acknowledgeWiped': {
       const wiped = await acknowledgeWiped(performer.memory, assessment.reading.snapshot.clusterId)
@@ -190,22 +192,33 @@ function settingOutcome(results: Awaited<ReturnType<typeof setUncleanOverrides>>
   }
 }
 
+const MOVES = {
+  recreate: { send: recreateEmpty, textOf: (moved: string) => `Brought ${moved} back empty.` },
+  reassign: { send: moveReplicas, textOf: (moved: string) => `Reassigned ${moved}.` },
+  cancelMoves: { send: cancelPendingMoves, textOf: (moved: string) => `Cancelled the reassignment of ${moved}.` },
+  moveLeader: {
+    send: moveLeaders,
+    textOf: (moved: string) =>
+      `Moved the leadership of ${moved}. The last replica of each assignment is still damaged: remove it with kafka-reassign-partitions.sh, and add it again.`,
+  },
+}
+
 async function move(
-  { assessment, action }: StepJob<'recreate' | 'reassign'>,
+  { assessment, action }: StepJob<keyof typeof MOVES>,
   performer: ConfirmedStepPorts,
 ): Promise<StepOutcome> {
   const { cluster, requestTimeoutMs: timeoutMs, stop } = performer
   const total = action.moves.length
   const onProgress = (done: number): void => performer.onEvent({ type: 'count', done, total, unit: 'partition' })
   const options = { clusterId: assessment.reading.snapshot.clusterId, timeoutMs, stop, onProgress }
-  const results = await (action.kind === 'recreate' ? recreateEmpty : moveReplicas)(cluster, action.moves, options)
+  const results = await MOVES[action.kind].send(cluster, action.moves, options)
   const notes = results.flatMap((result) =>
     result.problem === null ? [] : [`${partitionName(result)}: ${result.problem}`],
   )
   const moved = shareText(total - notes.length, total, 'partition')
   return {
     isDone: notes.length === 0,
-    text: action.kind === 'recreate' ? `Brought ${moved} back empty.` : `Reassigned ${moved}.`,
+    text: MOVES[action.kind].textOf(moved),
     notes,
   }
 }

@@ -2,7 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { stepTitleAndReason } from '../../assessment/steps/text.js'
 import type { Hosts } from '../../hosts/hosts.js'
-import { markOf } from '../../kafka/cluster/supervision.js'
+import { nodeStateOf } from '../../incident/node-state.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { metadataLagOf } from '../wait/metadata-fetches.js'
 import { pendingStopOrStartCommand } from './host-command.js'
@@ -19,9 +19,9 @@ const HOST_ANSWER_MS = 2_000
 export async function isStartUnderWay(step: Step, assessment: Assessment, hosts: Hosts | undefined): Promise<boolean> {
   const { action, state } = step
   if (action.kind !== 'start') return false
-  const supervised = assessment.reading.supervised?.get(action.broker)
+  const { phase, isHeld } = nodeStateOf(assessment, action.broker)
   // Whatever runs on a held node, its start is unfinished until the hold is removed.
-  if (markOf(supervised, 'held') !== null) return false
+  if (isHeld) return false
   const hasRun = pendingStopOrStartCommand(step, assessment) !== null
   // The host of a broker whose start is not due may be down, and would delay every reading.
   if (state !== 'ready' && !hasRun) return false
@@ -32,7 +32,7 @@ export async function isStartUnderWay(step: Step, assessment: Assessment, hosts:
   if (action.isFenced || action.restoreRoles || !hasRun) return false
   if (onHost !== null) return onHost.isRunning === true
   // A host is slowest to answer while its broker starts.
-  return supervised?.phase === 'launched' || metadataLagOf(action.broker, snapshot.quorum) === 0
+  return phase === 'starting' || metadataLagOf(action.broker, snapshot.quorum) === 0
 }
 
 /** The ids of the steps for which `isStartUnderWay` holds. */

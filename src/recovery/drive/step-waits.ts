@@ -1,4 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
+import { stalledStartAdvice } from '../../assessment/steps/starting-brokers.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
@@ -106,7 +107,7 @@ class StepWait {
         const hasOldProcess = action.kind === 'start' && (action.isFenced || action.restoreRoles === true)
         if (hasOldProcess && pendingStopOrStartCommand(step, assessment) === null) return onHost ?? {}
         // A host may also show no process because the broker runs in a container that its shell cannot see.
-        return { ...this.#fetches.measure(broker, snapshot.quorum), ...onHost }
+        return { ...this.#fetches.measure(broker, snapshot.quorum), ...onHost, ifStalled: stalledStartAdvice(broker) }
       }
       case 'stop':
         return { progress: { handedOver: -snapshot.partitions.filter(({ leader }) => leader === broker).length } }

@@ -1,6 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { loadIncident } from '../../incident/incident-stores.js'
-import { isOpen } from '../../incident/lifecycle.js'
+import { canOrderStarts } from '../../incident/lifecycle.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Incident } from '../../incident/record.js'
 import { type ClusterSnapshot, withoutLeader } from '../../kafka/cluster/snapshot.js'
@@ -14,8 +14,7 @@ import { observeAndAssess, type RecordPorts } from './read-assessment.js'
  */
 export async function assessFromRecord(ports: RecordPorts, clusterId: string, now: Date): Promise<Assessment | null> {
   const incident = await loadIncident(ports, clusterId)
-  const isEnough = isOpen(incident.progress) && incident.progress.isBlackout !== true
-  if (!isEnough) return null
+  if (!canOrderStarts(incident.progress)) return null
   const missingFolders = await missingFoldersOf(incident.progress, ports.hasSalvage)
   return observeAndAssess({ ...rememberedView(incident, clusterId, now), missingFolders }, incident, ports)
 }

@@ -4,7 +4,6 @@ import { electionsBy } from '../../assessment/plan/election-method.js'
 import { areChoicesFromEarlierIncident, NO_CHOICES, type OperatorChoices } from '../../assessment/steps/choices.js'
 import { withInspectableBrokers } from '../../assessment/steps/inspect-rules.js'
 import { nodesToHoldOrRunAsController } from '../../assessment/steps/safeguards.js'
-import { readMoveTargets } from '../../election/apply/move-replicas.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
 import { alarmsAndPossiblyEmptiedLeaders, withRememberedAlarms } from '../../incident/detectors/alarms.js'
@@ -20,19 +19,21 @@ import {
   recordApplied,
   recordedLogs,
 } from '../../incident/incident-stores.js'
-import { isOpen } from '../../incident/lifecycle.js'
+import { canOrderStarts, isOpen } from '../../incident/lifecycle.js'
 import { hasNothingToWipe } from '../../incident/log-origin.js'
 import { hasNoQuorum } from '../../incident/observe-nodes.js'
 import type { Reading } from '../../incident/reading.js'
 import { type Incident, NO_PROGRESS, type Progress } from '../../incident/record.js'
 import { observing, update } from '../../incident/update.js'
 import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
-import type { Capabilities, Cluster } from '../../kafka/cluster/cluster.js'
-import { takeSnapshot } from '../../kafka/cluster/cluster.js'
-import { findPartition } from '../../kafka/cluster/partition-map.js'
+import { type Capabilities, type Cluster, type PendingMove, takeSnapshot } from '../../kafka/cluster/cluster.js'
+import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
+import type { Service } from '../../kafka/cluster/service.js'
 import {
   type Broker,
   type ClusterSnapshot,
+  isNoBrokerUp,
+  isZookeeperBlackout,
   type PartitionState,
   partitionName,
   passedOverIn,
@@ -52,7 +53,15 @@ export type ClusterToRead = LogsCluster &
   DirectoryCluster &
   GroupsCluster &
   CheckedCluster &
-  Pick<Cluster, 'pendingMoves'>
+  Pick<Cluster, 'pendingMoves' | 'unloadedCoordinators' | 'replicationThrottles'>
+
+/** Checks that a cluster serves, beyond what its metadata and its leaders show. */
+export interface ServiceChecks {
+  /** Adds the problem `noQuorum` if ZooKeeper is down. */
+  withZookeeper(cluster: ClusterToRead, snapshot: ClusterSnapshot): Promise<ClusterSnapshot>
+  /** Without `mayWait`, a suspect is left to the next reading. */
+  read(cluster: ClusterToRead, snapshot: ClusterSnapshot, mayWait: boolean): Promise<Service>
+}
 
 /** What the nodes' supervisors and hosts show, from reading to reading. */
 export interface Supervision {
@@ -83,6 +92,8 @@ export interface RecordPorts extends IncidentStores {
   readonly strayFolders?: StrayFolderReader
   /** Absent where no node is stopped, started or shown, so that no host is waited for. */
   readonly supervision?: Supervision
+  /** Absent in commands that do not say whether the cluster is well. */
+  readonly service?: ServiceChecks
   /** How long a protective stop must be seen to hold. Absent: the default. ms */
   readonly holdMs?: number
 }
@@ -114,6 +125,13 @@ export async function readAssessment(
     (progress) => ({ progress, trouble: null }),
     (error: unknown) => ({ progress: NO_PROGRESS, trouble: notKept(error) }),
   )
+  // The disks of brokers in ZooKeeper mode name no partitions, so a record that has followed the outage knows more.
+  if (
+    isZookeeperBlackout(first) &&
+    canOrderStarts(stored.progress) &&
+    stored.progress.partitions.some(({ logs }) => logs.length > 0)
+  )
+    throw new NoBrokerReachableError([], 'every broker is down')
   const last = previous?.reading.snapshot.clusterId === clusterId ? previous.incident.remembered : undefined
   const facts: Facts = {
     before: last?.trouble === undefined ? await loadFacts(ports.memory, clusterId) : last,
@@ -124,19 +142,18 @@ export async function readAssessment(
   const { examined, logs, remembered } = await readLogs(cluster, first, facts, {
     ...options,
     expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
-    holdsNothing: (broker, state, leaderLog) =>
-      hasNothingToWipe(findPartition(stored.progress.partitions, state), broker, leaderLog),
+    holdsNothing: (broker, state, leaderLog) => hasNothingToWipe(stored.progress, state, broker, leaderLog),
     alsoRead: (snapshot) => [...ledToRead(snapshot, stored.progress), ...(options.alsoRead?.(snapshot) ?? [])],
   })
-  const { snapshot, offline } = examined
-  const { capabilities, moveTargets } =
-    snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
+  const { offline } = examined
+  const snapshot = (await ports.service?.withZookeeper(cluster, examined.snapshot)) ?? examined.snapshot
+  const { capabilities, moves } = snapshot === first ? early : await readMoves(cluster, snapshot, remembered, options)
   const [left, missingFolders, voters] = await Promise.all([
     ports.leftByElections(snapshot.clusterId),
     missingFoldersOf(stored.progress, ports.hasSalvage),
     configuredVoters(cluster, snapshot),
   ])
-  const { alarms, unsure } = alarmsAndPossiblyEmptiedLeaders(examined, remembered)
+  const { alarms, unsure } = alarmsAndPossiblyEmptiedLeaders({ ...examined, snapshot }, remembered)
   const returned = brokersReturned(first, snapshot, (was) => was === 'down')
   const reading: Reading = {
     snapshot,
@@ -150,17 +167,24 @@ export async function readAssessment(
       elections: capabilities === null || offline.length === 0 ? 'stock' : electionsBy('auto', capabilities),
       strategy: 'rank',
       accepted: new Set(),
-      reassigning: new Set(moveTargets.keys()),
+      reassigning: new Set(moves.keys()),
       internalTopics: snapshot.internalTopics,
       emptyBrokers: new Set(examined.allEmpty.keys()),
     },
     ...(capabilities && { capabilities }),
-    moveTargets,
+    moveTargets: new Map([...moves].map(([name, { target }]) => [name, target])),
+    ...(moves.size > 0 && { addedByMoves: new Map([...moves].map(([name, { adding }]) => [name, adding])) }),
     ...left,
     ...voters,
     missingFolders,
   }
-  const assessed = await observeAndAssess(reading, { remembered, progress: stored.progress }, ports, stored.trouble)
+  const assessed = await observeAndAssess(
+    reading,
+    { remembered, progress: stored.progress },
+    ports,
+    stored.trouble,
+    (advice) => withService(cluster, ports, advice),
+  )
   const advised = await withCheckedReplicas(cluster, ports, await withStopCosts(cluster, assessed), options.durationMs)
   const { groups = new GroupFollower() } = ports
   const assessment = options.skipsGroups ? advised : await groups.follow(cluster, ports, advised)
@@ -168,7 +192,20 @@ export async function readAssessment(
   return directories === undefined ? assessment : withDirectories(cluster, assessment, ports, directories, durationMs)
 }
 
-const NO_MOVES: ReadonlyMap<string, readonly number[]> = new Map()
+/** Checks the service once the steps have no work left, or wait for what a fault would keep from happening. */
+async function withService(cluster: ClusterToRead, ports: RecordPorts, advice: Assessment): Promise<Assessment> {
+  const { steps, incident, choices } = advice
+  const { snapshot } = advice.reading
+  const action = steps[0]?.action
+  const isDue = action === undefined || (action.kind === 'wait' && ['minIsr', 'caughtUp'].includes(action.until))
+  if (ports.service === undefined || !isDue || isNoBrokerUp(snapshot)) return advice
+  const reading = { ...advice.reading, service: await ports.service.read(cluster, snapshot, action === undefined) }
+  return reading.service.faults.length === 0
+    ? { ...advice, reading }
+    : runInSlices(assessing(reading, incident, choices), sharedSlices)
+}
+
+const NO_MOVES: ReadonlyMap<string, PendingMove> = new Map()
 
 /** The pending reassignments of partitions that a step may elect or move, and what the cluster supports for that. */
 async function readMoves(
@@ -176,7 +213,7 @@ async function readMoves(
   snapshot: ClusterSnapshot,
   { declarations }: RememberedFacts,
   options: ReadOptions,
-): Promise<Pick<Reading, 'moveTargets'> & { readonly capabilities: Capabilities | null }> {
+): Promise<{ readonly moves: typeof NO_MOVES; readonly capabilities: Capabilities | null }> {
   const { withoutRecords } = groupBrokersByDeclaration(declarations)
   const mayMove = snapshot.partitions.filter(
     ({ leader, replicas }) => leader === null || replicas.some((id) => withoutRecords.has(id)),
@@ -186,7 +223,7 @@ async function readMoves(
   const isAsked = capabilities !== null && mayMove.length > 0 && reportsReassignments(snapshot, capabilities)
   const failed = (error: unknown): typeof NO_MOVES | Promise<never> =>
     options.needsMoves ? Promise.reject(error) : NO_MOVES
-  return { capabilities, moveTargets: isAsked ? await readMoveTargets(cluster, mayMove).catch(failed) : NO_MOVES }
+  return { capabilities, moves: isAsked ? await cluster.pendingMoves(mayMove).catch(failed) : NO_MOVES }
 }
 
 /** Without a quorum no controller names the voters, while a broker still reports its own configuration. */
@@ -211,12 +248,13 @@ export async function observeAndAssess(
   before: Incident,
   ports: AssessPorts,
   trouble: string | null = null,
+  complete: (advice: Assessment) => Promise<Assessment> | Assessment = (advice) => advice,
 ): Promise<Assessment> {
   const located = (await ports.findHosts?.(given, before.progress)) ?? given
   const read = (await ports.strayFolders?.complete(located, before.remembered.declarations)) ?? located
   const at = read.snapshot.readAt
   const assess = (from: Reading): Promise<Assessment> => assessUnrecorded(from, before, ports)
-  const advice = await (ports.supervision?.assess(read, before.progress, assess) ?? assess(read))
+  const advice = await complete(await (ports.supervision?.assess(read, before.progress, assess) ?? assess(read)))
   const { reading, incident, choices } = advice
   const { supervised } = reading
   const observed = observedEvent({ ...read, ...(supervised && { supervised }) }, ports)

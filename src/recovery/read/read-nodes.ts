@@ -17,6 +17,7 @@ import { UNCLEAN_SETTING } from '../../kafka/cluster/override-requests.js'
 import type { Lead, NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import { ConfigError } from '../../kafka/config/config-error.js'
 import { InputFileError } from '../../lib/input-file-error.js'
+import { zookeeperClusterOf } from './zookeeper-nodes.js'
 
 /** What one host shows of its node. */
 interface Found extends Pick<NodeOnHost, 'id' | 'host' | 'metadataDir'> {
@@ -37,7 +38,7 @@ const FOLLOWED_MS = 600
 /** A log whose last batch is older is not being written, even by a clock that is somewhat off. ms */
 const RECENT_MS = 60_000
 
-/** Finds the nodes of a KRaft cluster on their hosts, and reads their processes and metadata logs. It writes nothing. */
+/** Finds the nodes of a cluster on their hosts, and reads their processes and metadata logs. It writes nothing. */
 export class NodeReader {
   /** By id, host and prefix. */
   readonly #unreachable = new Map<string, { readonly error: Error; readonly at: number }>()
@@ -60,16 +61,25 @@ export class NodeReader {
         else if (!problems.has(id)) problems.set(id, node)
       })
       await Promise.all(round)
-      const all = [...leads, ...[...found.values()].flatMap(leadsOf)]
+      const all = [...leads, ...[...found.values()].flatMap(leadsOf), ...this.#neighboursOf([...found.values()], first)]
       leads = all.filter(({ id, host }) => !found.has(id) && !tried.has(`${id} ${host}`))
     }
     if (found.size === 0)
       return `no node was found on the hosts: ${[...new Set(problems.values())][0] ?? 'none is named'}`
+    if ([...found.values()].every(usesZookeeper)) return zookeeperClusterOf([...found.values()])
     const state = JSON.stringify([...found.values()].map(({ id, process, log }) => [id, process, log.end]).sort())
     const unseen = state === this.#idleState ? undefined : await runsUnseen([...found.values()])
     if (unseen === undefined) this.#idleState = state
     if (unseen === undefined) return clusterOf(await withLateStarts(await caughtUp([...found.values()])), problems)
     return `node ${unseen.id} writes its metadata log, so it runs where the host prefix cannot see it; name the controllers with --bootstrap-controller`
+  }
+
+  /** In ZooKeeper mode no disk names the other brokers, so likely ids are tried on a host that has several addresses. */
+  #neighboursOf(found: readonly Found[], leads: readonly Lead[]): (Lead & { readonly id: number })[] {
+    if (!found.some(usesZookeeper) || !JSON.stringify(this.hosts.settings).includes('{broker}')) return []
+    const countOn = (host: string | null, all: readonly Lead[]): number => all.filter((one) => one.host === host).length
+    const shared = found.filter(({ host }) => countOn(host, leads) > countOn(host, found))
+    return shared.flatMap(({ host }) => [...Array(leads.length + 1).keys()].map((id) => ({ id, host })))
   }
 
   /** Gives each address an id. Settings with {broker} reach no host without one, so likely ids are tried for those. */
@@ -242,7 +252,7 @@ function clusterOf(found: readonly Found[], problems: ReadonlyMap<number, string
     const lost = named.length === 0 ? bestOf(found) : undefined
     if (lost?.metadataDir != null)
       return `node ${lost.id} has its logs, but no meta.properties that names its cluster; ${lostIdentityAdvice(lost.metadataDir, lost.id, lost.log, lost.hasOneDir)}`
-    return 'the disks on the hosts name no KRaft quorum; in ZooKeeper mode, run inspect --broker ID for each broker'
+    return 'the hosts show neither a KRaft quorum nor zookeeper.connect; name the settings with --server-properties'
   }
   const problemOf = (node: Found): string | null => {
     const { clusterId: own = null, directoryId } = node.meta ?? {}
@@ -304,4 +314,8 @@ function withStaticSettings(
 
 function hasBrokerRole({ settings }: Found): boolean {
   return settings.values.get('process.roles')?.trim() !== 'controller'
+}
+
+function usesZookeeper({ config }: Found): boolean {
+  return config?.mode === 'zookeeper'
 }

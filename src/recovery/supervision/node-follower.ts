@@ -6,7 +6,7 @@ import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
 import { markOf } from '../../kafka/cluster/supervision.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import { RestartTracker } from './restart-tracker.js'
-import { sightNode } from './sight-node.js'
+import { sightNode, withHang } from './sight-node.js'
 
 /** What a reading knows about a node before its host is asked. */
 export interface NodeQuery {
@@ -14,6 +14,8 @@ export interface NodeQuery {
   readonly host: string | null
   readonly progress: Progress
   readonly isServing: boolean
+  /** Whether the cluster counts on it. */
+  readonly isListed: boolean
 }
 
 /** A host that does not answer costs a timeout, so it is not tried at each reading. */
@@ -76,12 +78,16 @@ export class NodeFollower {
     this.#asking = null
   }
 
-  async #read({ disks, progress, isServing }: NodeQuery): Promise<SupervisedNode> {
+  async #read({ disks, progress, isServing, isListed }: NodeQuery): Promise<SupervisedNode> {
     const request = stopsAndStartsOf(progress, this.id).findLast(
       ({ step }) => step?.result === (step?.kind === 'stop' ? 'done' : 'begun'),
     )
     const sight = async (): Promise<SupervisedNode> =>
-      this.#tracker.after(await sightNode(disks, this.id, isServing), this.nowMs(), request?.at.getTime() ?? null)
+      this.#tracker.after(
+        await withHang(await sightNode(disks, this.id, isServing), disks, this.id, isListed),
+        this.nowMs(),
+        request?.at.getTime() ?? null,
+      )
     const node = await sight()
     if (!node.restarts?.isCrashLoop || !node.restarts.isLoading || this.node?.restarts?.isLoading) return node
     // Without a second sighting, the hold would come and go with each turn of the loop.

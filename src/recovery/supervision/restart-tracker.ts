@@ -63,7 +63,7 @@ export class RestartTracker {
       phase,
       marks,
       restarts: this.#last,
-      ...(run?.isSuspended && { hang: 'Its process is suspended, as by SIGSTOP or a debugger.' }),
+      ...(sighting.hang !== undefined && { hang: sighting.hang }),
     } as const
     if (obstacle === undefined) return node
     // The step that holds a restarting node quotes its cause, so the obstacle belongs there.

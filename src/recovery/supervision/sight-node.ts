@@ -3,6 +3,7 @@ import type { StartFailure } from '../../disks/inspection/start-failure.js'
 import { type LoggedRun, runsInServerLog } from '../../disks/inspection/start-history.js'
 import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable, unusable } from '../../hosts/files.js'
+import { hangOnHost, SUSPENDED_TEXT } from '../../hosts/hung-process.js'
 import { activityOn, processStatIn } from '../../hosts/process-activity.js'
 import { pathWord } from '../../hosts/shell.js'
 import type { NodeProcess } from '../../kafka/cluster/nodes.js'
@@ -15,7 +16,9 @@ export interface NodeSighting {
   readonly state: SupervisedState | null
   readonly marks: SupervisedState['marks']
   /** The node's present process. Null if none runs. */
-  readonly run: { readonly id: string; readonly uptimeMs: number; readonly isSuspended?: true } | null
+  readonly run: { readonly id: string; readonly uptimeMs: number } | null
+  /** As in `SupervisedNode`. */
+  readonly hang?: string
   /** What the locks of its directories show. This and `logged` are read only if the node may be restarting. */
   readonly process: NodeProcess | null
   readonly logged: readonly LoggedRun[]
@@ -31,6 +34,21 @@ export const LAUNCH_MS = 300_000
 const TICK_MS = 10
 const NOTHING_READ = { process: null, logged: [], logAgeMs: null } as const
 
+/**
+ * Adds the proof of a hang. It is sought only for a broker that the cluster counts on (`isListed`) or an old process,
+ * because a starting broker can open its port before it answers.
+ */
+export async function withHang(
+  sighting: NodeSighting,
+  disks: Disks,
+  node: number,
+  isListed: boolean,
+): Promise<NodeSighting> {
+  const mayHang = sighting.run !== null && (isListed || sighting.run.uptimeMs >= LAUNCH_MS)
+  const hang = mayHang ? await hangOnHost(disks, node).catch(nullIfUnreadable) : null
+  return hang === null ? sighting : { ...sighting, hang }
+}
+
 /** Asks the supervisor about a node, and reads its host as far as that leaves a doubt. @throws InputFileError */
 export async function sightNode(disks: Disks, node: number, isServing: boolean): Promise<NodeSighting> {
   const reported = await disks.stateOf(node)
@@ -39,9 +57,9 @@ export async function sightNode(disks: Disks, node: number, isServing: boolean):
   const state = reported?.restarts == null && reported?.runId == null ? null : reported
   if (isServing) return { state, marks, run: null, ...NOTHING_READ, process: 'serving' }
   if (state === null) {
-    const { run, logAgeMs } = await readWithoutSupervisor(disks, node)
+    const { run, logAgeMs, ...hung } = await readWithoutSupervisor(disks, node)
     const isRecent = (run?.uptimeMs ?? logAgeMs ?? LAUNCH_MS) < LAUNCH_MS
-    return { state, marks, run, ...(isRecent ? await readProgress(disks, node) : NOTHING_READ), logAgeMs }
+    return { state, marks, run, ...(isRecent ? await readProgress(disks, node) : NOTHING_READ), logAgeMs, ...hung }
   }
   const run = state.phase === 'running' ? { id: state.runId ?? '', uptimeMs: state.uptimeMs ?? 0 } : null
   const isRestarted = state.phase !== 'stopped' && state.restarts !== 0 && (run?.uptimeMs ?? 0) < LAUNCH_MS
@@ -69,7 +87,10 @@ async function readProgress(
   }
 }
 
-async function readWithoutSupervisor(disks: Disks, node: number): Promise<Pick<NodeSighting, 'run' | 'logAgeMs'>> {
+async function readWithoutSupervisor(
+  disks: Disks,
+  node: number,
+): Promise<Pick<NodeSighting, 'run' | 'logAgeMs' | 'hang'>> {
   const [{ file }, { logDirs, serverLog }] = [await disks.settingsOf(node), await disks.layoutOf(node)]
   const script = `show_jvms ${pathWord(file ?? '/')}`
   const output = String((await disks.shellOf(node).run(script, { uses: 'hosts/scripts/jvm.sh' })).output)
@@ -80,8 +101,8 @@ async function readWithoutSupervisor(disks: Disks, node: number): Promise<Pick<N
     run: stat && {
       id: String(stat.startTime),
       uptimeMs: uptime * 1_000 - stat.startTime * TICK_MS,
-      ...(stat.isSuspended && { isSuspended: true }),
     },
+    ...(stat?.isSuspended && { hang: SUSPENDED_TEXT }),
     logAgeMs: log === null || Number.isNaN(now) ? null : Math.max(0, now - log.modifiedAt) * 1_000,
   }
 }

@@ -6,7 +6,7 @@ import { brokerExaminedBy, nodesChangedBy, type Step } from '../../assessment/st
 import type { Hosts } from '../../hosts/hosts.js'
 import type { Reading } from '../../incident/reading.js'
 import type { Progress } from '../../incident/record.js'
-import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import { type ClusterSnapshot, isCountedOn } from '../../kafka/cluster/snapshot.js'
 import type { SupervisedNodes } from '../../kafka/cluster/supervised-node.js'
 import { answeredWithin } from '../../lib/deadline.js'
 import type { Supervision } from '../read/read-assessment.js'
@@ -105,7 +105,8 @@ export class SupervisionReader implements Supervision {
   #query(id: number, reading: Reading, progress: Progress): NodeQuery {
     const host = lastKnownHostname(id, reading, progress)
     const disks = this.hosts.disks(() => host, reading.snapshot.clusterId)
-    return { disks, host, progress, isServing: isServing(id, reading.snapshot) }
+    const isListed = reading.snapshot.brokers.some((broker) => broker.id === id && isCountedOn(broker.state))
+    return { disks, host, progress, isListed, isServing: isServing(id, reading.snapshot) }
   }
 
   async #answers(ids: readonly number[], patienceMs: number): Promise<void> {

@@ -9,6 +9,8 @@ export interface Measurement {
   readonly text?: string
   /** Commands that the text offers to the operator. */
   readonly commands?: readonly (readonly string[])[]
+  /** What the operator can do once the wait has stalled. */
+  readonly ifStalled?: string
   /** The work that is left. A lag has no `total`. */
   readonly work?: { readonly left: number; readonly total?: number; readonly unit: 'log' | 'segment' | 'offset' }
   /** Counters that prove progress, and cannot rise forever. */
@@ -45,13 +47,15 @@ export class WaitMeter {
   constructor(private readonly stallMs: number) {}
 
   /** @param atMs the time since the wait began */
-  after({ text = '', commands = [], work, progress, activity }: Measurement, atMs: number): WaitProgress {
+  after({ text = '', commands = [], work, progress, activity, ifStalled }: Measurement, atMs: number): WaitProgress {
     if (this.#advances({ ...progress, ...(work && { work: -work.left }) })) this.#progressMs = atMs
     if (this.#advances(activity ?? {})) this.#activityMs = atMs
     this.#samples = this.#samples.filter((sample) => atMs - sample.atMs <= this.stallMs)
     if (work !== undefined) this.#samples.push({ atMs, left: work.left })
     const unmeasured = { share: null, amount: `waited ${durationText(atMs)}`, remainingMs: null }
-    return { text, commands, ...(work ? this.#measured(work, atMs) : unmeasured), stall: this.#stall(work, atMs) }
+    const cause = this.#stall(work, atMs)
+    const stall = cause === null || ifStalled === undefined ? cause : `${cause} ${ifStalled}`
+    return { text, commands, ...(work ? this.#measured(work, atMs) : unmeasured), stall }
   }
 
   #advances(counters: Counters): boolean {

@@ -243,10 +243,11 @@ export class Watch {
     this.#seen = { snapshot, fullReadAt, failure }
     if (fullReadAt !== before.fullReadAt && before.fullReadAt !== null) {
       this.#logSchedule.everythingRead()
-      // Alarms, doubts and emptied logs depend on partitions with a leader, whose logs only an assessment reads.
-      const { alarms = [], doubts = [] } = this.#live?.reading ?? {}
+      // Alarms, doubts, emptied logs and the service depend on partitions with a leader, which only an assessment reads.
+      const { alarms = [], doubts = [], service } = this.#live?.reading ?? {}
       const seenEmpty = this.#live?.incident.remembered.seenEmpty ?? []
-      if (alarms.length + doubts.length + seenEmpty.length > 0) this.#timing.request({ isUrgent: false })
+      if (alarms.length + doubts.length + seenEmpty.length > 0 || service !== undefined)
+        this.#timing.request({ isUrgent: false })
     }
     if (await this.#logSchedule.takeArrived()) this.#timing.logsArrived()
     if (this.#wasBusy && !this.#isBusy()) this.#timing.changed({ isUrgent: true })
@@ -445,9 +446,23 @@ function hasSameFields<T extends object>(a: T, b: T): boolean {
 }
 
 /** The parts of a snapshot, other than brokers and partitions, that can change the next step. */
-function surroundingsOf({ topicConfigs, internalTopics, logDirs, problems, refused }: ClusterSnapshot): unknown {
+function surroundingsOf({
+  topicConfigs,
+  internalTopics,
+  logDirs,
+  problems,
+  refused,
+  stalledLeaders,
+}: ClusterSnapshot): unknown {
   const failed = logDirs?.filter(({ state }) => state === 'offline').map(({ broker, path }) => [broker, path])
-  return [topicConfigs, internalTopics, failed, problems.some(({ code }) => code === 'noQuorum'), refused]
+  return [
+    topicConfigs,
+    internalTopics,
+    failed,
+    problems.some(({ code }) => code === 'noQuorum'),
+    refused,
+    stalledLeaders,
+  ]
 }
 
 /** What the plan of a partition depends on, beside its own logs. */

@@ -113,7 +113,7 @@ describe.each(['hosts', 'controllers', 'brokers'])('in a state from the %s', (so
       const other = { action: { ...LOOK, broker: 2 }, partitions: [] } as never
       const offered = (phase: string) =>
         [look, remedy, other].map((one) => awaitingStartingBroker(worldAfter(step, { phase }), [one])[0]?.action.kind)
-      expect(offered('launched')).toEqual(['wait', 'wait', source === 'hosts' ? 'wait' : 'inspect'])
+      expect(offered('launched')).toEqual(['wait', 'wait', source === 'brokers' ? 'inspect' : 'wait'])
       expect(offered('stopped')).toEqual(['inspect', 'remedy', 'inspect'])
       // An old process that the cluster does not see is hung or cut off, which the look then reports.
       expect(offered('running')).toEqual(['inspect', 'remedy', 'inspect'])

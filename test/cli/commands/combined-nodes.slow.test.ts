@@ -212,3 +212,17 @@ describe('without a quorum', () => {
     expect(await stepsOf(night)).toMatchObject([{ id: 'start-2' }])
   })
 })
+
+test('a majority of lost voters is replaced one node at a time', async () => {
+  const night = await withPartition(HEALTHY)
+  await night.simulator.apply({ brokerDown: 1 })
+  await night.run('status')
+  await night.simulator.apply({ brokerDown: 2 })
+  for (const id of ['1', '2']) await night.run('declare', '--broker', id, '--disks', 'gone')
+  expect(unwrapped((await night.run('recover')).stdout)).toMatch(/Replace node 1.*declare --broker 1 --disks emptied/)
+
+  await night.run('declare', '--broker', '1', '--disks', 'emptied')
+  expect(unwrapped((await night.run('recover')).stdout)).toMatch(
+    /Start node 1 as a controller only.*kafka-storage format/,
+  )
+})

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { moveReplicas, readMoveTargets } from '../../../src/election/apply/move-replicas.js'
+import { moveReplicas } from '../../../src/election/apply/move-replicas.js'
 import { logsOf, moveOf, OPTIONS, simulated, T0 } from './simulated.js'
 
 const ALONE = { assignment: [1, 2, 3], leader: 1, isr: [1], elr: [2], logs: logsOf({ 1: 50, 2: 40, 3: 30 }) }
@@ -18,7 +18,7 @@ test('it returns while the copy runs, and the target can be read', async () => {
     scenario: { catchUpOffsetsPerSecond: 1 },
   })
   expect(await moveReplicas(cluster, [moveOf([1, 2, 3], [4, 1])], OPTIONS)).toEqual(MOVED)
-  expect(await readMoveTargets(cluster, [T0])).toEqual(new Map([['t-0', [4, 1]]]))
+  expect((await cluster.pendingMoves([T0])).get('t-0')?.target).toEqual([4, 1])
 })
 
 test.each([[[1, 4]], [[1]]])('a pending move to a dead broker is replaced by %j', async (to) => {

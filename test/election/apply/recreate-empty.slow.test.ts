@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import { readMoveTargets } from '../../../src/election/apply/move-replicas.js'
 import { recreateEmpty } from '../../../src/election/apply/recreate-empty.js'
 import { logsOf, moveOf, OPTIONS, simulated, T0 } from './simulated.js'
 
@@ -17,7 +16,7 @@ describe.each([true, false])('ELR %s', (elr) => {
     if (writes > 1) await cluster.elect({ kind: 'unclean', partitions: [T0] }, 5_000)
     expect(await recreateEmpty(cluster, [moveOf((await state()).replicas, to)], OPTIONS)).toEqual(RECREATED)
     await expect.poll(state).toMatchObject({ replicas: to, isr: to, leader: to[0] })
-    expect(await readMoveTargets(cluster, [T0])).toEqual(new Map())
+    expect(await cluster.pendingMoves([T0])).toEqual(new Map())
     expect(await recreateEmpty(cluster, [moveOf([1, 2, 3], to)], OPTIONS)).toEqual(RECREATED)
   })
 })

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
 import { saveProfile } from '../guided/host-commands.js'
-import type { Stage } from '../guided/stage.js'
+import type { Operated } from '../guided/stage.js'
 import type { TestBroker } from '../harness/broker.js'
 
 const RESTART_MS = 100
@@ -32,7 +32,7 @@ export function restartLoops(
 }
 
 /** The supervisor, and an operator whose profile reaches the hosts and has its stop and start commands. */
-export async function underRestartLoops(stage: Stage) {
+export async function underRestartLoops(stage: Operated) {
   const { kafka } = stage
   const supervisor = restartLoops((id) => kafka.broker(id))
   const robot = await stage.robot(['--profile', 'site'])

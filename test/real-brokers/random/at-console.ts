@@ -113,7 +113,9 @@ async function fillForm(terminal: Terminal, screen: ScreenProgram): Promise<void
     paths = answer?.paths ?? paths
     const state = answer?.state ?? ''
     const CLEAR_LINE = '\x15'
-    screen.send(footer.includes('choose') ? state.charAt(0) : CLEAR_LINE + (state || paths.join()))
+    // A letter chooses the first answer that begins with it, and the last answer is to the right of gone.
+    const keys = state === 'refilled' ? 'g\x1b[C' : state.charAt(0)
+    screen.send(footer.includes('choose') ? keys : CLEAR_LINE + (state || paths.join()))
     if (!footer.includes('tab next')) break
     screen.send('\t')
     await screen.waitFor(() => cursor() !== row)

@@ -155,6 +155,7 @@ export class WatchedNight {
 
   readonly cluster = {
     snapshot: async () => this.snapshot(),
+    unloadedCoordinators: async () => ({ unloaded: [], notChecked: [] }),
     replicationThrottles: async () => [],
     groupOffsets: async () => ({
       partitions: 0,

@@ -85,6 +85,7 @@ function clusterFor(fake: FakeCluster, scheduler: fc.Scheduler, of: Machine, pla
     elect: (election) =>
       turn(async () => {
         of.writes += 1
+        if (election.kind === 'preferred') throw new Error('a plan makes no preferred election')
         return fake.elect(election)
       }),
   }

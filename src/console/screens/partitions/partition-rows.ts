@@ -1,3 +1,5 @@
+import { unservedPartitionsOf } from '../../../assessment/status.js'
+import type { Reading } from '../../../incident/reading.js'
 import { findPartition } from '../../../kafka/cluster/partition-map.js'
 import {
   byTopicPartition,
@@ -28,6 +30,7 @@ import type { AppView } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { createRows, parseFilter, type Rows } from '../../state/rows.js'
 import { dirRows } from '../cluster/log-dirs-screen.js'
+import { onceFor } from '../listing/counts.js'
 import { type PartitionScope, scopeOf } from '../listing/open-partitions.js'
 
 export type Row = OfflinePartition | PartitionState
@@ -36,12 +39,15 @@ type View = Pick<AppView<ConsoleData>, 'data' | 'view' | 'list'>
 
 export const offlineAmong = (rows: readonly Row[]): OfflinePartition[] => rows.filter((row) => 'group' in row)
 
+const unservedIn = onceFor((reading: Reading) => new Set(unservedPartitionsOf(reading).map(partitionName)))
+
 export function rowContext({ watched, outage, draft }: ConsoleData): RowContext {
   const entries = draft?.entries
   return {
     // A list that is off the screen keeps its context, and must not keep an old snapshot.
     snapshot: { brokers: watched.snapshot?.brokers ?? NONE, topicConfigs: watched.snapshot?.topicConfigs ?? new Map() },
     starts: startsOf(outage?.assessment ?? null),
+    ...(outage?.assessment && { unserved: unservedIn(outage.assessment.reading) }),
     choiceOf: (row) => (entries?.size ? entries.get(partitionName(row))?.choice : undefined),
   }
 }
@@ -76,7 +82,8 @@ function rowsIn(data: ConsoleData, snapshot: ClusterSnapshot, scope: PartitionSc
   const partitions = data.outage?.partitions ?? NONE
   const offline: Row[] = sorted([partitions], () => worstFirst(partitions, snapshot.internalTopics)).filter(isInScope)
   if (scope.isOffline === true) return offline
-  const [under, others]: [Row[], Row[]] = [[], []]
+  const [failing, under, others]: [Row[], Row[], Row[]] = [[], [], []]
+  const { unserved } = rowContext(data)
   let next = 0
   // The outage may be older than the snapshot, and no partition may have two rows. Both are sorted by name.
   const isListed = (state: PartitionState): boolean => {
@@ -88,10 +95,11 @@ function rowsIn(data: ConsoleData, snapshot: ClusterSnapshot, scope: PartitionSc
   }
   for (const state of snapshot.partitions) {
     if (state.leader === null || !isInScope(state)) continue
-    const list = isUnderMinIsr(state, snapshot) ? under : isSearched || ofDir !== null ? others : null
+    const led = isUnderMinIsr(state, snapshot) ? under : isSearched || ofDir !== null ? others : null
+    const list = unserved?.size && unserved.has(partitionName(state)) ? failing : led
     if (list !== null && !isListed(state)) list.push(state)
   }
-  return offline.concat(under, others)
+  return offline.concat(failing, under, others)
 }
 
 /** Makes the rows of a view's scope, before its filter: the same array until something that they show changes. */
@@ -103,8 +111,9 @@ export function scopedRows(): (view: View) => readonly Row[] {
     const scope = scopeOf(view)
     const isSearched = parseFilter(list.filter)?.invert === false
     const parts = [outage?.partitions, snapshot?.partitions, snapshot?.topicConfigs, draft, scope.logDir && noted]
-    const key = JSON.stringify([scope, isSearched, rowContext(data).starts])
-    return remembered([...parts, key], () =>
+    const { starts, unserved } = rowContext(data)
+    const key = JSON.stringify([scope, isSearched, starts])
+    return remembered([...parts, key, unserved?.size && unserved], () =>
       outage === null || snapshot === null ? NONE : rowsIn(data, snapshot, scope, isSearched),
     )
   }

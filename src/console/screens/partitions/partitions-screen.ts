@@ -9,6 +9,7 @@ import { type Document, sentences } from '../../../views/document.js'
 import type { Column } from '../../../views/layout/columns.js'
 import { span, spansOf } from '../../../views/layout/line.js'
 import { lossCell, partitionColumns, verdictCell, verdictSentences } from '../../../views/partitions.js'
+import { serviceFaultTexts, serviceNoteTexts } from '../../../views/service.js'
 import { type ListLook, lastOf, listScreen, rowsScreen } from '../../app/list-screen.js'
 import type { ActionContext, AppView, Screen } from '../../app/screen.js'
 import { listPosition } from '../../components/list.js'
@@ -172,6 +173,9 @@ function columnsOf(data: ConsoleData): Column<Row>[] {
 /** The reason of the row's verdict, then what its election would lose. */
 export function rowNotes(row: Row, data: ConsoleData): Document {
   const { watched, steps } = data
+  const assessment = data.outage?.assessment
+  if (!('group' in row) && assessment && rowContext(data).unserved?.has(partitionName(row)))
+    return sentences([...serviceFaultTexts(assessment), ...serviceNoteTexts(assessment)], 'offline')
   if (!('group' in row)) return watched.snapshot === null ? [] : ledNotes(row, watched.snapshot)
   if (row.evidence === null) return sentences(['Its logs are being read.'])
   const verdict =

@@ -7,6 +7,7 @@ import { type Document, sentences } from '../../../views/document.js'
 import { type Line, span } from '../../../views/layout/line.js'
 import { shownOutcomeLines } from '../../../views/outcome.js'
 import { VERDICTS, type VerdictClass, verdictClass } from '../../../views/partitions.js'
+import { nearlyFullText } from '../../../views/service.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import { keptStopped, notCurrentText } from '../../steps/step-lines.js'
 import { alarmsSentence, countsOf, offlineCounts, onceFor, reachabilityIn } from '../listing/counts.js'
@@ -51,6 +52,7 @@ export function summary(data: ConsoleData): Document {
   const grave = [
     ...(steps.assessment === null ? [] : shownOutcomeLines(steps.assessment)),
     unservedText(reachability),
+    steps.assessment?.reading.service?.faults[0]?.cause ?? null,
     silent.length === 0
       ? null
       : `Leader does not answer: ${counted(ledByUnreachable.length, 'partition')}, led by ${brokerList(silent)}.`,
@@ -59,6 +61,7 @@ export function summary(data: ConsoleData): Document {
   const [problem, ...others] = outage.problems
   const warnings = [
     readingText(outage),
+    nearlyFullText(snapshot),
     internalText(outage, snapshot.internalTopics),
     notOnListener.length === 0
       ? null

@@ -262,6 +262,7 @@ export async function snapshotOf(
     topicConfigs: image.topicConfigs,
     quorum: read.quorum,
     ...('nodes' in read ? { nodes: read.nodes } : { controllerHeardAt: readAt }),
+    ...('nodes' in read && read.quorum === null && { usesZookeeper: true }),
     controllers: read.facts,
     problems: [
       { code: 'fromControllers', broker: null, text },

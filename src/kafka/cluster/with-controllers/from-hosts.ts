@@ -15,6 +15,8 @@ export interface NodesRead {
   readonly image: MetadataImage | null
   /** The voters' default for unclean.leader.election.enable. Null: unknown. */
   readonly uncleanLeaderElection: boolean | null
+  /** The brokers as their settings describe them. Present only in ZooKeeper mode. */
+  readonly zookeeperBrokers?: MetadataImage['brokers']
 }
 
 /** Where a node may be. `id` null: only its address is known. `host` null: only its id is. */
@@ -35,7 +37,30 @@ export interface ReadOnDisks extends ControllersRead {
 }
 
 /** A string: why the disks cannot stand in for the controllers. */
-export function readOnDisks({ clusterId, nodes, image, uncleanLeaderElection }: NodesRead): ReadOnDisks | string {
+export function readOnDisks({
+  clusterId,
+  nodes,
+  image,
+  uncleanLeaderElection,
+  zookeeperBrokers,
+}: NodesRead): ReadOnDisks | string {
+  if (zookeeperBrokers !== undefined)
+    return {
+      clusterId,
+      nodes,
+      active: null,
+      quorum: null,
+      authorizedOperations: null,
+      image: { ...NO_TOPICS, brokers: zookeeperBrokers },
+      facts: { uncleanLeaderElection, history: null },
+      problems: [
+        {
+          code: 'noMetadata',
+          broker: null,
+          text: 'in ZooKeeper mode, the partitions are not known until a broker runs',
+        },
+      ],
+    }
   const voters = nodes.filter(({ isVoter }) => isVoter)
   const unread = voters.filter(({ process }) => process === null)
   const name = 'if the controllers run, name them with --bootstrap-controller'
@@ -103,5 +128,6 @@ function withEachBroker(image: MetadataImage, nodes: readonly NodeOnHost[]): Met
 export function fromDisksText(nodes: readonly NodeOnHost[]): string {
   const serving = nodes.flatMap(({ id, process }) => (process === 'serving' ? id : []))
   const cutOff = ` The port of ${brokerList(serving)} is open on its host, so check the addresses and the firewall.`
-  return `No broker answers. This state comes from the voters' metadata logs.${serving.length === 0 ? '' : cutOff}`
+  const source = nodes.some(({ isVoter }) => isVoter) ? "the voters' metadata logs" : "the brokers' hosts"
+  return `No broker answers. This state comes from ${source}.${serving.length === 0 ? '' : cutOff}`
 }

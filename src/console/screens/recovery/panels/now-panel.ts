@@ -1,16 +1,17 @@
 import { leftBrokersText } from '../../../../assessment/left-brokers.js'
 import { recentElectionsText } from '../../../../assessment/recent-elections.js'
+import { areLeadersServing } from '../../../../assessment/status.js'
 import { endsByItself } from '../../../../assessment/steps/step.js'
 import { worstOutageText } from '../../../../assessment/steps/stop-outage.js'
 import { type FailureKind, isFailure, type OutcomeKind, shownOutcomes } from '../../../../incident/outcome.js'
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
-import { unservedText } from '../../../../kafka/replication/reachability.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
 import { earlierIncidentLine, totalLossLine } from '../../../../views/cost-facts.js'
 import type { Token } from '../../../../views/layout/line.js'
 import { type Line, lineWidth, type Span, span } from '../../../../views/layout/line.js'
 import { sentenceLines } from '../../../../views/layout/sentence.js'
 import { shownOutcomeLines } from '../../../../views/outcome.js'
+import { nearlyFullText, serviceFaultTexts, serviceNoteTexts } from '../../../../views/service.js'
 import type { AppView } from '../../../app/screen.js'
 import { PANEL_EDGES, type PanelProps, panelColumns, panelRows, type Tone } from '../../../components/panel.js'
 import { barSpans } from '../../../components/progress-bar.js'
@@ -21,7 +22,7 @@ import type { StepRun } from '../../../model/steps-state.js'
 import { askingIn } from '../../../state/ui-state.js'
 import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lines.js'
 import { waitText } from '../../../steps/wait-text.js'
-import { alarmsSentence, reachabilityIn } from '../../listing/counts.js'
+import { alarmsSentence } from '../../listing/counts.js'
 import { everyLeader } from '../../partitions/health-lines.js'
 import { shownSummary, verdictTexts } from '../../summary/follow-summary.js'
 import { hasOfflineFocus } from './offline-rows.js'
@@ -134,7 +135,9 @@ function turnOf(data: ConsoleData): Span[] {
   const [next] = assessment.steps
   if (next === undefined && outage?.partitions.length === 0) {
     const kind = endedAs(data)
-    return kind === null ? [] : [isFailure(kind) ? TURNS.failed : TURNS.finished, ' ']
+    return kind === null
+      ? []
+      : [isFailure(kind) || !areLeadersServing(assessment.reading) ? TURNS.failed : TURNS.finished, ' ']
   }
   if (stepRun?.state === 'failed') return [TURNS.failed, ' ']
   return [next !== undefined && endsByItself(next) ? TURNS.cluster : TURNS.you, ' ']
@@ -203,17 +206,16 @@ function nextStep(data: ConsoleData): Explained {
   const [next] = assessment.steps
   if (next === undefined) {
     const offline = outage.partitions.length
-    const reachability = reachabilityIn(snapshot)
-    const unanswered = reachability.ledByUnreachable.length + reachability.unserved.length
     const summary = endedAs(data) === null ? null : shownSummary(data)
-    const isWell = offline + unanswered === 0
+    const isWell = offline === 0 && areLeadersServing(assessment.reading)
     const state =
       offline === 0 ? everyLeader(snapshot) : `No step recovers the ${counted(offline, 'offline partition')}.`
     return {
       ...endingOf(data, isWell),
       texts: [
         [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(outage)}`],
-        ['offline', unservedText(reachability) ?? ''],
+        ['offline', serviceFaultTexts(assessment).join(' ')],
+        ['warning', [...serviceNoteTexts(assessment), nearlyFullText(snapshot) ?? []].flat().join(' ')],
         ...(summary === null ? [] : verdictTexts(summary)).map((text): Text => ['plain', text]),
         ['warning', recentElectionsText(assessment) ?? ''],
         ['plain', leftBrokersText(assessment) ?? ''],

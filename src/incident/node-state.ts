@@ -1,0 +1,160 @@
+import type { NodeOnHost } from '../kafka/cluster/nodes.js'
+import { isCountedOn } from '../kafka/cluster/snapshot.js'
+import type { NodeRestarts } from '../kafka/cluster/supervised-node.js'
+import { markOf } from '../kafka/cluster/supervision.js'
+import { hasNoQuorum } from './observe-nodes.js'
+import type { Reading } from './reading.js'
+import { brokerAskedToStart, type Incident, type Progress } from './record.js'
+import { lastStopOrStartOf } from './restart-holds.js'
+
+/**
+ * What a node does. The first phase that applies counts.
+ * - hung: its process runs, and is proven not to serve.
+ * - serving: the cluster counts on its broker, which answers.
+ * - looping: its starts keep failing, or its supervisor is about to start it again.
+ * - stopping: its process is meant to end, and still runs.
+ * - controller: it runs as a controller only.
+ * - starting: a new process runs with the broker role. It may not have locked its directories yet.
+ * - unreachable: the cluster counts on it, and it does not answer this machine. It may serve its clients.
+ * - fenced: it runs, and the cluster does not count on it.
+ * - stopped: its host or its supervisor shows no process.
+ * - unknown: the cluster does not count on it, and nothing shows its process.
+ */
+type NodePhase =
+  | 'hung'
+  | 'serving'
+  | 'looping'
+  | 'stopping'
+  | 'controller'
+  | 'starting'
+  | 'unreachable'
+  | 'fenced'
+  | 'stopped'
+  | 'unknown'
+
+export interface NodeState {
+  readonly id: number
+  readonly phase: NodePhase
+  /** Since when the cluster counts on it although it leaves requests unanswered. Null: it does not. */
+  readonly silentSince: Date | null
+  /** Whether a step has asked for its present or next start. A start after the broker has run is its supervisor's. */
+  readonly isStartedByStep: boolean
+  readonly isHeld: boolean
+  readonly restarts: NodeRestarts | null
+  /** A sentence with the proof of the phase `hung`, and otherwise null. */
+  readonly hang: string | null
+}
+
+/** How long a broker may be silent before a step deals with it. It exceeds the session timeout, so a dead one is fenced. */
+export const SILENCE_MS = 30_000
+
+interface Evidence {
+  readonly reading: Reading
+  readonly incident: Incident
+}
+
+/** Joins the metadata, the broker's answers, its host, its supervisor and the steps that were begun. */
+export function nodeStateOf(evidence: Evidence, id: number): NodeState {
+  const {
+    reading,
+    incident: { progress },
+  } = evidence
+  const supervised = reading.supervised?.get(id)
+  const silentSince = progress.silent.find(({ broker }) => broker === id)?.since ?? null
+  const hang = hangOf(reading, id, silentSince)
+  return {
+    id,
+    phase: hang === null ? phaseOf(evidence, id) : 'hung',
+    silentSince,
+    isStartedByStep: isStartedByStep(progress, id),
+    isHeld: markOf(supervised, 'held') !== null,
+    restarts: supervised?.restarts ?? null,
+    hang,
+  }
+}
+
+/** The states of all brokers, and of the other nodes that a host or a supervisor has shown, by id. */
+export function nodeStatesOf(evidence: Evidence): NodeState[] {
+  const { snapshot, supervised } = evidence.reading
+  const ids = [...snapshot.brokers, ...(snapshot.nodes ?? [])]
+    .map(({ id }) => id)
+    .concat([...(supervised?.keys() ?? [])])
+  return [...new Set(ids)].sort((a, b) => a - b).map((id) => nodeStateOf(evidence, id))
+}
+
+/**
+ * The nodes on the hosts, where a broker counts as starting from the launch of its JVM on. Example: power returns, and
+ * systemd starts node 1 with both roles. If node 1 passed for stopped until it locks its directories, the start of
+ * controller 2 would give it a quorum, and it could lead with a torn log.
+ */
+export function nodesOnHosts(evidence: Evidence): NodeOnHost[] | undefined {
+  return evidence.reading.snapshot.nodes?.map((node) =>
+    node.process === 'stopped' && phaseOf(evidence, node.id) === 'starting' ? { ...node, process: 'starting' } : node,
+  )
+}
+
+/**
+ * Silence alone proves nothing, because only this machine may be cut off. The proof is on the broker's host, or it is a
+ * broker that answers some requests and never those for its logs. While the cluster counts on the broker, that has to
+ * last. Example: a garbage collection pauses broker 1 for 8 s. Its host gets no answer either, and it is left alone.
+ */
+function hangOf({ snapshot, supervised }: Reading, id: number, silentSince: Date | null): string | null {
+  const isListed = isCountedOn(snapshot.brokers.find((broker) => broker.id === id)?.state) && !hasNoQuorum(snapshot)
+  const silentMs = snapshot.readAt.getTime() - (silentSince ?? snapshot.readAt).getTime()
+  if (isListed && silentMs < SILENCE_MS) return null
+  if (isListed && snapshot.stalledLeaders?.includes(id))
+    return 'It answers other requests, but none for the logs that it leads, as if a disk were stuck.'
+  return supervised?.get(id)?.hang ?? null
+}
+
+function phaseOf(evidence: Evidence, id: number): Exclude<NodePhase, 'hung'> {
+  const { reading, incident } = evidence
+  const listed = reading.snapshot.brokers.find((broker) => broker.id === id)?.state
+  if (listed === 'up') return 'serving'
+  const { phase, restarts } = reading.supervised?.get(id) ?? {}
+  const process = reading.snapshot.nodes?.find((node) => node.id === id)?.process
+  const last = lastStopOrStartOf(incident.progress, id)?.step
+  const isFailing = restarts?.isCrashLoop === true || (last?.kind !== 'stop' && last?.result === 'failed')
+  // A start that is loading its logs may succeed.
+  if (phase === 'restarting' || (phase !== 'stopped' && isFailing && restarts?.isLoading === false)) return 'looping'
+  if (phase === 'stopping') return 'stopping'
+  if (process === 'controller' || process === 'starting') return process
+  const hasProcess = phase === 'launched' || phase === 'running'
+  const purpose = hasProcess && listed !== 'fenced' ? purposeOfProcess(evidence, id) : null
+  if (purpose !== null) return purpose
+  if (listed === 'unreachable') return phase === 'stopped' ? 'stopped' : listed
+  if (listed === 'fenced' || hasProcess || process === 'serving') return 'fenced'
+  return (phase ?? process) === 'stopped' ? 'stopped' : 'unknown'
+}
+
+/** What a process is about, if its directories do not show that. Null: it is an old process, and no step has touched it. */
+function purposeOfProcess(
+  { reading, incident: { progress, remembered } }: Evidence,
+  id: number,
+): 'controller' | 'stopping' | 'starting' | null {
+  const supervised = reading.supervised?.get(id)
+  const onHost = reading.snapshot.nodes?.find((node) => node.id === id)
+  const last = lastStopOrStartOf(progress, id)?.step
+  const begun = last?.result === 'begun' ? last.kind : null
+  const isSetUpByHand = onHost?.rolesFile === null && progress.voters?.some((one) => one.id === id && one.isAsked)
+  const isBroker = reading.snapshot.brokers.some((broker) => broker.id === id)
+  if (!isBroker || markOf(supervised, 'controllerOnly') !== null || begun === 'restoreQuorum') return 'controller'
+  if (isSetUpByHand && begun !== 'start') return 'controller'
+  if (begun === 'stop') return 'stopping'
+  const isYoung = supervised?.phase === 'launched'
+  // A process that shuts down keeps its locks to the end, so a young one without them is new.
+  if (supervised?.restarts != null || (isYoung && onHost?.process === 'stopped')) return 'starting'
+  if (markOf(supervised, 'held') !== null) return 'stopping'
+  if (begun === 'start') return 'starting'
+  if (remembered.declarations?.some(({ broker, by, phase }) => broker === id && by === 'stop' && phase === 'down'))
+    return 'stopping'
+  return isYoung ? 'starting' : null
+}
+
+function isStartedByStep(progress: Progress, broker: number): boolean {
+  if (brokerAskedToStart(progress) === broker) return true
+  const last = lastStopOrStartOf(progress, broker)
+  if (last === undefined || last.step?.kind === 'stop') return false
+  const hasServed = last.step?.kind === 'start' && last.step.result === 'done'
+  return !hasServed && !progress.ranAfter?.some((run) => run.broker === broker && run.at >= last.at)
+}

@@ -1,0 +1,135 @@
+import { systemClock } from '../../lib/clock.js'
+import { answeredWithin } from '../../lib/deadline.js'
+import { addTo } from '../../lib/groups.js'
+import { errorName, isNotAllowed } from '../protocol/error-codes.js'
+import { EARLIEST_TIMESTAMP } from '../protocol/rpc/list-offsets.js'
+import { TransportError } from '../protocol/transport/transport-error.js'
+import type { BrokerLink } from './broker-link.js'
+import { listOffsets } from './list-offsets.js'
+import { PartitionMap } from './partition-map.js'
+import { readMetadata } from './read-metadata.js'
+import type { ClusterSession } from './session.js'
+import type {
+  ClusterSnapshot,
+  LogDir,
+  PartitionState,
+  ReadProblem,
+  TopicPartition,
+  UnservedPartition,
+} from './snapshot.js'
+
+/** A leader answers from memory. One that takes longer must not hold up the snapshot. ms */
+const ANSWER_MS = 3_000
+/** A healthy broker gives these while a partition is created, moved or deleted; one without the log, for ever. */
+const IN_TRANSIT = ['UNKNOWN_TOPIC_OR_PARTITION', 'NOT_LEADER_OR_FOLLOWER']
+/** Such refusals count once none has ended for `quiet` rounds. A leader gets on if some end in `progress` rounds. */
+const ROUNDS = { ms: 500, quiet: 6, progress: 3 }
+
+/** A request that a leader has left unanswered stays open for this long. */
+const OPEN_REQUEST_MS = 600_000
+
+/** A leader gets this many times as long as the brokers took to list their logs, which allows for a slow link. */
+const ANSWER_PER_LISTING = 3
+
+/**
+ * Asks each leader about the partitions that it leads, because the metadata does not show whether it serves them. Only
+ * brokers that have reported their directories, within `listingMs`, are asked.
+ */
+export async function askLeaders(
+  session: ClusterSession,
+  view: BrokerLink,
+  {
+    partitions,
+    logDirs,
+    listingMs,
+  }: { partitions: readonly PartitionState[]; logDirs: readonly LogDir[]; listingMs: number },
+  problems: ReadProblem[],
+): Promise<Pick<ClusterSnapshot, 'refused' | 'stalledLeaders'>> {
+  const led = new Map<number, PartitionState[]>()
+  for (const state of partitions) if (typeof state.leader === 'number') addTo(led, state.leader, state)
+  const stalledLeaders: number[] = []
+  const patienceMs = Math.min(Math.max(ANSWER_MS, ANSWER_PER_LISTING * listingMs), session.requestTimeoutMs)
+  const found = [...led].map(async ([leader, all]) => {
+    const link = session.connections.link(leader)
+    if (link === null || !logDirs.some(({ broker }) => broker === leader)) return []
+    const askedAt = performance.now()
+    const refusedOf = (asked: readonly TopicPartition[]) => refusalsOf(session, leader, link, asked, patienceMs)
+    try {
+      return await lasting(await refusedOf(all), async (asked) => refusedOf(await stillLed(session, view, asked)))
+    } catch (error) {
+      if (!(error instanceof TransportError)) throw error
+      if (session.openRequests.has(leader) && !link.throttledSince(askedAt - listingMs) && !session.timeIsUp)
+        stalledLeaders.push(leader)
+      const text = `whether broker ${leader} serves the partitions that it leads is unknown: ${error.message}`
+      problems.push({ code: 'unreadable', broker: null, text })
+      return []
+    }
+  })
+  const refused = (await Promise.all(found)).flat()
+  return {
+    ...(refused.length > 0 && { refused }),
+    ...(stalledLeaders.length > 0 && { stalledLeaders: stalledLeaders.sort((a, b) => a - b) }),
+  }
+}
+
+/**
+ * Each request that meets a stuck disk occupies one of the broker's few request threads for good. So an unanswered one
+ * stays open, and no other is sent until it has ended. @throws TransportError
+ */
+async function refusalsOf(
+  { openRequests }: ClusterSession,
+  leader: number,
+  link: BrokerLink,
+  asked: readonly TopicPartition[],
+  patienceMs: number,
+): Promise<UnservedPartition[]> {
+  const unanswered = new TransportError(
+    'timeout',
+    `it did not answer ListOffsets within ${Math.ceil(patienceMs)} ms`,
+    true,
+  )
+  if (openRequests.has(leader)) throw unanswered
+  const refused: UnservedPartition[] = []
+  const request = listOffsets(
+    link,
+    asked,
+    EARLIEST_TIMESTAMP,
+    () => OPEN_REQUEST_MS,
+    ({ partition, errorCode }) => {
+      if (errorCode !== 0 && !isNotAllowed(errorCode))
+        refused.push({ ...partition, leader, reason: errorName(errorCode) })
+    },
+  )
+  const ended = Promise.allSettled([request])
+  if ((await answeredWithin(patienceMs, ended)) !== null) return request.then(() => refused)
+  link.leaveConnection()
+  openRequests.add(leader)
+  void ended.then(() => openRequests.delete(leader))
+  throw unanswered
+}
+
+/** Leaves out the refusals of partitions in transit. It takes no time if there are none. */
+async function lasting(
+  first: UnservedPartition[],
+  again: (asked: readonly UnservedPartition[]) => Promise<UnservedPartition[]>,
+): Promise<UnservedPartition[]> {
+  const isFirm = ({ reason }: UnservedPartition): boolean => !IN_TRANSIT.includes(reason)
+  let refused = first
+  for (let quiet = 0, progress = 0; quiet < ROUNDS.quiet; ) {
+    if (refused.every(isFirm) || progress === ROUNDS.progress) return refused.filter(isFirm)
+    await systemClock.sleep(ROUNDS.ms)
+    const left = await again(refused)
+    quiet = left.length < refused.length ? 0 : quiet + 1
+    if (quiet === 0) progress++
+    refused = left
+  }
+  return refused
+}
+
+/** Those that the metadata still gives to the same leader. */
+async function stillLed(session: ClusterSession, view: BrokerLink, refused: readonly UnservedPartition[]) {
+  const { topics } = await readMetadata(view, [...new Set(refused.map(({ topic }) => topic))], session.requestTimeoutMs)
+  const now = new PartitionMap<PartitionState>()
+  for (const state of topics.flatMap(({ partitions }) => partitions)) now.set(state, state)
+  return refused.filter((refusal) => now.get(refusal)?.leader === refusal.leader)
+}

@@ -1,0 +1,43 @@
+import type { PartitionState, TopicPartition } from './snapshot.js'
+
+/**
+ * Why partitions do not work although their leaders answer. The metadata shows none of this.
+ * - damagedLog: the leader has a damaged batch, at which its followers, consumers or coordinator stop.
+ * - loadingCoordinator: the leader is still loading the groups or transactions of these partitions.
+ * - failedCoordinator: it has not loaded them, and does not try.
+ * - stalledFollower: this broker lags behind, and copies nothing.
+ * - tooFewReplicas: min.insync.replicas exceeds the replication factor, which Kafka enforces before 3.7.
+ */
+export interface ServiceFault {
+  readonly code: 'damagedLog' | 'loadingCoordinator' | 'failedCoordinator' | 'stalledFollower' | 'tooFewReplicas'
+  readonly broker: number | null
+  readonly partitions: readonly TopicPartition[]
+  /** The cause, in sentences. */
+  readonly cause: string
+  /** What the operator can do if no step deals with it. */
+  readonly fix: string
+  /** The in-sync replica whose log is whole where that of the leader is damaged. */
+  readonly successor?: number
+}
+
+/** The evidence that a cluster serves, beyond the answers of its leaders. */
+export interface Service {
+  readonly faults: readonly ServiceFault[]
+  /** Sentences about what works now and is at risk, and the errors in the logs of the brokers that do not serve. */
+  readonly notes: readonly string[]
+  /** What could not be checked, each as a clause. */
+  readonly notChecked: readonly string[]
+}
+
+/** A partition of an internal topic whose leader does not act as its coordinator. */
+export interface UnloadedPartition {
+  readonly state: PartitionState
+  readonly leader: number
+  /** Kafka's name of the answer, such as NOT_COORDINATOR. */
+  readonly error: string
+}
+
+/** The partitions whose clients fail because of a fault. A stalled follower costs them only a replica. */
+export function faultyPartitionsOf(service: Service | undefined): TopicPartition[] {
+  return service?.faults.flatMap(({ code, partitions }) => (code === 'stalledFollower' ? [] : partitions)) ?? []
+}

@@ -1,0 +1,67 @@
+import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { readReadingDanger } from '../../kafka/cluster/failed-directories.js'
+import type { ServiceFault } from '../../kafka/cluster/service.js'
+import { type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { ErrorCode } from '../../kafka/protocol/error-codes.js'
+import { TransportError } from '../../kafka/protocol/transport/transport-error.js'
+import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
+import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
+
+type BatchCluster = Pick<Cluster, 'records' | 'directories'>
+
+const LIMITS = { maxBytes: 1024 * 1024, timeoutMs: 10_000 }
+
+/** Where a leader's log is searched for damage. Each fetch reads one MiB. */
+export interface Search {
+  readonly state: PartitionState
+  readonly leader: number
+  readonly offset: number
+  readonly fetches: number
+}
+
+/** The damage in a leader's log, with an in-sync replica that is whole there. Null: its batches show none. */
+export async function damageOfLeader(cluster: BatchCluster, search: Search): Promise<ServiceFault | null> {
+  const { state, leader } = search
+  const { end, isDamaged } = await intactPart(cluster, leader, search)
+  if (!isDamaged) return null
+  const fault = {
+    code: 'damagedLog',
+    broker: leader,
+    partitions: [{ topic: state.topic, partition: state.partition }],
+    cause: `The log of ${partitionName(state)} on its leader, broker ${leader}, is damaged at offset ${end}. Its readers stop there.`,
+  } as const
+  for (const successor of state.isr.filter((id) => id !== leader)) {
+    const other = await intactPart(cluster, successor, search)
+    if (!other.isDamaged && other.end > end) return { ...fault, successor, fix: `Make broker ${successor} its leader.` }
+  }
+  return {
+    ...fault,
+    fix: 'No in-sync replica was found whole there. Move its consumers past the damaged batch. Followers go on only once kafka-delete-records.sh has deleted that batch AND ALL EARLIER RECORDS, so copy the folder of the partition first.',
+  }
+}
+
+/** Where the intact batches end that could be read, and whether damage follows them. */
+async function intactPart(
+  cluster: BatchCluster,
+  broker: number,
+  { state: { topic, partition }, offset, fetches }: Search,
+): Promise<{ end: number; isDamaged: boolean }> {
+  let end = offset
+  if ((await readReadingDanger(cluster, broker)) !== null) return { end, isDamaged: false }
+  try {
+    for (let [done, from] = [0, -1]; done < fetches && from < end; done += 1) {
+      from = end
+      const [answer] = await cluster.records.fetch(broker, [{ topic, partition, offset: from }], LIMITS)
+      if (answer?.kind !== 'records')
+        return { end, isDamaged: answer?.kind === 'error' && answer.code === ErrorCode.CORRUPT_MESSAGE }
+      for (const batch of batchesIn(answer.bytes)) {
+        if (!isIntact(batch)) return { end, isDamaged: true }
+        end = batch.lastOffset + 1
+      }
+    }
+  } catch (error) {
+    if (error instanceof MalformedBatchError) return { end, isDamaged: error.kind === 'broken' }
+    if (!(error instanceof TransportError)) throw error
+  }
+  return { end, isDamaged: false }
+}

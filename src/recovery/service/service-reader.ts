@@ -1,0 +1,195 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { repeatedErrorIn } from '../../disks/inspection/repeated-error.js'
+import type { Disks } from '../../hosts/disks.js'
+import type { Hosts } from '../../hosts/hosts.js'
+import type { BrokerConfigRead } from '../../kafka/cluster/answers.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
+import type { Service, ServiceFault } from '../../kafka/cluster/service.js'
+import { type ClusterSnapshot, groupByTopic, type PartitionState, partitionName } from '../../kafka/cluster/snapshot.js'
+import { isUnderReplicated } from '../../kafka/replication/in-sync.js'
+import { reachabilityOf } from '../../kafka/replication/reachability.js'
+import { answeredWithin } from '../../lib/deadline.js'
+import { groupBy } from '../../lib/groups.js'
+import { readServerLogEnd } from '../drive/read-last-start.js'
+import type { ClusterToRead, ServiceChecks } from '../read/read-assessment.js'
+import { damageOfLeader } from './damaged-batches.js'
+import { laggingFollowers, type Suspects, unloadedCoordinators } from './suspects.js'
+import { isZookeeperUp } from './zookeeper.js'
+
+/** A suspect's batches are searched after `search`, and it is a fault after `fault`. */
+const UNCHANGED_MS = { search: 1_500, fault: 15_000 }
+/** A simulated broker has no pauses to allow for. */
+const SIMULATED_UNCHANGED_MS = { search: 0, fault: 400 }
+const POLL_MS = 500
+/** Maximum partitions of one suspect that are searched. The next reading finds those that are left. */
+const SEARCHED_PARTITIONS = 10
+/** Maximum hosts that are asked for their logs, or about ZooKeeper. */
+const ASKED_HOSTS = 3
+const HOST_ANSWER_MS = 5_000
+/** ZooKeeper's state is kept for this long, because a wait reads the cluster every second. */
+const ZOOKEEPER_KEPT_MS = 5_000
+
+/** Gathers the evidence that a cluster serves, without writing. It waits only while something is suspect. */
+export class ServiceReader implements ServiceChecks {
+  /** By a suspect's key: when it was first seen, and the damage once it has been searched. */
+  #suspects = new Map<string, { readonly sinceMs: number; damage?: readonly ServiceFault[] }>()
+  #config: BrokerConfigRead | null = null
+  #zookeeper: { readonly isUp: boolean | null; readonly atMs: number } | null = null
+
+  constructor(private readonly hosts: Hosts | undefined) {}
+
+  async withZookeeper(cluster: ClusterToRead, snapshot: ClusterSnapshot): Promise<ClusterSnapshot> {
+    const running = snapshot.brokers.filter(({ state }) => state === 'up').map(({ id }) => id)
+    const servers =
+      snapshot.quorum === null && running.length > 0 ? (await this.#configOf(cluster, snapshot))?.zookeeper : undefined
+    if (servers === undefined) return snapshot
+    if (this.#zookeeper === null || performance.now() - this.#zookeeper.atMs > ZOOKEEPER_KEPT_MS) {
+      const isUp = await isZookeeperUp(servers, this.#disks(snapshot), running.slice(0, ASKED_HOSTS))
+      this.#zookeeper = { isUp, atMs: performance.now() }
+    }
+    if (this.#zookeeper.isUp !== false) return snapshot
+    const text = `no controller works, because the brokers have no connection to ZooKeeper (${servers.join(', ')}): no leader is elected, and a dead broker stays listed`
+    return {
+      ...snapshot,
+      controller: 'none',
+      usesZookeeper: true,
+      problems: [...snapshot.problems, { code: 'noQuorum', broker: null, text }],
+    }
+  }
+
+  async read(cluster: ClusterToRead, snapshot: ClusterSnapshot, mayWait: boolean): Promise<Service> {
+    const config = await this.#configOf(cluster, snapshot)
+    const lasting = await this.#lasting(cluster, snapshot, mayWait)
+    const minIsr = await this.#tooFewReplicas(cluster, snapshot, config?.strictMinIsr ?? 0)
+    const faults = [...lasting.faults, ...minIsr.faults]
+    const isZookeeperUnknown = config?.zookeeper !== undefined && this.#zookeeper?.isUp === null
+    return {
+      faults,
+      notes: [...(await this.#quotes(snapshot, faults)), ...lasting.notes, ...minIsr.notes],
+      notChecked: [
+        ...(isZookeeperUnknown
+          ? [
+              `the controller (ZooKeeper at ${config.zookeeper?.join(', ')} does not answer this machine; --host-prefix checks it on the brokers' hosts)`,
+            ]
+          : []),
+        ...(config === null && snapshot.quorum === null
+          ? ['the controller (needs Describe and DescribeConfigs on the cluster)']
+          : []),
+        ...new Set(lasting.notChecked),
+      ],
+    }
+  }
+
+  async #configOf(cluster: ClusterToRead, { brokers }: ClusterSnapshot) {
+    const broker = brokers.find(({ state, error }) => state === 'up' && error === null)
+    if (this.#config?.kind !== 'read' && broker !== undefined) this.#config = await cluster.brokerConfig(broker.id)
+    return this.#config?.kind === 'read' ? this.#config : null
+  }
+
+  #disks({ brokers, clusterId }: ClusterSnapshot): Disks | null {
+    if (this.hosts?.key == null) return null
+    return this.hosts.disks((broker) => brokers.find(({ id }) => id === broker)?.host ?? null, clusterId)
+  }
+
+  /** Follows the present suspects until each has advanced, is explained by damage, or has lasted long enough. */
+  async #lasting(cluster: ClusterToRead, snapshot: ClusterSnapshot, mayWait: boolean): Promise<Service> {
+    const find = async (states: readonly PartitionState[]): Promise<Suspects[]> =>
+      Promise.all([unloadedCoordinators(cluster, snapshot, states), laggingFollowers(cluster, snapshot, states)])
+    const partitions = snapshot.partitions.filter(
+      (state) => isUnderReplicated(state) || snapshot.internalTopics.has(state.topic),
+    )
+    let found = await find(partitions)
+    const limits = snapshot.simulated ? SIMULATED_UNCHANGED_MS : UNCHANGED_MS
+    const known = this.#suspects
+    const followed = new Map(
+      found
+        .flatMap(({ suspects }) => suspects)
+        .map(({ key }) => [key, known.get(key) ?? { sinceMs: performance.now() }]),
+    )
+    this.#suspects = followed
+    for (;;) {
+      const faults = new Map<string, ServiceFault>()
+      let isOpen = false
+      for (const { key, fault, searches } of found.flatMap(({ suspects }) => suspects)) {
+        const seen = followed.get(key)
+        if (seen === undefined) continue
+        const unchangedMs = performance.now() - seen.sinceMs
+        if (unchangedMs >= limits.search)
+          seen.damage ??= (
+            await Promise.all(searches.slice(0, SEARCHED_PARTITIONS).map((search) => damageOfLeader(cluster, search)))
+          ).filter((one) => one !== null)
+        // A step waits for a coordinator that is loading.
+        const isFault = unchangedMs >= (fault.code === 'loadingCoordinator' ? limits.search : limits.fault)
+        const own = seen.damage?.length ? seen.damage : isFault ? [fault] : []
+        for (const one of own) faults.set(one.cause, one)
+        isOpen ||= own.length === 0
+      }
+      if (!isOpen || !mayWait)
+        return {
+          faults: [...faults.values()],
+          notes: found.flatMap(({ notes }) => notes),
+          notChecked: found.flatMap(({ notChecked }) => notChecked),
+        }
+      await sleep(POLL_MS)
+      found = await find((await cluster.readPartitions(partitions, { elr: false })).found)
+    }
+  }
+
+  /** Other topics may be written with acks=1 on purpose, so only an internal one is a fault. */
+  async #tooFewReplicas(
+    cluster: ClusterToRead,
+    snapshot: ClusterSnapshot,
+    minIsr: number,
+  ): Promise<Omit<Service, 'notChecked'>> {
+    const topics = groupByTopic(snapshot.partitions.filter(({ replicas }) => replicas.length < minIsr))
+    const configs = await cluster.topicConfigs([...topics.keys()])
+    const all = [...topics].flatMap(([topic, states]) => {
+      const needed = configs.get(topic)?.minInsyncReplicas ?? 0
+      const partitions = states
+        .filter(({ replicas }) => replicas.length < needed)
+        .map(({ partition }) => ({ topic, partition }))
+      const cause = `Topic ${topic} has fewer replicas than its min.insync.replicas of ${needed}, so writes with acks=all fail.`
+      const fix =
+        'Add replicas with kafka-reassign-partitions.sh, or lower that setting of the topic with kafka-configs.sh.'
+      return partitions.length === 0
+        ? []
+        : {
+            isInternal: snapshot.internalTopics.has(topic),
+            fault: { code: 'tooFewReplicas', broker: null, partitions, cause, fix } as const,
+          }
+    })
+    return {
+      faults: all.flatMap(({ isInternal, fault }) => (isInternal ? fault : [])),
+      notes: all.flatMap(({ isInternal, fault }) => (isInternal ? [] : fault.cause)),
+    }
+  }
+
+  /** The errors in the logs of the brokers that do not serve. For a damaged log, its stuck followers have the error. */
+  async #quotes(snapshot: ClusterSnapshot, faults: readonly ServiceFault[]): Promise<string[]> {
+    const { unserved, ledByUnreachable } = reachabilityOf(snapshot)
+    const named = [
+      ...faults.flatMap(({ broker, partitions }) =>
+        partitions.flatMap((partition) => {
+          const { replicas = [], isr = [] } = findPartition(snapshot.partitions, partition) ?? {}
+          return broker === null
+            ? []
+            : [broker, ...replicas.filter((id) => !isr.includes(id))].map((id) => ({ id, partition }))
+        }),
+      ),
+      ...[...unserved, ...ledByUnreachable].map((partition) => ({ id: partition.leader, partition })),
+    ]
+    const disks = named.length === 0 ? null : this.#disks(snapshot)
+    if (disks === null) return []
+    const quotes = [...groupBy(named, ({ id }) => id)].slice(0, ASKED_HOSTS).map(async ([broker, own]) => {
+      const log = await answeredWithin(
+        HOST_ANSWER_MS,
+        disks.layoutOf(broker).then((layout) => readServerLogEnd(disks, layout)),
+      )
+      const quote = Buffer.isBuffer(log)
+        ? repeatedErrorIn(String(log), new Set(own.map(({ partition }) => partitionName(partition))))
+        : null
+      return quote === null ? [] : `The log of broker ${broker} says: ${quote}.`
+    })
+    return (await Promise.all(quotes)).flat()
+  }
+}

@@ -1,0 +1,57 @@
+import { connect } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Disks } from '../../hosts/disks.js'
+import { pathWord } from '../../hosts/shell.js'
+import { answeredWithin } from '../../lib/deadline.js'
+
+const DEFAULT_PORT = 2181
+const ANSWER_MS = { server: 500, host: 5_000 }
+/** A broker whose server has restarted has found another one by then. */
+const RECONNECT_MS = 3_000
+
+/**
+ * Whether ZooKeeper works. Null: it does not answer this machine, which may only be cut off, and no host has shown more.
+ *
+ * No broker is asked. It answers from memory as if nothing had happened, and each request that does need ZooKeeper
+ * occupies one of its few request threads until ZooKeeper returns.
+ */
+export async function isZookeeperUp(
+  servers: readonly string[],
+  disks: Disks | null,
+  brokers: readonly number[],
+): Promise<boolean | null> {
+  const addresses = servers.map((server) => {
+    const [, host = '', port = DEFAULT_PORT] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(server) ?? []
+    return { host, port: Number(port) }
+  })
+  if ((await Promise.all(addresses.map((address) => isServing(address).catch(() => false)))).includes(true)) return true
+  if (disks === null) return null
+  const ports = addresses.map(({ port }) => port)
+  const isAnyConnected = async (): Promise<boolean | null> => {
+    const answers = await Promise.all(
+      brokers.map((broker) => answeredWithin(ANSWER_MS.host, isConnected(disks, broker, ports))),
+    )
+    return answers.includes(true) || (answers.includes(null) ? null : false)
+  }
+  const first = await isAnyConnected()
+  return first === false ? sleep(RECONNECT_MS).then(isAnyConnected) : first
+}
+
+/** ZooKeeper allows the command srvr by default, and names its mode only while it has a quorum. */
+async function isServing(address: { host: string; port: number }): Promise<boolean> {
+  const socket = connect({ ...address, signal: AbortSignal.timeout(ANSWER_MS.server) })
+  socket.write('srvr')
+  for await (const chunk of socket) if (/^Mode: (?!read-only)/m.test(String(chunk))) return true
+  return false
+}
+
+/** Whether the broker's network has a connection to one of these ports. Null: its process is not visible. */
+async function isConnected(disks: Disks, broker: number, ports: readonly number[]): Promise<boolean | null> {
+  const locks = (await disks.layoutOf(broker)).logDirs.map((dir) => pathWord(`${dir}/.lock`))
+  const { output } = await disks
+    .shellOf(broker)
+    .run(`show_sockets ${locks.join(' ')}`, { uses: 'hosts/scripts/node.sh' })
+  // The state 01 is ESTABLISHED. A running broker has at least the connection of this program.
+  const remote = [...String(output).matchAll(/:([0-9A-F]{4}) 01 /g)].map(([, port = '']) => Number.parseInt(port, 16))
+  return remote.length === 0 ? null : remote.some((port) => ports.includes(port))
+}

@@ -1,0 +1,59 @@
+import type { Assessment } from '../assessment/assessment.js'
+import { nearlyFullDirsOf } from '../assessment/status.js'
+import { partitionsText } from '../assessment/steps/text.js'
+import { nodeStateOf } from '../incident/node-state.js'
+import type { ClusterSnapshot } from '../kafka/cluster/snapshot.js'
+import { reachabilityOf, unservedText } from '../kafka/replication/reachability.js'
+import { groupBy } from '../lib/groups.js'
+import { bytesText } from '../lib/text/bytes.js'
+import { count, counted } from '../lib/text/wording.js'
+
+/** Maximum faults, and notes, that are shown. */
+const SHOWN = 3
+
+function first(texts: readonly string[]): string[] {
+  return texts.length <= SHOWN
+    ? [...texts]
+    : [...texts.slice(0, SHOWN), `status --json lists ${count(texts.length - SHOWN)} more.`]
+}
+
+/** Why partitions with a leader do not serve, and what to do about each cause. */
+export function serviceFaultTexts(assessment: Assessment): string[] {
+  const { snapshot, service } = assessment.reading
+  const reachability = reachabilityOf(snapshot)
+  const silent = [...groupBy(reachability.ledByUnreachable, ({ leader }) => leader)].map(
+    ([broker, partitions]) =>
+      `The leader of ${partitionsText(partitions)} does not answer. ${silentLeaderAdvice(assessment, broker)}`,
+  )
+  return first(
+    [unservedText(reachability) ?? [], silent, service?.faults.map(({ cause, fix }) => `${cause} ${fix}`) ?? []].flat(),
+  )
+}
+
+function silentLeaderAdvice(assessment: Assessment, broker: number): string {
+  const { phase, hang } = nodeStateOf(assessment, broker)
+  if (hang !== null) return `Broker ${broker} hangs. ${hang} Stop it, and run recover again.`
+  if (phase === 'stopped')
+    return `Broker ${broker} does not run, and no controller has noticed that. Check the controller.`
+  const check =
+    assessment.reading.hostsVia === undefined ? ' With --host-prefix, the program checks that on its host.' : ''
+  return `If the clients of broker ${broker} fail too, it hangs or is dead: stop it, and run recover again. Otherwise only this machine cannot reach it.${check}`
+}
+
+/** The brokers' own errors, what is at risk, and what could not be checked. */
+export function serviceNoteTexts({ reading: { service } }: Assessment): string[] {
+  const { notes = [], notChecked = [] } = service ?? {}
+  return [...first(notes), ...(notChecked.length === 0 ? [] : [`Not checked: ${notChecked.join('; ')}.`])]
+}
+
+/** The warning about disks that are nearly full. Null: there is none. */
+export function nearlyFullText(snapshot: ClusterSnapshot): string | null {
+  const [fullest, ...others] = nearlyFullDirsOf(snapshot)
+  if (fullest === undefined) return null
+  const { path, broker, share, usableBytes } = fullest
+  const more =
+    others.length === 0
+      ? ''
+      : `, and ${counted(others.length, 'more directory is', 'more directories are')} nearly full (see log-dirs)`
+  return `${path} on broker ${broker} is ${Math.floor(share * 100)} % FULL, with ${bytesText(usableBytes ?? 0)} free${more}. A full disk fails, so enlarge it or shorten the retention now.`
+}

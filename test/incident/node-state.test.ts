@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest'
+import { nodeStateOf, SILENCE_MS } from '../../src/incident/node-state.js'
+import { blackoutOf } from '../assessment/steps/blackout-world.js'
+
+const PROOF = 'It does not answer on its own host.'
+
+test.each([
+  { what: 'pauses', state: 'unreachable', silentMs: SILENCE_MS - 1, hang: PROOF, phase: 'unreachable' },
+  { what: 'only we cannot reach', state: 'unreachable', silentMs: 100 * SILENCE_MS, phase: 'unreachable' },
+  { what: 'stays silent on its host', state: 'unreachable', silentMs: SILENCE_MS, hang: PROOF, phase: 'hung' },
+  { what: 'is fenced, and silent on its host', state: 'down', silentMs: 0, hang: PROOF, phase: 'hung' },
+  { what: 'has a slow disk', state: 'up', silentMs: SILENCE_MS - 1, stalledLeaders: [1], phase: 'serving' },
+  { what: 'has a stuck disk', state: 'up', silentMs: SILENCE_MS, stalledLeaders: [1], phase: 'hung' },
+])('a broker that $what is $phase', ({ state, silentMs, hang, stalledLeaders, phase }) => {
+  const { reading, incident } = blackoutOf({ silent: [{ broker: 1, since: new Date(0) }] }, 'held', 'held', 'held')
+  const brokers = reading.snapshot.brokers.map((one) => ({ ...one, state: one.id === 1 ? state : 'up' }))
+  const snapshot = {
+    ...reading.snapshot,
+    nodes: undefined,
+    controller: 2,
+    problems: [],
+    brokers,
+    stalledLeaders,
+    readAt: new Date(silentMs),
+  }
+  const supervised = new Map([
+    [1, { ...reading.supervised!.get(1), phase: 'running', marks: [], restarts: null, hang }],
+  ])
+  expect(nodeStateOf({ reading: { ...reading, snapshot, supervised }, incident } as never, 1).phase).toBe(phase)
+})

@@ -1,0 +1,84 @@
+import { execFileSync } from 'node:child_process'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { Produce } from '../../../src/kafka/protocol/rpc/produce.js'
+import { unwrapped } from '../../cli/played.js'
+import { sharedCluster } from '../guided/stage.js'
+import type { TestBroker } from '../harness/broker.js'
+import { recordBatch } from '../harness/records.js'
+import { WireClient } from '../harness/wire.js'
+import { underRestartLoops } from './restart-loops.js'
+
+const REQUEST_THREADS = 4
+const current = sharedCluster({
+  brokers: 3,
+  config: {
+    'num.io.threads': `${REQUEST_THREADS}`,
+    'offsets.topic.num.partitions': '3',
+    'offsets.topic.replication.factor': '3',
+  },
+})
+
+function fileOf(broker: TestBroker, topic: string, offset: number, suffix: string): string {
+  return join(broker.logDirOf(topic, 0), `${topic}-0`, `${String(offset).padStart(20, '0')}.${suffix}`)
+}
+
+test('the leadership leaves a damaged log, so that its follower and its consumers go on', async () => {
+  const stage = current()
+  const { kafka, auditor } = stage
+  await kafka.createTopics([stage.topic('damaged', [1, 3, 2])])
+  await kafka.broker(3).stop()
+  const values = ['first', 'second', 'third']
+  for (const value of values) await kafka.produce('damaged', 0, [value], { acks: -1 })
+  const segment = fileOf(kafka.broker(1), 'damaged', 0, 'log')
+  writeFileSync(segment, readFileSync(segment, 'latin1').replace('second', 'SECOND'), {
+    encoding: 'latin1',
+    flag: 'r+',
+  })
+  await kafka.start(3)
+  const { robot } = await underRestartLoops(stage)
+
+  const said = unwrapped(await robot.succeed('recover', '--yes'))
+  expect(said).toMatch(/Move the leadership of damaged-0 .* damaged at offset 1\./)
+  await kafka.untilDescribed('damaged', 'a whole ISR', ([view]) => view?.leader === 2 && view.isr.length === 3)
+  expect(await auditor.committedValues('damaged', 0)).toEqual(values)
+})
+
+test('a broker whose request threads hang on its disk is killed only as a named risk, and returns', async () => {
+  const stage = current()
+  const { kafka, auditor } = stage
+  const leader = kafka.broker(1)
+  await kafka.createTopics([stage.topic('hung', [1, 2, 3], { 'segment.ms': '1' })])
+  await kafka.produce('hung', 0, ['kept'], { acks: -1 })
+  // The next append rolls the segment, and opening a pipe in place of its producer snapshot never returns.
+  const pipe = fileOf(leader, 'hung', 1, 'snapshot')
+  execFileSync('mkfifo', [pipe])
+  const { robot, supervisor } = await underRestartLoops(stage)
+  const topicData = [{ name: 'hung', partitionData: [{ index: 0, records: await recordBatch(['unacknowledged']) }] }]
+  const clients = await Promise.all(Array.from({ length: 2 * REQUEST_THREADS }, () => WireClient.connect(leader.port)))
+  for (const client of clients) void client.send(Produce, 7, { acks: -1, timeoutMs: 1_000, topicData }).catch(() => {})
+
+  const refused = await robot.run('recover', '--yes')
+  expect(unwrapped(refused.stdout)).toMatch(/Stop broker 1, because it hangs.*--accept killHung/)
+  expect([refused.exit, leader.isRunning]).toEqual([1, true])
+  rmSync(pipe)
+  await robot.succeed('recover', '--yes', '--accept', 'killHung').finally(supervisor.end)
+  await kafka.untilAlive([1, 2, 3])
+  expect(await auditor.probe('hung', 0)).toContain('kept')
+})
+
+test('a reassignment to a broker that is gone is cancelled', async () => {
+  const stage = current()
+  const { kafka, site, auditor } = stage
+  await kafka.createTopics([stage.topic('moving', [1, 2], { 'min.insync.replicas': '1' })])
+  await kafka.produce('moving', 0, ['kept'], { acks: -1 })
+  await site.kill(3)
+  expect(await kafka.reorder('moving', 0, [1, 3])).toBe(0)
+  const robot = await stage.robot()
+  await robot.succeed('declare', '--broker', '3', '--disks', 'gone')
+
+  expect(await robot.succeed('recover', '--yes')).toContain('Cancel the reassignment of moving-0')
+  await kafka.untilDescribed('moving', 'its old replicas', ([view]) => view?.replicas.join() === '1,2')
+  expect(await auditor.probe('moving', 0)).toContain('kept')
+})

@@ -1,0 +1,57 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { unwrapped } from '../../cli/played.js'
+import { Site } from '../guided/site.js'
+import { Operated } from '../guided/stage.js'
+import { startLoad } from '../harness/live-load.js'
+import { tear } from '../harness/torn-segment.js'
+import { until } from '../harness/until.js'
+import { startZookeeperCluster } from '../harness/zookeeper.js'
+import { damageCheckpoints, underRestartLoops } from './restart-loops.js'
+
+async function operated(version: string, brokers: number) {
+  const config = {
+    'offsets.topic.replication.factor': `${brokers}`,
+    'offsets.topic.num.partitions': '2',
+    'zookeeper.session.timeout.ms': '5000',
+    'zookeeper.connection.timeout.ms': '30000',
+  }
+  const kafka = await startZookeeperCluster({ version, brokers, config })
+  onTestFinished(() => kafka.dispose())
+  const topics = [{ name: 'orders', assignment: [kafka.brokers.map(({ id }) => id)] }]
+  await kafka.createTopics(topics)
+  return { kafka, topics, ...(await underRestartLoops(new Operated(new Site(kafka)))) }
+}
+
+test.each([
+  ['3.9.2', 3],
+  ['2.8.2', 1],
+])('Kafka %s with %i brokers is remedied and started after a power loss', async (version, brokers) => {
+  const { kafka, topics, robot, supervisor } = await operated(version, brokers)
+  const load = await startLoad(kafka, topics)
+  await load.untilFlowing(100)
+  await Promise.all(kafka.brokers.map((broker) => broker.kill()))
+  // The broker that a plain start would take first has the shortest log.
+  if (brokers > 1) tear(kafka.broker(1), { topic: 'orders', partition: 0, share: 0.5 })
+  damageCheckpoints(kafka.broker(brokers))
+
+  const said = await robot.succeed('recover', '--yes', '--accept', 'committedLoss').finally(supervisor.end)
+  if (process.env.SHOW_STEPS) console.log(said)
+  expect(said).toMatch(new RegExp(`Remedy \\d faults on the disks of broker ${brokers}`))
+  expect(said).not.toContain('not compared')
+  expect(await load.finish()).toMatchObject({ missing: 0, moved: 0 })
+})
+
+test('nothing is well while ZooKeeper is down, although every broker answers', async () => {
+  const { kafka, robot } = await operated('3.9.2', 1)
+  expect(await robot.succeed('status')).toContain('all is well:')
+  await kafka.controller.end('SIGKILL')
+
+  const { exit, stdout } = await robot.run('recover', '--yes')
+  expect(unwrapped(stdout)).toContain('Start a majority of the ZooKeeper servers')
+  expect(exit).toBe(1)
+  await kafka.controller.launch('zookeeper')
+  await until('the cluster to be well', async () => {
+    const seen = await robot.succeed('status')
+    return seen.includes('all is well') ? { done: undefined } : { seen }
+  })
+})
