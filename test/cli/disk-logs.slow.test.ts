@@ -78,7 +78,7 @@ test('replicas, plan and the tool of KIP-1275 show the dead replica, and an exac
   const [more, same] = (await json('plan', ALL)).partitions
   expect(more.warnings).toContainEqual({
     code: 'betterMissing',
-    text: 'broker 1 held more records (its disk was read) and will not bring them back, so waiting does not help',
+    text: 'broker 1 held records that broker 2 lacks (its disk was read) and will not bring them back, so waiting does not help',
   })
   // The high watermark on the disk is 100, and the leader's log ends at 80.
   expect(more.committedAtLeast).toBe(20)

@@ -55,15 +55,14 @@ export function betterMissingWarning(
   gone: readonly number[] = [],
 ): Warning {
   const clauses = groupBy(missing, (broker) => {
-    const [how, why] =
+    const [how, what] =
       holdsMoreOnDisk(broker, evidence, leader) === true
-        ? ['', 'its disk was read']
-        : ['probably ', 'it is in the ISR, ELR or last known ELR']
-    if (gone.includes(broker))
-      return `${how}held more records (${why}) and will not bring them back, so waiting does not help`
+        ? ['', `records that broker ${leader} lacks (its disk was read)`]
+        : ['probably ', 'more records (it is in the ISR, ELR or last known ELR)']
+    if (gone.includes(broker)) return `${how}held ${what} and will not bring them back, so waiting does not help`
     const replica = evidence.replicas.find((read) => read.broker === broker)
     const cause = replica?.kind === 'notRead' ? OBSTACLES[replica.cause] : undefined
-    return `cannot be elected now${cause === undefined ? '' : ` (${cause})`} and ${how}holds more records (${why})`
+    return `cannot be elected now${cause === undefined ? '' : ` (${cause})`} and ${how}holds ${what}`
   })
   const text = [...clauses].map(([clause, brokers]) => {
     const said =
