@@ -110,4 +110,17 @@ describe(`a healthy cluster of ${VERSION} under a producer and a consumer group`
     await Promise.all(robots.map((robot) => expectNoLossInSummary(stage, robot)))
     expect(await load.finish()).toMatchObject({ missing: 0, moved: 0, duplicated: 0, unprocessed: 0 })
   })
+
+  test('a broker that pauses, as for a long garbage collection, is left running', async () => {
+    const stage = current()
+    const load = await stage.load('paused', [BROKERS], 1)
+    const [robot, paused] = [await operator(stage), stage.kafka.broker(1)]
+    paused.freeze()
+    const { stdout } = await robot.run('recover', '--yes', '--json').finally(() => paused.thaw())
+    expect([JSON.parse(stdout).performed, paused.isRunning]).toEqual([[], true])
+
+    await untilInSync(stage, load.topics)
+    expect(await quietSteps(robot)).toEqual([])
+    expect(await load.finish()).toMatchObject({ missing: 0, moved: 0 })
+  })
 })
