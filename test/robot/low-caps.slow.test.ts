@@ -78,7 +78,7 @@ const LOWERED: Record<string, Lowered> = {
   'steps of a forecast': { caps: { 'advise STEPS_PER_BROKER': 0, 'advise OTHER_STEPS': 1 }, says: 'reached its limit' },
   'bytes of an inspection': { caps: { 'inspect-dirs EXTRA_BYTES': 0 } },
   'readings and elections': { caps: { 'read-logs MAX_READS': 1, 'election ELECTION_ATTEMPTS': 1 } },
-  waits: { caps: { 'rules MAX_WAIT_FOR_SILENT_BROKER_MS': 1, 'observe-brokers ASKED_FOR_MS': 1 } },
+  waits: { caps: { 'node-state SILENCE_MS': 1, 'observe-brokers ASKED_FOR_MS': 1 } },
 }
 
 test.each(Object.entries(LOWERED))('a low cap on the %s does no silent harm', async (_, { caps, says, announces }) => {

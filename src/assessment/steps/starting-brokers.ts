@@ -17,7 +17,7 @@ const PROTECTIVE_STEPS: readonly Action['kind'][] = ['fixRecord', 'disableUnclea
  */
 export function awaitingStartingBroker(world: World, proposals: readonly ProposedStep[]): readonly ProposedStep[] {
   const actions = proposals.map(({ action }) => action)
-  const awaited = nodeStatesOf(world).filter((node) => node.phase === 'starting' && mustWaitFor(world, node, actions))
+  const awaited = nodeStatesOf(world).filter((node) => mustWaitFor(world, node, actions))
   const wait = waitUntilStarted(
     world,
     awaited.map(({ id }) => id),
@@ -37,10 +37,10 @@ export function waitUntilStarted({ settled }: World, brokers: readonly number[])
  * log, and exits once on a damaged checkpoint. If that were remedied while the next JVM boots, broker 1 would lead out of
  * turn. A look or a remedy can run before its turn, so the forecast offers none either.
  */
-function mustWaitFor(world: World, { id, restarts }: NodeState, actions: readonly Action[]): boolean {
+function mustWaitFor(world: World, { id, phase, restarts }: NodeState, actions: readonly Action[]): boolean {
   const { reading, settled, isForecast } = world
-  if (actions.some((action) => brokerExaminedBy({ action }) === id)) return true
-  if (actions.some(protectsRecords)) return false
+  if (actions.some((action) => brokerExaminedBy({ action }) === id)) return phase === 'starting' || phase === 'looping'
+  if (phase !== 'starting' || actions.some(protectsRecords)) return false
   // A broker that its supervisor has started again will either serve, or fail and be held.
   if (restarts !== null && !settled.has(restartHoldId(id))) return true
   // The start itself stays the next step, because the driver watches it on the host and reports its failure.
