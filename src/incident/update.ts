@@ -1,4 +1,4 @@
-import { isCountedOn, partitionName } from '../kafka/cluster/snapshot.js'
+import { isCountedOn, isZookeeperBlackout, partitionName } from '../kafka/cluster/snapshot.js'
 import { mergeRanges } from '../kafka/replication/ranges.js'
 import { parseHostPath } from '../lib/files/host-path.js'
 import { runAtOnce } from '../lib/slices.js'
@@ -199,7 +199,10 @@ export function* observing(
   const isAllDown = nodes !== undefined && brokers.every(({ state }) => state !== 'up')
   const addresses = progress.brokers.flatMap(({ host, port }) => (host && port !== null ? [`${host}:${port}`] : []))
   const offline = isAllDown ? partitions.length : partitions.filter(({ leader }) => leader === null).length
-  const first = { at, text: `Partitions offline: ${offline} of ${partitions.length}.`, step: null }
+  const text = isZookeeperBlackout(reading.snapshot)
+    ? 'No broker answers.'
+    : `Partitions offline: ${offline} of ${partitions.length}.`
+  const first = { at, text, step: null }
   const isRoutine = wasRoutine && offline === 0 && isUneventful({ remembered, progress }, reading)
   // The incident before a restart is kept whole, because it becomes the current one again.
   const earlier = wasRoutine && !isRoutine ? stillReported(all, reading.missingFolders, at) : all
@@ -272,9 +275,14 @@ function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'
   const disks = progress.disks.map((disk) => ({ ...disk, read: disk.read.filter((path) => !mounts.has(path)) }))
   // The steps look at the target of a copy on its host once it has stopped, which must not take the copy back.
   const isSeenOnHost = declarations.every((fact) => fact.disks === 'intact' && fact.mounts.some(parseHostPath))
+  // A broker that has returned while its partitions were offline passed for read, but its old disk never was.
+  const lost = declarations.flatMap(({ broker, disks: state }) =>
+    state === 'emptied' && !disks.some((disk) => disk.broker === broker && disk.readAt != null) ? broker : [],
+  )
+  const unreadBrokers = [...new Set([...progress.unreadBrokers, ...lost])].sort((a, b) => a - b)
   return {
     remembered: { ...remembered, seenEmpty, declarations: [...kept, ...declarations] },
-    progress: { ...(isSeenOnHost ? progress : withoutNamedCopy(progress, brokers)), disks },
+    progress: { ...(isSeenOnHost ? progress : withoutNamedCopy(progress, brokers)), disks, unreadBrokers },
   }
 }
 
