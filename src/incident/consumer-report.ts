@@ -75,6 +75,15 @@ function replayable(progress: Progress, watched: WatchedPartition, missingFolder
   return offsetsIn(preservedIn(ledgerOf(watched, missingFolders)))
 }
 
+/** Whether a lower truncation says the same of this group. A disk that is read late can show that the logs parted earlier. */
+function isListedBelow({ truncations = [] }: WatchedPartition, offset: number, own: FollowedGroup): boolean {
+  return truncations
+    .flatMap((lower) => (lower.offset !== null && lower.offset < offset ? lower.groups : []))
+    .some(
+      ({ group, committed, outcome }) => group === own.group && committed === own.committed && outcome === own.outcome,
+    )
+}
+
 /** What the incident's truncations so far mean for consumers. `toReplay`: the offsets that later steps replay. */
 export function consumerReportOf(
   progress: Progress,
@@ -92,14 +101,16 @@ export function consumerReportOf(
       (watched.truncations ?? []).flatMap(({ offset, groups }) =>
         offset === null
           ? []
-          : groups.flatMap((group) =>
-              affectedGroup(
-                watched,
-                group,
-                offset,
-                Math.max(replayable(progress, watched, missingFolders), toReplay?.get(watched) ?? 0),
+          : groups
+              .filter((group) => !isListedBelow(watched, offset, group))
+              .flatMap((group) =>
+                affectedGroup(
+                  watched,
+                  group,
+                  offset,
+                  Math.max(replayable(progress, watched, missingFolders), toReplay?.get(watched) ?? 0),
+                ),
               ),
-            ),
       ),
     ),
     lostCommits: partitions.flatMap(({ topic, partition, truncations = [] }) =>

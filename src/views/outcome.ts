@@ -2,6 +2,7 @@ import type { Assessment } from '../assessment/assessment.js'
 import { nearlyFullDirsOf } from '../assessment/status.js'
 import { type OutcomeKind, shownOutcomes } from '../incident/outcome.js'
 import { counted } from '../lib/text/wording.js'
+import { skippingGroupsText } from './consumers.js'
 import { earlierIncidentLine, outcomeLines } from './cost-facts.js'
 
 /** The losses and doubts of this incident and of earlier ones. They stand above the state of the cluster. */
@@ -26,7 +27,7 @@ const EXCEPTIONS: readonly (readonly [OutcomeKind, string])[] = [
 export function allIsWellText(assessment: Assessment): string {
   const { current, earlier } = shownOutcomes(assessment)
   const kinds = [current, ...earlier].map(({ kind }) => kind)
-  const exception = EXCEPTIONS.find(([kind]) => kinds.includes(kind))?.[1] ?? serviceException(assessment.reading)
+  const exception = EXCEPTIONS.find(([kind]) => kinds.includes(kind))?.[1] ?? otherException(assessment)
   const { partitions, brokers } = assessment.reading.snapshot
   const verdict = kinds.includes('blocked')
     ? 'the brokers serve, but those clients are blocked'
@@ -34,7 +35,9 @@ export function allIsWellText(assessment: Assessment): string {
   return `${verdict}: ${counted(partitions.length, 'partition')} on ${counted(brokers.length, 'broker')}`
 }
 
-function serviceException({ snapshot, service }: Assessment['reading']): string {
+function otherException(assessment: Assessment): string {
+  const { snapshot, service } = assessment.reading
+  if (skippingGroupsText(assessment) !== '') return ' apart from those groups'
   if (nearlyFullDirsOf(snapshot).length > 0) return ' apart from the disk space'
   if (service?.notes.length) return ' apart from those notes'
   return service?.notChecked.length ? ' as far as checked' : ''

@@ -180,3 +180,9 @@ test('a request moves a consumer group days later, and only names a share group'
   expect(outcomes(consumers)).toEqual({ plain: 'moved', jobs: 'skips' })
   expect(consumers.groups).toContainEqual(expect.objectContaining({ group: 'jobs', resetTo: 100 }))
 })
+
+test('status does not call all well while a group will skip records', async () => {
+  const night = await outage([group('plain', 180)])
+  await night.run(...YES)
+  expect((await night.run('status')).stdout).toContain('all is well apart from')
+})
