@@ -6,7 +6,8 @@ import { quoted } from './shell.js'
 /** A broker answers ApiVersions from memory. */
 const ANSWER_SECONDS = 4
 
-export const SUSPENDED_TEXT = 'Its process is suspended, as by SIGSTOP or a debugger.'
+export const SUSPENDED_TEXT =
+  'Its process is suspended, as by SIGSTOP or a debugger. If that is a mistake, SIGCONT resumes it.'
 
 /** A sentence with the host's proof that a broker's process cannot serve. Null: the host shows none. @throws HostError */
 export async function hangOnHost(disks: Disks, broker: number): Promise<string | null> {

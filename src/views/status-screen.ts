@@ -11,6 +11,7 @@ import {
   type ClusterSnapshot,
   fromControllersText,
   isBlackout,
+  isZookeeperBlackout,
   partitionName,
   type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
@@ -111,7 +112,9 @@ export function factLines(status: ClusterStatus, assessment: Assessment, width: 
   const led = underMinIsr.filter(({ leader }) => leader !== null)
   const partitions = [
     total === 0
-      ? 'none'
+      ? isZookeeperBlackout(snapshot)
+        ? 'unknown until a broker runs'
+        : 'none'
       : offline.length === 0
         ? `all ${count(total)} have a leader`
         : `${count(offline.length)} of ${count(total)} OFFLINE`,

@@ -3,7 +3,7 @@ import { hasInspection } from '../../incident/disk-reads.js'
 import { lookAt } from '../../incident/host-reads.js'
 import type { HostRead } from '../../incident/record.js'
 import { canDestroyRecords, faultHidesRecords, isRemediable, type StartFault } from '../../incident/start-faults.js'
-import { areRolesOpen } from '../../kafka/cluster/snapshot.js'
+import { areRolesOpen, isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { hostPath } from '../../lib/files/host-path.js'
 import { groupBy } from '../../lib/groups.js'
 import { neededDownOrFencedBrokers } from './path.js'
@@ -13,8 +13,14 @@ import { type BrokerWithDisks, skippedStepBaseIds, type World } from './world.js
 /** Inspects stopped brokers and failed directories on their hosts, if those can be reached, before the operator is asked. */
 export function inspectDisksOnHosts(world: World): ProposedStep[] {
   if (world.reading.hostsVia === undefined) return []
+  const choosesFirstStart = world.hosts.size > 1 && isZookeeperBlackout(world.reading.snapshot)
   const look = (broker: number, logDir: string | null): ProposedStep => ({
-    action: { kind: 'inspect', broker, mounts: [hostPath(broker, logDir ?? '')], look: { logDir } },
+    action: {
+      kind: 'inspect',
+      broker,
+      mounts: [hostPath(broker, logDir ?? '')],
+      look: { logDir, ...(choosesFirstStart && { choosesFirstStart }) },
+    },
     partitions: [],
   })
   const stopped = neededDownOrFencedBrokers(world).filter((host) => host.state === 'down' && isToLookAt(world, host))

@@ -20,6 +20,7 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhas
 /** Whether a forecast with this last step leaves out all that follows the return of a controller. */
 export function endsAtQuorum(last: Step | undefined): boolean {
   if (last?.action.kind === 'start') return last.action.isFirst === true
+  if (last?.action.kind === 'inspect') return last.action.look?.choosesFirstStart === true
   return last?.kind === 'restoreQuorum' || (last?.action.kind === 'wait' && last.action.until === 'fenced')
 }
 

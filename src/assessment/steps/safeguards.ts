@@ -89,7 +89,7 @@ export function nextStepsWithSafeguards(
  */
 export function endsForecast(world: World, action: Action): boolean {
   if (action.kind === 'wait' && (action.until === 'fenced' || action.until === 'started')) return true
-  if (action.kind === 'returnLogs') return true
+  if (action.kind === 'returnLogs' || (action.kind === 'inspect' && action.look?.choosesFirstStart)) return true
   if (isZookeeperBlackout(world.reading.snapshot)) return action.kind === 'start' || action.kind === 'wait'
   if (action.kind === 'restoreQuorum') return action.start === undefined
   if (holdsRestartingNode(action)) return false

@@ -207,7 +207,11 @@ export type Action =
       readonly broker: number
       readonly mounts: readonly string[]
       /** Set if the disks are inspected on the broker's host to learn their state. A null `logDir` means all directories. */
-      readonly look?: { readonly logDir: string | null }
+      readonly look?: {
+        readonly logDir: string | null
+        /** Set in ZooKeeper mode while no broker answers. No start can be forecast before such a look. */
+        readonly choosesFirstStart?: true
+      }
     }
   /**
    * A remedy and a fix both deal with faults on a stopped broker's disks. In a remedy, the program changes the files,

@@ -127,7 +127,7 @@ function withEachBroker(image: MetadataImage, nodes: readonly NodeOnHost[]): Met
 /** Says where a snapshot is from, and which brokers run although they do not answer. */
 export function fromDisksText(nodes: readonly NodeOnHost[]): string {
   const serving = nodes.flatMap(({ id, process }) => (process === 'serving' ? id : []))
-  const cutOff = ` The port of ${brokerList(serving)} is open on its host, so check the addresses and the firewall.`
+  const cutOff = ` The port of ${brokerList(serving)} is open on its host, so check the addresses and the firewall, unless it hangs.`
   const source = nodes.some(({ isVoter }) => isVoter) ? "the voters' metadata logs" : "the brokers' hosts"
   return `No broker answers. This state comes from ${source}.${serving.length === 0 ? '' : cutOff}`
 }
