@@ -110,7 +110,8 @@ function wayOnLines(step: Step, stop: DriverStopReason, assessment: Assessment, 
 function workText(step: Step, assessment: Assessment): string {
   const advice = hostAdvice(step, assessment)
   const hasFaults = 'faults' in step.action && step.action.faults !== undefined
-  return [step.title, advice === '' || hasFaults ? step.reason : '', advice].filter(Boolean).join(' ')
+  const pause = step.accept.includes('endQuorum') ? 'The controllers have no majority until this node runs again.' : ''
+  return [step.title, pause, advice === '' || hasFaults ? step.reason : '', advice].filter(Boolean).join(' ')
 }
 
 function declareLines(

@@ -114,7 +114,7 @@ export function hostAdvice(
     if (start === undefined && emptied !== undefined)
       return `Node ${emptied} has new disks. ${formatAdvice(emptied, reading, incident)} ${CONTROLLER_ONLY_INSTRUCTIONS}`
     if (start === undefined)
-      return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY_INSTRUCTIONS}`
+      return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY_INSTRUCTIONS} If it is lost, run "declare --broker ID --disks gone".`
     const { host, rolesFile } = start.node
     const where = `Its host is ${host}${rolesFile === null ? '' : `, and its settings are in ${pathOnHost(rolesFile)}`}.`
     const unseen =

@@ -392,7 +392,7 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
   const safe = state === 'ready' ? 'This is safe now. The broker' : 'Once the earlier steps are done, the broker'
   const follows = action.isFirst
     ? 'Of the disks that are read, its logs lack the fewest records. This start truncates nothing, and shows the partitions. Start no other broker yet.'
-    : `${unread.length + givenUp.length > 0 ? 'The broker' : safe} returns as a follower and catches up.`
+    : `${unread.length + givenUp.length > 0 || action.restoreRoles ? 'The broker' : safe} returns as a follower and catches up.`
   return {
     title:
       isFenced && changed.length === 0
