@@ -276,9 +276,10 @@ function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'
   // The steps look at the target of a copy on its host once it has stopped, which must not take the copy back.
   const isSeenOnHost = declarations.every((fact) => fact.disks === 'intact' && fact.mounts.some(parseHostPath))
   // A broker that has returned while its partitions were offline passed for read, but its old disk never was.
-  const lost = declarations.flatMap(({ broker, disks: state }) =>
-    state === 'emptied' && !disks.some((disk) => disk.broker === broker && disk.readAt != null) ? broker : [],
-  )
+  const lost = declarations
+    .flatMap((fact) => (fact.disks === 'emptied' ? fact.broker : []))
+    .filter((id) => progress.partitions.some(({ state }) => state?.replicas.includes(id)))
+    .filter((id) => !disks.some(({ broker, readAt }) => broker === id && readAt != null))
   const unreadBrokers = [...new Set([...progress.unreadBrokers, ...lost])].sort((a, b) => a - b)
   return {
     remembered: { ...remembered, seenEmpty, declarations: [...kept, ...declarations] },
