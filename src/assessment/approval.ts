@@ -2,7 +2,7 @@ import { PartitionMap } from '../kafka/cluster/partition-map.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { ForecastStep, PartitionEffect } from './dry-run.js'
-import { endsAtQuorum } from './steps/phases.js'
+import { endsAtFirstBroker, endsAtQuorum } from './steps/phases.js'
 import type { Step, StepRiskCode } from './steps/step.js'
 import { STEP_TRAITS } from './steps/traits.js'
 
@@ -73,14 +73,14 @@ export class Approval {
   readonly #lastDone = new Map<number | null, Step['kind']>()
   readonly #hasCommittedLoss: boolean
   /** The last step of a dry run that ended where a controller returns. */
-  readonly #cutShortAt: Step['kind'] | undefined
+  readonly #cutShortAt: Step | undefined
   readonly #allowances = new PartitionMap<Allowance>()
 
   /** `ifKilled`: the other outcome that the dry run showed. Each partition may lose as much as in either. */
   constructor(steps: readonly ForecastStep[], ifKilled: readonly ForecastStep[] = []) {
     this.#steps = [...steps, ...ifKilled]
     this.#hasCommittedLoss = this.#steps.some(({ risks }) => risks.includes('committedLoss'))
-    this.#cutShortAt = endsAtQuorum(steps.at(-1)?.step) ? steps.at(-1)?.step.kind : undefined
+    this.#cutShortAt = endsAtQuorum(steps.at(-1)?.step) ? steps.at(-1)?.step : undefined
     for (const path of [steps, ifKilled]) {
       const sums = new PartitionMap<Allowance>()
       const add = (partition: TopicPartition, key: 'truncated' | 'lost' | 'replayed', offsets: number): void => {
@@ -113,7 +113,7 @@ export class Approval {
     if (['wait', 'inspect', 'fix'].includes(step.kind) && risks.length === 0) return null
     const alike = this.#steps.filter((approved) => approved.step.kind === step.kind)
     if (this.#cutShortAt !== undefined && alike.length === 0)
-      return `the first dry run had only the steps that ${this.#cutShortAt === 'start' ? 'start one broker' : 'restore the quorum'}`
+      return `the first dry run had only the steps that ${endsAtFirstBroker(this.#cutShortAt) ? 'start one broker' : 'restore the quorum'}`
     if (step.kind === 'save' && risks.length === 0) return null
     if (step.kind === 'declare' || !this.#covers(alike, step)) return 'the dry run did not have this step'
     // Offsets count where a partition gets its leader, and are truncated again at the start of each replica.

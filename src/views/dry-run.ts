@@ -1,6 +1,6 @@
 import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
-import { endsAtQuorum } from '../assessment/steps/phases.js'
+import { endsAtFirstBroker, endsAtQuorum } from '../assessment/steps/phases.js'
 import { STEP_RISK_CODES, type Step } from '../assessment/steps/step.js'
 import { DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
@@ -102,7 +102,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
         isOpen ? UNDECLARED_DISKS : null,
         steps.some(({ step }) => isLook(step.action)) ? UNREAD_DISKS : null,
         isCutShort
-          ? `The later steps and their losses are unknown until ${steps.at(-1)?.step.kind === 'start' ? 'a broker runs' : 'the controllers have a quorum'}.`
+          ? `The later steps and their losses are unknown until ${endsAtFirstBroker(steps.at(-1)?.step) ? 'a broker runs' : 'the controllers have a quorum'}.`
           : null,
       ],
       'unknown',

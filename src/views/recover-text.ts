@@ -13,6 +13,7 @@ import { earlierIncidentLine, totalLossLine } from './cost-facts.js'
 import type { IncidentSummary } from './incident-summary.js'
 import { summaryLines } from './incident-summary-parts.js'
 import { NO_TOPICS } from './new-cluster.js'
+import { riskText } from './risks.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts } from './service.js'
 import { answerLines, hostAdvice, labelled } from './steps-text.js'
 import { heldSentences } from './supervised-nodes.js'
@@ -110,7 +111,7 @@ function wayOnLines(step: Step, stop: DriverStopReason, assessment: Assessment, 
 function workText(step: Step, assessment: Assessment): string {
   const advice = hostAdvice(step, assessment)
   const hasFaults = 'faults' in step.action && step.action.faults !== undefined
-  const pause = step.accept.includes('endQuorum') ? 'The controllers have no majority until this node runs again.' : ''
+  const pause = step.accept.includes('endQuorum') ? riskText('endQuorum') : ''
   return [step.title, pause, advice === '' || hasFaults ? step.reason : '', advice].filter(Boolean).join(' ')
 }
 

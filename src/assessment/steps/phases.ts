@@ -17,10 +17,15 @@ export function phaseOf({ kind, id, broker, partitions }: StepSummary): StepPhas
   return traits[kind]?.phase ?? 'restore'
 }
 
+/** Whether a forecast with this last step leaves out all that follows the first start in ZooKeeper mode. */
+export function endsAtFirstBroker(last: Step | undefined): boolean {
+  if (last?.action.kind === 'start') return last.action.isFirst === true
+  return last?.action.kind === 'inspect' && last.action.look?.choosesFirstStart === true
+}
+
 /** Whether a forecast with this last step leaves out all that follows the return of a controller. */
 export function endsAtQuorum(last: Step | undefined): boolean {
-  if (last?.action.kind === 'start') return last.action.isFirst === true
-  if (last?.action.kind === 'inspect') return last.action.look?.choosesFirstStart === true
+  if (endsAtFirstBroker(last)) return true
   return last?.kind === 'restoreQuorum' || (last?.action.kind === 'wait' && last.action.until === 'fenced')
 }
 
