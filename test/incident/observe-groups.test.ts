@@ -123,3 +123,10 @@ test('the next reading settles an interrupted move, and an import does not reope
   for (const merged of [mergeTruncations(open, moved), mergeTruncations(moved, open)])
     expect(merged).toMatchObject([{ groups: [{ outcome: 'moved' }] }])
 })
+
+test('a group has one row if a later reading shows that the logs parted earlier', () => {
+  const [watched] = takenOver(at(180)).partitions
+  const truncations = [100, 90].map((offset) => ({ ...watched!.truncations![0]!, offset }))
+  const { groups } = consumerReportOf({ ...NO_PROGRESS, partitions: [{ ...watched!, truncations }] }, new Set())
+  expect(groups).toMatchObject([{ truncatedTo: 90, skips: 90 }])
+})

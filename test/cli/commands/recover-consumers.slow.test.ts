@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { STEP_RISK_CODES } from '../../../src/assessment/steps/step.js'
 import { localStores } from '../../../src/cli/tasks/journals.js'
@@ -183,6 +184,11 @@ test('a request moves a consumer group days later, and only names a share group'
 
 test('status does not call all well while a group will skip records', async () => {
   const night = await outage([group('plain', 180)])
+  const disk = join(night.folder, 'disk')
+  await night.simulator.writeDisk(1, '/data/a', disk)
+  await night.run('declare', '--broker', '1', '--disks', 'readable', '--log-dir', disk)
   await night.run(...YES)
-  expect((await night.run('status')).stdout).toContain('all is well apart from')
+  await night.simulator.apply({ brokerUp: 1 })
+  await night.run(...YES)
+  expect((await night.run('status')).stdout).toContain('all is well apart from those groups')
 })
