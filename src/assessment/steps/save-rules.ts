@@ -49,14 +49,14 @@ const UNSAVED_FINDINGS: DueRecords = (partition) => risksOfPartition(partition).
  * only 'urgent', because reading the unknown logs on that host may make the precautionary save needless.
  *
  * A broker that someone else has launched is not looked at, and may lead with an unread log within seconds. So the
- * newest records are saved at once, and then as many as before a step's own start.
+ * newest records are saved at once, and then as many as before a step's own start. A hung one may go on at any moment.
  */
 export function saveAtRiskRecordsFirst(world: World): ProposedStep | null {
   const looks = inspectDisksOnHosts(world).filter(({ action }) => !world.settled.has(stepKey(action)))
   const mayLeadUnread = looks
     .flatMap((look) => brokerExaminedBy(look) ?? [])
     .map((broker) => nodeStateOf(world, broker))
-    .some(({ phase, isStartedByStep }) => (phase === 'starting' || phase === 'looping') && !isStartedByStep)
+    .some(({ phase, isStartedByStep }) => ['starting', 'looping', 'hung'].includes(phase) && !isStartedByStep)
   const first = saveFromBrokers(world, null, UNSAVED_FINDINGS, looks.length > 0 && !mayLeadUnread ? 'urgent' : 'newest')
   return first ?? (mayLeadUnread ? saveBeforeUnreadReplicaMayLead(world) : null)
 }
