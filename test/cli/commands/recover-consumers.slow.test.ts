@@ -184,11 +184,13 @@ test('a request moves a consumer group days later, and only names a share group'
 
 test('status does not call all well while a group will skip records', async () => {
   const night = await outage([group('plain', 180)])
+  await night.run(...YES)
   const disk = join(night.folder, 'disk')
   await night.simulator.writeDisk(1, '/data/a', disk)
   await night.run('declare', '--broker', '1', '--disks', 'readable', '--log-dir', disk)
   await night.run(...YES)
   await night.simulator.apply({ brokerUp: 1 })
+  await night.run('declare', '--broker', '1', '--disks', 'intact')
   await night.run(...YES)
   expect((await night.run('status')).stdout).toContain('all is well apart from those groups')
 })
