@@ -14,6 +14,7 @@ import { brokerDisksLookup } from './disks.js'
 import type { IncidentEvent } from './event.js'
 import { originAfterSighting } from './log-origin.js'
 import { rangesOf } from './log-ranges.js'
+import { changedNodes } from './node-records.js'
 import { type HandledDisk, type Incident, isUntruncated, type Progress, type WatchedPartition } from './record.js'
 
 /** Whether the incident state holds an inspection of the broker's disks, and the broker has not run since. */
@@ -98,7 +99,7 @@ export function applyDiskRead(incident: Incident, event: IncidentEvent & { reado
         readAt: event.at,
         read: [...new Set([...disk.read, ...mounts])],
       })),
-      unreadBrokers: progress.unreadBrokers.filter((id) => id !== broker || !isAllRead),
+      nodes: changedNodes(progress, [], ({ id }) => (id === broker && isAllRead ? { isUnread: false } : {})),
     },
   }
 }

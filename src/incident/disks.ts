@@ -7,6 +7,7 @@ import { dirsOfTarget } from './copies.js'
 import { type Declaration, type DiskState, declarationAppliesToNextStart } from './detectors/declarations.js'
 import { isSurelyEmptied, seenEmptyLogLookup } from './detectors/seen-empty.js'
 import type { SeenEmptyPartition } from './detectors/seen-partition.js'
+import { nodeRecordOf } from './node-records.js'
 import { hasGivenUpLogs, type Incident, type SeenLog } from './record.js'
 
 /**
@@ -115,7 +116,7 @@ function disksOf(
     return dir !== null && mounts.includes(hostPath(broker, dir)) && !absent.has(partitionName(partition))
   }
   const [givenUp, compared] = [new Set(handled?.givenUp), new Set(handled?.compared)]
-  const isAnyUnread = progress.unreadBrokers.includes(broker)
+  const isAnyUnread = nodeRecordOf(progress, broker).isUnread === true
   const wasOnline = (partition: TopicPartition): boolean =>
     whole?.by === 'stop' && ![...failed.values()].some((held) => isAmong(held, partition))
   return {

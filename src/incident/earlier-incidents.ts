@@ -1,6 +1,7 @@
 import { commonRanges, type LostRange, mergeRanges, withoutRanges } from '../kafka/replication/ranges.js'
 import { NONE, orNone } from '../lib/shared-lists.js'
 import { ledgerOf, leftBehindIn, rangesToReplay } from './ledger.js'
+import { changedNodes } from './node-records.js'
 import { newlyWatched } from './observe-partitions.js'
 import { type EarlierIncident, NO_PROGRESS, type Progress, type SavedRanges, type WatchedPartition } from './record.js'
 import { openFindingsOf, withoutFindings } from './replica-checks.js'
@@ -15,7 +16,7 @@ import { isPending } from './truncation.js'
  * fails an hour later, that disk is not read again, and 10-14 are neither saved nor counted again.
  */
 export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<string>): Progress {
-  const { brokers, failedDirs, disks, settings, voters, ranAfter, isUncleanOffByDefault } = finished
+  const { brokers, failedDirs, disks, settings, isUncleanOffByDefault } = finished
   const isStillAway = (broker: number): boolean =>
     brokers.some(({ id, state }) => id === broker && state !== 'up') || failedDirs.some((dir) => dir.broker === broker)
   return {
@@ -25,12 +26,14 @@ export function knowledgeLeftBy(finished: Progress, missingFolders: ReadonlySet<
     disks,
     settings,
     partitions: finished.partitions.map((watched) => withoutAccount(watched, missingFolders)),
-    unreadBrokers: finished.unreadBrokers.filter(isStillAway),
-    ...(finished.truncatedBrokers && { truncatedBrokers: finished.truncatedBrokers.filter(isStillAway) }),
+    nodes: changedNodes(finished, [], ({ id }) => ({
+      silentSince: undefined,
+      hold: undefined,
+      isRoutineRestart: false,
+      ...(!isStillAway(id) && { isUnread: false, hasTruncated: false }),
+    })),
     ...(finished.looks && { looks: finished.looks.filter(({ broker }) => isStillAway(broker)) }),
     ...(finished.transactions && { transactions: finished.transactions }),
-    ...(voters && { voters }),
-    ...(ranAfter && { ranAfter }),
     ...(isUncleanOffByDefault && { isUncleanOffByDefault }),
   }
 }

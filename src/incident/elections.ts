@@ -6,6 +6,7 @@ import { changed } from './change-watched.js'
 import type { ElectionFacts } from './event.js'
 import { withTruncated } from './ledger.js'
 import { timesLedAgain } from './lifecycle.js'
+import { nodesWith } from './node-records.js'
 import type { Progress, WatchedPartition } from './record.js'
 
 /** What the report of an election says about one partition. */
@@ -49,7 +50,7 @@ export function withReportedElections(progress: Progress, reported: readonly Rep
       step?.kind === 'inspect' && step.result === 'done' ? (step.broker ?? []) : [],
     ),
   )
-  for (const broker of progress.unreadBrokers) readBrokers.delete(broker)
+  for (const broker of nodesWith(progress, 'isUnread')) readBrokers.delete(broker)
   const ledAgainAt = timesLedAgain(progress)
   const partitions = changed(progress, elections, (watched, election) => {
     const { state, readAt, at, unreadOn, salvage, isEmptied } = election

@@ -1,14 +1,12 @@
 import type { IncidentEvent } from './event.js'
+import { nodeRecordOf } from './node-records.js'
 import type { HostRead, Progress } from './record.js'
 
 /** The last look at a broker's host, unless the broker has run since. */
-export function lookAt(
-  { looks = [], ranAfter = [] }: Progress,
-  broker: number,
-  logDir: string | null,
-): HostRead | undefined {
-  const last = looks.find((look) => look.broker === broker && look.logDir === logDir)
-  return last !== undefined && ranAfter.some((run) => run.broker === broker && run.at > last.at) ? undefined : last
+export function lookAt(progress: Progress, broker: number, logDir: string | null): HostRead | undefined {
+  const last = progress.looks?.find((look) => look.broker === broker && look.logDir === logDir)
+  const { ranAfter } = nodeRecordOf(progress, broker)
+  return last !== undefined && ranAfter !== undefined && ranAfter > last.at ? undefined : last
 }
 
 export function withHostRead(

@@ -7,9 +7,10 @@ import type { RememberedFacts } from './detectors/remembered.js'
 import type { BrokerSeenEmpty } from './detectors/seen-empty.js'
 import type { SeenEmptyPartition } from './detectors/seen-partition.js'
 import { mergeUnreadLogsByBrokerAndElection, type UnreadDisk } from './detectors/unread-disks.js'
-import { latestRunOfEachBroker } from './outdated-reads.js'
+import { changedNodes, latestOf, nodeRecordOf, nodesWith } from './node-records.js'
 import {
   type HandledDisk,
+  isUntruncated,
   type Progress,
   type SeenLog,
   type TimelineEntry,
@@ -17,6 +18,7 @@ import {
   wasRead,
 } from './record.js'
 import { withAddedOptions } from './recovery-options.js'
+import { lastStopOrStartOf } from './restart-holds.js'
 import { mergeTransactionChecks } from './transaction-checks.js'
 import { mergeTruncations } from './truncation.js'
 
@@ -38,15 +40,31 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
   const [earlier, later] = isImportLater ? [local, imported] : [imported, local]
   // An earlier copy of the local record still lists the settings that were restored since.
   const isEarlierCopy = timeline.length === local.timeline.length && timeline.length > imported.timeline.length
-  const truncatedBrokers = unite(local.truncatedBrokers ?? [], imported.truncatedBrokers ?? []).sort((a, b) => a - b)
-  const ranAfter = latestRunOfEachBroker([...(local.ranAfter ?? []), ...(imported.ranAfter ?? [])])
-  const isReadBy = (reader: Progress, broker: number): boolean =>
-    hasReadDisk(reader, broker) && !truncatedBrokers.includes(broker)
+  const hasTruncated = (broker: number): boolean => !isUntruncated(local, broker) || !isUntruncated(imported, broker)
+  const isReadBy = (reader: Progress, broker: number): boolean => hasReadDisk(reader, broker) && !hasTruncated(broker)
   const stillUnread = (ours: readonly number[], theirs: readonly number[]): number[] =>
     unite(
       ours.filter((broker) => theirs.includes(broker) || !isReadBy(imported, broker)),
       theirs.filter((broker) => !isReadBy(local, broker)),
     )
+  const unread = stillUnread(nodesWith(local, 'isUnread'), nodesWith(imported, 'isUnread'))
+  const knowsVoters = nodesWith(later, 'voter').length > 0
+  const nodes = changedNodes(
+    later,
+    earlier.nodes.map(({ id }) => id),
+    ({ id, ranAfter, voter, hold }) => {
+      const before = nodeRecordOf(earlier, id)
+      return {
+        isUnread: unread.includes(id),
+        hasTruncated: hasTruncated(id),
+        isRoutineRestart: false,
+        ranAfter: latestOf([ranAfter, before.ranAfter]),
+        voter: knowsVoters ? voter : before.voter,
+        // A start ends a hold.
+        hold: hold ?? (lastStopOrStartOf(later, id)?.step?.kind !== 'start' && before.hold),
+      }
+    },
+  )
   const { recordsElections: _, ...both } = { ...earlier, ...later }
   return {
     ...withoutRoutine(withoutLocalPaths(both)),
@@ -81,9 +99,7 @@ export function mergeProgress(local: Progress, imported: Progress): Progress {
         ...((ours.givenUp ?? theirs.givenUp) && { givenUp: unite(ours.givenUp ?? [], theirs.givenUp ?? []) }),
       }),
     ),
-    unreadBrokers: stillUnread(local.unreadBrokers, imported.unreadBrokers).sort((a, b) => a - b),
-    ...(truncatedBrokers.length === 0 ? {} : { truncatedBrokers }),
-    ...(ranAfter.length === 0 ? {} : { ranAfter }),
+    nodes,
     settings: unionBy(local.settings, isEarlierCopy ? [] : imported.settings, ({ topic }) => topic),
     timeline,
   }
@@ -96,7 +112,7 @@ function withoutLocalPaths({ copies: _, options, ...progress }: Progress): Progr
 }
 
 /** An incident that two operators share is no routine restart. */
-function withoutRoutine({ isRoutine: _, restartingBrokers: __, ...progress }: Progress): Progress {
+function withoutRoutine({ isRoutine: _, ...progress }: Progress): Progress {
   return progress
 }
 

@@ -2,10 +2,11 @@ import type { NodeOnHost } from '../kafka/cluster/nodes.js'
 import { isCountedOn } from '../kafka/cluster/snapshot.js'
 import type { NodeRestarts } from '../kafka/cluster/supervised-node.js'
 import { markOf } from '../kafka/cluster/supervision.js'
+import { type Hold, nodeRecordOf, nodesWith, type Voter } from './node-records.js'
 import { hasNoQuorum } from './observe-nodes.js'
 import type { Reading } from './reading.js'
 import { brokerAskedToStart, type Incident, type Progress } from './record.js'
-import { lastStopOrStartOf } from './restart-holds.js'
+import { lastStopOrStartOf, pendingChangesOf } from './restart-holds.js'
 
 /**
  * What a node does. The first phase that applies counts.
@@ -37,6 +38,12 @@ export interface NodeState {
   readonly phase: NodePhase
   /** Since when the cluster counts on it although it leaves requests unanswered. Null: it does not. */
   readonly silentSince: Date | null
+  /** These three are as in `NodeRecord`. */
+  readonly ranAfter: Date | null
+  readonly voter: Voter | null
+  readonly hold: Hold | null
+  /** Whether its start as a broker is the step that the operator was last given. */
+  readonly isAskedToStart: boolean
   /** Whether a step has asked for its present or next start. A start after the broker has run is its supervisor's. */
   readonly isStartedByStep: boolean
   readonly isHeld: boolean
@@ -48,7 +55,7 @@ export interface NodeState {
 /** How long a broker may be silent before a step deals with it. It exceeds the session timeout, so a dead one is fenced. */
 export const SILENCE_MS = 30_000
 
-interface Evidence {
+export interface Evidence {
   readonly reading: Reading
   readonly incident: Incident
 }
@@ -60,12 +67,16 @@ export function nodeStateOf(evidence: Evidence, id: number): NodeState {
     incident: { progress },
   } = evidence
   const supervised = reading.supervised?.get(id)
-  const silentSince = progress.silent.find(({ broker }) => broker === id)?.since ?? null
+  const { silentSince = null, ranAfter = null, voter = null, hold = null } = nodeRecordOf(progress, id)
   const hang = hangOf(reading, id, silentSince)
   return {
     id,
     phase: hang === null ? phaseOf(evidence, id) : 'hung',
     silentSince,
+    ranAfter,
+    voter,
+    hold,
+    isAskedToStart: brokerAskedToStart(progress) === id,
     isStartedByStep: isStartedByStep(progress, id),
     isHeld: markOf(supervised, 'held') !== null,
     restarts: supervised?.restarts ?? null,
@@ -73,13 +84,18 @@ export function nodeStateOf(evidence: Evidence, id: number): NodeState {
   }
 }
 
-/** The states of all brokers, and of the other nodes that a host or a supervisor has shown, by id. */
+/** The states of all brokers, and of the other nodes that the quorum, a host or a supervisor has shown, by id. */
 export function nodeStatesOf(evidence: Evidence): NodeState[] {
   const { snapshot, supervised } = evidence.reading
-  const ids = [...snapshot.brokers, ...(snapshot.nodes ?? [])]
+  const ids = [...snapshot.brokers, ...(snapshot.nodes ?? []), ...evidence.incident.progress.nodes]
     .map(({ id }) => id)
     .concat([...(supervised?.keys() ?? [])])
   return [...new Set(ids)].sort((a, b) => a - b).map((id) => nodeStateOf(evidence, id))
+}
+
+/** The voters of the controller quorum, also while it is lost. Empty: they are unknown, or this is ZooKeeper mode. */
+export function votersOf({ reading, incident }: Evidence): number[] {
+  return reading.snapshot.quorum?.voters.map(({ id }) => id) ?? nodesWith(incident.progress, 'voter')
 }
 
 /**
@@ -111,6 +127,12 @@ function phaseOf(evidence: Evidence, id: number): Exclude<NodePhase, 'hung'> {
   const { reading, incident } = evidence
   const listed = reading.snapshot.brokers.find((broker) => broker.id === id)?.state
   if (listed === 'up') return 'serving'
+  if (
+    listed === undefined &&
+    reading.snapshot.quorum?.voters.some((voter) => voter.id === id && voter.caughtUp) &&
+    !reading.supervised?.has(id)
+  )
+    return 'controller'
   const { phase, restarts } = reading.supervised?.get(id) ?? {}
   const process = reading.snapshot.nodes?.find((node) => node.id === id)?.process
   const last = lastStopOrStartOf(incident.progress, id)?.step
@@ -134,9 +156,8 @@ function purposeOfProcess(
 ): 'controller' | 'stopping' | 'starting' | null {
   const supervised = reading.supervised?.get(id)
   const onHost = reading.snapshot.nodes?.find((node) => node.id === id)
-  const last = lastStopOrStartOf(progress, id)?.step
-  const begun = last?.result === 'begun' ? last.kind : null
-  const isSetUpByHand = onHost?.rolesFile === null && progress.voters?.some((one) => one.id === id && one.isAsked)
+  const { begun } = pendingChangesOf(progress, id)
+  const isSetUpByHand = onHost?.rolesFile === null && nodeRecordOf(progress, id).voter?.isAsked
   const isBroker = reading.snapshot.brokers.some((broker) => broker.id === id)
   if (!isBroker || markOf(supervised, 'controllerOnly') !== null || begun === 'restoreQuorum') return 'controller'
   if (isSetUpByHand && begun !== 'start') return 'controller'
@@ -156,5 +177,6 @@ function isStartedByStep(progress: Progress, broker: number): boolean {
   const last = lastStopOrStartOf(progress, broker)
   if (last === undefined || last.step?.kind === 'stop') return false
   const hasServed = last.step?.kind === 'start' && last.step.result === 'done'
-  return !hasServed && !progress.ranAfter?.some((run) => run.broker === broker && run.at >= last.at)
+  const { ranAfter } = nodeRecordOf(progress, broker)
+  return !hasServed && (ranAfter === undefined || ranAfter < last.at)
 }

@@ -18,6 +18,7 @@ import type { Declaration } from './detectors/declarations.js'
 import { groupBrokersByDeclaration } from './detectors/declarations.js'
 import { lookAt } from './host-reads.js'
 import { mayLackRecords, salvageFoldersIn } from './ledger.js'
+import { changedNodes, type NodeChanges, type NodeRecord, nodeRecordOf } from './node-records.js'
 import { hasNoQuorum, observeNodes, startedVoters } from './observe-nodes.js'
 import type { Reading } from './reading.js'
 import {
@@ -26,7 +27,6 @@ import {
   type HandledDisk,
   type Incident,
   isSameDir,
-  isUntruncated,
   NO_PROGRESS,
   type Progress,
   type TimelineEntry,
@@ -101,6 +101,14 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
       step: null,
     })),
   ]
+  const silent = silentBrokers(progress, reading, failedDirs)
+  const unreadOf = unreadBrokerRule(progress, reading, { failedDirs, declarations, ranUnseen })
+  const nodes = changedNodes({ nodes: observeNodes(progress, reading, at) }, [...states.keys(), ...silent], (node) => ({
+    ...unreadOf(node),
+    // A hung broker that was just stopped is awaited afresh, until it is fenced.
+    silentSince:
+      silent.includes(node.id) && (held.some(({ broker }) => broker === node.id) ? at : (node.silentSince ?? at)),
+  }))
   return {
     remembered: declarations.length === 0 ? remembered : { ...remembered, declarations },
     progress: {
@@ -111,12 +119,7 @@ export function observeBrokers({ remembered, progress }: Incident, reading: Read
       disks,
       ...tornLogsOfStarted(progress, states),
       ...(progress.looks && { looks: progress.looks.filter(({ broker }) => !hasRun(broker)) }),
-      ...unreadBrokersOf(progress, reading, { failedDirs, declarations, ranUnseen }),
-      ...observeNodes(progress, reading, at),
-      // A hung broker that was just stopped is awaited afresh, until it is fenced.
-      silent: silentBrokers(progress, reading, failedDirs, at).map((one) =>
-        held.some(({ broker }) => broker === one.broker) ? { ...one, since: at } : one,
-      ),
+      nodes,
       asked: done.some(({ id }) => id === progress.asked?.step.id) ? null : progress.asked,
       timeline: entries.length === 0 ? progress.timeline : [...progress.timeline, ...entries],
     },
@@ -257,13 +260,7 @@ function withKnownAddresses({ brokers }: ClusterSnapshot, progress: Progress): P
 }
 
 /** The brokers that the cluster counts on, but that have not reported all their logs yet. */
-function silentBrokers(
-  progress: Progress,
-  { snapshot, logs }: Reading,
-  failedDirs: readonly FailedDir[],
-  at: Date,
-): Progress['silent'] {
-  const { silent } = progress
+function silentBrokers(progress: Progress, { snapshot, logs }: Reading, failedDirs: readonly FailedDir[]): number[] {
   // No broker is fenced without a quorum, and the session of a dead one begins again when the quorum returns.
   if (hasNoQuorum(snapshot)) return []
   const counted = new Set(snapshot.brokers.filter(({ state }) => isCountedOn(state)).map(({ id }) => id))
@@ -279,8 +276,6 @@ function silentBrokers(
   }
   for (const broker of brokersStillAssigningReplicas(progress, snapshot, failedDirs)) now.add(broker)
   return [...now]
-    .sort((a, b) => a - b)
-    .map((broker) => silent.find((known) => known.broker === broker) ?? { broker, since: at })
 }
 
 /**
@@ -290,12 +285,13 @@ function silentBrokers(
  * replica is not on a failed disk, so the operator must not be asked to mount one.
  */
 function brokersStillAssigningReplicas(
-  { brokers: before, silent }: Progress,
+  progress: Progress,
   { brokers, partitions }: ClusterSnapshot,
   failedDirs: readonly FailedDir[],
 ): number[] {
   const hasJustStarted = (id: number): boolean =>
-    before.some((broker) => broker.id === id && broker.state !== 'up') || silent.some(({ broker }) => broker === id)
+    progress.brokers.some((broker) => broker.id === id && broker.state !== 'up') ||
+    nodeRecordOf(progress, id).silentSince !== undefined
   return brokers
     .filter(({ id, state }) => state === 'up' && hasJustStarted(id) && !failedDirs.some(({ broker }) => broker === id))
     .map(({ id }) => id)
@@ -331,14 +327,14 @@ export function isUneventful({ remembered, progress }: Incident, reading: Readin
 }
 
 /**
- * The brokers that may have lost records that no one saw. A broker that leaves and returns while all is calm, and that
+ * Marks the brokers that may have lost records that no one saw. A broker that leaves and returns while all is calm, and that
  * the operator says nothing about, is not among them: every rolling restart looks like that.
  */
-function unreadBrokersOf(
+function unreadBrokerRule(
   progress: Progress,
   reading: Reading,
   { failedDirs, declarations, ranUnseen }: Observed,
-): Pick<Progress, 'unreadBrokers' | 'truncatedBrokers' | 'restartingBrokers'> {
+): (node: NodeRecord) => NodeChanges {
   const { snapshot, returned = [] } = reading
   const wasDown = (broker: number): boolean =>
     progress.brokers.some(({ id, state }) => id === broker && state === 'down')
@@ -353,43 +349,25 @@ function unreadBrokersOf(
     ...lacking(failedDirs, progress.failedDirs),
   ].filter((id) => hasReplicas(snapshot, id) || isZookeeperBlackout(snapshot))
   const repaired = lacking(progress.failedDirs, failedDirs)
-  const back = snapshot.brokers
-    .filter(({ id, state }) => state === 'up' && progress.unreadBrokers.includes(id))
-    .map(({ id }) => id)
-    .filter((id) => wasDown(id) || repaired.includes(id))
   const { emptied } = groupBrokersByDeclaration(declarations)
-  const mayRestart = [
-    ...(progress.restartingBrokers ?? []),
-    ...left.filter((id) => !progress.unreadBrokers.includes(id)),
-  ]
   // An operator with an open declaration about any disk is in an incident, so the return of another broker is no routine restart.
   const isRoutine =
     isCalm(reading, failedDirs) && !declarations.some(({ by, phase }) => by === 'operator' && phase !== 'past')
-  const restarting = (isRoutine ? mayRestart : []).filter(
-    (id) => !returned.includes(id) && !declarations.some(({ broker, phase }) => broker === id && phase !== 'past'),
-  )
-  const whole = back.filter(
-    (id) =>
-      restarting.includes(id) ||
-      (wasDown(id) &&
-        isUntruncated(progress, id) &&
-        !emptied.has(id) &&
-        !failedDirs.some(({ broker }) => broker === id) &&
-        hasFollowedNoOne(id, snapshot, progress)),
-  )
-  const ascending = (ids: readonly number[]): number[] => [...new Set(ids)].sort((a, b) => a - b)
-  const truncated = ascending([
-    ...(progress.truncatedBrokers ?? []),
-    ...back.filter((id) => !whole.includes(id)),
-    ...left.filter((id) => returned.includes(id)),
-    ...ranUnseen.filter((id) => progress.unreadBrokers.includes(id)),
-  ])
-  return {
-    unreadBrokers: ascending([...progress.unreadBrokers.filter((id) => !whole.includes(id)), ...left]),
-    ...(truncated.length === 0 ? {} : { truncatedBrokers: truncated }),
-    ...((restarting.length > 0 || progress.restartingBrokers !== undefined) && {
-      restartingBrokers: ascending(restarting.filter((id) => !whole.includes(id))),
-    }),
+  return ({ id, isUnread, hasTruncated, isRoutineRestart }) => {
+    const hasLeft = left.includes(id)
+    const isUp = snapshot.brokers.some((broker) => broker.id === id && broker.state === 'up')
+    const isBack = isUnread && isUp && (wasDown(id) || repaired.includes(id))
+    const isDeclared = declarations.some(({ broker, phase }) => broker === id && phase !== 'past')
+    const restarts = isRoutine && (isRoutineRestart || (hasLeft && !isUnread)) && !returned.includes(id) && !isDeclared
+    const hasOldDisks = !emptied.has(id) && !failedDirs.some(({ broker }) => broker === id)
+    const isWhole =
+      isBack && (restarts || (wasDown(id) && !hasTruncated && hasOldDisks && hasFollowedNoOne(id, snapshot, progress)))
+    const hasRunUnread = (hasLeft && returned.includes(id)) || (isUnread && ranUnseen.includes(id))
+    return {
+      isUnread: hasLeft || (isUnread && !isWhole),
+      hasTruncated: hasTruncated || (isBack && !isWhole) || hasRunUnread,
+      isRoutineRestart: restarts && !isWhole,
+    }
   }
 }
 

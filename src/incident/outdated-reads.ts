@@ -7,6 +7,7 @@ import {
   type PartitionState,
 } from '../kafka/cluster/snapshot.js'
 import type { BrokerDisks } from './disks.js'
+import { changedNodes, latestOf, nodeRecordOf } from './node-records.js'
 import { EPOCHS_OF_A_LEADERSHIP } from './observe-brokers.js'
 import type { Reading } from './reading.js'
 import {
@@ -68,17 +69,12 @@ export function withoutOutdatedDiskReads(before: Incident, after: Incident, read
       partitions,
       // A broker that has run may hold other records than those that were given up.
       disks: progress.disks.filter(({ broker }) => !ran.has(broker)),
-      unreadBrokers: [...new Set([...progress.unreadBrokers, ...unseen.map(({ broker }) => broker)])].sort(
-        (a, b) => a - b,
-      ),
-      ...(runs.length === 0 ? {} : { ranAfter: latestRunOfEachBroker([...(progress.ranAfter ?? []), ...runs]) }),
+      nodes: changedNodes(progress, [...returned, ...ran], ({ id, isUnread, ranAfter }) => ({
+        isUnread: isUnread || unseen.some(({ broker }) => broker === id),
+        ranAfter: latestOf([ranAfter, ...runs.flatMap((run) => (run.broker === id ? run.at : []))]),
+      })),
     },
   }
-}
-
-export function latestRunOfEachBroker(runs: NonNullable<Progress['ranAfter']>): NonNullable<Progress['ranAfter']> {
-  const ordered = [...runs].sort((a, b) => a.broker - b.broker || a.at.getTime() - b.at.getTime())
-  return [...new Map(ordered.map((run) => [run.broker, run])).values()]
 }
 
 /** Whether the broker has started and stopped again since its disk was read, without any reading showing it up. */
@@ -139,7 +135,7 @@ function downgradeDiskLogs(watched: WatchedPartition, hasRun: (broker: number) =
 export function isDiskUnchangedSinceRead(
   { broker, readAt, inspectedAt, brokerEpoch }: HandledDisk,
   { pending, unreadMounts }: BrokerDisks,
-  { ranAfter = [] }: Progress,
+  progress: Progress,
   { controllers }: Pick<ClusterSnapshot, 'controllers'>,
 ): boolean {
   const isLater = (at: Date | null): boolean => at !== null && readAt !== undefined && at > readAt
@@ -147,9 +143,8 @@ export function isDiskUnchangedSinceRead(
   const now = controllers?.history?.brokers.get(broker)
   const hasStarted =
     now !== undefined && (brokerEpoch === undefined ? isLater(now.registeredAt) : now.epoch > brokerEpoch)
-  const hasRun = ranAfter.some(
-    (run) => run.broker === broker && (inspectedAt === undefined ? isLater(run.at) : run.at >= inspectedAt),
-  )
+  const { ranAfter } = nodeRecordOf(progress, broker)
+  const hasRun = ranAfter !== undefined && (inspectedAt === undefined ? isLater(ranAfter) : ranAfter >= inspectedAt)
   return unreadMounts.length === 0 && !isLostSince && !hasStarted && !hasRun
 }
 

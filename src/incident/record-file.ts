@@ -6,13 +6,14 @@ import { chunks } from '../lib/groups.js'
 import { brokerLists, orNone } from '../lib/shared-lists.js'
 import { runAtOnce } from '../lib/slices.js'
 import { isJsonObject } from '../lib/strict-json.js'
+import { type NodeLists, withNodeLists, withNodeRecords } from './node-lists.js'
+import type { Hold, Voter } from './node-records.js'
 import { MAX_PLAIN_PARTITIONS, packed, unpacked } from './packed-partitions.js'
 import {
   type CopyTarget,
   type EarlierIncident,
   type FailedDir,
   type HandledDisk,
-  type Hold,
   type HostRead,
   type Progress,
   type RecoveryOptions,
@@ -22,7 +23,6 @@ import {
   STEP_RESULTS,
   type StepSummary,
   type TimelineEntry,
-  type Voter,
   type WatchedPartition,
 } from './record.js'
 import { startFaultSchema } from './start-faults.js'
@@ -208,14 +208,16 @@ const copy = z.object({
   phase: z.enum(['named', 'tried', 'past']),
 } satisfies Fields<CopyTarget>)
 
-const voter = z.object({ id: z.int(), isAsked: flag, aloneSince: date.exactOptional() } satisfies Fields<Voter>)
+const voter = z.object({ id: z.int(), isAsked: flag, aloneSince: date.exactOptional() } satisfies Fields<
+  Voter & { id: number }
+>)
 
 const hold = z.object({
   broker: z.int(),
   quietSince: date.nullable(),
   offset: z.int().nullable(),
   returns: z.int().min(0),
-} satisfies Fields<Hold>)
+} satisfies Fields<Hold & { broker: number }>)
 
 const look = z.object({
   broker: z.int(),
@@ -273,7 +275,7 @@ const progressFields = {
   groupsNotRead: z.array(z.string()).exactOptional(),
   asked: z.object({ step, at: date }).nullable(),
   timeline: z.array(entry),
-} satisfies Fields<EarlierIncident>
+} satisfies Fields<Omit<EarlierIncident, 'nodes'> & NodeLists>
 
 const earlierIncident = z.object({ ...progressFields, partitions: z.preprocess(unpacked, progressFields.partitions) })
 
@@ -295,7 +297,10 @@ export function* progressLines(
   { partitions, earlier, ...own }: Progress,
   isPacked = partitions.length > MAX_PLAIN_PARTITIONS,
 ): Generator<string> {
-  const rest = { ...own, ...(earlier && { earlier: earlier.map(withLargeListPacked) }) }
+  const rest = {
+    ...withNodeLists(own),
+    ...(earlier && { earlier: earlier.map(withNodeLists).map(withLargeListPacked) }),
+  }
   const head = JSON.stringify({ format: isPacked ? PROGRESS_FORMAT : PLAIN_FORMAT, clusterId, ...rest, partitions: [] })
   yield head.slice(0, -LAST_LINE.length)
   let separator = '\n'
@@ -306,7 +311,7 @@ export function* progressLines(
   yield `\n${LAST_LINE}\n`
 }
 
-function withLargeListPacked(incident: EarlierIncident): object {
+function withLargeListPacked(incident: Pick<EarlierIncident, 'partitions'>): object {
   const { partitions } = incident
   if (partitions.length <= MAX_PLAIN_PARTITIONS) return incident
   return { ...incident, partitions: [...chunks(partitions, PARTITIONS_IN_A_LINE)].map(packed) }
@@ -385,8 +390,8 @@ function sharingParts(parsed: z.infer<typeof watched>): WatchedPartition {
 function storedOf(json: unknown): Stored<Progress> | null {
   const parsed = contents.safeParse(isJsonObject(json) ? { ...json, partitions: unpacked(json.partitions) } : json)
   if (!parsed.success) return null
-  const { format: _, clusterId, ...value } = parsed.data
-  return { clusterId, value }
+  const { format: _, clusterId, earlier, ...own } = parsed.data
+  return { clusterId, value: { ...withNodeRecords(own), ...(earlier && { earlier: earlier.map(withNodeRecords) }) } }
 }
 
 function jsonOrNull(text: string): unknown {

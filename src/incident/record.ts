@@ -3,6 +3,7 @@ import type { Broker, PartitionState, TopicPartition } from '../kafka/cluster/sn
 import type { LostRange } from '../kafka/replication/ranges.js'
 import type { StopKind } from '../kafka/replication/return-effect.js'
 import type { RememberedFacts } from './detectors/remembered.js'
+import { type NodeRecords, nodeRecordOf } from './node-records.js'
 import type { SeenCluster } from './seen-placements.js'
 import type { StartFault } from './start-faults.js'
 import type { Commit, Truncation } from './truncation.js'
@@ -20,7 +21,7 @@ export interface Incident {
 }
 
 /** The course of one incident, from its first step to its last. */
-export interface Progress {
+export interface Progress extends NodeRecords {
   /** The time at which it began, in ISO form. Null: there is no incident. */
   readonly id: string | null
   /** When no step was left. Null: some step is. */
@@ -40,20 +41,10 @@ export interface Progress {
   readonly partitions: readonly WatchedPartition[]
   /** What became of the disks of brokers that are still unavailable. */
   readonly disks: readonly HandledDisk[]
-  /** Brokers that were unavailable and whose disks were never read: what they had not replicated is unknown. */
-  readonly unreadBrokers: readonly number[]
-  /** Of those, the ones that have returned and followed other leaders: no later reading shows what they truncated. */
-  readonly truncatedBrokers?: readonly number[]
-  /** Of `unreadBrokers`, those that are down as for a restart: nothing has been offline or in doubt since. */
-  readonly restartingBrokers?: readonly number[]
-  /** Nothing but such restarts has happened. Once they end, the incident before them is the current one again. */
+  /** Nothing but routine restarts has happened. Once they end, the incident before them is the current one again. */
   readonly isRoutine?: true
-  /** Brokers that have run again in this incident: an inspection that was made up to `at` is outdated. */
-  readonly ranAfter?: readonly { readonly broker: number; readonly at: Date }[]
   /** The surviving brokers that were named to take logs from a readable disk. Absent: none. */
   readonly copies?: readonly CopyTarget[]
-  /** Brokers that the controller counts on and that do not report their logs. */
-  readonly silent: readonly { readonly broker: number; readonly since: Date }[]
   /** Topics whose unclean.leader.election.enable was switched off. `before` null: the topic had no override. */
   readonly settings: readonly { readonly topic: string; readonly before: boolean | null }[]
   /** An offline partition had a live replica, which shows that the controllers' own default allows no unclean election. */
@@ -72,10 +63,6 @@ export interface Progress {
   }[]
   /** What the last check for lost transaction markers has left. Absent: there was none. See transaction-checks.ts. */
   readonly transactions?: { readonly checkedAt: Date; readonly findings: readonly TransactionFinding[] }
-  /** The voters of the controller quorum. Absent: unknown, or ZooKeeper mode. */
-  readonly voters?: readonly Voter[]
-  /** The protective stops that were advised. Absent: none. */
-  readonly holds?: readonly Hold[]
   /** The last look at each broker's host, and at each failed directory. Absent: none. */
   readonly looks?: readonly HostRead[]
   readonly options?: RecoveryOptions
@@ -108,16 +95,15 @@ export const NO_PROGRESS: Progress = {
   failedDirs: [],
   partitions: [],
   disks: [],
-  unreadBrokers: [],
-  silent: [],
+  nodes: [],
   settings: [],
   asked: null,
   timeline: [],
 }
 
 /** Whether a reading of the broker's logs can still show all that it held when it became unavailable. */
-export function isUntruncated({ truncatedBrokers = [] }: Progress, broker: number): boolean {
-  return !truncatedBrokers.includes(broker)
+export function isUntruncated(progress: Progress, broker: number): boolean {
+  return !nodeRecordOf(progress, broker).hasTruncated
 }
 
 /** A look at a broker's disks on its host, also one that failed. */
@@ -134,25 +120,6 @@ export interface HostRead {
   /** The end offsets of its logs. Present only in ZooKeeper mode while no broker answers. */
   readonly logs?: readonly (TopicPartition & { readonly end: number; readonly isTorn?: true })[]
   readonly at: Date
-}
-
-export interface Voter {
-  readonly id: number
-  /** A step has asked for it to run as a controller only, and its broker has not been up since. */
-  readonly isAsked?: true
-  /** Since when it is seen to vote while its broker is down. */
-  readonly aloneSince?: Date
-}
-
-/** A broker that has to stay down, because its log would make others truncate theirs, or is being replaced. */
-export interface Hold {
-  readonly broker: number
-  /** Its last sign of life after the stop. Null: it is not stopped yet. */
-  readonly quietSince: Date | null
-  /** The highest metadata offset that it was seen to fetch or register at. Null: none was reported. */
-  readonly offset: number | null
-  /** How often it has come back although no step started it. */
-  readonly returns: number
 }
 
 /** A log directory that was seen offline. A stopped broker reports neither the failure nor the contents. */
@@ -180,7 +147,7 @@ export interface HandledDisk {
   readonly isGivenUp: boolean
   /** partitionName of the logs of which the operator has given up what only they hold. Absent: that step was not done. */
   readonly givenUp?: readonly string[]
-  /** partitionName of the logs that were compared with their leaders. Absent unless the broker is in `unreadBrokers`. */
+  /** partitionName of the logs that were compared with their leaders. Absent unless the broker is `isUnread`. */
   readonly compared?: readonly string[]
   /** They were read while no broker answered, so they are read again once all partitions and leaders are known. */
   readonly isProvisional?: true

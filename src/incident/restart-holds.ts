@@ -1,3 +1,4 @@
+import { nodeRecordOf } from './node-records.js'
 import type { Reading } from './reading.js'
 import type { Progress, StepSummary, TimelineEntry } from './record.js'
 
@@ -20,6 +21,15 @@ export function lastStopOrStartOf(progress: Progress, node: number): TimelineEnt
   return stopsAndStartsOf(progress, node).at(-1)
 }
 
+/** The stop or start of a node that the operator was asked for or whose command has run, until its effect is seen. */
+export function pendingChangesOf(
+  progress: Progress,
+  node: number,
+): { readonly asked: string | null; readonly begun: string | null } {
+  const [asked, last] = [progress.asked?.step, lastStopOrStartOf(progress, node)?.step]
+  return { asked: asked?.broker === node ? asked.kind : null, begun: last?.result === 'begun' ? last.kind : null }
+}
+
 /** The hold of this node whose command has run, and whose effect has not been seen yet. */
 export function begunRestartHold(progress: Progress, node: number): StepSummary | null {
   const step = lastStopOrStartOf(progress, node)?.step
@@ -38,7 +48,7 @@ export function finishedRestartHolds(progress: Progress, { supervised, snapshot 
   const stopped =
     supervised === undefined
       ? snapshot.brokers.flatMap(({ id, state }) =>
-          state === 'down' && progress.silent.some(({ broker }) => broker === id) ? id : [],
+          state === 'down' && nodeRecordOf(progress, id).silentSince !== undefined ? id : [],
         )
       : [...supervised].flatMap(([id, { phase }]) => (phase === 'stopped' ? id : []))
   return stopped.flatMap(

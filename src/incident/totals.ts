@@ -12,6 +12,7 @@ import {
   preservedIn,
   savedRangesOf,
 } from './ledger.js'
+import { nodeRecordOf, nodesWith } from './node-records.js'
 import { isUntruncated, type Progress, type WatchedPartition } from './record.js'
 import { type RecordSafety, safetyOf } from './record-safety.js'
 import { type ReplicaFindings, replicaFindingsOf } from './replica-checks.js'
@@ -111,7 +112,8 @@ export function isInTotals(watched: WatchedPartition, missingFolders: ReadonlySe
 
 /** `missingFolders`: the salvage folders that this machine cannot open. */
 export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>): IncidentTotals {
-  const { partitions: watched, unreadBrokers, restartingBrokers = [] } = progress
+  const { partitions: watched } = progress
+  const unreadBrokers = nodesWith(progress, 'isUnread')
   const costly = watched.filter((entry) => isInTotals(entry, missingFolders))
   const acknowledged =
     progress.finishedAt === null ? undefined : acknowledgedRecordsOf(progress, costly, missingFolders)
@@ -139,7 +141,7 @@ export function totalsOf(progress: Progress, missingFolders: ReadonlySet<string>
     produced: sum('produced'),
     partitions,
     unknown: partitions.filter(({ unknownOn }) => unknownOn.length > 0).length,
-    unreadBrokers: unreadBrokers.filter((id) => !restartingBrokers.includes(id)),
+    unreadBrokers: unreadBrokers.filter((id) => !nodeRecordOf(progress, id).isRoutineRestart),
     ...consumersField(consumerReportOf(progress, missingFolders)),
     ...replicaFindingsOf(progress),
     ...(ofUnknownBranch.length > 0 && { ofUnknownBranch }),

@@ -24,6 +24,7 @@ import { withHostRead } from './host-reads.js'
 import { withSalvage } from './ledger.js'
 import { begun, finished, stillReported, withLossesReported } from './lifecycle.js'
 import { mergeProgress, mergeRemembered } from './merge.js'
+import { changedNodes } from './node-records.js'
 import { isUneventful, observeBrokers } from './observe-brokers.js'
 import { observeDirectories } from './observe-directories.js'
 import { observeGroups, withGroupMoves } from './observe-groups.js'
@@ -280,10 +281,10 @@ function declared(incident: Incident, { declarations, isOldDiskBack }: EventOf<'
     .flatMap((fact) => (fact.disks === 'emptied' ? fact.broker : []))
     .filter((id) => progress.partitions.some(({ state }) => state?.replicas.includes(id)))
     .filter((id) => !disks.some(({ broker, readAt }) => broker === id && readAt != null))
-  const unreadBrokers = [...new Set([...progress.unreadBrokers, ...lost])].sort((a, b) => a - b)
+  const nodes = changedNodes(progress, lost, ({ id, isUnread }) => ({ isUnread: isUnread || lost.includes(id) }))
   return {
     remembered: { ...remembered, seenEmpty, declarations: [...kept, ...declarations] },
-    progress: { ...(isSeenOnHost ? progress : withoutNamedCopy(progress, brokers)), disks, unreadBrokers },
+    progress: { ...(isSeenOnHost ? progress : withoutNamedCopy(progress, brokers)), disks, nodes },
   }
 }
 

@@ -5,6 +5,7 @@ import { endsByItself, holdsRestartingNode } from '../assessment/steps/step.js'
 import { worstOutageText } from '../assessment/steps/stop-outage.js'
 import { CONTROLLER_ONLY_INSTRUCTIONS, DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
 import { brokerDisksLookup } from '../incident/disks.js'
+import { type Evidence, votersOf } from '../incident/node-state.js'
 import { pathOnHost } from '../lib/files/host-path.js'
 import { displayWidth } from '../lib/text/display-width.js'
 import { brokerList, counted } from '../lib/text/wording.js'
@@ -112,7 +113,7 @@ export function hostAdvice(
       brokerDisksLookup(incident)(id).pending.some(({ disks, logDir }) => disks === 'emptied' && logDir === null),
     )
     if (start === undefined && emptied !== undefined)
-      return `Node ${emptied} has new disks. ${formatAdvice(emptied, reading, incident)} ${CONTROLLER_ONLY_INSTRUCTIONS}`
+      return `Node ${emptied} has new disks. ${formatAdvice(emptied, { reading, incident })} ${CONTROLLER_ONLY_INSTRUCTIONS}`
     if (start === undefined)
       return `Start a node that is also a broker without that role, and do not format it. ${CONTROLLER_ONLY_INSTRUCTIONS} If it is lost, run "declare --broker ID --disks gone".`
     const { host, rolesFile } = start.node
@@ -130,7 +131,7 @@ export function hostAdvice(
     const isKept = action.changed.every(({ disks }) => disks === 'intact')
     const first = isKept ? 'Repair the failed disk first, and keep its data.' : 'Replace the failed disk first.'
     const otherwise = action.changed.length === 0 && action.faults === undefined ? 'Leave its disks as they are.' : ''
-    const format = isKept ? '' : formatAdvice(action.broker, reading, incident)
+    const format = isKept ? '' : formatAdvice(action.broker, { reading, incident })
     return [accept.includes('repairDisk') ? first : otherwise, format, where].filter(Boolean).join(' ')
   }
   if (action.cause === 'restarts') return `${where} Stop it through its supervisor (docs/recipes.md).`.trim()
@@ -140,16 +141,14 @@ export function hostAdvice(
 }
 
 /** Kafka exits on a directory that is not formatted. A dynamic quorum knows each voter by the id of its old directory. */
-function formatAdvice(
-  broker: number,
-  { snapshot }: Assessment['reading'],
-  { progress }: Assessment['incident'],
-): string {
-  if (progress.voters === undefined) return ''
+function formatAdvice(broker: number, evidence: Evidence): string {
+  const { snapshot } = evidence.reading
+  const voters = votersOf(evidence)
+  if (voters.length === 0) return ''
   const format = `Format a new disk first, unless the start script does that: "kafka-storage format --ignore-formatted --cluster-id ${snapshot.clusterId} --config FILE".`
   const dynamic =
     ' If the quorum is dynamic and the metadata directory is new, add --no-initial-controllers; the node then votes only after remove-controller and add-controller of kafka-metadata-quorum.'
-  return progress.voters.some(({ id }) => id === broker) ? format + dynamic : format
+  return voters.includes(broker) ? format + dynamic : format
 }
 
 /** How to keep the node's vote, and to keep its supervisor from undoing a stop. */

@@ -116,7 +116,7 @@ const brokers = fc.subarray([1, 2, 3])
 const progress: fc.Arbitrary<Progress> = record({
   id: at.map((time) => time.toISOString()),
   finishedAt: fc.constantFrom(null, minutesIn(9)),
-  unreadBrokers: brokers,
+  nodes: brokers.map((ids) => ids.map((id) => ({ id, isUnread: true as const }))),
   disks: byBroker(record({ broker: small, read: fc.subarray(['/mnt']), isGivenUp: fc.boolean() })),
   settings: fc.subarray(['a', 'b']).map((topics) => topics.map((topic) => ({ topic, before: true }))),
   timeline: fc

@@ -12,7 +12,7 @@ test.each([
   { what: 'has a slow disk', state: 'up', silentMs: SILENCE_MS - 1, stalledLeaders: [1], phase: 'serving' },
   { what: 'has a stuck disk', state: 'up', silentMs: SILENCE_MS, stalledLeaders: [1], phase: 'hung' },
 ])('a broker that $what is $phase', ({ state, silentMs, hang, stalledLeaders, phase }) => {
-  const { reading, incident } = blackoutOf({ silent: [{ broker: 1, since: new Date(0) }] }, 'held', 'held', 'held')
+  const { reading, incident } = blackoutOf({ nodes: [{ id: 1, silentSince: new Date(0) }] }, 'held', 'held', 'held')
   const brokers = reading.snapshot.brokers.map((one) => ({ ...one, state: one.id === 1 ? state : 'up' }))
   const snapshot = {
     ...reading.snapshot,

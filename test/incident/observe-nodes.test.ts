@@ -3,7 +3,7 @@ import { advisedNodes } from '../../src/incident/observe-nodes.js'
 import { NO_PROGRESS } from '../../src/incident/record.js'
 
 describe('the hold of broker 1, which still counts as up and which the steps no longer list,', () => {
-  const hold = { broker: 1, quietSince: null, offset: null, returns: 0 }
+  const hold = { quietSince: null, offset: null, returns: 0 }
   const ran = (kind: string, broker: number, result: string) => ({
     at: new Date(0),
     text: '',
@@ -11,7 +11,10 @@ describe('the hold of broker 1, which still counts as up and which the steps no 
   })
   const asked = (kind: string, broker: number) => ({ at: new Date(0), step: { kind, broker } })
   const holdsAfter = (progress: object) =>
-    advisedNodes({ ...NO_PROGRESS, holds: [hold], ...progress }, { toHold: [], controllerOnly: [] }).holds
+    advisedNodes(
+      { ...NO_PROGRESS, nodes: [{ id: 1, hold }], ...progress },
+      { toHold: [], controllerOnly: [] },
+    ).nodes.map((node) => node.hold)
 
   test.each([
     ['its stop was asked for', { asked: asked('stop', 1) }],

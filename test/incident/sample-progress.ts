@@ -68,8 +68,10 @@ export const SAMPLE_PROGRESS: Progress = {
   failedDirs: [{ broker: 2, path: '/data', partitions: ['orders-0'] }],
   partitions: [watchedPartition('orders')],
   disks: [{ broker: 2, read: ['/mnt/2'], isGivenUp: false }],
-  unreadBrokers: [3],
-  silent: [{ broker: 4, since: minutesIn(1) }],
+  nodes: [
+    { id: 3, isUnread: true },
+    { id: 4, silentSince: minutesIn(1) },
+  ],
   settings: [{ topic: 'orders', before: true }],
   asked: { step: START_STEP, at: minutesIn(5) },
   timeline: [

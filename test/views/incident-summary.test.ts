@@ -39,7 +39,7 @@ test.each([
   ['a total loss', { lost: { at: BEGAN, leaderEpoch: 5, brokers: [3] } }],
 ])('%s of one partition does not hide that the other logs of its broker are unread', (_case, changes) => {
   const summary = incidentSummaryOf(
-    { ...OPEN, unreadBrokers: [3], partitions: [watchedPartition('orders', changes)] },
+    { ...OPEN, nodes: [{ id: 3, isUnread: true }], partitions: [watchedPartition('orders', changes)] },
     new Set(),
   )
   expect(summaryLines(summary).join(' ')).toContain('any other logs on broker 3 were not compared')
@@ -158,7 +158,9 @@ test("a disk that a step has read whole answers what an election's report left u
   const step = { ...START_STEP, kind: 'inspect', broker: 1, result: 'done' as const }
   const read = { ...OPEN, timeline: [{ at: minutesIn(5), text: '', step }] }
   expect(incidentSummaryOf(read, new Set(), { reports }).totals.unknown).toBe(0)
-  expect(incidentSummaryOf({ ...read, unreadBrokers: [1] }, new Set(), { reports }).totals.unknown).toBe(1)
+  expect(
+    incidentSummaryOf({ ...read, nodes: [{ id: 1, isUnread: true }] }, new Set(), { reports }).totals.unknown,
+  ).toBe(1)
 })
 
 test('the beginning of a step shows only where the step has no result', () => {

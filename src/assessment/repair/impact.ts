@@ -166,11 +166,8 @@ function withoutBroker(
   return effects
 }
 
-function quorumImpact(
-  { reading: { snapshot }, incident }: Assessment,
-  broker: number,
-  config: SeenBroker | null,
-): QuorumImpact {
+function quorumImpact({ reading, incident }: Assessment, broker: number, config: SeenBroker | null): QuorumImpact {
+  const { snapshot } = reading
   const { quorum, problems } = snapshot
   const isVoter = quorum?.voters.some(({ id }) => id === broker) ?? null
   if (isVoter === false || (isVoter === null && config !== null && !config.processRoles.includes('controller'))) {
@@ -184,7 +181,7 @@ function quorumImpact(
   if (quorum.voters.some(({ caughtUp }) => caughtUp === undefined)) {
     return { kind: 'unknown', reason: 'which controllers are alive was not reported' }
   }
-  const voters = voterRunModesOf(snapshot, incident.progress.voters)
+  const voters = voterRunModesOf({ reading, incident })
   const { running, needed } = countVoters(voters)
   return {
     kind: 'member',

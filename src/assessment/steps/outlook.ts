@@ -1,3 +1,4 @@
+import { votersOf } from '../../incident/node-state.js'
 import { hasRole, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
 import { stateAfterReturn } from '../../kafka/replication/return-effect.js'
@@ -180,9 +181,13 @@ export function mayStopLastLeaderAfterUncleanReturn(
   { reading, incident, settled }: World,
   broker: number | null,
 ): boolean {
-  const { voters = reading.snapshot.quorum?.voters ?? [], timeline } = incident.progress
+  const { timeline } = incident.progress
   const key = `stopAgain-${broker}`
-  return !voters.some(({ id }) => id === broker) && !settled.has(key) && !timeline.some(({ step }) => step?.id === key)
+  return (
+    !votersOf({ reading, incident }).some((id) => id === broker) &&
+    !settled.has(key) &&
+    !timeline.some(({ step }) => step?.id === key)
+  )
 }
 
 function sharedOutlook(world: World, partition: Partition): ElectOrWaitCosts {

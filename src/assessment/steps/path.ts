@@ -1,3 +1,4 @@
+import { nodeStateOf } from '../../incident/node-state.js'
 import { brokersToFence } from '../../kafka/cluster/nodes.js'
 import { hasReplicas } from '../../kafka/cluster/snapshot.js'
 import { addTo, countUp } from '../../lib/groups.js'
@@ -24,8 +25,7 @@ export function neededDownOrFencedBrokers({ hosts, reading, incident }: World): 
   const missing = [...hosts.values()].filter(({ state }) => state === 'down' || state === 'fenced')
   if (!reading.isLive || reading.snapshot.nodes !== undefined || missing.some(({ disks }) => !disks.returns))
     return missing
-  const isAsked = (id: number): boolean =>
-    incident.progress.voters?.some((one) => one.id === id && one.isAsked) === true
+  const isAsked = (id: number): boolean => nodeStateOf({ reading, incident }, id).voter?.isAsked === true
   return missing.filter(({ id }) => isAsked(id) || hasReplicas(reading.snapshot, id))
 }
 

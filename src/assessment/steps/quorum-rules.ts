@@ -1,5 +1,5 @@
-import { brokerAskedToStart, type Voter } from '../../incident/record.js'
-import type { ClusterSnapshot } from '../../kafka/cluster/snapshot.js'
+import { type Evidence, nodeStateOf, votersOf } from '../../incident/node-state.js'
+import { brokerAskedToStart } from '../../incident/record.js'
 import { type Action, brokerOfAction, mustKeepBrokerDown, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
@@ -11,21 +11,19 @@ const STALE_CAUGHT_UP_MS = 10_000
 
 /**
  * Determines how each voter runs. A voter that the quorum reports as behind counts as stopped. A voter whose broker is
- * down or unreachable counts as running only if `known`, from the incident state, shows it voting without its broker.
+ * down or unreachable counts as running only if the incident state shows it voting without its broker.
  * Unless a step asked it to run as a controller only, it must have voted like that for `STALE_CAUGHT_UP_MS`. A dedicated
  * controller counts as running only while the quorum can be read, because nothing else shows whether it runs.
  */
-export function voterRunModesOf(
-  { brokers, quorum, readAt }: ClusterSnapshot,
-  known: readonly Voter[] = [],
-): VoterRunModes {
+export function voterRunModesOf(evidence: Evidence): VoterRunModes {
+  const { brokers, quorum, readAt } = evidence.reading.snapshot
   return new Map(
-    (quorum?.voters ?? known).map(({ id }) => {
+    votersOf(evidence).map((id) => {
       const state = brokers.find((broker) => broker.id === id)?.state
       const votes = quorum?.voters.find((voter) => voter.id === id)?.caughtUp !== false
       if (state === undefined) return [id, quorum !== null && votes ? 'alone' : 'stopped']
       if (state === 'up' || state === 'fenced') return [id, votes ? 'combined' : 'stopped']
-      const { aloneSince, isAsked = false } = known.find((voter) => voter.id === id) ?? {}
+      const { aloneSince, isAsked = false } = nodeStateOf(evidence, id).voter ?? {}
       const isAlone =
         aloneSince !== undefined && (isAsked || readAt.getTime() - aloneSince.getTime() >= STALE_CAUGHT_UP_MS)
       return [id, isAlone && votes ? 'alone' : 'stopped']
@@ -59,11 +57,12 @@ export function voterRunModesAfter(voters: VoterRunModes, action: Action): Voter
  * The stopped combined nodes that can vote again. The list begins with those that a step has already asked to run as
  * controllers only, and ends with those whose disks are not intact.
  */
-function startable({ hosts, incident }: World, voters: VoterRunModes): number[] {
+function startable(world: World, voters: VoterRunModes): number[] {
+  const { hosts } = world
   const rank = (id: number): number => {
     const disks = hosts.get(id)?.disks
     if (disks?.pending.some((fact) => fact.disks !== 'intact') === true) return 3
-    if (incident.progress.voters?.some((voter) => voter.id === id && voter.isAsked) === true) return 0
+    if (nodeStateOf(world, id).voter?.isAsked) return 0
     return disks?.isAsLastRead === true ? 1 : 2
   }
   return [...voters]
@@ -157,7 +156,7 @@ export function adaptedToKeepQuorum(world: World, voters: VoterRunModes, propose
       : proposed
 
   const { isLive } = world.reading
-  const { aloneSince, isAsked } = world.incident.progress.voters?.find(({ id }) => id === broker) ?? {}
+  const { aloneSince, isAsked } = nodeStateOf(world, broker).voter ?? {}
   const isUnsure = voters.get(broker) === 'stopped' && (aloneSince !== undefined || (!isLive && isAsked === true))
   const wait = { kind: 'wait', until: 'vote', broker } as const
   if (isUnsure && isLive && !world.settled.has(stepKey(wait))) return { action: wait, partitions: [] }

@@ -151,9 +151,11 @@ function restoreAssignments({ reading }: World): ProposedStep | null {
 }
 
 function awaitAnswers({ incident, reading, partitions }: World): ProposedStep[] {
-  return incident.progress.silent
-    .filter(({ since }) => reading.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS)
-    .map(({ broker }) => {
+  return nodeStatesOf({ reading, incident })
+    .filter(
+      ({ silentSince: since }) => since !== null && reading.snapshot.readAt.getTime() - since.getTime() < SILENCE_MS,
+    )
+    .map(({ id: broker }) => {
       const unread = partitions.filter(({ replicas }) =>
         replicas.some((replica) => replica.broker === broker && replica.access === 'silent'),
       )

@@ -1,7 +1,6 @@
 import type { AdvisedNodes } from '../../incident/event.js'
-import { nodesOnHosts } from '../../incident/node-state.js'
+import { type NodeState, nodeStateOf, nodeStatesOf, nodesOnHosts } from '../../incident/node-state.js'
 import type { Reading } from '../../incident/reading.js'
-import type { Hold } from '../../incident/record.js'
 import { isZookeeperBlackout } from '../../kafka/cluster/snapshot.js'
 import { findActiveAlarm, startBlockersOf } from './check-start.js'
 import {
@@ -33,7 +32,7 @@ export interface VotersAndUnconfirmedStops {
 
 export function votersAndUnconfirmedStopsOf(world: World): VotersAndUnconfirmedStops {
   return {
-    voters: voterRunModesOf(world.reading.snapshot, world.incident.progress.voters),
+    voters: voterRunModesOf(world),
     unheld: stoppedBrokersThatMayRestart(world),
   }
 }
@@ -148,15 +147,19 @@ function holdMsOf({ reading }: World): number {
 }
 
 export function stoppedBrokersThatMayRestart(world: World): UnconfirmedStops {
-  const { holds = [], timeline } = world.incident.progress
+  const { timeline } = world.incident.progress
   const now = world.reading.snapshot.readAt.getTime()
-  const isSkipped = ({ broker }: Hold): boolean => {
+  const isSkipped = (broker: number): boolean => {
     const last = timeline.findLast(({ step }) => step?.broker === broker && ['stop', 'wait'].includes(step.kind))?.step
     return last?.result === 'skipped' && last.id === `hold-${broker}`
   }
-  const isOpen = (hold: Hold): boolean =>
-    hold.quietSince !== null && Math.max(0, now - hold.quietSince.getTime()) < holdMsOf(world) && !isSkipped(hold)
-  return new Set(holds.filter(isOpen).map(({ broker }) => broker))
+  const isOpen = ({ id, hold }: NodeState): boolean =>
+    hold?.quietSince != null && Math.max(0, now - hold.quietSince.getTime()) < holdMsOf(world) && !isSkipped(id)
+  return new Set(
+    nodeStatesOf(world)
+      .filter(isOpen)
+      .map(({ id }) => id),
+  )
 }
 
 function unheldAfter(world: World, unheld: UnconfirmedStops, action: Action): UnconfirmedStops {
@@ -191,6 +194,6 @@ function keepingHolds(world: World, unheld: UnconfirmedStops, proposed: Proposed
     return broker === null ? proposed : { action: { kind: 'wait', until: 'held', broker, seconds }, partitions: [] }
   }
   if (!isToHold(action, world.reading)) return proposed
-  const { returns = 0 } = world.incident.progress.holds?.find(({ broker }) => broker === action.broker) ?? {}
+  const { returns = 0 } = nodeStateOf(world, action.broker).hold ?? {}
   return returns === 0 ? proposed : { ...proposed, action: { ...action, returns }, accept: [...accept, 'supervised'] }
 }

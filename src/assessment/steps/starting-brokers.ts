@@ -1,5 +1,6 @@
-import { type NodeState, nodeStatesOf } from '../../incident/node-state.js'
+import { type NodeState, nodeStateOf, nodeStatesOf } from '../../incident/node-state.js'
 import { restartHoldId } from '../../incident/restart-holds.js'
+import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import { isNoBrokerUp } from '../../kafka/cluster/snapshot.js'
 import { type Action, brokerExaminedBy, type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
@@ -23,6 +24,13 @@ export function awaitingStartingBroker(world: World, proposals: readonly Propose
     awaited.map(({ id }) => id),
   )
   return wait === null ? proposals : [wait]
+}
+
+/** Of these nodes, the brokers that a supervisor or a person is starting out of turn. */
+export function brokersStartingUnasked(world: World, nodes: readonly NodeOnHost[]): number[] {
+  return nodes.flatMap(({ id, process }) =>
+    process === 'starting' && !nodeStateOf(world, id).isAskedToStart ? id : [],
+  )
 }
 
 /** The wait for the first of these starting brokers whose wait the operator has not skipped. Null if there is none. */

@@ -1,5 +1,6 @@
 import { groupBrokersByDeclaration } from '../../incident/detectors/declarations.js'
-import { brokerAskedToStart, type StepResult } from '../../incident/record.js'
+import { nodeStateOf } from '../../incident/node-state.js'
+import type { StepResult } from '../../incident/record.js'
 import { isRemediable, type StartFault } from '../../incident/start-faults.js'
 import {
   awaitsFencing,
@@ -11,7 +12,7 @@ import {
   type NodeOnHost,
 } from '../../kafka/cluster/nodes.js'
 import { inspectDisksOnHosts, knownStartFaults, manualFixBeforeStart, remedyFaults } from './host-rules.js'
-import { waitUntilStarted } from './starting-brokers.js'
+import { brokersStartingUnasked, waitUntilStarted } from './starting-brokers.js'
 import { brokerOfAction, type ProposedStep, type QuorumRestoreBlocker, stepKey } from './step.js'
 import { skippedStepBaseIds, type World } from './world.js'
 
@@ -37,22 +38,20 @@ const CONTROLLER_FAULTS: readonly string[] = [
  */
 export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]): readonly ProposedStep[] {
   const nodes = nodesAfterForecastStarts(world, found)
-  const asked = brokerAskedToStart(world.incident.progress)
   // `atWork` is the node that a step is restarting as a broker. The restart interrupts its vote for a moment, so it
   // still counts as a running voter, and no other step deals with it meanwhile.
   const isAtWork = ({ id, process }: NodeOnHost): boolean =>
-    asked === id && !(process === 'stopped' && awaitsFencing(nodes))
+    nodeStateOf(world, id).isAskedToStart && !(process === 'stopped' && awaitsFencing(nodes))
   const atWork = nodes.length === 1 ? nodes[0] : nodes.find(isAtWork)
-  const isStarting = (node: NodeOnHost): boolean => startsUnasked(world.incident, node)
   const hasMajority = hasMajorityRunning(nodes)
-  const starting = nodes.filter(isStarting).map(({ id }) => id)
+  const starting = brokersStartingUnasked(world, nodes)
   const waitForBroker = hasMajority ? waitUntilStarted(world, starting) : null
   if (waitForBroker !== null) return [waitForBroker]
   if (nodes.length === 1) return []
 
   const voters = nodes.filter(({ isVoter }) => isVoter)
   const counted = voters.filter(
-    (node) => node.problem === null && (node === atWork || (isRunning(node) && !isStarting(node))),
+    (node) => node.problem === null && (node === atWork || (isRunning(node) && !starting.includes(node.id))),
   )
   const isBack = counted.filter(({ isCurrent }) => isCurrent).length >= majorityOf(nodes)
   const stopped = voters
@@ -86,17 +85,15 @@ export function quorumRecoverySteps(world: World, found: readonly NodeOnHost[]):
  * The nodes as the forecast expects them. A started voter runs as a controller, and has caught up with the metadata.
  * The first such start has stopped the brokers that were waiting for a quorum.
  */
-function nodesAfterForecastStarts({ settled, incident }: World, found: readonly NodeOnHost[]): readonly NodeOnHost[] {
-  const isStarted = ({ id }: NodeOnHost): boolean => settled.has(`restoreQuorum-${id}`)
+function nodesAfterForecastStarts(world: World, found: readonly NodeOnHost[]): readonly NodeOnHost[] {
+  const isStarted = ({ id }: NodeOnHost): boolean => world.settled.has(`restoreQuorum-${id}`)
   const hasStoppedBrokers = found.some(isStarted) && !hasMajorityRunning(found)
   return found.map((node): NodeOnHost => {
     if (isStarted(node)) return { ...node, process: 'controller', isCurrent: true }
-    return hasStoppedBrokers && startsUnasked(incident, node) ? { ...node, process: 'stopped' } : node
+    return hasStoppedBrokers && brokersStartingUnasked(world, found).includes(node.id)
+      ? { ...node, process: 'stopped' }
+      : node
   })
-}
-
-function startsUnasked({ progress }: World['incident'], { id, process }: NodeOnHost): boolean {
-  return process === 'starting' && brokerAskedToStart(progress) !== id
 }
 
 /** The result of the last step that started this node as a voter. Undefined if there was none. */

@@ -22,7 +22,7 @@ import { unusable } from '../../hosts/files.js'
 import type { Layout } from '../../hosts/layout.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
 import { securedRangesOf } from '../../incident/ledger.js'
-import { brokerAskedToStart } from '../../incident/record.js'
+import { nodeStateOf, votersOf } from '../../incident/node-state.js'
 import { needsRemedyBeforeStart, type StartFault } from '../../incident/start-faults.js'
 import { hasRole, isCompacted, isNoBrokerUp, partitionName } from '../../kafka/cluster/snapshot.js'
 import { untilStopped } from '../../lib/deadline.js'
@@ -73,7 +73,8 @@ export function startCheckContextFromAssessment(
   layout: Layout | null,
 ): StartCheckContext {
   const { snapshot, isLive } = reading
-  const { partitions: watched, voters = snapshot.quorum?.voters } = incident.progress
+  const { partitions: watched } = incident.progress
+  const voters = votersOf({ reading, incident })
   return {
     broker,
     layout,
@@ -83,7 +84,7 @@ export function startCheckContextFromAssessment(
     topicConfigs: snapshot.topicConfigs,
     brokers: isLive ? snapshot.brokers.map(({ id }) => id) : null,
     directoryIds: snapshot.controllers?.history?.brokers.get(broker)?.directories ?? [],
-    voters: voters?.map(({ id }) => id) ?? null,
+    voters: voters.length === 0 ? null : voters,
     ranToTheEnd:
       snapshot.nodes?.some(({ id, isUnfenced, process }) => id === broker && isUnfenced && process === 'stopped') ===
       true,
@@ -134,16 +135,11 @@ export async function examineBrokerDisks(
   const { broker, mounts, disks } = request
   const { clock, stop } = ports
   const isOnHost = mounts.some((path) => parseHostPath(path) !== null)
-  const isStarting = brokerAskedToStart(incident.progress) === broker
-  // A node that keeps running as a controller never unlocks its metadata directory, so it is not awaited on its host.
-  const votes = incident.progress.voters?.some(
-    ({ id, isAsked, aloneSince }) => id === broker && (isAsked ?? aloneSince),
-  )
-  const mayBeStopping = !isOnHost || (brokerDisksLookup(incident)(broker).isAsLastRead && votes !== true)
-  // A broker is fenced early in its shutdown, so this waits for it to release its directory locks, unless a step has
-  // asked for its start. On a host, it waits only if a step stopped the broker. Otherwise a broker that holds its locks
-  // is more likely to be starting.
-  if (mayBeStopping && !isStarting) {
+  const { isAskedToStart, voter } = nodeStateOf(assessment, broker)
+  const runsAsController = (voter?.isAsked ?? voter?.aloneSince) !== undefined
+  // A broker is fenced early in its shutdown, so this waits for it to release its directory locks. On a host, that is
+  // worthwhile only after a step's stop, and a node that keeps running as a controller never unlocks its metadata.
+  if (!isAskedToStart && (!isOnHost || (brokerDisksLookup(incident)(broker).isAsLastRead && !runsAsController))) {
     const paths = await pathsOf(disks, mounts)
     await awaitShutdown(disks, paths, () => isAnyInUse(disks, paths), {
       clock,

@@ -1,5 +1,6 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Inspection } from '../../disks/inspection/inspection.js'
+import { nodeStateOf } from '../../incident/node-state.js'
 import type { SeenLog } from '../../incident/record.js'
 import { type ReplicaLog, reportedLog } from '../../kafka/cluster/replica-log.js'
 import { isCountedOn, lastLeader, partitionName } from '../../kafka/cluster/snapshot.js'
@@ -133,7 +134,7 @@ function evidenceOfLaterRun(
 ): string | null {
   const made = new Date(inspectedAt)
   const registeredAt = reading.snapshot.controllers?.history?.brokers.get(broker)?.registeredAt ?? null
-  const seenAt = incident.progress.ranAfter?.find((run) => run.broker === broker)?.at ?? null
+  const seenAt = nodeStateOf({ reading, incident }, broker).ranAfter
   if (![registeredAt, seenAt].some((at) => at !== null && made <= at)) return null
   return `the broker has run after ${utcText(made)}, the file's time by the clock of ${host}`
 }

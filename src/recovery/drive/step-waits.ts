@@ -2,6 +2,7 @@ import type { Assessment } from '../../assessment/assessment.js'
 import { stalledStartAdvice } from '../../assessment/steps/starting-brokers.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { Hosts } from '../../hosts/hosts.js'
+import { nodeStateOf } from '../../incident/node-state.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
 import { configuredStallMs } from '../../kafka/config/hold-time.js'
 import { haveBrokersChanged } from '../read/read-logs.js'
@@ -117,7 +118,7 @@ class StepWait {
         return left === null ? {} : { work: { left, unit: 'offset' } }
       }
       case 'held': {
-        const quietSince = assessment.incident.progress.holds?.find((hold) => hold.broker === broker)?.quietSince
+        const quietSince = nodeStateOf(assessment, broker).hold?.quietSince
         const quietMs = snapshot.readAt.getTime() - (quietSince ?? snapshot.readAt).getTime()
         return { progress: { quietSeconds: Math.floor(quietMs / 1_000) } }
       }

@@ -80,10 +80,10 @@ describe("the log on a stopped broker's disk", () => {
     const id = BEFORE.toISOString()
     const importedBy = (local: Partial<Progress>) =>
       attached({ remembered, progress: mergeProgress({ ...NO_PROGRESS, id, ...local }, { ...progress, id }) })
-    expect(importedBy({ ranAfter: [{ broker: 1, at: BEFORE }] })).toBeDefined()
-    expect(importedBy({ ranAfter: [{ broker: 1, at: AFTER }] })).toBeUndefined()
+    expect(importedBy({ nodes: [{ id: 1, ranAfter: BEFORE }] })).toBeDefined()
+    expect(importedBy({ nodes: [{ id: 1, ranAfter: AFTER }] })).toBeUndefined()
     expect(
-      importedBy({ disks: [{ broker: 1, read: [], isGivenUp: false }], ranAfter: [{ broker: 1, at: AFTER }] }),
+      importedBy({ disks: [{ broker: 1, read: [], isGivenUp: false }], nodes: [{ id: 1, ranAfter: AFTER }] }),
     ).toBeUndefined()
   })
 

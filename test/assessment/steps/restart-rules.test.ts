@@ -28,7 +28,7 @@ test('a starting broker is left alone if it has a quorum without the crash loop'
 test.each(['start', 'restoreQuorum'])('a %s step answers for a broker only until that broker has run', (kind) => {
   const timeline = [{ at: new Date(2), text: '', step: { id: `${kind}-3`, kind, broker: 3, result: 'begun' } }]
   const heldIfRanAt = (at: number, entries = timeline) =>
-    heldAfter({ timeline: entries, ranAfter: [{ broker: 3, at: new Date(at) }] }, 'looping', 'looping', 'booted')
+    heldAfter({ timeline: entries, nodes: [{ id: 3, ranAfter: new Date(at) }] }, 'looping', 'looping', 'booted')
   const finished = timeline.map(({ step }) => ({ at: new Date(4), text: '', step: { ...step, result: 'done' } }))
   expect(heldIfRanAt(1)).toEqual([1, 2])
   expect(heldIfRanAt(3)).toEqual([3, 1, 2])

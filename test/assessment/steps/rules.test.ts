@@ -240,8 +240,8 @@ describe('the record', () => {
     [30_000, 'elect'],
   ])('of a broker that has been silent for %i ms gives: %s', async (ms, path) => {
     const { reading, incident } = await assessed({ ...USUAL, declared: { 1: 'gone' } })
-    const silent = [{ broker: 3, since: new Date(reading.snapshot.readAt.getTime() - ms) }]
-    expect(pathOf(assess(reading, { ...incident, progress: { ...incident.progress, silent } }))).toBe(path)
+    const nodes = [{ id: 3, silentSince: new Date(reading.snapshot.readAt.getTime() - ms) }]
+    expect(pathOf(assess(reading, { ...incident, progress: { ...incident.progress, nodes } }))).toBe(path)
   })
 })
 
@@ -274,7 +274,10 @@ describe('a voter that runs, but has not caught up', () => {
     const { reading, incident } = await assessed(outage)
     const voters = [1, 2, 3].map((id) => ({ id, logEndOffset: 9, caughtUp: id !== behind }))
     const quorum = { leader: 2, highWatermark: 9, voters, observers: new Map() }
-    const progress = { ...incident.progress, voters: [{ id: 1, aloneSince: new Date(0) }, { id: 2 }, { id: 3 }] }
+    const progress = {
+      ...incident.progress,
+      nodes: [1, 2, 3].map((id) => ({ id, voter: id === 1 ? { aloneSince: new Date(0) } : {} })),
+    }
     return pathOf(assess({ ...reading, snapshot: { ...reading.snapshot, quorum } }, { ...incident, progress }))
   }
 

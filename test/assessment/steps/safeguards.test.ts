@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { assess } from '../../../src/assessment/assessment.js'
 import { chooseLeader, emptyDraft } from '../../../src/assessment/plan/draft.js'
 import { stopEndsQuorum, voterRunModesOf } from '../../../src/assessment/steps/quorum-rules.js'
+import { NO_PROGRESS } from '../../../src/incident/record.js'
 import type { StartFault } from '../../../src/incident/start-faults.js'
 import { blackoutOf, played } from '../../robot/incident.js'
 import { modelProgram } from '../../robot/model-program.js'
@@ -80,7 +81,9 @@ test.each([
     const known = [{ id: 1 }, { id: 100 }, { id: 101 }]
     const voters = known.map(({ id }, place) => ({ id, logEndOffset: 9, caughtUp: reported?.[place - 1] ?? true }))
     const quorum = reported && { leader: 1, highWatermark: 9, voters, observers: new Map() }
-    expect(stopEndsQuorum(voterRunModesOf(snapshotOf({ quorum }), known), 1)).toBe(ends)
+    const progress = { ...NO_PROGRESS, nodes: known.map(({ id }) => ({ id, voter: {} })) }
+    const evidence = { reading: { snapshot: snapshotOf({ quorum }) }, incident: { progress } }
+    expect(stopEndsQuorum(voterRunModesOf(evidence as never), 1)).toBe(ends)
   },
 )
 
@@ -96,10 +99,10 @@ test.each([
   await world.play(stop(voters.stopped))
   for (const broker of [2, 3]) await program.declare({ broker, disks: 'intact', logDir: null, mounted: [] })
   const { reading, incident: known } = await program.read()
-  const asked = known.progress.voters!.map((voter) =>
-    voter.id === voters.controller ? { ...voter, isAsked: true as const } : voter,
+  const asked = known.progress.nodes.map((node) =>
+    node.id === voters.controller ? { ...node, voter: { ...node.voter, isAsked: true as const } } : node,
   )
-  const { steps } = assess(reading, { ...known, progress: { ...known.progress, voters: asked } })
+  const { steps } = assess(reading, { ...known, progress: { ...known.progress, nodes: asked } })
   expect(steps.filter(({ kind }) => kind === 'start')).toMatchObject([
     { broker: voters.stopped, accept: [] },
     { broker: voters.controller, accept: [] },

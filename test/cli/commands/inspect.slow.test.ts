@@ -23,6 +23,7 @@ import {
   inspectionFileJson,
   parseInspection,
 } from '../../../src/disks/inspection/inspection.js'
+import { withNodeLists } from '../../../src/incident/node-lists.js'
 import { nodeProgressStore } from '../../../src/incident/store.js'
 import type { BrokerHistory } from '../../../src/kafka/cluster/controllers/facts.js'
 import { performInspect } from '../../../src/recovery/drive/examine.js'
@@ -116,7 +117,7 @@ describe('incident import of an inspection', () => {
     expect(stdout).toMatch(/^Read 2 logs from the inspection of broker 3.\n[\s\S]*Next/i)
     expect(await night.seen()).toMatchObject({ source: 'disk', log: { logEndOffset: 1190, highWatermark: 1180 } })
     await night.run('incident', 'import', night.file)
-    const { timeline, unreadBrokers, disks } = await night.progress()
+    const { timeline, unreadBrokers, disks } = withNodeLists(await night.progress())
     expect(timeline.filter(({ step }) => step?.kind === 'inspect')).toHaveLength(1)
     expect([unreadBrokers, disks, night.writes]).toMatchObject([[], [{ broker: 3, read: [] }], []])
   })
