@@ -74,8 +74,10 @@ export function compactedGaps(
   cut: readonly LostRange[],
 ): readonly LostRange[] {
   const histories = known.map(rangesOf)
+  const unmatched = histories.flatMap((ranges) => unmatchedIn(leader, ranges))
+  if (unmatched.length === 0) return NONE
   const diverged = histories.flatMap((ranges) => missingFrom(leader, ranges))
-  return withoutRanges(unmatchedIn(leader, histories.flat()), [...cut, ...diverged])
+  return withoutRanges(unmatched, [...cut, ...diverged])
 }
 
 /**

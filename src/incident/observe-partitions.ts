@@ -90,7 +90,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
       unknown.length + kept.unknownOn.length === 0
         ? kept
         : { ...kept, unknownOn: [...new Set(unknown)].sort((a, b) => a - b) }
-    const { lost: _, isUnwritten: __, lostOn: ___, ...read } = withLogs(noted, state, evidence, knowledge)
+    const read = withoutVerdicts(withLogs(noted, state, evidence, knowledge))
     const harmless: readonly number[] =
       read.unknownOn.length === 0 ? NONE : brokersWithHarmlessTears(read, state, reading.snapshot.controllers?.history)
     const unknownOn = orNone(read.unknownOn.filter((broker) => !harmless.includes(broker)))
@@ -139,6 +139,13 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
       partitions: [...watched.values()].sort(byTopicPartition),
     },
   }
+}
+
+/** Removes what each reading decides afresh. Few partitions have any of it, and copying 20,000 of them takes long. */
+function withoutVerdicts(watched: WatchedPartition): WatchedPartition {
+  if ((watched.lost ?? watched.isUnwritten ?? watched.lostOn) === undefined) return watched
+  const { lost: _, isUnwritten: __, lostOn: ___, ...rest } = watched
+  return rest
 }
 
 /** Keeps only each partition's last time, so that a broker which comes and goes does not grow the incident state. */

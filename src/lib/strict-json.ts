@@ -101,9 +101,11 @@ export function checkUtf8(bytes: Uint8Array, file: string): void {
 /** Throws at the first fault. Returns the paths (as JSON) of numbers that are not plain integers. */
 function checkSyntax(text: string, file: string, originalColumn: OriginalColumn): ReadonlySet<string> {
   const fractions = new Set<string>()
-  const keysOfOpenObjects: Map<string, string>[] = []
+  const keysOfOpenObjects: Map<string, readonly [number, number]>[] = []
+  const placeAt = (line: number, character: number): string =>
+    `line ${line + 1}, column ${originalColumn(line, character) + 1}`
   const fail = (line: number, character: number, what: string): never => {
-    throw new InputFileError(`${file}: line ${line + 1}, column ${originalColumn(line, character) + 1}: ${what}`)
+    throw new InputFileError(`${file}: ${placeAt(line, character)}: ${what}`)
   }
   visit(
     text,
@@ -117,8 +119,9 @@ function checkSyntax(text: string, file: string, originalColumn: OriginalColumn)
       onObjectProperty(key, _offset, _length, line, character) {
         const keys = keysOfOpenObjects.at(-1)
         const before = keys?.get(key)
-        if (before !== undefined) fail(line, character, `the key ${JSON.stringify(key)} was already given at ${before}`)
-        keys?.set(key, `line ${line + 1}, column ${originalColumn(line, character) + 1}`)
+        if (before !== undefined)
+          fail(line, character, `the key ${JSON.stringify(key)} was already given at ${placeAt(...before)}`)
+        keys?.set(key, [line, character])
       },
       onLiteralValue(value, offset, length, _line, _character, path) {
         if (typeof value === 'number' && !/^-?\d+$/.test(text.slice(offset, offset + length))) {

@@ -18,9 +18,13 @@ export function produce({
   topicsWithSavedTruncation,
   isForecast,
 }: World): ProposedStep | null {
+  const salvaged = incident.progress.partitions.filter(
+    (watched) => salvagesOf(watched, reading.missingFolders).length > 0,
+  )
+  if (salvaged.length + topicsWithSavedTruncation.size === 0) return null
   const forecast = new Map(partitions.map((partition) => [partitionName(partition.state), partition]))
   // Skip deleted topics, since their records cannot be replayed.
-  const existing = incident.progress.partitions.flatMap((watched) => {
+  const existing = salvaged.flatMap((watched) => {
     const state = findPartition(reading.snapshot.partitions, watched)
     return state === undefined || isLeftOutOfReplay(incident.progress, watched.topic) ? [] : [{ watched, state }]
   })
@@ -29,7 +33,7 @@ export function produce({
     .map(({ watched }) => ({ watched, ranges: rangesToReplay(watched, reading.missingFolders) }))
     .filter(({ ranges }) => ranges.length > 0)
   const awaitsReplayOnceLed = ({ watched, state }: (typeof existing)[number]): boolean => {
-    if (state.leader !== null || salvagesOf(watched, reading.missingFolders).length === 0) return false
+    if (state.leader !== null) return false
     const log = expectedLeaderLog(forecast.get(partitionName(state)), watched)
     if (log === null) return false
     const led = withTruncated(watched, savedRangesLackedBy(log, watched, reading.missingFolders))
