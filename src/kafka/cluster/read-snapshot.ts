@@ -1,4 +1,5 @@
 import pLimit from 'p-limit'
+import { systemClock } from '../../lib/clock.js'
 import { eachInSlices, sharedSlices } from '../../lib/slices.js'
 import { counted } from '../../lib/text/wording.js'
 import { ErrorCode, errorName, isNotAllowed } from '../protocol/error-codes.js'
@@ -7,6 +8,7 @@ import { askLeaders } from './ask-leaders.js'
 import type { BrokerLink } from './broker-link.js'
 import type { SnapshotOptions } from './cluster.js'
 import { chooseSourceInZookeeperMode, compareViews } from './compare-views.js'
+import { NoBrokerReachableError } from './connections.js'
 import { possiblyFenced } from './migration.js'
 import { PartitionMap } from './partition-map.js'
 import { readBrokerConfig } from './read-broker-config.js'
@@ -43,9 +45,31 @@ const BROKERS_AT_ONCE = 8
  * @throws NoBrokerReachableError, TransportError (the one broker that was reached broke off), ClusterChangedError
  */
 export async function readSnapshot(session: ClusterSession, options: SnapshotOptions): Promise<ClusterSnapshot> {
-  // First: where a broker waits for a controller, nothing else that it is asked on that connection is answered.
-  if ((await session.quorum()).kind === 'notOffered') await chooseSourceInZookeeperMode(session)
-  return readFromSource(session, options, true)
+  const deadlineMs = performance.now() + session.requestTimeoutMs
+  for (;;) {
+    // First: where a broker waits for a controller, nothing else that it is asked on that connection is answered.
+    const usesZookeeper = (await session.quorum()).kind === 'notOffered'
+    if (usesZookeeper) await chooseSourceInZookeeperMode(session)
+    const snapshot = await readFromSource(session, options, true)
+    if (!usesZookeeper || !lacksMetadata(snapshot)) return snapshot
+    if (performance.now() > deadlineMs || session.timeIsUp)
+      throw new NoBrokerReachableError([{ address: '', reason: NO_METADATA_YET, answered: true, isDown: false }])
+    await systemClock.sleep(METADATA_POLL_MS)
+  }
+}
+
+const METADATA_POLL_MS = 250
+const NO_METADATA_YET =
+  'no controller has sent the brokers their topics yet, so run this again; if that lasts, check that ZooKeeper still has /brokers/topics, and start no other broker'
+
+/**
+ * In ZooKeeper mode, a broker answers before the controller has sent it any metadata, and the first update of a new
+ * controller lists only brokers. Example: broker 2 is the first to start after a power loss, and has loaded orders-0. Its
+ * empty view must not pass for a cluster without topics, in which nothing is left to recover.
+ */
+function lacksMetadata({ partitions, brokers, logDirs, problems }: ClusterSnapshot): boolean {
+  if (partitions.length > 0 || problems.some(({ code }) => code === 'hiddenTopics')) return false
+  return brokers.length === 0 || (logDirs ?? []).some(({ replicaCount }) => (replicaCount ?? 0) > 0)
 }
 
 /** `mayRepeat`: if the source's own view turns out to be stale, the cluster is read again from another broker. */
