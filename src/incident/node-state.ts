@@ -1,3 +1,4 @@
+import { metadataLagOf } from '../kafka/cluster/metadata-lag.js'
 import type { NodeOnHost } from '../kafka/cluster/nodes.js'
 import { isCountedOn } from '../kafka/cluster/snapshot.js'
 import type { NodeRestarts } from '../kafka/cluster/supervised-node.js'
@@ -47,6 +48,10 @@ export interface NodeState {
   /** Whether a step has asked for its present or next start. A start after the broker has run is its supervisor's. */
   readonly isStartedByStep: boolean
   readonly isHeld: boolean
+  /** Whether it is known to load its logs, which a restart would begin again. */
+  readonly isLoading: boolean
+  /** Whether it is stopped, but may only be in the pause of a supervisor that the program does not know. */
+  readonly mayBeRestarted: boolean
   readonly restarts: NodeRestarts | null
   /** A sentence with the proof of the phase `hung`, and otherwise null. */
   readonly hang: string | null
@@ -79,6 +84,8 @@ export function nodeStateOf(evidence: Evidence, id: number): NodeState {
     isAskedToStart: brokerAskedToStart(progress) === id,
     isStartedByStep: isStartedByStep(progress, id),
     isHeld: markOf(supervised, 'held') !== null,
+    isLoading: supervised?.isLoading === true,
+    mayBeRestarted: supervised?.hasJustFailed === true && lastStopOrStartOf(progress, id)?.step?.kind !== 'stop',
     restarts: supervised?.restarts ?? null,
     hang,
   }
@@ -133,7 +140,7 @@ function phaseOf(evidence: Evidence, id: number): Exclude<NodePhase, 'hung'> {
     !reading.supervised?.has(id)
   )
     return 'controller'
-  const { phase, restarts } = reading.supervised?.get(id) ?? {}
+  const { phase, restarts, isLoading } = reading.supervised?.get(id) ?? {}
   const process = reading.snapshot.nodes?.find((node) => node.id === id)?.process
   const last = lastStopOrStartOf(incident.progress, id)?.step
   const isFailing = restarts?.isCrashLoop === true || (last?.kind !== 'stop' && last?.result === 'failed')
@@ -141,7 +148,11 @@ function phaseOf(evidence: Evidence, id: number): Exclude<NodePhase, 'hung'> {
   if (phase === 'restarting' || (phase !== 'stopped' && isFailing && restarts?.isLoading === false)) return 'looping'
   if (phase === 'stopping') return 'stopping'
   if (process === 'controller' || process === 'starting') return process
-  const hasProcess = phase === 'launched' || phase === 'running'
+  if (isLoading) return 'starting'
+  // Without an answer of its host, the controller shows the process: a KRaft broker fetches metadata while it loads.
+  const isBegun = pendingChangesOf(incident.progress, id).begun === 'start'
+  const fetches = phase === undefined && isBegun && metadataLagOf(id, reading.snapshot.quorum) === 0
+  const hasProcess = phase === 'launched' || phase === 'running' || fetches
   const purpose = hasProcess && listed !== 'fenced' ? purposeOfProcess(evidence, id) : null
   if (purpose !== null) return purpose
   if (listed === 'unreachable') return phase === 'stopped' ? 'stopped' : listed

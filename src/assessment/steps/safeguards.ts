@@ -87,7 +87,7 @@ export function nextStepsWithSafeguards(
  * stale, and stray logs cannot be read before they are returned.
  */
 export function endsForecast(world: World, action: Action): boolean {
-  if (action.kind === 'wait' && (action.until === 'fenced' || action.until === 'started')) return true
+  if (action.kind === 'wait' && ['fenced', 'started', 'notRestarted'].includes(action.until)) return true
   if (action.kind === 'returnLogs' || (action.kind === 'inspect' && action.look?.choosesFirstStart)) return true
   if (isZookeeperBlackout(world.reading.snapshot)) return action.kind === 'start' || action.kind === 'wait'
   if (action.kind === 'restoreQuorum') return action.start === undefined

@@ -283,6 +283,7 @@ export type Action =
         | 'vote'
         | 'voterCaughtUp'
         | 'started'
+        | 'notRestarted'
         | 'fenced'
         | 'coordinators'
       readonly broker: number | null
@@ -336,6 +337,7 @@ export function stepKey(action: Action): string {
   if (action.kind === 'fix') return `fix-${action.broker}${action.faults.some(canDestroyRecords) ? '-records' : ''}`
   if (action.kind === 'inspect' && action.look !== undefined) return `look-${action.broker}-${action.look.logDir}`
   if (action.kind === 'restoreQuorum' && action.start !== undefined) return `restoreQuorum-${action.start.node.id}`
+  if (action.kind === 'wait' && action.until === 'notRestarted') return `notRestarted-${action.broker}`
   if (action.kind === 'wait') return `${action.until === 'held' ? 'hold' : 'wait'}-${action.broker ?? action.until}`
   return action.kind === 'stop' && action.cause === 'repair' ? `stop-${action.broker}` : action.kind
 }

@@ -1,7 +1,7 @@
 import type { DiskAnswer } from '../../incident/detectors/declarations.js'
 import { canDestroyRecords, faultCausesText, faultText, isRemediable } from '../../incident/start-faults.js'
 import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
-import { restartsText } from '../../kafka/cluster/supervised-node.js'
+import { LONGEST_PAUSE_MS, restartsText } from '../../kafka/cluster/supervised-node.js'
 import { distinctOffsets } from '../../kafka/replication/loss.js'
 import { offsetRangesText } from '../../kafka/replication/ranges-text.js'
 import { brokerList, capitalized, count, counted, offsetsText } from '../../lib/text/wording.js'
@@ -498,6 +498,11 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
       return {
         title: `Wait for broker ${broker}, which is starting.`,
         reason: 'Its process runs, and does not serve yet. A restart would begin the recovery of its logs again.',
+      }
+    case 'notRestarted':
+      return {
+        title: `Wait to see whether something restarts broker ${broker}.`,
+        reason: `Its start has just failed. After a remedy, a supervisor's next attempt would start it out of turn. This takes ${LONGEST_PAUSE_MS / 1_000} s at most. Skip it if nothing restarts the broker.`,
       }
     case 'fenced':
       return {

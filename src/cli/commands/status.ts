@@ -1,9 +1,9 @@
+import { withStartsUnderWay } from '../../assessment/starts-under-way.js'
 import { type ClusterStatus, statusOf } from '../../assessment/status.js'
 import { type SeenFailure, seenFailures } from '../../incident/directories.js'
 import { acknowledgeWiped, record } from '../../incident/incident-stores.js'
 import { shownOutcomes } from '../../incident/outcome.js'
 import { fromControllersText, partitionName, SHOWN_WITH_BROKERS, someNames } from '../../kafka/cluster/snapshot.js'
-import { startsUnderWay, withStartsUnderWay } from '../../recovery/drive/starts-under-way.js'
 import { withFailedDirectories } from '../../recovery/read/read-directories.js'
 import { clusterHeading } from '../../views/cluster-heading.js'
 import type { ConnectionOptions } from '../../views/command-line.js'
@@ -99,8 +99,7 @@ interface Current {
 async function readOnce(context: CommandContext, session: Session, tolerant: boolean): Promise<Current | null> {
   try {
     const fresh = await session.read()
-    const underWay = await context.interruption.whileReading(startsUnderWay(fresh.assessment, session.ports.hosts))
-    const read = { ...fresh, assessment: withStartsUnderWay(fresh.assessment, underWay) }
+    const read = { ...fresh, assessment: withStartsUnderWay(fresh.assessment) }
     if (read.connected === null) return { reading: read, status: null, seen: [] }
     const { snapshot } = read.assessment.reading
     const problems: string[] = []

@@ -1,6 +1,9 @@
 import { counted } from '../../lib/text/wording.js'
 import type { SupervisedState } from './supervision.js'
 
+/** A start that follows a failure later than this is not taken for that of an unknown supervisor. */
+export const LONGEST_PAUSE_MS = 60_000
+
 /** The restarts of a node that has exited, and does not serve again yet. */
 export interface NodeRestarts {
   /** As the supervisor counts them. Without one, as many as the host shows. */
@@ -21,6 +24,10 @@ export interface SupervisedNode extends Pick<SupervisedState, 'marks' | 'obstacl
   readonly phase: SupervisedState['phase'] | 'launched'
   /** Null if the node serves, stays stopped, or was started on request and has not exited since. */
   readonly restarts: NodeRestarts | null
+  /** Its process holds its directories, and its server log shows that it loads their logs. */
+  readonly isLoading?: true
+  /** Its last start has only just failed, and nothing shows whether an unknown supervisor will try again. */
+  readonly hasJustFailed?: true
   /** A sentence with the host's proof that the process cannot serve. That it does not answer this machine is no proof. */
   readonly hang?: string
 }

@@ -1,3 +1,4 @@
+import { isStartUnderWay } from '../../assessment/starts-under-way.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { needsShutdownAcknowledgement, type Step } from '../../assessment/steps/step.js'
 import { stopOutageText } from '../../assessment/steps/stop-outage.js'
@@ -6,9 +7,7 @@ import { confirmAndRecheck, followsRepair, previewStep } from './confirm-step.js
 import type { DriveRun } from './drive-run.js'
 import type { AssessedCluster, StepAttemptResult } from './drive-session.js'
 import { hostCommandOf } from './host-command.js'
-import { untilStopped } from './operator.js'
 import { runHostStep } from './run-host-command.js'
-import { isStartUnderWay } from './starts-under-way.js'
 
 /** Has a step on a host confirmed, and then runs its command or asks the operator to do it. */
 export async function beginOnHost<R extends AssessedCluster>(
@@ -20,7 +19,10 @@ export async function beginOnHost<R extends AssessedCluster>(
   const { operator, session } = run
   const { assessment } = first
   run.waits.reset()
-  if (await isStarting(run, step, first, isNamed)) {
+  // The operator may demand a second start, but no restart, which would repeat the recovery of the logs.
+  const isRestart = step.action.kind === 'start' && step.action.isFenced
+  const isDemanded = isNamed && !isRestart && (operator.takesTimeToAnswer || session.timeLimitMs !== undefined)
+  if (!isDemanded && isStartUnderWay(step, assessment)) {
     run.awaited.add(step)
     return 'next'
   }
@@ -68,22 +70,6 @@ export async function beginOnHost<R extends AssessedCluster>(
   run.awaited.add(step)
   run.announced = { step, sinceMs: performance.now() }
   return 'next'
-}
-
-/** Whether the step's broker is starting already, so that another start could only repeat the recovery of its logs. */
-async function isStarting<R extends AssessedCluster>(
-  run: DriveRun<R>,
-  step: Step,
-  assessed: R,
-  isNamed: boolean,
-): Promise<boolean> {
-  const { operator, session } = run
-  const isRestart = step.action.kind === 'start' && step.action.isFenced
-  const isDemanded = isNamed && (operator.takesTimeToAnswer || session.timeLimitMs !== undefined)
-  // If this run has worked on the stopped broker's disks, another look at its host would only delay the start.
-  const wasStopped = run.performed.some((done) => done.step.broker === step.broker && done.outcome.isDone)
-  if (step.kind !== 'start' || (!isRestart && (isDemanded || wasStopped))) return false
-  return untilStopped(isStartUnderWay(step, assessed.assessment, session.portsAt(assessed).hosts), operator.stop)
 }
 
 function isStopForRepair(broker: number | null, { action }: Step): boolean {

@@ -4,10 +4,11 @@ import type { Step } from '../../assessment/steps/step.js'
 import type { Hosts } from '../../hosts/hosts.js'
 import { nodeStateOf } from '../../incident/node-state.js'
 import type { Cluster } from '../../kafka/cluster/cluster.js'
+import { metadataLagOf } from '../../kafka/cluster/metadata-lag.js'
 import { configuredStallMs } from '../../kafka/config/hold-time.js'
 import { haveBrokersChanged } from '../read/read-logs.js'
 import { FollowerLag, type LagCluster } from '../wait/follower-lag.js'
-import { MetadataFetches, metadataLagOf } from '../wait/metadata-fetches.js'
+import { MetadataFetches } from '../wait/metadata-fetches.js'
 import { type Measurement, WaitMeter, type WaitProgress } from '../wait/wait-meter.js'
 import { pendingStopOrStartCommand } from './host-command.js'
 import { brokerDiskAccess } from './performing.js'
@@ -117,6 +118,8 @@ class StepWait {
         const left = metadataLagOf(broker, snapshot.quorum)
         return left === null ? {} : { work: { left, unit: 'offset' } }
       }
+      case 'notRestarted':
+        return { progress: { waited: Math.min(this.waitedMs, LONGEST_PAUSE_MS) } }
       case 'held': {
         const quietSince = nodeStateOf(assessment, broker).hold?.quietSince
         const quietMs = snapshot.readAt.getTime() - (quietSince ?? snapshot.readAt).getTime()

@@ -1,12 +1,10 @@
 import type { LoggedRun } from '../../disks/inspection/start-history.js'
-import type { SupervisedNode } from '../../kafka/cluster/supervised-node.js'
+import { LONGEST_PAUSE_MS, type SupervisedNode } from '../../kafka/cluster/supervised-node.js'
 import { failureWithExit } from '../drive/last-failure.js'
 import { LAUNCH_MS, type NodeSighting } from './sight-node.js'
 
 /** One restart may be a person's second try, or follow a single crash. */
 const RESTARTS_OF_A_LOOP = 2
-/** A start that follows a failure later than this is not taken for that of an unknown supervisor. */
-const LONGEST_PAUSE_MS = 60_000
 
 /** How long after an exit the next restart is overdue. Supervisors may double their pause, and times are in whole seconds. */
 function overdueAfter(pauseMs: number): number {
@@ -58,11 +56,16 @@ export class RestartTracker {
     const cause = failureWithExit(failure ?? null, state?.lastExit ?? null)?.text ?? this.#last?.cause ?? null
     this.#last = isShown ? { count, isCrashLoop, isLoading: mayBeLoading(sighting), cause } : null
     const { name = null, obstacle } = state ?? {}
+    // A loop has shown its rhythm, and has ended once its next restart is overdue.
+    const hasJustFailed =
+      state === null && phase === 'stopped' && failed.length > 0 && !isCrashLoop && quietMs < LONGEST_PAUSE_MS
     const node = {
       name,
       phase,
       marks,
       restarts: this.#last,
+      ...(sighting.isLoading && { isLoading: true as const }),
+      ...(hasJustFailed && { hasJustFailed }),
       ...(sighting.hang !== undefined && { hang: sighting.hang }),
     } as const
     if (obstacle === undefined) return node

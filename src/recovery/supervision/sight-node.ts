@@ -19,9 +19,11 @@ export interface NodeSighting {
   readonly run: { readonly id: string; readonly uptimeMs: number } | null
   /** As in `SupervisedNode`. */
   readonly hang?: string
-  /** What the locks of its directories show. This and `logged` are read only if the node may be restarting. */
+  /** What the locks of its directories show. This and `logged` are read only if the node may be starting. */
   readonly process: NodeProcess | null
   readonly logged: readonly LoggedRun[]
+  /** As in `SupervisedNode`. */
+  readonly isLoading?: boolean
   /** The last failure in a log that marks no starts. Its age is unknown, so it is no evidence of a loop. */
   readonly undatedFailure?: StartFailure | null
   /** How long ago its server log was written, by the host's clock. Null if that is unknown. */
@@ -44,7 +46,7 @@ export async function withHang(
   node: number,
   isListed: boolean,
 ): Promise<NodeSighting> {
-  const mayHang = sighting.run !== null && (isListed || sighting.run.uptimeMs >= LAUNCH_MS)
+  const mayHang = sighting.run !== null && !sighting.isLoading && (isListed || sighting.run.uptimeMs >= LAUNCH_MS)
   const hang = mayHang ? await hangOnHost(disks, node).catch(nullIfUnreadable) : null
   return hang === null ? sighting : { ...sighting, hang }
 }
@@ -58,13 +60,15 @@ export async function sightNode(disks: Disks, node: number, isServing: boolean):
   if (isServing) return { state, marks, run: null, ...NOTHING_READ, process: 'serving' }
   if (state === null) {
     const { run, logAgeMs, ...hung } = await readWithoutSupervisor(disks, node)
-    const isRecent = (run?.uptimeMs ?? logAgeMs ?? LAUNCH_MS) < LAUNCH_MS
+    const isRecent = run !== null || (logAgeMs ?? LAUNCH_MS) < LAUNCH_MS
     return { state, marks, run, ...(isRecent ? await readProgress(disks, node) : NOTHING_READ), logAgeMs, ...hung }
   }
   const run = state.phase === 'running' ? { id: state.runId ?? '', uptimeMs: state.uptimeMs ?? 0 } : null
-  const isRestarted = state.phase !== 'stopped' && state.restarts !== 0 && (run?.uptimeMs ?? 0) < LAUNCH_MS
+  const isRestarted = state.phase !== 'stopped' && state.restarts !== 0
   const progress =
-    isRestarted || state.phase === 'restarting' ? await readProgress(disks, node).catch(nullIfUnreadable) : null
+    run !== null || isRestarted || state.phase === 'restarting'
+      ? await readProgress(disks, node).catch(nullIfUnreadable)
+      : null
   return { state, marks, run, ...NOTHING_READ, ...progress }
 }
 
@@ -72,7 +76,7 @@ export async function sightNode(disks: Disks, node: number, isServing: boolean):
 async function readProgress(
   disks: Disks,
   node: number,
-): Promise<Pick<NodeSighting, 'process' | 'logged' | 'undatedFailure'>> {
+): Promise<Pick<NodeSighting, 'process' | 'logged' | 'isLoading' | 'undatedFailure'>> {
   // A pod whose container has exited gives no shell, but its log still shows why.
   const before = await disks.processOf(node).catch(nullIfUnreadable)
   const log = await readServerLogEnd(disks, await disks.layoutOf(node))
@@ -80,10 +84,12 @@ async function readProgress(
   const logged = runsInServerLog(text)
   // A broker that began to load while its log was read would pass for one that was killed while it loaded.
   const process = before === 'stopped' && logged.at(-1)?.stage === 'loading' ? await disks.processOf(node) : before
+  const last = lastStartInServerLog(text)
   return {
     process,
     logged,
-    undatedFailure: logged.length > 0 ? null : (lastStartInServerLog(text)?.failureIfRetried ?? null),
+    isLoading: (process ?? 'stopped') !== 'stopped' && last?.loading != null,
+    undatedFailure: logged.length > 0 ? null : (last?.failureIfRetried ?? null),
   }
 }
 

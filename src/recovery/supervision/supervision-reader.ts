@@ -125,10 +125,10 @@ export class SupervisionReader implements Supervision {
   }
 }
 
-/** Whether the node answers as a broker, or votes as a controller that is no broker. */
+/** Whether the node serves as a broker, or votes as a controller that is no broker. */
 function isServing(node: number, { brokers, quorum }: ClusterSnapshot): boolean {
   const state = brokers.find(({ id }) => id === node)?.state
-  if (state !== undefined) return state === 'up' || state === 'fenced'
+  if (state !== undefined) return state === 'up'
   return typeof quorum?.leader === 'number' && quorum.voters.some(({ id, caughtUp }) => id === node && caughtUp)
 }
 

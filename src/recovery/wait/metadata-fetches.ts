@@ -1,11 +1,6 @@
+import { metadataLagOf } from '../../kafka/cluster/metadata-lag.js'
 import type { Quorum } from '../../kafka/cluster/snapshot.js'
 import type { Measurement } from './wait-meter.js'
-
-/** How many offsets of the metadata log a node lacks. Null if the quorum does not list it. */
-export function metadataLagOf(node: number, quorum: Quorum | null): number | null {
-  const offset = quorum?.voters.find(({ id }) => id === node)?.logEndOffset ?? quorum?.observers.get(node)
-  return quorum === null || offset === undefined ? null : Math.max(0, quorum.highWatermark - offset)
-}
 
 /** The end of the old process is one interruption, and a long garbage collection may be another. */
 const MAX_INTERRUPTIONS = 2

@@ -1,5 +1,5 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { startsUnderWay, withStartsUnderWay } from '../drive/starts-under-way.js'
+import { isStartUnderWay, withStartsUnderWay } from '../../assessment/starts-under-way.js'
 import { pauseAfterReading, StepWaits, type WaitPorts } from '../drive/step-waits.js'
 import type { WaitProgress } from '../wait/wait-meter.js'
 
@@ -9,9 +9,8 @@ const POLL_MS = 1_500
 /** Measures the next step while it ends by itself and no driver runs. A slow host delays no assessment. */
 export class FollowedWait {
   readonly #waits = new StepWaits()
-  #underWay: readonly string[] = []
   #measured: { readonly id: string; readonly progress: WaitProgress } | null = null
-  #worded = new WeakMap<Assessment, Assessment>()
+  readonly #worded = new WeakMap<Assessment, Assessment>()
   #dueMs = 0
 
   constructor(
@@ -25,7 +24,7 @@ export class FollowedWait {
     readonly waiting: WaitProgress | undefined
   } {
     if (advised === null) return { assessment: null, waiting: undefined }
-    const assessment = this.#worded.get(advised) ?? withStartsUnderWay(advised, this.#underWay)
+    const assessment = this.#worded.get(advised) ?? withStartsUnderWay(advised)
     this.#worded.set(advised, assessment)
     return { assessment, waiting: this.#measured?.id === advised.steps[0]?.id ? this.#measured?.progress : undefined }
   }
@@ -45,11 +44,8 @@ export class FollowedWait {
   }
 
   async #measure(advised: Assessment | null): Promise<void> {
-    const underWay = advised === null ? [] : await startsUnderWay(advised, this.ports.hosts)
-    if (underWay.join() !== this.#underWay.join()) this.#worded = new WeakMap()
-    this.#underWay = underWay
     const step = advised?.steps[0]
-    if (advised !== null && step !== undefined && (step.kind === 'wait' || underWay.includes(step.id))) {
+    if (advised !== null && step !== undefined && (step.kind === 'wait' || isStartUnderWay(step, advised))) {
       this.#measured = { id: step.id, progress: await this.#waits.measure(step, advised, this.ports) }
       return
     }

@@ -54,3 +54,16 @@ test('what a torn last leader lacks is saved while its JVM boots, and replayed a
   expect(result).toMatchObject({ missing: 0, duplicated: 0 })
   expect(result.moved).toBeGreaterThan(0)
 })
+
+test('a torn last leader is not remedied in the pause of a supervisor that the program does not know', async () => {
+  const { load, leader } = await tornLastLeader('paused')
+  const { supervisor, robot } = await underRestartLoops(current())
+  damageCheckpoints(leader)
+  await leader.launch()
+  await until('broker 1 to exit', () => (leader.isRunning ? { seen: 'still running' } : { done: undefined }))
+  await robot.follow(({ kind }) => !['save', 'inspect', 'remedy'].includes(kind))
+  expect.soft(robot.did.join()).not.toContain('remedy')
+  await supervisor.start(leader.id)
+  await robot.succeed('recover', '--yes', '--accept', RISKS).finally(supervisor.end)
+  expect(await load.finish()).toMatchObject({ missing: 0, duplicated: 0, moved: 0 })
+})

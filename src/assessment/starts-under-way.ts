@@ -1,0 +1,28 @@
+import { nodeStateOf } from '../incident/node-state.js'
+import { pendingChangesOf } from '../incident/restart-holds.js'
+import type { Assessment } from './assessment.js'
+import type { Step } from './steps/step.js'
+import { stepTitleAndReason } from './steps/text.js'
+
+/**
+ * Whether a start step has nothing left to do but wait. In a restart, the process may still be the old one, so only the
+ * loading of logs counts. Whatever runs on a held node, its start is unfinished until the hold is removed.
+ */
+export function isStartUnderWay({ action }: Step, assessment: Assessment): boolean {
+  if (action.kind !== 'start') return false
+  const { phase, isHeld, isLoading } = nodeStateOf(assessment, action.broker)
+  const hasCommandRun = pendingChangesOf(assessment.incident.progress, action.broker).begun === 'start'
+  return phase === 'starting' && !isHeld && (isLoading || (hasCommandRun && !action.restoreRoles))
+}
+
+/** Words the starts that are under way as waits. They keep their ids, since each is done only when its broker is up. */
+export function withStartsUnderWay(assessment: Assessment): Assessment {
+  if (!assessment.steps.some((step) => isStartUnderWay(step, assessment))) return assessment
+  const steps = assessment.steps.map((step): Step => {
+    const { action, broker, partitions } = step
+    if (action.kind !== 'start' || !isStartUnderWay(step, assessment)) return step
+    const words = stepTitleAndReason({ action: { kind: 'wait', until: 'started', broker }, partitions })
+    return { ...step, ...words, action: { ...action, isUnderWay: true } }
+  })
+  return { ...assessment, steps }
+}
