@@ -1,6 +1,6 @@
 import { metadataLagOf } from '../kafka/cluster/metadata-lag.js'
 import type { NodeOnHost } from '../kafka/cluster/nodes.js'
-import { isCountedOn } from '../kafka/cluster/snapshot.js'
+import { isCountedOn, isNoBrokerUp } from '../kafka/cluster/snapshot.js'
 import type { NodeRestarts } from '../kafka/cluster/supervised-node.js'
 import { markOf } from '../kafka/cluster/supervision.js'
 import { type Hold, nodeRecordOf, nodesWith, type Voter } from './node-records.js'
@@ -37,9 +37,8 @@ type NodePhase =
 export interface NodeState {
   readonly id: number
   readonly phase: NodePhase
-  /** Since when the cluster counts on it although it leaves requests unanswered. Null: it does not. */
+  /** These four are as in `NodeRecord`. */
   readonly silentSince: Date | null
-  /** These three are as in `NodeRecord`. */
   readonly ranAfter: Date | null
   readonly voter: Voter | null
   readonly hold: Hold | null
@@ -118,13 +117,14 @@ export function nodesOnHosts(evidence: Evidence): NodeOnHost[] | undefined {
 
 /**
  * Silence alone proves nothing, because only this machine may be cut off. The proof is on the broker's host, or it is a
- * broker that answers some requests and never those for its logs. While the cluster counts on the broker, that has to
- * last. Example: a garbage collection pauses broker 1 for 8 s. Its host gets no answer either, and it is left alone.
+ * broker that answers some requests and never those for its logs. That has to last, unless the whole cluster is down.
+ * Example: a garbage collection pauses broker 1 for 20 s. It is fenced, and its host gets no answer, but it is left alone.
  */
 function hangOf({ snapshot, supervised }: Reading, id: number, silentSince: Date | null): string | null {
   const isListed = isCountedOn(snapshot.brokers.find((broker) => broker.id === id)?.state) && !hasNoQuorum(snapshot)
   const silentMs = snapshot.readAt.getTime() - (silentSince ?? snapshot.readAt).getTime()
-  if (isListed && silentMs < SILENCE_MS) return null
+  const canWait = isListed || !(hasNoQuorum(snapshot) || isNoBrokerUp(snapshot))
+  if (canWait && silentMs < SILENCE_MS) return null
   if (isListed && snapshot.stalledLeaders?.includes(id))
     return 'It answers other requests, but none for the logs that it leads, as if a disk were stuck.'
   return supervised?.get(id)?.hang ?? null

@@ -259,13 +259,18 @@ function withKnownAddresses({ brokers }: ClusterSnapshot, progress: Progress): P
   })
 }
 
-/** The brokers that the cluster counts on, but that have not reported all their logs yet. */
-function silentBrokers(progress: Progress, { snapshot, logs }: Reading, failedDirs: readonly FailedDir[]): number[] {
+/** The brokers that the cluster counts on, but that have not reported all their logs yet, and those that may hang. */
+function silentBrokers(
+  progress: Progress,
+  { snapshot, logs, supervised }: Reading,
+  failedDirs: readonly FailedDir[],
+): number[] {
   // No broker is fenced without a quorum, and the session of a dead one begins again when the quorum returns.
   if (hasNoQuorum(snapshot)) return []
   const counted = new Set(snapshot.brokers.filter(({ state }) => isCountedOn(state)).map(({ id }) => id))
   const now = new Set(snapshot.brokers.filter(({ state }) => state === 'unreachable').map(({ id }) => id))
   for (const broker of snapshot.stalledLeaders ?? []) now.add(broker)
+  for (const [id, { hang }] of supervised ?? []) if (hang !== undefined) now.add(id)
   for (const { state, replicas } of logs.values()) {
     for (const replica of replicas) {
       const { kind, broker } = replica

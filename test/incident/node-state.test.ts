@@ -8,7 +8,8 @@ test.each([
   { what: 'pauses', state: 'unreachable', silentMs: SILENCE_MS - 1, hang: PROOF, phase: 'unreachable' },
   { what: 'only we cannot reach', state: 'unreachable', silentMs: 100 * SILENCE_MS, phase: 'unreachable' },
   { what: 'stays silent on its host', state: 'unreachable', silentMs: SILENCE_MS, hang: PROOF, phase: 'hung' },
-  { what: 'is fenced, and silent on its host', state: 'down', silentMs: 0, hang: PROOF, phase: 'hung' },
+  { what: 'is fenced, and silent on its host', state: 'down', silentMs: SILENCE_MS, hang: PROOF, phase: 'hung' },
+  { what: 'pauses beyond its session', state: 'down', silentMs: SILENCE_MS - 1, hang: PROOF, phase: 'fenced' },
   { what: 'has a slow disk', state: 'up', silentMs: SILENCE_MS - 1, stalledLeaders: [1], phase: 'serving' },
   { what: 'has a stuck disk', state: 'up', silentMs: SILENCE_MS, stalledLeaders: [1], phase: 'hung' },
 ])('a broker that $what is $phase', ({ state, silentMs, hang, stalledLeaders, phase }) => {

@@ -481,7 +481,7 @@ function waitWords(action: ActionOf<'wait'>, names: string): Words {
       return {
         title: `Wait for broker ${broker} to report its logs.`,
         reason:
-          'Within 30 s, the broker should either answer or be fenced. If it is only slow, raise --request-timeout-ms.',
+          'Within 30 s it shows whether the broker only pauses, or has stopped or hangs. If it is only slow, raise --request-timeout-ms.',
       }
     case 'vote':
       return {
