@@ -30,11 +30,11 @@ import {
 } from './scene.js'
 import type { LogDirFacts, LogFacts, UnexpectedLogFile } from './start-facts.js'
 
-const WRITE_EPOCHS = 'Write it again from the leader epochs of the batches.'
 const MAY_BE_TIERED =
   'It is not known whether the topic is tiered. If it is, the epochs of its remote segments are lost, and the leader deletes those segments.'
 const REBUILD_EPOCHS =
   'move it out with the recovery-point checkpoint and .kafka_cleanshutdown, and Kafka rebuilds it from the segments on this disk.'
+const WRITE_EPOCHS = `Write it again from the leader epochs of the batches. By hand, unless the topic is tiered: ${REBUILD_EPOCHS}`
 const FIX_EPOCH_CHECKPOINT_BY_HAND = `Copy the file from another replica that was in sync. Without one, ${REBUILD_EPOCHS}`
 /** Kafka ignores up to this many bytes at the end of a segment, since they are too few for a batch header. */
 const HEADER_BYTES = 17
@@ -69,7 +69,7 @@ export const SEGMENT_CHECKS = {
   epochCheckpoint: {
     reactions: sameReactionInAllKafkaVariants('offline'),
     is: 'is damaged',
-    remedy: `${WRITE_EPOCHS} By hand, unless the topic is tiered: ${REBUILD_EPOCHS}`,
+    remedy: WRITE_EPOCHS,
     risk: MAY_BE_TIERED,
     byHand: FIX_EPOCH_CHECKPOINT_BY_HAND,
     find: findFaultsInEachLog((log, facts, dir) => {
@@ -87,6 +87,7 @@ export const SEGMENT_CHECKS = {
       (log, facts, dir) =>
         (log.epochsFile === 'missing' || log.epochsFile === 'empty') &&
         lacksEpochs(log) &&
+        !(recoversEverySegment(dir) && hasRemoteEpochs(log, facts) === false) &&
         log.offsets?.sizeBytes !== 0 &&
         mayBeAssignedToBroker(log, facts) &&
         mayWriteEpochs(log, facts, dir),
@@ -258,6 +259,11 @@ function truncateAtDamage(flaw: SegmentFlaw, path: string, log: LogFacts, facts:
     moveAsideChange(path),
     { kind: 'cut', path, bytes, owner: { uid, gid, mode } },
   ])
+}
+
+/** Without a clean stop and recovery points, Kafka reads every segment, and notes its leader epochs again. */
+function recoversEverySegment({ isCleanShutdown, checkpoints }: LogDirFacts): boolean {
+  return !isCleanShutdown && !checkpoints.some(({ name }) => name === 'recovery-point-offset-checkpoint')
 }
 
 function lacksEpochs(log: LogFacts): boolean {

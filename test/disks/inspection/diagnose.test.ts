@@ -85,6 +85,11 @@ describe('leader epochs', () => {
         'epochCheckpoint: unknown: automatic',
       ],
     ),
+    [
+      'that Kafka will rebuild are no fault',
+      { b: { ...KILLED, [EPOCHS]: null, 'recovery-point-offset-checkpoint': null } },
+      'starts',
+    ],
     ['that are missing are written too', { b: { [EPOCHS]: null } }, 'starts', 'noEpochs: starts: automatic'],
     ...[zeros(), '', null, '0\n1\n5 0'].map(
       (text): Row => [
