@@ -20,7 +20,7 @@ export function servedAgainFacts({ servedAgain }: ReplicaFindings): Fact[] {
   )
   // Kafka writes the epoch history in the background, so one request can leave its trace in only some of its partitions.
   const topics = listed([...groupByTopic(servedAgain).keys()], String)
-  const text = `consumers can read records again that seem to have been deleted, in ${where}. Other partitions of ${topics} may serve deleted records again too, because a kill can leave no trace of a deletion. If you had deleted them, do that again with kafka-delete-records.sh, but keep the new records above an offset that is named here. Retention repeats its own deletions`
+  const text = `consumers can read records again that seem to have been deleted, in ${where}. Other partitions, of ${topics} or any other topic, may serve deleted records again too, because a kill can leave no trace of a deletion. If you had deleted them, do that again with kafka-delete-records.sh, but keep the new records above an offset that is named here. Retention repeats its own deletions`
   return [['Deleted', text, 'warning']]
 }
 

@@ -104,6 +104,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   'Not checked': [
     ['mayDiffer', `the replicas of ${NAMES} may hold different records .*`],
     ['other', 'the transactions of .* could not be checked .*'],
+    ['other', String.raw`the (?:\w+ coordinators|controller) \(.*?\)?`],
   ],
   'REPLICAS DIFFER': [['other', 'Kafka has left truncated records in .*']],
   BLOCKED: [

@@ -88,5 +88,5 @@ function protectsRecords(action: Action): boolean {
 
 /** What to do about a start that shows no effect. */
 export function stalledStartAdvice(node: number): string {
-  return `Look at the host of node ${node}. If an old process hangs there, kill it. If none runs, "kafka-recovery inspect --host-prefix env" there names the fault and its remedy. Then start the node again.`
+  return `Look at the host of node ${node}. Unless its log shows that it is loading, stop it, and kill it if it hangs. Then "kafka-recovery inspect --host-prefix env" there names any fault and its remedy. After that, start the node again.`
 }

@@ -27,7 +27,8 @@ export class MetadataFetches {
       return {
         text: `Node ${broker} keeps losing contact with the controller, as in a crash loop. Read its log.`,
       }
-    const text = this.#isFetching ? `Node ${broker} runs, and fetches metadata from the controller.` : ''
+    const otherwise = this.#interruptions > 0 ? `Node ${broker} no longer fetches metadata, and may have exited.` : ''
+    const text = this.#isFetching ? `Node ${broker} runs, and fetches metadata from the controller.` : otherwise
     return { text, activity: { offset } }
   }
 }

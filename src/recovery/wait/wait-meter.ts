@@ -32,6 +32,8 @@ export interface WaitProgress extends Required<Pick<Measurement, 'text' | 'comma
 
 /** A process can be alive forever without getting anywhere, so activity alone extends a wait only to this many stall times. */
 const ACTIVITY_FACTOR = 12
+/** After this time without a sign of life, the operator gets the advice for a stall, although the wait goes on. */
+const ADVICE_MS = 60_000
 /** A throttled follower fetches in bursts about ten seconds apart, so a rate is averaged over a longer time. */
 const RATE_WINDOW_MS = 60_000
 
@@ -55,7 +57,9 @@ export class WaitMeter {
     const unmeasured = { share: null, amount: `waited ${durationText(atMs)}`, remainingMs: null }
     const cause = this.#stall(work, atMs)
     const stall = cause === null || ifStalled === undefined ? cause : `${cause} ${ifStalled}`
-    return { text, commands, ...(work ? this.#measured(work, atMs) : unmeasured), stall }
+    const isQuiet = stall === null && atMs - Math.max(this.#progressMs, this.#activityMs) > ADVICE_MS
+    const advised = isQuiet && ifStalled !== undefined ? `${text} ${ifStalled}`.trim() : text
+    return { text: advised, commands, ...(work ? this.#measured(work, atMs) : unmeasured), stall }
   }
 
   #advances(counters: Counters): boolean {

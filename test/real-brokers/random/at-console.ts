@@ -21,6 +21,7 @@ export async function driveConsole(terminal: Terminal, command: string): Promise
   const tried: string[] = []
   let noted = ''
   let doneByHand = ''
+  let revived = ''
   let ending: Ran | undefined
 
   function attempt({ title, text }: Panel): void {
@@ -40,6 +41,7 @@ export async function driveConsole(terminal: Terminal, command: string): Promise
       doneByHand = title
       await person.doByHand(step)
     }
+    if (title !== revived && (await person.reviveStalled(first.text))) revived = title
     if (!ENDINGS.test(title) && !DIALOG_KEYS.test(footer) && !footer.includes('u auto')) return false
     await sleep(READING_MS)
     const panel = activePanel(screen)
@@ -49,6 +51,7 @@ export async function driveConsole(terminal: Terminal, command: string): Promise
       return true
     }
     attempt(panel)
+    await person.stopLockHolder(screen.text())
     if (title.startsWith('Dry run')) await terminal.noteDryRun(panel.text)
     else person.repairDisks(step)
     if (/enter (submit|go on)/.test(footer)) await fillForm(terminal, screen)

@@ -29,6 +29,9 @@ export async function runCommand(terminal: Terminal, command: string): Promise<R
       handled = order
       await person.doByHand(lastStep(shown.slice(0, order)))
     }
+    const advice = shown.lastIndexOf('Look at the host of node')
+    if (advice > handled && !command.includes('--yes') && (await person.reviveStalled(shown.slice(advice))))
+      handled = advice
     const prompt = shown.slice(shown.lastIndexOf('\n') + 1)
     const reply = shown.length > handled ? replyTo(prompt, step, person) : null
     if (reply === null) {
@@ -44,6 +47,7 @@ export async function runCommand(terminal: Terminal, command: string): Promise<R
     answered.push(question)
     if (isDryRun) await terminal.noteDryRun(question)
     else person.repairDisks(step)
+    await person.stopLockHolder(shown.slice(handled))
     handled = shown.length
     screen.send(`${reply}\r`)
     return false
@@ -100,7 +104,10 @@ export async function followCommands(terminal: Terminal, recover: string, isUnat
       return /^BLOCKED:/m.test(ran.text) ? runCommand(terminal, command) : ran
     const ending = `${command} ${lastStep(ran.text).split('\n')[0]} ${lastWords(ran.text)}`
     endings.push(ending)
-    const next = (await nextCommand(terminal.desk.person, ran.text)) ?? (ran.exitCode === 0 ? recover : null)
+    const { person } = terminal.desk
+    const canGoOn =
+      ran.exitCode === 0 || (await person.startFirstBroker(ran.text)) || (await person.stopLockHolder(ran.text))
+    const next = (await nextCommand(person, ran.text)) ?? (canGoOn ? recover : null)
     if (next === null) throw new Stuck(`exit code ${ran.exitCode}, and no command to go on: "${lastWords(ran.text)}"`)
     if (endings.filter((one) => one === ending).length === ATTEMPTS)
       throw new Stuck(`the same ending ${ATTEMPTS} times: "${unwrapped(lastStep(ran.text)).slice(0, 400)}"`)
@@ -116,6 +123,7 @@ async function nextCommand(person: Person, text: string): Promise<string | null>
   const [, work] = unwrapped(closing).split('this step needs work by hand. ')
   if (work !== undefined) await person.doByHand(work)
   else if (closing.startsWith('Stopped: ')) person.repairDisks(lastStep(text))
+  await person.reviveStalled(closing)
   if (command === null || !/ (STATE|PATH)\b/.test(command)) return command
 
   const broker = /--broker (\d+)/.exec(command)![1]

@@ -24,6 +24,7 @@ export class Operator {
   async recover(frontEnd: Incident['frontEnd']): Promise<void> {
     const terminal = this.#terminal
     this.#firstStatus = await this.#read('status')
+    await terminal.desk.person.startFirstBroker(this.#firstStatus)
     await this.#unlessStuck(async () => {
       this.#ending = await (frontEnd === 'console'
         ? driveConsole(terminal, command())

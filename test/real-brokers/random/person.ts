@@ -1,6 +1,8 @@
-import { existsSync, rmSync } from 'node:fs'
+import { existsSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { execa } from 'execa'
 import { unwrapped } from '../../cli/played.js'
+import { until } from '../harness/until.js'
 import type { Incident } from './draw.js'
 import type { Machines } from './machines.js'
 
@@ -22,6 +24,7 @@ export class Person {
     private readonly machines: Machines,
     private readonly incident: Incident,
     private readonly log: (line: string) => void,
+    private readonly program: string,
   ) {}
 
   /**
@@ -86,6 +89,54 @@ export class Person {
       for (const id of order.match(/\d+/g)!.map(Number)) await this.#obey(order, id, step)
     }
     this.repairDisks(step)
+  }
+
+  /** Follows the advice for a start that shows no effect. Returns whether the text has any. */
+  async reviveStalled(text: string): Promise<boolean> {
+    const id = Number(/Look at the host of node (\d+)\. Unless/.exec(unwrapped(text))?.[1] ?? Number.NaN)
+    if (Number.isNaN(id) || this.machines.lost.has(id)) return false
+    if (!(await this.machines.view()).serving.has(id)) await this.#inspectAndStart(id)
+    return true
+  }
+
+  /** Follows the advice for a cluster of which nothing answers. Returns whether the text has any. */
+  async startFirstBroker(text: string): Promise<boolean> {
+    if (!unwrapped(text).includes('start only one broker, the last that ran with its data')) return false
+    const { kafka, lost, emptied } = this.machines
+    const loggedAt = ({ id }: { id: number }) => statSync(this.#fileOf(id, 'server.log')).mtimeMs
+    const [last] = kafka.brokers
+      .filter(({ id, logDirs }) => !lost.has(id) && !logDirs.some((dir) => emptied.has(dir)))
+      .sort((a, b) => loggedAt(b) - loggedAt(a))
+    if (last === undefined) return false
+    await this.#inspectAndStart(last.id)
+    await until(`broker ${last.id} to serve or exit`, async () => {
+      const { serving } = await this.machines.view()
+      return serving.has(last.id) || !last.isRunning ? { done: undefined } : { seen: [...serving.keys()] }
+    })
+    return true
+  }
+
+  /** Stops a broker that does not serve, if the text says that it has locked its disk. Returns whether it says so. */
+  async stopLockHolder(text: string): Promise<boolean> {
+    const advice = /broker(\d+)\/\S+ process \d+ \S+ holds its \.lock;[^;]* stop it, and answer again/g
+    const ids = [...unwrapped(text).matchAll(advice)].map(([, id]) => Number(id))
+    for (const id of ids) if (!(await this.machines.view()).serving.has(id)) await this.machines.stop(id)
+    return ids.length > 0
+  }
+
+  #fileOf(id: number, name: string): string {
+    return join(this.machines.kafka.folder, `broker${id}`, name)
+  }
+
+  async #inspectAndStart(id: number): Promise<void> {
+    await this.machines.stop(id)
+    // All brokers share this machine, so the file stands for the choice of a host.
+    const words = ['inspect', '--host-prefix', 'env', '--server-properties', this.#fileOf(id, 'server.properties')]
+    const env = { KAFKA_RECOVERY_HOME: this.#fileOf(id, 'home') }
+    const { all } = await execa(process.execPath, [this.program, ...words], { env, all: true, reject: false })
+    this.log(`The operator stops broker ${id}, inspects it on its host, and starts it:\n${all}`)
+    this.repairDisks(`Fix by hand: ${all.replace(/^Remedy/gm, '')}`)
+    await this.machines.start(id)
   }
 
   async #obey(order: string, id: number, step: string): Promise<void> {

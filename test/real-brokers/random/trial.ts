@@ -58,7 +58,7 @@ export async function tryIncident(
   const home = join(kafka.folder, 'home')
   const witness = new Witness(partitionsOf(topics), machines, load, incident, join(home, 'salvages'))
   const env = await install(program, home, incident, machines, witness)
-  const person = new Person(machines, incident, log)
+  const person = new Person(machines, incident, log, program)
 
   const recoveries: Recovery[] = []
   for (const events of incident.outages) {
