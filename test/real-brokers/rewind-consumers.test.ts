@@ -1,8 +1,9 @@
+import { execa } from 'execa'
 import kafkajs from 'kafkajs'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { STEP_RISK_CODES } from '../../src/assessment/steps/step.js'
 import type { ConsumerReport } from '../../src/incident/consumer-report.js'
-import { ownFolder, recovery } from '../cli/harness.js'
+import { bin, ownFolder, recovery } from '../cli/harness.js'
 import { startCluster } from './harness/cluster.js'
 import { connectTo } from './harness/replica-records.js'
 
@@ -72,8 +73,18 @@ test('groups without leader epochs are moved back once stopped, and skip nothing
   expect(answers).toMatchObject([{ name: 'UNKNOWN_MEMBER_ID' }])
 
   vi.stubEnv('KAFKA_RECOVERY_STALL_MS', '')
-  await restarted.stop()
-  const { consumers } = (await run('recover', '--yes', '--rewind-consumers')).totals
+  const rewinding = execa(process.execPath, [
+    bin('kafka-recovery'),
+    'recover',
+    '--yes',
+    '--rewind-consumers',
+    '--json',
+    '--bootstrap-server',
+    server,
+  ])
+  for await (const line of rewinding.iterable({ from: 'stderr' }))
+    if (line.includes('still has members')) await restarted.stop()
+  const { consumers } = JSON.parse((await rewinding).stdout).totals
   expect([rows(consumers), consumers.notRead]).toEqual([expected('moved', 'moved'), []])
   for (const group of ['behind', 'idle', 'restarted']) expect((await consume(group, 14)).records).toBe(20)
 })

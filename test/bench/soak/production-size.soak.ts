@@ -3,7 +3,6 @@ import { execa } from 'execa'
 import { expect, onTestFinished, test } from 'vitest'
 import { configuredStallMs } from '../../../src/kafka/config/hold-time.js'
 import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../../../src/kafka/protocol/rpc/describe-configs.js'
-import { IncrementalAlterConfigs } from '../../../src/kafka/protocol/rpc/incremental-alter-configs.js'
 import { bin } from '../../cli/harness.js'
 import { unwrapped } from '../../cli/played.js'
 import { saveProfile } from '../../real-brokers/guided/host-commands.js'
@@ -13,6 +12,7 @@ import { startCluster, type TestCluster } from '../../real-brokers/harness/clust
 import { kafkaJars } from '../../real-brokers/harness/jars.js'
 import { type Entry, judge } from '../../real-brokers/harness/ledger.js'
 import { startLoad } from '../../real-brokers/harness/live-load.js'
+import { setConfig } from '../../real-brokers/harness/set-config.js'
 import { startSlowly } from './slow-start.js'
 
 // A small run: AT_STAKE_MIB=10 KAFKA_RECOVERY_STALL_MS=25000.
@@ -46,12 +46,6 @@ async function verdictOf(kafka: TestCluster, topic: string, acknowledged: Entry[
     return text === recordOf(value) ? { offset, value } : []
   })
   return judge([{ acknowledged, processed: log, log }])
-}
-
-async function set(kafka: TestCluster, resourceType: number, resourceName: string, name: string, value: string) {
-  const resources = [{ resourceType, resourceName, configs: [{ name, configOperation: 0, value }] }]
-  const { responses } = await kafka.anyBroker().ask(IncrementalAlterConfigs, { resources, validateOnly: false })
-  expect(responses).toMatchObject([{ errorCode: 0 }])
 }
 
 test('one unattended run saves a gigabyte, and outlasts a long start and a throttled follower', async () => {
@@ -89,8 +83,8 @@ test('one unattended run saves a gigabyte, and outlasts a long start and a throt
     for (const { partition } of await kafka.describe(topic)) await kafka.elect('unclean', topic, partition)
   await load.untilFlowing(50)
   await write(kafka, 'throttled', 64, throttled)
-  await set(kafka, TOPIC_RESOURCE, 'throttled', 'min.insync.replicas', '2')
-  await set(kafka, BROKER_RESOURCE, '2', 'leader.replication.throttled.rate', '204800')
+  await setConfig(kafka, TOPIC_RESOURCE, 'throttled', 'min.insync.replicas', '2')
+  await setConfig(kafka, BROKER_RESOURCE, '2', 'leader.replication.throttled.rate', '204800')
 
   const robot = await stage.robot(['--profile', 'site'])
   const [starts, statuses]: [Promise<void>[], Promise<string>[]] = [[], []]

@@ -6,6 +6,8 @@ import { NodeFollower } from '../../../src/recovery/supervision/node-follower.js
 test('a slow host is asked again at once while it shows the hold that a start is removing', async () => {
   let [nowMs, questions] = [0, 0]
   const disks = {
+    processOf: async () => 'stopped',
+    layoutOf: async () => ({ serverLog: null }),
     async stateOf() {
       nowMs += 2_000
       questions += 1

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
-import { isStartUnderWay } from '../../../src/recovery/drive/starts-under-way.js'
-import { assessed, USUAL } from '../../assessment/steps/assessed.js'
+import { isStartUnderWay } from '../../src/assessment/starts-under-way.js'
+import { assessed, USUAL } from './steps/assessed.js'
 
 test.each([
   ['launched', 'begun', true],
   ['launched', 'failed', false],
   ['restarting', 'begun', false],
   ['stopped', 'begun', false],
-])('without an answer from its host, a %s broker whose start has %s is under way: %s', async (phase, result, is) => {
+])('a %s broker whose start has %s is under way: %s', async (phase, result, is) => {
   const { steps, reading, incident } = await assessed({ ...USUAL, declared: { 1: 'intact' } })
   const step = steps.find(({ kind }) => kind === 'start')!
   const timeline = [{ at: new Date(), text: '', step: { ...step, result } }]
@@ -15,5 +15,5 @@ test.each([
     reading: { ...reading, supervised: new Map([[1, { phase, marks: [] }]]) },
     incident: { ...incident, progress: { ...incident.progress, timeline } },
   }
-  expect(await isStartUnderWay(step, assessment as never, undefined)).toBe(is)
+  expect(isStartUnderWay(step, assessment as never)).toBe(is)
 })
