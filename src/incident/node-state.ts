@@ -148,12 +148,11 @@ function phaseOf(evidence: Evidence, id: number): Exclude<NodePhase, 'hung'> {
   if (phase === 'restarting' || (phase !== 'stopped' && isFailing && restarts?.isLoading === false)) return 'looping'
   if (phase === 'stopping') return 'stopping'
   if (process === 'controller' || process === 'starting') return process
-  if (isLoading) return 'starting'
   // Without an answer of its host, the controller shows the process: a KRaft broker fetches metadata while it loads.
   const isBegun = pendingChangesOf(incident.progress, id).begun === 'start'
   const fetches = phase === undefined && isBegun && metadataLagOf(id, reading.snapshot.quorum) === 0
   const hasProcess = phase === 'launched' || phase === 'running' || fetches
-  const purpose = hasProcess && listed !== 'fenced' ? purposeOfProcess(evidence, id) : null
+  const purpose = hasProcess && (listed !== 'fenced' || isLoading) ? purposeOfProcess(evidence, id) : null
   if (purpose !== null) return purpose
   if (listed === 'unreachable') return phase === 'stopped' ? 'stopped' : listed
   if (listed === 'fenced' || hasProcess || process === 'serving') return 'fenced'
@@ -173,6 +172,7 @@ function purposeOfProcess(
   if (!isBroker || markOf(supervised, 'controllerOnly') !== null || begun === 'restoreQuorum') return 'controller'
   if (isSetUpByHand && begun !== 'start') return 'controller'
   if (begun === 'stop') return 'stopping'
+  if (supervised?.isLoading) return 'starting'
   const isYoung = supervised?.phase === 'launched'
   // A process that shuts down keeps its locks to the end, so a young one without them is new.
   if (supervised?.restarts != null || (isYoung && onHost?.process === 'stopped')) return 'starting'

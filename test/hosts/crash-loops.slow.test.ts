@@ -1,7 +1,8 @@
 import { appendFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { SILENCE_MS } from '../../src/incident/node-state.js'
 import type { Operator } from '../../src/recovery/drive/operator.js'
 import { runInProcess } from '../cli/in-process.js'
 import { unwrapped } from '../cli/played.js'
@@ -96,6 +97,10 @@ test('a suspended process is held before its disks are read, and only while it s
   const stops = async () => (await json('status')).steps.filter(({ kind }: { kind: string }) => kind === 'stop')
   expect(await stops()).toEqual([])
   jvm.kill('SIGSTOP')
+  const { steps } = await json('status')
+  expect([steps[1], await stops()]).toMatchObject([{ kind: 'wait', broker: 1 }, []])
+  vi.useFakeTimers({ now: Date.now() + SILENCE_MS, toFake: ['Date'], shouldAdvanceTime: true })
+  onTestFinished(() => void vi.useRealTimers())
   expect(await stops()).toMatchObject([{ id: 'stopRestarts-1', accept: ['killHung'] }])
   expect(unwrapped((await run('status')).stdout)).toMatch(/1: HUNG.*Stop broker 1, because it hangs.*Look at the disks/)
   jvm.kill('SIGCONT')

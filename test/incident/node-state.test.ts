@@ -29,3 +29,13 @@ test.each([
   ])
   expect(nodeStateOf({ reading: { ...reading, snapshot, supervised }, incident } as never, 1).phase).toBe(phase)
 })
+
+test.each([
+  [[], 'starting'],
+  [[{ kind: 'controllerOnly' }], 'controller'],
+])('an old process with the marks %j whose log shows loading is %s', (marks, phase) => {
+  const { reading, incident } = blackoutOf({}, 'held', 'held', 'held')
+  const supervised = new Map([[1, { phase: 'running', marks, restarts: null, isLoading: true }]])
+  const snapshot = { ...reading.snapshot, nodes: undefined }
+  expect(nodeStateOf({ reading: { ...reading, snapshot, supervised }, incident } as never, 1).phase).toBe(phase)
+})

@@ -88,7 +88,8 @@ async function readProgress(
   return {
     process,
     logged,
-    isLoading: (process ?? 'stopped') !== 'stopped' && last?.loading != null,
+    // A controller loads its metadata log too, and is no starting broker.
+    isLoading: (process === 'starting' || process === 'serving') && last?.loading != null,
     undatedFailure: logged.length > 0 ? null : (last?.failureIfRetried ?? null),
   }
 }

@@ -181,7 +181,7 @@ describe('incident import of an inspection', () => {
     const { warnings } = JSON.parse((await night.run('incident', 'import', `${night.file}.2`, '--json')).stdout)
     expect(warnings).toEqual([expect.stringMatching(/^orders-0: .*may be missing/)])
     expect(await night.seen()).toMatchObject({ source: 'disk', isDamaged: true })
-    expect(await night.progress()).toMatchObject({ unreadBrokers: [], partitions: [{ unknownOn: [3] }] })
+    expect(withNodeLists(await night.progress())).toMatchObject({ unreadBrokers: [], partitions: [{ unknownOn: [3] }] })
   })
 
   test('joins the record while no broker answers, as a mounted disk does', async () => {
@@ -220,7 +220,10 @@ describe('a broker that has run since its disk was read', () => {
     await night.simulator.apply({ brokerUp: 1 })
     await night.run('status')
     expect((await night.seen())?.source).toBe('broker')
-    expect(await night.progress()).toMatchObject({ disks: [], unreadBrokers: expect.arrayContaining([3]) })
+    expect(withNodeLists(await night.progress())).toMatchObject({
+      disks: [],
+      unreadBrokers: expect.arrayContaining([3]),
+    })
     await expect(night.run('incident', 'import', night.file)).rejects.toThrow(/is outdated/)
   })
 
