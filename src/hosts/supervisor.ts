@@ -80,6 +80,8 @@ export interface Supervisor {
   accessTo(node: NodeAddress): HostSettings
   /** Says why no shell can be opened on the node for now, although its settings and its log can be read. */
   noShellText?(node: NodeAddress): string | null
+  /** Set if a hold gives a shell on a node that has none. */
+  readonly holdGivesShell?: true
   /** The node's settings. Null if they are to be found through the shell. @throws InputFileError in one line */
   settingsOf(node: NodeAddress, disks: Disks): Promise<NodeSettings | null>
   /** Null if it does not manage the node, or keeps no state. @throws InputFileError in one line */

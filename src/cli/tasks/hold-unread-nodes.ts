@@ -91,7 +91,7 @@ function titleOf(node: number): string {
 /** The holds of the nodes that give no shell, and are about to be restarted or have an unfinished hold. */
 async function plannedHolds({ target: { hosts } }: Session): Promise<PlannedChange[]> {
   const { supervisor } = hosts
-  if (supervisor.noShellText === undefined) return []
+  if (!supervisor.holdGivesShell) return []
   const planned = (await supervisor.findNodes()).map(async (node) => {
     const state = await hosts.disks().stateOf(node.broker).catch(nullIfUnreadable)
     const isDue = state?.phase === 'restarting' || (state?.phase === 'stopping' && markOf(state, 'held'))

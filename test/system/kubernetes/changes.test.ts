@@ -114,7 +114,7 @@ describe('a kill after each write to Kubernetes', () => {
     await createStrimzi(ns)
     const { killAtEachWrite } = await operatorOf(ns, 'shop-nodes')
     const before = [await ns.describe(), await uidsOf(ns)]
-    expect(await killAtEachWrite('hold')).toEqual(['patch: held', 'annotate: held', 'replace: held'])
+    expect(await killAtEachWrite('hold')).toEqual(['annotate: ', 'patch: held', 'replace: held'])
     expect(await killAtEachWrite('start')).toEqual(['annotate: held', 'patch: leftover', 'exec: '])
     expect([await describeKeptPods(ns), await uidsOf(ns)]).toEqual(before)
   })
@@ -211,6 +211,24 @@ describe('a hold in Kubernetes', () => {
     )
     await expect(change('hold')).rejects.toThrow(/belongs to ConfigMap other-operator.*by hand/)
     expect((await ns.get<Pod>('pod/kafka-1')).spec.containers[0]?.image).toBe('apache/kafka:4.1.0')
+  })
+
+  it('needs only the verb of kubectl debug, and keeps autoscalers away until the start', async () => {
+    const ns = await scheduledSet()
+    const { change } = await operatorOf(ns, 'kafka')
+    const { env } = await ns.user(
+      ROLE.map((rule) => ({ ...rule, verbs: rule.verbs.filter((verb) => verb !== 'update') })),
+    )
+    vi.stubEnv('KUBECONFIG', env.KUBECONFIG)
+    const evictable = 'cluster-autoscaler.kubernetes.io/safe-to-evict'
+    await ns.kubectl('annotate', 'pod/kafka-1', `${evictable}=true`)
+    await change('hold')
+    expect(await ns.get('pod/kafka-1')).toMatchObject({
+      metadata: { annotations: { [evictable]: 'false', 'karpenter.sh/do-not-disrupt': 'true' } },
+      spec: { ephemeralContainers: [{ name: 'recovery-helper-1' }] },
+    })
+    await change('start')
+    expect((await ns.get('pod/kafka-1')).metadata.annotations).toEqual({ [evictable]: 'true' })
   })
 
   it("shares Strimzi's pause, reports one that is left, and keeps someone else's", async () => {

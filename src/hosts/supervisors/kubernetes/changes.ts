@@ -16,6 +16,7 @@ import {
   ownContainersOf,
   undoneError,
 } from './held-pod.js'
+import { annotationsOfHold, annotationsOfRelease } from './hold-annotations.js'
 import { KubectlError, kubectlArgv, type Scope } from './kubectl.js'
 import { type KubernetesNode, logDirsOf, mountOf } from './node.js'
 import { subPathText } from './own-containers.js'
@@ -88,7 +89,7 @@ function previewOf(kind: ChangeKind, scope: Scope, node: KubernetesNode): Omit<N
   const { name, definition } = node
   const strimzi = strimziClusterOf(node)
   const held = [
-    `Pod ${name} gets an image name that cannot run, and an ephemeral container that reaches its disks.`,
+    `Pod ${name} gets an image name that cannot run, annotations against its eviction by an autoscaler, and an ephemeral container that reaches its disks.`,
     `The kubelet kills a shutdown that lasts longer than ${definition.spec.terminationGracePeriodSeconds ?? 30} s.`,
   ]
   const released = `This program's ephemeral containers in pod ${name} are stopped.`
@@ -138,15 +139,22 @@ const CHANGES: Record<ChangeKind, (editor: PodEditor) => Promise<void>> = {
   },
 }
 
-/** The image is changed first and restored last. So wherever a run is killed, the next one finds a node that is down. */
+/**
+ * Strimzi pauses before the pod changes. Its running reconciliation gives up on a pod in a crash loop, but can wait for
+ * a held one without end. Of the pod, the image is changed first and restored last, so that wherever a run is killed,
+ * the next one finds a node that is down.
+ */
 async function hold(editor: PodEditor): Promise<void> {
   if (!isHeld(editor.pod)) {
     // A broker must not be stopped for work on its disks that a policy then prevents.
     await editor.checkAdmission('helper')
     // The helper of an earlier hold would pass for proof that the kubelet has seen this one.
     await editor.stop('controller', 'loader', 'helper')
-    await editor.setImage(originalImageOf(editor.node) + HELD_SUFFIX, mayBeKilledByProbe(editor.node))
+    await pauseStrimzi(editor)
+    const annotations = annotationsOfHold(editor.pod, mayBeKilledByProbe(editor.node))
+    await editor.setImage(originalImageOf(editor.node) + HELD_SUFFIX, annotations)
   }
+  // The release of the last other hold may have ended the pause meanwhile.
   await pauseStrimzi(editor)
   const helper = await editor.ensure('helper')
   await awaitKafkaExit(editor)
@@ -180,7 +188,7 @@ async function release(editor: PodEditor): Promise<void> {
   await editor.stop('helper')
   await resumeStrimzi(editor.scope, editor.node)
   if (!isHeld(editor.pod)) return
-  await editor.setImage(originalImageOf(editor.node))
+  await editor.setImage(originalImageOf(editor.node), annotationsOfRelease(editor.pod))
   // Of two releases at the same time, each has left the pause to the other.
   await resumeStrimzi(editor.scope, editor.node)
 }

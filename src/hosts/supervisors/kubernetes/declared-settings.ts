@@ -2,9 +2,9 @@ import { posix } from 'node:path'
 import { BITNAMI, clusterIdIn, settingsInVariables } from '../../image-layouts.js'
 import { valuesIn } from '../../layout.js'
 import type { ConfigMaps } from './namespace.js'
-import { commandOf, dnsNameOf, type Member, mountOf, ordinalOf, type PodSettings } from './node.js'
+import { claimNamesOf, commandOf, dnsNameOf, type Member, mountOf, ordinalOf, type PodSettings } from './node.js'
 import type { Container } from './objects.js'
-import { expandReferences, followScript, isKnown, variablesOf } from './variables.js'
+import { expandReferences, followScript, isKnown, unknown, variablesOf } from './variables.js'
 
 /** Bitnami's chart mounts its template of the settings here, in the init container that completes it. */
 const CHART_TEMPLATE = '/configmaps/server.properties'
@@ -48,7 +48,14 @@ export function declaredSettings(member: Member, namespace: string, maps: Config
   const hasHiddenFile = mounted === undefined && (ownFile !== undefined || isPrepared(member, paths))
   const isUsualStart = command.length === 0 || ownFile !== undefined || words.includes(layout.runScript)
   const isComplete = isUsualStart && !hasHiddenVariables && !hasHiddenFile
-  if (isComplete && layout.logDir !== null && !values.has('log.dir')) values.set('log.dir', layout.logDir)
+  if (isComplete && layout.logDir !== null && !values.has('log.dir')) {
+    // Other images take Bitnami's variables too. An unused claim shows that the guess of a layout may be wrong.
+    const isDoubtful =
+      mountOf(member, layout.logDir) === null &&
+      claimNamesOf(member.definition).length > 0 &&
+      !words.includes(layout.runScript)
+    values.set('log.dir', isDoubtful ? unknown('log.dir') : layout.logDir)
+  }
   return { file: ownFile ?? layout.settingsFile, values, isComplete }
 }
 

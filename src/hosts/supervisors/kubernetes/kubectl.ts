@@ -25,6 +25,8 @@ export class KubectlError extends HostError {
 interface CallOptions {
   /** Sent to stdin, where other users of this machine cannot see it. */
   readonly input?: string
+  /** Set if kubectl opens /dev/stdin, which fails for the socket that Node gives a child. */
+  readonly needsPipe?: true
   readonly timeoutMs?: number
 }
 
@@ -35,7 +37,8 @@ export function kubectlArgv({ context, namespace }: Scope, ...args: readonly str
 /** Runs the operator's kubectl, and returns its stdout, which can hold passwords. @throws KubectlError */
 export async function kubectl(scope: Scope, args: readonly string[], options: CallOptions = {}): Promise<Buffer> {
   const { input = '', timeoutMs = ANSWER_MS } = options
-  const [program, ...all] = kubectlArgv(scope, ...args)
+  const command = kubectlArgv(scope, ...args)
+  const [program, ...all]: Argv = options.needsPipe ? ['sh', '-c', 'cat | "$@"', 'sh', ...command] : command
   const result = await execa(program, all, {
     input,
     encoding: 'buffer',

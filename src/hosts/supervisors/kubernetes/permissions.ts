@@ -7,6 +7,7 @@ interface Permission extends Pick<SupervisorPermission, 'purpose' | 'access'> {
   readonly group?: string
   readonly resource: string
   readonly verbs: readonly string[]
+  readonly needsOnlyOne?: true
 }
 
 /**
@@ -28,10 +29,16 @@ export const PERMISSIONS: readonly Permission[] = [
   { resource: 'events', verbs: ['list'], purpose: 'to see failed probes and mounts', access: 'read' },
   { resource: 'pods/log', verbs: ['get'], purpose: 'to see why a start failed', access: 'read' },
   { resource: 'pods/portforward', verbs: ['create'], purpose: 'to connect to Kafka', access: 'read' },
-  { resource: 'pods/exec', verbs: ['create'], purpose: 'to read the disks', access: 'read' },
+  { resource: 'pods/exec', verbs: ['get', 'create'], purpose: 'to read the disks', access: 'read' },
   { resource: 'pods', verbs: ['patch'], purpose: 'to hold and start a node', access: 'write' },
   { resource: 'pods', verbs: ['delete'], purpose: 'to start a held node in a new pod', access: 'write' },
-  { resource: 'pods/ephemeralcontainers', verbs: ['update'], purpose: "to reach a held node's disks", access: 'write' },
+  {
+    resource: 'pods/ephemeralcontainers',
+    verbs: ['update', 'patch'],
+    needsOnlyOne: true,
+    purpose: "to reach a held node's disks",
+    access: 'write',
+  },
   { resource: 'services', verbs: ['get'], purpose: 'to start a node as a controller only', access: 'write' },
   {
     group: 'kafka.strimzi.io',
@@ -57,10 +64,12 @@ export async function checkPermissions(scope: Scope, isStrimzi: boolean): Promis
   const output = await kubectl(scope, args, { input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) })
   const answers = String(output).match(/true|false/g) ?? []
   if (answers.length !== wanted.length) throw new HostError("Kubernetes' answer about permissions is not understood.")
-  return wanted.map(({ group, resource, verb, purpose, access }, index) => ({
+  return wanted.map(({ group, resource, verb, purpose, access, needsOnlyOne }, index) => ({
     name: `${verb} ${resource}${group ? `.${group}` : ''}`,
     purpose,
     access,
-    granted: answers[index] === 'true',
+    granted: wanted.some(
+      (other, at) => answers[at] === 'true' && (needsOnlyOne ? other.resource === resource : at === index),
+    ),
   }))
 }

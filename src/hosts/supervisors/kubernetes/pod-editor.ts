@@ -1,13 +1,7 @@
 import { HostError } from '../../files.js'
 import type { ChangeContext, PendingChange } from '../../supervisor.js'
-import {
-  liveContainersOf,
-  nextNameOf,
-  ownContainersOf,
-  ownScriptCall,
-  PROBE_ANNOTATION,
-  type Purpose,
-} from './held-pod.js'
+import { liveContainersOf, nextNameOf, ownContainersOf, ownScriptCall, type Purpose } from './held-pod.js'
+import type { AnnotationChanges } from './hold-annotations.js'
 import { KubectlError, kubectl, type Scope } from './kubectl.js'
 import type { KubernetesNode, Member } from './node.js'
 import type { Pod } from './objects.js'
@@ -40,8 +34,7 @@ export class PodEditor {
     return this.context.waitFor(async () => pending(await this.#refresh()))
   }
 
-  async setImage(image: string, wasKilledByProbe = false): Promise<void> {
-    const annotations = { [PROBE_ANNOTATION]: wasKilledByProbe ? 'true' : null }
+  async setImage(image: string, annotations: AnnotationChanges): Promise<void> {
     await kubectl(this.scope, imagePatch(this.node, image, { uid: this.pod.metadata.uid, annotations }))
     await this.#refresh()
   }
@@ -53,7 +46,7 @@ export class PodEditor {
 
   /** Changes nothing. @throws HostError if the permissions or an admission policy forbid such a container */
   async checkAdmission(purpose: Purpose): Promise<void> {
-    await this.#add(purpose, '?dryRun=All')
+    await this.#add(purpose, true)
   }
 
   /** Adds a container unless the pod has a live one for this purpose, and returns its name. */
@@ -105,11 +98,13 @@ export class PodEditor {
   }
 
   /**
-   * Variables can hold passwords, and of kubectl's commands only `replace` takes this change on stdin. The server reads
+   * Variables can hold passwords, so they go through stdin, from which every kubectl takes a `replace`. The server reads
    * only the list of ephemeral containers from it, and refuses a list that lacks one. So no resource version is needed,
    * which each report of the kubelet would outdate.
+   *
+   * A Role for `kubectl debug` allows only a patch, which only a recent kubectl sends to this subresource.
    */
-  async #add(purpose: Purpose, query = ''): Promise<string> {
+  async #add(purpose: Purpose, isDryRun = false): Promise<string> {
     const { metadata, spec } = this.pod
     const name = nextNameOf(this.pod, purpose)
     const ephemeralContainers = [...(spec.ephemeralContainers ?? []), ownContainer(this.node, purpose, name)]
@@ -118,8 +113,18 @@ export class PodEditor {
       metadata: { ...metadata, resourceVersion: undefined },
       spec: { ...spec, ephemeralContainers },
     }
-    const args = ['replace', '--raw', `${this.#url}/ephemeralcontainers${query}`, '-f', '-']
-    await kubectl(this.scope, args, { input: JSON.stringify(pod) })
+    const args = ['replace', '--raw', `${this.#url}/ephemeralcontainers${isDryRun ? '?dryRun=All' : ''}`, '-f', '-']
+    await kubectl(this.scope, args, { input: JSON.stringify(pod) }).catch(async (refusal: unknown) => {
+      if (!(refusal instanceof KubectlError) || refusal.reason !== 'Forbidden') throw refusal
+      const patch = ['patch', 'pod', this.node.name, '--subresource=ephemeralcontainers', '--patch-file=/dev/stdin']
+      const input = JSON.stringify({
+        metadata: { uid: metadata.uid },
+        spec: { ephemeralContainers: ephemeralContainers.slice(-1) },
+      })
+      await kubectl(this.scope, patch.concat(isDryRun ? '--dry-run=server' : []), { input, needsPipe: true }).catch(
+        () => Promise.reject(refusal),
+      )
+    })
     return name
   }
 

@@ -36,7 +36,7 @@ export async function pauseStrimzi(editor: PodEditor): Promise<void> {
     (await readKafka(scope, name)).status?.conditions?.some(({ type }) => type === 'ReconciliationPaused')
       ? null
       : {
-          text: `Waiting for Strimzi's operator to finish its reconciliation of ${name}, and to pause.`,
+          text: `Waiting for Strimzi's operator to finish its reconciliation of ${name}, and to pause. That can take 5 minutes. Restarting the operator's pod ends it at once, and an operator that is down has to be started.`,
           isActive: true,
         },
   )

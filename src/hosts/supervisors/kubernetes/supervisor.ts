@@ -43,6 +43,7 @@ export function kubernetesSupervisor(cluster: ClusterReader, given: Partial<Host
     ...(cluster.ids.some((id) => strimziClusterOf(cluster.last(id))) && { risk: 'untestedStrimzi' }),
     findNodes: async () => cluster.ids.map((broker) => ({ broker, host: cluster.last(broker).name })),
     accessTo,
+    holdGivesShell: true,
     noShellText({ broker }) {
       if (given.hostPrefix !== undefined) return null
       const node = cluster.last(broker)

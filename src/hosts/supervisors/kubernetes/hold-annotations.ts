@@ -1,0 +1,35 @@
+import { PROBE_ANNOTATION } from './held-pod.js'
+import type { Pod } from './objects.js'
+
+/** As in a merge patch, null removes an annotation. */
+export type AnnotationChanges = Readonly<Record<string, string | null>>
+
+/** Autoscalers prefer to evict a pod that is not ready, and its successor would start Kafka at once. */
+const EVICTION_GUARDS = [
+  { key: 'karpenter.sh/do-not-disrupt', value: 'true', before: 'kafka-recovery/do-not-disrupt-before' },
+  {
+    key: 'cluster-autoscaler.kubernetes.io/safe-to-evict',
+    value: 'false',
+    before: 'kafka-recovery/safe-to-evict-before',
+  },
+] as const
+
+/** Each guard's former value is kept beside it, or an empty one if it had none. A hold that was undone by hand has left it. */
+export function annotationsOfHold(
+  { metadata: { annotations = {} } }: Pod,
+  wasKilledByProbe: boolean,
+): AnnotationChanges {
+  const guards = EVICTION_GUARDS.flatMap(({ key, value, before }) => [
+    [key, value] as const,
+    [before, annotations[before] ?? annotations[key] ?? ''] as const,
+  ])
+  return { ...Object.fromEntries(guards), [PROBE_ANNOTATION]: wasKilledByProbe ? 'true' : null }
+}
+
+export function annotationsOfRelease({ metadata: { annotations = {} } }: Pod): AnnotationChanges {
+  const restored = EVICTION_GUARDS.filter(({ before }) => before in annotations).flatMap(({ key, before }) => [
+    [key, annotations[before] || null] as const,
+    [before, null] as const,
+  ])
+  return { ...Object.fromEntries(restored), [PROBE_ANNOTATION]: null }
+}
