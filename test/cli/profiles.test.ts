@@ -36,7 +36,7 @@ beforeEach(async () => {
 })
 
 test.each(['add', 'set'])('profiles %s says which connection options it does not save', async (command) => {
-  for (const flag of ['--docker', '--systemd', '--kubernetes', '--kube-context', '--request-timeout-ms']) {
+  for (const flag of ['--verbose', '--request-timeout-ms']) {
     const { exit, stderr } = await recovery('profiles', command, 'prod', flag)
     expect([exit, stderr]).toEqual([2, expect.stringContaining(`a profile does not save ${flag}: give it`)])
   }
@@ -67,7 +67,10 @@ describe('profiles set', () => {
 
   test.each(Object.entries(PROFILE_SETTINGS))('--unset %s removes %s and nothing else', async (option, key) => {
     const flat = ({ repair, ...fields }: typeof PROD): Record<string, unknown> => ({ ...fields, ...repair.commands })
-    const { [key]: removed, ...rest } = flat(PROD)
+    const supervisors = [{ docker: 'shop' }, { kubernetes: 'shop', kubeContext: 'eu' }, { systemd: true }]
+    const prod = { ...PROD, ...supervisors.find((one) => key in one) }
+    await writeFile(file(), JSON.stringify({ profiles: { prod } }))
+    const { [key]: removed, ...rest } = flat(prod)
     expect(removed).toBeDefined()
     expect((await set('--unset', option)).exit).toBe(0)
     expect(flat((await stored()).prod)).toEqual(rest)

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
 import { parseBrokerEndpoints } from '../../kafka/config/bootstrap-servers.js'
 import { endpointText } from '../../kafka/config/endpoint.js'
-import { givenHostSettings, type HostOptions } from '../../kafka/config/host-settings.js'
+import { givenHostSettings, type HostOptions, type SupervisorOptions } from '../../kafka/config/host-settings.js'
 import { PROFILE_COLOURS, type RepairCommands } from '../../kafka/config/profile-schema.js'
 import { maskedProfile, type Profile, Profiles } from '../../kafka/config/profiles.js'
 import { parseRepairCommand } from '../../kafka/config/repair-command.js'
@@ -16,7 +16,7 @@ import { PROFILE_SETTINGS, type ProfileSetting } from '../options/profile.js'
 import type { CommandContext, CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
 
-export interface AddProfileOptions extends JsonOption, HostOptions {
+export interface AddProfileOptions extends JsonOption, HostOptions, SupervisorOptions {
   readonly bootstrapServer?: string
   readonly commandConfig?: string
   readonly bootstrapController?: string
@@ -27,9 +27,6 @@ export interface AddProfileOptions extends JsonOption, HostOptions {
   readonly brokerEndpoint?: readonly string[]
   readonly repairCheckDisk?: string
   readonly repairInspect?: string
-  readonly repairStop?: string
-  readonly repairStart?: string
-  readonly repairRestart?: string
 }
 
 export interface SetProfileOptions extends AddProfileOptions {
@@ -46,8 +43,11 @@ const PROFILE_COLUMNS: readonly Column<Profile>[] = [
   {
     title: 'BOOTSTRAP SERVERS',
     cut: 'end',
-    cell: ({ bootstrapServers, bootstrapControllers }) =>
-      bootstrapServers ?? (bootstrapControllers === undefined ? '-' : `controllers ${bootstrapControllers}`),
+    cell: ({ bootstrapServers, bootstrapControllers, docker, kubernetes }) =>
+      bootstrapServers ??
+      (docker && `in Docker: ${docker}`) ??
+      (kubernetes && `in Kubernetes: ${kubernetes}`) ??
+      (bootstrapControllers === undefined ? '-' : `controllers ${bootstrapControllers}`),
   },
   { title: 'COMMAND CONFIG', cut: 'middle', cell: ({ commandConfig }) => commandConfig ?? '-' },
   { title: 'READ-ONLY', cell: ({ readOnly }) => (readOnly === true ? 'yes' : 'no') },
@@ -116,8 +116,8 @@ export const setProfile: CommandHandler<SetProfileOptions> = async ({ output }, 
   return EXIT.done
 }
 
-function namesServers({ bootstrapServers, commandConfig, bootstrapControllers }: Profile): boolean {
-  return (bootstrapServers ?? commandConfig ?? bootstrapControllers) !== undefined
+function namesServers({ bootstrapServers, commandConfig, bootstrapControllers, docker, kubernetes }: Profile): boolean {
+  return (bootstrapServers ?? commandConfig ?? bootstrapControllers ?? docker ?? kubernetes) !== undefined
 }
 
 function warnOfPaths(output: CommandContext['output'], { commandConfig, controllerConfig }: Profile): void {
@@ -165,7 +165,7 @@ export const removeProfile: CommandHandler<JsonOption> = async ({ output }, _opt
 
 function profileOf(name: string, options: AddProfileOptions): Profile {
   const { bootstrapServer, commandConfig, label, color, readOnly, brokerEndpoint } = options
-  const { bootstrapController, controllerConfig } = options
+  const { bootstrapController, controllerConfig, docker, kubernetes, kubeContext, systemd } = options
   const colour = PROFILE_COLOURS.find((known) => known === color)
   if (color !== undefined && colour === undefined) {
     throw new CliError(EXIT.usage, `--color: ${color} is none of ${PROFILE_COLOURS.join(', ')}`)
@@ -180,6 +180,10 @@ function profileOf(name: string, options: AddProfileOptions): Profile {
     ...(colour === undefined ? {} : { colour }),
     ...(readOnly === true ? { readOnly } : {}),
     ...(brokerEndpoint === undefined ? {} : { brokerEndpoints: endpointsById(brokerEndpoint) }),
+    ...(docker !== undefined && { docker }),
+    ...(kubernetes !== undefined && { kubernetes }),
+    ...(kubeContext !== undefined && { kubeContext }),
+    ...(systemd && { systemd }),
     ...givenHostSettings(options),
     ...repairOf(options),
   }

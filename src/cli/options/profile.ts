@@ -13,6 +13,10 @@ export const PROFILE_SETTINGS = {
   color: 'colour',
   'read-only': 'readOnly',
   'broker-endpoint': 'brokerEndpoints',
+  docker: 'docker',
+  kubernetes: 'kubernetes',
+  'kube-context': 'kubeContext',
+  systemd: 'systemd',
   'host-prefix': 'hostPrefix',
   'server-properties': 'serverProperties',
   'host-log-dirs': 'hostLogDirs',
@@ -36,6 +40,10 @@ export function withProfileSettings(command: Command): Command {
     .addOption(adminConfigOption(commandConfig))
     .addOption(bootstrapControllerOption())
     .addOption(option('--controller-config <file>', 'use these properties for the controllers; only the path is saved'))
+    .addOption(option('--docker <project>', 'find the brokers in this Compose project, or beside this container'))
+    .addOption(option('--kubernetes <namespace[/name]>', 'find the brokers with kubectl; the context is saved too'))
+    .addOption(option('--kube-context <context>', 'use this context of kubectl (default: the current one)'))
+    .addOption(option('--systemd', 'stop and start brokers through their systemd units, also with --yes'))
     .addOption(option('--label <text>', 'show this text instead of the name'))
     .addOption(option('--color <color>', 'show the name in this color'))
     .addOption(option('--read-only', 'refuse every write to this cluster'))

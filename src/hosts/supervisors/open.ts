@@ -13,5 +13,10 @@ export async function openHosts(
 ): Promise<Hosts> {
   const settings = resolveHosts(options, profile)
   if (settings === null) return new Hosts(null, readOnly)
-  return new Hosts(settings, readOnly, known(), withSystemd(prefixSupervisor(settings), options.systemd === true))
+  return new Hosts(
+    settings,
+    readOnly,
+    known(),
+    withSystemd(prefixSupervisor(settings), (options.systemd ?? profile?.systemd) === true),
+  )
 }

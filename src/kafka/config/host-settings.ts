@@ -88,16 +88,22 @@ export function resolveHosts(
   options: HostOptions & SupervisorOptions,
   profile: StoredProfile = {},
 ): HostSettings | null {
-  const given = givenHostSettings(options)
-  const { hostPrefix, serverProperties, hostLogDirs, serverLog, serverLogCommand } = { ...profile, ...given }
+  const { hostPrefix, ...paths } = mergedHostSettings(options, profile)
   if (hostPrefix === undefined) {
-    if (options.systemd)
+    if (options.systemd ?? profile.systemd)
       throw new ConfigError("--systemd needs a shell on the hosts: add --host-prefix 'ssh {host} sudo -n'")
-    if (Object.keys(given).length === 0) return null
+    if (Object.keys(givenHostSettings(options)).length === 0) return null
     throw new ConfigError("these paths are on a broker's host: add --host-prefix 'ssh {host}', or env for this machine")
   }
+  return { hostPrefix, ...paths }
+}
+
+/** The profile's host settings, with those of the options on top. @throws ConfigError */
+export function mergedHostSettings(options: HostOptions, profile: StoredProfile): Partial<HostSettings> {
+  const given = givenHostSettings(options)
+  const { hostPrefix, serverProperties, hostLogDirs, serverLog, serverLogCommand } = { ...profile, ...given }
   return {
-    hostPrefix,
+    ...(hostPrefix !== undefined && { hostPrefix }),
     ...(serverProperties !== undefined && { serverProperties }),
     ...(hostLogDirs !== undefined && { hostLogDirs }),
     ...(serverLog !== undefined && { serverLog }),

@@ -122,8 +122,18 @@ const storedProfile = fields({
   serverLog: pathOnHost.exactOptional(),
   /** Prints the end of a broker's log. It runs on this machine. */
   serverLogCommand: hostCommand.exactOptional(),
+  /** These four are the values of the options that choose a supervisor. */
+  docker: text.exactOptional(),
+  kubernetes: text.exactOptional(),
+  kubeContext: text.exactOptional(),
+  systemd: z.boolean('true or false is expected').exactOptional(),
   repair: fields({ commands: repairCommands.readonly().exactOptional() }).readonly().exactOptional(),
-}).readonly()
+})
+  .refine(
+    ({ docker, kubernetes, systemd }) => [docker, kubernetes, systemd].filter(Boolean).length < 2,
+    'only one of docker, kubernetes and systemd is allowed: unset the other',
+  )
+  .readonly()
 
 const storedFile = fields({
   profiles: z.record(z.string(), storedProfile, 'an object with a profile for each name is expected').exactOptional(),
