@@ -17,6 +17,8 @@ export interface ImageLayout {
   readonly variablesWin: boolean
   /** The log directory that the image sets if the operator names none. */
   readonly logDir: string | null
+  /** The container may only have Kafka's files, as one of Kafka Connect has, so its settings prove no node. */
+  readonly isUnproven?: true
 }
 
 export const APACHE: ImageLayout = {
@@ -72,7 +74,25 @@ export function imageLayoutOf(command: readonly string[], environment: Environme
   if (byCommand !== undefined) return byCommand
   const hasId = ({ variablePrefix }: ImageLayout): boolean =>
     ['NODE_ID', 'BROKER_ID'].some((name) => /^\d+$/.test(environment.get(variablePrefix + name) ?? ''))
-  return [BITNAMI, component === 'kafka' ? CONFLUENT : APACHE].find(hasId) ?? null
+  return [BITNAMI, component === 'kafka' ? CONFLUENT : APACHE].find(hasId) ?? layoutOfDistribution(command, environment)
+}
+
+/** The layout of an unknown image, if its command or KAFKA_HOME shows where Kafka is unpacked. */
+function layoutOfDistribution(command: readonly string[], environment: Environment): ImageLayout | null {
+  const [, script, file] = /(\S*kafka-server-start(?:\.sh)?) +(\/[^\s;&]+)/.exec(command.join(' ')) ?? []
+  const home = environment.get('KAFKA_HOME')
+  const settingsFile = file ?? (home && `${home}/config/server.properties`)
+  if (!settingsFile) return null
+  const startScript = script ?? `${home}/bin/kafka-server-start.sh`
+  const layout = {
+    ...APACHE,
+    runScript: startScript,
+    startScript,
+    settingsFile,
+    mountedFile: settingsFile,
+    variablesWin: false,
+  }
+  return script === undefined ? { ...layout, isUnproven: true } : layout
 }
 
 /** The variables that configure the JVM or its logging, and are no settings of Kafka. */

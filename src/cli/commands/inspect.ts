@@ -25,6 +25,7 @@ import { documentText } from '../../views/render.js'
 import type { JsonOption } from '../options/connection.js'
 import type { CommandHandler } from '../process/context.js'
 import { CliError, EXIT } from '../process/exit.js'
+import { deploymentOf } from '../tasks/deployment.js'
 import { withDisks } from '../tasks/disks.js'
 
 interface InspectOptions extends JsonOption, ConnectionOptions {
@@ -40,7 +41,14 @@ const WHAT_TO_READ =
 /** Damage and faults are findings and no failure: with exit 0 the inspection is complete. */
 export const inspect: CommandHandler<InspectOptions> = async (context, options) => {
   const { output, interruption } = context
-  const { logDir, broker } = options
+  const { logDir } = options
+  const nodes = logDir === undefined ? await (await deploymentOf(context, options))?.supervisor.findNodes() : undefined
+  const broker = options.broker ?? (nodes?.length === 1 ? nodes[0]?.broker : undefined)
+  if (broker === undefined && nodes !== undefined && options.hostPrefix === undefined)
+    throw new CliError(
+      EXIT.usage,
+      `the cluster has nodes ${nodes.map((node) => node.broker).join(', ')}: give --broker ID`,
+    )
   const paths = logDir ?? (broker === undefined ? [] : [hostPath(broker)])
   // A prefix with a placeholder leads to no one host.
   if (paths.length === 0 && /\{(host|broker)\}|^$/.test(options.hostPrefix ?? ''))

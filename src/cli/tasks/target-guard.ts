@@ -101,7 +101,7 @@ export class TargetGuard {
   /** The cluster on the disks of the containers or pods, if it is none of these. */
   async #foreignCluster(expected: readonly string[]): Promise<string | null> {
     const { deployment, hosts } = this.target
-    // A tunnel leads to the pods themselves.
+    // A tunnel leads to the containers or pods themselves.
     if (deployment === null || this.settings.tunnel !== undefined) return null
     if (expected.length === 0 || expected.some((id) => this.#passed.has(id))) return null
     const { foreignClusterOf } = await import('../../recovery/read/foreign-nodes.js')

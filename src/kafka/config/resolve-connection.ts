@@ -140,7 +140,7 @@ export async function resolveConnection(
       requestTimeoutMs: requestTimeoutMs ?? config?.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS,
       security,
       brokerEndpoints: found.endpoints,
-      ...(found.servers !== null && { hasPublishedPorts: true, ...(tunnel && { tunnel }) }),
+      ...(found.servers !== null && { hasPublishedPorts: true, ...(tunnel && found.needsTunnel && { tunnel }) }),
       readOnly: options.readOnly || profile?.readOnly === true,
       replicaLogInfoApiKey: config?.replicaLogInfoApiKey ?? null,
     },

@@ -11,9 +11,12 @@ export interface Login {
   readonly hasCertificate: boolean
 }
 
-/** A broker as its supervisor shows it. `problem` is a clause that says why this machine cannot reach it. */
+/**
+ * A broker as its supervisor shows it. An endpoint that `isDirect` needs no tunnel. `problem` is a clause that says why
+ * this machine cannot reach the broker.
+ */
 export type FoundBroker = { readonly id: number } & (
-  | { readonly endpoint: BrokerAddress; readonly isAdvertised: boolean }
+  | { readonly endpoint: BrokerAddress; readonly isAdvertised: boolean; readonly isDirect?: true }
   | { readonly problem: string }
 )
 
@@ -47,6 +50,7 @@ export function endpointsOf(brokers: readonly FoundBroker[], named: ReadonlyMap<
   return {
     servers: servers.length === 0 ? null : servers,
     endpoints: brokers.every((broker) => 'endpoint' in broker && broker.isAdvertised) ? named : all,
+    needsTunnel: brokers.some((broker) => 'endpoint' in broker && !broker.isDirect && !named.has(broker.id)),
     problems: brokers.flatMap((broker) => ('problem' in broker && !named.has(broker.id) ? broker.problem : [])),
   }
 }

@@ -12,7 +12,7 @@ const containerOf = (node: number): string => `${PROJECT}-kafka-${node}-1`
 const volumeOf = (node: number): string => `${PROJECT}_data-${node}`
 const lines = (text: string): string[] => text.split('\n').filter((line) => line !== '')
 
-function serviceOf(node: number): object {
+export function serviceOf(node: number, voters: readonly number[] = NODES): object {
   const settings = Object.entries({
     ...NODE_SETTINGS,
     'node.id': String(node),
@@ -21,7 +21,7 @@ function serviceOf(node: number): object {
     'advertised.listeners': `PLAINTEXT://kafka-${node}:19092,PLAINTEXT_HOST://localhost:${clientPort(node)}`,
     'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT',
     'inter.broker.listener.name': 'PLAINTEXT',
-    'controller.quorum.voters': NODES.map((voter) => `${voter}@kafka-${voter}:9093`).join(),
+    'controller.quorum.voters': voters.map((voter) => `${voter}@kafka-${voter}:9093`).join(),
   }).map(([key, value]) => `KAFKA_${key.toUpperCase().replaceAll('.', '_')}=${value}`)
   return {
     image: 'guest/kafka',
@@ -41,6 +41,13 @@ async function containers(): Promise<string[]> {
   return lines(await docker('ps', '-aq', ...NODES.map((node) => `--filter=volume=${volumeOf(node)}`))).sort()
 }
 
+export async function createProject(services: object): Promise<void> {
+  const volumes = Object.fromEntries(NODES.map((node) => [`data-${node}`, {}]))
+  await mkdir(FOLDER, { recursive: true })
+  await writeFile(join(FOLDER, 'compose.yaml'), JSON.stringify({ services, volumes }, null, 2))
+  await docker('compose', '--project-directory', FOLDER, 'up', '--detach')
+}
+
 /** Like Apache's example, the project has a bridge and publishes no controller port. A log directory is a volume's root. */
 export const compose: Deployment = {
   name: 'docker',
@@ -48,13 +55,7 @@ export const compose: Deployment = {
   folder: FOLDER,
   logDirOf: (node) => `/var/lib/docker/volumes/${volumeOf(node)}/_data`,
 
-  async create() {
-    const services = Object.fromEntries(NODES.map((node) => [`kafka-${node}`, serviceOf(node)]))
-    const volumes = Object.fromEntries(NODES.map((node) => [`data-${node}`, {}]))
-    await mkdir(FOLDER, { recursive: true })
-    await writeFile(join(FOLDER, 'compose.yaml'), JSON.stringify({ services, volumes }, null, 2))
-    await docker('compose', '--project-directory', FOLDER, 'up', '--detach')
-  },
+  create: () => createProject(Object.fromEntries(NODES.map((node) => [`kafka-${node}`, serviceOf(node)]))),
 
   async remove() {
     const left = await containers()

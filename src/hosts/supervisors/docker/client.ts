@@ -66,7 +66,14 @@ export async function allContainers(): Promise<Container[]> {
 
 /** A file of a container, running or not, as ISO-8859-1. Null if it does not exist. */
 export async function fileIn({ id }: Container, path: string): Promise<string | null> {
-  let tar = (await docker(['cp', '--follow-link', `${id}:${path}`, '-'], { mayBeMissing: true })).toString('latin1')
+  const copy = (...flags: string[]) => docker(['cp', `${id}:${path}`, '-', ...flags], { mayBeMissing: true })
+  const archive = await copy()
+  // Podman follows a link by itself, and refuses the flag.
+  return archive.length === 0 ? null : (firstFileOf(archive) ?? firstFileOf(await copy('--follow-link')))
+}
+
+function firstFileOf(archive: Buffer): string | null {
+  let tar = archive.toString('latin1')
   // Entries with extended attributes may precede that of the file, whose type is 0.
   while (tar.length >= TAR_HEADER_BYTES) {
     const [size, type] = [Number.parseInt(tar.slice(124, 136), 8) || 0, tar[156]]

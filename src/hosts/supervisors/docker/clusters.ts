@@ -1,6 +1,6 @@
 import type { HostSettings } from '../../../kafka/config/host-settings.js'
 import { groupBy, linkedGroups } from '../../../lib/groups.js'
-import { imageLayoutOf } from '../../image-layouts.js'
+import { APACHE, imageLayoutOf } from '../../image-layouts.js'
 import { isLoopback, quorumAddressesIn } from '../listeners.js'
 import { projectOf } from './compose-project.js'
 import { type Container, hostNamesOf } from './container.js'
@@ -28,7 +28,8 @@ export async function findClusters(
   const candidates = all.flatMap((container) => {
     const { command, environment, labels } = container
     const isForeign = FOREIGN_LABELS.some((label) => label in labels) || labels['com.docker.compose.oneoff'] === 'True'
-    const layout = isForeign ? null : imageLayoutOf(command, environment)
+    const ifNamed = container.name === wanted ? APACHE : null
+    const layout = isForeign ? null : (imageLayoutOf(command, environment) ?? ifNamed)
     return layout === null ? [] : { container, layout }
   })
   const containers = candidates.map(({ container }) => container)

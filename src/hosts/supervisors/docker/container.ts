@@ -92,6 +92,7 @@ export const containerSchema = inspected.transform(({ State, Config, HostConfig,
     mounts: [...Object.keys(HostConfig.Tmpfs).map((Destination) => ({ Type: 'tmpfs', Destination })), ...top.Mounts],
     /** A port that Docker chooses at each start is listed only while the container runs. */
     ports: [HostConfig.PortBindings, NetworkSettings.Ports].flatMap(publishedPorts),
+    fixedPorts: publishedPorts(HostConfig.PortBindings),
     networks: NetworkSettings.Networks,
     hostConfig: HostConfig,
   }

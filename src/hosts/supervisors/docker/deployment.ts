@@ -16,6 +16,7 @@ import type { Container } from './container.js'
 import { brokersOf, publishes } from './endpoints.js'
 import { noVolumeText } from './node.js'
 import { OWN_LABEL, removeLeftovers } from './own-containers.js'
+import { tunnelThroughEngine } from './relays.js'
 import { dockerSupervisor } from './supervisor.js'
 
 const OPTION = '--docker '
@@ -45,6 +46,8 @@ export async function findDeployment(
     containers: cluster.nodes.map(({ container }) => container.name),
     warnings: cluster.nodes.flatMap((node) => noVolumeText(node) ?? []),
     findBrokers: ({ protocol }) => brokersOf(cluster.nodes, protocol, daemon.host, all),
+    network: `docker/${daemon.host}`,
+    tunnel: tunnelThroughEngine(cluster.nodes),
     supervisor: dockerSupervisor(cluster, daemon, given),
   }
 }
@@ -69,7 +72,7 @@ function noNodeText(name: string | null, project: ComposeProject | null, others:
   return [
     `${subject} has no container of a Kafka node, running or stopped.`,
     'After "docker compose down", run "docker compose create", which starts nothing.',
-    'If its image is not recognised, use --bootstrap-server and --host-prefix.',
+    "If its image is not recognised, give the container's name and --server-properties.",
     'Check "docker ps --all" and "docker context ls".',
     ...(others.length === 0 ? [] : [`If you mean another cluster, ${namingAdvice(OPTION, others)}.`]),
   ].join(' ')

@@ -5,7 +5,8 @@ import { type Container, hostNamesOf } from './container.js'
 import type { DockerNode } from './node.js'
 
 /**
- * Where this machine reaches each broker, whether or not its container runs.
+ * Where this machine reaches each broker, whether or not its container runs. Unless each has a published port, all are
+ * reached through the engine.
  * @param protocol the security protocol of the operator's login
  * @param all every container of the daemon
  */
@@ -16,21 +17,42 @@ export function brokersOf(
   all: readonly Container[],
 ): FoundBroker[] {
   const brokers = nodes.filter(({ values }) => values.get('process.roles')?.trim() !== 'controller')
-  return brokers.map((node) => {
-    const { id, container } = node
-    const routes = routesTo(node, daemonHost)
-    const fitting = routes.filter((route) => route.protocol === protocol)
-    const route = fitting.find(({ isAdvertised }) => isAdvertised) ?? fitting[0]
-    const unreachable = (reason: string): FoundBroker => ({ id, problem: `container ${container.name} ${reason}` })
-    if (routes[0] === undefined)
-      return unreachable(`publishes no fixed port of a listener; give --broker-endpoint ${id}=HOST:PORT`)
-    if (route === undefined)
-      return unreachable(`publishes no ${protocol} listener; give its ${routes[0].protocol} login as --command-config`)
-    const rival = container.phase === 'stopped' ? all.find((other) => occupies(other, route.published)) : undefined
-    if (rival !== undefined)
-      return unreachable(`is stopped, and container ${rival.name} has taken its port ${route.endpoint.port}`)
-    return { id, endpoint: route.endpoint, isAdvertised: route.isAdvertised }
-  })
+  const published = brokers.map((node) => publishedBroker(node, protocol, daemonHost, all))
+  return published.every((broker) => broker !== null) ? published : brokers.map((node) => relayedBroker(node, protocol))
+}
+
+/** Null if no fixed port of a fitting listener is published for this machine. */
+function publishedBroker(
+  node: DockerNode,
+  protocol: string,
+  daemonHost: string,
+  all: readonly Container[],
+): FoundBroker | null {
+  const { id, container } = node
+  const fitting = routesTo(node, daemonHost).filter((route) => route.protocol === protocol)
+  const route = fitting.find(({ isAdvertised }) => isAdvertised) ?? fitting[0]
+  if (route === undefined) return null
+  const { published, endpoint, isAdvertised } = route
+  const rival = container.phase === 'stopped' ? all.find((other) => occupies(other, published)) : undefined
+  return rival === undefined
+    ? { id, endpoint, isAdvertised, isDirect: true }
+    : {
+        id,
+        problem: `container ${container.name} is stopped, and container ${rival.name} has taken its port ${endpoint.port}`,
+      }
+}
+
+/** The address that relays.ts leads to. */
+function relayedBroker({ id, container, values }: DockerNode, protocol: string): FoundBroker {
+  const offers = brokerListenersIn(values).map((offer) => ({ ...offer, protocol: protocolOf(offer.listener, values) }))
+  const fitting = offers.find((offer) => offer.protocol === protocol)
+  if (fitting === undefined)
+    return {
+      id,
+      problem: `container ${container.name} has no ${protocol} listener; give its ${offers[0]?.protocol} login as --command-config`,
+    }
+  const certificateName = fitting.announced.host || container.hostname
+  return { id, endpoint: { host: container.name, port: fitting.listener.port, certificateName }, isAdvertised: false }
 }
 
 /** Whether this machine reaches a published port of the container at this address. */
@@ -46,20 +68,17 @@ function occupies({ phase, ports }: Container, { address, outside }: Container['
   return phase !== 'stopped' && ports.some((port) => port.outside === outside && overlaps(port.address))
 }
 
-/** One route for each published port of a broker's listeners. */
+/** One route for each published port of a broker's listeners, except those on the loopback address of a remote daemon. */
 function routesTo({ container, values }: DockerNode, daemonHost: string) {
   return brokerListenersIn(values).flatMap(({ listener, announced }) => {
     const protocol = protocolOf(listener, values)
     const onHost = { inside: listener.port, outside: listener.port, address: boundHostOf(listener) }
-    const ports = container.hostConfig.NetworkMode === 'host' ? [onHost] : container.ports
+    const ports = container.hostConfig.NetworkMode === 'host' ? [onHost] : container.fixedPorts
     return ports
       .filter(({ inside }) => inside === listener.port)
+      .filter(({ address }) => isLoopback(daemonHost) || !isLoopback(address ?? ''))
       .map((published) => {
-        // The loopback address of a remote daemon must never be taken for that of this machine.
-        const host =
-          published.address === null || (isLoopback(published.address) && !isLoopback(daemonHost))
-            ? daemonHost
-            : published.address
+        const host = published.address ?? daemonHost
         // A certificate is issued for the advertised name, so TLS uses that name unless only containers know it.
         const isSameHost = isLoopback(announced.host)
           ? ['localhost', '127.0.0.1'].includes(host)

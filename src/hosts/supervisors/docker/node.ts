@@ -36,14 +36,21 @@ export async function readNode(
     named?.replaceAll('{broker}', String(nodeIdIn(valuesIn(variables, container.name)))) ??
     (container.startedAt === null ? layout.mountedFile : layout.settingsFile)
   const content = await fileIn(container, file)
-  if (content === null && named !== undefined)
+  if (content === null && named !== undefined && !layout.isUnproven)
     throw new HostError(`${container.name}:${file}: no such file; correct --server-properties`)
   const variablesWin = named === undefined && layout.variablesWin && container.command.includes(layout.runScript)
   const defaults = layout.logDir === null ? '' : `log.dir=${layout.logDir}`
   const text = [defaults, ...(variablesWin ? [content, variables] : [variables, content])].join('\n\n')
   const node = { container, layout, file, text, values: valuesIn(text, `${container.name}:${file}`) }
-  const id = nodeIdIn(node.values) ?? (await idOnDisk(node))
+  const id = layout.isUnproven
+    ? ((await idOnDisk(node)) ?? idInPlainVariable(container))
+    : (nodeIdIn(node.values) ?? (await idOnDisk(node)))
   return id === undefined ? null : { ...node, id }
+}
+
+function idInPlainVariable({ environment }: Container): number | undefined {
+  const text = environment.get('NODE_ID') ?? environment.get('BROKER_ID') ?? ''
+  return /^\d+$/.test(text) ? Number(text) : undefined
 }
 
 /** In ZooKeeper mode, a broker may have generated its id. */

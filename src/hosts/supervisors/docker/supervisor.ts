@@ -51,10 +51,13 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
     const { container } = node
     const serverLogCommand = scriptCall('show_container_logs', container.name, ownName(container, 'controller'))
     const access = { ...(own.serverLog === undefined && { serverLogCommand }), ...own }
-    if (given.hostPrefix !== undefined) return access
-    const problem = noVolumeText(node, own.hostLogDirs === undefined ? undefined : listOf(own.hostLogDirs))
-    if (problem !== null) throw new HostError(problem)
-    return { ...access, hostPrefix: helperPrefix(container) }
+    return given.hostPrefix === undefined ? { ...access, hostPrefix: helperPrefix(container) } : access
+  }
+
+  function noShellText(address: NodeAddress): string | null {
+    if (given.hostPrefix !== undefined) return null
+    const { hostLogDirs } = accessTo(address)
+    return noVolumeText(nodeOf(address.broker), hostLogDirs === undefined ? undefined : listOf(hostLogDirs))
   }
 
   return {
@@ -63,12 +66,13 @@ export function dockerSupervisor(cluster: DockerCluster, daemon: Daemon, given: 
     findNodes: async () =>
       [...nodes.keys()].map((broker) => ({ broker, host: given.hostPrefix === undefined ? null : daemon.host })),
     accessTo,
-    async settingsOf({ broker }, disks) {
+    noShellText,
+    async settingsOf({ broker, host }, disks) {
       // Behind the operator's own prefix, the container's paths may lead anywhere.
       if (given.hostPrefix !== undefined) return null
       const { container, file, values } = nodeOf(broker)
       const clusterId = clusterIdIn(container.environment)
-      const user = await userOf(container, broker, disks)
+      const user = noShellText({ broker, host }) === null ? await userOf(container, broker, disks) : null
       return {
         file: hostPath(broker, file),
         values: clusterId === undefined ? values : new Map([...values, ['cluster.id', clusterId]]),

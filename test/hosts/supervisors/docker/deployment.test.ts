@@ -83,7 +83,7 @@ describe('the addresses', () => {
     })
 
   it('are the published ports of stopped containers, unless options name others', async () => {
-    replay(recorded().all)
+    replay([recorded().a, recorded().b])
     const [a, b, own] = [
       { host: 'localhost', port: 17071 },
       { host: '127.0.0.1', port: 17072 },
@@ -97,7 +97,7 @@ describe('the addresses', () => {
           [72, b],
         ]),
       },
-      warnings: [expect.stringContaining('give --broker-endpoint 73=HOST:PORT')],
+      warnings: [],
     })
     expect((await resolved({ brokerEndpoints: ['72=own:1'] })).settings.bootstrapServers).toEqual([a, own])
     expect((await resolved({ bootstrapServer: 'own:1' })).settings).toMatchObject({
@@ -107,15 +107,21 @@ describe('the addresses', () => {
   })
 
   it('of a remote daemon are never on this machine', async () => {
-    replay(recorded().all, { context: 'ssh://ops@far.invalid:22\n' })
-    expect((await resolved()).settings.bootstrapServers.map(({ host }) => host)).toEqual(['far.invalid', 'far.invalid'])
+    const { a, b } = recorded()
+    const hostsOf = async (...containers: (typeof a)[]) => {
+      replay(containers, { context: 'ssh://ops@far.invalid:22\n' })
+      return (await resolved()).settings.bootstrapServers.map(({ host }) => host)
+    }
+    expect(await hostsOf(a)).toEqual(['far.invalid'])
+    // Node 72 publishes its port only on the daemon's loopback address.
+    expect(await hostsOf(a, b)).toEqual(['stand-in-a-1', 'stand-in-b-1'])
   })
 
   it('leave out a port that another project has taken, or that needs a login', async () => {
     const { a, c } = recorded()
     replay([a, { ...copyOf(a, 'rival', 'other'), State: c.State }])
     await expect(resolved()).rejects.toThrow('container rival has taken its port 17071')
-    replay([copyOf(a, 'secure', 'stand-in', 'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=OUTSIDE:SASL_SSL')])
+    replay([copyOf(a, 'secure', 'stand-in', 'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=INSIDE:SASL_SSL,OUTSIDE:SASL_SSL')])
     await expect(resolved()).rejects.toThrow('give its SASL_SSL login as --command-config')
   })
 })

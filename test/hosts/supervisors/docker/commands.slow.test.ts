@@ -1,0 +1,71 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { findDeployment } from '../../../../src/hosts/supervisors/docker/deployment.js'
+import { loadNamedScenario } from '../../../../src/simulator/scenarios/named.js'
+import { ownFolder, recovery } from '../../../cli/harness.js'
+import { played, unwrapped } from '../../../cli/played.js'
+import { copyOf, recorded, replay } from './replay.js'
+
+const { path } = ownFolder()
+
+/** A stopped container that publishes no port, and has a volume at `data`. */
+function container(name: string, command: string, ...Env: string[]) {
+  const copy = copyOf(recorded().b, name, 'shop')
+  const Mounts = [{ Type: 'volume', Destination: path('data') }]
+  return {
+    ...copy,
+    Path: command,
+    Mounts,
+    Config: { ...copy.Config, User: '', Env },
+    HostConfig: { ...copy.HostConfig, PortBindings: {} },
+  }
+}
+
+/** Unpacks a Kafka whose settings name this log directory. Returns its variable. */
+function home(name: string, logDir: string): string {
+  mkdirSync(path(`${name}/config`), { recursive: true })
+  writeFileSync(
+    path(`${name}/config/server.properties`),
+    `broker.id=0\nzookeeper.connect=zk.invalid:2181\nlog.dirs=${logDir}`,
+  )
+  return `KAFKA_HOME=${path(name)}`
+}
+
+test('brokers without published ports are reached through the engine, also by a profile', async () => {
+  const { server } = await played(loadNamedScenario('save-first'))
+  const direct = JSON.parse((await recovery('status', '--json', ...server)).stdout)
+  const up = direct.cluster.brokers.filter(({ state }: { state: string }) => state === 'up')
+  const nodes = up.map(({ id, port }: { id: number; port: number }) =>
+    container(`kafka-${id}`, '/etc/kafka/docker/run', `KAFKA_NODE_ID=${id}`, `KAFKA_LISTENERS=PLAINTEXT://:${port}`),
+  )
+  const calls = replay(nodes, { shells: '' })
+  expect(await recovery('profiles', 'add', 'shop', '--docker', 'shop')).toMatchObject({ exit: 0 })
+  expect(await recovery('profiles', 'set', 'shop', '--systemd')).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('only one of'),
+  })
+  const relayed = JSON.parse((await recovery('status', '--json', '--profile', 'shop')).stdout)
+  expect(relayed.cluster.brokers).toEqual(expect.arrayContaining(up))
+  for (const { id } of up) expect(calls().join()).toContain(`exec --interactive kafka-${id}`)
+})
+
+test('an unknown image is a node if its disk says so, under the id on that disk', async () => {
+  mkdirSync(path('data'))
+  writeFileSync(path('data/meta.properties'), 'version=0\nbroker.id=1001\n')
+  const connect = container('connect', '/entrypoint.sh', home('connect', path('unused')))
+  replay([container('broker', '/entrypoint.sh', home('broker', path('data'))), connect], { shells: '' })
+  const { containers, supervisor } = await findDeployment('shop', {}, async () => null)
+  expect([containers, await supervisor.findNodes()]).toMatchObject([['broker'], [{ broker: 1001 }]])
+})
+
+test('the cause of a crash loop is shown although the logs are on no volume', async () => {
+  const node = container('kafka', '/etc/kafka/docker/run', 'KAFKA_NODE_ID=1')
+  const State = { ...node.State, Running: true, Status: 'restarting' }
+  const logs = [
+    '[2020-01-01 00:00:00,000] INFO [BrokerServer id=1] Transition from SHUTDOWN to STARTING (kafka.server.BrokerServer)',
+    '[2020-01-01 00:00:00,000] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)',
+    'java.lang.IllegalStateException: a cause of our own',
+  ].join('\n')
+  replay([{ ...node, State }], { logs })
+  expect(unwrapped((await recovery('status', '--docker', 'shop')).stderr)).toContain('a cause of our own')
+})
