@@ -8,7 +8,8 @@ import {
   sameTopic,
   type TopicPartition,
 } from '../../kafka/cluster/snapshot.js'
-import { answeredLogs, committedLossAtLeast, diskLogsOf, lossIfElected } from '../../kafka/replication/loss.js'
+import { committedLossAtLeast } from '../../kafka/replication/committed.js'
+import { answeredLogs, diskLogsOf, lossIfElected } from '../../kafka/replication/loss.js'
 import type { AcceptableCode, PlanningContext } from '../../kafka/replication/planning-context.js'
 import { acceptableAsLeader, predictedWinner, winnerOrNull } from '../../kafka/replication/predicted-winner.js'
 import { isAsGood, type Ranking, rankReplicas } from '../../kafka/replication/rank.js'
@@ -87,7 +88,7 @@ export function planPartition(
   }
 
   const onDisks = diskLogsOf(evidence).map(({ log }) => log)
-  const committedAtLeast = committedLossAtLeast(candidate, answered.concat(onDisks))
+  const committedAtLeast = committedLossAtLeast(candidate, loss, answered.concat(onDisks), evidence)
   return {
     topic: state.topic,
     topicId: state.topicId,

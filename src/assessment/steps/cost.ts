@@ -1,6 +1,7 @@
 import { allRangesOf, rangesLackedBy, rangesOf } from '../../incident/log-ranges.js'
 import type { ReplicaLog } from '../../kafka/cluster/replica-log.js'
 import { hasRole, isInIsrOrElr, lastLeader, type PartitionState } from '../../kafka/cluster/snapshot.js'
+import { committedIn } from '../../kafka/replication/committed.js'
 import { byEpoch, distinctOffsets } from '../../kafka/replication/loss.js'
 import { commonRanges, type LostRange, withoutRanges } from '../../kafka/replication/ranges.js'
 import { isEmptyLog } from '../../kafka/replication/rank.js'
@@ -158,19 +159,10 @@ function comparedHarms(
   }
 }
 
-/**
- * A lower bound of the committed offsets: those below the high watermark of any replica. A checkpointed high watermark
- * lags by seconds, so if several known logs have a role (ISR, ELR or last known ELR), the offsets that they all hold
- * count too. Example: with logs 0-14 and 0-12 in the ELR, 0-12 are committed even if both checkpoints say 10.
- */
+/** The offsets that the logs, as they were last seen, show to be committed. */
 export function committedRanges(state: PartitionState, replicas: readonly Replica[]): readonly LostRange[] {
-  const below = replicas.flatMap(({ held }) =>
-    held?.highWatermark == null ? [] : byEpoch(held, held.logStartOffset, held.highWatermark),
-  )
-  const [first, ...others] = replicas.flatMap(({ broker, held }) =>
-    held !== null && hasRole(broker, state) ? [rangesOf(held)] : [],
-  )
-  return first === undefined || others.length === 0 ? below : below.concat(others.reduce(commonRanges, first))
+  const logs = replicas.flatMap(({ held }) => held ?? [])
+  return committedIn(state, logs)
 }
 
 /** The committed offsets, and every log whose high watermark is unknown, as after the loss of its checkpoint. */

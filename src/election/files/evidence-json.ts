@@ -58,8 +58,9 @@ export interface EvidenceJson {
   readonly offlineReplicas: readonly number[]
   /** In assignment order, every member of the assignment. */
   readonly replicas: readonly ReplicaJson[]
-  /** These three are as in `PartitionEvidence`. */
+  /** These four are as in `PartitionEvidence`. */
   readonly elsewhere?: NonNullable<PartitionEvidence['elsewhere']>
+  readonly committedEarlier?: NonNullable<PartitionEvidence['committedEarlier']>
   readonly seemsUnwritten?: true
   readonly standing?: ReplicaStanding
   readonly warnings: readonly Warning[]
@@ -87,6 +88,7 @@ export function evidenceToJson(
     offlineReplicas: state.offlineReplicas,
     replicas: evidence.replicas.map((replica) => replicaToJson(replica, ranked.get(replica.broker), evidence)),
     ...(evidence.elsewhere && { elsewhere: evidence.elsewhere }),
+    ...(evidence.committedEarlier && { committedEarlier: evidence.committedEarlier }),
     ...(evidence.seemsUnwritten && { seemsUnwritten: true }),
     ...(evidence.standing && { standing: evidence.standing }),
     warnings,

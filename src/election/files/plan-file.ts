@@ -91,6 +91,7 @@ const evidence = z.object({
   offlineReplicas: brokers,
   replicas: z.array(replica),
   elsewhere: ranges.exactOptional(),
+  committedEarlier: ranges.exactOptional(),
   seemsUnwritten: z.literal(true).exactOptional(),
   standing: z.object({ emptied: brokers, leastHarmful: brokers }).exactOptional(),
   readAt: when,
@@ -261,6 +262,7 @@ function evidenceFromJson({
   leaderReason,
   standing,
   elsewhere,
+  committedEarlier,
   seemsUnwritten,
   ...state
 }: EvidenceInFile): PartitionEvidence {
@@ -271,6 +273,7 @@ function evidenceFromJson({
     replicas: replicas.map(replicaFromJson),
     readAt: new Date(readAt),
     ...(elsewhere && { elsewhere }),
+    ...(committedEarlier && { committedEarlier }),
     ...(seemsUnwritten && { seemsUnwritten }),
     ...(standing && { standing }),
   }

@@ -138,6 +138,8 @@ export interface PartitionEvidence {
   readonly standing?: ReplicaStanding
   /** Added by the assessment: the offsets that none of these logs has, and that a salvage or a stopped replica does. */
   readonly elsewhere?: readonly { readonly from: number; readonly to: number; readonly epoch: number | null }[]
+  /** Added by the assessment: the offsets that only an earlier reading of a stopped replica shows to be committed. */
+  readonly committedEarlier?: NonNullable<PartitionEvidence['elsewhere']>
   /** Added by the assessment: nothing suggests that the partition ever had a record, and no unread replica will return. */
   readonly seemsUnwritten?: true
 }

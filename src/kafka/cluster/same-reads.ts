@@ -33,6 +33,7 @@ export function sameEvidence(a: PartitionEvidence, b: PartitionEvidence): boolea
     sameLogs(a, b) &&
     isDeepStrictEqual(a.standing, b.standing) &&
     isDeepStrictEqual(a.elsewhere, b.elsewhere) &&
+    isDeepStrictEqual(a.committedEarlier, b.committedEarlier) &&
     a.seemsUnwritten === b.seemsUnwritten
   )
 }

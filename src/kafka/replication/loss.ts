@@ -189,21 +189,6 @@ export function lastLeaderUpWithEmptyLog(
     : null
 }
 
-/**
- * Offsets lost that had been committed: the largest, over the other replicas, of what lies between the agreement and its high
- * watermark. Always a lower bound: a high watermark lags, and after a crash it is that of the last checkpoint.
- */
-export function committedLossAtLeast(leader: ReplicaLog, read: readonly ReplicaLog[]): number {
-  let most = 0
-  for (const log of read) {
-    if (log.broker === leader.broker || log.highWatermark === null) continue
-    if (hasUnknownEpochs(leader) || hasUnknownEpochs(log)) continue
-    const committedEnd = Math.min(log.highWatermark, log.logEndOffset)
-    most = Math.max(most, committedEnd - Math.max(agreement(leader, log), log.logStartOffset, leader.logStartOffset))
-  }
-  return most
-}
-
 /** The logs that an election may cut: those that can be elected, and those of fenced brokers. */
 export function answeredLogs(
   eligible: readonly ReplicaLog[],

@@ -26,6 +26,32 @@ test('all commands count the records that were saved from a broker that is gone 
   expect(await figuresOf(night)).toEqual([20, 20, 20, 20, 20])
 })
 
+test.each([
+  [120, 20],
+  [105, 5],
+  [90, 0],
+])('a plan and the dry run count the same committed offsets below %i', async (highWatermark, committed) => {
+  const newer = logTo(110, { 0: 0, 5: 100 })
+  const { run, json, simulator } = await onePartition({
+    1: logTo(120, { 0: 0 }, { highWatermark }),
+    2: newer,
+    3: newer,
+  })
+  const planned = async () => (await json('plan', 't-0', ...ACCEPT)).partitions[0].committedAtLeast
+  await run('declare', '--broker', '3', '--disks', 'gone')
+  const figures = [(await json('recover', '--dry-run')).dryRun.committed, await planned()]
+  // The offsets stay committed when the only replica that shows it stops.
+  await simulator.apply({ brokerDown: 1 })
+  expect([...figures, await planned()]).toEqual([committed, committed, committed])
+})
+
+test('replicas calls no empty log the best if its election wipes the partition', async () => {
+  const { text } = await onePartition({ 1: logTo(0, {}), 3: logTo(50) })
+  const shown = await text('replicas', 't-0')
+  expect(shown).toMatch(/WIPES ALL|may wipe all/)
+  expect(shown).not.toContain('(best)')
+})
+
 test('no command counts again what an earlier incident has replayed from a disk', async () => {
   const night = await onePartition({ 1: logTo(30), 2: logTo(30), 3: logTo(40) })
   const { simulator, folder, run } = night

@@ -1,9 +1,11 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { ReplicaLog } from '../../../src/kafka/cluster/replica-log.js'
-import { committedLossAtLeast, distinctOffsets, lossOf, lossUnder } from '../../../src/kafka/replication/loss.js'
+import { committedLossAtLeast } from '../../../src/kafka/replication/committed.js'
+import { distinctOffsets, lossOf, lossUnder } from '../../../src/kafka/replication/loss.js'
 import type { LostRange } from '../../../src/kafka/replication/ranges.js'
 import { agreement, epochsKnownFrom } from '../../../src/kafka/replication/truncation.js'
+import { outage } from '../../assessment/comparison/on-disk.js'
 import { histories, REPLICAS } from '../../recovery/histories.js'
 import {
   keptUnder,
@@ -25,6 +27,11 @@ function records(ranges: readonly LostRange[]): SimulatedRecord[] {
   return ranges.flatMap(({ from, to, epoch }) =>
     Array.from({ length: to - from + 1 }, (_, i) => ({ offset: from + i, epoch: epoch! })),
   )
+}
+
+/** No replica has a role, so only the high watermarks count. */
+function committedUnder(leader: ReplicaLog, logs: readonly ReplicaLog[]): number {
+  return committedLossAtLeast(leader, lossUnder(leader, logs, []), logs, outage({ elr: [], lastKnownElr: [] }))
 }
 
 // Proves the interval arithmetic against logs that were really written, cut and copied, compared record by record.
@@ -94,7 +101,7 @@ describe('loss against a record-by-record comparison', () => {
         )
         const parted = committed.filter(({ offset }) => offset >= partFrom(leader, follower))
         const told = [toldLog(l, leader), toldLog(f, follower, highWatermark)]
-        const atLeast = committedLossAtLeast(told[0]!, told)
+        const atLeast = committedUnder(told[0]!, told)
         expect(atLeast).toBeLessThanOrEqual(parted.length)
         expect(atLeast).toBeGreaterThanOrEqual(seen.length)
       }),
@@ -217,10 +224,10 @@ describe('loss', () => {
     ['a follower that retention has passed', log(1, 700, 900, [3, 700]), log(2, 0, 600, [0, 0]), 0, 0],
     ['a topic that has expired', log(1, 700, 700), log(2, 0, 700, [0, 0]), 0, 0],
     ['a longer follower', log(1, 700, 900, [3, 700]), log(2, 0, 950, [3, 0]), 50, 50],
-    ['an epoch that the leader never had', log(1, 700, 900, [3, 700]), log(2, 0, 600, [0, 0], [4, 500]), 100, 0],
-    ['a leader that has begun again there', log(1, 700, 700), log(2, 0, 950, [3, 0]), 950, 250],
+    ['an epoch that the leader never had', log(1, 700, 900, [3, 700]), log(2, 0, 600, [0, 0], [4, 500]), 100, 100],
+    ['a leader that has begun again there', log(1, 700, 700), log(2, 0, 950, [3, 0]), 950, 950],
   ])("below the leader's log start, for %s", (_, leader, follower, lost, committed) => {
-    expect([lossOf(leader, follower).offsets, committedLossAtLeast(leader, [follower])]).toEqual([lost, committed])
+    expect([lossOf(leader, follower).offsets, committedUnder(leader, [follower])]).toEqual([lost, committed])
   })
 
   it('is unknown where a log has records without epochs, and then the partition has no known loss', () => {
@@ -229,7 +236,7 @@ describe('loss', () => {
     expect(lossOf(withEpochs, without)).toEqual({ broker: 2, offsets: null, ranges: [] })
     expect(lossOf(without, withEpochs)).toEqual({ broker: 1, offsets: null, ranges: [] })
     expect(lossUnder(withEpochs, [withEpochs, without], [1, 2])).toMatchObject({ known: null, atLeast: 0 })
-    expect(committedLossAtLeast(withEpochs, [withEpochs, without])).toBe(0)
+    expect(committedUnder(withEpochs, [withEpochs, without])).toBe(0)
   })
 
   it('is nothing for an empty replica, even under a leader without epochs', () => {
