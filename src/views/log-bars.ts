@@ -104,10 +104,13 @@ function logCell(row: BarRow, room: CellRoom | null): Cell {
   })
 }
 
-function brokerCell({ comparison: { state, chosen, isByHand }, replica: { broker, rank, onDisk } }: BarRow): Span {
+function brokerCell({ comparison, replica: { broker, rank, onDisk } }: BarRow): Span {
+  const { state, chosen, isByHand, candidates } = comparison
   if (state.leader !== null) return state.leader === broker ? `${broker} (leader)` : String(broker)
   if (isByHand && broker === chosen) return span('marked', `${broker} (chosen)`)
-  if (isByHand ? rank === 1 : broker === chosen) return `${broker} (best)`
+  // An empty log can rank first because no other runs, which does not make it a good choice.
+  const wipesAll = candidates.some((candidate) => candidate.broker === broker && candidate.loss.all === true)
+  if ((isByHand ? rank === 1 : broker === chosen) && !wipesAll) return `${broker} (best)`
   return onDisk === null ? String(broker) : `${broker} (disk)`
 }
 
