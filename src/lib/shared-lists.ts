@@ -5,10 +5,11 @@ const DEFAULT_MOST = 50_000
 
 /**
  * Equal lists become one object. A cluster has far fewer replica lists than partitions: kept once each, 200,000 partitions take 90 MB less (measured).
- * They are frozen, since a change to one would be a change to all.
+ * A change to one would be a change to all, so their type is readonly. They are not frozen, because V8 takes five to ten
+ * times as long to filter or search a frozen array.
  */
 export class SharedLists<T> {
-  readonly #empty: readonly T[] = Object.freeze([])
+  readonly #empty: readonly T[] = []
   readonly #short = new Map<number, readonly T[]>()
   readonly #long = new Map<string, readonly T[]>()
 
@@ -40,7 +41,7 @@ function shared<Key, T>(lists: Map<Key, readonly T[]>, key: Key, list: readonly 
   const known = lists.get(key)
   if (known !== undefined) return known
   if (lists.size >= most) lists.clear()
-  const kept = Object.freeze(list.slice())
+  const kept = list.slice()
   lists.set(key, kept)
   return kept
 }

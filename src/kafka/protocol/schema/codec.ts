@@ -1,6 +1,7 @@
 import { brokerLists } from '../../../lib/shared-lists.js'
 import type { Slices } from '../../../lib/slices.js'
 import { ByteReader, ByteWriter, MalformedMessageError } from './bytes.js'
+import { structReader } from './struct-reader.js'
 import type { Fields, WireShape } from './types.js'
 import {
   bytesCodec,
@@ -183,13 +184,11 @@ function structCodec(fields: Fields, context: Context): TypeCodec {
     else taggedFields.set(field.tag, named)
   }
   const order = Object.keys(fields)
-  // Copied for each struct: one shape for all of a kind, made at once, which takes a third less time than adding field by
-  // field (measured on metadata of 200,000 partitions).
   const template = templateOf(fields)
+  const readPlainFields = structReader(template, plain)
   return {
     read(r) {
-      const result = { ...template }
-      for (const { name, codec } of plain) result[name] = codec.read(r)
+      const result = readPlainFields(r)
       if (flexible) readTaggedFields(r, taggedFields, result)
       return result
     },

@@ -8,7 +8,7 @@ export type Primitive = 'int8' | 'int16' | 'uint16' | 'int32' | 'int64' | 'bool'
 
 export type WireShape =
   | { readonly kind: Primitive }
-  /** `shared`: equal lists are decoded as one frozen object (shared-lists.ts); of int32 only. */
+  /** `shared`: equal lists are decoded as one shared object (shared-lists.ts); of int32 only. */
   | { readonly kind: 'array'; readonly of: WireShape; readonly shared?: true }
   | { readonly kind: 'struct'; readonly fields: Fields }
   | { readonly kind: 'nullable'; readonly of: WireShape; readonly nullableFrom: number }
