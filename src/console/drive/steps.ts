@@ -55,7 +55,8 @@ export async function doStep(
   const { step } = shown
   if (endsByItself(step)) return control.notice(`No key is needed: this step ends by itself. ${step.title}`, 'muted')
   await drive(control, services, { title: step.title, ...(onOutput && { onOutput }) }, async (operator) => {
-    await new Driver(sessionOf(control.data, services, shown), operator).takeStep(step, shown)
+    const driver = new Driver(sessionOf(control.data, services, shown), operator)
+    await driver.takeStep(step, shown).finally(() => driver.end())
     return null
   })
 }

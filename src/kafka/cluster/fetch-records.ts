@@ -51,7 +51,7 @@ async function fetchAs(
   replicaId: number,
   link: BrokerLink,
   wanted: readonly WantedRecords[],
-  { maxBytes, maxBytesPerPartition = maxBytes, timeoutMs }: FetchLimits,
+  { maxBytes, maxBytesPerPartition = maxBytes, waitMs = 0, timeoutMs }: FetchLimits,
 ): Promise<FetchedRecords[]> {
   if (wanted.length === 0) return []
   const topics = [...groupByTopic(wanted)].map(([topic, group]) => ({
@@ -62,10 +62,10 @@ async function fetchAs(
       partitionMaxBytes: maxBytesPerPartition,
     })),
   }))
-  const maxWaitMs = replicaId === CONSUMER_REPLICA_ID ? Math.min(REMOTE_WAIT_MS, Math.floor(timeoutMs / 2)) : 0
+  const maxWaitMs = Math.min(replicaId === CONSUMER_REPLICA_ID ? REMOTE_WAIT_MS : waitMs, Math.floor(timeoutMs / 2))
   const { body, throttleTimeMs } = await link.request(
     FetchRecords,
-    { replicaId, maxWaitMs, minBytes: 0, maxBytes, topics },
+    { replicaId, maxWaitMs, minBytes: waitMs === 0 ? 0 : 1, maxBytes, topics },
     { timeoutMs },
   )
   if (body.errorCode !== ErrorCode.NONE) return wanted.map((one) => ({ ...placeOf(one), ...errorOf(body.errorCode) }))

@@ -58,6 +58,8 @@ export interface FetchLimits {
   readonly maxBytes: number
   /** Of each partition but the first; left out: `maxBytes`. Bytes. */
   readonly maxBytesPerPartition?: number
+  /** How long the broker holds the request while it has no record for it. Left out: it answers at once. */
+  readonly waitMs?: number
   /** ms */
   readonly timeoutMs: number
 }

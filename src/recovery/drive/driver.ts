@@ -29,7 +29,7 @@ export class Driver<R extends AssessedCluster> {
 
   /** Performs the steps one by one, each with its own confirmation, until none is left or one stops the recovery. */
   runStepByStep(first: R): Promise<DriverResult<R>> {
-    return this.#loop(first, (step, assessed) => this.takeStep(step, assessed, false))
+    return this.#loop(first, (step, assessed) => this.takeStep(step, assessed, false)).finally(() => this.end())
   }
 
   /**
@@ -41,12 +41,18 @@ export class Driver<R extends AssessedCluster> {
     this.#isAuto = !this.#run.session.readOnly
     return this.#loop(first, (step, assessed) =>
       this.#isAuto ? this.#autoTurn(step, assessed) : this.takeStep(step, assessed, false),
-    )
+    ).finally(() => this.end())
+  }
+
+  /** Ends the work that `takeStep` has left in the background. True: it has changed the incident state. */
+  end(): Promise<boolean> {
+    return this.#run.endSaveBefore(undefined)
   }
 
   async #loop(first: R, turnAt: (step: Step, assessed: R) => Promise<StepAttemptResult>): Promise<DriverResult<R>> {
     for (let assessed = first; ; assessed = await this.#run.read()) {
       const [step] = assessed.assessment.steps
+      if (await this.#run.endSaveBefore(step)) continue
       if (step === undefined) return { lastAssessed: assessed, turn: this.#closingTurn() }
       if (undoesOwnStart(step, this.performed)) return this.#endAfterFailedStart(step, assessed)
       const attempt = await turnAt(step, assessed)
@@ -102,6 +108,7 @@ export class Driver<R extends AssessedCluster> {
     const { operator, session } = this.#run
     const { assessment } = assessed
     const { action } = step
+    if (await this.#run.endSaveBefore(step)) return 'next'
     this.#run.announce(step, assessment)
     // An unattended run skips an early question about a disk's mount path. It is asked again if a later step needs the
     // disk.

@@ -31,8 +31,15 @@ import { brokerDiskAccess, type StepJob, type StepPortsWithOptionalCluster, salv
 import { recordingSavedPart, salvageSavedEvent } from './record-salvage.js'
 import { saveOutcome } from './save-outcome.js'
 
-/** Saves the step's records into a new folder. `saveOutcome` decides about those that are still missing afterwards. */
-export async function performSave(job: StepJob<'save'>, performer: StepPortsWithOptionalCluster): Promise<StepOutcome> {
+/**
+ * Saves the step's records into a new folder. `saveOutcome` decides about those that are still missing afterwards.
+ * `fetched` stands in for the brokers if the records were fetched already.
+ */
+export async function performSave(
+  job: StepJob<'save'>,
+  performer: StepPortsWithOptionalCluster,
+  fetched?: ClusterToSave,
+): Promise<StepOutcome> {
   const { folders, clock, journals, stop, requestTimeoutMs } = performer
   const { action } = job
   const { clusterId } = job.assessment.reading.snapshot
@@ -64,7 +71,7 @@ export async function performSave(job: StepJob<'save'>, performer: StepPortsWith
     await record(performer, clusterId, salvageSavedEvent(folder, await readManifest(folder), clock.now()))
     return saveOutcome(job, { report, problems: source.problems, isStopped: stop.aborted, at: clock.now() })
   }
-  if (action.disk === null) return take(brokersAsSource(job, performer))
+  if (action.disk === null) return take(brokersAsSource(job, fetched ?? performer.cluster))
   return saveFromDisk(job, action.disk, performer, take).catch((error: unknown) => {
     if (!(error instanceof HostError)) throw error
     return { isDone: false, text: `The save did not finish, and nothing is given up. ${error.message}`, notes: [] }
@@ -122,7 +129,7 @@ async function saveFromDisk(
   })
 }
 
-function brokersAsSource({ assessment, action }: StepJob<'save'>, { cluster }: StepPortsWithOptionalCluster): Source {
+function brokersAsSource({ assessment, action }: StepJob<'save'>, cluster: ClusterToSave | null): Source {
   const { logs } = assessment.reading
   if (cluster === null) throw new TypeError('a save from brokers needs a broker')
   const partitions = action.records.flatMap(({ topic, partition }) => {

@@ -36,6 +36,7 @@ export async function waitForStep<R extends AssessedCluster>(
   const { operator, session } = run
   const { assessment } = assessed
   const ports = session.portsAt(assessed)
+  await run.saveDuring(step, assessed)
   const begunMs = performance.now()
   const start = step.kind === 'wait' ? undefined : await run.awaited.checkStart(step, assessment, () => ports)
   if (start?.kind === 'failed') return 'failed'

@@ -24,6 +24,7 @@ import { readManifest } from '../manifest-file.js'
 import { damageOf, savedPartitions } from '../reading/saved-partition.js'
 import type { LogAnswer, LogRequest } from '../take/log-source.js'
 import type { PartitionLoss } from '../take/partition-salvage.js'
+import { sourceAsCluster } from '../take/source-cluster.js'
 import type { ClusterToSave, PlanToSave } from '../take/take.js'
 
 /** What the directories of one broker hold of an elected partition. */
@@ -192,35 +193,24 @@ function diskCluster(
   atOnce: number,
   hasUnread: (partition: TopicPartition) => boolean,
 ): ClusterToSave {
-  return {
-    readPartitions: async () => ({
-      found: partitions.map(({ evidence }) => evidence.state),
-      missing: [],
-      brokersUp: new Set(),
-      clusterId,
-    }),
-    directories: async () => ({ kind: 'read', logDirs: [], topics: new Set() }),
-    // A salvage needs topic configs and log bounds only to explain gaps, and `fetch` below explains each gap itself.
-    topicConfigs: async () => new Map(),
-    readReplicaLogs: async () => [],
-    records: {
-      logsPerRequest: Math.min(atOnce, MAX_PATHS_PER_COMMAND),
-      async fetch(broker, requests, { maxBytes }) {
-        let room = maxBytes
-        const answers = requests.map((request, index) => {
-          const copies = (logs.get(partitionName(request)) ?? []).filter(({ log }) => log.broker === broker)
-          // Small logs are read together to save round trips. A large log is read alone, which is fastest on a disk.
-          const hasRoom = ({ at, end }: Run): boolean => {
-            if (index > 0 && end - at > room) return false
-            room -= end - at
-            return true
-          }
-          return answerFrom(copies, request, maxBytes, hasRoom, hasUnread)
-        })
-        return (await Promise.all(answers)).filter((answer) => answer !== null)
-      },
+  const states = partitions.map(({ evidence }) => evidence.state)
+  return sourceAsCluster(clusterId, states, {
+    logsPerRequest: Math.min(atOnce, MAX_PATHS_PER_COMMAND),
+    async fetch(broker, requests, { maxBytes }) {
+      let room = maxBytes
+      const answers = requests.map((request, index) => {
+        const copies = (logs.get(partitionName(request)) ?? []).filter(({ log }) => log.broker === broker)
+        // Small logs are read together to save round trips. A large log is read alone, which is fastest on a disk.
+        const hasRoom = ({ at, end }: Run): boolean => {
+          if (index > 0 && end - at > room) return false
+          room -= end - at
+          return true
+        }
+        return answerFrom(copies, request, maxBytes, hasRoom, hasUnread)
+      })
+      return (await Promise.all(answers)).filter((answer) => answer !== null)
     },
-  }
+  })
 }
 
 /**

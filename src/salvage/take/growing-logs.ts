@@ -1,0 +1,106 @@
+import type { ClusterRecords, FetchedRecords, WantedRecords } from '../../kafka/cluster/records.js'
+import { partitionName, type TopicPartition } from '../../kafka/cluster/snapshot.js'
+import type { RecordBatch } from '../../kafka/records/batch.js'
+import { MalformedBatchError } from '../../kafka/records/malformed-batch-error.js'
+import { batchesIn, isIntact } from '../../kafka/records/read-batches.js'
+import { type LostRange, mergeRanges, within } from '../../kafka/replication/ranges.js'
+import type { Clock } from '../../lib/clock.js'
+import type { LogSource } from './log-source.js'
+
+/** The most that is kept in memory. Later records stay on the broker's disk alone. */
+const MAX_BYTES = 64 * 1024 * 1024
+const ANSWER_BYTES = 4 * 1024 * 1024
+/** How long the broker holds a fetch until a record arrives. */
+const FETCH_WAIT_MS = 200
+/** The shortest time between two fetches without a record, in case the broker does not hold them. */
+const IDLE_MS = 20
+
+interface Tail {
+  readonly start: WantedRecords
+  readonly batches: RecordBatch[]
+  /** Null: the broker has refused this log, or has sent a damaged batch. */
+  next: number | null
+}
+
+/**
+ * Copies what producers append to some logs of one broker, as a follower does. The copy is in memory, so that nothing
+ * delays the next fetch, and it is then the source of a salvage.
+ */
+export class GrowingLogs implements LogSource {
+  readonly #tails: ReadonlyMap<string, Tail>
+  #bytes = 0
+
+  constructor(
+    private readonly records: ClusterRecords,
+    readonly broker: number,
+    starts: readonly WantedRecords[],
+    private readonly timeoutMs: number,
+  ) {
+    this.#tails = new Map(starts.map((start) => [partitionName(start), { start, batches: [], next: start.offset }]))
+  }
+
+  /** Fetches once. False: the broker no longer serves these logs, or the memory is used up. */
+  async catchUp(waitMs = 0): Promise<boolean> {
+    const wanted = [...this.#tails.values()].flatMap(({ start, next }) =>
+      next === null ? [] : { ...start, offset: next },
+    )
+    if (wanted.length === 0 || this.#bytes >= MAX_BYTES) return false
+    const limits = { maxBytes: ANSWER_BYTES, timeoutMs: this.timeoutMs, waitMs }
+    const answers = await this.records.fetch(this.broker, wanted, limits).catch(() => null)
+    for (const answer of answers ?? []) this.#keep(answer)
+    return answers !== null
+  }
+
+  /** Fetches for as long as that is possible, and once more after `end` is aborted. */
+  async follow(clock: Clock, end: AbortSignal): Promise<void> {
+    while (!end.aborted) {
+      const [bytesBefore, beganMs] = [this.#bytes, clock.monotonicMs()]
+      if (!(await this.catchUp(FETCH_WAIT_MS))) return
+      if (this.#bytes === bytesBefore && clock.monotonicMs() - beganMs < IDLE_MS) await clock.sleep(IDLE_MS)
+    }
+    await this.catchUp()
+  }
+
+  /** The offsets of a partition that were copied. */
+  rangesOf(partition: TopicPartition): LostRange[] {
+    const tail = this.#tails.get(partitionName(partition))
+    if (tail === undefined) return []
+    const ranges = tail.batches.map((batch) => ({
+      from: batch.baseOffset,
+      to: batch.lastOffset,
+      epoch: batch.leaderEpoch,
+    }))
+    return within(mergeRanges(ranges), tail.start.offset, Number.POSITIVE_INFINITY)
+  }
+
+  async fetch(_broker: number, wanted: readonly WantedRecords[]): Promise<FetchedRecords[]> {
+    return wanted.map(({ topic, partition, offset }) => {
+      const batches = this.#tails.get(partitionName({ topic, partition }))?.batches ?? []
+      const bytes = Buffer.concat(batches.filter(({ lastOffset }) => lastOffset >= offset).map(({ bytes }) => bytes))
+      return { topic, partition, kind: 'records', bytes }
+    })
+  }
+
+  #keep(answer: FetchedRecords): void {
+    const tail = this.#tails.get(partitionName(answer))
+    if (tail === undefined || answer.kind === 'throttled' || (answer.kind === 'error' && answer.retriable)) return
+    if (answer.kind !== 'records' || !this.#append(tail, answer.bytes)) tail.next = null
+  }
+
+  /** Returns false at a damaged batch, which the broker would send again and again. */
+  #append(tail: Tail, bytes: Buffer): boolean {
+    try {
+      for (const batch of batchesIn(bytes)) {
+        if (!isIntact(batch)) return false
+        if (batch.lastOffset < (tail.next ?? 0)) continue
+        tail.batches.push(batch)
+        tail.next = batch.lastOffset + 1
+        this.#bytes += batch.bytes.length
+      }
+      return true
+    } catch (error) {
+      if (error instanceof MalformedBatchError) return false
+      throw error
+    }
+  }
+}

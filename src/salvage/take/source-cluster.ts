@@ -1,0 +1,21 @@
+import type { PartitionState } from '../../kafka/cluster/snapshot.js'
+import type { LogSource } from './log-source.js'
+import type { ClusterToSave } from './take.js'
+
+/**
+ * Gives records that no broker serves the interface through which a salvage reads brokers. A salvage needs topic
+ * configs and log bounds only to explain gaps, so `records` has to explain each gap itself.
+ */
+export function sourceAsCluster(
+  clusterId: string,
+  states: readonly PartitionState[],
+  records: LogSource,
+): ClusterToSave {
+  return {
+    readPartitions: async () => ({ found: states, missing: [], brokersUp: new Set(), clusterId }),
+    directories: async () => ({ kind: 'read', logDirs: [], topics: new Set() }),
+    topicConfigs: async () => new Map(),
+    readReplicaLogs: async () => [],
+    records,
+  }
+}
