@@ -163,7 +163,10 @@ function changeTable({ action, partitions }: Step): Document {
       )
     case 'giveUp': {
       const known = new Map(
-        action.known.map((entry) => [partitionName(entry), offsetRangesText(entry.ranges, entry.ranges.length)]),
+        action.known.map(({ ranges, mayHoldMore, ...partition }) => [
+          partitionName(partition),
+          `${offsetRangesText(ranges, ranges.length)}${mayHoldMore ? ', and whatever it has got since' : ''}`,
+        ]),
       )
       const cell = (partition: TopicPartition): string =>
         known.get(partitionName(partition)) ?? 'whatever the leader lacks (not read)'

@@ -4,7 +4,7 @@ import { addTo } from '../../lib/groups.js'
 import { logsAwaitingMount, unavailableLogsOf } from './at-stake.js'
 import { needsDiskRead } from './check-start.js'
 import { isCheaper, ZERO_COST } from './cost.js'
-import { mayReturnWithRecords } from './partition.js'
+import { mayReturnWithRecords, replicaOnBroker } from './partition.js'
 import { cheapestRecoveryOf } from './path.js'
 import type { ProposedStep } from './step.js'
 import type { World } from './world.js'
@@ -27,10 +27,12 @@ export function askForDiskOrGiveUp(world: World, broker: number, blocking: reado
   const byName = new Map([...blocking, ...awaited].map((partition) => [partitionName(partition), partition]))
   const partitions = [...byName.values()]
   if (!wasMountAsked(world, broker)) return mountQuestion(broker, partitions)
-  const known = unavailableLogsOf(world, broker).flatMap(({ state: { topic, partition }, safety }) =>
-    safety.kind === 'unsaved' && byName.has(partitionName({ topic, partition }))
-      ? { topic, partition, ranges: safety.ranges }
-      : [],
+  const known = unavailableLogsOf(world, broker).flatMap(
+    ({ state: { topic, partition }, safety, partition: atRisk }) => {
+      if (safety.kind !== 'unsaved' || !byName.has(partitionName({ topic, partition }))) return []
+      const mayHoldMore = replicaOnBroker(atRisk?.replicas ?? [], broker)?.mayHaveGrown === true
+      return { topic, partition, ranges: safety.ranges, ...(mayHoldMore && { mayHoldMore }) }
+    },
   )
   return { action: { kind: 'giveUp', broker, known }, partitions, accept: ['unsavedDisk'] }
 }

@@ -238,7 +238,12 @@ export type Action =
       readonly isDamaged?: true
     }
   /** `known` has the offsets that the logs of the step's partitions are known to lose. The other logs were not read. */
-  | { readonly kind: 'giveUp'; readonly broker: number; readonly known: readonly PartitionRanges[] }
+  | {
+      readonly kind: 'giveUp'
+      readonly broker: number
+      /** `mayHoldMore`: the log may have grown since these offsets were read. */
+      readonly known: readonly (PartitionRanges & { readonly mayHoldMore?: true })[]
+    }
   | {
       readonly kind: 'copy'
       /** The stopped broker whose logs are replaced, and its directories on this machine. */

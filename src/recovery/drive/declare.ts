@@ -101,17 +101,17 @@ export async function recordDiskDeclaration(
         (isAsked('mount') && fact.by === 'stop'),
     )
   const stated = isRefilled && !isUp ? declarations.flatMap(afterRunOnNewDisks) : declarations
-  const recorded =
-    isOnlyPlace && !isOldDiskBack && !isRefilled && disks !== 'gone' ? withMounts(known.pending, mounts) : stated
+  const keepsState = isOnlyPlace && !isOldDiskBack && !isRefilled && disks !== 'gone'
+  const recorded = keepsState ? withMounts(known.pending, mounts) : stated
   const answered = isAsked('mount') ? recorded.map((fact): Declaration => ({ ...fact, mountAsked: true })) : recorded
   const done = questions.filter(
     ({ action }) => action.kind === 'declare' && (action.logDir === null || scopes.includes(action.logDir)),
   )
-  const said = declarationText(
-    statement.logDirs.length > 0 || isOnlyPlace
-      ? statement
-      : { ...statement, logDirs: scopes.flatMap((path) => path ?? []) },
-  )
+  const logDirs = statement.logDirs.length > 0 || isOnlyPlace ? statement.logDirs : scopes.flatMap((path) => path ?? [])
+  const said =
+    keepsState && logDirs.length === 0
+      ? `no path is given for the disks of broker ${broker}`
+      : declarationText({ ...statement, logDirs })
   const text = `Declared: ${said}.`
   const note = { id: `declared-${at.getTime()}`, kind: 'declare', title: text, reason: '', broker, partitions: [] }
   const events: IncidentEvent[] = [
