@@ -31,7 +31,9 @@ export function brokersWithHarmlessTears(
     if (formerEnd === undefined || whole.logEndOffset < formerEnd) return false
     if (wasInSync(log.broker, state, history)) return lossOf(whole, salvageable).offsets === 0
     // A replica that was out of sync may have diverged, in its torn end or in bytes that cannot be read.
-    return !isDamaged && lossOf(whole, { ...salvageable, logEndOffset: formerEnd }).offsets === 0
+    // Half a batch had at least one offset, which a leader that was torn at the same place lacks too.
+    const logEndOffset = Math.max(formerEnd, salvageable.logEndOffset + 1)
+    return !isDamaged && lossOf(whole, { ...salvageable, logEndOffset }).offsets === 0
   }
   return logs
     .filter((torn) => logs.some((other) => other !== torn && covers(other.log, torn) && isWhole(other)))

@@ -3,8 +3,12 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { logTo, onePartition } from '../cli/one-partition.js'
 
+/** Where the last batch of a simulated log with 300 offsets begins. */
+const INTACT_END = 200
+
 test.each([
   ['an unclean election has passed it over', logTo(40, { 0: 0, 6: 30 }), [3]],
+  ['the leader was torn at the same place', logTo(400, { 0: 0, 6: INTACT_END }), [3]],
   ['the leader has all of it', logTo(400, { 0: 0, 6: 300 }), []],
 ])('the loss of a log that ends inside a batch, if %s', async (_, leader, unknownOn) => {
   const state = { leader: 1, isr: [1, 2], elr: [], lastKnownElr: [] }
