@@ -113,7 +113,7 @@ export function* dryRunning(assessment: Assessment, last?: Step): Generator<void
   let world = yield* buildWorldInSlices(lazyWorldOf(reading, incident, choices))
   for (const step of assessment.steps) {
     const next = worldAfter(world, step)
-    const effects = changesOf(step, world, next).flatMap((change) => {
+    const effects = changesOf(step, world, next, steps).flatMap((change) => {
       const effect = effectOf(step, change, ledgers, assessment)
       // A follower that loses only what an earlier step has counted must not read as losing nothing.
       const isRepeated =
@@ -191,7 +191,12 @@ interface Change extends Pick<PartitionEffect, 'leader' | 'recovers' | 'unknownO
   readonly beginsAgain: boolean
 }
 
-function changesOf({ action, partitions }: Step, world: World, next: World): Change[] {
+function changesOf(
+  { action, partitions }: Step,
+  world: World,
+  next: World,
+  earlier: readonly ForecastStep[],
+): Change[] {
   const named = new PartitionMap<number>()
   for (const [index, partition] of partitions.entries()) named.set(partition, index)
   const changes = world.partitions.map((before, place): Change | null => {
@@ -217,7 +222,13 @@ function changesOf({ action, partitions }: Step, world: World, next: World): Cha
         const unknownOn = before.replicas.flatMap(({ broker, isExact }) => (isExact ? [] : [broker]))
         const [first = null] = action.moves[index]?.to ?? []
         const wasReadBlank = before.replicas.every(({ held }) => held !== null) && seemsUnwritten(before)
-        return { ...kept, leader: first, recovers: true, truncated, unknownOn, beginsAgain: !wasReadBlank }
+        // What an earlier step finds on a readable disk will be saved.
+        const isToBeRead = ({ broker, fate, held }: Replica): boolean =>
+          fate === 'readable' &&
+          held === null &&
+          earlier.some(({ step }) => step.kind === 'inspect' && step.broker === broker)
+        const beginsAgain = !wasReadBlank && !before.replicas.some(isToBeRead)
+        return { ...kept, leader: first, recovers: true, truncated, unknownOn, beginsAgain }
       }
       case 'copy': {
         const log = index === undefined ? undefined : action.logs[index]

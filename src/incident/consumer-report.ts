@@ -19,8 +19,8 @@ export interface AffectedGroup extends TopicPartition {
   readonly outcome: Exclude<GroupOutcome, 'unaffected'>
   /** The most offsets of the new log that it has passed over. */
   readonly skips: number
-  /** The most offsets that it reads twice, through a replay or a move. */
-  readonly repeats: number
+  /** The most offsets that it reads twice, through a replay or a move. Null: the replay depends on an unread log. */
+  readonly repeats: number | null
   /** It had members when it was last read. */
   readonly active: boolean
   /** Its offset before this program moved it. Null: it was not moved. */
@@ -62,7 +62,7 @@ export function affectedGroup(
       outcome,
       // The old offset is no limit, because auto.offset.reset=latest may have put the group anywhere up to its present one.
       skips: outcome === 'skips' || outcome === 'maySkip' ? offset - truncatedTo : 0,
-      repeats: readBefore + readSince,
+      repeats: Number.isFinite(readBefore) ? readBefore + readSince : null,
       active: isActive,
       movedFrom: from,
       ...(shareStart !== undefined && { resetTo: Math.min(shareStart, truncatedTo) }),

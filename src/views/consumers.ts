@@ -53,7 +53,7 @@ function groupText(
   // The ranges of several truncations of one partition overlap, so only the largest counts.
   const byPartition = [...groupBy(same, partitionName).values()]
   const total = (key: 'skips' | 'repeats'): number =>
-    byPartition.reduce((sum, entries) => sum + Math.max(...entries.map((entry) => entry[key])), 0)
+    byPartition.reduce((sum, entries) => sum + Math.max(...entries.map((entry) => entry[key] ?? 0)), 0)
   const names = someNames(byPartition.flatMap((entries) => entries.slice(0, 1)))
   const skipped = `up to ${counted(total('skips'), 'record')} of ${names}`
   const averted = `is moved back in a last step, so as not to skip ${skipped}`
@@ -65,7 +65,9 @@ function groupText(
     moved: `was moved back in ${names}`,
     wentBack: `reads the new log of ${names}`,
   }
-  const twice = total('repeats') === 0 ? '' : `, and may read up to ${counted(total('repeats'), 'record')} twice`
+  const isUnbounded = same.some(({ repeats }) => repeats === null)
+  const repeated = isUnbounded ? 'records' : `up to ${counted(total('repeats'), 'record')}`
+  const twice = isUnbounded || total('repeats') > 0 ? `, and may read ${repeated} twice` : ''
   return `${resetTo === undefined ? 'group' : 'share group'} ${group} ${effects[outcome]}${twice}`
 }
 
@@ -145,7 +147,7 @@ export function consumerSection(report: ConsumerReport | undefined): Document {
         },
         { title: 'TRUNCATED TO', align: 'right', drop: 2, cell: ({ truncatedTo }) => count(truncatedTo) },
         { title: 'SKIPS', align: 'right', cell: ({ skips }) => count(skips) },
-        { title: 'TWICE', align: 'right', cell: ({ repeats }) => count(repeats) },
+        { title: 'TWICE', align: 'right', cell: ({ repeats }) => (repeats === null ? '?' : count(repeats)) },
         { title: 'OUTCOME', cell: outcomeCell },
       ],
       worstFirst(report?.groups ?? []),
