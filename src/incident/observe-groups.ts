@@ -5,6 +5,7 @@ import { changed } from './change-watched.js'
 import type { GroupMove, GroupsReading, PartitionCommits } from './group-events.js'
 import type { Progress, WatchedPartition } from './record.js'
 import { type Commit, type FollowedGroup, groupInOldLog, isPending, type Truncation } from './truncation.js'
+import { withLossShownByCommits } from './unknown-losses.js'
 
 /** The partitions whose groups matter: those that are offline, and those with a truncation whose effect is still open. */
 export function partitionsToFollow({ partitions }: Progress): WatchedPartition[] {
@@ -49,7 +50,8 @@ export function observeGroups(progress: Progress, reading: GroupsReading): Progr
     const isOffline = read.state.leader === null && watched.state?.leader === null
     const commits = isOffline ? [...byGroup([...(watched.commits ?? []), ...read.commits]).values()] : NONE
     if (truncations === undefined && commits.length === 0) return watched
-    return { ...watched, ...(truncations && { truncations }), ...(commits.length > 0 && { commits }) }
+    const after = { ...watched, ...(truncations && { truncations }), ...(commits.length > 0 && { commits }) }
+    return withLossShownByCommits(watched, after)
   })
   return { ...progress, partitions, groupsNotRead: reading.notRead }
 }

@@ -30,7 +30,7 @@ import type { Reading } from './reading.js'
 import { type Incident, isExact, logsSeenIn, type Progress, type SeenLog, type WatchedPartition } from './record.js'
 import { brokersWithHarmlessTears } from './torn-logs.js'
 import { totalLossOf, unseenWipe } from './total-losses.js'
-import { passedOver } from './unknown-losses.js'
+import { passedOver, withLossShownByCommits } from './unknown-losses.js'
 
 export function newlyWatched({ topic, partition }: TopicPartition): WatchedPartition {
   return {
@@ -107,7 +107,7 @@ export function* observingPartitions(incident: Incident, reading: Reading): Gene
     }
     const after = withAcknowledgedProof(
       kept,
-      withTruncations(kept, withLosses, state, evidence, elections),
+      withLossShownByCommits(kept, withTruncations(kept, withLosses, state, evidence, elections)),
       state,
       knowledge,
     )

@@ -6,6 +6,7 @@ import { logReadFromBroker } from './detectors/held-logs.js'
 import type { Knowledge } from './disk-knowledge.js'
 import { hasLostItsLog } from './log-origin.js'
 import type { SeenLog, WatchedPartition } from './record.js'
+import { isProvenByCommit, type Truncation } from './truncation.js'
 
 /**
  * Whether a replica of an offline partition may hold more than its next leader. If that leader has all committed
@@ -69,4 +70,23 @@ function wasHandedOn(
   // Every leader holds all of an empty log, and a log that was read before the outage may have grown.
   if (isEmptyLog(log) || leaderEpoch < outage.leaderEpoch || hasShrunk || isDamaged) return false
   return lossOf(leaderLog, log).offsets === 0
+}
+
+/**
+ * Doubts the leader's log once a commit shows that consumers have read records which no log was seen with. `before` and
+ * `after` are the partition without and with a reading.
+ *
+ * Example: the only replica loses offsets 10-30 in a power loss, and starts without its disk being read. Nothing in
+ * Kafka shows that, except for a group that had committed offset 31 while the old log now ends at 10.
+ */
+export function withLossShownByCommits(before: WatchedPartition, after: WatchedPartition): WatchedPartition {
+  const { state, truncations, cut, unknownOn, lost } = after
+  const leader = knownLeader(state?.leader ?? null)
+  if (truncations === undefined || leader === null || unknownOn.length > 0 || lost !== undefined) return after
+  const known = new Set(before.truncations?.filter(isProvenByCommit).map(({ leaderEpoch }) => leaderEpoch))
+  const seenEnd = cut.reduce((end, { to }) => Math.max(end, to + 1), 0)
+  const isUnexplained = ({ leaderEpoch, groups }: Truncation): boolean =>
+    !known.has(leaderEpoch) &&
+    groups.some(({ outcome, committed }) => outcome !== 'unaffected' && (committed ?? 0) > seenEnd)
+  return truncations.some(isUnexplained) ? { ...after, unknownOn: [leader] } : after
 }

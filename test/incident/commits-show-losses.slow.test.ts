@@ -1,0 +1,54 @@
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { logTo, RECOVER } from '../cli/one-partition.js'
+import { type Played, played, unwrapped } from '../cli/played.js'
+
+/** The only replica of t-0 was killed, and its disk has offsets 0-9. A group has committed `offset`. */
+function killedWithCommit(offset: number, leaderEpoch: number | undefined): Promise<Played> {
+  const offline = { assignment: [3], leader: -1, leaderEpoch: 1, isr: [], elr: [3], lastKnownElr: [3] }
+  return played({
+    clusterId: 'SIMULATED-commits',
+    brokers: [
+      { id: 1, logDirs: ['/d'] },
+      { id: 3, logDirs: ['/d'], state: 'down', stopped: 'kill' },
+    ],
+    topics: [
+      { name: 't', partitions: [{ partition: 0, ...offline, logs: { 3: logTo(10) } }] },
+      {
+        name: '__consumer_offsets',
+        partitions: [{ partition: 0, assignment: [1], leader: 1, leaderEpoch: 0, isr: [1], logs: { 1: logTo(1) } }],
+      },
+    ],
+    groups: [{ id: 'reader', offsets: [{ topic: 't', partition: 0, offset, leaderEpoch }] }],
+  })
+}
+
+async function statusAfterStart(offset: number, leaderEpoch: number | undefined): Promise<string> {
+  const { run, simulator } = await killedWithCommit(offset, leaderEpoch)
+  await run('declare', '--broker', '3', '--disks', 'intact')
+  await run('recover', '--dry-run')
+  await simulator.apply({ brokerUp: 3 })
+  await run(...RECOVER)
+  return unwrapped((await run('status')).stdout)
+}
+
+test.each([0, undefined])('a commit beyond the returned log is a doubt, with leader epoch %s', async (leaderEpoch) => {
+  const status = await statusAfterStart(31, leaderEpoch)
+  expect(status).toContain('t-0 may have lost its newest records')
+  expect(status).toContain('all is well apart from that doubt')
+})
+
+test('a commit at the end of the returned log is no doubt', async () => {
+  expect(await statusAfterStart(10, 0)).toContain('all is well:')
+})
+
+test('before a readable disk is read, a dry run gives neither a loss nor a number of repeated records', async () => {
+  const { simulator, folder, run } = await killedWithCommit(5, 0)
+  await simulator.writeDisk(3, '/d', join(folder, 'disk'))
+  await run('declare', '--broker', '3', '--disks', 'readable', '--log-dir', join(folder, 'disk'))
+  const { dryRun } = JSON.parse((await run('recover', '--dry-run', '--json')).stdout)
+  expect(dryRun).toMatchObject({ lostEntirely: [], unknown: [{ topic: 't' }] })
+  const shown = unwrapped((await run('recover', '--dry-run', '--all')).stdout)
+  expect(shown).toContain('goes back in t-0')
+  expect(shown).not.toContain('In,fin,ity')
+})
