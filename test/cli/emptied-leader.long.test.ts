@@ -6,7 +6,7 @@ import { emptiedNight } from './emptied-night.js'
 import { caseFile, contentsOf, documentOf, ownFolder, recovery, simulators, unclean, WRITES } from './harness.js'
 import { played } from './played.js'
 
-// Issue 10, A: an emptied broker that leads, or led for a moment. What is printed is followed to the letter, and nothing is lost.
+// An emptied broker that leads, or led for a moment. What is printed is followed to the letter, and nothing is lost.
 
 const folder = ownFolder()
 const simulated = simulators()

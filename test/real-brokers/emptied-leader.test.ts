@@ -7,7 +7,7 @@ import { untilReplicaOnline, untilSessionOver } from './harness/emptied-leader.j
 import { expectInOrder, openSteps, stopsAndStarts } from './harness/open-steps.js'
 import { PartitionWriter } from './harness/partition-writer.js'
 
-// Issue 10, A1, A2, A4 and B9: one of two directories of broker 1 is emptied while 2 and 3 are down with their data (13 and 10 records of 15). Its empty
+// One of two directories of broker 1 is emptied while 2 and 3 are down with their data (13 and 10 records of 15). Its empty
 // logs lead. What the program prints is followed to the letter: nothing is lost that a replica holds.
 
 const folder = ownFolder()

@@ -215,7 +215,7 @@ describe('EpochSearch', () => {
     expect(found).toMatchObject({ epochs: [], epochCoverage: 'none' })
   })
 
-  it('takes DeleteRecords and a crash for unknown epochs, not for an epoch 0 that never was (issue 10)', () => {
+  it('takes DeleteRecords and a crash for unknown epochs, not for an epoch 0 that never was', () => {
     const found = run({ start: 0, end: 15, cache: [{ epoch: 1, startOffset: 12 }] }, 1)
     expect(found).toMatchObject({
       epochs: [{ epoch: 1, startOffset: 12 }],

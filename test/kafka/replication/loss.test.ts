@@ -172,7 +172,7 @@ describe('loss where a history does not reach down to the log start', () => {
     expect(lossOf(returned, shorter).offsets).toBeNull()
   })
 
-  it('is unknown after DeleteRecords and a crash, where Kafka cuts nothing and leaves the logs different (issue 10)', () => {
+  it('is unknown after DeleteRecords and a crash, where Kafka cuts nothing and leaves the logs different', () => {
     const returned = replicaLog(2, { logStartOffset: 0, logEndOffset: 15, epochs: [[1, 12]] })
     const other = replicaLog(3, { logStartOffset: 0, logEndOffset: 9, epochs: [[0, 0]] })
     expect(agreement(returned, other)).toBe(9)

@@ -7,7 +7,7 @@ import { pour } from './hostile-broker.js'
 // What another test remembers of a cluster that answered at the same port is not for this one.
 ownFolder()
 
-// Issue 6, 7: everything that may answer at a broker's address, and what it may cost.
+// Everything that may answer at a broker's address, and what it may cost.
 
 test.each(BEHAVIOURS)('%s: the program ends soon, with one line', async (_name, behaviour) => {
   await expectEndsSoon(behaviour)

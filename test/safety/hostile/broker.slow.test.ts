@@ -12,7 +12,7 @@ import { metadataFrame, versionsFrame } from './hostile-broker.js'
 // What another test remembers of a cluster that answered at the same port is not for this one.
 ownFolder()
 
-// Issue 6, 7: what answers at a broker's address may be anything. The program ends in bounded time, with one line that says what was there. All behaviours, and what
+// What answers at a broker's address may be anything. The program ends in bounded time, with one line that says what was there. All behaviours, and what
 // they cost in memory: broker.long.test.ts.
 
 test.each(BEHAVIOURS.filter((_, at) => at % 4 === 1))(

@@ -19,7 +19,7 @@ import { offlinePartition, planOf } from '../../election/apply/recovery-bench.js
 import { VirtualClock } from '../../election/apply/virtual-clock.js'
 import { runs } from '../../runs.js'
 
-// Issue 6, 7: files that somebody damaged or made to do harm. Each is read, or refused with an error of its own kind in one line that shows nothing a terminal
+// Files that somebody damaged or made to do harm. Each is read, or refused with an error of its own kind in one line that shows nothing a terminal
 // would act on; and no key in it reaches an object's prototype.
 
 /** Keys that mean something to JavaScript, and text that means something to a terminal. */

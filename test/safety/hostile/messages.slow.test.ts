@@ -15,7 +15,7 @@ import { FrameReader, OversizedFrameError } from '../../../src/simulator/server/
 import { readRequestHeader } from '../../../src/simulator/server/request-header.js'
 import { allocatedBy, damaged } from './damage.js'
 
-// Issue 6, 7: what real 4.4.0 brokers were asked and answered (test/real-brokers/record-messages.test.ts), damaged at every byte. Each gives a message of that kind,
+// What real 4.4.0 brokers were asked and answered (test/real-brokers/record-messages.test.ts), damaged at every byte. Each gives a message of that kind,
 // or a MalformedMessageError; at once, and without an allocation that follows what a length claims.
 
 interface Recorded {

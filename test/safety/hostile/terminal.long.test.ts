@@ -12,7 +12,7 @@ import { simulatedConsoles } from '../../terminal/harness/simulated-console.js'
 import { hostileCluster } from './hostile-cluster.js'
 import { ACTED_ON, expectNothingActedOn, HOSTILE_TEXT, TOPIC } from './hostile-names.js'
 
-// Issue 6, 7: what a cluster calls its topics, racks, directories, hosts and itself, and what its brokers say of errors, is shown escaped: by every command, as text and
+// What a cluster calls its topics, racks, directories, hosts and itself, and what its brokers say of errors, is shown escaped: by every command, as text and
 // as JSON, and by the console. The simulator's own bytes are changed on their way out and in: its checks would not let such names be.
 
 // Files share a process: neither this one nor the next one keeps modules of the other.
