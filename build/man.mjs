@@ -13,7 +13,7 @@ const { kafkaUncleanRecovery } = await load('cli/programs/kafka-unclean-recovery
 const { COMPLETION_SCRIPTS } = await load('cli/completion/scripts.js')
 const { version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'))
 
-const exitCodes = await exitCodesOf('docs/commands.md')
+const exitCodes = await exitCodesOf('docs/reference/scripts.md')
 
 const files = new Map([
   // As each shell looks for them.

@@ -53,7 +53,7 @@ export function timesText({
   ]
 }
 
-/** docs/commands.md: what `salvage take` prints, and `elect` beside its outcome. Times are ms since 1970. */
+/** docs/reference/json.md: what `salvage take` prints, and `elect` beside its outcome. Times are ms since 1970. */
 export function salvageToJson({ folder, otherFolders, failingBrokers, partitions, durationMs }: SalvageReport) {
   const { someNotRead: _, ...totals } = salvageTotals({ partitions })
   return { folder, ...(otherFolders && { otherFolders }), ...totals, failingBrokers, partitions, durationMs }

@@ -134,8 +134,8 @@ export function hostAdvice(
     const format = isKept ? '' : formatAdvice(action.broker, { reading, incident })
     return [accept.includes('repairDisk') ? first : otherwise, format, where].filter(Boolean).join(' ')
   }
-  if (action.cause === 'restarts') return `${where} Stop it through its supervisor (docs/recipes.md).`.trim()
-  const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it (docs/recipes.md).'
+  if (action.cause === 'restarts') return `${where} Stop it through its supervisor (docs/hosts.md).`.trim()
+  const hold = 'Use SIGTERM, and keep systemd or Kubernetes from restarting it (docs/hosts.md).'
   const pause = action.cause === 'leads' ? ' Pause the producers first.' : ''
   return `${where} ${hold}${pause}${action.cause === 'leads' || action.cause === 'mayLead' ? ' Start no other broker.' : ''}`.trim()
 }

@@ -15,7 +15,7 @@ const NEEDS_AN_ANSWER = 'kafka-recovery recover --bootstrap-server $SERVERS'
 
 // worked-incident.slow.test.ts runs the commands of the worked incidents, each on its own cluster.
 const pages = documents
-  .filter((document) => !['docs/worked-incident.md', 'docs/dead-broker.md'].includes(document))
+  .filter((document) => !['docs/emptied-leader.md', 'docs/dead-broker.md'].includes(document))
   .map((document) => ({ document, commands: commandsOf(document).filter(isOurs) }))
   .filter(({ commands }) => commands.length > 0)
 

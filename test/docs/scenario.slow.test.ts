@@ -5,7 +5,7 @@ import { documentOf, ownFolder, recovery } from '../cli/harness.js'
 const folder = ownFolder()
 
 it('the scenario file of the manual loads, and is recovered as its page says', async () => {
-  const [, scenario = ''] = /^```json\n([^`]+)```/m.exec(await readFile('docs/scenarios.md', 'utf8')) ?? []
+  const [, scenario = ''] = /^```json\n([^`]+)```/m.exec(await readFile('docs/reference/scenarios.md', 'utf8')) ?? []
   await writeFile(folder.path('night.json'), scenario)
   const ran = await recovery('demo', '--scenario', folder.path('night.json'), '--json')
   expect(ran.exit, ran.stderr).toBe(0)

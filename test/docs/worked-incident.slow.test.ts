@@ -14,7 +14,7 @@ import { fenced } from './reference/markdown.js'
 
 // Types each page's commands into a terminal of 80 columns, and compares what they print. `npm run references` renews the pages.
 
-const PAGE = join(root, 'docs/worked-incident.md')
+const PAGE = join(root, 'docs/emptied-leader.md')
 
 /** An `sh` block, and the region with its output if the page shows it. The marker may list `{"prompt": "answer"}`. */
 const BLOCK = /^(```sh\n([^`]+)```\n)(?:(\n<!-- printed(?: (\{.*\}))? -->\n)[\s\S]*?^<!-- end -->$)?/gm

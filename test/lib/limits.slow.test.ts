@@ -115,7 +115,7 @@ describe('a scenario is refused before its cluster is generated', () => {
 })
 
 test('the manual states every limit', () => {
-  const page = readFileSync('docs/limits.md', 'utf8')
+  const page = readFileSync('docs/reference/limits.md', 'utf8')
   for (const [name, limit] of Object.entries(LIMITS)) {
     expect(page, name).toContain(`| ${name.endsWith('Bytes') ? bytesText(limit).replace('.0', '') : count(limit)} `)
   }

@@ -335,7 +335,7 @@ export class Oracle {
     ]
   }
 
-  /** The exit code that docs/commands.md promises. `#judgeConsent` ties the statements about unsaved records to the truth. */
+  /** The exit code that docs/reference/scripts.md promises. `#judgeConsent` ties the statements about unsaved records to the truth. */
   #judgeExit(exit: number, { notSaved, notSavedYet }: Account): Failure[] {
     const { brokers, partitions } = this.world
     const expect = (code: number, when: string): Failure[] =>

@@ -50,7 +50,7 @@ export const capture: CommandHandler<CaptureCommandOptions> = async (context, op
   })
 }
 
-/** docs/commands.md, "capture". */
+/** docs/reference/json.md, "capture". */
 function summaryOf({ clusterId, brokers, topics }: Scenario) {
   const logsNotRead: Record<string, number> = {}
   let count = 0

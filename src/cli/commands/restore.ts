@@ -112,7 +112,7 @@ function salvagesOf(journals: readonly FoundJournal[], width: number | null): st
   )
 }
 
-/** docs/commands.md, "restore"; what is not known where it stands is among what is left. */
+/** docs/reference/json.md, "restore"; what is not known where it stands is among what is left. */
 function reportToJson({ restored, inPlace, left, gone, unknown, notes }: RestoreReport) {
   return { restored, inPlace, left: [...left, ...unknown], gone, notes }
 }

@@ -2,7 +2,7 @@ import type { Alarm } from '../../incident/detectors/alarm.js'
 import type { ClusterCheck } from '../../recovery/read/check-cluster.js'
 import { alarmToJson } from './status-json.js'
 
-/** docs/commands.md, "check". `method` null: unknown brokers, where writing needs the method by name. */
+/** docs/reference/json.md, "check". `method` null: unknown brokers, where writing needs the method by name. */
 export function checkToJson({ snapshot, capabilities, permissions, problems }: ClusterCheck, alarms: readonly Alarm[]) {
   return {
     clusterId: snapshot.clusterId,

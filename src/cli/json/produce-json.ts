@@ -2,7 +2,7 @@ import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { findingsIn, type ProduceReport } from '../../salvage/produce/produce.js'
 import type { ProducePlan } from '../../salvage/produce/produce-plan.js'
 
-/** docs/commands.md: what `salvage produce --dry-run` prints. */
+/** docs/reference/json.md: what `salvage produce --dry-run` prints. */
 export function producePlanToJson(plan: ProducePlan) {
   return {
     ...headOf(plan),
@@ -20,7 +20,7 @@ export function producePlanToJson(plan: ProducePlan) {
   }
 }
 
-/** docs/commands.md: what `salvage produce` prints. `failure`: null where all was produced. */
+/** docs/reference/json.md: what `salvage produce` prints. `failure`: null where all was produced. */
 export function produceReportToJson(plan: ProducePlan, report: ProduceReport) {
   const { partitions, ...totals } = report
   return {

@@ -3,7 +3,7 @@ import type { Rehearsal } from '../../recovery/rehearsal/rehearse.js'
 import { changeText } from '../../recovery/rehearsal/what-if/change.js'
 import { alarmToJson } from './status-json.js'
 
-/** docs/commands.md, "elect --rehearse": the report of the election on the copy, and each planned partition after it. */
+/** docs/reference/json.md, "elect --rehearse": the report of the election on the copy, and each planned partition after it. */
 export function rehearsalToJson({ report, partitions, changes }: Rehearsal) {
   const { ordersLeft: _, ordersReplaced: __, openJournal: ___, ...rest } = reportToJson(report)
   return {

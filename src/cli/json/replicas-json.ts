@@ -16,7 +16,7 @@ interface Compared {
 }
 
 /**
- * docs/commands.md, "replicas". `seen`: with --records, for each partition what stands beyond the point where its logs part. `times`: with --times, by
+ * docs/reference/json.md, "replicas". `seen`: with --records, for each partition what stands beyond the point where its logs part. `times`: with --times, by
  * `recordTimeKey`.
  */
 export function replicasToJson(

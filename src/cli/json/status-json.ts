@@ -20,7 +20,7 @@ import {
 import { clusterContext } from '../../kafka/replication/planning-context.js'
 import { electableBeforeStarts, startsToJson } from './start-json.js'
 
-/** docs/commands.md, "status". `name`: of the saved profile; null: connected without one. `seen`: of brokers that are down, as remembered. */
+/** docs/reference/json.md, "status". `name`: of the saved profile; null: connected without one. `seen`: of brokers that are down, as remembered. */
 export function statusToJson(assessment: Assessment, name: string | null, seen: readonly SeenFailure[]) {
   const { reading, incident } = assessment
   const { snapshot } = reading

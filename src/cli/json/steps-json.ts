@@ -2,7 +2,7 @@ import type { RecoveryAdvice, Step, StepRiskCode } from '../../assessment/steps/
 import type { StepSummary } from '../../incident/record.js'
 import type { TopicPartition } from '../../kafka/cluster/snapshot.js'
 
-/** docs/commands.md, "Steps". */
+/** docs/reference/scripts.md, "Steps". */
 export interface StepJson {
   readonly id: string
   readonly state: Step['state'] | 'done'

@@ -1,5 +1,5 @@
 import { errorText, lacksAddressSpace } from '../../lib/text/error-text.js'
-/** The exit codes that scripts rely on (docs/commands.md, "Exit codes"). */
+/** The exit codes that scripts rely on (docs/reference/scripts.md, "Exit codes"). */
 export const EXIT = {
   done: 0,
   /** Something failed, was left undone or needing a decision. */

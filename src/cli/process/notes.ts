@@ -7,7 +7,7 @@ import { failuresOf } from '../../views/report.js'
 import type { Output } from './output.js'
 
 /**
- * What was not done, on stderr. For a script each is one line, `topic-partition: code: reason` (docs/commands.md). On a terminal those with the same
+ * What was not done, on stderr. For a script each is one line, `topic-partition: code: reason` (docs/reference/scripts.md). On a terminal those with the same
  * reason are one line, and none at all where stdout, on the same terminal, has the reasons (`isInText`).
  */
 export function noteReported(output: Output, reported: readonly Remark[], all: boolean, isInText = false): void {

@@ -31,7 +31,7 @@ import {
 } from './journals.js'
 import { TargetGuard } from './target-guard.js'
 
-/** docs/commands.md, --request-timeout-ms: a whole read by status and check takes at most so many of them. */
+/** docs/reference/scripts.md, --request-timeout-ms: a whole read by status and check takes at most so many of them. */
 const WHOLE_READ_TIMEOUTS = 3
 
 /** A cluster that a command works on. */

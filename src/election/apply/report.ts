@@ -40,7 +40,7 @@ export function reportOf(
 }
 
 /**
- * The exit code that follows (docs/commands.md): 0 only if every partition of the input was elected or has a leader already, and nothing
+ * The exit code that follows (docs/reference/scripts.md): 0 only if every partition of the input was elected or has a leader already, and nothing
  * is left changed. A signal's 130 or 143 comes before it.
  */
 export function exitCodeOf({ outcome, ordersLeft, ordersReplaced, openJournal }: RecoveryReport): 0 | 1 {

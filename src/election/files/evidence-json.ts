@@ -66,7 +66,7 @@ export interface EvidenceJson {
   readonly readAt: string
 }
 
-/** The shape (docs/commands.md) of one partition's logs; the fields beyond it (isr to readAt, notRead, unknown) let a plan file be read back. */
+/** The shape (docs/reference/json.md) of one partition's logs; the fields beyond it (isr to readAt, notRead, unknown) let a plan file be read back. */
 export function evidenceToJson(
   evidence: PartitionEvidence,
   ranking: readonly RankedReplica[],

@@ -1,6 +1,6 @@
 import type { LeaderLog, RecoveryReport } from '../apply/outcome.js'
 
-/** docs/commands.md, "elect": one entry for each partition of the input; beyond it, what was left re-ordered and where that is noted. */
+/** docs/reference/json.md, "elect": one entry for each partition of the input; beyond it, what was left re-ordered and where that is noted. */
 export function reportToJson({
   clusterId,
   outcome,

@@ -6,7 +6,7 @@ import { TooLargeError } from '../../lib/read-limited.js'
  */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError'
-  /** Wrong usage and malformed input (docs/commands.md). */
+  /** Wrong usage and malformed input (docs/reference/scripts.md). */
   readonly exitCode = 2
   readonly problems: readonly string[]
 

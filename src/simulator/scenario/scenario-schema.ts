@@ -3,7 +3,7 @@ import { CLUSTER_OPERATIONS, TOPIC_OPERATIONS } from '../model/authorizer.js'
 import { PERSONALITIES } from '../model/cluster.js'
 
 /**
- * The form of a scenario file. docs/scenarios.md is the overview.
+ * The form of a scenario file. docs/reference/scenarios.md is the overview.
  */
 const MAX_ID = 2 ** 31 - 1
 const id = z.int().min(0).max(MAX_ID)

@@ -37,7 +37,7 @@ interface ArmedFault {
 }
 
 /**
- * Faults on demand (docs/scenarios.md). A fault counts down its `times` at each request that it matches: broker, api and, if it has a
+ * Faults on demand (docs/reference/scenarios.md). A fault counts down its `times` at each request that it matches: broker, api and, if it has a
  * topic, a request that names that topic and partition. Several may match; errors of the first one win, delays add up.
  */
 export class Faults {

@@ -476,7 +476,7 @@ describe('somebody else re-orders between our look and our write', () => {
     ['the restoring', RESTORE],
   ])('before %s: named with the command that sets it again', async (_, call) => {
     const { report, outcome, fake } = await runWith([[call, theirs]], 0)
-    // At once in every view: nothing shows it, and nothing can (docs/safety.md).
+    // At once in every view: nothing shows it, and nothing can (docs/reference/limits.md).
     expect(report.ordersReplaced).toEqual([])
     expect(fake.partition('t-0').replicas).toEqual([1, 2, 3])
     expect(outcome.result).toBe('elected')

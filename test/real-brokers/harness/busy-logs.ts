@@ -37,7 +37,7 @@ export async function startBusyLoad(
   const expiring = beside('expiring', topic.assignment.slice(-1), { 'retention.bytes': '2048' })
   const topics = [topic, compacted, expiring, beside('unwritten', topic.assignment)]
   // Kafka puts a new log into the directory with the fewest, so the written topic comes first and reaches each directory.
-  // After an outage, a directory with only unwritten logs looks like a new disk, and the steps ask about it (docs/hosts.md).
+  // After an outage, a directory with only unwritten logs looks like a new disk, and the steps ask about it (docs/contributing/hosts.md).
   await kafka.createTopics(topics.slice(0, 1))
   await kafka.createTopics(topics.slice(1))
   const load = await startLoad(kafka, [topic, compacted, expiring])

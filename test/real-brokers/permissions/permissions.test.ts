@@ -21,7 +21,7 @@ import { type GuardedCluster, type Rights, startGuardedCluster, type User } from
 // adds it, which Kafka's own kafka-acls takes; what can be read without it is read, and an election that needs it is not begun.
 
 const TOPICS = ['open', 'secret']
-/** All that the program needs to bring partitions online (docs/configuration.md). */
+/** All that the program needs to bring partitions online (docs/reference/configuration.md). */
 const ALL = {
   cluster: ['ALTER', 'DESCRIBE', 'DESCRIBE_CONFIGS'],
   topics: { '*': ['DESCRIBE', 'READ', 'DESCRIBE_CONFIGS'] },

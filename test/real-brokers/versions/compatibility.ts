@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import type { KafkaLine } from './lines.js'
 
-const DOCUMENT = fileURLToPath(new URL('../../../docs/compatibility.md', import.meta.url))
+const DOCUMENT = fileURLToPath(new URL('../../../docs/reference/compatibility.md', import.meta.url))
 
 /** What is proven of each line, in the order of the document's columns. */
 const COLUMNS = ['reading', 'election', 'salvage', 'failed directory', 'emptied leader', 'guided recovery'] as const
@@ -10,7 +10,7 @@ export type Column = (typeof COLUMNS)[number]
 /** yes, or why not. */
 export type Proven = Readonly<Record<Column, string>>
 
-/** Writes these lines into the table of docs/compatibility.md, with today's date; rows of other lines stay. Newest first. */
+/** Writes these lines into the table of docs/reference/compatibility.md, with today's date; rows of other lines stay. Newest first. */
 export async function recordCompatibility(results: ReadonlyMap<KafkaLine, Proven>): Promise<void> {
   const text = await readFile(DOCUMENT, 'utf8')
   const lines = text.split('\n')

@@ -9,7 +9,7 @@ export interface KafkaLine {
 const kraft = (version: string, disks: 1 | 2 = 2): KafkaLine => ({ version, mode: 'kraft', disks })
 const zookeeper = (version: string): KafkaLine => ({ version, mode: 'zookeeper', disks: 2 })
 
-/** The rows of docs/compatibility.md, the oldest first. */
+/** The rows of docs/reference/compatibility.md, the oldest first. */
 const EVERY_LINE: readonly KafkaLine[] = [
   zookeeper('2.4.1'),
   zookeeper('2.8.2'),

@@ -72,7 +72,7 @@ async function deploymentIn(
   const unnamed = members.flatMap((member) =>
     nodes.some((node) => node.name === member.name)
       ? []
-      : `Neither the objects nor a running Kafka show the node id of pod ${member.name}. Follow docs/recipes.md for that pod.`,
+      : `Neither the objects nor a running Kafka show the node id of pod ${member.name}. Follow docs/kubernetes.md for that pod.`,
   )
   if (nodes.length === 0) throw new InputFileError(unnamed[0])
   const cluster = new ClusterReader(scope, name, nodes, settings)
@@ -107,7 +107,7 @@ function idleSetsIn({ owners }: Objects): Owner[] {
 function noNodeText(scope: Scope, objects: Objects): string {
   const [idle] = idleSetsIn(objects)
   const advice = idle
-    ? `StatefulSet ${idle.metadata.name} is scaled to 0. To read its claims before a start, see docs/recipes.md.`
+    ? `StatefulSet ${idle.metadata.name} is scaled to 0. To read its claims before a start, see docs/kubernetes.md.`
     : 'Check the namespace, and "kubectl config get-contexts".'
   return `${placeText(scope)} has no pod of a Kafka node. ${advice}`
 }
