@@ -1,4 +1,4 @@
-// `npm run package`: for hosts without Node.js one executable file for each platform, and a Debian package of it, with checksums and a list of what is in them.
+// `npm run package`: the npm archive, and for each platform one executable file and a Debian package of it, with checksums and a list of what is in them.
 //   npm run package -- [--output FOLDER] [linux-x64] [linux-arm64]      default: packages/, both
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -40,6 +40,8 @@ try {
     await inject(file, 'NODE_SEA_BLOB', blob, { sentinelFuse: 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2' })
     await makeDebianPackage(file, PLATFORMS[platform])
   }
+  // `npm run package` has built the programs already.
+  execFileSync('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', target], { cwd: root })
   await writeFile(join(target, 'SHA256SUMS'), await checksums())
 } finally {
   await rm(work, { recursive: true, force: true })
@@ -110,7 +112,7 @@ async function makeDebianPackage(executable, architecture) {
     'Package: kafka-recovery',
     `Version: ${version}`,
     `Architecture: ${architecture}`,
-    'Maintainer: The kafka-recovery developers <kafka-recovery@localhost>',
+    'Maintainer: The kafka-recovery developers',
     'Section: admin',
     'Priority: optional',
     'Depends: libc6 (>= 2.28), libstdc++6 (>= 9)',

@@ -5,9 +5,10 @@ on:
     branches: [main]
   pull_request:
   schedule:
-    # Nightly, and on request: every part of .ci/run full but the guest's
+    # Nightly, on request and for a tag: every part of .ci/run full but the guest's, which need a Debian machine
     - cron: "17 1 * * *"
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
@@ -25,7 +26,8 @@ jobs:
       fail-fast: false
       matrix:
         part: >-
-          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["gate"]' ||
+          ${{ fromJSON(github.ref_type != 'tag' && (github.event_name == 'push' || github.event_name == 'pull_request') &&
+          '["gate"]' ||
           '["gate", "tests-1", "tests-2", "tests-3", "tests-4", "tests-5", "tests-6", "tests-7", "tests-8",
           "newest-node", "versions-kraft", "versions-zookeeper", "production-size", "bench", "audit"]') }}
     steps:

@@ -7,6 +7,7 @@ const PACKAGES = ['system/packages/', 'cli/installing']
  * test/. Nearly every such test runs the whole program, so it is listed under the folders whose behaviour it judges.
  */
 export const CROSSING_TESTS: Readonly<Record<string, readonly string[]>> = {
+  '.ci/start-packages': PACKAGES,
   'bin/': PACKAGES,
   'build/': PACKAGES,
   'package.json': PACKAGES,

@@ -15,10 +15,8 @@ declare module 'vitest' {
 export default async function setup({ provide }: TestProject): Promise<() => Promise<void>> {
   const folder = await mkdtemp(join(tmpdir(), 'kafka-recovery-packages-'))
   await execa('npm', ['run', '--silent', 'package', '--', '--output', join(folder, 'made'), `linux-${process.arch}`])
-  // The package is built already.
-  await execa('npm', ['pack', '--ignore-scripts', '--pack-destination', folder])
-  const names = [...(await readdir(folder)), ...(await readdir(join(folder, 'made'))).map((name) => `made/${name}`)]
-  const file = (end: RegExp) => join(folder, names.find((name) => end.test(name)) ?? 'missing')
+  const names = await readdir(join(folder, 'made'))
+  const file = (end: RegExp) => join(folder, 'made', names.find((name) => end.test(name)) ?? 'missing')
   provide('packages', {
     folder: join(folder, 'made'),
     npm: file(/\.tgz$/),
