@@ -8,7 +8,7 @@ import type { Clock } from '../../lib/clock.js'
 import type { LogSource } from './log-source.js'
 
 /** The most that is kept in memory. Later records stay on the broker's disk alone. */
-const MAX_BYTES = 64 * 1024 * 1024
+const MAX_COPY_BYTES = 64 * 1024 * 1024
 const ANSWER_BYTES = 4 * 1024 * 1024
 /** How long the broker holds a fetch until a record arrives. */
 const FETCH_WAIT_MS = 200
@@ -44,7 +44,7 @@ export class GrowingLogs implements LogSource {
     const wanted = [...this.#tails.values()].flatMap(({ start, next }) =>
       next === null ? [] : { ...start, offset: next },
     )
-    if (wanted.length === 0 || this.#bytes >= MAX_BYTES) return false
+    if (wanted.length === 0 || this.#bytes >= MAX_COPY_BYTES) return false
     const limits = { maxBytes: ANSWER_BYTES, timeoutMs: this.timeoutMs, waitMs }
     const answers = await this.records.fetch(this.broker, wanted, limits).catch(() => null)
     for (const answer of answers ?? []) this.#keep(answer)
