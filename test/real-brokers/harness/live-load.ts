@@ -17,6 +17,8 @@ export interface LiveLoad {
   readonly ledgers: ReadonlyMap<string, Ledger>
   /** The values of the transactions that were never asked to commit, by partition name. */
   readonly aborted: ReadonlyMap<string, readonly number[]>
+  /** The distinct exceptions of the clients. */
+  readonly errors: ReadonlySet<string>
   /** Until so many further records of each partition are acknowledged, and the group has got as far. */
   untilFlowing(records?: number): Promise<void>
   /** Ends the clients once they have caught up, and judges the leaders' logs. Every partition has to take writes. */
@@ -126,7 +128,7 @@ export async function launchLoad(
     return judge(finished)
   }
 
-  return { ledgers, aborted, untilFlowing, finish }
+  return { ledgers, aborted, errors, untilFlowing, finish }
 }
 
 function cleanupOf(config: Settings = {}): Pick<FinishedLedger, 'cleanup'> {
