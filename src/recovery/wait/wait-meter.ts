@@ -32,7 +32,10 @@ export interface WaitProgress extends Required<Pick<Measurement, 'text' | 'comma
 
 /** A process can be alive forever without getting anywhere, so activity alone extends a wait only to this many stall times. */
 const ACTIVITY_FACTOR = 12
-/** After this time without a sign of life, the operator gets the advice for a stall, although the wait goes on. */
+/**
+ * After this time without progress, the operator gets the advice for a stall, although the wait goes on. Activity does
+ * not put it off: a broker that exits and is restarted between two readings seems to fetch metadata all the time.
+ */
 const ADVICE_MS = 60_000
 /** A throttled follower fetches in bursts about ten seconds apart, so a rate is averaged over a longer time. */
 const RATE_WINDOW_MS = 60_000
@@ -57,7 +60,7 @@ export class WaitMeter {
     const unmeasured = { share: null, amount: `waited ${durationText(atMs)}`, remainingMs: null }
     const cause = this.#stall(work, atMs)
     const stall = cause === null || ifStalled === undefined ? cause : `${cause} ${ifStalled}`
-    const isQuiet = stall === null && atMs - Math.max(this.#progressMs, this.#activityMs) > ADVICE_MS
+    const isQuiet = stall === null && atMs - this.#progressMs > ADVICE_MS
     const advised = isQuiet && ifStalled !== undefined ? `${text} ${ifStalled}`.trim() : text
     return { text: advised, commands, ...(work ? this.#measured(work, atMs) : unmeasured), stall }
   }

@@ -53,6 +53,16 @@ test('signs of life without progress extend a wait to one hour', () => {
   expect(waited(fetching((s) => s)).second).toBe(HOUR + 5)
 })
 
+test.each<[string, (second: number) => Measurement, string]>([
+  ['silence', () => ({}), 'Look.'],
+  ['signs of life alone', (second) => ({ activity: { second } }), 'Look.'],
+  ['progress', (second) => loaded(second), ''],
+])('after a minute of %s, a wait gives its advice unless it has advanced', (_, measure, advice) => {
+  const meter = new WaitMeter(300_000)
+  const texts = [0, 55, 65].map((second) => meter.after({ ...measure(second), ifStalled: 'Look.' }, second * 1_000).text)
+  expect(texts).toEqual(['', '', advice])
+})
+
 test('only a lag that shrinks has a time left', () => {
   expect(waited((s) => lag(144_000 - 10 * s))).toMatchObject({
     amount: '72,000 offsets behind, gaining 10/s',
