@@ -101,11 +101,13 @@ export class Person {
 
   /** Follows the advice for a cluster of which nothing answers. Returns whether the text has any. */
   async startFirstBroker(text: string): Promise<boolean> {
-    if (!unwrapped(text).includes('start only one broker, the last that ran with its data')) return false
+    const isEveryDiskLost = unwrapped(text).includes('if they are lost, start one broker')
+    if (!isEveryDiskLost && !unwrapped(text).includes('start only one broker, the last that ran with its data'))
+      return false
     const { kafka, lost, emptied } = this.machines
     const loggedAt = ({ id }: { id: number }) => statSync(this.#fileOf(id, 'server.log')).mtimeMs
     const [last] = kafka.brokers
-      .filter(({ id, logDirs }) => !lost.has(id) && !logDirs.some((dir) => emptied.has(dir)))
+      .filter(({ id, logDirs }) => !lost.has(id) && logDirs.every((dir) => emptied.has(dir) === isEveryDiskLost))
       .sort((a, b) => loggedAt(b) - loggedAt(a))
     if (last === undefined) return false
     await this.#inspectAndStart(last.id)
