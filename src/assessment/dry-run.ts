@@ -239,9 +239,11 @@ function unchanged(before: Partition): Change {
   return { before, leader, recovers: false, truncated: NONE, unknownOn: NONE, beginsAgain: false }
 }
 
-/** An offline partition gets this leader. Null: the best of replicas that are not read yet. */
-function takeover(before: Partition, leader: Replica | null): Change {
-  const { state, replicas } = before
+/** The brokers whose logs may hold, or have held, more than is known if an offline partition gets this leader. */
+export function brokersWithUnknownLoss(
+  { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
+  leader: Replica | null,
+): number[] {
   const log = leader?.log ?? null
   const last = lastLeader(state)
   // A broker that was killed may have lost records that it had not flushed, whatever its role.
@@ -259,7 +261,15 @@ function takeover(before: Partition, leader: Replica | null): Change {
     replica === leader
       ? !isWhole(replica) && (replica.isSuspect || (replica.log === null && replicas.length > 1))
       : (mayBeAheadOfLeader(replica.broker, state, hasCommitted) && isUnread(replica)) || lacksEpochs(log, replica.held)
-  const truncated = replicas.flatMap(({ held }) =>
+  return replicas
+    .filter((replica) => (replica.tear === null ? isUnknown(replica) : replica.tear === 'unknownLoss'))
+    .map(({ broker }) => broker)
+}
+
+/** An offline partition gets this leader. Null: the best of replicas that are not read yet. */
+function takeover(before: Partition, leader: Replica | null): Change {
+  const log = leader?.log ?? null
+  const truncated = before.replicas.flatMap(({ held }) =>
     log === null || held === null || held === log ? [] : rangesLackedBy(log, held),
   )
   return {
@@ -267,9 +277,7 @@ function takeover(before: Partition, leader: Replica | null): Change {
     leader: leader?.broker ?? null,
     recovers: true,
     truncated,
-    unknownOn: replicas
-      .filter((replica) => (replica.tear === null ? isUnknown(replica) : replica.tear === 'unknownLoss'))
-      .map(({ broker }) => broker),
+    unknownOn: brokersWithUnknownLoss(before, leader),
     beginsAgain:
       log !== null &&
       isEmptyLog(log) &&

@@ -1,6 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest'
+import { dryRunning } from '../../../../src/assessment/dry-run.js'
 import type { ConsoleData } from '../../../../src/console/model/console-data.js'
 import { partitionName } from '../../../../src/kafka/cluster/snapshot.js'
+import { runAtOnce } from '../../../../src/lib/slices.js'
 import { lossText } from '../../../../src/lib/text/wording.js'
 import { recordDiskDeclaration } from '../../../../src/recovery/drive/declare.js'
 import { NO_VERDICT } from '../../../../src/recovery/watch/outage.js'
@@ -30,8 +32,16 @@ describe('on a bad night', () => {
     const text = flat(new DrawnConsole(data, { columns: 80, rows: 24 }).frame().body)
     expect(text).toContain('16 OFFLINE of 74, in 6 topics; 1 under min ISR')
     expect(text).toContain('1 partition waiting for a broker to stop, 15 waiting for a broker to start.')
-    expect(text).toMatch(/^> ledger-0 stop broker 6 first 0 6 empty, 4, 5$/m)
+    expect(text).toMatch(/^> ledger-0 stop broker 6 first 0 \+ \? 6 empty, 4, 5$/m)
     expect(text).toContain('Step 1 decides this partition: Stop broker 6.')
+  })
+
+  it('shows no exact loss for a partition whose election has an unknown one in the dry run', () => {
+    const { steps } = runAtOnce(dryRunning(data.steps.assessment!))
+    const unknown = steps.flatMap(({ totals }) => totals.unknown.map(partitionName))
+    const exact = data.outage!.partitions.filter(({ loss }) => loss?.known != null).map(partitionName)
+    expect(unknown).toContain('ledger-0')
+    expect(exact.filter((name) => unknown.includes(name))).toEqual([])
   })
 
   it('lists internal topics before others, larger losses first, and last those under min ISR', () => {
