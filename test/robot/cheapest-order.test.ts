@@ -243,7 +243,7 @@ test('the start of a broker that lost an only replica says so, and promises no r
   expect(start?.reason).toBe('ALL records of t0-0 are lost, unless its old disk is declared first.')
 })
 
-test('a start names the offsets that it costs, and an election its best alternative', async () => {
+test('a start names the offsets that it costs, and an election warns of the start that it avoids', async () => {
   const outage = OUTAGES['committed records outweigh a longer uncommitted tail']!
   const world = worldOf(outage, 'abc')
   await recover(world, await opened(world), true)
@@ -255,7 +255,9 @@ test('a start names the offsets that it costs, and an election its best alternat
       leaders: [],
       alternative: { brokers: [1], extra: JSON.parse(`[${alternative}]`) },
     }),
-  ).toBe('The best alternative is to start broker 1 first, but that truncates 9 more possibly committed offsets.')
+  ).toBe(
+    'Do not start broker 1 first: that can truncate at least 9 possibly committed offsets, which this election avoids.',
+  )
   const fresh = worldOf(outage, 'abc')
   const program = await opened(fresh)
   for (const broker of [1, 2])

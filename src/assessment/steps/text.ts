@@ -192,35 +192,40 @@ function electReason({ alternative, missing }: ActionOf<'elect'>): string {
   }
   const waiting =
     alternative != null && isCheaper(ZERO_COST, alternative.extra, 'tailMoved')
-      ? `More records would be truncated if ${brokerList(alternative.brokers.toSorted((a, b) => a - b))} started first.`
+      ? `If ${brokerList(alternative.brokers.toSorted((a, b) => a - b))} started first, records that this election keeps could be truncated.`
       : `Waiting for ${brokerList(returning)} is not known to preserve more records.`
   return cause === '' ? waiting : `${cause}. ${waiting}`
 }
 
-/** A sentence on what the best alternative to an election would cost. Null if there is no alternative. */
+/**
+ * A sentence on why the election does not wait for a start. Null if no broker could start first. The amount compares
+ * one kind of harm, and leaves out superseded records, so it is no difference of the two totals.
+ */
 export function electionAlternativeText({ alternative }: ActionOf<'elect'>): string | null {
   if (alternative == null) return null
   const { brokers, extra } = alternative
   const { harm = 'elections', amount = 0 } = worstHarmOf(extra) ?? {}
-  const [offsets, partitions] = [count(Math.ceil(amount)), counted(Math.ceil(amount), 'more partition')]
-  const same = 'preserves no additional records, and the partitions stay offline until then'
-  const costs: Readonly<Record<HarmKind, string>> = {
-    wiped: `can wipe unsaved logs of ${partitions}`,
-    lost: `loses ${offsets} more possibly committed offsets for good`,
-    replaced: `can make an emptied log the leader of ${partitions}`,
-    passedOver: `can lose committed records of ${partitions} for good`,
-    internalMoved: `truncates ${offsets} more possibly committed offsets of internal topics`,
-    moved: `truncates ${offsets} more possibly committed offsets`,
-    mayMove: `can truncate committed records of ${partitions}`,
-    unflushed: `can lose the newest committed records of ${partitions}`,
-    tailLost: `loses ${offsets} more uncommitted offsets for good`,
-    tailUnread: `can lose uncommitted records of ${partitions}`,
-    tailMoved: `truncates ${offsets} more uncommitted offsets`,
-    remote: same,
-    restarts: same,
-    elections: same,
+  const offsets = (kind: string): string => `at least ${counted(Math.ceil(amount), `${kind} offset`)}`
+  const partitions = counted(Math.ceil(amount), 'partition')
+  const costs: Readonly<Record<HarmKind, string | null>> = {
+    wiped: `wipe unsaved logs of ${partitions}`,
+    lost: `lose ${offsets('possibly committed')} for good`,
+    replaced: `make an emptied log the leader of ${partitions}`,
+    passedOver: `lose committed records of ${partitions} for good`,
+    internalMoved: `truncate ${offsets('possibly committed')} of internal topics`,
+    moved: `truncate ${offsets('possibly committed')}`,
+    mayMove: `truncate committed records of ${partitions}`,
+    unflushed: `lose the newest committed records of ${partitions}`,
+    tailLost: `lose ${offsets('uncommitted')} for good`,
+    tailUnread: `lose uncommitted records of ${partitions}`,
+    tailMoved: `truncate ${offsets('uncommitted')}`,
+    remote: null,
+    restarts: null,
+    elections: null,
   }
-  return `The best alternative is to start broker ${brokers[0]} first, but that ${costs[harm]}.`
+  return costs[harm] === null
+    ? `Waiting for broker ${brokers[0]} preserves no additional records, and the partitions stay offline until then.`
+    : `Do not start broker ${brokers[0]} first: that can ${costs[harm]}, which this election avoids.`
 }
 
 function sentence(text: string): string {
