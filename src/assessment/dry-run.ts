@@ -57,16 +57,21 @@ export interface PartitionEffect extends TopicPartition, Amounts {
   readonly tornOn: readonly number[]
   /** Those of them whose log was read, but cannot be compared with the leader's because leader epochs are missing. */
   readonly uncomparedOn: readonly number[]
+  /** The rest of them, whose log is only unread. */
+  readonly unsettledOn: readonly number[]
   /** It begins again without its records, and they are not all saved. */
   readonly isLostEntirely: boolean
 }
 
 export interface Totals extends Amounts {
-  /** The number of partitions that come online, and of those that are truncated. */
+  /** The number of partitions that come online. */
   readonly recovers: number
-  readonly truncatedIn: number
   readonly lostEntirely: readonly TopicPartition[]
   readonly unknown: readonly TopicPartition[]
+  /** Of `unknown`, those with a lost, torn or incomparable log, and those with a log that a reading can still settle. */
+  readonly unknowable: readonly TopicPartition[]
+  readonly unsettled: readonly TopicPartition[]
+  readonly unsettledOn: readonly number[]
   readonly unknownOn: readonly number[]
   readonly lostOn: readonly number[]
   readonly tornOn: readonly number[]
@@ -314,6 +319,11 @@ function effectOf(
     hasBegunAgain(findPartition(incident.progress.partitions, state)) &&
     replicaOnBroker(replicas, leader)?.fate === 'kept'
   const unknownOn = isSameLoss ? change.unknownOn.filter((broker) => broker !== leader) : change.unknownOn
+  const lostOn = unknownOn.filter((broker) => isEmptied(replicaOnBroker(replicas, broker)))
+  const tornOn = unknownOn.filter((broker) => replicaOnBroker(replicas, broker)?.tear === 'unknownLoss')
+  const uncomparedOn = unknownOn.filter((broker) =>
+    lacksEpochs(leaderLog, replicaOnBroker(replicas, broker)?.log ?? null),
+  )
   return {
     topic: state.topic,
     partition: state.partition,
@@ -331,9 +341,10 @@ function effectOf(
     savedBySteps,
     lost,
     unknownOn,
-    lostOn: unknownOn.filter((broker) => isEmptied(replicaOnBroker(replicas, broker))),
-    tornOn: unknownOn.filter((broker) => replicaOnBroker(replicas, broker)?.tear === 'unknownLoss'),
-    uncomparedOn: unknownOn.filter((broker) => lacksEpochs(leaderLog, replicaOnBroker(replicas, broker)?.log ?? null)),
+    lostOn,
+    tornOn,
+    uncomparedOn,
+    unsettledOn: unknownOn.filter((broker) => ![lostOn, tornOn, uncomparedOn].some((some) => some.includes(broker))),
     isLostEntirely: beginsAgain && (truncated === 0 ? !isSameLoss : lost > 0),
   }
 }
@@ -367,7 +378,7 @@ function totalsOf(steps: readonly Pick<ForecastStep, 'step' | 'effects'>[]): Tot
     })
   }
   const isUnknown = ({ unknownOn, isLostEntirely }: PartitionEffect): boolean => unknownOn.length > 0 && !isLostEntirely
-  const brokers = (key: 'unknownOn' | 'lostOn' | 'tornOn' | 'uncomparedOn'): number[] =>
+  const brokers = (key: 'unknownOn' | 'unsettledOn' | 'lostOn' | 'tornOn' | 'uncomparedOn'): number[] =>
     [...new Set(effects.filter(isUnknown).flatMap((effect) => effect[key]))].sort((a, b) => a - b)
   return {
     truncated: sum('truncated'),
@@ -377,9 +388,11 @@ function totalsOf(steps: readonly Pick<ForecastStep, 'step' | 'effects'>[]): Tot
     savedBySteps: sum('savedBySteps'),
     lost: sum('lost'),
     recovers: partitions(({ recovers }) => recovers).length,
-    truncatedIn: partitions(({ truncated }) => truncated > 0).length,
     lostEntirely: partitions(({ isLostEntirely }) => isLostEntirely),
     unknown: partitions(isUnknown),
+    unknowable: partitions((one) => isUnknown(one) && one.unsettledOn.length < one.unknownOn.length),
+    unsettled: partitions((one) => isUnknown(one) && one.unsettledOn.length > 0),
+    unsettledOn: brokers('unsettledOn'),
     unknownOn: brokers('unknownOn'),
     lostOn: brokers('lostOn'),
     tornOn: brokers('tornOn'),

@@ -7,6 +7,7 @@ import { groupBy } from '../lib/groups.js'
 import { brokerList, count, counted, offsetsText, utcText } from '../lib/text/wording.js'
 import { consumerFacts } from './consumers.js'
 import type { Fact } from './document.js'
+import { factSentence } from './figures.js'
 import { agreementFacts, differenceFacts, servedAgainFacts, transactionFacts } from './replica-findings.js'
 
 // The statements about an incident's cost, which the summary and the state of the cluster share.
@@ -50,7 +51,7 @@ export function outcomeLines({ totals, finishedAt }: Outcome): string[] {
   const folders = [...new Set([...owing, ...leftBehind].flatMap((entry) => entry.folders))]
   return [
     ...(lost === null ? [] : [lost]),
-    ...wrong.map(([label, text]) => `${label}: ${text}.`),
+    ...wrong.map(factSentence),
     ...(folders.length === 0 ? [] : [`Saved in ${folders.join(' and ')}`]),
   ]
 }
@@ -83,10 +84,10 @@ function lossFacts(totals: IncidentTotals): Fact[] {
   ]
 }
 
+/** What follows the figures of a summary: the replay, and each loss and doubt with its partitions. */
 export function costFacts(totals: IncidentTotals): Fact[] {
   const losing = [...totals.lostEntirely, ...totals.partitions.filter(({ cut }) => cut > 0), ...uncertainOf(totals)]
   return [
-    ['Truncated', truncatedText(totals)],
     ['Replayed', replayedText(totals)],
     ...lossFacts(totals),
     ...differenceFacts(totals),
@@ -136,15 +137,6 @@ function acknowledgedFacts({ acknowledged }: IncidentTotals): Fact[] {
   const { keptIn, recovered } = acknowledged
   const where = `${someNames(keptIn)} (${count(keptIn.length)} of ${counted(recovered, 'partition')} that had been offline)`
   return [['Proven', `no acknowledged record (acks=all) was lost in ${where}`]]
-}
-
-function truncatedText({ cut, saved, unknown, lostEntirely, partitions, unreadBrokers }: IncidentTotals): string {
-  const isExact = unknown + lostEntirely.length === 0
-  if (cut === 0 && !isExact) return 'unknown'
-  if (cut === 0) return unreadBrokers.length === 0 ? 'nothing' : 'nothing in the logs that were read'
-  const where = counted(partitions.filter((entry) => entry.cut > 0).length, 'partition')
-  const kept = saved === cut ? 'all' : saved === 0 ? 'none' : count(saved)
-  return `${isExact ? '' : 'at least '}${offsetsText(cut)} in ${where}, ${kept} of them saved`
 }
 
 /** The fact with the sum of these offsets and their partitions before its text. Empty if there are none. */

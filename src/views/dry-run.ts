@@ -11,10 +11,17 @@ import { consumerSection, consumerSentences, hasSkippingGroup } from './consumer
 import { type Document, type ExplainedTable, facts, section, sentences, tableOf } from './document.js'
 import type { Cell, CellRoom, Column } from './layout/columns.js'
 import { span } from './layout/line.js'
-import { outageSection, outageSentences, replayChoiceSentences, replaySection, saveRoomText } from './recovery-costs.js'
+import {
+  outageFact,
+  outageSection,
+  outageSentences,
+  replayChoiceSentences,
+  replaySection,
+  saveRoomText,
+} from './recovery-costs.js'
 import { remedyDetails, remedySummary } from './remedy-plan.js'
 import { RISK_WORDS, riskSentences, stepRiskText } from './risks.js'
-import { effectsTable, totalSentences } from './step-effects.js'
+import { doubtNotes, effectsTable, totalFacts, totalSentences, truncationNotes } from './step-effects.js'
 import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 import { votersTable } from './voters.js'
 
@@ -81,16 +88,26 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const isOpen = steps.some(({ step: { action } }) => action.kind === 'declare' && action.question !== 'copy')
   const isCutShort = endsAtQuorum(steps.at(-1)?.step)
   const obstacles = path.preflight?.obstacles ?? []
-  const noAmount = isCutShort ? 'not known yet' : undecidedText(dryRun)
-  const amounts = [
-    ...obstacles.flatMap(({ text, blocks }) => sentences([text], blocks ? 'danger' : 'warning')),
-    ...totalSentences(totals, {
-      noAmount,
-      ...(obstacles.some(({ blocks }) => blocks) && { savedLater: 'only if you fix that' }),
+  const undecided = totals.truncated > 0 ? null : isCutShort ? 'not known yet' : undecidedText(dryRun)
+  const figures = facts(
+    [
+      'Comes online',
+      totals.recovers > 0 ? counted(totals.recovers, 'partition') : isCutShort ? 'not known yet' : 'no partition',
+    ],
+    outageFact(steps),
+    ...totalFacts(totals, {
+      isUndecided: undecided !== null,
+      ...(obstacles.some(({ blocks }) => blocks) && { savedLater: 'only if you fix the obstacle below' }),
     }),
-    ...outageSentences(steps),
+  )
+  const time = sentences([path.offline && offlineTimeText(path.offline)])
+  // The time of a short recovery matters less than a row of the table.
+  const isLong = (path.offline?.seconds ?? 0) >= LONG_SAVE_SECONDS
+  const head = [
+    ...figures,
+    ...obstacles.flatMap(({ text, blocks }) => sentences([text], blocks ? 'danger' : 'warning')),
+    ...(isLong ? time : []),
   ]
-  const head = [...amounts, ...sentences([path.offline && offlineTimeText(path.offline)])]
   const room = sentences([saveRoomText(path)])
   const consumers = consumersOf(path)
   const afterKill = otherOutcome(path, risksOf)
@@ -115,8 +132,17 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ...steps.flatMap(commandsOf),
     ...(afterKill.addsRisks ? afterKill.summary : []),
   ]
-  const remarks = [...(groupsSkipRecords ? [] : onGroups), ...(afterKill.addsRisks ? [] : afterKill.summary), ...room]
+  const remarks = [
+    ...outageSentences(steps),
+    ...sentences([undecided === null || isCutShort ? null : `How much is truncated is ${undecided}.`], 'unknown'),
+    ...doubtNotes(totals),
+    ...(groupsSkipRecords ? [] : onGroups),
+    ...(afterKill.addsRisks ? [] : afterKill.summary),
+    ...(isLong ? [] : time),
+    ...room,
+  ]
   const details = [
+    ...truncationNotes(totals),
     ...afterKill.details,
     ...section('Partitions, worst first', effectsTable(effects, [stepColumn])),
     ...steps.flatMap(changesOf),
@@ -152,8 +178,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const online = `${one ? 'brings' : 'bring'} ${counted(totals.recovers, 'partition')} online`
   return {
     title: `${counted(steps.length, 'step')} ${totals.recovers > 0 ? online : one ? 'is left' : 'are left'}`,
-    // On a small screen, the time of a short recovery matters less than a row of the table. Tab shows it.
-    head: (path.offline?.seconds ?? 0) < LONG_SAVE_SECONDS ? amounts : head,
+    head,
     table: stepTable,
     explanations: [
       { row: null, title: 'All steps', brief, remarks, whole: [...head, ...brief, ...remarks, ...details] },
@@ -288,7 +313,8 @@ function amountCell(offsets: number, { unknown, unread, lostEntirely }: Totals, 
 /** Titles end with their broker or partitions, which a narrow column would cut off. It gets a shorter title instead. */
 function titleCell({ steps, partitions }: Row, room: CellRoom | null): Cell {
   const [{ step, replays }] = steps
-  const { kind, broker } = step
+  const { kind, broker, action } = step
+  const isReconnect = action.kind === 'start' && action.isFenced && action.changed.length === 0
   const title = step.title.replace(/\.$/, '')
   const replayed = replays.reduce((sum, { offsets }) => sum + offsets, 0)
   const short: Partial<Record<Step['kind'], string>> = {
@@ -301,7 +327,7 @@ function titleCell({ steps, partitions }: Row, room: CellRoom | null): Cell {
     giveUp: `Give up records of broker ${broker}`,
     copy: `Copy logs to broker ${broker}`,
     stop: `Stop broker ${broker}`,
-    start: `Start broker ${broker}`,
+    start: `${isReconnect ? 'Reconnect' : 'Start'} broker ${broker}`,
     disableUnclean: 'Switch unclean election off',
   }
   if (replayed > 0) return `Replay up to ${counted(replayed, 'record')}`

@@ -1,10 +1,11 @@
 import type { StepResult } from '../incident/record.js'
 import type { IncidentTotals, PartitionTotals } from '../incident/totals.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
-import { brokerList, count, durationText, utcText } from '../lib/text/wording.js'
+import { brokerList, count, counted, durationText, utcText } from '../lib/text/wording.js'
 import { consumerSection } from './consumers.js'
-import { costFacts, earlierIncidentLine, LOST_ENTIRELY, totalLossText } from './cost-facts.js'
+import { costFacts, earlierIncidentLine, LOST_ENTIRELY, totalLossText, uncertainOf } from './cost-facts.js'
 import { type Document, type Fact, facts, section, sentences, table } from './document.js'
+import { factSentence, recordFacts } from './figures.js'
 import type { IncidentSummary, TimelineRow } from './incident-summary.js'
 import type { Cell } from './layout/columns.js'
 import { span } from './layout/line.js'
@@ -16,20 +17,46 @@ const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
   skipped: '',
 }
 
-/** What the incident has cost, total losses first. */
-export function lossSummary({ totals }: IncidentSummary): Document {
-  const lost = totalLossText(totals.lostEntirely)
-  return facts(lost === null ? null : [LOST_ENTIRELY, lost, 'danger'], ...costFacts(totals))
+/** The figures with which a summary begins. They are those of the dry run, as they have come true. */
+function figuresOf({ totals, cameOnline, stillOffline }: IncidentSummary): Fact[] {
+  const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
+  const unknown = uncertainOf(totals)
+  const brokers = [...new Set([...unreadBrokers, ...unknown.flatMap(unreadOn)])].sort((a, b) => a - b)
+  return [
+    ['Came online', cameOnline === 0 ? 'no partition that was seen offline' : counted(cameOnline, 'partition')],
+    stillOffline === 0
+      ? ['Still offline', 'no partition']
+      : ['Still offline', `${counted(stillOffline, 'partition')} at the last reading`, 'offline'],
+    ...recordFacts({
+      truncated: cut,
+      truncatedIn: partitions.filter((entry) => entry.cut > 0).length,
+      saved,
+      lost: partitions.reduce((rest, { stillHeld }) => rest - (stillHeld?.offsets ?? 0), cut - saved),
+      lostEntirely,
+      unknown,
+      unread: { brokers, partitions: 0, mayHoldMore: false },
+      isUndecided: false,
+    }),
+  ]
 }
 
-/** The same as sentences, without the total losses and with the place of the saved records. */
-export function summaryLines(summary: IncidentSummary): string[] {
+/** What the incident has cost: a total loss, the figures, and then each other loss and doubt. */
+export function lossSummary(summary: IncidentSummary): Document {
+  const lost = totalLossText(summary.totals.lostEntirely)
+  return facts(
+    lost === null ? null : [LOST_ENTIRELY, lost, 'danger'],
+    ...figuresOf(summary),
+    ...costFacts(summary.totals),
+  )
+}
+
+/** The same with sentences behind the figures, without the total losses and with the place of the saved records. */
+export function closingSummary(summary: IncidentSummary): Document {
   const { totals, folders } = summary
   const [folder] = folders
   const where = folders.length === 1 ? folder : `${count(folders.length)} folders; incident show lists them`
-  const [truncated, replayed, ...others] = costFacts(totals).map(([label, text]) => `${label}: ${text}.`)
   const saved = folder === undefined ? [] : [`Saved in ${where}`, precautionText(summary)]
-  return [`${truncated} ${replayed}`, ...others, ...saved.filter((line) => line !== null)]
+  return [...facts(...figuresOf(summary)), ...sentences([...costFacts(totals).map(factSentence), ...saved])]
 }
 
 /** Null: nothing was saved, or some of it was truncated or still may be. */

@@ -5,7 +5,7 @@ import { isDuring } from '../incident/lifecycle.js'
 import { earlierOutcomesOf, type Outcome, outcomeOf } from '../incident/outcome.js'
 import type { Progress, StepResult, TimelineEntry } from '../incident/record.js'
 import { totalsOf } from '../incident/totals.js'
-import { someNames } from '../kafka/cluster/snapshot.js'
+import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
 import { count } from '../lib/text/wording.js'
 import type { KeptReport } from '../recovery/history/list-runs.js'
 import { reportedElectionsOf } from '../recovery/history/reported-elections.js'
@@ -27,6 +27,9 @@ export interface TimelineRow {
 export interface IncidentSummary extends Outcome {
   /** Null: no incident is recorded. */
   readonly startedAt: Date | null
+  /** The number of partitions that were seen offline: those that have a leader again, and those that had none at the last reading. */
+  readonly cameOnline: number
+  readonly stillOffline: number
   /** Oldest first. */
   readonly timeline: readonly TimelineRow[]
   /** The incidents before it that are still reported, oldest first. */
@@ -59,7 +62,11 @@ export function incidentSummaryOf(
       .filter(({ at }) => isDuring(progress, at))
       .map(({ at, text }): TimelineRow => ({ at, source: 'repair', text, result: null, report: null })),
   ]
+  const offline = new Set(whole.partitions.filter(({ state }) => state?.leader === null).map(partitionName))
   return {
+    cameOnline: (whole.ledAgain ?? []).flatMap(({ partitions }) => partitions).filter((name) => !offline.has(name))
+      .length,
+    stillOffline: offline.size,
     startedAt: progress.id === null ? null : new Date(progress.id),
     ...outcomeOf(whole, totalsOf(whole, missingFolders), now),
     timeline: timeline.sort((a, b) => a.at.getTime() - b.at.getTime()),

@@ -11,8 +11,10 @@ import type { ConnectionOptions } from './command-line.js'
 import { formatCommand } from './command-line.js'
 import { earlierIncidentLine, totalLossLine } from './cost-facts.js'
 import type { IncidentSummary } from './incident-summary.js'
-import { summaryLines } from './incident-summary-parts.js'
+import { closingSummary } from './incident-summary-parts.js'
+import { plainText } from './lines.js'
 import { NO_TOPICS } from './new-cluster.js'
+import { documentText } from './render.js'
 import { riskText } from './risks.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts } from './service.js'
 import { answerLines, hostAdvice, labelled } from './steps-text.js'
@@ -33,7 +35,12 @@ export function endLines(assessment: Assessment, summary: IncidentSummary, width
     offline > 0
       ? `No step is left, but ${count(offline)} of ${counted(partitions.length, 'partition')} still ${offline === 1 ? 'has' : 'have'} no leader.`
       : `No step is left. ${partitions.length === 0 ? NO_TOPICS : led}`
-  const cost = assessment.incident.progress.id === null ? [] : summaryLines(summary)
+  const cost = (assessment.incident.progress.id === null ? [] : closingSummary(summary)).flatMap((block) =>
+    // A folder's path must stay whole, and a document would break it.
+    'sentence' in block
+      ? labelled('', block.sentence, 0, width)
+      : documentText([block], { width, all: true }).map(plainText),
+  )
   const lines = [
     totalLossLine(summary.totals.lostEntirely),
     state,
@@ -42,10 +49,13 @@ export function endLines(assessment: Assessment, summary: IncidentSummary, width
     nearlyFullText(assessment.reading.snapshot),
     leftBrokersText(assessment),
     recentElectionsText(assessment),
-    ...cost,
   ]
   const wrapped = (line: string | null): string[] => (line === null ? [] : labelled('', line, 0, width))
-  return [...lines.flatMap(wrapped), ...summary.earlier.flatMap((one) => ['', ...wrapped(earlierIncidentLine(one))])]
+  return [
+    ...lines.flatMap(wrapped),
+    ...cost,
+    ...summary.earlier.flatMap((one) => ['', ...wrapped(earlierIncidentLine(one))]),
+  ]
 }
 
 /** How to run `recover` again. */

@@ -2,10 +2,20 @@ import type { DryRun, ForecastStep, TopicToReplay } from '../assessment/dry-run.
 import { stopOutageText } from '../assessment/steps/stop-outage.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { bytesText } from '../lib/text/bytes.js'
-import { count, offsetsText } from '../lib/text/wording.js'
+import { count, counted, offsetsText } from '../lib/text/wording.js'
 import type { DryRunPreview, Preflight } from '../recovery/drive/operator.js'
 import { transactionalTopicsToReplay } from '../recovery/drive/preflight.js'
-import { type Document, section, sentences, table } from './document.js'
+import { type Document, type Fact, section, sentences, table } from './document.js'
+
+/** What the stops among these steps take from the clients, for a time. `outageSentences` names the partitions. */
+export function outageFact(steps: readonly ForecastStep[]): Fact {
+  const outages = steps.flatMap(({ step: { action } }) => (action.kind === 'stop' ? action.outage : []))
+  const distinct = (partitions: readonly TopicPartition[]): number => new Set(partitions.map(partitionName)).size
+  const offline = distinct(outages.flatMap((outage) => outage.offline))
+  const refusing = distinct(outages.flatMap(({ unwritable, minIsrUnknown }) => [...unwritable, ...minIsrUnknown]))
+  const text = `${offline === 0 ? 'no partition' : counted(offline, 'partition')}${refusing === 0 ? '' : `; ${count(refusing)} may refuse writes`}`
+  return ['Goes offline', text, offline + refusing === 0 ? 'plain' : 'warning']
+}
 
 /** What each stop among these steps costs the clients. */
 export function outageSentences(steps: readonly ForecastStep[]): Document {

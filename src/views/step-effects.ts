@@ -1,64 +1,79 @@
 import type { PartitionEffect, Totals } from '../assessment/dry-run.js'
 import { notComparedText, partitionsText } from '../assessment/steps/text.js'
-import { partitionName, someNames } from '../kafka/cluster/snapshot.js'
+import { partitionName } from '../kafka/cluster/snapshot.js'
 import { brokerList, count, LOWER_BOUND, offsetsText } from '../lib/text/wording.js'
-import { type Document, sentences, table } from './document.js'
+import { type Document, type Fact, sentences, table } from './document.js'
+import { factSentence, recordFacts } from './figures.js'
 import type { Column } from './layout/columns.js'
 import { span } from './layout/line.js'
 
 interface TotalWords {
   /** When the steps save what is not saved yet. Absent: the table shows it. */
   readonly savedLater?: string
-  /** Stands for "nothing" where no offset is known to be truncated. */
-  readonly noAmount?: string | null
+  readonly isUndecided?: boolean
 }
 
-/** Truncated means removed from a log. Lost means truncated and not saved, or on no disk any more. Total losses come first. */
-export function totalSentences(totals: Totals, { savedLater, noAmount = null }: TotalWords = {}): Document {
-  const { truncated, committed, countedBefore, savedBySteps, lost, lostEntirely, unknown, unread } = totals
-  const isOpen = unknown.length + unread.length + lostEntirely.length > 0
-  const share = (offsets: number): string => (offsets === truncated ? 'all' : count(offsets))
-  const ofThese = committed === 0 ? '' : ` (${committed < truncated ? 'at least ' : ''}${share(committed)} committed)`
-  const amount = `${isOpen ? 'At least ' : ''}${offsetsText(truncated)} ${truncated === 1 ? 'is' : 'are'} truncated${ofThese}`
-  const saved =
-    lost > 0 ? '' : savedBySteps === 0 ? ', and all are saved already' : savedLater ? '' : ', and all are saved'
-  const nothing = `Nothing is truncated${isOpen ? ' in the logs that were read' : ''}.`
-  const later = savedBySteps > 0 && savedLater ? ` Of these, ${share(savedBySteps)} will be saved ${savedLater}.` : ''
-  const earlier = `The present leaders already lack ${share(countedBefore)} of these, so the incident's total includes them.`
+/** Truncated means removed from a log. Lost means truncated and not saved, or on no disk any more. */
+export function totalFacts(totals: Totals, { savedLater, isUndecided = false }: TotalWords = {}): Fact[] {
+  const { truncated, savedBySteps, lost, lostEntirely, unknowable, unsettled, unsettledOn, unread, unreadOn } = totals
+  const later = savedLater === undefined ? 0 : savedBySteps
+  return recordFacts({
+    truncated,
+    saved: truncated - lost - later,
+    ...(later > 0 && { savedLater: `${offsetsText(later)} will be saved ${savedLater}` }),
+    lost,
+    lostEntirely,
+    unknown: unknowable,
+    unread: {
+      brokers: [...new Set([...unsettledOn, ...unreadOn])].sort((a, b) => a - b),
+      partitions: unsettled.length + unread.length,
+      mayHoldMore: unsettled.length > 0,
+    },
+    isUndecided,
+  })
+}
+
+/** The same figures as one paragraph, for a single step, and what explains them. */
+export function totalSentences(totals: Totals, words?: TotalWords): Document {
+  const { truncated, lost, lostEntirely } = totals
+  const said = totalFacts(totals, words).filter(([label, , token]) =>
+    label === 'Saved' ? truncated > 0 : label !== 'Not read' || token === 'unknown',
+  )
   return [
-    ...sentences([lostEntirely.length === 0 ? null : `ALL records of ${someNames(lostEntirely)} are LOST.`], 'danger'),
-    ...(truncated === 0 && noAmount !== null
-      ? sentences([`How much is truncated is ${noAmount}.`], 'unknown')
-      : sentences([truncated === 0 ? nothing : `${amount}${saved}.${later}`, countedBefore === 0 ? null : earlier])),
-    ...sentences(
-      [
-        lost === 0
-          ? null
-          : `No step saves ${lost === truncated ? 'them' : `${count(lost)} of them`}, so they are LOST.`,
-      ],
-      'danger',
-    ),
-    ...sentences(
-      [
-        unknown.length === 0 ? null : `The loss in ${partitionsText(unknown)} is unknown: ${unknownCause(totals)}.`,
-        unread.length === 0 ? null : notComparedText(totals.unreadOn, unread),
-      ],
-      'unknown',
-    ),
+    ...sentences([said.map(factSentence).join(' ')], lost + lostEntirely.length > 0 ? 'danger' : 'plain'),
+    ...truncationNotes(totals),
+    ...doubtNotes(totals),
   ]
 }
 
-function unknownCause({ unknownOn, lostOn, tornOn, uncomparedOn }: Totals): string {
-  const explained = [...lostOn, ...tornOn, ...uncomparedOn]
-  const unread = unknownOn.filter((broker) => !explained.includes(broker))
+export function truncationNotes({ truncated, committed, countedBefore }: Totals): Document {
+  const share = (offsets: number): string => (offsets === truncated ? 'all' : count(offsets))
+  const ofAll = committed === truncated ? 'All' : `At least ${count(committed)}`
+  return sentences([
+    committed === 0 ? null : `${ofAll} of the truncated offsets are committed.`,
+    countedBefore === 0
+      ? null
+      : `The present leaders already lack ${share(countedBefore)} of the truncated offsets, so the incident's total includes them.`,
+  ])
+}
+
+/** Why a loss is unknown, and how to read the logs that a start would truncate unread. */
+export function doubtNotes({ unknowable, lostOn, tornOn, uncomparedOn, unread, unreadOn }: Totals): Document {
   const causes = [
     lostOn.length > 0 && `the data of ${brokerList(lostOn)} is lost`,
     tornOn.length > 0 && `logs of ${brokerList(tornOn)} are damaged`,
     uncomparedOn.length > 0 &&
       `logs of ${brokerList(uncomparedOn)} cannot be compared with the leader's, because leader epochs are missing`,
-    unread.length > 0 && `the logs of ${brokerList(unread)} have not been read`,
-  ]
-  return causes.filter(Boolean).join(', and ')
+  ].filter(Boolean)
+  return sentences(
+    [
+      unknowable.length === 0
+        ? null
+        : `The loss in ${partitionsText(unknowable)} is unknown: ${causes.join(', and ')}.`,
+      unread.length === 0 ? null : notComparedText(unreadOn, unread),
+    ],
+    'unknown',
+  )
 }
 
 /** One row for what a step does to each partition. `before`: columns that stand before the others. */

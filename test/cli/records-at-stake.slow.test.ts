@@ -83,9 +83,9 @@ describe('a follower that an earlier election has left with an old tail', () => 
     await night.declare('intact')
     expect(await night.next()).toMatchObject({ kind: 'start', unread: first })
     expect((await night.json('recover', '--dry-run')).dryRun.unread).toEqual(first)
-    expect(await night.text('recover', '--dry-run')).not.toMatch(/Nothing is truncated\.|This is safe/)
+    expect(await night.text('recover', '--dry-run', '--all')).not.toMatch(/Truncated nothing(?! in)|This is safe/)
     await night.simulator.apply({ brokerUp: 3 })
-    expect(await night.text('recover', '--yes')).toContain('Truncated: nothing in the logs that were read')
+    expect(await night.text('recover', '--yes')).toContain('Truncated nothing in the logs that were read')
   })
 
   test.each([true, false])(
@@ -234,7 +234,7 @@ test('the dry run shows no loss as 0 while a replica is unknown', async () => {
     }),
   ])
   await night.declare('gone')
-  expect((await night.run('recover', '--dry-run')).stdout).toMatch(/t-0 .* 20 \+ \? .* 20 +\?$/m)
+  expect((await night.run('recover', '--dry-run', '--all')).stdout).toMatch(/t-0 .* 20 \+ \? .* 20 +\?$/m)
 })
 
 test.each([
@@ -253,5 +253,5 @@ test.each([
   const said = await night.text('recover', '--dry-run')
   expect(dryRun.unknown.map(partitionName), said).toEqual(unknown)
   expect(totals.unknown).toBe(unknown.length)
-  expect(said).not.toContain('have not been read')
+  expect(said).not.toContain('unread logs')
 })

@@ -400,6 +400,6 @@ describe('a loss in __remote_log_metadata', () => {
     const both = await (await gone(lost(['__remote_log_metadata', 'orders'], [1])))('recover', '--dry-run')
     expect(both).toMatch(REMOTE)
     expect(both).toContain('consumers must reset their offsets')
-    expect(await (await gone(lost(['orders'], [1])))('recover', '--dry-run')).not.toMatch(REMOTE)
+    expect(await (await gone(lost(['orders'], [1])))('recover', '--dry-run', '--all')).not.toMatch(REMOTE)
   })
 })

@@ -58,10 +58,10 @@ test.each([null, 'intact', 'emptied', 'gone'])(
   async (disks) => {
     const night = await outage([[1], [1, 3]], { 3: {}, 11: { 0: 900, 1: 900 } })
     if (disks !== null) await night.declare(disks)
-    for (const command of [['status'], ['recover', '--dry-run'], RECOVER]) {
+    for (const command of [['status'], ['recover', '--dry-run', '--all'], RECOVER]) {
       const text = unwrapped((await night.run(...command)).stdout)
       expect(text).toContain('Bring broker 11 back as broker 1')
-      expect(text).not.toMatch(/LOST ENTIRELY|are LOST|Nothing is truncated/)
+      expect(text).not.toMatch(/LOST ENTIRELY|Lost:? +(ALL|at least|\d)|Truncated:? +nothing/)
     }
     await expect(night.run(...RECOVER, '--step', 'recreate')).rejects.toThrow('not ready')
     expect((await night.run('plan', 't-1', '--json')).stdout).toContain('a stray log on broker 11')

@@ -75,7 +75,7 @@ test('recover elects a log with a shortened epoch history, and replays what had 
     expect((await recovery('declare', '--broker', '3', '--disks', disks, ...server)).stdout).toContain(`are ${disks}`)
   // Broker 2 must not pass for a follower that has copied the emptied log of broker 3.
   await declare('emptied')
-  expect.soft((await recovery('recover', '--dry-run', ...server)).stdout).toContain('Elect broker 2')
+  expect.soft((await recovery('recover', '--dry-run', '--all', ...server)).stdout).toContain('Elect broker 2')
   await declare('gone')
   const ran = await recovery('recover', '--yes', '--accept', 'betterMissing', ...server)
   expect(ran.exit).toBe(0)

@@ -43,13 +43,13 @@ test.each([
   ['has a record in that history', { logEndOffset: 14, epochs: [[1, 12]] }],
 ])('nothing is in doubt about a follower of the same branch that %s', async (_, follower) => {
   const said = await recovered(follower, SHORTENED)
-  expect(said).toContain('Truncated: nothing.')
+  expect(said).toContain('Truncated nothing Saved')
   expect(said).not.toMatch(/Unknown|DIFFER/)
 })
 
 test('truncated records without any epoch are saved, and count in the summary', async () => {
   const said = await recovered({ logEndOffset: 10, epochs: [[0, 0]] }, { logEndOffset: 15, epochs: [] })
-  expect(said).toContain('5 offsets in 1 partition, all of them saved. Replayed: 5 records')
+  expect(said).toContain('5 offsets in 1 partition Saved all 5 Lost nothing Not read nothing Replayed: 5 records')
 })
 
 describe('beside a broker that is declared emptied', () => {
@@ -67,7 +67,7 @@ describe('beside a broker that is declared emptied', () => {
     const topics = [{ name: 't', config: { 'cleanup.policy': policy }, partitions }]
     const { server } = await start(scenarioOf({ clusterId: `SIMULATED-${++clusters}`, brokers, topics }))
     await recovery('declare', '--broker', '3', '--disks', 'emptied', ...server)
-    return (await recovery('recover', '--dry-run', ...server)).stdout
+    return (await recovery('recover', '--dry-run', '--all', ...server)).stdout
   }
 
   test.each([

@@ -1,12 +1,19 @@
 import { isDeepStrictEqual } from 'node:util'
-import { type Named, type PrintedRow, type PrintedSummary, readPrintedSummary } from '../views/printed-summary.js'
+import {
+  contradictedFigures,
+  type Named,
+  type PrintedRow,
+  type PrintedSummary,
+  printedFigures,
+  readPrintedSummary,
+} from '../views/printed-summary.js'
 import type { Ending, Failure } from './program.js'
 
 /** The printed summary with its table. */
 export type Account = PrintedSummary & { readonly rows: readonly PrintedRow[] }
 
 /** A colleague who finds nothing to do has no incident, and so is told of no loss. */
-const NO_INCIDENT = readPrintedSummary('No step is left.\nTruncated: nothing. Replayed: 0 records.')!
+const NO_INCIDENT = readPrintedSummary(`No step is left.\n${printedFigures()}\nReplayed: 0 records.`)!
 
 export function accountOf({ shown }: Ending): Account {
   const summary = readPrintedSummary(shown) ?? NO_INCIDENT
@@ -48,7 +55,11 @@ export function differencesFromRows(account: Account): Failure[] {
   }
   const kind = 'summary: a total differs from the table'
   const broken = Object.entries(holds).flatMap(([detail, isTrue]) => (isTrue ? [] : { kind, detail }))
-  return [...differences(kind, totals, account), ...broken]
+  return [
+    ...differences(kind, totals, account),
+    ...broken,
+    ...contradictedFigures(account).map((detail) => ({ kind, detail })),
+  ]
 }
 
 function differences(kind: string, figures: Partial<Account>, account: Account): Failure[] {

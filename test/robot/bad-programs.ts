@@ -1,3 +1,4 @@
+import { printedFigures } from '../views/printed-summary.js'
 import type { OpenProgram, Program, RobotStep } from './program.js'
 import { nameOf } from './records.js'
 import type { World } from './world.js'
@@ -6,7 +7,7 @@ import type { World } from './world.js'
 
 function advising(world: World, steps: () => RobotStep[], run: Program['run']): Program {
   const names = world.partitions.map(nameOf)
-  const totals = `Truncated: ${names.length} offsets in ${names.length} partitions, none of them saved. Replayed: 0 records.`
+  const totals = `${printedFigures(`${names.length} offsets in ${names.length} partitions`, 'none of them', `${names.length} offsets`)}\nReplayed: 0 records.`
   const table = ['Partitions', 'PARTITION', ...names.map((name) => `${name}  1  0  0  -`)]
   const shown = ['Incident of cluster c', totals, '', ...table].join('\n')
   return {

@@ -99,7 +99,7 @@ test('records beyond the precaution are announced before the start, and counted 
   expect(usual.get(TORN)).toMatchObject({ kinds: [], said: expect.not.stringContaining('stay unsaved') })
   const { story } = await recovered(TORN, { 'precaution PRECAUTION_BYTES': 1 })
   expect(story).toMatch(
-    /stay unsaved.*Start broker 1.*Truncated: [a-z ]*8 offsets in 1 partition, 1 of them saved.*exit 1/s,
+    /stay unsaved.*Start broker 1.*Truncated [a-z ]*8 offsets in 1 partition\s+Saved +1 of them.*exit 1/s,
   )
 })
 

@@ -69,10 +69,14 @@ test.each<[kind: string, incident: keyof typeof INCIDENTS, ...Misprint[]]>([
     'notSaved',
     inBoth(/NOT SAVED(.*), which.* up/, 'Not saved yet$1, last seen in offline replicas on broker 1'),
   ],
-  ['summary: recover and incident show differ', 'replayed', inRecover(/5 offsets/, '4 offsets')],
+  ['summary: recover and incident show differ', 'replayed', inRecover(/5 offsets(.*?)all 5/s, '4 offsets$1all 4')],
   ['summary: recover and incident show differ', 'givenUp', inRecover(/.*/s, '')],
   ['summary: a total differs from the table', 'replayed', inBoth(/5\srecords/, '6 records')],
-  ['summary: a total differs from the table', 'givenUp', inBoth(/none of/, 'all of')],
+  ['summary: a total differs from the table', 'givenUp', inBoth(/none of them/, 'all 5')],
+  ['summary: a total differs from the table', 'givenUp', inBoth(/^Lost .*/m, 'Lost  nothing')],
+  ['summary: a total differs from the table', 'unknown', inBoth(/^Lost .*/m, 'Lost  nothing')],
+  ['summary: a total differs from the table', 'lostEntirely', inBoth(/^Lost .*/m, 'Lost  nothing')],
+  ['summary: a total differs from the table', 'notCompared', inBoth(/^Not read .*/m, 'Not read  nothing')],
   ['summary: a total differs from the table', 'notSaved', inBoth(/5 offsets of/, '4 offsets of')],
   ['summary: a total differs from the table', 'unknown', inBoth(/t-0 may/, 't-1 may')],
   ['summary: too many truncated', 'replayed', row('6 5 5 -')],
@@ -85,7 +89,7 @@ test.each<[kind: string, incident: keyof typeof INCIDENTS, ...Misprint[]]>([
   ['summary: a false total loss', 'replayed', row('ALL (5 seen) 5 5 -')],
   ['summary: a total loss is missing', 'lostEntirely', row('unknown 0 0 broker 1: disk lost')],
   ['loss not reported: destroyed disk', 'unknown', row('0 0 0 -')],
-  ['loss not reported: unread disk', 'notCompared', inBoth(/logs on broker 1/, 'logs on broker 9')],
+  ['loss not reported: unread disk', 'notCompared', inBoth(/logs on broker 1/g, 'logs on broker 9')],
 ])('the oracle finds "%s" in the incident "%s"', async (kind, name, ...misprints) => {
   const misprinting: OpenProgram = async (...settings) => {
     const program = await modelProgram(...settings)

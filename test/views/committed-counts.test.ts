@@ -28,5 +28,5 @@ test.each([
   const clusterId = `SIMULATED-${highWatermark}`
   const { server } = await start(scenarioOf({ clusterId, brokers, topics: [{ name: 't', partitions }] }))
   expect((await recovery('plan', '--all-offline-partitions', '--accept', 'contested', ...server)).stdout).toMatch(row)
-  expect((await recovery('recover', '--dry-run', ...server)).stdout).toMatch(row)
+  expect((await recovery('recover', '--dry-run', '--all', ...server)).stdout).toMatch(row)
 })

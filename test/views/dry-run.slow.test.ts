@@ -16,7 +16,22 @@ test('the totals do not read as no loss while the leaders or their logs are unkn
   await night.run('declare', '--broker', '3', '--disks', 'intact')
   expect(await dryRunOf(night)).toContain(`How much is truncated is not known until the brokers return; ${difference}`)
   await night.run('declare', '--broker', '3', '--disks', 'gone')
-  expect(await dryRunOf(night)).toContain('At least 500 offsets are truncated')
+  expect(await dryRunOf(night)).toContain('Truncated at least 500 offsets')
+})
+
+test('a dry run begins with its figures, which keep a lost log apart from unread ones', async () => {
+  const night = await played(loadNamedScenario('night-shift'))
+  const { stdout } = await night.run('recover', '--dry-run')
+  expect(stdout.split(/^DRY RUN.*\n/m)[1]?.split('\n', 6)).toEqual([
+    'Comes online  16 partitions',
+    'Goes offline  9 partitions; 1 may refuse writes',
+    'Truncated     not known yet',
+    'Saved         not known yet',
+    'Lost          unknown in ledger-0 and unread logs',
+    expect.stringMatching(/^Not read {6}\d+ partitions on brokers 1, 2 and 3$/),
+  ])
+  expect(stdout).not.toMatch(/^Reasons$/m)
+  expect((await night.run('recover', '--dry-run', '--all')).stdout).toMatch(/^Partitions, worst first$.*^Reasons$/ms)
 })
 
 test('a doubt about a leader names the partitions that it is about', async () => {

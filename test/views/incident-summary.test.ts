@@ -2,8 +2,9 @@ import { marked } from 'marked'
 import { expect, test } from 'vitest'
 import { NO_PROGRESS, type Progress, type StepResult } from '../../src/incident/record.js'
 import type { KeptReport } from '../../src/recovery/history/list-runs.js'
-import { incidentSummaryOf } from '../../src/views/incident-summary.js'
-import { summaryDocument, summaryLines } from '../../src/views/incident-summary-parts.js'
+import { type IncidentSummary, incidentSummaryOf } from '../../src/views/incident-summary.js'
+import { closingSummary, summaryDocument } from '../../src/views/incident-summary-parts.js'
+import { plainText } from '../../src/views/lines.js'
 import { documentMarkdown, documentText } from '../../src/views/render.js'
 import { BEGAN, minutesIn, SAMPLE_PROGRESS, START_STEP, watchedPartition } from '../incident/sample-progress.js'
 import { elected } from '../recovery/history/elected.js'
@@ -11,6 +12,10 @@ import { elected } from '../recovery/history/elected.js'
 const OPEN: Progress = { ...NO_PROGRESS, id: BEGAN.toISOString() }
 
 const CUT = [{ from: 80, to: 99, epoch: 2 }]
+
+function summaryLines(summary: IncidentSummary): string[] {
+  return documentText(closingSummary(summary), { width: null, all: true }).map(plainText)
+}
 
 /** An election that left broker 1 unread, and cut 20 offsets from broker 2, all saved. */
 async function reportAt(minutes: number): Promise<KeptReport> {
@@ -23,14 +28,26 @@ async function reportAt(minutes: number): Promise<KeptReport> {
 test('the summary gives the totals, what is unknown and where records are saved', () => {
   const partitions = [watchedPartition('orders'), watchedPartition('payments', { unknownOn: [3] })]
   expect(summaryLines(incidentSummaryOf({ ...SAMPLE_PROGRESS, partitions }, new Set()))).toEqual([
-    'Truncated: at least 20 offsets in 2 partitions, 12 of them saved. Replayed: 8 records.',
+    'Came online    no partition that was seen offline',
+    'Still offline  no partition',
+    'Truncated      at least 20 offsets in 2 partitions',
+    'Saved          12 of them',
+    'Lost           unknown in payments-0',
+    'Not read       logs on broker 3',
+    'Replayed: 8 records.',
     'Not saved yet: 8 offsets of orders-0 payments-0, last seen in offline replicas on broker 2.',
     'Not replayed: 4 saved offsets of orders-0 payments-0 ("salvage produce FOLDER" replays them, or says why not).',
     'Unknown: payments-0 may have lost its newest records: the log on broker 3 was not read, or is damaged; any other logs on broker 3 were not compared with the leaders.',
     'Consumers: the effect on some groups is unknown: the groups of orders-0 payments-0 have not been read.',
     'Saved in /salvages/first',
   ])
-  expect(summaryLines(incidentSummaryOf(OPEN, new Set()))).toEqual(['Truncated: nothing. Replayed: 0 records.'])
+  expect(summaryLines(incidentSummaryOf(OPEN, new Set())).slice(2)).toEqual([
+    'Truncated      nothing',
+    'Saved          not needed',
+    'Lost           nothing',
+    'Not read       nothing',
+    'Replayed: 0 records.',
+  ])
 })
 
 test.each([
@@ -71,6 +88,15 @@ test.each([
     incidentSummaryOf({ ...OPEN, partitions: [watchedPartition('orders', changes)] }, new Set()),
   )
   expect(lines.flatMap((line) => /^(not saved|given up).*?offsets?/i.exec(line)?.[0] ?? [])).toEqual(expected)
+})
+
+test('a partition that came online and is offline again counts only as offline', () => {
+  const ledAgain = [{ at: BEGAN, partitions: ['orders-0', 'audit-0'] }]
+  const partitions = [watchedPartition('orders', { state: { ...SAMPLE.state!, leader: null } })]
+  expect(summaryLines(incidentSummaryOf({ ...OPEN, ledAgain, partitions }, new Set())).slice(0, 2)).toEqual([
+    'Came online    1 partition',
+    'Still offline  1 partition at the last reading',
+  ])
 })
 
 test('an unknown loss names the lost disk, and is not shown as a number', () => {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { totalLossLine } from '../../src/views/cost-facts.js'
+import { sentences } from '../../src/views/document.js'
 import { incidentSummaryOf } from '../../src/views/incident-summary.js'
-import { summaryDocument, summaryLines } from '../../src/views/incident-summary-parts.js'
+import { closingSummary, summaryDocument } from '../../src/views/incident-summary-parts.js'
 import { plainText } from '../../src/views/lines.js'
 import { documentText } from '../../src/views/render.js'
-import { labelled } from '../../src/views/steps-text.js'
 import { BEGAN, SAMPLE_PROGRESS, watchedPartition } from '../incident/sample-progress.js'
-import { readPrintedSummary } from './printed-summary.js'
+import { contradictedFigures, printedFigures, readPrintedSummary } from './printed-summary.js'
 
 const UNTOUCHED = { cut: [], saved: [], produced: [], producedRecords: 0 }
 const UNREAD = Array.from({ length: 10 }, (_, index) => `u${index}`)
@@ -33,6 +33,10 @@ const SUMMARY = { ...recorded, totals: { ...recorded.totals, mayDiffer: [{ topic
 
 const ORDERS = { names: ['eu.orders-2-0'], count: 1 }
 const FIGURES = {
+  cameOnline: 0,
+  stillOffline: recorded.stillOffline,
+  lost: { offsets: 1_994, entirely: 1, unknown: 11, isDoubted: true },
+  notRead: [3, 4, 5],
   truncated: 2_010,
   isExact: false,
   truncatedPartitions: 2,
@@ -51,14 +55,17 @@ const FIGURES = {
   overwritten: ORDERS,
 }
 
+const NOTHING = `${printedFigures()}\nReplayed: 0 records.`
+
 const shown = (width: number | null): string =>
   documentText(summaryDocument('c', SUMMARY), { width, all: true }).map(plainText).join('\n')
 
 test('the last summary of recover is read at every width', () => {
-  const earlier = ['No step is left.', 'Truncated: nothing. Replayed: 0 records.']
-  const lines = [...earlier, totalLossLine(SUMMARY.totals.lostEntirely)!, 'No step is left.', ...summaryLines(SUMMARY)]
+  const earlier = ['No step is left.', NOTHING]
+  const above = sentences([totalLossLine(SUMMARY.totals.lostEntirely), 'No step is left.'])
   for (let width = 30; width <= 100; width++) {
-    const text = lines.flatMap((line) => labelled('', line, 0, width)).join('\r\n')
+    const lines = documentText([...above, ...closingSummary(SUMMARY)], { width, all: true }).map(plainText)
+    const text = [...earlier, ...lines].join('\r\n')
     expect(readPrintedSummary(text), text).toEqual({ ...FIGURES, rows: null })
   }
 })
@@ -74,6 +81,10 @@ test.each([null, 100])('incident show is read with its table at width %s', (widt
   ])
 })
 
+test('the figures follow from the statements below them', () => {
+  expect(contradictedFigures(readPrintedSummary(shown(null))!)).toEqual([])
+})
+
 test('a shortened table is an error', () => {
   expect(() => readPrintedSummary(shown(50))).toThrow('not understood')
 })
@@ -84,12 +95,15 @@ test.each(['Stopped: this step has failed.', 'No step is left. The partition has
 )
 
 test.each([
-  'Truncated: nothing much. Replayed: 0 records.',
-  'Truncated: NaN offsets in 1 partition, all of them saved. Replayed: 0 records.',
-  'Truncated: nothing.',
-  'Truncated: nothing. Replayed: 0 records.\nGiven up: -1 offsets of t-0.',
-  'Truncated: nothing. Replayed: 0 records.\nUnknown: something else.',
-  'Truncated: nothing. Replayed: 0 records.\nExpired: 3 offsets of t-0.',
+  NOTHING.replace('nothing', 'nothing much'),
+  NOTHING.replace('nothing', 'NaN offsets in 1 partition'),
+  NOTHING.replace('not needed', 'all 3'),
+  NOTHING.replace('Lost  nothing', 'Lost  little'),
+  NOTHING.replace('Lost  nothing\n', ''),
+  printedFigures(),
+  `${NOTHING}\nGiven up: -1 offsets of t-0.`,
+  `${NOTHING}\nUnknown: something else.`,
+  `${NOTHING}\nExpired: 3 offsets of t-0.`,
 ])('%j is an error', (text) => {
   expect(() => readPrintedSummary(`No step is left.\n${text}`)).toThrow('not understood')
 })

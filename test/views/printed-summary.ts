@@ -31,6 +31,18 @@ export interface PrintedRow {
 
 /** A statement that was not printed has zeros and empty lists. */
 export interface PrintedSummary {
+  /** Partitions. */
+  readonly cameOnline: number
+  readonly stillOffline: number
+  /** The figure "Lost": offsets, and partitions. `isDoubted`: it is neither a number nor a plain "nothing". */
+  readonly lost: {
+    readonly offsets: number
+    readonly entirely: number
+    readonly unknown: number
+    readonly isDoubted: boolean
+  }
+  /** The brokers of the figure "Not read". */
+  readonly notRead: readonly number[]
   /** Offsets. A lower bound unless `isExact`, so "unknown" is 0. */
   readonly truncated: number
   /** False for "at least" and "unknown". "Nothing in the logs that were read" is exact, and has `notCompared`. */
@@ -72,13 +84,21 @@ const TOTAL_LOSS = String.raw`${NAMES} \((?:no replica has any records left|bega
 
 /** The forms of the text behind each label, with the name under which a match is kept. */
 const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: string])[]>> = {
+  'Came online': [['cameOnline', `no partition that was seen offline|(?<partitions>${NUMBER}) partitions?`]],
+  'Still offline': [['stillOffline', `no partition|(?<partitions>${NUMBER}) partitions? at the last reading`]],
   Truncated: [
     ['truncated', '(?<open>unknown)|nothing(?: in the logs that were read)?'],
+    ['truncated', `(?<open>at least )?(?<offsets>${NUMBER}) offsets? in (?<partitions>${NUMBER}) partitions?`],
+  ],
+  Saved: [['saved', `not needed|nothing|none of them|all (?<all>${NUMBER})|(?<some>${NUMBER}) of them`]],
+  Lost: [
+    ['lost', 'nothing(?<doubt> in the logs that were read)?(?: so far)?'],
     [
-      'truncated',
-      `(?<open>at least )?(?<offsets>${NUMBER}) offsets? in (?<partitions>${NUMBER}) partitions?, (?:(?<all>all)|none|(?<saved>${NUMBER})) of them saved`,
+      'lost',
+      `(?=.)(?:ALL records of ${NAMES}(?:; |$))?(?:(?:at least )?(?<offsets>${NUMBER}) offsets?(?:; |$))?(?:unknown in (?:(?<many>${NUMBER}) partitions|(?<few>${NAME}(?: and ${NAME})?)))?`,
     ],
   ],
+  'Not read': [['notRead', `nothing|logs on ${BROKERS}`]],
   Replayed: [
     ['replayed', `(?<records>${NUMBER}) records?(?:; (?<needless>${NUMBER}) saved offsets? needed no replay .*)?`],
   ],
@@ -119,7 +139,7 @@ const FORMS: Readonly<Record<string, readonly (readonly [key: string, pattern: s
   Consumers: [['other', '.*']],
 }
 
-/** A known label, or any other one in front of a figure. `recover` puts a colon behind it, and `incident show` a gap. */
+/** A known label, or any other one in front of a figure. A colon or a gap follows it. */
 const LABEL = new RegExp(
   String.raw`^(${Object.keys(FORMS).join('|')}|[A-Z][A-Za-z]+(?: [A-Za-z]+){0,2}(?=(?::\s| {2,})\d))(?::\s| {2})`,
   'm',
@@ -143,8 +163,13 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
   const statements = statementsIn(facts.replace(EARLIER_IN_CONSOLE, ''))
   if (statements.length === 0) return null
   const all = (key: string): Groups[] => statements.flatMap(([own, groups]) => (own === key ? [groups] : []))
-  const [[truncated], [replayed]] = [all('truncated'), all('replayed')]
-  if (truncated === undefined || replayed === undefined) throw notUnderstood(facts)
+  const only = (key: string): Groups => {
+    const [one, ...others] = all(key)
+    if (one === undefined || others.length > 0) throw notUnderstood(facts)
+    return one
+  }
+  const [truncated, saved, lost, replayed] = [only('truncated'), only('saved'), only('lost'), only('replayed')]
+  if (saved.all !== undefined && saved.all !== truncated.offsets) throw notUnderstood(facts)
   const sum = (key: string, group: string): number => all(key).reduce((total, one) => total + numberOf(one[group]), 0)
   const named = (key: string): Named => {
     const names = all(key).flatMap((one) => one.names?.split(/ (?:and )?/) ?? [])
@@ -157,10 +182,19 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
   const brokers = (key: string): number[] => idsIn(`${all(key).map((one) => one.brokers)}`)
   const table = sections.find((section) => section.startsWith('Partitions\n')) ?? ''
   return {
+    cameOnline: numberOf(only('cameOnline').partitions),
+    stillOffline: numberOf(only('stillOffline').partitions),
+    lost: {
+      offsets: numberOf(lost.offsets),
+      entirely: named('lost').count,
+      unknown: lost.few?.split(' and ').length ?? numberOf(lost.many),
+      isDoubted: (lost.doubt ?? lost.names ?? lost.few ?? lost.many) !== undefined,
+    },
+    notRead: idsIn(only('notRead').brokers ?? ''),
     truncated: numberOf(truncated.offsets),
     isExact: truncated.open === undefined,
     truncatedPartitions: numberOf(truncated.partitions),
-    saved: numberOf(truncated.all === undefined ? truncated.saved : truncated.offsets),
+    saved: numberOf(saved.all ?? saved.some),
     replayed: numberOf(replayed.records),
     needless: numberOf(replayed.needless),
     notReplayed: offsets('notReplayed'),
@@ -177,8 +211,32 @@ export function readPrintedSummary(output: string): PrintedSummary | null {
   }
 }
 
+/** The figures at the top that do not follow from the statements below them. */
+export function contradictedFigures(summary: PrintedSummary): string[] {
+  const { lost, truncated, saved, notSavedYet, lostEntirely, unknown, notRead, notCompared } = summary
+  const holds = {
+    'lost offsets': lost.offsets === truncated - saved - notSavedYet.offsets,
+    'lost entirely': lost.entirely === lostEntirely.count,
+    'unknown loss': lost.unknown === unknown.count,
+    'nothing lost': lost.offsets > 0 || lost.isDoubted || notRead.length === 0,
+    'not read': notCompared.every((broker) => notRead.includes(broker)),
+  }
+  return Object.entries(holds).flatMap(([figure, isTrue]) => (isTrue ? [] : figure))
+}
+
+/** The beginning of a summary, for the tests of its readers. */
+export function printedFigures(
+  truncated = 'nothing',
+  saved = 'not needed',
+  lost = 'nothing',
+  notRead = 'nothing',
+): string {
+  const online = 'Came online  no partition that was seen offline\nStill offline  no partition'
+  return `${online}\nTruncated  ${truncated}\nSaved  ${saved}\nLost  ${lost}\nNot read  ${notRead}`
+}
+
 function statementsIn(facts: string): (readonly [key: string, groups: Groups])[] {
-  const [, ...parts] = facts.replace(/\.\s+Replayed:/, '.\nReplayed:').split(LABEL)
+  const [, ...parts] = facts.split(LABEL)
   return parts.flatMap((label, index) => {
     if (index % 2 === 1) return []
     const clauses = parts[index + 1]!.trim()

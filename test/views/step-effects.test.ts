@@ -13,7 +13,7 @@ test('a log that was read, but lacks leader epochs, is not called unread', async
   const brokers = [1, 2].map((id) => ({ id, logDirs: ['/a'] }))
   const partitions = [{ partition: 0, assignment: [1, 2], leader: -1, leaderEpoch: 5, isr: [], logs }]
   const { server } = await start(scenarioOf({ brokers, topics: [{ name: 't', partitions }] }))
-  const said = (await recovery('recover', '--dry-run', ...server)).stdout.replaceAll(/\s+/g, ' ')
+  const said = (await recovery('recover', '--dry-run', '--all', ...server)).stdout.replaceAll(/\s+/g, ' ')
   expect(said).toContain("unknown: logs of broker 2 cannot be compared with the leader's")
   expect(said).not.toMatch(/not been read|[Uu]nread logs/)
 })

@@ -50,7 +50,10 @@ export function guideCommands(program: Command, run: Run): void {
     withAll(withJson(withConnection(program.command('recover'))))
       .description('recover the cluster: answer its questions, approve a dry run, and it runs every step')
       .addOption(
-        option('--dry-run', 'print every step, the new leaders and what is truncated; write nothing to the cluster'),
+        option(
+          '--dry-run',
+          'print every step and what it truncates, with --all also the new leaders; write nothing to the cluster',
+        ),
       )
       .addOption(option('--yes', 'do not ask for confirmation; stop at the first step that needs a decision'))
       .addOption(

@@ -93,10 +93,11 @@ function confirmableLines({ summary, details }: Confirmable, output: Output, all
   )
 }
 
-/** The table with every row, and its risks. `details`: where the partitions and the reasons stand. */
+/** The table with every row, and its risks. `details`: where `all` puts the partitions and the reasons. */
 export function dryRunLines(view: DryRunView, output: Output, all: boolean, details: 'first' | 'last'): TextLine[] {
   const width = screenWidth(output.columns)
   const summary = documentText([{ sentence: `DRY RUN: ${view.title}.` }, ...view.summary], { width, all: true })
+  if (!all) return [...summary, "--all adds each partition's leader and figures, and the reason of each step."]
   const rest = documentText(view.details, { width, all })
   return details === 'first' ? [...rest, '', ...summary] : [...summary, '', ...rest]
 }

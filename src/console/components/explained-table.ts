@@ -1,8 +1,8 @@
 import { count } from '../../lib/text/wording.js'
-import type { Document, ExplainedTable, Explanation } from '../../views/document.js'
+import type { Block, Document, ExplainedTable, Explanation, Fact } from '../../views/document.js'
 import { tableLayout } from '../../views/layout/columns.js'
 import type { Glyphs } from '../../views/layout/glyphs.js'
-import { type Line, selectedLine, spansOf } from '../../views/layout/line.js'
+import { type Line, lineWidth, selectedLine, spansOf } from '../../views/layout/line.js'
 import { documentLines } from '../../views/render.js'
 import type { ListWindow } from '../state/list-state.js'
 import { windowTop } from './list.js'
@@ -25,7 +25,10 @@ export function explainedLines(
   const linesOf = (document: Document = []): Line[] =>
     documentLines(document, { width, all: true, glyphs }).map((make) => make())
   const linesAbout = (one?: Explanation): Line[] => [...linesOf(one?.brief), ...linesOf(one?.remarks)]
-  const [above, risks] = [linesOf(head), linesOf(explanations[0]?.brief)]
+  const [above, risks] = [
+    head.flatMap((block) => sideBySide(block, width, glyphs) ?? linesOf([block])),
+    linesOf(explanations[0]?.brief),
+  ]
   const overview = [...risks, ...linesOf(explanations[0]?.remarks)]
   const longest = Math.max(0, ...explanations.slice(1).map(({ brief }) => linesOf(brief).length))
   const indexes = Array.from({ length: table.length }, (_, index) => index)
@@ -71,6 +74,22 @@ export function explainedLines(
       ]
     },
   }
+}
+
+/** Facts in two columns, which leaves the table more rows. Null: the block has none, or they do not fit. */
+function sideBySide(block: Block, width: number, glyphs: Glyphs): Line[] | null {
+  if (!('facts' in block)) return null
+  const column = (facts: readonly Fact[]): Line[] =>
+    documentLines([{ facts }], { width: null, all: true, glyphs }).map((make) => make())
+  const half = Math.ceil(block.facts.length / 2)
+  const [left, right] = [column(block.facts.slice(0, half)), column(block.facts.slice(half))]
+  const indent = Math.max(...left.map(lineWidth)) + 3
+  const lines = left.map((line, row) => [
+    ...spansOf(line),
+    ' '.repeat(indent - lineWidth(line)),
+    ...spansOf(right[row] ?? ''),
+  ])
+  return lines.every((line) => lineWidth(line) <= width) ? lines : null
 }
 
 function filled(lines: readonly Line[], height: number): Line[] {

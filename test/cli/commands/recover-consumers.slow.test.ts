@@ -98,7 +98,8 @@ test('groups beyond a truncation are named, and a script moves them only on requ
 
 test('a dry run says that a group will skip records only if the run does not move it back', async () => {
   const night = await outage([group('plain', 180)])
-  const dryRun = async (...flags: string[]) => unwrapped((await night.run('recover', '--dry-run', ...flags)).stdout)
+  const dryRun = async (...flags: string[]) =>
+    unwrapped((await night.run('recover', '--dry-run', '--all', ...flags)).stdout)
   expect(await dryRun()).toContain('plain will SKIP')
   expect(await dryRun('--rewind-consumers')).toMatch(/^(?!.*will SKIP).*plain is moved back in a last step/s)
 })

@@ -13,7 +13,7 @@ const LESSONS: Readonly<Record<string, RegExp>> = {
   'longest-is-not-best': /Saved 500 .*Elect broker 2 for orders-0.*Replayed 500 records/,
   'save-first': /Save .*Elect .*Replayed 601 records/,
   'keep-offsets':
-    /Stop broker 1 for the copy.*Copied 2 logs.*Elect broker 1 .*Truncated: 40 offsets in 1 partition, all of them saved/,
+    /Stop broker 1 for the copy.*Copied 2 logs.*Elect broker 1 .*Truncated 40 offsets in 1 partition Saved all 40/,
   'all-brokers-down':
     /comes from the controllers.*Start broker 2\..*Elect broker 2 .*Start broker 3 with its empty disks/,
   'will-not-start': /^(?!.*(Declare|\] Elect)).*Look at the disks.*Remedy 2 faults.*Made 2 changes.*Start broker 1\./,
@@ -49,7 +49,7 @@ test('the default demo takes one command to a healthy cluster', async () => {
   expect(exit).toBe(0)
   expect(stdout).toMatch(/^SIMULATED-night-shift/)
   expect(stdout).toContain('No step is left. All 74 partitions have a leader.')
-  expect(stdout).toMatch(/Truncated: at least [\d,]+ offsets in 6 partitions, all of them saved/)
+  expect(stdout).toMatch(/Truncated +at least ([\d,]+) offsets in 6 partitions\s+Saved +all \1/)
   expect(stdout).not.toContain('never read')
   expectNarrow(`${stdout}${stderr}`)
 })

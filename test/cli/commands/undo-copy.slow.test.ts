@@ -38,7 +38,7 @@ async function asked(): Promise<Night> {
 async function stopped(): Promise<Night> {
   const night = await asked()
   await night.run('declare', '--broker', '1', '--disks', 'intact', '--log-dir', night.target)
-  const { stdout } = await night.run('recover', '--dry-run')
+  const { stdout } = await night.run('recover', '--dry-run', '--all')
   expect(unwrapped(stdout)).toMatch(
     /Stop broker 1 for the copy.* Copy orders-0 and orders-1 .* Start broker 1\. .* Elect broker 1/,
   )

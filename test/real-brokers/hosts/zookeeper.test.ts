@@ -34,8 +34,8 @@ test.each([
   if (brokers > 1) tear(kafka.broker(1), { topic: 'orders', partition: 0, share: 0.5 })
   damageCheckpoints(kafka.broker(brokers))
 
-  const forecast = (await robot.run('recover', '--dry-run')).stdout
-  if (brokers > 1) expect(forecast).not.toMatch(/Start broker 1|Nothing is truncated/)
+  const forecast = (await robot.run('recover', '--dry-run', '--all')).stdout
+  if (brokers > 1) expect(forecast).not.toMatch(/Start broker 1|Truncated +nothing/)
   const said = await robot.succeed('recover', '--yes', '--accept', 'committedLoss').finally(supervisor.end)
   expect(said).toMatch(new RegExp(`Remedy \\d faults on the disks of broker ${brokers}`))
   expect(said).not.toContain('not compared')

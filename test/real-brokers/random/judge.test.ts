@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { printedFigures } from '../../views/printed-summary.js'
 import type { Evidence, PartitionEvidence, Testimony } from './evidence.js'
 import { judge, type Verdict } from './judge.js'
 import { committedValues, type DiskRecord } from './segments.js'
@@ -39,22 +40,22 @@ const PARTITION: PartitionEvidence = {
   leadership: { topic: 'orders', partition: 0, leader: 2, replicas: [1, 2], isr: [1, 2] },
 }
 
-function summary(truncated: string, replayed: number, row: string | null, ...more: (readonly [string, string])[]) {
-  const facts = [['Truncated', truncated], ['Replayed', `${replayed} records`], ...more]
+function summary(figures: string, replayed: number, row: string | null, ...more: (readonly [string, string])[]) {
+  const facts = [['Replayed', `${replayed} records`], ...more]
   const table =
     row === null ? [] : ['', 'Partitions', 'PARTITION  TRUNCATED  SAVED  REPLAYED  WHY UNKNOWN', `orders-0  ${row}`]
   return {
-    ending: ['No step is left.', ...facts.map(([label, text]) => `${label}: ${text}.`)].join('\n'),
-    incidentShow: ['Incident of cluster c', ...facts.map((fact) => fact.join('  ')), ...table].join('\n'),
+    ending: ['No step is left.', figures, ...facts.map(([label, text]) => `${label}: ${text}.`)].join('\n'),
+    incidentShow: ['Incident of cluster c', figures, ...facts.map((fact) => fact.join('  ')), ...table].join('\n'),
   }
 }
 
-const ALL_SAVED = '2 offsets in 1 partition, all of them saved'
+const ALL_SAVED = printedFigures('2 offsets in 1 partition', 'all 2')
 const TESTIMONY: Testimony = {
   ...summary(ALL_SAVED, 2, '2  2  2  -'),
   stuck: null,
   firstStatus: 'Partitions  1 of 1 OFFLINE',
-  dryRuns: ['2 offsets are truncated (all committed), and all are saved.'],
+  dryRuns: ['Truncated  2 offsets\nSaved  all 2\nLost  nothing'],
   exitCode: 0,
   lastStatus: 'all is well: 1 partition on 2 brokers',
   shown: '',
@@ -69,9 +70,14 @@ function verdictWith(change: Change, before?: Testimony): Verdict {
 }
 
 const UNREPLAYED: Change = { atLast: replicas(ELECTED, ELECTED), seen: [...OLD, ...ELECTED], served: [0, 1, 2, 3, 6] }
-const HIDDEN_LOSS: Change = { ...UNREPLAYED, saved: [], ...summary('nothing', 0, null) }
+const HIDDEN_LOSS: Change = { ...UNREPLAYED, saved: [], ...summary(printedFigures(), 0, null) }
 const UNREAD = 'orders-0 may have lost its newest records: the log on broker 1 was not read, or is damaged'
-const DOUBTED = summary(`at least ${ALL_SAVED}`, 2, 'at least 2  2  2  broker 1: not read', ['Unknown', UNREAD])
+const DOUBTED = summary(
+  printedFigures('at least 2 offsets in 1 partition', 'all 2', 'unknown in orders-0', 'logs on broker 1'),
+  2,
+  'at least 2  2  2  broker 1: not read',
+  ['Unknown', UNREAD],
+)
 const DELETED: Change = { deleted: new Map([[0, true]]) }
 const BROKEN: Change = { clientFailure: 'no leader serves orders-0', served: null }
 
@@ -86,10 +92,15 @@ test.for<[string, Change]>([
     'a reported loss on a disk that no one can read',
     {
       ...HIDDEN_LOSS,
-      ...summary('unknown', 0, 'unknown  0  0  broker 1: not read', ['Unknown', UNREAD]),
+      ...summary(
+        printedFigures('unknown', 'nothing', 'unknown in orders-0', 'logs on broker 1'),
+        0,
+        'unknown  0  0  broker 1: not read',
+        ['Unknown', UNREAD],
+      ),
       reachable: new Set([0, 1, 2, 3, 6]),
       unreachableOn: [1],
-      dryRuns: ['Nothing is truncated in the logs that were read.'],
+      dryRuns: ['Truncated  nothing in the logs that were read'],
       lastStatus: 'all is well apart from that loss: 1 partition',
     },
   ],
@@ -107,7 +118,8 @@ test.for<[keyof Verdict, string, Change]>([
   ['data', 'deleted records have returned', { ...DELETED, shown: 'The deleted records of other-0 can be read again.' }],
   ['data', 'aborted records have returned', { aborted: [3] }],
   ['data', 'in-sync replicas differ: orders-0 (3)', { atLast: replicas(OLD, REPLAYED) }],
-  ['true', 'a dry run says "Nothing is truncated", and then 2', { dryRuns: ['Nothing is truncated.'] }],
+  ['true', 'a dry run says "Truncated nothing", and then 2', { dryRuns: ['Truncated  nothing'] }],
+  ['true', 'contradicts its figure: unknown loss', summary(ALL_SAVED, 2, '2  2  2  -', ['Unknown', UNREAD])],
   ['true', 'a dry run shows no loss', HIDDEN_LOSS],
   ['true', 'hides lost records', HIDDEN_LOSS],
   ['true', 'too few truncated offsets', HIDDEN_LOSS],
@@ -116,7 +128,7 @@ test.for<[keyof Verdict, string, Change]>([
   ['true', 'miscounts the replay', summary(ALL_SAVED, 0, '2  2  0  -')],
   ['true', 'miscounts the replay', UNREPLAYED],
   ['true', 'hides saved records that the topic lacks', UNREPLAYED],
-  ['true', 'but incident show has', { ending: summary('nothing', 0, null).ending }],
+  ['true', 'but incident show has', { ending: summary(printedFigures(), 0, null).ending }],
   ['true', 'the exit code is 1', { exitCode: 1 }],
   ['true', 'the exit code is 0, although the clients', BROKEN],
   ['true', 'the exit code is 0, although records', HIDDEN_LOSS],

@@ -1,5 +1,10 @@
 import { unwrapped } from '../../cli/played.js'
-import { type PrintedRow, type PrintedSummary, readPrintedSummary } from '../../views/printed-summary.js'
+import {
+  contradictedFigures,
+  type PrintedRow,
+  type PrintedSummary,
+  readPrintedSummary,
+} from '../../views/printed-summary.js'
 import type { Evidence, Testimony } from './evidence.js'
 import { type Fates, fatesOf } from './fates.js'
 
@@ -71,23 +76,22 @@ function announces(shown: string, kind: string, partition: string): boolean {
     })
 }
 
+/** A dry run has one such figure, and a second one if a kill would cost more. */
+const TRUNCATED_FIGURE = /\bTruncated:? (not known yet|unknown|nothing(?: in the logs)?|(?:at least )?[\d,]+ offsets?)/g
+
 /** A dry run is judged by what left the disks between its approval and the next one. */
 function dryRunFaults({ dryRuns, fates }: Case): Faults {
   return dryRuns.map(unwrapped).flatMap((text, index) => {
-    const claims = [
-      ...text.matchAll(
-        /How much is truncated is|Nothing is truncated(?: in the logs)?|(?:At least )?[\d,]+ offsets? (?:is|are) truncated/g,
-      ),
-    ].flat()
+    const claims = [...text.matchAll(TRUNCATED_FIGURE)].map(([, claim = '']) => claim)
     if (claims.length === 0) throw new Error(`the dry run is not understood: ${text}`)
-    if (claims.some((claim) => /^How much|^At least|in the logs$/.test(claim))) return []
+    if (claims.some((claim) => /known|^at least|in the logs$/.test(claim))) return []
     const promised = Math.max(...claims.map((claim) => Number(claim.replace(/\D/g, ''))))
     const truncated = sum(fates, ({ afterDryRuns }) => afterDryRuns[index]!.truncated)
     const gone = sum(fates, ({ afterDryRuns }) => afterDryRuns[index]!.gone)
     return [
-      truncated > promised && `a dry run says "${claims[0]}", and then ${truncated} acknowledged records are`,
+      truncated > promised && `a dry run says "Truncated ${claims[0]}", and then ${truncated} acknowledged records are`,
       gone > 0 &&
-        !text.includes('are LOST') &&
+        !/\bLost:? (ALL|[\d,]+ offset)/.test(text) &&
         `a dry run shows no loss, and then ${gone} acknowledged records are lost`,
     ]
   })
@@ -137,6 +141,9 @@ function summaryFaults({ fates, summary, postMortem, stuck }: Case): Faults {
         'the summary hides saved records that the topic lacks',
         ({ name }, one) => !names.includes(name) && one.unreplayed,
       ),
+    ...[summary, postMortem]
+      .flatMap((one) => (one === null ? [] : contradictedFigures(one)))
+      .map((figure) => `the summary contradicts its figure: ${figure}`),
     totalsText(summary) !== totalsText(postMortem) &&
       `the recovery ends with ${totalsText(summary)}, but incident show has ${totalsText(postMortem)}`,
   ]

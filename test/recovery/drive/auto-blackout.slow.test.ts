@@ -40,7 +40,9 @@ test('a blackout takes two approvals, and reads each log once', async () => {
   const logReads = countLogReads()
   const { asked, shown } = await (await blackout()).recover()
   expect(asked).toEqual([VOTERS, expect.stringMatching(/^remedy-2 remedy-3 .*elect/)])
-  expect(shown[1]).toMatch(/move out \S+2\/a\/recovery-point.*move out \S+3\/a\/recovery-point.*Nothing is truncated\./)
+  expect(shown[1]).toMatch(
+    /move out \S+2\/a\/recovery-point.*move out \S+3\/a\/recovery-point.*Truncated +nothing\s+Saved/,
+  )
   expect(Object.values(logReads())).toEqual([1, 1, 1, 1, 1, 1])
 })
 

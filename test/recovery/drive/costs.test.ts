@@ -179,7 +179,9 @@ describe('the room for saves', () => {
   test('is an obstacle if it is too small, and the dry run then promises no save', async () => {
     const night = await divergedTopics({ sizeBytes: 2 ** 49 })
     expect((await night.dryRun()).obstacles).toMatchObject([{ code: 'noRoom', blocks: true }])
-    expect(await night.text('recover', '--dry-run')).toMatch(/are free\..* will be saved only if you fix that/)
+    expect(await night.text('recover', '--dry-run')).toMatch(
+      /will be saved only if you fix the obstacle below.*are free\./,
+    )
   })
 })
 
@@ -225,7 +227,7 @@ describe('the choice of topics to replay', () => {
 
   test('warns of transactional output for as long as it is selected', async () => {
     const night = await divergedTopics()
-    expect(await night.text('recover', '--dry-run', '--skip-replay', 'output')).not.toContain('can duplicate')
+    expect(await night.text('recover', '--dry-run', '--all', '--skip-replay', 'output')).not.toContain('can duplicate')
     expect(await night.text('recover', '--dry-run')).toMatch(/duplicate the transactional output in output, .* a copy/)
     expect((await night.dryRun('--skip-replay', 'input')).replays).toEqual([
       { topic: 'input', offsets: 200, selected: false, transactional: false },

@@ -56,7 +56,7 @@ test.each([2, 11])('nothing is recreated or called lost while broker %d has a -s
   for (const _ of ['first', 'second']) {
     const text = unwrapped((await night.run('recover', '--yes', '--accept', 'recreateEmpty,fewerReplicas')).stdout)
     expect(text).toContain(`Broker ${broker} holds records of t-0 in -stray folders`)
-    expect(text).not.toMatch(/LOST ENTIRELY|are LOST/)
+    expect(text).not.toMatch(/LOST ENTIRELY|Lost:? +(ALL|at least|\d)/)
   }
   expect(night.writes).toEqual([])
 })
@@ -77,7 +77,7 @@ test.each([2, 11])('nothing is recreated or called lost while broker %d cannot b
   await night.declareGone()
   const text = unwrapped((await night.run('recover', '--yes', '--accept', 'recreateEmpty,fewerReplicas')).stdout)
   expect(text).toContain(`The log directories of broker ${broker} could not be listed on its host`)
-  expect(text).not.toMatch(/LOST ENTIRELY|are LOST/)
+  expect(text).not.toMatch(/LOST ENTIRELY|Lost:? +(ALL|at least|\d)/)
   expect(night.writes).toEqual([])
 
   await night.run('recover', '--step', `findLogs-${broker}`, '--skip')

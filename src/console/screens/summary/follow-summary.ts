@@ -2,7 +2,6 @@ import { useEffect } from 'react'
 import type { Assessment } from '../../../assessment/assessment.js'
 import type { Progress } from '../../../incident/record.js'
 import { type IncidentSummary, incidentSummaryOf } from '../../../views/incident-summary.js'
-import { summaryLines } from '../../../views/incident-summary-parts.js'
 import type { ConsoleControl } from '../../app/screen.js'
 import type { ConsoleData } from '../../model/console-data.js'
 import type { ConsoleServices } from '../../model/services.js'
@@ -49,11 +48,6 @@ export function shownSummary({ steps: { assessment }, saved }: ConsoleData): Inc
   const ofRecord = recorded(assessment)
   const read = saved.summary?.summary
   return read !== undefined && read.startedAt?.getTime() === ofRecord.startedAt?.getTime() ? read : ofRecord
-}
-
-/** What the incident has cost in records, and where that is unknown. */
-export function verdictTexts(summary: IncidentSummary): string[] {
-  return summaryLines({ ...summary, folders: [] })
 }
 
 /** Every frame asks, and the record can name 10,000 partitions. */

@@ -134,13 +134,17 @@ describe('the first screen of the default night', () => {
       },
       saved: { ...data.saved, summary: { summary, problems: [] } },
     }
-    expect(shown(over, 80, 24)).toMatch(/FINISHED Recovered .* Truncated: unknown\. Replayed: 0 records\./)
+    expect(shown(over, 80, 24)).toMatch(
+      /FINISHED Recovered .* Truncated unknown Saved nothing Lost unknown in audit-0 and ledger-0 .*Replayed: 0 records\./,
+    )
     expect(shown(over, 120, 40)).toContain('So far loss unknown in 2 partitions, 0 records replayed')
     const drawn = new DrawnConsole(over, { columns: 80, rows: 24 })
     for (const text of [shown(over, 80, 24), drawn.show('saved').text]) {
       expect(text).toMatch(/audit-0 and ledger-0 may have lost their/)
     }
-    expect(drawn.show('account').text).toMatch(/may have lost their.*TRUNCATED.*ledger-0.*Timeline/s)
+    expect(new DrawnConsole(over, { columns: 80, rows: 30 }).show('account').text).toMatch(
+      /may have lost their.*TRUNCATED.*ledger-0.*Timeline/s,
+    )
   })
 
   it.each([

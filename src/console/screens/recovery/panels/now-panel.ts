@@ -7,10 +7,13 @@ import { type FailureKind, isFailure, type OutcomeKind, shownOutcomes } from '..
 import { someNames } from '../../../../kafka/cluster/snapshot.js'
 import { brokerList, counted } from '../../../../lib/text/wording.js'
 import { earlierIncidentLine, totalLossLine } from '../../../../views/cost-facts.js'
+import type { Block } from '../../../../views/document.js'
+import { closingSummary } from '../../../../views/incident-summary-parts.js'
 import type { Token } from '../../../../views/layout/line.js'
 import { type Line, lineWidth, type Span, span } from '../../../../views/layout/line.js'
 import { sentenceLines } from '../../../../views/layout/sentence.js'
 import { shownOutcomeLines } from '../../../../views/outcome.js'
+import { documentLines } from '../../../../views/render.js'
 import { nearlyFullText, serviceFaultTexts, serviceNoteTexts } from '../../../../views/service.js'
 import type { AppView } from '../../../app/screen.js'
 import { PANEL_EDGES, type PanelProps, panelColumns, panelRows, type Tone } from '../../../components/panel.js'
@@ -24,11 +27,12 @@ import { keptStopped, notCurrentText, stepNumber } from '../../../steps/step-lin
 import { waitText } from '../../../steps/wait-text.js'
 import { alarmsSentence } from '../../listing/counts.js'
 import { everyLeader } from '../../partitions/health-lines.js'
-import { shownSummary, verdictTexts } from '../../summary/follow-summary.js'
+import { shownSummary } from '../../summary/follow-summary.js'
 import { hasOfflineFocus } from './offline-rows.js'
 import { headline, NEXT, type StepRow, stepRows } from './step-rows.js'
 
-type Text = readonly [Token, string]
+/** A sentence with its look, or a block of a document. */
+type Text = readonly [Token, string] | Block
 
 /** Lines of a step's output or notes. The Activity screen has all. */
 const RUN_LINES = 3
@@ -67,7 +71,7 @@ export function nowPanel(
     ...(assessment?.reading.isLive === false
       ? [['warning', 'No broker answers. These steps come from the incident state.'] as const]
       : []),
-    ...texts.filter(([, text]) => text !== '' && text !== urgent?.reason),
+    ...texts.filter((text) => !('length' in text) || (text[1] !== '' && text[1] !== urgent?.reason)),
     ...(data.stepRun === null || isAsking || running !== null || browsed !== undefined
       ? []
       : resultTexts(data.stepRun, look.glyphs.ok)),
@@ -78,7 +82,12 @@ export function nowPanel(
   const isNextShown = isCurrent && !isAsking && browsed === undefined
   const share = (running ?? (isNextShown ? data.steps.waiting : null))?.share ?? null
   const bar = share === null ? [] : [[...barSpans(share, 40, look, 'key'), ` ${Math.floor(share * 100)} %`]]
-  const lines = [...all.flatMap(([token, text]) => sentenceLines(text, panelColumns(width), token, '')), ...bar]
+  const page = { width: panelColumns(width), all: true, glyphs: look.glyphs }
+  const linesOf = (text: Text): Line[] =>
+    'length' in text
+      ? sentenceLines(text[1], page.width, text[0], '')
+      : documentLines([text], page).map((make) => make())
+  const lines = [...all.flatMap(linesOf), ...bar]
   return {
     lines,
     wanted: lines.length + PANEL_EDGES,
@@ -216,7 +225,7 @@ function nextStep(data: ConsoleData): Explained {
         [isWell ? 'ok' : 'warning', `${state} ${alarmsSentence(outage)}`],
         ['offline', serviceFaultTexts(assessment).join(' ')],
         ['warning', [...serviceNoteTexts(assessment), nearlyFullText(snapshot) ?? []].flat().join(' ')],
-        ...(summary === null ? [] : verdictTexts(summary)).map((text): Text => ['plain', text]),
+        ...(summary === null ? [] : closingSummary({ ...summary, folders: [] })),
         ['warning', recentElectionsText(assessment) ?? ''],
         ['plain', leftBrokersText(assessment) ?? ''],
       ],

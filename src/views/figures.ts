@@ -1,0 +1,70 @@
+import { partitionsText } from '../assessment/steps/text.js'
+import { someNames, type TopicPartition } from '../kafka/cluster/snapshot.js'
+import { brokerList, count, counted, offsetsText } from '../lib/text/wording.js'
+import type { Fact } from './document.js'
+
+/** What a recovery costs in records, as a forecast or as a result. The numbers count offsets. */
+export interface RecordFigures {
+  readonly truncated: number
+  /** The number of truncated partitions. Absent: it is left out, to keep the figure short. */
+  readonly truncatedIn?: number
+  /** Of `truncated`. What is neither saved nor lost can still be saved. */
+  readonly saved: number
+  readonly lost: number
+  /** When more will be saved, such as "500 offsets will be saved in step 4". */
+  readonly savedLater?: string
+  readonly lostEntirely: readonly TopicPartition[]
+  /** The partitions of which no reading will show the loss. */
+  readonly unknown: readonly TopicPartition[]
+  /** `partitions`: 0 if they are not counted. `mayHoldMore`: something suggests that they have records which the leaders lack. */
+  readonly unread: { readonly brokers: readonly number[]; readonly partitions: number; readonly mayHoldMore: boolean }
+  /** Whether the leaders are still to be chosen, so that no amount is known. */
+  readonly isUndecided: boolean
+}
+
+/** The figures with which every dry run and summary begins. A missing fact never reads as "nothing". */
+export function recordFacts(figures: RecordFigures): [truncated: Fact, saved: Fact, lost: Fact, unread: Fact] {
+  const { truncated, truncatedIn, saved, lost, savedLater, lostEntirely, unknown, unread, isUndecided } = figures
+  const isDoubted = lostEntirely.length + unknown.length > 0 || unread.mayHoldMore
+  const atLeast = isDoubted || unread.partitions > 0 ? 'at least ' : ''
+  const noAmount = isUndecided ? 'not known yet' : isDoubted ? 'unknown' : null
+  const nothing = `nothing${unread.brokers.length === 0 ? '' : ' in the logs that were read'}`
+  const where = truncatedIn === undefined ? '' : ` in ${counted(truncatedIn, 'partition')}`
+  const share = saved === 0 ? 'none of them' : saved === truncated ? `all ${count(saved)}` : `${count(saved)} of them`
+  const doubts = [
+    ...(unknown.length === 0 ? [] : [partitionsText(unknown)]),
+    ...(unread.mayHoldMore ? ['unread logs'] : []),
+  ]
+  const losses = [
+    lostEntirely.length > 0 && `ALL records of ${someNames(lostEntirely)}`,
+    lost > 0 && `${atLeast}${offsetsText(lost)}`,
+    doubts.length > 0 && `unknown in ${doubts.join(' and ')}`,
+  ].filter(Boolean)
+  const noLoss =
+    truncated === 0 ? (noAmount ?? nothing) : saved < truncated && !savedLater ? `${nothing} so far` : nothing
+  const noSave = isUndecided ? 'not known yet' : isDoubted ? 'nothing' : 'not needed'
+  const logs = unread.partitions === 0 ? 'logs' : counted(unread.partitions, 'partition')
+  return [
+    truncated === 0
+      ? ['Truncated', noAmount ?? nothing, noAmount === null ? 'plain' : 'unknown']
+      : ['Truncated', `${atLeast}${offsetsText(truncated)}${where}`],
+    ['Saved', truncated === 0 ? noSave : `${share}${savedLater ? `; ${savedLater}` : ''}`],
+    [
+      'Lost',
+      losses.join('; ') || noLoss,
+      lostEntirely.length + lost > 0
+        ? 'danger'
+        : noAmount !== null && (isDoubted || truncated === 0)
+          ? 'unknown'
+          : 'plain',
+    ],
+    unread.brokers.length === 0
+      ? ['Not read', isUndecided ? 'not known yet' : 'nothing']
+      : ['Not read', `${logs} on ${brokerList(unread.brokers)}`, 'unknown'],
+  ]
+}
+
+/** "Lost: nothing." */
+export function factSentence([label, text]: Fact): string {
+  return `${label}: ${text}.`
+}
