@@ -25,16 +25,11 @@ export type PartitionRow = OfflineRow | PartitionState
 export const isOffline = (row: PartitionRow): row is OfflineRow => 'group' in row
 export const stateOf = (row: PartitionRow): PartitionState => (isOffline(row) ? row.state : row)
 
-/** The brokers about whose disks a step still asks, and those that may start now. */
-interface Starts {
-  readonly undeclared: readonly number[]
-  readonly ready: readonly number[]
-}
-
 /** What the cells need beside the rows. */
 export interface RowContext {
   readonly snapshot: Pick<ClusterSnapshot, 'brokers' | 'topicConfigs'>
-  readonly starts: Starts
+  /** The brokers that may start now. */
+  readonly starts: readonly number[]
   /** The names of the partitions whose leader does not serve them. Absent: none. */
   readonly unserved?: ReadonlySet<string>
   choiceOf(row: TopicPartition): DraftChoice | undefined
@@ -70,13 +65,10 @@ function asksAboutDisks({ action }: Step): boolean {
   return action.kind === 'declare' && ['down', 'directory', 'mount'].includes(action.question)
 }
 
-export function startsOf(assessment: Assessment | null): Starts {
-  const brokersOf = (has: (step: Step) => boolean): number[] =>
-    assessment?.steps.filter(has).flatMap(({ broker }) => broker ?? []) ?? []
-  return {
-    undeclared: brokersOf(asksAboutDisks),
-    ready: brokersOf(({ kind, state }) => kind === 'start' && state === 'ready'),
-  }
+export function startsOf(assessment: Assessment | null): number[] {
+  return (assessment?.steps ?? []).flatMap(({ kind, state, broker }) =>
+    kind === 'start' && state === 'ready' ? (broker ?? []) : [],
+  )
 }
 
 /** "elect broker 4", "start broker 3", "your decision", "no copy". */
@@ -98,11 +90,7 @@ export function verdictCell(row: PartitionRow, { snapshot, starts, unserved, cho
   return span(VERDICTS[kind].token, verdictWords(kind, row, starts))
 }
 
-function verdictWords(
-  kind: VerdictClass,
-  { stepBroker, code, best }: OfflineRow,
-  { undeclared, ready }: Starts,
-): string {
+function verdictWords(kind: VerdictClass, { stepBroker, code, best }: OfflineRow, starts: readonly number[]): string {
   switch (kind) {
     case 'noCopy':
       return 'no copy'
@@ -116,10 +104,7 @@ function verdictWords(
       return 'copy from a disk'
     case 'start':
       // A start before its turn can delete records, so only a ready one reads as an instruction.
-      if (ready.some((broker) => broker === stepBroker)) return `start broker ${stepBroker}`
-      return undeclared.some((broker) => broker === stepBroker)
-        ? `asks about broker ${stepBroker}`
-        : `waits for broker ${stepBroker}`
+      return `${starts.some((broker) => broker === stepBroker) ? 'start' : 'waits for'} broker ${stepBroker}`
     case 'elect':
       return best === null ? 'elect' : `elect broker ${best.broker}`
     case 'reading':
@@ -133,16 +118,18 @@ export function verdictSentences(
   partition: TopicPartition,
   kept: KeptNumbers | null,
 ): string[] {
-  const { verdicts, steps } = assessment
+  const { verdicts, steps, reading } = assessment
   const { step = null, waitsFor = null } = verdicts.of(partition) ?? {}
   const number = stepNumbers(assessment, kept)
   const isEarly = step?.kind === 'start' && step.state !== 'ready'
   const question = steps.find((one) => asksAboutDisks(one) && one.broker === waitsFor)
+  // The alarm stands above every view, and gives this reason already.
+  const isAlarmed = step?.isUrgent === true && reading.alarms.some(({ broker }) => broker === step.broker)
   return [
     question === undefined ? [] : `Your answer about broker ${waitsFor} is needed first (step ${number(question)}).`,
     step === null
       ? []
-      : `Step ${number(step)}${isEarly ? ' (NOT YET)' : ''} decides this partition: ${step.title} ${step.reason}`,
+      : `Step ${number(step)}${isEarly ? ' (NOT YET)' : ''} decides this partition: ${step.title}${isAlarmed ? '' : ` ${step.reason}`}`,
   ].flat()
 }
 

@@ -49,7 +49,7 @@ describe('Partitions', () => {
     // On the smallest screen the alarm leaves one line for the summary, and z shows the rest.
     if (columns < 80) screen.send('z')
     await says(screen, '1 partition waiting for a broker to stop, 15 waiting for a broker to start.')
-    await says(screen, '1 alarm. Not checked: brokers 1 and 2, one disk of broker 3.')
+    await says(screen, 'Not checked: brokers 1 and 2, one disk of broker 3.')
     await says(screen, 'Internal: __consumer_offsets 2 (affects consumer groups).')
   })
 
@@ -77,7 +77,7 @@ describe('Partitions', () => {
     await screen.waitFor('1 of 12 of 16 (filter 2 down)')
     screen.send('/\x15!orders\r')
     await screen.waitFor('of 14 of 16 (filter !orders)')
-    screen.send('/\x15about broker 3\r')
+    screen.send('/\x15for broker 3\r')
     await screen.waitFor(/^> +payments-0 /m)
   })
 

@@ -23,7 +23,7 @@ export interface ListLook<Data, Row> {
   headTitle?(view: AppView<Data>): Line
   /** The details panel, about the row under the cursor. Null: the cursor is on none. */
   details?(row: Row | null, view: AppView<Data>): Contents
-  /** Stands above the details, if a short list leaves enough rows for both. */
+  /** Stands above the details, if the list leaves enough rows. */
   picture?(row: Row, view: AppView<Data>): Contents
   /** Absent: "Details". */
   detailsTitle?(row: Row | null, view: AppView<Data>): Line
@@ -47,6 +47,8 @@ interface ShownList<Data, Row> {
 
 /** Rows that a list keeps, whatever the other panels want. */
 const LEAST_ROWS = 3
+/** Rows that the details gain for a picture, and rows that a list keeps before they do. */
+const [PICTURE_ROWS, ROOMY_ROWS] = [4, 5]
 /** Columns from which details may stand beside the list. */
 const WIDE = 120
 
@@ -110,9 +112,12 @@ export function listPanels<Data, Row>(props: ShownList<Data, Row>): PanelProps[]
   const share = spare <= 2 * boxed(1) && boxed(head.length) > spare ? spare : Math.ceil(spare / 2)
   const above = shownOrNot(Math.min(boxed(head.length), Math.max(spare - wanted, share)))
   const leftByList = height - above - listOf(rows.total)
-  const below = wanted === 0 ? 0 : shownOrNot(Math.max(Math.min(wanted, spare - above), leftByList))
+  const isPictured = look.picture !== undefined && height - above - listOf(ROOMY_ROWS) >= wanted + PICTURE_ROWS
+  const least = isPictured ? wanted + PICTURE_ROWS : Math.min(wanted, spare - above)
+  const below = wanted === 0 ? 0 : shownOrNot(Math.max(least, leftByList))
   const middle = height - above - below
-  const unused = panelRows(below) - Math.max(kept, details.length)
+  // The picture matters more than the end of a long text, which is one key away.
+  const unused = panelRows(below) - (isPictured ? 1 : Math.max(kept, details.length))
   const picture = row !== null && unused > 0 ? linesOf(look.picture?.(row, inDetails), inDetails) : []
 
   const listRows = Math.max(1, panelRows(middle) - titles.length - notes.length)

@@ -55,7 +55,7 @@ const unreadBrokers = onceFor((partitions: readonly OfflinePartition[]) => {
   return { away: only(found.away), disk: only(found.disk, found.away), late: only(found.late, found.away, found.disk) }
 })
 
-/** "No alarms. Not checked: brokers 7 and 8, one disk of broker 9. Late or refused: broker 4." Never a bare "none". */
+/** What was not checked for alarms, so that "no alarm" never stands alone. An alarm itself is shown elsewhere. */
 export function alarmsSentence({ alarms, notRead, outdated, partitions, assessment }: Outage): string {
   const { away, disk, late } = unreadBrokers(partitions)
   const unchecked = [
@@ -63,11 +63,7 @@ export function alarmsSentence({ alarms, notRead, outdated, partitions, assessme
     ...(disk.length === 0 ? [] : [`${disk.length === 1 ? 'one disk' : 'disks'} of ${brokerList(disk)}`]),
   ]
   return [
-    assessment === null
-      ? 'Alarms are not known yet.'
-      : alarms.length === 0
-        ? 'There is no alarm.'
-        : `${counted(alarms.length, 'alarm')}.`,
+    ...(assessment === null ? ['Alarms are not known yet.'] : alarms.length === 0 ? ['There is no alarm.'] : []),
     ...(notRead + outdated === 0
       ? []
       : [`The logs of ${counted(notRead + outdated, 'partition')} are still being read.`]),

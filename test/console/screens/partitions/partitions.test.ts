@@ -36,6 +36,12 @@ describe('on a bad night', () => {
     expect(text).toContain('Step 1 decides this partition: Stop broker 6.')
   })
 
+  it('states the alarm once at 100x30, and draws the replicas of the selected partition', () => {
+    const { text } = new DrawnConsole(data, { columns: 100, rows: 30 }).frame()
+    expect(text.match(/delete\s+their\s+records|\d alarm/g)).toHaveLength(1)
+    expect(text).toMatch(/^4 \(best\) +▇+.*^5 +▇+.*^6 +EMPTY.*decides this partition/ms)
+  })
+
   it('shows no exact loss for a partition whose election has an unknown one in the dry run', () => {
     const { steps } = runAtOnce(dryRunning(data.steps.assessment!))
     const unknown = steps.flatMap(({ totals }) => totals.unknown.map(partitionName))
@@ -55,16 +61,16 @@ describe('on a bad night', () => {
 
   it('says that the answer about a broker is needed before its start', () => {
     const text = flat(new DrawnConsole(data, SIZE).changeList((list) => ({ ...list, cursor: 'orders-0' })).body)
-    expect(text).toMatch(/^> orders-0 asks about broker 1 750 \+ \?/m)
+    expect(text).toMatch(/^> orders-0 waits for broker 1 750 \+ \?/m)
     expect(text).toMatch(/Your answer about broker 1 is needed first \(step \d+\)\./)
   })
 
   it('counts partitions under min ISR in the roll-up by topic', () => {
-    expect(flat(new DrawnConsole(data, SIZE).show('topics').body)).toMatch(/ orders 2 1 750 \+ \? asks about broker 1/)
+    expect(flat(new DrawnConsole(data, SIZE).show('topics').body)).toMatch(/ orders 2 1 750 \+ \? waits for broker 1/)
   })
 
   it('a filter finds verdicts, replicas, and partitions that have a leader, each once', () => {
-    expect(namesIn(filtered('about broker 3'))).toEqual(['payments-0'])
+    expect(namesIn(filtered('for broker 3'))).toEqual(['payments-0'])
     expect(namesIn(filtered('6 empty'))).toEqual(['ledger-0'])
     expect(namesIn(filtered('under min'))).toEqual(['orders-3'])
     const orders = data.watched.snapshot!.partitions.map(partitionName).filter((name) => name.includes('orders-'))
@@ -117,7 +123,7 @@ it('says to start a broker once its start is the next step', async () => {
   const console = new NightConsole(night)
   const verdict = () => cellsOf(console.data.outage!.partitions[0]!, console.data).verdict
   await console.read()
-  expect(verdict()).toBe('asks about broker 1')
+  expect(verdict()).toBe('waits for broker 1')
   const statement = { broker: 1, disks: 'intact', logDirs: [], isOldDiskBack: false } as const
   await recordDiskDeclaration(console.data.steps.assessment!, statement, console.ports)
   await console.read()
