@@ -68,6 +68,7 @@ test.each(['failed-directory', 'wait-for-the-return'])('in %s the advice fits th
     },
   })
   const [{ advice, choices, action }] = asked as [StepQuestion]
-  expect(advice.includes('say gone')).toBe('gone' in choices)
-  expect(advice.match(/broker stopped/g) ?? []).toHaveLength(action.question === 'down' ? 1 : 0)
+  expect(advice.state.join().includes('say gone')).toBe('gone' in choices)
+  expect(advice.state.join()).not.toMatch(/mount or copy|--host-prefix/i)
+  expect(advice.paths.join().match(/broker stopped/g) ?? []).toHaveLength(action.question === 'down' ? 1 : 0)
 })

@@ -29,7 +29,8 @@ export async function askForm(
         line === '?' ? null : hasStates ? parseTypedReply(question, state, paths) : parseTypedReply(question, '', line)
       if (reply !== null && hasStates && all !== undefined) forAll = state
       const states = `Answer ${Object.keys(question.choices).join(', ')} or ?.`
-      if (reply === null) show(sentences([line === '?' ? question.advice : states]))
+      if (reply === null)
+        show(sentences(line === '?' ? [...question.advice.state, ...question.advice.paths] : [states]))
     }
     replies.push(reply)
   }
@@ -54,7 +55,7 @@ function formView(questions: readonly StepQuestion[]): Document {
     const { choices, paths, advice } = first
     const asked = same.flatMap(({ step, refused }) => [`${step.title} ${step.reason}`, refused?.problem ?? null])
     if (Object.keys(choices).length === 0)
-      return sentences([...asked, advice, `Give the paths, separated by commas: ${paths}.`])
+      return sentences([...asked, ...advice.paths, `Give the paths, separated by commas: ${paths}.`])
     return [
       ...sentences(asked),
       ...facts(...Object.entries(choices).map(([state, meaning]) => [`  ${state}`, meaning] as const)),

@@ -1,6 +1,6 @@
 import type { HostQuestion, QuestionReply, StepQuestion } from '../../recovery/drive/operator.js'
 import { parseTypedReply } from '../../recovery/drive/statement.js'
-import { sentences } from '../../views/document.js'
+import { type Document, sentences } from '../../views/document.js'
 import type { ConsoleControl } from '../app/screen.js'
 import type { ConsoleData } from '../model/console-data.js'
 import type { DemoHands } from '../model/services.js'
@@ -38,13 +38,17 @@ export async function askHost(
   return answers?.host ?? null
 }
 
+function options(advice: readonly string[]): Document {
+  return advice.map((text) => ({ sentence: `- ${text}`, token: 'muted', hanging: '  ' }))
+}
+
 function fieldsOf(question: StepQuestion, index: number, demo: DemoHands | null): Field[] {
   const { step, subject, choices, paths, advice, refused } = question
   const hasStates = Object.keys(choices).length > 0
   const state: Field = {
     id: `state ${index}`,
     label: subject,
-    help: [...sentences([step.reason]), ...sentences([advice], 'muted')],
+    help: [{ line: '' }, ...sentences([step.reason]), ...options(advice.state)],
     choices,
     // On a real cluster it is empty, so that Enter alone declares no state.
     initial: refused?.reply.disks ?? demo?.stateOf(question) ?? '',
@@ -55,7 +59,7 @@ function fieldsOf(question: StepQuestion, index: number, demo: DemoHands | null)
     label: hasStates ? '  paths' : subject,
     help: [
       ...sentences([hasStates ? null : step.reason, `This is optional: ${paths}. Separate several paths with commas.`]),
-      ...sentences([advice], 'muted'),
+      ...options(advice.paths),
     ],
     initial: refused?.reply.paths.join() ?? '',
     isRequired: false,

@@ -71,8 +71,8 @@ export interface StepQuestion {
   readonly choices: Readonly<Partial<Record<DiskAnswer, string>>>
   /** Explains which paths the operator can give. Null if the question takes none. */
   readonly paths: string | null
-  /** Advice to the operator on how to find the answer. */
-  readonly advice: string
+  /** How to find the state of the disks, and how to get a path. Each text is one option. */
+  readonly advice: { readonly state: readonly string[]; readonly paths: readonly string[] }
   /** The previous reply and why it was refused, if the question is being repeated. */
   readonly refused: { readonly reply: QuestionReply; readonly problem: string } | null
 }

@@ -33,8 +33,10 @@ export interface DiskDeclarationPorts extends IncidentStores {
 const HOW_TO_CHECK =
   'Not sure? On the host, run "ls -l" in each directory of log.dirs: an original disk has partition folders from before the outage, and a new one has none or newer ones.'
 
-const HOW_TO_MOUNT =
-  'Keep the broker stopped, and mount or copy its disk here, read-only. Then its start truncates nothing unsaved. If you cannot, run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.'
+const HOW_TO_MOUNT = [
+  'Keep the broker stopped, and mount or copy its disk here, read-only. Then its start truncates nothing unsaved.',
+  'If you cannot, run "kafka-recovery inspect --log-dir DIR --output FILE" on its host.',
+]
 
 const HOST_PREFIX_OFFER = "With --host-prefix 'ssh {host}', the program reads the disks itself"
 
@@ -49,18 +51,25 @@ export function suggestHostPrefixOption(
   return `${HOST_PREFIX_OFFER} instead of asking you, and saves the records that a start would truncate.`
 }
 
-const ADVICE: Readonly<Record<Exclude<DiskStateQuestion, 'down'>, string>> = {
-  directory:
-    'Not sure? On the host, run "ls -l" and "df" on the directory, and read "dmesg". A full disk, a lost mount or wrong permissions leave the data intact. Mount or copy the directory here, read-only, and the restart truncates nothing unsaved.',
-  returned: HOW_TO_CHECK,
+type Advice = StepQuestion['advice']
+
+const ADVICE: Readonly<Record<Exclude<DiskStateQuestion, 'down'>, Advice>> = {
+  directory: {
+    state: [
+      'Not sure? On the host, run "ls -l" and "df" on the directory, and read "dmesg". A full disk, a lost mount or wrong permissions leave the data intact.',
+    ],
+    paths: ['Mount or copy the directory here, read-only, and the restart truncates nothing unsaved.'],
+  },
+  returned: { state: [HOW_TO_CHECK], paths: [] },
 }
 
-function downAdvice(step: Step, broker: number, assessment: Assessment): string {
+function downAdvice(step: Step, broker: number, assessment: Assessment): Advice {
   const { faults = [] } = lookAt(assessment.incident.progress, broker, null) ?? {}
-  if (faults.length > 0) return `Its disks show: ${faultCausesText(faults)}`
-  const hint = suggestHostPrefixOption(step, assessment, 'short')
-  const instead = hint === null ? '' : ` ${hint}`
-  return `${HOW_TO_CHECK} ${HOW_TO_MOUNT} If the host does not answer and you cannot wait, say gone.${instead}`
+  if (faults.length > 0) return { state: [`Its disks show: ${faultCausesText(faults)}`], paths: [] }
+  return {
+    state: [HOW_TO_CHECK, 'If the host does not answer and you cannot wait, say gone.'],
+    paths: HOW_TO_MOUNT.concat(suggestHostPrefixOption(step, assessment, 'short') ?? []),
+  }
 }
 
 /** Builds the question that a `declare` step asks. Null for any other kind of step. */
@@ -78,7 +87,7 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
         subject: `Copy to broker ${broker}`,
         choices: {},
         paths,
-        advice: copyTargetAdvice(step, assessment),
+        advice: { state: [], paths: [copyTargetAdvice(step, assessment)] },
       }
     }
     case 'mount': {
@@ -86,9 +95,11 @@ export function questionOfStep(step: Step, assessment: Assessment): StepQuestion
       const advice =
         mounts.length === 0 || step.partitions.length === 0
           ? HOW_TO_MOUNT
-          : `The logs of ${someNames(step.partitions)} are not in ${mounts.join(', ')}. Mount or copy the broker's other log directories here, read-only.`
+          : [
+              `The logs of ${someNames(step.partitions)} are not in ${mounts.join(', ')}. Mount or copy the broker's other log directories here, read-only.`,
+            ]
       const paths = `${here}. If it cannot, leave the path empty`
-      return { ...asked, subject: `Disk of broker ${broker}`, choices: {}, paths, advice }
+      return { ...asked, subject: `Disk of broker ${broker}`, choices: {}, paths, advice: { state: [], paths: advice } }
     }
     default: {
       // A starting broker truncates its logs before they can be read over the network, so even an intact disk is worth

@@ -160,6 +160,16 @@ describe('the first screen of the default night', () => {
     )
   })
 
+  it('shows all totals so far at 100x30, however long they are', () => {
+    const assessment = data.steps.assessment!
+    const partitions = [watchedPartition('orders', { unknownOn: [6], producedRecords: 16_324 })]
+    const incident = { ...assessment.incident, progress: { ...assessment.incident.progress, partitions } }
+    const steps = { ...data.steps, assessment: { ...assessment, incident } }
+    expect(new DrawnConsole({ ...data, steps }, { columns: 100, rows: 30 }, FIRST_SCREEN).drawn()).toMatch(
+      /So far +loss unknown in 1 partition,.*leaders lack 10 offsets \(6 saved\),.*16,324 records replayed/s,
+    )
+  })
+
   it('shows the progress, the rate and the time left of a running step in its phase', () => {
     const text = '176 MiB of 293 MiB, 31 MiB/s, 4 s left.'
     const stepRun = {

@@ -8,7 +8,7 @@ import { nowPanel } from './now-panel.js'
 import { offlinePanel, replicasPanel } from './offline-panel.js'
 import { offlineRows } from './offline-rows.js'
 import { NEXT, stepRows } from './step-rows.js'
-import { PHASES_HEIGHT, phasesPanel, stepsPanel } from './steps-panel.js'
+import { PHASES_HEIGHT, phasesPanel, stepsPanel, totalsLines } from './steps-panel.js'
 
 /** Columns from which the replicas stand beside the offline partitions, and the brokers beside the phases. */
 const [WITH_REPLICAS, WITH_BROKERS] = [76, 100]
@@ -38,16 +38,16 @@ export function dashboard(view: AppView<ConsoleData>): PanelProps[][] {
   const now = nowPanel(view, width)
   const hasPhases = hasSteps && (isTall || !isBrowsing) && free >= Math.min(now.wanted, ROOMY + 1) + PHASES_HEIGHT
   const top = Math.min(Math.max(USUAL_NOW, now.wanted), free - (hasPhases ? PHASES_HEIGHT : 0))
-  // The phases get a line for the records where that takes none from a short list.
-  const phases = hasPhases
-    ? PHASES_HEIGHT + (rows - top - PHASES_HEIGHT > ROOMY && free > top + PHASES_HEIGHT ? 1 : 0)
-    : 0
+  const side = Math.min(50, Math.max(26, Math.floor(width / 3)))
+  const isBesidePhases = hasPhases && width >= WITH_BROKERS
+  // The phases get the lines of the records, all or none, where that leaves a list of several rows.
+  const records = totalsLines(data, isBesidePhases ? width - side : width).length
+  const hasRecords = rows - top - PHASES_HEIGHT > ROOMY && free >= top + PHASES_HEIGHT + records
+  const phases = hasPhases ? PHASES_HEIGHT + (hasRecords ? records : 0) : 0
   const rest = rows - top - phases - steps
   const bottom = rest >= LEAST ? rest : 0
 
   const hasOffline = offlineRows(data).length > 0
-  const side = Math.min(50, Math.max(26, Math.floor(width / 3)))
-  const isBesidePhases = hasPhases && width >= WITH_BROKERS
   const beside =
     hasOffline && width >= WITH_REPLICAS
       ? replicasPanel(view, Math.min(58, Math.floor(width / 2) - 1), bottom)

@@ -5,8 +5,8 @@ import { STEP_PHASES } from '../../../../assessment/steps/traits.js'
 import type { IncidentTotals } from '../../../../incident/totals.js'
 import { count, counted } from '../../../../lib/text/wording.js'
 import { uncertainOf } from '../../../../views/cost-facts.js'
-import { type Line, lineWidth, type Span, span, type Token, withRight } from '../../../../views/layout/line.js'
-import { clauseWithin } from '../../../../views/layout/sentence.js'
+import { type Line, lineWidth, type Span, span, spansOf, type Token, withRight } from '../../../../views/layout/line.js'
+import { clauseWithin, factLines } from '../../../../views/layout/sentence.js'
 import { phaseName, phaseSummary } from '../../../../views/phases.js'
 import type { AppView } from '../../../app/screen.js'
 import { CURSOR_COLUMNS, listLines } from '../../../components/list.js'
@@ -30,10 +30,9 @@ export function phasesPanel(view: View, width: number, height: number): PanelPro
   const { lesson } = data.place
   const cells = width < 64 ? 6 : width < 110 ? 12 : 20
   const phases = assessment === null ? [] : phasesOf(assessment)
-  const totals = totalsLine(shownSummary(data)?.totals)
   return {
     title: progressTitle(view),
-    lines: [...phases.map((phase) => phaseLine(phase, cells, view)), totals],
+    lines: [...phases.map((phase) => phaseLine(phase, cells, view)), ...totalsLines(data, width)],
     footer: lesson === null ? '' : [span('muted', clauseWithin(`Demo: ${lesson}`, width - 6, look.glyphs.ellipsis))],
     width,
     height,
@@ -68,30 +67,37 @@ function phaseLine(phase: PhaseSteps, cells: number, { data: { stepRun, steps },
   return [`  ${name}`, ...bar('ok'), span(steps.isCurrent ? 'plain' : 'muted', phaseSummary(phase))]
 }
 
-function totalsLine(totals: IncidentTotals | undefined): Line {
-  if (totals === undefined) return ''
+const SO_FAR = '  So far  '
+
+/** What the incident has cost, on as many lines as it needs in a panel of this width. */
+export function totalsLines(data: ConsoleData, width: number): Line[] {
+  const totals = shownSummary(data)?.totals
+  if (totals === undefined) return []
   const { cut, produced, lostEntirely } = totals
   const unknown = uncertainOf(totals).length
-  return [
-    span('muted', '  So far   '),
-    span('offline', lostEntirely.length === 0 ? '' : `${counted(lostEntirely.length, 'partition')} LOST ENTIRELY, `),
-    span('unknown', unknown === 0 ? '' : `loss unknown in ${counted(unknown, 'partition')}, `),
-    ...(cut > 0 ? cutParts(totals) : unknown + lostEntirely.length === 0 ? ['nothing truncated, '] : []),
+  const parts = [
+    ...(lostEntirely.length === 0
+      ? []
+      : [span('offline', `${counted(lostEntirely.length, 'partition')} LOST ENTIRELY`)]),
+    ...(unknown === 0 ? [] : [span('unknown', `loss unknown in ${counted(unknown, 'partition')}`)]),
+    ...(cut > 0 ? [cutSpan(totals)] : unknown + lostEntirely.length === 0 ? ['nothing truncated'] : []),
     `${counted(produced, 'record')} replayed`,
   ]
+  return factLines(parts, panelColumns(width) - SO_FAR.length, ', ').map((line, index) => [
+    span('muted', index === 0 ? SO_FAR : ' '.repeat(SO_FAR.length)),
+    ...spansOf(line),
+  ])
 }
 
 /** Offsets count from when their leader lacks them. A stopped broker's disk may still hold them, until a step saves them. */
-function cutParts({ cut, saved, partitions }: IncidentTotals): readonly (Span | string)[] {
+function cutSpan({ cut, saved, partitions }: IncidentTotals): Span {
   const offsets = counted(cut, 'offset')
   const isAnyGone = partitions.some(
     ({ lost, givenUp, salvageMissing }) => (lost ?? givenUp ?? salvageMissing) !== undefined,
   )
-  const truncated = span(isAnyGone ? 'offline' : 'plain', `${offsets} truncated`)
-  return [
-    cut > saved && !isAnyGone ? span('warning', `leaders lack ${offsets}`) : truncated,
-    ` (${count(saved)} saved), `,
-  ]
+  return cut > saved && !isAnyGone
+    ? span('warning', `leaders lack ${offsets} (${count(saved)} saved)`)
+    : span(isAnyGone ? 'offline' : 'plain', `${offsets} truncated (${count(saved)} saved)`)
 }
 
 /** Every step of the incident. The top panel explains the one under the cursor. */
