@@ -20,7 +20,7 @@ import {
   saveRoomText,
 } from './recovery-costs.js'
 import { remedyDetails, remedySummary } from './remedy-plan.js'
-import { RISK_WORDS, riskSentences, stepRiskText } from './risks.js'
+import { namedRiskText, RISKS, riskSentences, stepRiskText } from './risks.js'
 import { doubtNotes, effectsTable, totalFacts, totalSentences, truncationNotes } from './step-effects.js'
 import { type KeptNumbers, stepNumbers } from './step-numbers.js'
 import { votersTable } from './voters.js'
@@ -58,7 +58,7 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     riskSentences(
       STEP_RISK_CODES.flatMap((code) => {
         const at = some.filter(({ risks }) => risks.includes(code))
-        return at.length === 0 ? [] : `${RISK_WORDS[code]}: ${stepRiskText(code, at, assessment)}`
+        return at.length === 0 ? [] : namedRiskText(code, stepRiskText(code, at, assessment))
       }),
     )
   const commandsOf = ({ step }: ForecastStep): Document => {
@@ -278,7 +278,7 @@ const STEP_COLUMNS: readonly Column<Row>[] = [
     title: 'RISK',
     cut: 'end',
     cell({ steps, isByHand }) {
-      const words = new Set(steps.flatMap(({ risks }) => risks.map((code) => RISK_WORDS[code])))
+      const words = new Set(steps.flatMap(({ risks }) => risks.map((code) => RISKS[code].word)))
       // A small screen can cut off the sentence on this cost, and no other column has it.
       const { action } = steps[0].step
       if (action.kind === 'stop' && action.outage.unwritable.length > 0) words.add('min ISR')

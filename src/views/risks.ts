@@ -10,70 +10,67 @@ import type { Document } from './document.js'
 export const UNTESTED_STRIMZI_TEXT =
   "Changes under Strimzi were not run against Strimzi's operator, only checked against its source."
 
-/** What the operator accepts with each code. */
-const RISKS: Readonly<Record<StepRiskCode, string>> = {
-  committedLoss: 'This truncates committed records. Saved ones return at new offsets.',
-  empty: 'An empty log becomes leader, and the partition starts without its records.',
-  unread: 'A running replica could not be read, and what only it holds is lost.',
-  unknownEpoch: 'A longer log has no leader epochs, so its loss is unknown.',
-  contested: "Most of one replica's log is truncated.",
-  betterMissing: 'A replica that cannot lead now has more records, or probably has.',
-  internalTopic: 'Consumers may repeat or skip messages; transactions may reopen.',
-  salvageIncomplete: 'The offsets that are named as damaged are given up.',
-  readFailingBroker: 'Reading a failing broker can take its other directories offline.',
-  unsavedDisk: 'Records that only an unread disk holds are lost, unless it is read before its broker starts.',
-  repairDisk: 'You repair the disk yourself, after the stop and before the start.',
-  recreateEmpty: 'The partitions lose ALL records, and consumers must reset their offsets.',
-  fewerReplicas: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
-  stopForCopy: 'The broker serves nothing until the logs are copied and it has started again.',
-  endQuorum:
-    'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
-  supervised: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
-  untestedStrimzi: UNTESTED_STRIMZI_TEXT,
-  killHung: 'The hung process may have to be killed. Its next start then checks its logs, which can take long.',
-  wiped: 'The program stops reporting the wiped records.',
-  unprovenRemedy: 'The disks do not prove that this remedy is right.',
-  destructiveStart: 'Unless you have remedied its disks or saved their records, this start can destroy records.',
-  staleMetadata:
-    'Most voters have lost their metadata log, so the best one may lack the last changes. Brokers set aside or delete the logs of topics that it lacks.',
-  deletedRecords: 'Consumers may read records again that were deleted on purpose.',
+/** What the RISK column of a dry run calls each code, and what the operator accepts with it. */
+export const RISKS: Readonly<Record<StepRiskCode, { readonly word: string; readonly text: string }>> = {
+  committedLoss: { word: 'moved', text: 'This truncates committed records. Saved ones return at new offsets.' },
+  empty: { word: 'empty', text: 'An empty log becomes leader, and the partition starts without its records.' },
+  unread: { word: 'unread', text: 'A running replica could not be read, and what only it holds is lost.' },
+  unknownEpoch: { word: 'epochs', text: 'A longer log has no leader epochs, so its loss is unknown.' },
+  contested: { word: 'split', text: "Most of one replica's log is truncated." },
+  betterMissing: { word: 'better', text: 'A replica that cannot lead now has more records, or probably has.' },
+  internalTopic: { word: 'groups', text: 'Consumers may repeat or skip messages; transactions may reopen.' },
+  salvageIncomplete: { word: 'partial', text: 'The offsets that are named as damaged are given up.' },
+  readFailingBroker: { word: 'disk', text: 'Reading a failing broker can take its other directories offline.' },
+  unsavedDisk: {
+    word: 'unsaved',
+    text: 'Records that only an unread disk holds are lost, unless it is read before its broker starts.',
+  },
+  repairDisk: { word: 'repair', text: 'You repair the disk yourself, after the stop and before the start.' },
+  recreateEmpty: { word: 'reset', text: 'The partitions lose ALL records, and consumers must reset their offsets.' },
+  fewerReplicas: {
+    word: 'fewer',
+    text: 'Too few brokers run, so the partitions get fewer replicas. Start any spare broker first.',
+  },
+  stopForCopy: { word: 'stop', text: 'The broker serves nothing until the logs are copied and it has started again.' },
+  endQuorum: {
+    word: 'quorum',
+    text: 'The controllers have no majority until this node runs again. Nothing is elected, and no broker can start.',
+  },
+  supervised: {
+    word: 'restart',
+    text: 'You have switched off what restarts this broker: its systemd unit, pod controller or restart policy.',
+  },
+  untestedStrimzi: { word: 'strimzi', text: UNTESTED_STRIMZI_TEXT },
+  killHung: {
+    word: 'kill',
+    text: 'The hung process may have to be killed. Its next start then checks its logs, which can take long.',
+  },
+  wiped: { word: 'wiped', text: 'The program stops reporting the wiped records.' },
+  unprovenRemedy: { word: 'guess', text: 'The disks do not prove that this remedy is right.' },
+  destructiveStart: {
+    word: 'destroy',
+    text: 'Unless you have remedied its disks or saved their records, this start can destroy records.',
+  },
+  staleMetadata: {
+    word: 'stale',
+    text: 'Most voters have lost their metadata log, so the best one may lack the last changes. Brokers set aside or delete the logs of topics that it lacks.',
+  },
+  deletedRecords: { word: 'deleted', text: 'Consumers may read records again that were deleted on purpose.' },
 }
 
 /** The risk is also raised for a log without a high watermark, of which no record is known to be committed. */
 const PRESUMED_COMMITTED_LOSS =
   'This may truncate committed records: a high watermark is unknown. Saved ones return at new offsets.'
 
-/** What the table of a dry run calls each risk. The sentences below the table begin with these words. */
-export const RISK_WORDS: Readonly<Record<StepRiskCode, string>> = {
-  committedLoss: 'moved',
-  empty: 'empty',
-  unread: 'unread',
-  unknownEpoch: 'epochs',
-  contested: 'split',
-  betterMissing: 'better',
-  internalTopic: 'groups',
-  salvageIncomplete: 'partial',
-  readFailingBroker: 'disk',
-  unsavedDisk: 'unsaved',
-  repairDisk: 'repair',
-  recreateEmpty: 'reset',
-  fewerReplicas: 'fewer',
-  stopForCopy: 'stop',
-  endQuorum: 'quorum',
-  supervised: 'restart',
-  untestedStrimzi: 'strimzi',
-  killHung: 'kill',
-  wiped: 'wiped',
-  unprovenRemedy: 'guess',
-  destructiveStart: 'destroy',
-  staleMetadata: 'stale',
-  deletedRecords: 'deleted',
+/** A risk behind the word that the RISK column has for it, as below that table and in the help. */
+export function namedRiskText(code: StepRiskCode, text = RISKS[code].text): string {
+  return `${RISKS[code].word}: ${text}`
 }
 
 /** `partitions`: those that it concerns. Null: they are not counted. */
 export function riskText(code: StepRiskCode, partitions: readonly TopicPartition[] | null = null): string {
   return partitions === null
-    ? RISKS[code]
+    ? RISKS[code].text
     : withDetail(riskOf(code, partitions), counted(partitions.length, 'partition'))
 }
 
@@ -108,8 +105,8 @@ export function stepRiskText(
 
 function riskOf(code: StepRiskCode, partitions: readonly TopicPartition[]): string {
   return code === 'recreateEmpty' || code === 'internalTopic'
-    ? lossEffects(partitions, RISKS[code]).join(' ')
-    : RISKS[code]
+    ? lossEffects(partitions, RISKS[code].text).join(' ')
+    : RISKS[code].text
 }
 
 function withDetail(risk: string, detail: string): string {

@@ -55,6 +55,17 @@ export function examplesOf(command: Command): string[] {
   return (EXAMPLES[name.replace(/^kafka-recovery /, '')] ?? []).map((words) => `${name} ${words}`.trimEnd())
 }
 
+/** The connection options that the first help shows. The others work there too. */
+const USUAL_CONNECTION: ReadonlySet<string | undefined> = new Set([
+  '--bootstrap-server',
+  '--command-config',
+  '--profile',
+  '--docker',
+  '--kubernetes',
+  '--read-only',
+  '--host-prefix',
+])
+
 /** Gives each command its help in this order: commands, its own options, notes, examples, and the shared connection options. */
 export function withHelp(program: Command): Command {
   for (const command of allCommands(program)) {
@@ -65,7 +76,10 @@ export function withHelp(program: Command): Command {
   return program.addHelpText('afterAll', ({ command }) => {
     const help = command.createHelp()
     const shared = help.visibleOptions(command).filter(isConnection)
-    return section(CONNECTION_GROUP, optionItems(shared, help), help).join('\n')
+    const isOverview = command.parent === null && command.commands.length > 0
+    const shown = isOverview ? shared.filter(({ long }) => USUAL_CONNECTION.has(long)) : shared
+    const rest = isOverview ? ['', `"${command.name()} recover --help" lists all connection options.`] : []
+    return [...section(CONNECTION_GROUP, optionItems(shown, help), help), ...rest].join('\n')
   })
 }
 

@@ -1,11 +1,13 @@
 import { resolve } from 'node:path'
-import { Argument, type Command } from 'commander'
+import { Argument, type Command, Help } from 'commander'
 import { STEP_RISK_CODES, type StepRiskCode } from '../../assessment/steps/step.js'
 import { DISK_ANSWERS } from '../../incident/detectors/declarations.js'
+import { namedRiskText } from '../../views/risks.js'
 import { withAll, withConnection, withJson } from '../options/connection.js'
 import { maxBytesOption, replayRateOption } from '../options/salvage.js'
 import { codesAmong, integer, milliseconds, option, repeatable, topicName } from '../options/values.js'
 import type { Run } from '../process/context.js'
+import { type Item, section } from './help.js'
 
 const RECOVER_HELP = `
 On a terminal, recover asks the open questions in one form, shows the dry run,
@@ -16,6 +18,13 @@ hand.
 Before each write, recover reads the cluster again and notes the write in a
 journal. After Ctrl-C or a lost connection, run the same command again. To do a
 single step, give --step one of the ids that status --json prints.`
+
+function risksHelp(): string {
+  const risks = STEP_RISK_CODES.map((code): Item => [code, namedRiskText(code)])
+  return section('Codes for --accept, each with its word in the RISK column of a dry run:', risks, new Help()).join(
+    '\n',
+  )
+}
 
 const DECLARE_HELP = `
 States:
@@ -57,7 +66,7 @@ export function guideCommands(program: Command, run: Run): void {
       )
       .addOption(option('--yes', 'do not ask for confirmation; stop at the first step that needs a decision'))
       .addOption(
-        option('--accept <code,...>', `accept these risks: ${STEP_RISK_CODES.join(', ')}`).argParser(
+        option('--accept <code,...>', 'accept the risks with these codes, which are listed below').argParser(
           parseStepRiskCodes,
         ),
       )
@@ -88,7 +97,8 @@ export function guideCommands(program: Command, run: Run): void {
           "give up on a profile's command after this time; with --yes or without a terminal, also on a wait (default: go on while it advances)",
         ).argParser(milliseconds),
       )
-      .addHelpText('after', RECOVER_HELP),
+      .addHelpText('after', RECOVER_HELP)
+      .addHelpText('after', risksHelp),
     async () => (await import('../commands/recover.js')).recover,
   )
   run(

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { STEP_RISK_CODES } from '../../../src/assessment/steps/step.js'
 import { fullName } from '../../../src/cli/programs/given-options.js'
 import { examplesOf } from '../../../src/cli/programs/help.js'
+import { RISKS } from '../../../src/views/risks.js'
 import { commandsOf, PROGRAMS, parseOnly, runInProcess } from '../in-process.js'
 
 const commands = Object.values(PROGRAMS).flatMap(commandsOf)
@@ -27,4 +29,15 @@ describe.each(commands.map((command) => [fullName(command), command] as const))(
     const connects = command.options.some(({ long }) => long === '--profile')
     expect(stdout.includes('Connection options:\n  --bootstrap-server')).toBe(connects)
   })
+})
+
+it('recover explains each risk code, with its word in the RISK column', async () => {
+  const help = (await runInProcess(['kafka-recovery', 'recover', '--help'])).stdout.replace(/\s+/g, ' ')
+  for (const code of STEP_RISK_CODES) expect(help).toContain(` ${code} ${RISKS[code].word}: ${RISKS[code].text}`)
+})
+
+it('the first help has only the usual connection options, and that of recover has the others', async () => {
+  const lists = async (...words: string[]) =>
+    (await runInProcess(['kafka-recovery', ...words, '--help'])).stdout.includes('--server-log-command')
+  expect([await lists(), await lists('recover')]).toEqual([false, true])
 })

@@ -5,7 +5,7 @@ import type { ConfirmationRequest, Operator } from '../../../src/recovery/drive/
 import { loadNamedScenario } from '../../../src/simulator/scenarios/named.js'
 import { dryRunView } from '../../../src/views/dry-run.js'
 import { documentText } from '../../../src/views/render.js'
-import { RISK_WORDS } from '../../../src/views/risks.js'
+import { RISKS } from '../../../src/views/risks.js'
 import { type Played, played, unwrapped } from '../../cli/played.js'
 
 const log = (end: number) => ({
@@ -81,7 +81,7 @@ describe('ceremony', () => {
   test('the disk of a last leader that is passed over is asked for before any start', async () => {
     const { night, forms, said, shown } = await withoutPaths(INTACT)
     expect(forms).toEqual([['Broker 1', 'Broker 2'], ['Disk of broker 2']])
-    expect(shown).toContain(RISK_WORDS.unsavedDisk)
+    expect(shown).toContain(RISKS.unsavedDisk.word)
     expect(said).toMatch(/Start broker 1.*Start broker 2/)
     expect(night.writes).toEqual([])
   })
