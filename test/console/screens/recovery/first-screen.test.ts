@@ -134,13 +134,17 @@ describe('the first screen of the default night', () => {
       },
       saved: { ...data.saved, summary: { summary, problems: [] } },
     }
-    expect(shown(over, 80, 24)).toMatch(/FINISHED Recovered .* Truncated: unknown\. Replayed: 0 records\./)
+    expect(shown(over, 80, 24)).toMatch(
+      /FINISHED Recovered .* Truncated unknown Saved nothing Lost unknown in audit-0 and ledger-0 .*Replayed: 0 records\./,
+    )
     expect(shown(over, 120, 40)).toContain('So far loss unknown in 2 partitions, 0 records replayed')
     const drawn = new DrawnConsole(over, { columns: 80, rows: 24 })
     for (const text of [shown(over, 80, 24), drawn.show('saved').text]) {
       expect(text).toMatch(/audit-0 and ledger-0 may have lost their/)
     }
-    expect(drawn.show('account').text).toMatch(/may have lost their.*TRUNCATED.*ledger-0.*Timeline/s)
+    expect(new DrawnConsole(over, { columns: 80, rows: 30 }).show('account').text).toMatch(
+      /may have lost their.*TRUNCATED.*ledger-0.*Timeline/s,
+    )
   })
 
   it.each([
@@ -153,6 +157,16 @@ describe('the first screen of the default night', () => {
     expect(assessment.steps.map(({ kind }) => kind)).toContain('save')
     expect(shown({ ...data, steps: { ...data.steps, assessment: { ...assessment, incident } } }, 120, 40)).toContain(
       line,
+    )
+  })
+
+  it('shows all totals so far at 100x30, however long they are', () => {
+    const assessment = data.steps.assessment!
+    const partitions = [watchedPartition('orders', { unknownOn: [6], producedRecords: 16_324 })]
+    const incident = { ...assessment.incident, progress: { ...assessment.incident.progress, partitions } }
+    const steps = { ...data.steps, assessment: { ...assessment, incident } }
+    expect(new DrawnConsole({ ...data, steps }, { columns: 100, rows: 30 }, FIRST_SCREEN).drawn()).toMatch(
+      /So far +loss unknown in 1 partition,.*leaders lack 10 offsets \(6 saved\),.*16,324 records replayed/s,
     )
   })
 
