@@ -106,6 +106,14 @@ export function lostWithoutConsent({ partitions, lostEntirely }: IncidentTotals)
   return partitions.filter((entry) => entry.safety === 'unsaved' && !acknowledged.has(partitionName(entry)))
 }
 
+/** The truncated offsets that no replica and no salvage on this machine has, whether or not anyone gave them up. */
+export function offsetsGoneIn({ partitions }: IncidentTotals): number {
+  return partitions.reduce(
+    (sum, one) => sum + (one.lost ?? 0) + (one.givenUp ?? 0) + (one.salvageMissing?.offsets ?? 0),
+    0,
+  )
+}
+
 export function isInTotals(watched: WatchedPartition, missingFolders: ReadonlySet<string>): boolean {
   return mayLackRecords(watched) || watched.producedRecords > 0 || isLostEntirely(watched, missingFolders)
 }

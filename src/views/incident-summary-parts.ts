@@ -1,5 +1,5 @@
 import type { StepResult } from '../incident/record.js'
-import type { IncidentTotals, PartitionTotals } from '../incident/totals.js'
+import { type IncidentTotals, offsetsGoneIn, type PartitionTotals } from '../incident/totals.js'
 import { partitionName, type TopicPartition } from '../kafka/cluster/snapshot.js'
 import { brokerList, count, counted, durationText, utcText } from '../lib/text/wording.js'
 import { consumerSection } from './consumers.js'
@@ -31,7 +31,7 @@ function figuresOf({ totals, cameOnline, stillOffline }: IncidentSummary): Fact[
       truncated: cut,
       truncatedIn: partitions.filter((entry) => entry.cut > 0).length,
       saved,
-      lost: partitions.reduce((rest, { stillHeld }) => rest - (stillHeld?.offsets ?? 0), cut - saved),
+      lost: offsetsGoneIn(totals),
       lostEntirely,
       unknown,
       unread: { brokers, partitions: 0, mayHoldMore: false },

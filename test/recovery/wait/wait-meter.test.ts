@@ -59,7 +59,9 @@ test.each<[string, (second: number) => Measurement, string]>([
   ['progress', (second) => loaded(second), ''],
 ])('after a minute of %s, a wait gives its advice unless it has advanced', (_, measure, advice) => {
   const meter = new WaitMeter(300_000)
-  const texts = [0, 55, 65].map((second) => meter.after({ ...measure(second), ifStalled: 'Look.' }, second * 1_000).text)
+  const texts = [0, 55, 65].map(
+    (second) => meter.after({ ...measure(second), ifStalled: 'Look.' }, second * 1_000).text,
+  )
   expect(texts).toEqual(['', '', advice])
 })
 
