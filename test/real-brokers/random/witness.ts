@@ -7,7 +7,7 @@ import type { Incident } from './draw.js'
 import type { Evidence, Replicas } from './evidence.js'
 import type { ClusterView, Machines } from './machines.js'
 import { committedValues, type DiskRecord, SegmentReader } from './segments.js'
-import type { Partition } from './topics.js'
+import { type Partition, TRANSACTIONAL_TOPIC } from './topics.js'
 
 /** The pause between two readings of all disks. */
 const PAUSE_MS = 2_000
@@ -99,10 +99,15 @@ export class Witness {
       await this.readDisks()
       this.#served = served
     }
-    // A running broker has held each record that it acknowledged, even if no reading has caught that.
+    // A running broker has held each record that it acknowledged, even if no reading has caught that. But a commit also
+    // acknowledges the records that its transaction had written before the outage, and those are judged by their disks.
     for (const [name, ledger] of this.load.ledgers) {
-      for (const { value } of ledger.acknowledged.slice(acknowledged.get(name)))
-        this.#notes.get(name)!.reachable.add(value)
+      const { atFirst, destroyed, reachable } = this.#notes.get(name)!
+      const older = new Set(
+        [...atFirst.values(), ...destroyed.values()].flat().map((one) => `${one.offset} ${one.value}`),
+      )
+      for (const { offset, value } of ledger.acknowledged.slice(acknowledged.get(name)))
+        if (!(name.startsWith(TRANSACTIONAL_TOPIC) && older.has(`${offset} ${value}`))) reachable.add(value)
     }
     return recovery
   }
