@@ -55,6 +55,21 @@ export const WRITTEN: Readonly<Record<string, Incident>> = {
       ],
     ],
   },
+  // The emptied broker 3 leads pair-0 alone. Its shutdown takes 15 s, in which it accepts writes, and its disk cannot be read.
+  'slow-stop': {
+    ...USUAL,
+    version: '3.9.2',
+    mode: 'zookeeper',
+    topics: ['pair'],
+    ssh: false,
+    outages: [
+      [
+        { kind: 'stop', broker: 1 },
+        { kind: 'replace', broker: 3 },
+        { kind: 'restart', broker: 3 },
+      ],
+    ],
+  },
   // Only the disk of broker 1 has the records that it acknowledged alone, and the others have gone on without them.
   'unclean-election': {
     ...USUAL,
