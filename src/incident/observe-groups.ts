@@ -4,7 +4,14 @@ import { NONE } from '../lib/shared-lists.js'
 import { changed } from './change-watched.js'
 import type { GroupMove, GroupsReading, PartitionCommits } from './group-events.js'
 import type { Progress, WatchedPartition } from './record.js'
-import { type Commit, type FollowedGroup, groupInOldLog, isPending, type Truncation } from './truncation.js'
+import {
+  type Commit,
+  type FollowedGroup,
+  groupInOldLog,
+  isPending,
+  refersToOldLog,
+  type Truncation,
+} from './truncation.js'
 import { withLossShownByCommits } from './unknown-losses.js'
 
 /** The partitions whose groups matter: those that are offline, and those with a truncation whose effect is still open. */
@@ -74,8 +81,7 @@ function withCommits(
     const early = commits.filter(({ group }) => !groups.has(group)).map((commit) => groupInOldLog(commit, offset))
     return { ...truncation, groups: [...truncation.groups, ...early] }
   }
-  const isOfOldLog = (commit: Commit): boolean =>
-    commit.leaderEpoch === null ? log !== null && commit.offset > log.logEndOffset : commit.leaderEpoch <= leaderEpoch
+  const isOfOldLog = (commit: Commit): boolean => refersToOldLog(commit, leaderEpoch, log)
   // An eligible leader lacks only uncommitted records, unless it was killed. A group that rests in them suggests that.
   const restsInTail = (commit: Commit): boolean =>
     commit.leaderEpoch === null &&

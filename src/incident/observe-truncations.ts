@@ -44,15 +44,31 @@ export function withTruncations(
     return { ...truncation, offset, groups: commits.map((commit) => groupInOldLog(commit, offset)) }
   })
   if (log === undefined) return all.length === 0 ? after : { ...after, truncations: all }
-  // These ranges were truncated while this program did not watch. The newest epoch comes first, to cover older ones.
-  for (const range of after.cut.toSorted((a, b) => (b.epoch ?? 0) - (a.epoch ?? 0) || a.from - b.from)) {
-    if (range.epoch === null || unexplained([range], all).length === 0) continue
-    const offset = Math.min(range.from, truncationOffset(log, range.epoch, unexplained(after.cut, all)))
-    const isUnclean = wasCommitted([range], before)
-    all.push({ leaderEpoch: range.epoch, offset, isUnclean, isChecked: false, groups: NONE })
-  }
+  for (const { leaderEpoch, offset, range } of earlierTruncationsIn(log, after.cut, all))
+    all.push({ leaderEpoch, offset, isUnclean: wasCommitted([range], before), isChecked: false, groups: NONE })
   const truncations = mayHaveLost ? all : all.filter(isProvenByCommit)
   return truncations.length === 0 ? rest : { ...rest, truncations }
+}
+
+type Point = Pick<Truncation, 'leaderEpoch' | 'offset'>
+
+/**
+ * The truncations that explain the rest of what a leader lacks. They happened while this program did not watch, at an
+ * earlier election. The newest epoch comes first, to cover older ones.
+ */
+export function earlierTruncationsIn(
+  leader: ReplicaLog,
+  lacked: readonly LostRange[],
+  known: readonly Point[],
+): { readonly leaderEpoch: number; readonly offset: number; readonly range: LostRange }[] {
+  const found: ReturnType<typeof earlierTruncationsIn> = []
+  for (const range of lacked.toSorted((a, b) => (b.epoch ?? 0) - (a.epoch ?? 0) || a.from - b.from)) {
+    const all = [...known, ...found]
+    if (range.epoch === null || unexplained([range], all).length === 0) continue
+    const offset = Math.min(range.from, truncationOffset(leader, range.epoch, unexplained(lacked, all)))
+    found.push({ leaderEpoch: range.epoch, offset, range })
+  }
+  return found
 }
 
 /** The change of leader that ended an outage, passed over a replica, or began an empty log, unless it is known already. */
@@ -74,7 +90,7 @@ function takeover(
   return [{ leaderEpoch, offset: null, isUnclean, isChecked: false, groups: NONE }]
 }
 
-function unexplained(cut: readonly LostRange[], truncations: readonly Truncation[]): LostRange[] {
+function unexplained(cut: readonly LostRange[], truncations: readonly Point[]): LostRange[] {
   return cut.filter(
     ({ from, epoch }) =>
       !truncations.some(({ offset, leaderEpoch }) => offset !== null && offset <= from && (epoch ?? 0) <= leaderEpoch),

@@ -55,6 +55,17 @@ export function isProvenByCommit({ groups }: Truncation): boolean {
   return groups.some(({ outcome, committed }) => outcome !== 'unaffected' && committed !== null)
 }
 
+/** Whether a commit is known to refer to the log that ended with `leaderEpoch`. `log` is the present leader's. */
+export function refersToOldLog(
+  commit: Commit,
+  leaderEpoch: number,
+  log: { readonly logEndOffset: number } | null,
+): boolean {
+  return commit.leaderEpoch === null
+    ? log !== null && commit.offset > log.logEndOffset
+    : commit.leaderEpoch <= leaderEpoch
+}
+
 /** What a truncation to `offset` means for a commit that is known to refer to the old log. */
 export function groupInOldLog(commit: Commit, offset: number): FollowedGroup {
   const ifBeyond = commit.leaderEpoch !== null ? 'goesBack' : commit.isActive ? 'maySkip' : 'skips'

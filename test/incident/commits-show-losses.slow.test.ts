@@ -3,6 +3,11 @@ import { expect, test } from 'vitest'
 import { logTo, RECOVER } from '../cli/one-partition.js'
 import { type Played, played, unwrapped } from '../cli/played.js'
 
+const OFFSETS = {
+  name: '__consumer_offsets',
+  partitions: [{ partition: 0, assignment: [1], leader: 1, leaderEpoch: 0, isr: [1], logs: { 1: logTo(1) } }],
+}
+
 /** The only replica of t-0 was killed, and its disk has offsets 0-9. A group has committed `offset`. */
 function killedWithCommit(offset: number, leaderEpoch: number | undefined): Promise<Played> {
   const offline = { assignment: [3], leader: -1, leaderEpoch: 1, isr: [], elr: [3], lastKnownElr: [3] }
@@ -12,13 +17,7 @@ function killedWithCommit(offset: number, leaderEpoch: number | undefined): Prom
       { id: 1, logDirs: ['/d'] },
       { id: 3, logDirs: ['/d'], state: 'down', stopped: 'kill' },
     ],
-    topics: [
-      { name: 't', partitions: [{ partition: 0, ...offline, logs: { 3: logTo(10) } }] },
-      {
-        name: '__consumer_offsets',
-        partitions: [{ partition: 0, assignment: [1], leader: 1, leaderEpoch: 0, isr: [1], logs: { 1: logTo(1) } }],
-      },
-    ],
+    topics: [{ name: 't', partitions: [{ partition: 0, ...offline, logs: { 3: logTo(10) } }] }, OFFSETS],
     groups: [{ id: 'reader', offsets: [{ topic: 't', partition: 0, offset, leaderEpoch }] }],
   })
 }
@@ -52,3 +51,28 @@ test('before a readable disk is read, a dry run gives neither a loss nor a numbe
   expect(shown).toContain('goes back in t-0')
   expect(shown).not.toContain('In,fin,ity')
 })
+
+test.each([undefined, 2, 6])(
+  'a forecast and the summary agree on a group with epoch %s in diverged logs',
+  async (leaderEpoch) => {
+    const logs = {
+      1: logTo(900, { 0: 0, 2: 500 }, { highWatermark: 400 }),
+      2: logTo(700, { 0: 0, 3: 400, 6: 600 }),
+      3: logTo(760, { 0: 0, 3: 400, 6: 600 }),
+    }
+    const offline = { assignment: [1, 2, 3], leader: -1, leaderEpoch: 7, isr: [], elr: [3], lastKnownElr: [3] }
+    const { run } = await played({
+      clusterId: 'SIMULATED-branches',
+      brokers: [1, 2, 3].map((id) => ({ id, logDirs: ['/d'], ...(id === 3 && { state: 'down', stopped: 'kill' }) })),
+      topics: [{ name: 't', partitions: [{ partition: 0, ...offline, logs }] }, OFFSETS],
+      groups: [{ id: 'reader', offsets: [{ topic: 't', partition: 0, offset: 750, leaderEpoch }] }],
+    })
+    const truncatedTo = async (...words: string[]) =>
+      Math.min(...[...(await run(...words)).stdout.matchAll(/^reader +t-0 +750 +(\d+)/gm)].map(([, to]) => Number(to)))
+    await run('declare', '--broker', '3', '--disks', 'gone')
+    const forecast = await truncatedTo('recover', '--dry-run', '--all')
+    await run(...RECOVER)
+    const expected = leaderEpoch === 6 ? 700 : 400
+    expect([forecast, await truncatedTo('incident', 'show')]).toEqual([expected, expected])
+  },
+)

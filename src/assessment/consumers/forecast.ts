@@ -1,9 +1,9 @@
 import { affectedGroup, type ConsumerReport, consumerReportOf } from '../../incident/consumer-report.js'
 import { unmatchedIn } from '../../incident/log-ranges.js'
 import { concernsGroups } from '../../incident/observe-groups.js'
-import { truncationOffset } from '../../incident/observe-truncations.js'
+import { earlierTruncationsIn, truncationOffset } from '../../incident/observe-truncations.js'
 import type { Progress } from '../../incident/record.js'
-import { groupInOldLog } from '../../incident/truncation.js'
+import { groupInOldLog, refersToOldLog } from '../../incident/truncation.js'
 import { OFFSETS_TOPIC } from '../../kafka/cluster/consumers.js'
 import { findPartition, PartitionMap } from '../../kafka/cluster/partition-map.js'
 import { partitionName, someNames } from '../../kafka/cluster/snapshot.js'
@@ -27,7 +27,7 @@ export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progr
   const takeovers = losingTakeovers(dryRun)
   const unread: PartitionEffect[] = []
   const groups = takeovers.flatMap((effect) => {
-    const { state, held = [], commits = [] } = findPartition(progress.partitions, effect) ?? {}
+    const { state, held = [], commits = [], truncations = [] } = findPartition(progress.partitions, effect) ?? {}
     const { leaderLog, step, unknownOn, lostOn } = effect
     const offset =
       step.kind === 'recreate'
@@ -40,7 +40,13 @@ export function forecastConsumers(dryRun: DryRun, ifKilled: DryRun | null, progr
     }
     // A log that is read later can add any number of records to the replay.
     const most = unknownOn.length > lostOn.length ? Number.POSITIVE_INFINITY : (replayed.get(effect) ?? 0)
-    return commits.flatMap((commit) => affectedGroup(effect, groupInOldLog(commit, offset), offset, most))
+    const known = [{ leaderEpoch: state.leaderEpoch, offset }, ...truncations]
+    const earlier = leaderLog === null ? [] : earlierTruncationsIn(leaderLog, unmatchedIn(leaderLog, held), known)
+    return commits.flatMap((commit) => {
+      const offsets = earlier.flatMap((one) => (refersToOldLog(commit, one.leaderEpoch, leaderLog) ? one.offset : []))
+      const lowest = Math.min(offset, ...offsets)
+      return affectedGroup(effect, groupInOldLog(commit, lowest), lowest, most)
+    })
   })
   const afterKill = ifKilled === null ? [] : losingTakeovers(ifKilled)
   const listed = new Set(takeovers.map(partitionName))
