@@ -3,6 +3,7 @@ import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.j
 import { endsAtFirstBroker, endsAtQuorum } from '../assessment/steps/phases.js'
 import { STEP_RISK_CODES, type Step } from '../assessment/steps/step.js'
 import { DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
+import { mayLackRecords } from '../incident/ledger.js'
 import { partitionName } from '../kafka/cluster/snapshot.js'
 import { brokerList, count, counted, offsetsText } from '../lib/text/wording.js'
 import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/operator.js'
@@ -132,7 +133,9 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
     ...steps.flatMap(commandsOf),
     ...(afterKill.addsRisks ? afterKill.summary : []),
   ]
+  const hasPastCosts = assessment.incident.progress.partitions.some(mayLackRecords)
   const remarks = [
+    ...sentences([hasPastCosts ? 'The figures count only these steps. "incident show" has the whole incident.' : null]),
     ...outageSentences(steps),
     ...sentences([undecided === null || isCutShort ? null : `How much is truncated is ${undecided}.`], 'unknown'),
     ...doubtNotes(totals),

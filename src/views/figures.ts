@@ -20,11 +20,14 @@ export interface RecordFigures {
   readonly unread: { readonly brokers: readonly number[]; readonly partitions: number; readonly mayHoldMore: boolean }
   /** Whether the leaders are still to be chosen, so that no amount is known. */
   readonly isUndecided: boolean
+  /** Set for a summary while steps are left, which may still need a save. */
+  readonly isOpen?: boolean
 }
 
 /** The figures with which every dry run and summary begins. A missing fact never reads as "nothing". */
 export function recordFacts(figures: RecordFigures): [truncated: Fact, saved: Fact, lost: Fact, unread: Fact] {
-  const { truncated, truncatedIn, saved, lost, savedLater, lostEntirely, unknown, unread, isUndecided } = figures
+  const { truncated, truncatedIn, saved, lost, savedLater, lostEntirely, unknown, unread, isUndecided, isOpen } =
+    figures
   const isDoubted = lostEntirely.length + unknown.length > 0 || unread.mayHoldMore
   const atLeast = isDoubted || unread.partitions > 0 ? 'at least ' : ''
   const noAmount = isUndecided ? 'not known yet' : isDoubted ? 'unknown' : null
@@ -42,7 +45,7 @@ export function recordFacts(figures: RecordFigures): [truncated: Fact, saved: Fa
   ].filter(Boolean)
   const noLoss =
     truncated === 0 ? (noAmount ?? nothing) : saved < truncated && !savedLater ? `${nothing} so far` : nothing
-  const noSave = isUndecided ? 'not known yet' : isDoubted ? 'nothing' : 'not needed'
+  const noSave = isUndecided ? 'not known yet' : isDoubted || isOpen ? 'nothing' : 'not needed'
   const logs = unread.partitions === 0 ? 'logs' : counted(unread.partitions, 'partition')
   return [
     truncated === 0

@@ -18,7 +18,7 @@ const RESULT_REMARKS: Readonly<Record<StepResult, string>> = {
 }
 
 /** The figures with which a summary begins. They are those of the dry run, as they have come true. */
-function figuresOf({ totals, cameOnline, stillOffline }: IncidentSummary): Fact[] {
+function figuresOf({ totals, cameOnline, stillOffline, finishedAt }: IncidentSummary): Fact[] {
   const { cut, saved, partitions, lostEntirely, unreadBrokers } = totals
   const unknown = uncertainOf(totals)
   const brokers = [...new Set([...unreadBrokers, ...unknown.flatMap(unreadOn)])].sort((a, b) => a - b)
@@ -36,6 +36,7 @@ function figuresOf({ totals, cameOnline, stillOffline }: IncidentSummary): Fact[
       unknown,
       unread: { brokers, partitions: 0, mayHoldMore: false },
       isUndecided: false,
+      isOpen: finishedAt === null,
     }),
   ]
 }

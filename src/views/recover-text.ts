@@ -147,7 +147,7 @@ function declareLines(
 
   const hints = {
     mount:
-      'Mount or copy the disk on this machine. Give --log-dir PATH for each log directory. Without a path, the next step gives up the records on that disk.',
+      'Mount or copy the disk on this machine. Give --log-dir PATH for each log directory. If you cannot, leave --log-dir out, and the next step gives up the records on that disk.',
     down: 'Add --log-dir PATH for a readable disk, or if only one directory was emptied.',
     directory: 'For a readable disk, add a second --log-dir with its path on this machine.',
     returned: 'Add --log-dir PATH if only one directory was emptied.',

@@ -43,7 +43,7 @@ test('the summary gives the totals, what is unknown and where records are saved'
   ])
   expect(summaryLines(incidentSummaryOf(OPEN, new Set())).slice(2)).toEqual([
     'Truncated      nothing',
-    'Saved          not needed',
+    'Saved          nothing',
     'Lost           nothing',
     'Not read       nothing',
     'Replayed: 0 records.',

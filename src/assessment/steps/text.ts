@@ -206,18 +206,18 @@ export function electionAlternativeText({ alternative }: ActionOf<'elect'>): str
   const { brokers, extra } = alternative
   const { harm = 'elections', amount = 0 } = worstHarmOf(extra) ?? {}
   const offsets = (kind: string): string => `at least ${counted(Math.ceil(amount), `${kind} offset`)}`
-  const partitions = counted(Math.ceil(amount), 'partition')
+  // The other harms are weights, to which each replica of a partition adds, so they give no number of partitions.
   const costs: Readonly<Record<HarmKind, string | null>> = {
-    wiped: `wipe unsaved logs of ${partitions}`,
+    wiped: 'wipe unsaved logs',
     lost: `lose ${offsets('possibly committed')} for good`,
-    replaced: `make an emptied log the leader of ${partitions}`,
-    passedOver: `lose committed records of ${partitions} for good`,
+    replaced: 'make an emptied log the leader',
+    passedOver: 'lose committed records for good',
     internalMoved: `truncate ${offsets('possibly committed')} of internal topics`,
     moved: `truncate ${offsets('possibly committed')}`,
-    mayMove: `truncate committed records of ${partitions}`,
-    unflushed: `lose the newest committed records of ${partitions}`,
+    mayMove: 'truncate committed records',
+    unflushed: 'lose the newest committed records',
     tailLost: `lose ${offsets('uncommitted')} for good`,
-    tailUnread: `lose uncommitted records of ${partitions}`,
+    tailUnread: 'lose uncommitted records',
     tailMoved: `truncate ${offsets('uncommitted')}`,
     remote: null,
     restarts: null,
