@@ -51,7 +51,7 @@ export class GrowingLogs implements LogSource {
     return answers !== null
   }
 
-  /** Fetches for as long as that is possible, and once more after `end` is aborted. */
+  /** Fetches for as long as that is possible, and a last time after `end` is aborted. */
   async follow(clock: Clock, end: AbortSignal): Promise<void> {
     while (!end.aborted) {
       const [bytesBefore, beganMs] = [this.#bytes, clock.monotonicMs()]

@@ -21,10 +21,11 @@ describe('shared lists', () => {
     )
   })
 
-  it('cannot be changed: all of their kind would change', () => {
-    const list = new SharedLists<number>((id) => id).of([1, 2, 3]) as number[]
-    expect(() => list.push(4)).toThrow(TypeError)
-    expect(() => list.sort()).toThrow(TypeError)
+  it('do not change with the list that they were made from', () => {
+    const given = [1, 2, 3]
+    const list = new SharedLists<number>((id) => id).of(given)
+    given.push(4)
+    expect(list).toEqual([1, 2, 3])
   })
 })
 
