@@ -25,7 +25,7 @@ import { type Assessment, assessing } from './assessment.js'
 import { recordsAtStakeOn } from './steps/at-stake.js'
 import { committedRanges, presumedCommittedRanges } from './steps/cost.js'
 import { worldAfter } from './steps/forecast.js'
-import { type Partition, type Replica, replicaOnBroker } from './steps/partition.js'
+import { isEmptied, mayHaveLostItsLog, type Partition, type Replica, replicaOnBroker } from './steps/partition.js'
 import { offsetRangesToSave } from './steps/save-rules.js'
 import { STEP_RISK_CODES, type Step, type StepRiskCode } from './steps/step.js'
 import { buildWorldInSlices, lazyWorldOf, type World } from './steps/world.js'
@@ -256,10 +256,7 @@ function unchanged(before: Partition): Change {
 }
 
 /** The brokers whose logs may hold, or have held, more than is known if an offline partition gets this leader. */
-export function brokersWithUnknownLoss(
-  { state, replicas }: Pick<Partition, 'state' | 'replicas'>,
-  leader: Replica | null,
-): number[] {
+function brokersWithUnknownLoss({ state, replicas }: Partition, leader: Replica | null): number[] {
   const log = leader?.log ?? null
   const last = lastLeader(state)
   // A broker that was killed may have lost records that it had not flushed, whatever its role.
@@ -269,8 +266,7 @@ export function brokersWithUnknownLoss(
     replica.held === null ||
     replica.mayHaveGrown ||
     replica.fate === 'unsure' ||
-    (replica.broker === last && isEmptied(replica)) ||
-    (replica.source !== 'disk' && replica.isSuspect && replica.broker === last)
+    (replica.broker === last && mayHaveLostItsLog(replica))
   const isWhole = (replica: Replica): boolean =>
     replica.broker === last && !replica.isSuspect && (replica.log !== null || replica.isFlushed)
   const isUnknown = (replica: Replica): boolean =>
@@ -362,10 +358,6 @@ function effectOf(
 
 function lacksEpochs(leaderLog: ReplicaLog | null, log: ReplicaLog | null): boolean {
   return leaderLog !== null && log !== null && log !== leaderLog && lossOf(leaderLog, log).offsets === null
-}
-
-function isEmptied(replica: Replica | null): boolean {
-  return replica !== null && (replica.fate === 'lost' || (replica.fate === 'kept' && replica.isRefilled))
 }
 
 export function worstFirst(a: PartitionEffect, b: PartitionEffect): number {

@@ -50,7 +50,10 @@ export interface Expected {
   readonly kafkaWouldElect: number | null
   readonly loss: Readonly<Record<string, number>>
   readonly lossAtLeast: number | null
+  /** From the logs alone. */
   readonly lossKnown: number | null
+  /** An assessment sees that, and so does not know the loss. */
+  readonly isLastLeaderEmptied?: true
   readonly committedAtLeast: number | null
   readonly method: string | null
 }

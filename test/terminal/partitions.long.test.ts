@@ -172,7 +172,7 @@ describe('Compare', () => {
     // biome-ignore lint/suspicious/noControlCharactersInRegex: OSC 52
     const copied = /\x1b\]52;c;([A-Za-z0-9+/=]+)\x07/.exec(screen.raw)?.[1] ?? ''
     expect(Buffer.from(copied, 'base64').toString()).toMatch(
-      /^ledger-0: no leader\n.*\n6 +EMPTY +0 +- +WIPES ALL 48,210\n.*high watermark 48,190/s,
+      /^ledger-0: no leader\n.*\n6 +EMPTY +0 +- +WIPES ALL 48,210 \+ \?\n.*high watermark 48,190/s,
     )
   })
 })

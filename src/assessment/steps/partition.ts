@@ -321,3 +321,13 @@ export function replicasAndOldDisksBestFirst(
 export function replicaOnBroker(replicas: readonly Replica[], broker: number | null): Replica | null {
   return replicas.find((replica) => replica.broker === broker) ?? null
 }
+
+/** Whether the replica's old records went with its disk, whether or not it has a new log. */
+export function isEmptied(replica: Replica | null): boolean {
+  return replica !== null && (replica.fate === 'lost' || (replica.fate === 'kept' && replica.isRefilled))
+}
+
+/** Whether what is known of the replica may be another log than the one that it had before the outage. */
+export function mayHaveLostItsLog(replica: Replica): boolean {
+  return isEmptied(replica) || (replica.source !== 'disk' && replica.isSuspect)
+}

@@ -58,9 +58,10 @@ export interface EvidenceJson {
   readonly offlineReplicas: readonly number[]
   /** In assignment order, every member of the assignment. */
   readonly replicas: readonly ReplicaJson[]
-  /** These four are as in `PartitionEvidence`. */
+  /** These five are as in `PartitionEvidence`. */
   readonly elsewhere?: NonNullable<PartitionEvidence['elsewhere']>
   readonly committedEarlier?: NonNullable<PartitionEvidence['committedEarlier']>
+  readonly emptiedLeader?: number
   readonly seemsUnwritten?: true
   readonly standing?: ReplicaStanding
   readonly warnings: readonly Warning[]
@@ -89,6 +90,7 @@ export function evidenceToJson(
     replicas: evidence.replicas.map((replica) => replicaToJson(replica, ranked.get(replica.broker), evidence)),
     ...(evidence.elsewhere && { elsewhere: evidence.elsewhere }),
     ...(evidence.committedEarlier && { committedEarlier: evidence.committedEarlier }),
+    ...(evidence.emptiedLeader !== undefined && { emptiedLeader: evidence.emptiedLeader }),
     ...(evidence.seemsUnwritten && { seemsUnwritten: true }),
     ...(evidence.standing && { standing: evidence.standing }),
     warnings,

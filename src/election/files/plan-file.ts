@@ -92,6 +92,7 @@ const evidence = z.object({
   replicas: z.array(replica),
   elsewhere: ranges.exactOptional(),
   committedEarlier: ranges.exactOptional(),
+  emptiedLeader: id.exactOptional(),
   seemsUnwritten: z.literal(true).exactOptional(),
   standing: z.object({ emptied: brokers, leastHarmful: brokers }).exactOptional(),
   readAt: when,
@@ -263,6 +264,7 @@ function evidenceFromJson({
   standing,
   elsewhere,
   committedEarlier,
+  emptiedLeader,
   seemsUnwritten,
   ...state
 }: EvidenceInFile): PartitionEvidence {
@@ -274,6 +276,7 @@ function evidenceFromJson({
     readAt: new Date(readAt),
     ...(elsewhere && { elsewhere }),
     ...(committedEarlier && { committedEarlier }),
+    ...(emptiedLeader !== undefined && { emptiedLeader }),
     ...(seemsUnwritten && { seemsUnwritten }),
     ...(standing && { standing }),
   }

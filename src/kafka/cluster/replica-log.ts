@@ -140,6 +140,8 @@ export interface PartitionEvidence {
   readonly elsewhere?: readonly { readonly from: number; readonly to: number; readonly epoch: number | null }[]
   /** Added by the assessment: the offsets that only an earlier reading of a stopped replica shows to be committed. */
   readonly committedEarlier?: NonNullable<PartitionEvidence['elsewhere']>
+  /** Added by the assessment: the last leader, if its log here may not be the one with which it led. */
+  readonly emptiedLeader?: number
   /** Added by the assessment: nothing suggests that the partition ever had a record, and no unread replica will return. */
   readonly seemsUnwritten?: true
 }

@@ -34,6 +34,7 @@ export function sameEvidence(a: PartitionEvidence, b: PartitionEvidence): boolea
     isDeepStrictEqual(a.standing, b.standing) &&
     isDeepStrictEqual(a.elsewhere, b.elsewhere) &&
     isDeepStrictEqual(a.committedEarlier, b.committedEarlier) &&
+    a.emptiedLeader === b.emptiedLeader &&
     a.seemsUnwritten === b.seemsUnwritten
   )
 }

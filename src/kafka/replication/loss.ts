@@ -148,8 +148,8 @@ export function lossUnder(
 }
 
 /**
- * What is lost when `leader` is elected, of the replicas that can be (`eligible`). Unknown where the last leader's log was emptied and no other has a
- * record: its old disk may have held the only copy.
+ * What is lost when `leader` is elected, of the replicas that can be (`eligible`). Unknown where the last leader's log was emptied: its old disk
+ * may have held the only copy of the newest records.
  */
 export function lossIfElected(leader: ReplicaLog, eligible: readonly ReplicaLog[], evidence: PartitionEvidence): Loss {
   const loss = lossUnder(leader, answeredLogs(eligible, evidence), evidence.state.replicas, diskLogsOf(evidence))
@@ -170,8 +170,12 @@ export function markTotalLoss(loss: Loss, leader: ReplicaLog, { seemsUnwritten }
     : loss
 }
 
-/** It is back and does not lead, and nothing was ever written to any log that there is now: its disk is a new one. Null: no such broker. */
+/**
+ * The last leader, if its disk is a new one. Without an assessment, as under KIP-1275's command, that shows only if it is
+ * back and does not lead, and nothing was ever written to any log that there is now.
+ */
 export function emptiedLastLeader(evidence: PartitionEvidence): number | null {
+  if (evidence.emptiedLeader !== undefined) return evidence.emptiedLeader
   const last = lastLeaderUpWithEmptyLog(evidence.state, evidence)
   return last !== null && evidence.replicas.every((replica) => (reportedLog(replica)?.logEndOffset ?? 0) === 0)
     ? last

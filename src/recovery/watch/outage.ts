@@ -1,10 +1,8 @@
 import type { Assessment } from '../../assessment/assessment.js'
-import { brokersWithUnknownLoss } from '../../assessment/dry-run.js'
 import { allInMark, allMark } from '../../assessment/plan/loss-summary.js'
 import type { VerdictKind } from '../../assessment/plan/plan.js'
 import { isPlanned, type SkipCode } from '../../assessment/plan/plan.js'
 import { planPartition } from '../../assessment/plan/plan-partition.js'
-import { replicaOnBroker } from '../../assessment/steps/partition.js'
 import type { Step } from '../../assessment/steps/step.js'
 import type { Verdict } from '../../assessment/steps/verdicts.js'
 import type { Alarm } from '../../incident/detectors/alarm.js'
@@ -117,13 +115,6 @@ export function summaryOf(verdict: Verdict, evidence: PartitionEvidence, plannin
   const leader = isPlanned(plan) && choice?.kind !== 'leader' ? plan.designatedLeader : first
   const best = logs.find(({ broker }) => broker === leader) ?? null
   const loss = isPlanned(plan) ? plan.loss : best === null ? null : lossIfElected(best, logs, evidence)
-  // The logs alone do not show what an emptied replica had held, so the dry run's rule decides whether a loss is known.
-  const isKnown = ({ state, replicas }: Verdict): boolean =>
-    brokersWithUnknownLoss(
-      { state, replicas },
-      replicaOnBroker(replicas, (isPlanned(plan) ? plan.designatedLeader : leader) ?? null),
-    ).length === 0
-  const known = loss?.known != null && isKnown(verdict) ? loss.known : null
   const accepted = kind === 'undecided' ? verdict.accept : []
   return {
     group: GROUPS[kind],
@@ -132,7 +123,7 @@ export function summaryOf(verdict: Verdict, evidence: PartitionEvidence, plannin
     code: isPlanned(plan) ? (ACCEPTABLE_CODES.find((code) => accepted.includes(code)) ?? null) : plan.code,
     best,
     overridesRank: leader !== first,
-    loss: loss === null ? null : { known, atLeast: loss.atLeast, ...allMark(loss) },
+    loss: loss === null ? null : { known: loss.known, atLeast: loss.atLeast, ...allMark(loss) },
   }
 }
 

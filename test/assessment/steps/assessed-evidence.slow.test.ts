@@ -45,6 +45,16 @@ test.each([
   expect([...figures, await planned()]).toEqual([committed, committed, committed])
 })
 
+test.each([
+  ['has returned empty', logTo(0, {}), 'truncates 0 + ?', 1],
+  ['has its log', logTo(50), 'truncates nothing', 0],
+])('replicas knows the loss only where the dry run does, if the last leader %s', async (_, log, loss, unknown) => {
+  const state = { elr: [], lastKnownElr: [3] }
+  const { json, text } = await onePartition({ 1: logTo(50), 2: logTo(50), 3: log }, { state, down: {} })
+  expect(await text('replicas', 't-0')).toContain(loss)
+  expect((await json('recover', '--dry-run')).dryRun.unknown).toHaveLength(unknown)
+})
+
 test('replicas calls no empty log the best if its election wipes the partition', async () => {
   const { text } = await onePartition({ 1: logTo(0, {}), 3: logTo(50) })
   const shown = await text('replicas', 't-0')

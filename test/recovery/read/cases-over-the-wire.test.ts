@@ -61,7 +61,7 @@ function expectOutcome(plan: Plan, wanted: Expected): void {
   }
   const { designatedLeader, kafkaWouldElect, method, lossKnown, lossAtLeast, committedAtLeast } = wanted
   expect(planned).toMatchObject({ designatedLeader, kafkaWouldElect, method, committedAtLeast })
-  expect(planned?.loss).toMatchObject({ known: lossKnown, atLeast: lossAtLeast })
+  expect(planned?.loss).toMatchObject({ known: wanted.isLastLeaderEmptied ? null : lossKnown, atLeast: lossAtLeast })
 }
 
 function expectEvidence(plan: Plan, { evidences }: ScenarioCase): void {

@@ -96,6 +96,8 @@ describe('whatever happens', () => {
             partitions.map(({ evidence }) => ({
               ...evidence!,
               elsewhere: undefined,
+              committedEarlier: undefined,
+              emptiedLeader: undefined,
               standing: undefined,
               seemsUnwritten: undefined,
             })),

@@ -42,9 +42,9 @@ describe('on a bad night', () => {
     [60, 20],
   ])('an empty log looks empty beside whole ones at %ix%i', (columns, rows) => {
     const text = compare(data, 'ledger-0', undefined, columns, rows).join('\n')
-    expect(text).toMatch(/^> +4 \(best\) +▇+▒ +48,210 .*truncates nothing$/m)
-    expect(text).toMatch(/^ +5 +▇+ +48,190 .*truncates 20$/m)
-    expect(text).toMatch(/^ +6 +EMPTY +0 .*WIPES ALL 48,210$/m)
+    expect(text).toMatch(/^> +4 \(best\) +▇+▒ +48,210 .*truncates 0 \+ \?$/m)
+    expect(text).toMatch(/^ +5 +▇+ +48,190 .*truncates 20 \+ \?$/m)
+    expect(text).toMatch(/^ +6 +EMPTY +0 .*WIPES ALL 48,210 \+ \?$/m)
   })
 
   it('the bars follow the cursor', () => {
