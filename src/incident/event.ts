@@ -140,6 +140,8 @@ export type IncidentEvent = { readonly at: Date } & (
     }
   /** The disk's share of these partitions was saved by `salvage take --log-dir`. */
   | { readonly type: 'diskSaved'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
+  /** The broker had lost the ends of these logs before its last start. */
+  | { readonly type: 'tearsFound'; readonly broker: number; readonly partitions: readonly TopicPartition[] }
   | ({ readonly type: 'hostRead' } & HostRead)
   /** The broker's disks were changed, so no look at its host holds. */
   | { readonly type: 'hostChanged'; readonly broker: number }

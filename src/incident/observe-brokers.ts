@@ -10,6 +10,7 @@ import {
   lastLeader,
   type PartitionState,
   partitionName,
+  type TopicPartition,
 } from '../kafka/cluster/snapshot.js'
 import { changed } from './change-watched.js'
 import { afterTargetsStarted } from './copies.js'
@@ -139,13 +140,18 @@ function tornLogsOfStarted(
           ?.find((look) => look.broker === id && look.logs)
           ?.logs?.flatMap((log) => (log.isTorn ? { ...log, id } : [])) ?? [],
     )
-  if (torn.length === 0) return {}
-  return {
-    partitions: changed(progress, torn, (watched, { id }) => ({
-      ...watched,
-      unknownOn: [...new Set([...watched.unknownOn, id])],
-    })),
-  }
+  return torn.length === 0 ? {} : { partitions: withTornLogs(progress, torn) }
+}
+
+/** The watched partitions, with an unknown loss for each of these logs that broker `id` has started with. */
+export function withTornLogs(
+  progress: Progress,
+  torn: readonly (TopicPartition & { readonly id: number })[],
+): Progress['partitions'] {
+  return changed(progress, torn, (watched, { id }) => ({
+    ...watched,
+    unknownOn: [...new Set([...watched.unknownOn, id])],
+  }))
 }
 
 function toReadAgain({ isProvisional, ...disk }: HandledDisk): HandledDisk {

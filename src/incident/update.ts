@@ -25,7 +25,7 @@ import { withSalvage } from './ledger.js'
 import { begun, finished, stillReported, withLossesReported } from './lifecycle.js'
 import { mergeProgress, mergeRemembered } from './merge.js'
 import { changedNodes } from './node-records.js'
-import { isUneventful, observeBrokers } from './observe-brokers.js'
+import { isUneventful, observeBrokers, withTornLogs } from './observe-brokers.js'
 import { observeDirectories } from './observe-directories.js'
 import { observeGroups, withGroupMoves } from './observe-groups.js'
 import { advisedNodes } from './observe-nodes.js'
@@ -101,6 +101,13 @@ export function update(incident: Incident, event: IncidentEvent): Incident {
       return { remembered, progress: withReplay(progress, event.partitions) }
     case 'diskRead':
       return applyDiskRead(incident, event)
+    case 'tearsFound':
+      return withProgress({
+        partitions: withTornLogs(
+          progress,
+          event.partitions.map((one) => ({ ...one, id: event.broker })),
+        ),
+      })
     case 'hostRead':
       return { remembered, progress: withHostRead(progress, event) }
     case 'hostChanged':

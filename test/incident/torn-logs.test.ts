@@ -22,3 +22,25 @@ test.each([
   expect(await walk()).toContain('half a batch, as after a crash')
   expect((await json('incident', 'show')).partitions[0]?.unknownOn ?? []).toEqual(unknownOn)
 })
+
+test.each([
+  [9, [3]],
+  [0, []],
+])('an inspection from before the start of a leader shows a tear of %i bytes', async (bytes, unknownOn) => {
+  const { simulator, folder, run, json } = await onePartition(
+    { 1: logTo(30), 3: logTo(300, { 0: 0 }, { highWatermark: 0 }) },
+    { down: { 1: 'kill', 3: 'kill' } },
+  )
+  const [disk, file] = [join(folder, 'disk'), join(folder, 'inspection.json')]
+  await simulator.writeDisk(3, '/d', disk)
+  const segment = join(disk, 't-0', readdirSync(join(disk, 't-0')).find((name) => name.endsWith('.log'))!)
+  truncateSync(segment, statSync(segment).size - bytes)
+  await run('inspect', '--log-dir', disk, '--output', file)
+  await simulator.apply({ brokerUp: 3 })
+  const said = await run('incident', 'import', file).then(
+    ({ stdout }) => stdout,
+    (error: Error) => error.message,
+  )
+  expect(said).toMatch(bytes === 0 ? /is outdated/ : /torn logs of t-0/)
+  expect((await json('incident', 'show')).partitions[0]?.unknownOn ?? []).toEqual(unknownOn)
+})

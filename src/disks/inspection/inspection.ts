@@ -173,3 +173,8 @@ export function parseInspection(bytes: Uint8Array, file: string): Inspection {
 function checksumOf(checked: Inspection): string {
   return createHash('sha256').update(JSON.stringify(checked)).digest('hex')
 }
+
+/** Whether the log may have gone further than its readable batches. */
+export function isTorn({ offsets, damage, formerEndOffset }: InspectedLog): boolean {
+  return offsets === null || damage.length > 0 || formerEndOffset !== undefined
+}

@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import { runsInspectCommand } from '../../assessment/steps/inspect-rules.js'
 import { partitionsText } from '../../assessment/steps/text.js'
-import { type Inspection, inspectedLogsOf } from '../../disks/inspection/inspection.js'
+import { type Inspection, inspectedLogsOf, isTorn } from '../../disks/inspection/inspection.js'
 import { leftBehindOnDisk } from '../../incident/deletions.js'
 import { logOfLeader } from '../../incident/detectors/held-logs.js'
 import { brokerDisksLookup } from '../../incident/disks.js'
@@ -19,7 +19,7 @@ import { RefusedError } from '../../lib/refused.js'
 import { NONE } from '../../lib/shared-lists.js'
 import { counted } from '../../lib/text/wording.js'
 import { kindOfBrokerStop } from './kind-of-stop.js'
-import { hasAnyFolder, logsLoadedAtStart, replicaFoldersIn } from './loaded-logs.js'
+import { hasAnyFolder, logsLoadedAtStart, type ReplicaFolders, replicaFoldersIn } from './loaded-logs.js'
 import { whyInspectionIsOutdated } from './outdated-inspection.js'
 
 export interface InspectionImportPorts extends IncidentStores {
@@ -43,15 +43,22 @@ export interface DiskReadResult {
 /**
  * Imports an inspection that was made on another machine into the incident state. Messages refer to it as `source`.
  * @throws RefusedError, with nothing recorded, if it is of another cluster or an unknown broker, or is outdated
+ * and shows no torn log of a present leader
  */
 export async function importInspectionIntoIncident(
   assessment: Assessment,
   inspection: Inspection,
   ports: InspectionImportPorts,
   source = 'the inspection',
-): Promise<DiskReadResult> {
+): Promise<Omit<DiskReadResult, 'event'>> {
   const { broker, inspectedAt } = inspection
-  refuseForeignOrOutdated(assessment, inspection, source)
+  const outdated = whyInspectionIsOutdated(assessment, inspection, refuseForeign(assessment, inspection, source))
+  if (outdated !== null) {
+    const noted = await noteTearsOfLeader(assessment, inspection, ports)
+    if (noted !== null) return { logs: 0, text: noted, notes: [] }
+    const how = `Run inspect again while broker ${broker} is down; nothing was recorded`
+    throw new RefusedError('contradicted', `${source}: is outdated: ${outdated}. ${how}`)
+  }
   const joined = await compareDiskWithLeaders(assessment, inspection, [], ports)
   const { event, text } = joined
   const faults = startFaultEvents(
@@ -85,7 +92,27 @@ export function startFaultEvents(
   return isNews ? [{ type: 'hostRead', broker, logDir: null, faults, via: null, at }] : []
 }
 
-function refuseForeignOrOutdated(assessment: Assessment, inspection: Inspection, source: string): void {
+/**
+ * Records what an inspection still shows once its broker leads: the logs that had lost their end. Its start has removed
+ * every trace of that. Returns a sentence for the operator, or null if there is no such log.
+ */
+async function noteTearsOfLeader(
+  { reading: { snapshot }, incident }: Assessment,
+  inspection: Inspection,
+  ports: InspectionImportPorts,
+): Promise<string | null> {
+  const { broker } = inspection
+  const partitions = replicaFoldersIn(inspection, snapshot.partitions).flatMap(({ state, current }) =>
+    state.leader === broker && current.some(isTorn) ? { topic: state.topic, partition: state.partition } : [],
+  )
+  if (partitions.length === 0) return null
+  if (incident.progress.id !== null)
+    await record(ports, snapshot.clusterId, { type: 'tearsFound', broker, partitions, at: ports.clock.now() })
+  return `Broker ${broker} has started since this inspection, with torn logs of ${partitionsText(partitions)}. They may have lost their newest records.`
+}
+
+/** Returns the replicas of which the inspection has a folder. */
+function refuseForeign(assessment: Assessment, inspection: Inspection, source: string): ReplicaFolders[] {
   const { snapshot } = assessment.reading
   const { clusterId, broker } = inspection
   const refusal = (why: string, reason: 'otherCluster' | 'contradicted' = 'contradicted'): RefusedError =>
@@ -108,8 +135,7 @@ function refuseForeignOrOutdated(assessment: Assessment, inspection: Inspection,
   }
   const foreign = inspection.faults?.find(({ code }) => code === 'otherCluster' || code === 'otherNode')
   if (foreign !== undefined) throw refusal(`has a directory of another broker or cluster, ${foreign.directory}`)
-  const why = whyInspectionIsOutdated(assessment, inspection, found)
-  if (why !== null) throw refusal(`is outdated: ${why}. Run inspect again while broker ${broker} is down`)
+  return found
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Assessment } from '../../assessment/assessment.js'
 import type { Step } from '../../assessment/steps/step.js'
 import { toStartFault } from '../../disks/inspection/diagnose.js'
-import { inspectedLogDirsOf, inspectedLogsOf } from '../../disks/inspection/inspection.js'
+import { inspectedLogDirsOf, inspectedLogsOf, isTorn } from '../../disks/inspection/inspection.js'
 import { InUseError } from '../../disks/log-dir/mounted-log-dir.js'
 import type { Disks } from '../../hosts/disks.js'
 import { nullIfUnreadable } from '../../hosts/files.js'
@@ -149,9 +149,7 @@ function logEndsOf({ inspection }: DiskExamination): NonNullable<HostRead['logs'
       topic: log.topic,
       partition: log.partition,
       end: log.loaded?.endOffset ?? log.offsets?.logEndOffset ?? 0,
-      ...((log.offsets === null || log.damage.length > 0 || log.formerEndOffset !== undefined) && {
-        isTorn: true as const,
-      }),
+      ...(isTorn(log) && { isTorn: true as const }),
     }))
     .sort(byTopicPartition)
 }

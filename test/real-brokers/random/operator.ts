@@ -24,7 +24,10 @@ export class Operator {
   async recover(frontEnd: Incident['frontEnd']): Promise<void> {
     const terminal = this.#terminal
     this.#firstStatus = await this.#read('status')
-    await terminal.desk.person.startFirstBroker(this.#firstStatus)
+    const { person } = terminal.desk
+    await person.startFirstBroker(this.#firstStatus)
+    if (person.tornInspection !== null) await this.#read('incident', 'import', person.tornInspection)
+    person.tornInspection = null
     await this.#unlessStuck(async () => {
       this.#ending = await (frontEnd === 'console'
         ? driveConsole(terminal, command())

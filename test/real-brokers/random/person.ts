@@ -20,6 +20,9 @@ export class Person {
   /** For each node that this person has started as a controller only: stops it, and restores its settings. */
   readonly #controllers = new Map<number, () => Promise<void>>()
 
+  /** The file of an inspection that warned of torn logs, and that is still to be imported. */
+  tornInspection: string | null = null
+
   constructor(
     private readonly machines: Machines,
     private readonly incident: Incident,
@@ -110,7 +113,9 @@ export class Person {
       .filter(({ id, logDirs }) => !lost.has(id) && logDirs.every((dir) => emptied.has(dir) === isEveryDiskLost))
       .sort((a, b) => loggedAt(b) - loggedAt(a))
     if (last === undefined) return false
-    await this.#inspectAndStart(last.id)
+    const file = this.#fileOf(last.id, `inspection-${Date.now()}.json`)
+    const shown = await this.#inspectAndStart(last.id, '--output', file)
+    if (unwrapped(text).includes('incident import FILE') && shown.includes('half a batch')) this.tornInspection = file
     await until(`broker ${last.id} to serve or exit`, async () => {
       const { serving } = await this.machines.view()
       return serving.has(last.id) || !last.isRunning ? { done: undefined } : { seen: [...serving.keys()] }
@@ -130,15 +135,20 @@ export class Person {
     return join(this.machines.kafka.folder, `broker${id}`, name)
   }
 
-  async #inspectAndStart(id: number): Promise<void> {
+  async #inspectAndStart(id: number, ...options: string[]): Promise<string> {
     await this.machines.stop(id)
     // All brokers share this machine, so the file stands for the choice of a host.
     const words = ['inspect', '--host-prefix', 'env', '--server-properties', this.#fileOf(id, 'server.properties')]
     const env = { KAFKA_RECOVERY_HOME: this.#fileOf(id, 'home') }
-    const { all } = await execa(process.execPath, [this.program, ...words], { env, all: true, reject: false })
+    const { all } = await execa(process.execPath, [this.program, ...words, ...options], {
+      env,
+      all: true,
+      reject: false,
+    })
     this.log(`The operator stops broker ${id}, inspects it on its host, and starts it:\n${all}`)
     this.repairDisks(`Fix by hand: ${all.replace(/^Remedy/gm, '')}`)
     await this.machines.start(id)
+    return all
   }
 
   async #obey(order: string, id: number, step: string): Promise<void> {
