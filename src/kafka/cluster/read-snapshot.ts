@@ -45,20 +45,24 @@ const BROKERS_AT_ONCE = 8
  * @throws NoBrokerReachableError, TransportError (the one broker that was reached broke off), ClusterChangedError
  */
 export async function readSnapshot(session: ClusterSession, options: SnapshotOptions): Promise<ClusterSnapshot> {
-  const deadlineMs = performance.now() + session.requestTimeoutMs
+  const beganMs = performance.now()
   for (;;) {
     // First: where a broker waits for a controller, nothing else that it is asked on that connection is answered.
     const usesZookeeper = (await session.quorum()).kind === 'notOffered'
     if (usesZookeeper) await chooseSourceInZookeeperMode(session)
     const snapshot = await readFromSource(session, options, true)
-    if (!usesZookeeper || !lacksMetadata(snapshot)) return snapshot
-    if (performance.now() > deadlineMs || session.timeIsUp)
+    if (!usesZookeeper || !showsNoTopics(snapshot)) return snapshot
+    const waitedMs = session.timeIsUp ? Number.POSITIVE_INFINITY : performance.now() - beganMs
+    if (!lacksMetadata(snapshot) && waitedMs > FIRST_UPDATE_MS) return snapshot
+    if (lacksMetadata(snapshot) && waitedMs > session.requestTimeoutMs)
       throw new NoBrokerReachableError([{ address: '', reason: NO_METADATA_YET, answered: true, isDown: false }])
     await systemClock.sleep(METADATA_POLL_MS)
   }
 }
 
 const METADATA_POLL_MS = 250
+/** A broker on an empty disk cannot show that its view lacks topics, so such a view has to last this long. */
+const FIRST_UPDATE_MS = 3_000
 const NO_METADATA_YET =
   'no controller has sent the brokers their topics yet, so run this again; if that lasts, check that ZooKeeper still has /brokers/topics, and start no other broker'
 
@@ -67,9 +71,12 @@ const NO_METADATA_YET =
  * controller lists only brokers. Example: broker 2 is the first to start after a power loss, and has loaded orders-0. Its
  * empty view must not pass for a cluster without topics, in which nothing is left to recover.
  */
-function lacksMetadata({ partitions, brokers, logDirs, problems }: ClusterSnapshot): boolean {
-  if (partitions.length > 0 || problems.some(({ code }) => code === 'hiddenTopics')) return false
+function lacksMetadata({ brokers, logDirs }: ClusterSnapshot): boolean {
   return brokers.length === 0 || (logDirs ?? []).some(({ replicaCount }) => (replicaCount ?? 0) > 0)
+}
+
+function showsNoTopics({ partitions, problems }: ClusterSnapshot): boolean {
+  return partitions.length === 0 && !problems.some(({ code }) => code === 'hiddenTopics')
 }
 
 /** `mayRepeat`: if the source's own view turns out to be stale, the cluster is read again from another broker. */
