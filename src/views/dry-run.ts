@@ -1,10 +1,10 @@
 import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
 import { endsAtFirstBroker, endsAtQuorum } from '../assessment/steps/phases.js'
-import { STEP_RISK_CODES, type Step } from '../assessment/steps/step.js'
+import { type Action, STEP_RISK_CODES, type Step } from '../assessment/steps/step.js'
 import { DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
 import { mayLackRecords } from '../incident/ledger.js'
-import { partitionName } from '../kafka/cluster/snapshot.js'
+import { isZookeeperBlackout, partitionName } from '../kafka/cluster/snapshot.js'
 import { brokerList, count, counted, offsetsText } from '../lib/text/wording.js'
 import { commandLinesOf, commandNotesOf, type DryRunPreview } from '../recovery/drive/operator.js'
 import { consumersOf } from '../recovery/drive/preflight.js'
@@ -90,10 +90,15 @@ export function dryRunView(path: DryRunPreview, kept: KeptNumbers | null = null)
   const isCutShort = endsAtQuorum(steps.at(-1)?.step)
   const obstacles = path.preflight?.obstacles ?? []
   const undecided = totals.truncated > 0 ? null : isCutShort ? 'not known yet' : undecidedText(dryRun)
+  const arePartitionsUnknown = isCutShort || isZookeeperBlackout(assessment.reading.snapshot)
   const figures = facts(
     [
       'Comes online',
-      totals.recovers > 0 ? counted(totals.recovers, 'partition') : isCutShort ? 'not known yet' : 'no partition',
+      totals.recovers > 0
+        ? counted(totals.recovers, 'partition')
+        : arePartitionsUnknown
+          ? 'not known yet'
+          : 'no partition',
     ],
     outageFact(steps),
     ...totalFacts(totals, {
@@ -343,7 +348,7 @@ function isLook(action: Step['action']): boolean {
 }
 
 /** Why a path that truncates no known offset may still truncate many. Null: its leaders and their logs are known. */
-function undecidedText({ steps, totals }: DryRun): string | null {
+function undecidedText({ steps, totals, assessment }: DryRun): string | null {
   const actions = steps.map(({ step }) => step.action)
   const differing = actions.reduce((sum, action) => sum + (action.kind === 'save' ? action.offsets : 0), 0)
   const difference = differing === 0 ? '' : `; the logs that were read differ by ${offsetsText(differing)}`
@@ -351,9 +356,15 @@ function undecidedText({ steps, totals }: DryRun): string | null {
   if (actions.some((action) => action.kind === 'declare' && action.question in DISK_STATE_ANSWERS))
     return `not known until the disks are declared${difference}`
   if (actions.some(({ kind }) => kind === 'inspect')) return `not known until the disks are read${difference}`
+  if (isZookeeperBlackout(assessment.reading.snapshot) && actions.some(startsOnEmptiedDisk))
+    return 'not known until a broker runs'
   const hasUnreadLeader = ({ recovers, leader, unknownOn }: PartitionEffect): boolean =>
     recovers && (leader === null || unknownOn.includes(leader))
   const isOpen =
     totals.unknown.length > 0 && (differing > 0 || steps.some(({ effects }) => effects.some(hasUnreadLeader)))
   return isOpen ? `not known until the brokers return${difference}` : null
+}
+
+function startsOnEmptiedDisk(action: Action): boolean {
+  return action.kind === 'start' && action.changed.some(({ disks }) => disks !== 'intact')
 }

@@ -395,6 +395,9 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       : [`The broker's ${electable === 1 ? 'log' : 'logs'} of ${compared} can then be compared.`]),
   ]
   const safe = state === 'ready' ? 'This is safe now. The broker' : 'Once the earlier steps are done, the broker'
+  const returnsAlone = changed.some(({ disks }) => disks !== 'intact')
+    ? 'The partitions of an emptied disk return without ANY of their records.'
+    : 'Its partitions return with it.'
   const follows = action.isFirst
     ? 'Of the disks that are read, its logs lack the fewest records. This start truncates nothing, and shows the partitions. Start no other broker yet.'
     : `${unread.length + givenUp.length > 0 || action.restoreRoles ? 'The broker' : safe} returns as a follower and catches up.`
@@ -412,7 +415,7 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       ...(action.recoversIfKilled === undefined ? [] : [ifKilledText(action)]),
       ...(truncates === 0 ? [] : ['The leaders after this start lack records that other replicas have.']),
       ...(mayCutSaved ? ['Other replicas may be truncated. Only their saved records are then kept.'] : []),
-      ...(gains.length + emptied.length > 0 ? [] : [action.isAlone ? 'Its partitions return with it.' : follows]),
+      ...(gains.length + emptied.length > 0 ? [] : [action.isAlone ? returnsAlone : follows]),
       ...(givenUp.length === 0
         ? []
         : [`The start deletes the given-up records of ${partitionsText(givenUp)} for good.`]),

@@ -3,7 +3,7 @@ import { lastStopOrStartOf } from '../../incident/restart-holds.js'
 import { partitionName } from '../../kafka/cluster/snapshot.js'
 import { startOrRepairStep } from './broker-rules.js'
 import { manualFixBeforeStart } from './host-rules.js'
-import type { ProposedStep } from './step.js'
+import { type ProposedStep, stepKey } from './step.js'
 import type { World } from './world.js'
 
 /**
@@ -32,7 +32,14 @@ export function startFirstBroker(world: World): ProposedStep | null {
     return { host, order: [Number(mayLackLogs), Number(hasFailed), lacked, -logs.length] }
   })
   const [first] = ranked.sort((a, b) => a.order.map((value, index) => value - (b.order[index] ?? 0)).find(Boolean) ?? 0)
-  return first === undefined ? null : (manualFixBeforeStart(world, first.host) ?? startOrRepairStep(world, first.host))
+  if (first === undefined) return null
+  const { host } = first
+  // Even the best disk has no log. Only the operator knows whether it is a new one, or is not mounted.
+  const question = { kind: 'declare', broker: host.id, question: 'down', logDir: null } as const
+  const isBlank = lookAt(progress, host.id, null)?.logs?.length === 0
+  if (isBlank && host.disks.pending.length === 0 && !world.settled.has(stepKey(question)))
+    return { action: question, partitions: [] }
+  return manualFixBeforeStart(world, host) ?? startOrRepairStep(world, host)
 }
 
 /** A broker whose port is open on its host may be serving, and no other one starts blindly beside it. */

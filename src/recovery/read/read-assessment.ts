@@ -28,6 +28,7 @@ import { observing, update } from '../../incident/update.js'
 import { reportsReassignments } from '../../kafka/cluster/capabilities.js'
 import { type Capabilities, type Cluster, type PendingMove, takeSnapshot } from '../../kafka/cluster/cluster.js'
 import { NoBrokerReachableError } from '../../kafka/cluster/connections.js'
+import { findPartition } from '../../kafka/cluster/partition-map.js'
 import type { Service } from '../../kafka/cluster/service.js'
 import {
   type Broker,
@@ -143,7 +144,11 @@ export async function readAssessment(
     ...options,
     expected: [...(options.expected ?? []), ...recordedLogs(stored.progress)],
     holdsNothing: (broker, state, leaderLog) => hasNothingToWipe(stored.progress, state, broker, leaderLog),
-    alsoRead: (snapshot) => [...ledToRead(snapshot, stored.progress), ...(options.alsoRead?.(snapshot) ?? [])],
+    alsoRead: (snapshot) => [
+      ...ledToRead(snapshot, stored.progress),
+      ...returnedOnEmptiedDisks(snapshot, { remembered: facts.before, progress: stored.progress }),
+      ...(options.alsoRead?.(snapshot) ?? []),
+    ],
   })
   const { offline } = examined
   const snapshot = (await ports.service?.withZookeeper(cluster, examined.snapshot)) ?? examined.snapshot
@@ -326,4 +331,20 @@ function ledToRead(snapshot: ClusterSnapshot, { partitions }: Progress): Partiti
       passedOverIn(snapshot, state).length > 0
     )
   })
+}
+
+/**
+ * The partitions that are first seen after all their replicas have returned on emptied disks. That happens in ZooKeeper
+ * mode, where no partition is known until a broker runs. They look healthy, and only their logs show the loss.
+ */
+function returnedOnEmptiedDisks({ partitions }: ClusterSnapshot, { remembered, progress }: Incident): PartitionState[] {
+  const { emptied } = groupBrokersByDeclaration(remembered.declarations)
+  const returned = progress.brokers.flatMap(({ id, state }) => (state !== 'up' && emptied.has(id) ? id : []))
+  if (returned.length === 0) return []
+  return partitions.filter(
+    (state) =>
+      state.leader !== null &&
+      state.replicas.every((id) => returned.includes(id)) &&
+      findPartition(progress.partitions, state) === undefined,
+  )
 }

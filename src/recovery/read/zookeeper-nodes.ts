@@ -2,6 +2,7 @@ import { listenersIn, type NodeSettings } from '../../hosts/layout.js'
 import type { NodeOnHost } from '../../kafka/cluster/nodes.js'
 import type { NodesRead } from '../../kafka/cluster/with-controllers/from-hosts.js'
 import { groupBy } from '../../lib/groups.js'
+import { clusterIdInZookeeper } from './zookeeper-cluster-id.js'
 
 interface FoundBroker extends Pick<NodeOnHost, 'id' | 'host' | 'process'> {
   readonly settings: NodeSettings
@@ -11,16 +12,17 @@ interface FoundBroker extends Pick<NodeOnHost, 'id' | 'host' | 'process'> {
 const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 
 /** A cluster in ZooKeeper mode, as its brokers' hosts show it. A string: why its disks name no cluster. */
-export function zookeeperClusterOf(found: readonly FoundBroker[]): NodesRead | string {
+export async function zookeeperClusterOf(found: readonly FoundBroker[]): Promise<NodesRead | string> {
   const named = groupBy(
     found.flatMap(({ meta }) => meta?.clusterId ?? []),
     String,
   )
   const [most, second] = [...named.values()].sort((a, b) => b.length - a.length)
-  const clusterId = most?.[0]
-  if (clusterId === undefined)
-    return 'no disk on the hosts has a meta.properties that names a cluster; mount the original disks, or if they are lost, start one broker and run this again'
-  if (second?.length === most?.length)
+  // If every disk is empty, the incident still needs its cluster, or nothing would remember that loss after a start.
+  const clusterId = most?.[0] ?? (await clusterIdInZookeeper(found[0]?.settings.values.get('zookeeper.connect') ?? ''))
+  if (clusterId === null)
+    return 'no disk on the hosts has a meta.properties that names a cluster, and ZooKeeper names none to this machine; mount the original disks, or if they are lost, start one broker and run this again'
+  if (second !== undefined && second.length === most?.length)
     return `the disks on the hosts are of the clusters ${[...named.keys()].join(' and ')}; name only the brokers of one`
   const brokers = found.toSorted((a, b) => a.id - b.id)
   const withoutMetadata = {

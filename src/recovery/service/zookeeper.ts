@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Disks } from '../../hosts/disks.js'
 import { pathWord } from '../../hosts/shell.js'
 import { answeredWithin } from '../../lib/deadline.js'
+import { zookeeperAddressOf } from '../read/zookeeper-cluster-id.js'
 
-const DEFAULT_PORT = 2181
 const ANSWER_MS = { server: 500, host: 5_000 }
 /** A broker whose server has restarted has found another one by then. */
 const RECONNECT_MS = 3_000
@@ -20,10 +20,7 @@ export async function isZookeeperUp(
   disks: Disks | null,
   brokers: readonly number[],
 ): Promise<boolean | null> {
-  const addresses = servers.map((server) => {
-    const [, host = '', port = DEFAULT_PORT] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(server) ?? []
-    return { host, port: Number(port) }
-  })
+  const addresses = servers.map(zookeeperAddressOf)
   if ((await Promise.all(addresses.map((address) => isServing(address).catch(() => false)))).includes(true)) return true
   if (disks === null) return null
   const ports = addresses.map(({ port }) => port)

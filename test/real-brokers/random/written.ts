@@ -55,6 +55,14 @@ export const WRITTEN: Readonly<Record<string, Incident>> = {
       ],
     ],
   },
+  // No disk names the cluster, and after the start Kafka shows only healthy partitions.
+  'only-disk-lost': {
+    ...USUAL,
+    version: '2.8.2',
+    mode: 'zookeeper',
+    brokers: 1,
+    outages: [[{ kind: 'replace', broker: 1 }]],
+  },
   // The emptied broker 3 leads pair-0 alone. Its shutdown takes 15 s, in which it accepts writes, and its disk cannot be read.
   'slow-stop': {
     ...USUAL,

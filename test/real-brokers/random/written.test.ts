@@ -5,10 +5,13 @@ import { judge } from './judge.js'
 import { tryIncident } from './trial.js'
 import { WRITTEN } from './written.js'
 
-test('no record is lost that an emptied leader acknowledges during its shutdown', async () => {
+test.for([
+  ['slow-stop', 'Broker 3 has accepted writes since its last save.'],
+  ['only-disk-lost', 'all is well apart from that loss'],
+] as const)('an operator recovers %s, and is told "%s"', async ([name, words]) => {
   const transcript: string[] = []
-  const recoveries = await tryIncident(WRITTEN['slow-stop']!, bin('kafka-recovery'), (text) => transcript.push(text))
+  const recoveries = await tryIncident(WRITTEN[name]!, bin('kafka-recovery'), (text) => transcript.push(text))
   const verdicts = recoveries.map(({ evidence, testimony }) => judge(evidence, testimony))
   expect(verdicts, transcript.join('\n')).toMatchObject([{ finished: [], data: [], true: [] }])
-  expect(unwrapped(transcript.join('\n'))).toContain('Broker 3 has accepted writes since its last save.')
+  expect(unwrapped(transcript.join('\n'))).toContain(words)
 })
