@@ -1,32 +1,41 @@
 import { connect } from 'node:net'
 import { buffer } from 'node:stream/consumers'
+import { isLoopback } from '../../hosts/supervisors/listeners.js'
 import { ByteReader, ByteWriter } from '../../kafka/protocol/schema/bytes.js'
 
 const DEFAULT_PORT = 2181
 const ANSWER_MS = 3_000
 const OPERATION = { getData: 4, closeSession: -11 }
 
+interface Address {
+  readonly host: string
+  readonly port: number
+}
+
 /** The address of one entry of zookeeper.connect, without its path. */
-export function zookeeperAddressOf(server: string): { readonly host: string; readonly port: number } {
+export function zookeeperAddressOf(server: string): Address {
   const [, host = '', port = DEFAULT_PORT] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(server) ?? []
   return { host, port: Number(port) }
 }
 
 /**
- * The id of the cluster that a broker with this zookeeper.connect joins. Kafka lets anyone read it, also with
- * zookeeper.set.acl. Null: no server answers this machine, or no cluster has used that path.
+ * The id of the cluster that a broker on `brokerHost` joins with this zookeeper.connect. Kafka lets anyone read it, also
+ * with zookeeper.set.acl. Null: no server answers this machine, or no cluster has used that path.
  */
-export async function clusterIdInZookeeper(setting: string): Promise<string | null> {
+export async function clusterIdInZookeeper(setting: string, brokerHost: string | null): Promise<string | null> {
   const [, servers = '', root = ''] = /^([^/]*)(.*?)\/?$/.exec(setting.trim()) ?? []
-  const nodes = await Promise.all(
-    servers.split(',').map((server) => readNode(server.trim(), `${root}/cluster/id`).catch(() => '')),
-  )
+  const addresses = servers.split(',').map((server) => {
+    const { host, port } = zookeeperAddressOf(server.trim())
+    // A ZooKeeper on this machine's loopback address may be that of another cluster.
+    return { host: isLoopback(host) ? (brokerHost ?? host) : host, port }
+  })
+  const nodes = await Promise.all(addresses.map((address) => readNode(address, `${root}/cluster/id`).catch(() => '')))
   return /"id" *: *"([\w-]+)"/.exec(nodes.join())?.[1] ?? null
 }
 
 /** Opens a session, reads one node and closes the session, after which ZooKeeper closes the connection. */
-async function readNode(server: string, path: string): Promise<string> {
-  const socket = connect({ ...zookeeperAddressOf(server), signal: AbortSignal.timeout(ANSWER_MS) })
+async function readNode(address: Address, path: string): Promise<string> {
+  const socket = connect({ ...address, signal: AbortSignal.timeout(ANSWER_MS) })
   const send = (...fields: readonly (number | bigint | Buffer)[]): void => void socket.write(packetOf(fields))
   // The protocol version, the last transaction seen, the timeout, the session and its password.
   send(0, 0n, ANSWER_MS, 0n, Buffer.alloc(16))

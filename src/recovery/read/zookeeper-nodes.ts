@@ -19,7 +19,7 @@ export async function zookeeperClusterOf(found: readonly FoundBroker[]): Promise
   )
   const [most, second] = [...named.values()].sort((a, b) => b.length - a.length)
   // If every disk is empty, the incident still needs its cluster, or nothing would remember that loss after a start.
-  const clusterId = most?.[0] ?? (await clusterIdInZookeeper(found[0]?.settings.values.get('zookeeper.connect') ?? ''))
+  const clusterId = most?.[0] ?? (await clusterIdOf(found[0]))
   if (clusterId === null)
     return 'no disk on the hosts has a meta.properties that names a cluster, and ZooKeeper names none to this machine; mount the original disks, or if they are lost, start one broker and run this again'
   if (second !== undefined && second.length === most?.length)
@@ -53,6 +53,11 @@ export async function zookeeperClusterOf(found: readonly FoundBroker[]): Promise
       fenced: broker.process !== 'serving',
     })),
   }
+}
+
+async function clusterIdOf(broker: FoundBroker | undefined): Promise<string | null> {
+  const setting = broker?.settings.values.get('zookeeper.connect')
+  return broker === undefined || setting === undefined ? null : clusterIdInZookeeper(setting, broker.host)
 }
 
 function advertisedBy({ settings: { values }, host: own }: FoundBroker) {
