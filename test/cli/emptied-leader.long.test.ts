@@ -144,6 +144,8 @@ test('a log that its broker leads alone and that was never written to is a quest
   // The same night, all in one directory: its other logs have older records, so it was not emptied.
   const scenario = JSON.stringify(emptiedNight(true, { clusterId: 'SIMULATED-never' })).replaceAll('"/b"', '"/a"')
   const { server } = await simulated(JSON.parse(scenario.replaceAll('["/a","/a"]', '["/a"]')) as object)
+  // The question is due once the disks of the stopped brokers are known to be there, and stay unread.
+  await declareIntact(server, 2, 3)
   const { alarms, steps } = documentOf(await recovery('status', '--json', ...server))
   expect(alarms).toEqual([])
   expect(steps).toContainEqual(
