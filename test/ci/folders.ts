@@ -61,7 +61,7 @@ export const CROSSING_TESTS: Readonly<Record<string, readonly string[]>> = {
   ],
   'src/recovery/': [
     ...below('cli', 'capture commands/recover recovery rehearse wait-for-better'),
-    ...below('real-brokers', 'automated-recovery guided/ hosts/'),
+    ...below('real-brokers', 'automated-recovery guided/ hosts/ random/written'),
     'robot/',
     'terminal/recovery',
   ],
