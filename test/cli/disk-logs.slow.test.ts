@@ -23,7 +23,7 @@ const log = (logEndOffset: number, epochs = [[0, 0]]) => ({
  * Broker 1 led both partitions last and is dead. Of t-0 its disk has 20 offsets beyond broker 2's log, and broker 3 has
  * a stale tail of 5. Of t-1 it has what the others have.
  */
-async function outage(change: (disk: string) => void = () => {}) {
+async function outage(change: (disk: string) => void = () => {}, stale = log(55)) {
   const offline = { assignment: [1, 2, 3], leader: -1, leaderEpoch: 3, isr: [], elr: [1], lastKnownElr: [1] }
   const newer = [
     [0, 0],
@@ -37,7 +37,7 @@ async function outage(change: (disk: string) => void = () => {}) {
         name: 't',
         config: { 'retention.ms': '-1', 'unclean.leader.election.enable': 'false' },
         partitions: [
-          { ...offline, partition: 0, logs: { 1: log(100, newer), 2: log(80, newer), 3: log(55) } },
+          { ...offline, partition: 0, logs: { 1: log(100, newer), 2: log(80, newer), 3: stale } },
           { ...offline, partition: 1, logs: { 1: log(30), 2: log(30), 3: log(30) } },
         ],
       },
@@ -80,13 +80,12 @@ test('replicas, plan and the tool of KIP-1275 show the dead replica, and an exac
     code: 'betterMissing',
     text: 'broker 1 held records that broker 2 lacks (its disk was read) and will not bring them back, so waiting does not help',
   })
-  // The high watermark on the disk is 100, and the leader's log ends at 80.
-  expect(more.committedAtLeast).toBe(20)
+  // The disk's high watermark is 20 beyond the leader's log, and the 5 diverged offsets of broker 3 are below its own.
+  expect(more.committedAtLeast).toBe(25)
   expect(same.warnings).toEqual([])
-  // Only the committed count is a lower bound, because a killed broker's checkpoint lags.
-  expect((await run('plan', ALL)).stdout.match(/.*\?.*/g)).toEqual([
-    expect.stringMatching(/^t-0 .* 25 +20 \+ \? [^?]+$/),
-  ])
+  const { stdout } = await run('plan', ALL)
+  expect(stdout).toMatch(/^t-0 .* 25 +25 /m)
+  expect(stdout).not.toContain('?')
   expect((await json('replicas', 't-0')).partitions[0].replicas[0]).toMatchObject({
     eligible: false,
     logEndOffset: null,
@@ -95,6 +94,13 @@ test('replicas, plan and the tool of KIP-1275 show the dead replica, and an exac
   const row = /1 \(disk\) +#+\++x+ +100 +2 +cannot/
   expect((await run('replicas', 't-0')).stdout).toMatch(row)
   expect((await unclean(ALL, '--show-replica-info', ...server)).stdout).toMatch(row)
+})
+
+test('the committed count is a lower bound while a truncated offset is beyond every high watermark', async () => {
+  const { run } = await outage(undefined, { ...log(55), highWatermark: 50 })
+  expect((await run('plan', ALL)).stdout.match(/.*\?.*/g)).toEqual([
+    expect.stringMatching(/^t-0 .* 25 +20 \+ \? [^?]+$/),
+  ])
 })
 
 test('elect --salvage saves what brokers serve, and the steps then save the rest from the disk', async () => {
