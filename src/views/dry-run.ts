@@ -1,7 +1,7 @@
 import { type DryRun, type ForecastStep, type PartitionEffect, type Totals, worstFirst } from '../assessment/dry-run.js'
 import { LONG_SAVE_SECONDS, offlineTimeText } from '../assessment/offline-time.js'
 import { endsAtFirstBroker, endsAtQuorum } from '../assessment/steps/phases.js'
-import { type Action, STEP_RISK_CODES, type Step } from '../assessment/steps/step.js'
+import { STEP_RISK_CODES, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
 import { DISK_STATE_ANSWERS } from '../assessment/steps/text.js'
 import { mayLackRecords } from '../incident/ledger.js'
 import { isZookeeperBlackout, partitionName } from '../kafka/cluster/snapshot.js'
@@ -363,8 +363,4 @@ function undecidedText({ steps, totals, assessment }: DryRun): string | null {
   const isOpen =
     totals.unknown.length > 0 && (differing > 0 || steps.some(({ effects }) => effects.some(hasUnreadLeader)))
   return isOpen ? `not known until the brokers return${difference}` : null
-}
-
-function startsOnEmptiedDisk(action: Action): boolean {
-  return action.kind === 'start' && action.changed.some(({ disks }) => disks !== 'intact')
 }

@@ -2,7 +2,7 @@ import type { Assessment } from '../assessment/assessment.js'
 import { leftBrokersText } from '../assessment/left-brokers.js'
 import { recentElectionsText } from '../assessment/recent-elections.js'
 import { stalledStartAdvice } from '../assessment/steps/starting-brokers.js'
-import type { Action, Step } from '../assessment/steps/step.js'
+import { type Action, type Step, startsOnEmptiedDisk } from '../assessment/steps/step.js'
 import { brokerDisksLookup } from '../incident/disks.js'
 import { count, counted } from '../lib/text/wording.js'
 import type { DriverStopReason } from '../recovery/drive/drive-session.js'
@@ -100,7 +100,7 @@ function wayOnLines(step: Step, stop: DriverStopReason, assessment: Assessment, 
       ]
     case 'failed': {
       // No look reports a disk that is declared emptied, so only this says that it has to be formatted.
-      const hasNewDisk = step.action.kind === 'start' && step.action.changed.some(({ disks }) => disks !== 'intact')
+      const hasNewDisk = startsOnEmptiedDisk(step.action)
       const advice = hasNewDisk ? ` ${hostAdvice(step, assessment)}` : ''
       return [...say(`Stopped: this step has failed.${advice} Fix the cause, then run:`), ...again, ...skipping]
     }

@@ -401,3 +401,7 @@ export function nodesChangedBy({ action }: Pick<Step, 'action'>): number[] {
   if (action.kind === 'restoreQuorum') return action.start ? [action.start.node.id, ...action.start.stops] : []
   return action.kind === 'stop' || action.kind === 'start' ? [action.broker] : []
 }
+
+export function startsOnEmptiedDisk(action: Action): boolean {
+  return action.kind === 'start' && action.changed.some(({ disks }) => disks !== 'intact')
+}

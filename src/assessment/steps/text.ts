@@ -15,6 +15,7 @@ import {
   type LogDirChangedSinceLastRun,
   type ProposedStep,
   type Step,
+  startsOnEmptiedDisk,
 } from './step.js'
 import { leftOutWords, strayWords } from './stray-text.js'
 
@@ -395,7 +396,7 @@ function startWords(action: ActionOf<'start'>, state: Step['state']): Words {
       : [`The broker's ${electable === 1 ? 'log' : 'logs'} of ${compared} can then be compared.`]),
   ]
   const safe = state === 'ready' ? 'This is safe now. The broker' : 'Once the earlier steps are done, the broker'
-  const returnsAlone = changed.some(({ disks }) => disks !== 'intact')
+  const returnsAlone = startsOnEmptiedDisk(action)
     ? 'The partitions of an emptied disk return without ANY of their records.'
     : 'Its partitions return with it.'
   const follows = action.isFirst

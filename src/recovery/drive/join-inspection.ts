@@ -52,9 +52,10 @@ export async function importInspectionIntoIncident(
   source = 'the inspection',
 ): Promise<Omit<DiskReadResult, 'event'>> {
   const { broker, inspectedAt } = inspection
-  const outdated = whyInspectionIsOutdated(assessment, inspection, refuseForeign(assessment, inspection, source))
+  const found = refuseForeign(assessment, inspection, source)
+  const outdated = whyInspectionIsOutdated(assessment, inspection, found)
   if (outdated !== null) {
-    const noted = await noteTearsOfLeader(assessment, inspection, ports)
+    const noted = await noteTearsOfLeader(assessment, broker, found, ports)
     if (noted !== null) return { logs: 0, text: noted, notes: [] }
     const how = `Run inspect again while broker ${broker} is down; nothing was recorded`
     throw new RefusedError('contradicted', `${source}: is outdated: ${outdated}. ${how}`)
@@ -98,11 +99,11 @@ export function startFaultEvents(
  */
 async function noteTearsOfLeader(
   { reading: { snapshot }, incident }: Assessment,
-  inspection: Inspection,
+  broker: number,
+  found: readonly ReplicaFolders[],
   ports: InspectionImportPorts,
 ): Promise<string | null> {
-  const { broker } = inspection
-  const partitions = replicaFoldersIn(inspection, snapshot.partitions).flatMap(({ state, current }) =>
+  const partitions = found.flatMap(({ state, current }) =>
     state.leader === broker && current.some(isTorn) ? { topic: state.topic, partition: state.partition } : [],
   )
   if (partitions.length === 0) return null

@@ -1,19 +1,15 @@
 import { connect } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { isLoopback } from '../../hosts/supervisors/listeners.js'
+import type { Endpoint } from '../../kafka/config/endpoint.js'
 import { ByteReader, ByteWriter } from '../../kafka/protocol/schema/bytes.js'
 
 const DEFAULT_PORT = 2181
 const ANSWER_MS = 3_000
 const OPERATION = { getData: 4, closeSession: -11 }
 
-interface Address {
-  readonly host: string
-  readonly port: number
-}
-
 /** The address of one entry of zookeeper.connect, without its path. */
-export function zookeeperAddressOf(server: string): Address {
+export function zookeeperAddressOf(server: string): Endpoint {
   const [, host = '', port = DEFAULT_PORT] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(server) ?? []
   return { host, port: Number(port) }
 }
@@ -34,7 +30,7 @@ export async function clusterIdInZookeeper(setting: string, brokerHost: string |
 }
 
 /** Opens a session, reads one node and closes the session, after which ZooKeeper closes the connection. */
-async function readNode(address: Address, path: string): Promise<string> {
+async function readNode(address: Endpoint, path: string): Promise<string> {
   const socket = connect({ ...address, signal: AbortSignal.timeout(ANSWER_MS) })
   const send = (...fields: readonly (number | bigint | Buffer)[]): void => void socket.write(packetOf(fields))
   // The protocol version, the last transaction seen, the timeout, the session and its password.
