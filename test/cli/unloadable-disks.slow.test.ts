@@ -102,6 +102,13 @@ describe.each(['mounted', 'imported'] as const)('a disk that is declared intact,
     )
   })
 
+  test('has lost nothing in an empty folder without a topic id', async () => {
+    const night = await outage({ own: 0 })
+    rmSync(join(night.disk, 't-0', 'partition.metadata'))
+    expect(await night.reads[how]()).not.toMatch(/It is not intact|has no topic id/)
+    expect(await night.endOnDisk()).toBe(0)
+  })
+
   test('ends where its batches do, whatever its checkpoint says', async () => {
     const night = await outage({ own: 20 })
     writeFileSync(join(night.disk, 'replication-offset-checkpoint'), '0\n2\nt 0 80\nt 1 80\n')

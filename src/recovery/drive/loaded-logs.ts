@@ -56,13 +56,18 @@ export function replicaFoldersIn({ directories }: Inspection, states: readonly P
   return states.map((state) => {
     const logs = foldersOf(folders, state).flatMap((folder) => byFolder.get(folder) ?? [])
     // A Kafka version that writes directory ids no longer assigns a topic id to a log that lacks one, and does not load it.
-    const lacksId = ({ topicId, directory, offsets }: Folder): boolean =>
-      topicId === null && state.topicId !== null && directory.directoryId !== null && offsets !== null
+    const lacksId = (log: Folder): boolean =>
+      log.topicId === null && state.topicId !== null && log.directory.directoryId !== null && mayHaveHeldRecords(log)
     const named = logs.filter(({ role }) => role === 'current')
     const current = named.filter((log) => sameTopic(log, state.topicId) && !lacksId(log))
     const aside = logs.filter((log) => log.role !== 'current' && sameTopic(log, state.topicId))
     return { state, current, rejected: named.filter((log) => !current.includes(log)), aside }
   })
+}
+
+/** A kill just after a log's creation leaves an empty folder without a topic id. Kafka replaces it with an equal one. */
+function mayHaveHeldRecords({ offsets, damage }: Folder): boolean {
+  return offsets !== null && (offsets.logEndOffset > 0 || damage.length > 0)
 }
 
 export function hasAnyFolder({ current, rejected, aside }: ReplicaFolders): boolean {
