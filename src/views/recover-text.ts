@@ -156,11 +156,14 @@ function declareLines(
   const { pending } = brokerDisksLookup(assessment.incident)(broker)
   const state = pending.find((fact) => fact.logDir === null)?.disks ?? 'STATE'
   const answer = question === 'mount' ? [state, '--log-dir', 'PATH'] : ['STATE', ...directory]
+  const isStateAssumed = question === 'mount' && pending.some(({ by }) => by === 'stop')
   const hostHint = suggestHostPrefixOption(step, assessment, 'short')
   return [
     ...say(`Stopped: this step needs your answer.${question === 'mount' ? '' : ' STATE is one of:'}`),
     ...answerLines(step),
-    ...say(hints[question]),
+    ...say(
+      `${hints[question]}${isStateAssumed ? ' Here "intact" means that the disk is as the stop has left it.' : ''}`,
+    ),
     ...formatCommand(connection, ['declare', '--broker', String(broker), '--disks', ...answer], width),
     ...(hostHint === null ? [] : say(hostHint)),
   ]

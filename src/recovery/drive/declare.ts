@@ -108,10 +108,7 @@ export async function recordDiskDeclaration(
     ({ action }) => action.kind === 'declare' && (action.logDir === null || scopes.includes(action.logDir)),
   )
   const logDirs = statement.logDirs.length > 0 || isOnlyPlace ? statement.logDirs : scopes.flatMap((path) => path ?? [])
-  const said =
-    keepsState && logDirs.length === 0
-      ? `no path is given for the disks of broker ${broker}`
-      : declarationText({ ...statement, logDirs })
+  const said = keepsState ? placeText(broker, logDirs) : declarationText({ ...statement, logDirs })
   const text = `Declared: ${said}.`
   const note = { id: `declared-${at.getTime()}`, kind: 'declare', title: text, reason: '', broker, partitions: [] }
   const events: IncidentEvent[] = [
@@ -144,6 +141,13 @@ function withMounts(pending: readonly Declaration[], mounts: readonly string[]):
 
 function declarationText({ broker, disks, logDirs }: DiskStatement): string {
   return `the disks of broker ${broker} are ${disks}${logDirs.length === 0 ? '' : ` (paths: ${logDirs.join(', ')})`}`
+}
+
+/** A statement that only gives a place says nothing about the state of the disks, whichever word it has. */
+function placeText(broker: number, paths: readonly string[]): string {
+  return paths.length === 0
+    ? `no path is given for the disks of broker ${broker}`
+    : `the disks of broker ${broker} can be read at ${paths.join(', ')}`
 }
 
 /** Normalizes a log directory's path to the broker's spelling. @throws InputFileError if the broker cannot have it */
